@@ -1,6 +1,7 @@
 // What members say, and what is made of each answer.
 
 #include <algorithm>
+#include <array>
 
 #include "client/ceremony_leader/leader.h"
 #include "client/coordinator/reason.h"
@@ -14,6 +15,9 @@ namespace quorate::ceremony_leader {
 using coordinator::fit_to_show;
 
 namespace {
+
+// How often a node is asked whose operator has not accepted yet.
+constexpr std::uint64_t operator_poll_ms = 1000;
 
 std::string_view words(ceremony::AbortReason reason) {
   switch (reason) {
@@ -35,12 +39,20 @@ Leader::Member* Leader::find(Identifier who) {
   return found == members_.end() ? nullptr : &found->second;
 }
 
+Leader::Member* Leader::dealer(Identifier index) {
+  for (auto& [who, member] : members_) {
+    if (member.dealer == index) return &member;
+  }
+  return nullptr;
+}
+
 Leader::Slot Leader::slot_of(Step step) {
   switch (step) {
     case Step::hello: return &Member::hello;
     case Step::deal: return &Member::deal;
     case Step::confirm: return &Member::confirm;
     case Step::fetch:
+    case Step::check:
     case Step::activate:
     case Step::evidence: break;
   }
@@ -55,166 +67,114 @@ void Leader::on(const MessageArrived& event) {
     return layout::verifies(member->identity, label, event.message.body, event.message.signature);
   };
   const bool is_what_we_asked_for =
-      (step == Step::hello && is_signed_as(ceremony::hello_label)) ||
+      (step == Step::hello && member->receives && is_signed_as(ceremony::hello_label)) ||
       (step == Step::deal && is_signed_as(ceremony::deal_label)) ||
       (step == Step::confirm && is_signed_as(ceremony::confirm_label));
+  if (is_certified_ && step != Step::activate) return;
   if (is_what_we_asked_for) {
-    take(event.member, step, event.message);
-    return;
-  }
-  if (is_signed_as(ceremony::abort_label) && take_abort(event.member, *member, event.message)) {
-    return;
-  }
-  if (step == Step::confirm && is_signed_as(ceremony::complaint_label) &&
-      take_complaint(event.member, event.message)) {
+    take(*member, step, event.message);
     return;
   }
   if (step == Step::evidence) return;  // it was only told
-  spoil(event.member, Conduct::malformed,
-        {Code::malformed, "sent something else than it was asked for, or did not sign it"});
+  if (step != Step::activate && take_abort(*member, event.message)) return;
+  if ((step == Step::check || step == Step::confirm) && is_signed_as(ceremony::complaint_label) &&
+      take_complaint(*member, event.message)) {
+    return;
+  }
+  fail_in(*member, step, Conduct::malformed,
+          {Code::malformed, "sent something else than it was asked for, or did not sign it"});
 }
 
 // A message whose signature holds. Whether its content does is judged when all are there, by the
 // functions that the members use.
-void Leader::take(Identifier who, Step step, const Signed& message) {
-  Member& member = members_.at(who);
+void Leader::take(Member& member, Step step, const Signed& message) {
+  member.lacks_operator.clear();
   std::optional<Signed>& slot = member.*slot_of(step);
-  if (!slot) {
-    slot = message;
-    return;
-  }
+  if (!slot) slot = message;
   if (slot->body == message.body) return;
+
   const std::string_view label = step == Step::hello ? ceremony::hello_label : ceremony::deal_label;
   if (step != Step::confirm &&
       ceremony::judge_equivocation(proposal_, label, *slot, message).has_value()) {
-    evidence_.push_back(*slot);
-    evidence_.push_back(message);
-    spoil(who, Conduct::guilty,
-          {Code::guilty, "signed two different messages of one step (" + std::string(label) + ")"});
+    convict(member, step == Step::deal ? ceremony::Role::dealer : ceremony::Role::receiver,
+            "signed two different messages of one step (" + std::string(label) + ")",
+            {*slot, message});
     return;
   }
-  spoil(who, Conduct::malformed, {Code::message_differs, "answered differently than before"});
+  fail_in(member, step, Conduct::malformed,
+          {Code::message_differs, "answered differently than before"});
 }
 
-bool Leader::take_abort(Identifier who, Member& member, const Signed& message) {
+bool Leader::take_abort(Member& member, const Signed& message) {
   const Result<ceremony::Abort> abort = ceremony::decode_abort(message.body);
-  if (!abort || abort->ceremony != id_ || abort->sender != who) return false;
-  if (member.conduct == Conduct::guilty) return true;
-  // After a complaint everybody aborts, as they should: that is no news about them.
-  if (complaint_) return true;
-  spoil(who, Conduct::aborted, {Code::ceremony_ended, std::string(words(abort->reason))});
+  if (!abort || abort->ceremony != id_ ||
+      abort->sender != (member.receives ? member.number : member.dealer) ||
+      !layout::verifies(member.identity, ceremony::abort_label, message.body, message.signature)) {
+    return false;
+  }
+  if (member.receives && ending_.empty()) ending_ = {message};
+  fail_in(member, Step::hello, Conduct::aborted,
+          {Code::ceremony_ended, std::string(words(abort->reason))});
   return true;
 }
 
-bool Leader::take_complaint(Identifier who, const Signed& message) {
+bool Leader::take_complaint(Member& member, const Signed& message) {
   const Result<ceremony::Complaint> complaint = ceremony::decode_complaint(message.body);
-  if (!complaint || complaint->complainant != who) return false;
-  const Member* accused = find(complaint->accused);
+  if (!complaint || complaint->complainant != member.number) return false;
+  Member* accused = dealer(complaint->accused);
   if (accused == nullptr || !accused->deal) return false;
+  const bool is_chosen = std::ranges::find(deals_, *accused->deal) != deals_.end();
+  // Or it could complain of one that is left out for ever.
+  if (!is_chosen && member.checking == choices_) return false;
   const std::vector<Signed> hellos = all(Step::hello);
-  const Result<Identifier> guilty = ceremony::judge(proposal_, hellos, *accused->deal, message);
+  const Result<ceremony::Culprit> guilty =
+      ceremony::judge(proposal_, hellos, *accused->deal, message);
   if (!guilty) return false;
-  if (!complaint_) {
-    complaint_ = message;
+
+  if (std::ranges::find(evidence_, hellos.front()) == evidence_.end()) {
     evidence_.insert(evidence_.end(), hellos.begin(), hellos.end());
   }
-  evidence_.push_back(*accused->deal);
-  evidence_.push_back(message);
-  const std::string& complainant_name = members_.at(who).name;
-  spoil(*guilty, Conduct::guilty,
-        {Code::guilty, *guilty == who ? "accused " + accused->name + " without cause"
-                                      : "gave " + complainant_name + " a wrong share"});
-  return true;
-}
-
-void Leader::on(const KnownArrived& event) {
-  Member* member = find(event.member);
-  if (member == nullptr || member->asked != Step::fetch) return;
-  member->asked.reset();
-  if (is_certified_) return;
-  if (event.known.proposal == plan_.proposal && ceremony::verify(event.known).has_value()) {
-    settle_on(event.known);
-    return;
-  }
-  take_known(Step::hello, event.known.hellos);
-  take_known(Step::deal, event.known.deals);
-  const std::vector<Signed>& confirms = event.known.confirms;
-  if (deals_) {
-    take_known(Step::confirm, confirms);
+  const bool was_going_on = ending_.empty();
+  if (guilty->role == ceremony::Role::receiver) {
+    convict(member, guilty->role, "accused " + accused->name + " without cause",
+            {*accused->deal, message});
   } else {
-    known_confirms_.insert(known_confirms_.end(), confirms.begin(), confirms.end());
+    convict(*accused, guilty->role, "gave " + member.name + " a wrong share",
+            {*accused->deal, message});
   }
-}
-
-// One member has all that makes the root active, so it is active somewhere, or may be at any time.
-// Then it must become so everywhere, whatever else anybody signed: a second message proves its
-// author guilty, and undoes nothing.
-void Leader::settle_on(const Certificate& whole) {
-  is_certified_ = true;
-  broken_.reset();
-  if (step_ != Step::fetch) step_ = Step::hello;  // all of it is looked at from the beginning
-  known_confirms_.clear();
-  for (auto& [who, member] : members_) {
-    for (const Step step : {Step::hello, Step::deal, Step::confirm})
-      (member.*slot_of(step)).reset();
+  // Who has not dealt has not kept the hellos.
+  if (was_going_on && !ending_.empty() && proposal_.sharing() == dkg::Sharing::reshare) {
+    ending_.insert(ending_.end(), hellos.begin(), hellos.end());
   }
-  take_known(Step::hello, whole.hellos);
-  take_known(Step::deal, whole.deals);
-  known_confirms_ = whole.confirms;
-}
-
-// Messages of others, as one member has them. What does not hold is passed over: its author will be
-// asked, and who handed it on is nobody's concern.
-void Leader::take_known(Step step, const std::vector<Signed>& messages) {
-  for (const Signed& message : messages) {
-    for (auto& [who, member] : members_) {
-      bool is_of = false;
-      std::string_view label;
-      switch (step) {
-        case Step::hello: {
-          const Result<ceremony::Hello> hello = ceremony::decode_hello(proposal_, message.body);
-          is_of = hello && hello->ceremony == id_ && hello->sender == who;
-          label = ceremony::hello_label;
-          break;
-        }
-        case Step::deal: {
-          const Result<ceremony::Deal> deal = ceremony::decode_deal(proposal_, message.body);
-          is_of = deal && deal->ceremony == id_ && deal->sender == who;
-          label = ceremony::deal_label;
-          break;
-        }
-        case Step::confirm: {
-          const Result<ceremony::Confirm> confirm = ceremony::decode_confirm(message.body);
-          // A confirm names no ceremony but a transcript: one of another root must not frame its
-          // honest signer here.
-          is_of = confirm && confirm->sender == who && deals_ &&
-                  confirm->transcript == deals_->record.transcript;
-          label = ceremony::confirm_label;
-          break;
-        }
-        case Step::fetch:
-        case Step::activate:
-        case Step::evidence: QUORATE_INVARIANT(false);
-      }
-      if (is_of && layout::verifies(member.identity, label, message.body, message.signature)) {
-        take(who, step, message);
-      }
-    }
+  if (is_chosen && step_ == Step::check) {
+    enter(Step::deal);
+  } else if (is_chosen && step_ == Step::confirm) {
+    spoil_with({Code::guilty, text(report_of(*accused))});  // others may have confirmed his deal
   }
+  return true;
 }
 
 void Leader::on(const StateArrived& event) {
   Member* member = find(event.member);
   if (member == nullptr || !member->asked) return;
   const Step step = *std::exchange(member->asked, std::nullopt);
-  if (step == Step::activate && event.state == "active") {
-    member->is_active = true;
-  } else if (step == Step::activate) {
-    spoil(event.member, Conduct::refused,
-          {Code::message_differs, "is in state " + fit_to_show(event.state) + ", not active"});
+  if (step == Step::activate) {
+    if (event.state == (member->receives ? "active" : "removed")) {
+      member->is_active = true;
+      if (member->conduct != Conduct::guilty) member->conduct = Conduct::fine;
+      return;
+    }
+    is_spoiled_ = is_spoiled_ || (member->receives && event.state == "superseded");
+    fail_in(*member, step, Conduct::refused,
+            {Code::message_differs, "is in state " + fit_to_show(event.state) + ", not active"});
+  } else if (step == Step::check) {
+    member->checked = member->checking;
+  } else if (step == Step::hello && !member->receives) {
+    member->is_open = true;
+    member->lacks_operator.clear();
   } else if (step != Step::evidence && step != Step::fetch) {
-    spoil(event.member, Conduct::malformed,
-          {Code::malformed, "sent a state where a message was asked for"});
+    fail_in(*member, step, Conduct::malformed,
+            {Code::malformed, "sent a state where a message was asked for"});
   }
 }
 
@@ -225,20 +185,30 @@ void Leader::on(const Refused& event) {
   const std::optional<Code> code = code_of_number(event.code);
   if (code == Code::busy) {
     member->ask_again_at = now_ + coordinator::named_wait_ms(event.wait_s);
+    if (member->conduct == Conduct::fine) member->reason = fit_to_show(event.reason);
     return;
   }
+  if (step == Step::hello && code == Code::operator_missing && proposal_.needs_operators()) {
+    member->lacks_operator =
+        event.reason.empty() ? "its operator has to accept" : fit_to_show(event.reason);
+    member->ask_again_at = now_ + operator_poll_ms;
+    return;
+  }
+  member->lacks_operator.clear();
   if (step == Step::fetch && code == Code::ceremony_unknown) return;
-  if (is_certified_ && step != Step::activate) return;
-  if (step == Step::evidence) return;
-  spoil(event.member, Conduct::refused,
-        {code.value_or(Code::ceremony_ended), fit_to_show(event.reason)}, event.code);
+  if ((is_certified_ && step != Step::activate) || step == Step::evidence) return;
+  if (step != Step::activate && event.evidence.size() == 1 &&
+      take_abort(*member, event.evidence.front()))
+    return;
+  fail_in(*member, step, Conduct::refused,
+          {code.value_or(Code::ceremony_ended), fit_to_show(event.reason)}, event.code);
 }
 
 void Leader::on(const MalformedAnswer& event) {
   Member* member = find(event.member);
   if (member == nullptr) return;
-  member->asked.reset();
-  spoil(event.member, Conduct::malformed, {Code::malformed, fit_to_show(event.why)});
+  const Step step = std::exchange(member->asked, std::nullopt).value_or(step_);
+  fail_in(*member, step, Conduct::malformed, {Code::malformed, fit_to_show(event.why)});
 }
 
 void Leader::on(const Lost& event) {
@@ -249,18 +219,38 @@ void Leader::on(const Reconnected& event) {
   Member* member = find(event.member);
   if (member == nullptr || !member->lost) return;
   member->lost.reset();
-  if (member->asked) actions_.emplace_back(Send{event.member, ask_for(*member->asked)});
+  // What it was to check may be chosen no more: advance() knows.
+  if (member->asked == Step::check) member->asked.reset();
+  if (member->asked) ask(*member, *member->asked);
 }
 
-// The ceremony can't succeed any more because of this member.
-void Leader::spoil(Identifier who, Conduct conduct, const Error& error, std::uint32_t code) {
-  Member& member = members_.at(who);
+void Leader::convict(Member& member, ceremony::Role role, const std::string& why,
+                     std::vector<Signed> proof) {
+  evidence_.insert(evidence_.end(), proof.begin(), proof.end());
+  if (is_needed(proposal_, role) && ending_.empty()) ending_ = std::move(proof);
+  fail_in(member, role == ceremony::Role::dealer ? Step::deal : Step::hello, Conduct::guilty,
+          {Code::guilty, why});
+}
+
+// Ends this run, unless a reshare can do without that step of this member.
+void Leader::fail_in(Member& member, Step step, Conduct conduct, const Error& error,
+                     std::uint32_t code) {
   if (member.conduct != Conduct::guilty) {
     member.conduct = conduct;
     member.code = code;
     member.reason = error.message;
   }
-  break_with({error.code, text(MemberReport{who, member.name, conduct, code, error.message})});
+  constexpr std::array for_good = {Code::guilty,     Code::ceremony_ended, Code::ceremony_unknown,
+                                   Code::epoch_used, Code::base_differs,   Code::rolled_back};
+  member.has_ended = std::ranges::find(for_good, error.code) != for_good.end();
+  if (is_reshare() && (!member.receives || step == Step::deal)) {
+    member.is_left_out = true;
+    member.is_active = member.is_active || step == Step::activate;
+    return;
+  }
+  is_spoiled_ = is_spoiled_ || (member.has_ended && step != Step::activate);
+  break_with(
+      {error.code, text(MemberReport{member.number, member.name, conduct, code, error.message})});
 }
 
 }  // namespace quorate::ceremony_leader

@@ -11,16 +11,18 @@ namespace {
 
 // When it is lost, others that were asked may still say why: one refusal seldom comes alone.
 constexpr std::uint64_t settle_ms = 2000;
+// How long a step of a reshare waits for those whom it can do without.
+constexpr std::uint64_t patience_ms = 2000;
 
 }  // namespace
 
 Result<Leader> Leader::make(Plan plan) {
   QUORATE_TRY(ceremony::Proposal proposal, ceremony::decode_proposal(plan.proposal));
-  QUORATE_CHECK(ceremony::check_create(proposal));
-  for (const ceremony::Member& member : proposal.target.members) {
-    if (!plan.names.contains(member.index)) {
+  QUORATE_CHECK(ceremony::check(proposal));
+  for (const Party& party : parties(proposal)) {
+    if (!plan.names.contains(party.number)) {
       return fail(Code::not_a_member,
-                  "nobody is called participant " + std::to_string(member.index.number()));
+                  "nobody is called participant " + std::to_string(party.number.number()));
     }
   }
   return Leader(std::move(plan), std::move(proposal));
@@ -28,8 +30,10 @@ Result<Leader> Leader::make(Plan plan) {
 
 Leader::Leader(Plan plan, ceremony::Proposal proposal)
     : plan_(std::move(plan)), proposal_(std::move(proposal)), id_(ceremony::id(proposal_)) {
-  for (const ceremony::Member& member : proposal_.target.members) {
-    members_.emplace(member.index, Member{plan_.names.at(member.index), member.identity});
+  for (const Party& party : parties(proposal_)) {
+    Member member{party, plan_.names.at(party.number)};
+    member.is_left_out = is_reshare() && plan_.without_share.contains(party.identity);
+    members_.emplace(party.number, std::move(member));
   }
 }
 
@@ -44,63 +48,90 @@ std::vector<Action> Leader::handle(std::uint64_t now_ms, const Event& event) {
 }
 
 void Leader::on(const Start& event) {
-  step_ = event.begin == Begin::resume ? Step::fetch : Step::hello;
-  if (step_ != Step::fetch) return;
+  enter(event.begin == Begin::resume ? Step::fetch : Step::hello);
   for (auto& [who, member] : members_) {
-    member.asked = Step::fetch;
-    actions_.emplace_back(Send{who, ask_for(Step::fetch)});
+    if (step_ == Step::fetch && !member.is_holder) ask(member, Step::fetch);
   }
 }
 
 void Leader::on(const Tick& /*event*/) {}  // handle() looks at the time after every event
 
 void Leader::on(const Deadline& /*event*/) {
+  patient_until_ = 0;
+  if (!broken_ && step_ == Step::activate && is_complete()) {
+    finish(result());
+    return;
+  }
   if (!broken_) {
-    std::string missing;
-    for (const auto& [who, member] : members_) {
-      if (is_missing(member)) missing += (missing.empty() ? "" : ", ") + member.name;
-    }
-    broken_ = Error{Code::timed_out, "no answer in time from " + missing};
+    const bool lacks_operators = std::ranges::any_of(members_, [&](const auto& entry) {
+      return is_missing(entry.second) && !entry.second.lacks_operator.empty();
+    });
+    broken_ = lacks_operators ? Error{Code::operator_missing, "still waiting for " + missing()}
+                              : Error{Code::timed_out, "no answer in time from " + missing()};
   }
   finish(Failed{report()});
 }
 
 // Goes as far as the messages at hand lead, then asks those whose message is missing.
 void Leader::advance() {
-  if (!broken_ && step_ == Step::fetch) {
-    const bool is_waiting = std::any_of(members_.begin(), members_.end(), [](const auto& entry) {
-      const Member& member = entry.second;
-      return member.asked == Step::fetch && !member.lost;
-    });
-    if (!is_waiting) step_ = Step::hello;
-  }
-  while (!broken_ && step_ != Step::fetch && step_ != Step::activate && has_all(step_)) {
-    if (!check(step_)) break;
-    step_ = step_ == Step::hello  ? Step::deal
-            : step_ == Step::deal ? Step::confirm
-                                  : Step::activate;
-  }
+  while (!broken_ && step_ != Step::activate && is_complete()) conclude_step();
   if (broken_) {
     conclude_if_settled();
     return;
   }
-  ask_those_who_are_missing();
+  bool are_leavers_asked = false;
+  for (auto& [who, member] : members_) {
+    if (member.ask_again_at && *member.ask_again_at > now_) continue;
+    member.ask_again_at.reset();
+    const std::optional<Step> question = question_for(member);
+    if (!question || member.asked == question || member.owes_an_answer()) continue;
+    if (question == Step::activate && !member.receives &&
+        !std::exchange(member.was_dismissed, true)) {
+      are_leavers_asked = true;
+    }
+    ask(member, *question);
+  }
+  if (are_leavers_asked) patient_until_ = now_ + patience_ms;
   say_progress();
-  if (step_ == Step::activate && has_all(Step::activate)) {
-    finish(Finished{certificate(), deals_->record});
+  if (step_ == Step::activate && is_complete()) finish(result());
+}
+
+void Leader::enter(Step step) {
+  step_ = step;
+  patient_until_ = is_reshare() ? now_ + patience_ms : 0;
+  // Nobody's operator is waited for when a share is to be given up.
+  for (auto& [who, member] : members_) {
+    if (step == Step::activate && !member.lacks_operator.empty()) member.ask_again_at.reset();
   }
 }
 
 bool Leader::is_missing(const Member& member) const {
-  if (step_ == Step::activate) return !member.is_active;
-  if (step_ == Step::fetch) return member.asked == Step::fetch;
-  return !(member.*slot_of(step_)).has_value();
+  switch (step_) {
+    case Step::fetch: return member.asked == Step::fetch;
+    case Step::hello: return member.receives && !member.hello;
+    case Step::deal: return member.dealer && !member.deal && !member.is_left_out;
+    case Step::check: return member.receives && member.checked != choices_;
+    case Step::confirm: return member.receives && !member.confirm;
+    case Step::activate: return !member.is_holder && !member.is_active;
+    case Step::evidence: break;
+  }
+  QUORATE_INVARIANT(false);
 }
 
-bool Leader::has_all(Step step) const {
-  return std::all_of(members_.begin(), members_.end(), [&](const auto& entry) {
-    return step == Step::activate ? entry.second.is_active
-                                  : (entry.second.*slot_of(step)).has_value();
+bool Leader::is_complete() const {
+  if (step_ == Step::deal && are_deals_confirmed_) return true;
+  const bool has_enough_deals =
+      is_reshare() && std::ranges::count_if(members_, [](const auto& entry) {
+                        return entry.second.deal && !entry.second.is_left_out;
+                      }) >= proposal_.base.threshold;
+  return std::ranges::none_of(members_, [&](const auto& entry) {
+    const Member& member = entry.second;
+    if (!is_missing(member)) return false;
+    // Of a reshare every receiver is heard first: it may have confirmed one choice of deals.
+    if (step_ == Step::fetch) return member.receives && (!member.lost || is_reshare());
+    if (step_ == Step::deal ? !has_enough_deals : member.receives) return true;
+    return !member.lost && now_ < patient_until_ &&
+           (step_ != Step::deal || member.lacks_operator.empty());
   });
 }
 
@@ -112,98 +143,143 @@ std::vector<Signed> Leader::all(Step step) const {
   return messages;
 }
 
-bool Leader::check(Step step) {
-  if (step == Step::hello) {
+void Leader::conclude_step() {
+  if (step_ == Step::fetch) {
+    enter(Step::hello);
+  } else if (step_ == Step::hello) {
     auto hellos = ceremony::check_hellos(proposal_, all(Step::hello));
-    if (!hellos) {
-      blame(hellos.error(), &Member::hello);
-      return false;
+    if (hellos) {
+      hellos_ = *std::move(hellos);
+      enter(Step::deal);
+    } else if (const auto& guilty = hellos.error().guilty) {
+      Member& member = members_.at(*guilty);
+      convict(member, ceremony::Role::receiver, hellos.error().error.message, {*member.hello});
+    } else {
+      spoil_with(hellos.error().error);
     }
-    hellos_ = std::move(*hellos);
-    return true;
+  } else if (step_ == Step::deal) {
+    choose_deals();
+  } else if (!record_) {
+    spoil_with({Code::identity_reached, "the sums of the deals can't be a root"});
+  } else if (step_ == Step::check) {
+    enter(Step::confirm);
+  } else if (const auto confirms = ceremony::check_confirms(*record_, all(Step::confirm))) {
+    enter(Step::activate);
+  } else {
+    spoil_with(confirms.error().error);
   }
-  if (step == Step::deal) {
-    auto deals = ceremony::check_deals(proposal_, hellos_->hash, all(Step::deal));
-    if (!deals) {
-      blame(deals.error(), &Member::deal);
-      return false;
-    }
-    deals_ = std::move(*deals);
-    take_known(Step::confirm, std::exchange(known_confirms_, {}));
-    return true;
-  }
-  const auto confirms = ceremony::check_confirms(deals_->record, all(Step::confirm));
-  if (!confirms) blame(confirms.error(), &Member::confirm);
-  return confirms.has_value();
 }
 
-// One signed message that no honest member could have sent proves guilt by itself.
-void Leader::blame(const ceremony::Fault& fault, Slot slot) {
-  if (!fault.guilty) {
-    break_with(fault.error);
-    return;
+// All deals that hold. Where one does not it returns before the choice, to be called again.
+void Leader::choose_deals() {
+  if (!are_deals_confirmed_) {
+    std::vector<ceremony::Deal> decoded;
+    std::vector<Signed> chosen;
+    for (const ceremony::Member& one : proposal_.dealers().members) {
+      Member& member = *dealer(one.index);
+      if (!member.deal || member.is_left_out) continue;
+      auto deal = ceremony::check_deal(proposal_, hellos_->hash, one, *member.deal);
+      if (deal) {
+        chosen.push_back(*member.deal);
+        decoded.push_back(*std::move(deal));
+        continue;
+      }
+      if (deal.error().guilty) {
+        convict(member, ceremony::Role::dealer, deal.error().error.message, {*member.deal});
+      } else if (is_reshare()) {
+        fail_in(member, Step::deal, Conduct::malformed, deal.error().error);
+      } else {
+        spoil_with(deal.error().error);
+      }
+      return;
+    }
+    deals_ = std::move(chosen);
+    if (deals_.size() < proposal_.dealers().threshold) {
+      break_with({Code::too_few_nodes, std::to_string(proposal_.base.threshold) +
+                                           " members must deal their shares, and only " +
+                                           std::to_string(deals_.size()) + " can"});
+      is_spoiled_ =
+          std::ranges::any_of(members_, [](const auto& entry) { return entry.second.has_ended; });
+      return;
+    }
+    const Result<ceremony::EpochRecord> record = ceremony::conclude(proposal_, decoded);
+    record_ = record ? std::optional(*record) : std::nullopt;
   }
-  evidence_.push_back(*(members_.at(*fault.guilty).*slot));
-  spoil(*fault.guilty, Conduct::guilty, fault.error);
+  ++choices_;
+  take_known(Step::confirm, std::exchange(known_confirms_, {}));
+  // Where the sums fail, a complaint names who aimed at that. Older releases create, and know no check.
+  const bool is_checked_first =
+      is_reshare() || (!record_ && proposal_.kind != ceremony::Kind::create);
+  if (is_checked_first && !are_deals_confirmed_) {
+    enter(Step::check);
+  } else if (record_) {
+    enter(Step::confirm);
+  } else {
+    spoil_with({Code::identity_reached, "the sums of the deals can't be a root"});
+  }
 }
 
-void Leader::ask_those_who_are_missing() {
-  if (step_ == Step::fetch) return;
-  for (auto& [who, member] : members_) {
-    if (!is_missing(member) || member.asked == step_ || member.owes_an_answer()) continue;
-    if (member.ask_again_at && *member.ask_again_at > now_) continue;
-    member.ask_again_at.reset();
-    member.asked = step_;
-    actions_.emplace_back(Send{who, ask_for(step_)});
+std::optional<Leader::Step> Leader::question_for(const Member& member) const {
+  const bool is_to_open = !member.receives && !member.is_holder && !member.is_open &&
+                          !member.deal && !member.is_left_out;
+  if (is_to_open && (step_ == Step::hello || step_ == Step::deal)) return Step::hello;
+  if (step_ == Step::fetch || !is_missing(member)) return std::nullopt;
+  if (step_ == Step::activate && !is_its_turn(member)) return std::nullopt;
+  return step_;
+}
+
+// For the certificate.
+bool Leader::is_its_turn(const Member& member) const {
+  if (!is_reshare() || !member.dealer) return true;
+  std::size_t active = 0;
+  bool are_others_first = false;
+  for (const auto& [who, other] : members_) {
+    if (!other.receives) continue;
+    if (other.is_active) {
+      ++active;
+    } else if (!other.dealer || !member.receives) {
+      are_others_first = true;
+    }
   }
+  if (are_others_first && now_ < patient_until_) return false;
+  return member.receives || active >= proposal_.target.threshold;
+}
+
+void Leader::ask(Member& member, Step step) {
+  member.asked = step;
+  member.checking = choices_;
+  actions_.emplace_back(Send{member.number, ask_for(step)});
 }
 
 Ask Leader::ask_for(Step step) const {
+  const auto deals = [&] {
+    std::vector<Signed> messages;
+    if (proposal_.sharing() == dkg::Sharing::reshare) messages = all(Step::hello);
+    messages.insert(messages.end(), deals_.begin(), deals_.end());
+    return messages;
+  };
   switch (step) {
     case Step::fetch: return ceremony::ask::Fetch{id_};
-    case Step::hello: return ceremony::ask::Open{plan_.proposal, plan_.administrators};
+    case Step::hello:
+      return ceremony::ask::Open{plan_.proposal, plan_.administrators, plan_.operator_word};
     case Step::deal: return ceremony::ask::Hellos{id_, all(Step::hello)};
-    case Step::confirm: return ceremony::ask::Deals{id_, all(Step::deal)};
+    case Step::check: return ceremony::ask::Check{id_, deals()};
+    case Step::confirm: return ceremony::ask::Deals{id_, deals()};
     case Step::activate: return ceremony::ask::Activate{certificate()};
-    case Step::evidence: return ceremony::ask::Evidence{id_, complaint_with_its_deal()};
+    case Step::evidence: return ceremony::ask::Evidence{id_, ending_};
   }
   QUORATE_INVARIANT(false);
 }
 
-// What a complaint is about stands in the accused's deal: without it nobody could judge.
-std::vector<Signed> Leader::complaint_with_its_deal() const {
-  const Result<ceremony::Complaint> complaint = ceremony::decode_complaint(complaint_->body);
-  QUORATE_INVARIANT(complaint.has_value());  // take_complaint() decoded it, and has the deal
-  return {*members_.at(complaint->accused).deal, *complaint_};
-}
-
 Certificate Leader::certificate() const {
-  return {plan_.proposal, all(Step::hello), all(Step::deal), all(Step::confirm)};
+  Certificate whole{plan_.proposal, all(Step::hello), deals_, all(Step::confirm)};
+  if (proposal_.kind != ceremony::Kind::create) whole.administrators = plan_.administrators;
+  return whole;
 }
 
-void Leader::say_progress() {
-  std::string missing;
-  std::size_t done = 0;
-  for (const auto& [who, member] : members_) {
-    if (is_missing(member)) {
-      missing += (missing.empty() ? "" : ", ") + member.name;
-    } else {
-      ++done;
-    }
-  }
-  std::string text = std::to_string(done) + " of " + std::to_string(members_.size());
-  switch (step_) {
-    case Step::fetch: text += " have said what they have"; break;
-    case Step::hello: text += " take part"; break;
-    case Step::deal: text += " have dealt their shares"; break;
-    case Step::confirm: text += " have confirmed"; break;
-    case Step::activate: text += " have the root active"; break;
-    case Step::evidence: QUORATE_INVARIANT(false);
-  }
-  if (!missing.empty()) text += "; waiting for " + missing;
-  if (text == said_) return;
-  said_ = text;
-  actions_.emplace_back(Progress{std::move(text)});
+void Leader::spoil_with(Error error) {
+  is_spoiled_ = true;
+  break_with(std::move(error));
 }
 
 void Leader::break_with(Error error) {
@@ -212,20 +288,15 @@ void Leader::break_with(Error error) {
   settles_at_ = now_ + settle_ms;
 }
 
-// The complaint goes to everybody, so that each member judges by itself and ends the ceremony. To
-// those who still owe an answer when they have given it: answers belong to the last ask.
-void Leader::spread_evidence() {
-  if (!complaint_) return;
-  for (auto& [who, member] : members_) {
-    if (member.asked || member.was_told || member.lost) continue;
-    member.was_told = true;
-    member.asked = Step::evidence;
-    actions_.emplace_back(Send{who, ask_for(Step::evidence)});
-  }
-}
-
+// The proof goes to everybody, so that each member judges by itself and all end at once. To those who
+// still owe an answer when they have given it: answers belong to the last ask.
 void Leader::conclude_if_settled() {
-  spread_evidence();
+  for (auto& [who, member] : members_) {
+    if (ending_.empty() || member.is_holder || member.asked || member.was_told || member.lost)
+      continue;
+    member.was_told = true;
+    ask(member, Step::evidence);
+  }
   const bool is_waiting = std::any_of(members_.begin(), members_.end(), [](const auto& entry) {
     return entry.second.owes_an_answer();
   });
@@ -244,6 +315,7 @@ void Leader::plan_wake() {
     soonest = soonest ? std::min(*soonest, time_ms) : time_ms;
   };
   if (broken_) consider(settles_at_);
+  if (!broken_ && now_ < patient_until_) consider(patient_until_);
   for (const auto& [who, member] : members_) {
     if (!broken_ && member.ask_again_at) consider(*member.ask_again_at);
   }

@@ -1,4 +1,4 @@
-// Leads a ceremony that creates a root: carries the members' messages between them, and can neither
+// Leads a ceremony: carries the members' messages between them, and can neither
 // read nor change any. No socket, no clock; tell it what happened, then do what it says.
 //
 //   QUORATE_TRY(Leader leader, Leader::make(plan));
@@ -11,21 +11,28 @@
 // resumed with the same proposal: Begin::resume first asks every member for what it has. Every step
 // is idempotent for the nodes.
 //
-// Creating a root needs every member. It is done only when each has it active; before that nobody
-// should be told of the new root.
+// A ceremony needs every receiver. It is done only when each has the new epoch active; before that
+// nobody should be told of a new root.
+//
+// A reshare needs only a threshold of the dealers: who is away, refuses or cheats is done without.
+// All receivers check the deals before any confirms. The certificate goes to newcomers first, then to
+// those who stay, then to those who leave: the other way round nobody could sign for a moment.
 
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
 
+#include "client/ceremony_leader/party.h"
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "proto/ceremony/ask.h"
+#include "proto/ceremony/blame.h"
 #include "proto/ceremony/certificate.h"
 #include "proto/ceremony/transcript.h"
 
@@ -40,10 +47,12 @@ using layout::Signed;
 struct Plan {
   Bytes proposal;                           // as administrators signed it
   std::vector<Bytes> administrators;        // their SSHSIG blobs
-  std::map<Identifier, std::string> names;  // of every member, for people
+  std::map<Identifier, std::string> names;  // of every party, by its number, for people
+  Bytes operator_word{};  // counts at every node that lists its signer; at the others it waits
+  std::set<ed25519::Point> without_share{};  // not asked to deal in a reshare
 };
 
-// Events. The Identifier is that of the member whose identity the channel is pinned to; answers
+// Events. The Identifier is the number of the party whose identity the channel is pinned to; answers
 // belong to the last ask on that channel.
 enum class Begin { anew, resume };
 struct Start {
@@ -66,6 +75,7 @@ struct Refused {
   std::uint32_t code;
   std::string reason;
   std::uint32_t wait_s = 0;
+  std::vector<Signed> evidence{};
 };
 struct MalformedAnswer {
   Identifier member;
@@ -79,7 +89,7 @@ struct Reconnected {
   Identifier member;
 };
 struct Tick {};
-struct Deadline {};  // of the caller: `usual_timeout_s` in client/cli/root_create.cpp
+struct Deadline {};  // of the caller: `usual_timeout_s` in client/cli/lead_ceremony.h
 using Event = std::variant<Start, MessageArrived, KnownArrived, StateArrived, Refused,
                            MalformedAnswer, Lost, Reconnected, Tick, Deadline>;
 
@@ -105,6 +115,8 @@ struct Report {
   std::vector<Signed> evidence;
   // All confirmed, and somebody has not taken the root on yet: bring it again later.
   std::optional<Certificate> certificate;
+  // This proposal can't succeed any more; else it may be resumed.
+  bool is_spoiled = false;
 };
 
 // Actions. An ask to a member that is not connected is dropped by the driver: Reconnected makes the
@@ -122,6 +134,9 @@ struct WakeAt {  // in place of any earlier WakeAt
 struct Finished {
   Certificate certificate;
   ceremony::EpochRecord record;
+  // Of a reshare: dealers who cheated, and who left and has not given its share up; with the proof.
+  std::vector<MemberReport> remarks{};
+  std::vector<Signed> evidence{};
 };
 struct Failed {
   Report report;
@@ -130,7 +145,7 @@ using Action = std::variant<Send, Progress, WakeAt, Finished, Failed>;
 
 class Leader {
  public:
-  // Fails as decode_proposal() and check_create() do, and with `not_a_member` where a member has no
+  // Fails as decode_proposal() and check() do, and with `not_a_member` where a party has no
   // name in the plan.
   [[nodiscard]] static Result<Leader> make(Plan plan);
 
@@ -143,18 +158,24 @@ class Leader {
   bool is_finished() const { return finished_; }
 
  private:
-  enum class Step { fetch, hello, deal, confirm, activate, evidence };
-  struct Member {
+  enum class Step { fetch, hello, deal, check, confirm, activate, evidence };
+  struct Member : Party {
     std::string name;
-    ed25519::Point identity;
     std::optional<Signed> hello = {};
     std::optional<Signed> deal = {};
     std::optional<Signed> confirm = {};
-    bool is_active = false;
-    std::optional<Step> asked = {};                  // the question that is open
+    bool is_open = false;             // of who sends no hello
+    bool is_left_out = false;         // its deal
+    std::size_t checking = 0;         // which choice of deals it was sent last
+    std::size_t checked = 0;          // and has found good
+    bool is_active = false;           // or, where it leaves: has answered the certificate
+    bool was_dismissed = false;       // it leaves, and was sent the certificate
+    bool has_ended = false;           // what it did rules its part out for good
+    std::string lacks_operator = {};  // as it said it
+    std::optional<Step> asked = {};   // the question that is open
     std::optional<std::uint64_t> ask_again_at = {};  // it was busy
     std::optional<std::string> lost = {};
-    bool was_told = false;  // of the complaint
+    bool was_told = false;  // why it has ended
     Conduct conduct = Conduct::fine;
     std::uint32_t code = 0;
     std::string reason = {};
@@ -179,46 +200,67 @@ class Leader {
 
   // answers.cpp: what a member said
   Member* find(Identifier who);
+  Member* dealer(Identifier index);
   using Slot = std::optional<Signed> Member::*;
   static Slot slot_of(Step step);
-  void take(Identifier who, Step step, const Signed& message);
-  bool take_abort(Identifier who, Member& member, const Signed& message);
-  bool take_complaint(Identifier who, const Signed& message);
+  void take(Member& member, Step step, const Signed& message);
+  bool take_abort(Member& member, const Signed& message);
+  bool take_complaint(Member& member, const Signed& message);
+  void convict(Member& member, ceremony::Role role, const std::string& why,
+               std::vector<Signed> proof);
+  void fail_in(Member& member, Step step, Conduct conduct, const Error& error,
+               std::uint32_t code = 0);
+
+  // resuming.cpp: what members had
   void take_known(Step step, const std::vector<Signed>& messages);
+  void take_confirmed_deals(const Member& member, const Certificate& known);
   void settle_on(const Certificate& whole);
-  void spoil(Identifier who, Conduct conduct, const Error& error, std::uint32_t code = 0);
 
   // leader.cpp: what follows
   void advance();
-  bool has_all(Step step) const;
+  void enter(Step step);
+  bool is_complete() const;
   std::vector<Signed> all(Step step) const;
-  [[nodiscard]] bool check(Step step);
-  void blame(const ceremony::Fault& fault, Slot slot);
-  void ask_those_who_are_missing();
+  void conclude_step();
+  void choose_deals();
+  std::optional<Step> question_for(const Member& member) const;
+  bool is_its_turn(const Member& member) const;
   bool is_missing(const Member& member) const;
+  bool is_reshare() const { return proposal_.kind == ceremony::Kind::reshare; }
+  void ask(Member& member, Step step);
   Ask ask_for(Step step) const;
-  std::vector<Signed> complaint_with_its_deal() const;
   Certificate certificate() const;
-  void say_progress();
   void break_with(Error error);
-  void spread_evidence();
+  void spoil_with(Error error);
   void conclude_if_settled();
   void finish(Action last);
-  Report report() const;
   void plan_wake();
+
+  // report.cpp
+  std::string missing() const;
+  void say_progress();
+  static MemberReport report_of(const Member& member);
+  Report report() const;
+  Finished result() const;
 
   Plan plan_;
   ceremony::Proposal proposal_;
   Id id_;
   std::map<Identifier, Member> members_;
+
   Step step_ = Step::hello;
+  std::uint64_t patient_until_ = 0;  // with those of a reshare whom this step can do without
   std::optional<ceremony::Hellos> hellos_;
-  std::optional<ceremony::Deals> deals_;
+  std::vector<Signed> deals_;  // that were chosen
+  std::size_t choices_ = 0;
+  bool are_deals_confirmed_ = false;             // by somebody, who can confirm no others
+  std::optional<ceremony::EpochRecord> record_;  // none: the sums of the deals are no root
   std::vector<Signed> known_confirms_;  // until the transcript is known that they must name
   bool is_certified_ = false;           // a member had all of it when it was taken up again
   std::vector<Signed> evidence_;
-  std::optional<Signed> complaint_;  // the first, relayed to all
-  std::optional<Error> broken_;      // why it can't succeed any more
+  std::vector<Signed> ending_;   // the first proof that it can't succeed, relayed to all
+  std::optional<Error> broken_;  // why this run ends
+  bool is_spoiled_ = false;
   std::uint64_t settles_at_ = 0;
   std::uint64_t now_ = 0;
   std::optional<std::uint64_t> wake_at_;

@@ -1,4 +1,4 @@
-// What an administrator is asked to sign so that a root comes to be.
+// What an administrator is asked to sign so that a root comes to be, or gets new shares.
 
 #pragma once
 
@@ -9,12 +9,16 @@
 #include "crypto/base/entropy.h"
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
+#include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/proposal.h"
 
 namespace quorate::ceremony_leader {
 
 inline constexpr std::uint64_t backdated_s = 60;  // nodes whose clocks are behind accept it, too
 inline constexpr std::uint64_t usual_life_s = std::uint64_t{60} * 60;
+
+// Where operators must accept it.
+inline constexpr std::uint64_t operators_life_s = std::uint64_t{3} * 24 * 60 * 60;
 
 struct NewRoot {
   std::string name;
@@ -29,5 +33,35 @@ struct NewRoot {
 // `outside_window`, and `usage` for a name or purpose of another form.
 [[nodiscard]] Result<ceremony::Proposal> propose(const NewRoot& root, std::uint64_t now_s,
                                                  Entropy& entropy);
+
+// What the members have said that a proposal must lie beyond.
+struct Beyond {
+  std::uint64_t epoch = 0;       // the greatest that one of them has confirmed
+  std::uint64_t not_before = 0;  // ceremony::RootLife::refuses_before
+};
+
+struct Base {
+  ceremony::EpochRecord record;
+  bool is_imported = false;
+  Beyond beyond{};
+};
+
+// Their epoch is their time, and at least 2 above the base's: so the later proposal is the newer one
+// whoever makes it, and a timer never outruns it. They fail as propose() does.
+[[nodiscard]] Result<ceremony::Proposal> propose_import(const NewRoot& root,
+                                                        const ed25519::Point& key,
+                                                        const Beyond& beyond, std::uint64_t now_s,
+                                                        Entropy& entropy);
+[[nodiscard]] Result<ceremony::Proposal> propose_refresh(const Base& base, std::uint64_t now_s,
+                                                         Entropy& entropy);
+// Who stays keeps its index.
+[[nodiscard]] Result<ceremony::Proposal> propose_reshare(const Base& base, std::uint16_t threshold,
+                                                         const std::vector<ed25519::Point>& members,
+                                                         std::uint64_t now_s, Entropy& entropy);
+
+// A refresh for no administrator to sign: of the next epoch, and good for a day.
+[[nodiscard]] Result<ceremony::Proposal> propose_timed_refresh(const Base& base,
+                                                               std::uint64_t now_s,
+                                                               Entropy& entropy);
 
 }  // namespace quorate::ceremony_leader

@@ -30,7 +30,7 @@ bool fits(const ceremony::Proposal& proposal, const RootWish& wish,
   const ceremony::Side& target = proposal.target;
   // A node might show us a proposal of its own making, to have it signed or to stand in the way.
   const std::uint64_t now = now_s();
-  if (!ceremony::check_create(proposal) || now < proposal.not_before || now >= proposal.not_after) {
+  if (!ceremony::check(proposal) || now < proposal.not_before || now >= proposal.not_after) {
     return false;
   }
   return proposal.root == wish.name && proposal.purpose == wish.purpose &&

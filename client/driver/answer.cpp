@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/printable.h"
+#include "proto/wire/ceremony.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
 
@@ -83,28 +84,21 @@ Result<coordinator::Event> decode_signing(const ceremony::EpochRecord& record,
   return fail(Code::malformed, "it answered something else than it was asked");
 }
 
-Result<ceremony_leader::Event> decode_known(frost::Identifier member,
-                                            const wire::v1::Activate& message) {
-  ceremony_leader::KnownArrived event{member, {}};
-  const ByteView proposal = wire::view(message.proposal());
-  event.known.proposal.assign(proposal.begin(), proposal.end());
-  QUORATE_TRY(event.known.hellos, wire::decode(message.hellos()));
-  QUORATE_TRY(event.known.deals, wire::decode(message.deals()));
-  QUORATE_TRY(event.known.confirms, wire::decode(message.confirms()));
-  return event;
-}
-
 Result<ceremony_leader::Event> decode_ceremony(frost::Identifier member, const Answer& answer) {
   if (answer.has_refused()) {
     const wire::v1::Refused& refused = answer.refused();
+    QUORATE_TRY(std::vector<layout::Signed> evidence, wire::decode(refused.evidence()));
     return ceremony_leader::Refused{member, refused.code(), printable(refused.reason()),
-                                    refused.wait_s()};
+                                    refused.wait_s(), std::move(evidence)};
   }
   if (!answer.has_ceremony()) {
     return fail(Code::malformed, "it answered something else than it was asked");
   }
   const wire::v1::CeremonyAnswer& ceremony = answer.ceremony();
-  if (ceremony.has_known()) return decode_known(member, ceremony.known());
+  if (ceremony.has_known()) {
+    QUORATE_TRY(auto known, wire::decode(ceremony.known()));
+    return ceremony_leader::KnownArrived{member, std::move(known)};
+  }
   if (ceremony.has_message()) {
     QUORATE_TRY(layout::Signed message, wire::decode(ceremony.message()));
     return ceremony_leader::MessageArrived{member, std::move(message)};
@@ -117,11 +111,19 @@ void put(google::protobuf::RepeatedPtrField<wire::v1::Signed>& field,
   for (const layout::Signed& message : messages) *field.Add() = wire::message_of(message);
 }
 
+void put(wire::v1::Open& out, ByteView body, const std::vector<Bytes>& administrators,
+         ByteView word) {
+  out.set_proposal(wire::field(body));
+  for (const Bytes& blob : administrators) out.add_administrators(wire::field(blob));
+  out.set_operator_(wire::field(word));
+}
+
 void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Open& ask) {
-  out.mutable_open()->set_proposal(wire::field(ask.proposal));
-  for (const Bytes& administrator : ask.administrators) {
-    out.mutable_open()->add_administrators(wire::field(administrator));
-  }
+  put(*out.mutable_open(), ask.proposal, ask.administrators, ask.operator_word);
+}
+
+void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Retire& ask) {
+  put(*out.mutable_retire(), ask.retirement, ask.administrators, ask.operator_word);
 }
 
 void put(wire::v1::Messages& out, const ceremony_leader::Id& ceremony,
@@ -139,11 +141,11 @@ void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Deals& ask) {
 }
 
 void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Activate& ask) {
-  wire::v1::Activate& message = *out.mutable_activate();
-  message.set_proposal(wire::field(ask.certificate.proposal));
-  put(*message.mutable_hellos(), ask.certificate.hellos);
-  put(*message.mutable_deals(), ask.certificate.deals);
-  put(*message.mutable_confirms(), ask.certificate.confirms);
+  *out.mutable_activate() = wire::message_of(ask.certificate);
+}
+
+void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Check& ask) {
+  put(*out.mutable_check(), ask.ceremony, ask.messages);
 }
 
 void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Reject& ask) {

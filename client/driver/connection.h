@@ -70,6 +70,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // Whatever is open fails with `unreachable`.
   void close();
 
+  layout::Protocol protocol() const { return stream_->protocol(); }  // once opened
   bool is_open() const { return stream_ && !end_; }
 
  private:

@@ -4,6 +4,7 @@
 
 #include "client/driver/answer.h"
 #include "crypto/base/printable.h"
+#include "proto/wire/ceremony.h"
 #include "proto/wire/decode.h"
 
 namespace quorate::driver {
@@ -56,7 +57,13 @@ Result<Description> decode(const wire::v1::Description& message, const home::Ros
   for (const wire::v1::Root& root : message.roots()) {
     Bytes bytes = copy(root.record());
     QUORATE_TRY(ceremony::EpochRecord record, ceremony::decode_epoch_record(bytes));
-    out.roots.push_back({std::move(bytes), std::move(record), printable(root.state())});
+    QUORATE_TRY(ceremony::RootLife life, wire::decode(root));
+    out.roots.push_back(
+        {std::move(bytes), std::move(record), printable(root.state()), std::move(life)});
+  }
+  out.refresh_every_s = message.refresh_every_s();
+  for (const wire::v1::Waiting& waiting : message.waiting()) {
+    QUORATE_TRY(out.waiting.emplace_back(), wire::decode(waiting));
   }
   for (const wire::v1::Ceremony& open : message.ceremonies()) {
     Bytes bytes = copy(open.proposal());
@@ -82,6 +89,7 @@ std::vector<NodeDescription> descriptions(const NodeConnections& quorum, const A
     const home::RosterNode& node = quorum.links()[i]->node();
     if (answers[i]) {
       out.push_back({node, description_of(*answers[i], node)});
+      if (auto& said = out.back().description) said->protocol = quorum.links()[i]->protocol();
     } else {
       out.push_back({node, tl::unexpected<Error>(answers[i].error())});
     }

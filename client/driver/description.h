@@ -12,19 +12,22 @@
 #include "crypto/base/result.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/proposal.h"
+#include "proto/ceremony/root_life.h"
 
 namespace quorate::driver {
 
 struct DescribedRoot {
   Bytes bytes;  // of the record
   ceremony::EpochRecord record;
-  std::string state;  // active | retired | share_missing | rolled_back
+  std::string
+      state;  // active | retiring | retired | removed | share_missing | rolled_back; or words
+  ceremony::RootLife life{};
 };
 
 struct DescribedCeremony {
   Bytes bytes;  // of the proposal
   ceremony::Proposal proposal;
-  std::string state;  // hello_sent | dealt | confirmed | active | aborted
+  std::string state;  // hello_sent | dealt | confirmed | active | aborted | spoiled | superseded
 };
 
 // Texts are the node's own words: printable ASCII, whatever it sent.
@@ -41,6 +44,9 @@ struct Description {
   std::string checkpoint = "";      // of its ledger, a signed note; as it came, and not looked at
   std::string rude = "";            // what a rude node did so far; empty: it is not rude
   std::optional<AccessTerms> access = {};  // where it has profiles for access statements
+  std::uint64_t refresh_every_s = 0;
+  std::vector<ceremony::Waiting> waiting = {};
+  layout::Protocol protocol = layout::Protocol::v2;  // of its channel; descriptions() knows it
 };
 
 struct NodeDescription {

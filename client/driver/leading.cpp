@@ -11,16 +11,31 @@ namespace {
 
 class Leading {
  public:
-  Leading(NodeConnections& quorum, ceremony_leader::Leader leader, Progress progress)
+  Leading(NodeConnections& quorum, ceremony_leader::Leader leader, Progress progress, Holder holder)
       : quorum_(quorum),
         leader_(std::move(leader)),
         progress_(std::move(progress)),
+        holder_(std::move(holder)),
         wake_(quorum.loop()),
-        deadline_(quorum.loop()) {
-    for (const ceremony::Member& member : leader_.proposal().target.members) {
-      Link* const link = quorum_.find(member.identity);
-      if (link == nullptr) continue;
-      const frost::Identifier who = member.index;
+        deadline_(quorum.loop()),
+        dealt_(quorum.loop()) {
+    for (const ceremony_leader::Party& party : ceremony_leader::parties(leader_.proposal())) {
+      const frost::Identifier who = party.number;
+      Link* const link = quorum_.find(party.identity);
+      if (party.is_holder && holder_) {
+        holders_number_ = who;
+        continue;
+      }
+      if (link == nullptr) {
+        absent_.emplace(who, "it is not in the roster, or was left out");
+        continue;
+      }
+      if (link->protocol() == layout::Protocol::v1 &&
+          leader_.proposal().kind != ceremony::Kind::create) {
+        absent_.emplace(who, "it is of an older release: upgrade it");
+        continue;
+      }
+      if (link->trouble()) absent_.emplace(who, link->trouble()->message);
       links_.emplace(who, link);
       link->listen({[this, who](const std::string& why) {
                       tell(ceremony_leader::Lost{who, why});
@@ -37,14 +52,7 @@ class Leading {
   CeremonyEnd run(ceremony_leader::Begin begin, Milliseconds timeout) {
     deadline_.after(timeout, [this] { tell(ceremony_leader::Deadline{}); });
     tell(ceremony_leader::Start{begin});
-    for (const ceremony::Member& member : leader_.proposal().target.members) {
-      const auto link = links_.find(member.index);
-      if (link == links_.end()) {
-        tell(ceremony_leader::Lost{member.index, "it is not in the roster, or was left out"});
-      } else if (link->second->trouble()) {
-        tell(ceremony_leader::Lost{member.index, link->second->trouble()->message});
-      }
-    }
+    for (const auto& [who, why] : absent_) tell(ceremony_leader::Lost{who, why});
     quorum_.run_until([this] { return end_.has_value(); });
     return *std::move(end_);
   }
@@ -58,6 +66,17 @@ class Leading {
   }
 
   void perform(const ceremony_leader::Send& action) {
+    if (action.member == holders_number_) {
+      const Result<layout::Signed> deal =
+          holder_(std::get<ceremony::ask::Hellos>(action.ask).messages);
+      dealt_.after(Milliseconds(0), [this, who = action.member, deal] {
+        if (deal) {
+          tell(ceremony_leader::MessageArrived{who, *deal});
+        } else {
+          tell(ceremony_leader::Refused{who, number(deal.error().code), deal.error().message});
+        }
+      });
+    }
     const auto link = links_.find(action.member);
     if (link == links_.end()) return;
     const frost::Identifier member = action.member;
@@ -82,17 +101,22 @@ class Leading {
   NodeConnections& quorum_;
   ceremony_leader::Leader leader_;
   Progress progress_;
+  Holder holder_;
+  std::optional<frost::Identifier> holders_number_;
+  std::map<frost::Identifier, std::string> absent_;  // at the beginning, and why
   std::map<frost::Identifier, Link*> links_;
   std::optional<CeremonyEnd> end_;
   Timer wake_;
   Timer deadline_;
+  Timer dealt_;
 };
 
 }  // namespace
 
 CeremonyEnd lead(NodeConnections& quorum, ceremony_leader::Leader leader,
-                 ceremony_leader::Begin begin, Milliseconds timeout, const Progress& progress) {
-  return Leading(quorum, std::move(leader), progress).run(begin, timeout);
+                 ceremony_leader::Begin begin, Milliseconds timeout, const Progress& progress,
+                 const Holder& holder) {
+  return Leading(quorum, std::move(leader), progress, holder).run(begin, timeout);
 }
 
 }  // namespace quorate::driver

@@ -65,6 +65,7 @@ void Link::on_opened(const Status& opened) {
     return;
   }
   state_ = State::open;
+  protocol_ = connection_->protocol();
   const bool was_lost = std::exchange(trouble_, std::nullopt).has_value();
   if (question_) send();
   if (was_lost && listener_.back) listener_.back();

@@ -58,6 +58,7 @@ class Link {
   bool is_awaited() const { return question_.has_value(); }
   // Why there is no connection, where there is none.
   const std::optional<Error>& trouble() const { return trouble_; }
+  layout::Protocol protocol() const { return protocol_; }  // of the last connection, if any
 
  private:
   struct Question {
@@ -84,6 +85,7 @@ class Link {
   boost::asio::steady_timer pause_timer_;
   std::chrono::milliseconds pause_;
   State state_ = State::idle;
+  layout::Protocol protocol_ = layout::Protocol::v2;
   std::shared_ptr<Connection> connection_;
   std::optional<Question> question_;
   std::uint64_t questions_ = 0;

@@ -45,6 +45,13 @@ constexpr auto all = std::to_array<Named>({
     {Bug::hidden_clock, "hidden_clock", "B35"},
     {Bug::no_backoff, "no_backoff", "B36"},
     {Bug::limits_by_wall_clock, "limits_by_wall_clock", "B37"},
+    {Bug::refresh_with_constant, "refresh_with_constant", "B13"},
+    {Bug::old_share_keys_kept, "old_share_keys_kept", "B14"},
+    {Bug::share_destroyed_at_confirm, "share_destroyed_at_confirm", "B16"},
+    {Bug::old_epoch_with_new_share, "old_epoch_with_new_share", "B25"},
+    {Bug::unchecked_dealt_constant, "unchecked_dealt_constant", "B38"},
+    {Bug::unchecked_eviction, "unchecked_eviction", "B39"},
+    {Bug::key_destroyed_early, "key_destroyed_early", "B40"},
     {Bug::canary, "canary", "canary"},
 });
 

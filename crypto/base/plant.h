@@ -55,6 +55,13 @@ enum class Bug {
   hidden_clock,
   no_backoff,
   limits_by_wall_clock,
+  refresh_with_constant,
+  old_share_keys_kept,
+  share_destroyed_at_confirm,
+  old_epoch_with_new_share,
+  unchecked_dealt_constant,
+  unchecked_eviction,
+  key_destroyed_early,
   canary,  // a property that fails after an hour of virtual time
 };
 

@@ -46,9 +46,15 @@ Polynomial::Polynomial(std::vector<SecretScalar> coefficients)
 }
 
 Polynomial Polynomial::draw(std::uint16_t threshold, Entropy& entropy) {
+  return draw(SecretScalar::draw(entropy), threshold, entropy);
+}
+
+Polynomial Polynomial::draw(SecretScalar constant, std::uint16_t threshold, Entropy& entropy) {
+  QUORATE_INVARIANT(threshold > 0 && !constant.is_zero());
   std::vector<SecretScalar> coefficients;
   coefficients.reserve(threshold);  // no reallocation: a moved-from secret is wiped, but why move
-  for (std::uint16_t k = 0; k < threshold; ++k) coefficients.push_back(SecretScalar::draw(entropy));
+  coefficients.push_back(std::move(constant));
+  for (std::uint16_t k = 1; k < threshold; ++k) coefficients.push_back(SecretScalar::draw(entropy));
   return Polynomial(std::move(coefficients));
 }
 

@@ -47,6 +47,8 @@ class Polynomial {
 
   // Coefficients uniform in 1..L-1.
   static Polynomial draw(std::uint16_t threshold, Entropy& entropy);
+  // The same, but for the constant term, which is not zero.
+  static Polynomial draw(ed25519::SecretScalar constant, std::uint16_t threshold, Entropy& entropy);
   // From given coefficients, constant term first, for known answers. Refuses zero ones, whose
   // commitment nobody could encode, with `malformed`.
   [[nodiscard]] static Result<Polynomial> of(std::vector<ed25519::SecretScalar> coefficients);

@@ -34,6 +34,13 @@ SecretBytes<32> SigningKey::seed() const {
   return seed;
 }
 
+SecretScalar SigningKey::scalar() const {
+  // The first half of SHA-512(seed), clamped: X25519 derives its secret in the same way.
+  ByteArray<64> wide{};
+  QUORATE_INVARIANT(crypto_sign_ed25519_sk_to_curve25519(wide.data(), key_.expose().data()) == 0);
+  return SecretScalar::reduce(wide);
+}
+
 bool verifies(const Point& key, ByteView message, ByteView signature) {
   return signature.size() == 64 &&
          crypto_sign_verify_detached(signature.data(), message.data(), message.size(),

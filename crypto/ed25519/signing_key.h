@@ -27,6 +27,8 @@ class SigningKey {
   Signature sign(ByteView message) const;
   // The seed again, for TLS libraries that want the key themselves and for sealing.
   SecretBytes<32> seed() const;
+  // The s of public_key() = s·B: what is shared when a key is imported.
+  SecretScalar scalar() const;
 
  private:
   SecretBytes<64> key_;

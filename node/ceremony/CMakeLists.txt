@@ -1,7 +1,9 @@
-# A node's part in ceremonies: from an administrators' proposal to a root that signs.
+# A node's part in the life of its roots: from an administrators' proposal to shares that sign, and
+# to their end.
 quorate_room(node/ceremony
-  SOURCES administrators.cpp ceremonies.cpp create.cpp ending.cpp
+  SOURCES activation.cpp admission.cpp ceremonies.cpp consent.cpp dealing.cpp ending.cpp held_root.cpp
+          opening.cpp retiring.cpp token_keys.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony quorate::node_config
          quorate::node_custody quorate::node_journal quorate::node_refusal quorate::node_store
-  PRIVATE quorate::crypto_dkg quorate::proto_ssh quorate::proto_layout quorate::proto_record
-         sodium)
+         quorate::node_trust
+  PRIVATE quorate::crypto_dkg quorate::proto_ssh quorate::proto_layout quorate::proto_record)

@@ -1,130 +1,103 @@
-// The steps as they are asked for: what is a repeat, what is refused, what goes on.
+// What all steps share: the roots as the store has them, the time, the transaction.
 
 #include "node/ceremony/ceremonies.h"
 
-#include <algorithm>
-#include <array>
-
 #include "crypto/base/probe.h"
-#include "node/ceremony/administrators.h"
-#include "node/ceremony/events.h"
+#include "proto/layout/sha256.h"
 
 namespace quorate::node {
 
-using ceremony::Proposal;
 using store::CeremonyState;
 
-namespace {
-
-constexpr std::array<std::string_view, 8> purposes = {
-    "ssh-user-ca", "ssh-host-ca", "file", "access", "bundle", "revocation", "x509-ca", "jwt"};
-
-bool are_same_bodies(const std::vector<Signed>& one, const std::vector<Signed>& other) {
-  return std::equal(one.begin(), one.end(), other.begin(), other.end(),
-                    [](const Signed& a, const Signed& b) { return a.body == b.body; });
+Status Ceremonies::start(std::uint64_t now_ms) {
+  started_s_ = now_ms / 1000;
+  QUORATE_TRY(const std::vector<store::RootRow> rows, store_.roots().all());
+  for (const store::RootRow& row : rows) stale_.insert(row.name);
+  QUORATE_TRY(const auto confirmed, store_.ceremonies().of_state(CeremonyState::confirmed));
+  if (!confirmed.empty()) QUORATE_REACHED("ceremonies: confirmed and not active at a start");
+  return read_roots();
 }
 
-tl::unexpected<Refusal> ended(const store::CeremonyRow& row) {
-  return refuse(Code::ceremony_ended, "this ceremony ended here (" + std::string(name(row.state)) +
-                                          "); a new one needs a new proposal");
+Answered<CeremonyAnswer> Ceremonies::answer(const ceremony::Ask& ask, std::uint64_t now_ms) {
+  QUORATE_CHECK(update_roots(now_ms));
+  QUORATE_CHECK(expire());
+  return std::visit([this](const auto& step) { return on(step); }, ask);
 }
 
-tl::unexpected<Refusal> other_inputs(std::string_view what) {
-  QUORATE_REACHED("ceremonies: other inputs after an answer");
-  return refuse(Code::message_differs,
-                "this node has answered other " + std::string(what) + " of this ceremony already");
+Status Ceremonies::tidy(std::uint64_t now_ms) {
+  QUORATE_CHECK(update_roots(now_ms));
+  QUORATE_CHECK(expire());
+  keys_.destroy_marked();
+  return Done{};
 }
 
-}  // namespace
-
-Answered<Signed> Ceremonies::open(ByteView bytes, const std::vector<Bytes>& administrators,
-                                  std::uint64_t now_ms) {
-  const Result<Proposal> proposal = ceremony::decode_proposal(bytes);
-  if (!proposal) return refuse(proposal.error());
-  const ceremony::Id id = ceremony::id(*proposal);
-  Result<std::optional<Row>> known = store_.ceremonies().find(id);
-  if (!known) return refuse(known.error());
-  if (*known) {
-    if ((*known)->state == CeremonyState::aborted) return ended(**known);
-    return (*known)->hello;
+Status Ceremonies::update_roots(std::uint64_t now_ms) {
+  now_ms_ = now_ms;
+  QUORATE_CHECK(read_roots());
+  const Result<std::uint64_t> now_s = judging_time_s();
+  if (!now_s) return Done{};  // a clock that is behind ends nothing
+  for (const auto& [root_name, root] : roots_) {
+    // Where the disk refuses, the root signs nothing all the same, and the next call tries again.
+    if (const auto* due = root.retirement_due(*now_s)) (void)retire(root, *due);
   }
-  if (const Status form = ceremony::check_create(*proposal); !form) return refuse(form.error());
-  if (std::find(purposes.begin(), purposes.end(), proposal->purpose) == purposes.end()) {
-    return refuse(Code::limits, "no purpose is called " + proposal->purpose);
-  }
-  if (const Status window = check_window(*proposal, now_ms); !window) {
-    return refuse(window.error());
-  }
-  if (const Status word = check_administrators(config_, bytes, administrators); !word) {
-    return refuse(word.error());
-  }
-  if (const Status free = check_name_is_free(proposal->root, id); !free) {
-    return refuse(free.error());
-  }
-  Answered<Row> row = begin(*proposal, bytes, now_ms);
-  if (!row) return tl::unexpected(std::move(row).error());
-  return std::move(row->hello);
+  return read_roots();
 }
 
-Answered<Signed> Ceremonies::hellos(const ceremony::Id& id, const std::vector<Signed>& messages,
-                                    std::uint64_t now_ms) {
-  Answered<Row> row = find(id);
-  if (!row) return tl::unexpected(std::move(row).error());
-  if (row->state == CeremonyState::aborted) return ended(*row);
-  if (row->deal) {
-    if (are_same_bodies(row->hellos, messages)) return *row->deal;
-    return other_inputs("hellos");
-  }
-  const Result<Proposal> proposal = ceremony::decode_proposal(row->proposal);
-  if (!proposal) return refuse(Code::ledger_unavailable, proposal.error().message);
-  if (const Status window = check_window(*proposal, now_ms); !window) {
-    return refuse(window.error());
-  }
-  if (const Status free = check_name_is_free(proposal->root, id); !free) {
-    return refuse(free.error());
-  }
-  const auto hellos = ceremony::check_hellos(*proposal, messages);
-  if (!hellos) return refuse_fault(*row, *proposal, hellos.error(), messages, now_ms);
-  return deal(std::move(*row), *proposal, *hellos, messages, now_ms);
-}
-
-Answered<Signed> Ceremonies::deals(const ceremony::Id& id, const std::vector<Signed>& messages,
-                                   std::uint64_t now_ms) {
-  Answered<Row> row = find(id);
-  if (!row) return tl::unexpected(std::move(row).error());
-  if (row->answer && !row->deals.empty()) {  // confirmed, or complained
-    if (are_same_bodies(row->deals, messages)) {
-      QUORATE_REACHED("ceremonies: deals came again");
-      return *row->answer;
+Status Ceremonies::read_roots() {
+  for (; !stale_.empty(); stale_.erase(stale_.begin())) {
+    QUORATE_TRY(const std::optional<store::RootRow> row, store_.roots().find(*stale_.begin()));
+    if (!row) continue;
+    QUORATE_TRY(HeldRoot root, read_held_root(store_, *row, identity_.public_key()));
+    const HeldRoot* before = held(row->name);
+    if (before != nullptr && (before->record != root.record || !root.share)) {
+      custody_.drop_nonces(row->root_id);
     }
-    return other_inputs("deals");
+    look_for_share_key(root);
+    roots_.insert_or_assign(row->name, std::move(root));
+    has_changed_ = true;
   }
-  if (row->state == CeremonyState::aborted) return ended(*row);
-  if (row->state != CeremonyState::dealt) {
-    return refuse(Code::message_differs, "this node has not dealt yet: the hellos come first");
-  }
-  const Result<Proposal> proposal = ceremony::decode_proposal(row->proposal);
-  if (!proposal) return refuse(Code::ledger_unavailable, proposal.error().message);
-  if (const Status window = check_window(*proposal, now_ms); !window) {
-    return refuse(window.error());
-  }
-  if (const Status free = check_name_is_free(proposal->root, id); !free) {
-    return refuse(free.error());
-  }
-  const auto hellos = ceremony::check_hellos(*proposal, row->hellos);
-  if (!hellos) return refuse(Code::ledger_unavailable, hellos.error().error.message);
-  const auto checked = ceremony::check_deals(*proposal, hellos->hash, messages);
-  if (!checked) return refuse_fault(*row, *proposal, checked.error(), messages, now_ms);
-  return conclude(std::move(*row), *proposal, *checked, messages, now_ms);
+  return Done{};
 }
 
-Answered<ceremony::Certificate> Ceremonies::fetch(const ceremony::Id& id) {
-  Answered<Row> row = find(id);
-  if (!row) return tl::unexpected(std::move(row).error());
+void Ceremonies::look_for_share_key(HeldRoot& root) {
+  const Result<bool> is_there = root.share ? custody_.has_key(root.share_ref().key) : true;
+  if (is_there.value_or(false)) {
+    unverified_.erase(root.record.root);
+  } else {
+    unverified_.insert(root.record.root);
+  }
+  if (!is_there || !root.share || *is_there == (root.state == HeldRoot::State::active)) return;
+  root.state = *is_there ? HeldRoot::State::active : HeldRoot::State::rolled_back;
+  root.life.refuses_before = *is_there ? 0 : started_s_;
+  has_changed_ = true;
+  if (const Status share = root.check_share(); !share) {
+    QUORATE_REACHED("ceremonies: rolled back");
+    alarms_.push_back(share.error().message);
+  }
+}
+
+Result<std::string> Ceremonies::state_of(const Row& row) {
+  if (row.state != CeremonyState::confirmed) return std::string(name(row.state));
+  if (!row.candidate && held(row.root) != nullptr) return "superseded";
+  QUORATE_TRY(const bool is_spoiled, store_.marks().has(store::Mark::spoiled, row.id));
+  return is_spoiled ? "spoiled" : "confirmed";
+}
+
+Ceremonies::Reply Ceremonies::on(const ceremony::ask::Fetch& ask) {
+  QUORATE_TRY(std::optional<store::WaitingRow> waiting, store_.consents().waiting(ask.ceremony));
+  if (waiting) {
+    QUORATE_TRY(std::vector<Bytes> administrators, store_.consents().administrators(waiting->id));
+    return ceremony::Certificate{std::move(waiting->body), {}, {}, {}, std::move(administrators)};
+  }
+  QUORATE_TRY(std::optional<Row> row, store_.ceremonies().certified(ask.ceremony));
+  if (!row) {
+    QUORATE_TRY(row, find(ask.ceremony));
+  }
   ceremony::Certificate known{std::move(row->proposal), std::move(row->hellos),
                               std::move(row->deals), std::move(row->confirms)};
+  QUORATE_TRY(known.administrators, store_.consents().administrators(row->id));
   // Before all hellos are known here, at least the own one is.
-  if (known.hellos.empty()) known.hellos = {row->hello};
+  if (known.hellos.empty() && row->hello) known.hellos = {*row->hello};
   if (known.deals.empty() && row->deal) known.deals = {*row->deal};
   if (known.confirms.empty() && row->answer && row->state == CeremonyState::confirmed) {
     known.confirms = {*row->answer};
@@ -133,53 +106,50 @@ Answered<ceremony::Certificate> Ceremonies::fetch(const ceremony::Id& id) {
 }
 
 Answered<Ceremonies::Row> Ceremonies::find(const ceremony::Id& id) {
-  Result<std::optional<Row>> row = store_.ceremonies().find(id);
-  if (!row) return refuse(row.error());
-  if (!*row) return refuse(Code::ceremony_unknown, "this node knows no ceremony of this id");
-  return std::move(**row);
+  QUORATE_TRY(std::optional<Row> row, store_.ceremonies().find(id));
+  if (!row) return refuse(Code::ceremony_unknown, "this node knows no ceremony of this id");
+  return *std::move(row);
 }
 
-Answered<ceremony::Member> Ceremonies::self(const Proposal& proposal) const {
-  const ceremony::Member* member = proposal.target.find(identity_.public_key());
-  if (member == nullptr) {
-    return refuse(Code::not_a_member, "this node is not among the members of the proposal");
-  }
-  return *member;
+const HeldRoot* Ceremonies::held(const std::string& root) const {
+  const auto found = roots_.find(root);
+  return found == roots_.end() ? nullptr : &found->second;
 }
 
-Status Ceremonies::check_window(const Proposal& proposal, std::uint64_t now_ms) const {
-  QUORATE_TRY(const std::uint64_t now, journal_.judging_time_ms(now_ms));
-  if (now / 1000 < proposal.not_before || now / 1000 >= proposal.not_after) {
-    return fail(Code::outside_window,
-                "the proposal is good from " + std::to_string(proposal.not_before) + " until " +
-                    std::to_string(proposal.not_after) + " (unix seconds); here it is " +
-                    std::to_string(now / 1000));
-  }
-  return Done{};
+Result<std::uint64_t> Ceremonies::judging_time_s() const {
+  QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now_ms_));
+  return time_ms / 1000;
 }
 
-Status Ceremonies::check_name_is_free(const std::string& root, const ceremony::Id& id) {
-  QUORATE_TRY(const std::optional<store::RootRow> active, store_.roots().find(root));
-  if (active) return fail(Code::root_exists, "this node has a root called " + root + " already");
-  QUORATE_TRY(const std::vector<Row> confirmed,
-              store_.ceremonies().of_state(CeremonyState::confirmed));
-  for (const Row& row : confirmed) {
-    if (row.root == root && row.id != id) {
-      return fail(Code::root_exists, "another ceremony for a root called " + root +
-                                         " is confirmed here and waits for its certificate;"
-                                         " until it comes the name stays taken");
-    }
+Status Ceremonies::check_window(const Proposal& proposal) const {
+  QUORATE_TRY(const std::uint64_t now_s, judging_time_s());
+  if (now_s < proposal.not_before || now_s >= proposal.not_after) {
+    return fail(Code::outside_window, "the proposal is good from " +
+                                          std::to_string(proposal.not_before) + " until " +
+                                          std::to_string(proposal.not_after) +
+                                          " (unix seconds); here it is " + std::to_string(now_s));
   }
   return Done{};
 }
 
-Status Ceremonies::write(const Row& row, const std::vector<record::Ceremony>& events,
-                         std::uint64_t now_ms) {
+Signed Ceremonies::sign(std::string_view label, Bytes body) const {
+  const ed25519::Signature signature = layout::sign(identity_, label, body);
+  return {std::move(body), signature};
+}
+
+Status Ceremonies::durably(const std::function<Status()>& writes) {
   QUORATE_TRY(store::Transaction transaction, store_.begin());
-  QUORATE_CHECK(store_.ceremonies().put(row));
-  for (const record::Ceremony& event : events) QUORATE_CHECK(journal_.ceremony(event, now_ms));
+  QUORATE_CHECK(keys_.unmark_destroyed());
+  QUORATE_CHECK(writes());
   QUORATE_CHECK(journal_.seal());
-  return transaction.commit();
+  QUORATE_CHECK(transaction.commit());
+  keys_.destroy_marked();
+  return Done{};
+}
+
+Status Ceremonies::write_event(const ceremony::Id& id, record::CeremonyEvent event,
+                               std::uint64_t epoch, ByteView body) {
+  return journal_.ceremony({id, event, epoch, layout::sha256({body})}, now_ms_);
 }
 
 }  // namespace quorate::node

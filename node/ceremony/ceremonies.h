@@ -1,115 +1,174 @@
 // One node's part in the ceremonies of all its roots: docs/protocol.md, "Ceremonies".
 //
 //   open(proposal) -> hello     hellos -> deal     deals -> confirm, or a complaint
-//   certificate -> active
+//   certificate -> active, or removed
 //
-//   hello_sent -> dealt -> confirmed -> active
-//        \____________\____ aborted         (nothing but a certificate leads out of confirmed)
+//   (waiting) -> hello_sent -> dealt -> confirmed -> active
+//                     \____________\____ aborted
+//
+// Who only deals sends no hello and confirms nothing; who only receives skips `dealt`.
 //
 // Every message is durable before it is first sent, and a repeat gets the same bytes; a repeat with
-// other inputs is refused. A node signs at most one hello, one deal, and one of confirm, complaint
-// and abort in a ceremony. Silence is never blame.
+// other inputs is refused. A node signs at most one hello, one deal, and one of confirm and abort in
+// a ceremony. Silence is never blame. A share is destroyed only on the certificate of a newer epoch,
+// or by a retirement.
 //
 // Inputs are decoded, time comes as an argument, disk and token are what the constructor was given.
 
 #pragma once
 
+#include <functional>
 #include <map>
-#include <optional>
+#include <set>
 #include <string>
+#include <variant>
 #include <vector>
 
-#include "crypto/base/entropy.h"
 #include "crypto/ed25519/signing_key.h"
-#include "node/config/config.h"
-#include "node/custody/custody.h"
+#include "node/ceremony/consent.h"
+#include "node/ceremony/held_root.h"
+#include "node/ceremony/token_keys.h"
 #include "node/journal/journal.h"
 #include "node/refusal/refusal.h"
-#include "node/store/store.h"
-#include "proto/ceremony/certificate.h"
-#include "proto/ceremony/proposal.h"
+#include "proto/ceremony/ask.h"
 
 namespace quorate::node {
 
 using layout::Signed;
 
+// A message of this node, what it has of a ceremony, or a state.
+using CeremonyAnswer = std::variant<Signed, ceremony::Certificate, std::string>;
+
 class Ceremonies {
  public:
+  // Those that wait for the operator count as open.
   static constexpr std::size_t most_open_of_a_root = 4;
   static constexpr std::size_t most_open = 32;
 
   // Everything outlives the object.
   Ceremonies(const config::NodeConfig& config, const ed25519::SigningKey& identity,
-             store::Store& store, custody::Custody& custody, Journal& journal)
-      : config_(config), identity_(identity), store_(store), custody_(custody), journal_(journal) {}
+             store::Store& store, custody::Custody& custody, Journal& journal,
+             trust::HeldTrust& held_trust)
+      : config_(config),
+        identity_(identity),
+        store_(store),
+        custody_(custody),
+        journal_(journal),
+        consent_(config, held_trust),
+        keys_(store, custody) {}
 
-  [[nodiscard]] Answered<Signed> open(ByteView proposal, const std::vector<Bytes>& administrators,
-                                      std::uint64_t now_ms);
-  [[nodiscard]] Answered<Signed> hellos(const ceremony::Id& id, const std::vector<Signed>& messages,
-                                        std::uint64_t now_ms);
-  // The confirm; or a complaint against the first dealer whose share does not fit.
-  [[nodiscard]] Answered<Signed> deals(const ceremony::Id& id, const std::vector<Signed>& messages,
-                                       std::uint64_t now_ms);
-  [[nodiscard]] Answered<std::string> activate(const ceremony::Certificate& certificate,
-                                               std::uint64_t now_ms);
-  // SSHSIG of an administrator or the own operator over the ceremony's id. Answers with the abort.
-  [[nodiscard]] Answered<Signed> reject(const ceremony::Id& id, ByteView signature,
-                                        std::uint64_t now_ms);
-  // What the node has: the messages it knows, as far as it knows them.
-  [[nodiscard]] Answered<ceremony::Certificate> fetch(const ceremony::Id& id);
-  // A complaint with the deal it is about, or two messages of one member. Answers with the abort.
-  [[nodiscard]] Answered<Signed> evidence(const ceremony::Id& id,
-                                          const std::vector<Signed>& messages,
-                                          std::uint64_t now_ms);
+  // Once, first: reads the roots. Fails with `io`.
+  [[nodiscard]] Status start(std::uint64_t now_ms);
 
-  // Ends what was not confirmed in its time. Cheap; to be called before every step and at start.
-  [[nodiscard]] Status expire(std::uint64_t now_ms);
-  // At start: destroys the token keys that ended ceremonies left behind. A token that is away is
-  // no failure: the keys are destroyed at a later start.
-  [[nodiscard]] Status clean_up();
+  // One step: proto/ceremony/ask.h says what each is answered with.
+  [[nodiscard]] Answered<CeremonyAnswer> answer(const ceremony::Ask& ask, std::uint64_t now_ms);
+
+  // After the start, and now and then: ends what was not confirmed in its time, and does what a token
+  // that was away has left undone.
+  [[nodiscard]] Status tidy(std::uint64_t now_ms);
+
+  // Before each use of roots(), which are what the store holds only if this succeeds: a commit that
+  // fails with the disk may stand. Retires the roots whose time has come. Cheap.
+  [[nodiscard]] Status update_roots(std::uint64_t now_ms);
+  const std::map<std::string, HeldRoot>& roots() const { return roots_; }
+  // Whether roots() are others than at the last call.
+  bool take_change() { return std::exchange(has_changed_, false); }
+
+  // Its state's name; of one that is confirmed and leads nowhere `spoiled` or `superseded`.
+  [[nodiscard]] Result<std::string> state_of(const store::CeremonyRow& row);
+  // Of ended epochs and ceremonies, in a token that did not destroy them.
+  bool are_keys_left() const { return keys_.are_keys_left(); }
+  // What an operator should hear of, since the last call.
+  std::vector<std::string> take_alarms() { return std::exchange(alarms_, {}); }
 
  private:
   using Row = store::CeremonyRow;
+  using Proposal = ceremony::Proposal;
+  using Record = ceremony::EpochRecord;
+  using Reply = Answered<CeremonyAnswer>;
+  using Consents = std::vector<store::Consent>;
 
-  [[nodiscard]] Answered<Row> find(const ceremony::Id& id);
-  [[nodiscard]] Answered<ceremony::Member> self(const ceremony::Proposal& proposal) const;
-  [[nodiscard]] Status check_name_is_free(const std::string& root, const ceremony::Id& id);
-  [[nodiscard]] Status check_window(const ceremony::Proposal& proposal, std::uint64_t now_ms) const;
-  [[nodiscard]] Answered<Row> begin(const ceremony::Proposal& proposal, ByteView bytes,
-                                    std::uint64_t now_ms);
-  [[nodiscard]] Answered<Signed> deal(Row row, const ceremony::Proposal& proposal,
-                                      const ceremony::Hellos& hellos,
-                                      const std::vector<Signed>& messages, std::uint64_t now_ms);
-  [[nodiscard]] Answered<Signed> conclude(Row row, const ceremony::Proposal& proposal,
-                                          const ceremony::Deals& deals,
-                                          const std::vector<Signed>& messages,
-                                          std::uint64_t now_ms);
-  [[nodiscard]] Answered<Signed> confirm(Row row, const ceremony::EpochRecord& record,
-                                         const ceremony::Member& member,
-                                         const custody::Candidate& candidate, std::uint64_t now_ms);
-  [[nodiscard]] Answered<Signed> complain(Row row, const ceremony::Member& member,
-                                          const custody::Accusation& accusation,
-                                          const Signed& accused_deal, std::uint64_t now_ms);
-  [[nodiscard]] Answered<Signed> abort(Row row, ceremony::AbortReason reason, std::uint64_t now_ms);
-  [[nodiscard]] Status write_abort(Row& row, ceremony::AbortReason reason, std::uint64_t now_ms);
-  // What to answer when a message of the relay's list can't be used.
-  [[nodiscard]] tl::unexpected<Refusal> refuse_fault(const Row& row,
-                                                     const ceremony::Proposal& proposal,
-                                                     const ceremony::Fault& fault,
-                                                     const std::vector<Signed>& messages,
-                                                     std::uint64_t now_ms);
-  [[nodiscard]] Status activate_row(Row row, const ceremony::EpochRecord& record,
-                                    std::uint64_t now_ms);
-  // One transaction: the row as it is now, and the record of what happened.
-  [[nodiscard]] Status write(const Row& row, const std::vector<record::Ceremony>& events,
-                             std::uint64_t now_ms);
-  void destroy_keys(const Row& row);
+  // ceremonies.cpp
+  Reply on(const ceremony::ask::Fetch& ask);
+  Answered<Row> find(const ceremony::Id& id);
+  const HeldRoot* held(const std::string& root) const;
+  Status read_roots();
+  void look_for_share_key(HeldRoot& root);
+  Result<std::uint64_t> judging_time_s() const;
+  Status check_window(const Proposal& proposal) const;
+  Signed sign(std::string_view label, Bytes body) const;
+  // One transaction; after it the keys that it has marked are destroyed. Whatever is called write_…
+  // below belongs into one.
+  Status durably(const std::function<Status()>& writes);
+  // The record holds the SHA-256 of `body`.
+  Status write_event(const ceremony::Id& id, record::CeremonyEvent event, std::uint64_t epoch,
+                     ByteView body);
+
+  // opening.cpp
+  Reply on(const ceremony::ask::Open& ask);
+  Status check_fits(const Proposal& proposal);
+  Result<store::Ceremonies::Open> count_open(const std::string& root, const ceremony::Id& but);
+  Status check_room(const std::string& root, const ceremony::Id& id);
+  Status check_timed(const Proposal& proposal);
+  // Adds the operator's to the administrators'; without it the body is kept for him.
+  Status add_operator(const store::WaitingRow& waiting, ByteView word, Consents& consents);
+  Status write_consents(const ceremony::Id& id, std::uint64_t epoch, const Consents& consents);
+  Status write_end_of_timed(const std::string& root);
+  Reply begin(const Proposal& proposal, const Consents& consents);
+
+  // dealing.cpp
+  struct Received;
+  Reply on(const ceremony::ask::Hellos& ask);
+  Reply on(const ceremony::ask::Check& ask);
+  Reply on(const ceremony::ask::Deals& ask);
+  Answered<ceremony::Hellos> hear(const Row& row, const Proposal& proposal,
+                                  const std::vector<Signed>& hellos);
+  Answered<Received> receive(const Row& row, const std::vector<Signed>& messages);
+  Reply confirm(Row row, const Received& received, const custody::Candidate& candidate);
+  Reply complain(Row row, const Received& received, const custody::Accusation& accusation);
+
+  // activation.cpp
+  struct Certified;
+  Reply on(const ceremony::ask::Activate& ask);
+  Status check_is_for_own_root(const Certified& certified);
+  Result<std::vector<ceremony::Side>> who_may_evict(const Certified& certified);
+  Reply activate_member(const Certified& certified, Row row);
+  Reply give_share_up(const Certified& certified, Row row);
+  Status write_epoch(const Certified& certified, const Record& record, Row row);
+  // Gives up all shares of the root that are not newer than `kept`, and ends the ceremonies that do
+  // not begin from it. Null: nothing is kept.
+  Status write_end_of_older(const std::string& root, const Record* kept);
+  Status write_end_of_forgotten(const std::string& root, const Record* kept);
+  Status write_share_given_up(Row& row);
+
+  // ending.cpp
+  Reply on(const ceremony::ask::Reject& ask);
+  Reply on(const ceremony::ask::Evidence& ask);
+  tl::unexpected<Refusal> ended(const Row& row) const;
+  Reply abort(Row row, ceremony::AbortReason reason);
+  Status write_abort(Row& row, ceremony::AbortReason reason);
+  Status write_ended(Row& row, const Proposal& proposal);
+  Status expire();
+
+  // retiring.cpp
+  Reply on(const ceremony::ask::Retire& ask);
+  Status retire(const HeldRoot& root, const ceremony::TakenRetirement& taken);
 
   const config::NodeConfig& config_;
   const ed25519::SigningKey& identity_;
   store::Store& store_;
   custody::Custody& custody_;
   Journal& journal_;
+  ConsentCheck consent_;
+  TokenKeys keys_;
+
+  std::uint64_t started_s_ = 0;
+  std::uint64_t now_ms_ = 0;  // the clock's, of the call under way
+  std::map<std::string, HeldRoot> roots_;
+  std::set<std::string> stale_;       // roots that the store may hold otherwise
+  std::set<std::string> unverified_;  // roots whose share key the token has not shown yet
+  bool has_changed_ = false;
+  std::vector<std::string> alarms_;
   std::map<ceremony::Id, store::SealedShare> unwritten_;  // planted: unstored_share
 };
 

@@ -1,6 +1,8 @@
 #include <algorithm>
 
 #include "node/codec/codec.h"
+#include "proto/ceremony/limits.h"
+#include "proto/wire/ceremony.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
 
@@ -30,7 +32,6 @@ Result<ByteArray<32>> id(const std::string& field, std::string_view what) {
 // members, a member sends at most one message of a step, and evidence is a handful of them.
 constexpr int most_commitments = 64;
 constexpr int most_messages = 128;
-constexpr int most_administrators = 16;
 constexpr int most_published = 16;
 constexpr int most_hashes = 64;
 
@@ -54,23 +55,18 @@ Result<CeremonyAsk> decode_messages(const v1::Messages& message) {
   return CeremonyAsk(Step{ceremony, std::move(messages)});
 }
 
+template <typename Step>
 Result<CeremonyAsk> decode_open(const v1::Open& message) {
-  if (!message.operator_().empty()) {
-    return fail(Code::malformed, "a ceremony of kind create takes no operator's signature");
+  if (message.operator_().size() > ceremony::largest_sshsig) {
+    return fail(Code::too_large, "an operator's signature has at most 8 KiB");
   }
-  QUORATE_CHECK(check_count(message.administrators_size(), most_administrators, "signatures"));
+  QUORATE_TRY(auto administrators, wire::decode_administrators(message.administrators()));
   return CeremonyAsk(
-      ceremony::ask::Open{bytes(message.proposal()), list(message.administrators())});
+      Step{bytes(message.proposal()), std::move(administrators), bytes(message.operator_())});
 }
 
 Result<CeremonyAsk> decode_activate(const v1::Activate& message) {
-  for (const int count : {message.hellos_size(), message.deals_size(), message.confirms_size()}) {
-    QUORATE_CHECK(check_count(count, most_messages, "messages"));
-  }
-  ceremony::Certificate certificate{bytes(message.proposal()), {}, {}, {}};
-  QUORATE_TRY(certificate.hellos, wire::decode(message.hellos()));
-  QUORATE_TRY(certificate.deals, wire::decode(message.deals()));
-  QUORATE_TRY(certificate.confirms, wire::decode(message.confirms()));
+  QUORATE_TRY(ceremony::Certificate certificate, wire::decode(message));
   return CeremonyAsk(ceremony::ask::Activate{std::move(certificate)});
 }
 
@@ -81,7 +77,9 @@ Result<CeremonyAsk> decode_reject(const v1::Reject& message) {
 
 Result<CeremonyAsk> decode_ceremony(const v1::CeremonyAsk& message) {
   switch (message.step_case()) {
-    case v1::CeremonyAsk::kOpen: return decode_open(message.open());
+    case v1::CeremonyAsk::kOpen: return decode_open<ceremony::ask::Open>(message.open());
+    case v1::CeremonyAsk::kRetire: return decode_open<ceremony::ask::Retire>(message.retire());
+    case v1::CeremonyAsk::kCheck: return decode_messages<ceremony::ask::Check>(message.check());
     case v1::CeremonyAsk::kHellos: return decode_messages<ceremony::ask::Hellos>(message.hellos());
     case v1::CeremonyAsk::kDeals: return decode_messages<ceremony::ask::Deals>(message.deals());
     case v1::CeremonyAsk::kActivate: return decode_activate(message.activate());

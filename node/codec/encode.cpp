@@ -1,4 +1,5 @@
 #include "node/codec/codec.h"
+#include "proto/wire/ceremony.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
 
@@ -47,6 +48,7 @@ void put(v1::Answer& answer, const Description& description) {
   message.set_version(description.version);
   for (const RootLine& root : description.roots) {
     v1::Root& line = *message.add_roots();
+    line = wire::message_of(root.life);
     line.set_record(wire::field(root.record));
     line.set_state(root.state);
   }
@@ -60,6 +62,9 @@ void put(v1::Answer& answer, const Description& description) {
     line.set_proposal(wire::field(ceremony.proposal));
     line.set_state(ceremony.state);
   }
+  message.set_refresh_every_s(description.refresh_every_s);
+  for (const auto& waiting : description.waiting)
+    *message.add_waiting() = wire::message_of(waiting);
   if (description.access) put(*message.mutable_access(), *description.access);
 }
 
@@ -79,11 +84,7 @@ void put(v1::Answer& answer, const CeremonyAnswer& result) {
   if (const auto* said = std::get_if<Signed>(&result)) {
     *message.mutable_message() = wire::message_of(*said);
   } else if (const auto* known = std::get_if<ceremony::Certificate>(&result)) {
-    v1::Activate& parts = *message.mutable_known();
-    parts.set_proposal(wire::field(known->proposal));
-    put(*parts.mutable_hellos(), known->hellos);
-    put(*parts.mutable_deals(), known->deals);
-    put(*parts.mutable_confirms(), known->confirms);
+    *message.mutable_known() = wire::message_of(*known);
   } else {
     message.set_state(std::get<std::string>(result));
   }

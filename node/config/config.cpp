@@ -185,6 +185,8 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file) {
   config.listen_port = listen.port;
   QUORATE_TRY(const std::int64_t needed, section.integer("administrators_needed", 1, 16));
   config.administrators_needed = static_cast<std::size_t>(needed);
+  QUORATE_TRY(config.refresh_every_s, section.duration_s_or("refresh_every", 0));
+  QUORATE_TRY(config.retire_wait_s, section.duration_s_or("retire_wait", config.retire_wait_s));
   QUORATE_CHECK(read_custody(section, config.custody));
   QUORATE_CHECK(read_memory(section, config));
   QUORATE_TRY(const std::optional<WebSettings> web, read_web(section));
@@ -240,6 +242,7 @@ Result<std::string> initial_text(const InitialConfig& initial) {
       quoted(initial.listen) +
       "\n"
       "administrators_needed = 1      # how many persons must sign the proposal of a ceremony\n"
+      "# refresh_every = \"7d\"         # shares of that age may be refreshed without them\n"
       "\n" +
       custody +
       "\n"
@@ -254,7 +257,8 @@ Result<std::string> initial_text(const InitialConfig& initial) {
       "# [[person]]\n"
       "# name = \"alice\"\n"
       "# keys = [\"ssh-ed25519 AAAA...\"]\n"
-      "# roles = [\"administrator\"]    # or \"operator\"\n";
+      "# roles = [\"administrator\"]    # and \"operator\": accepts reshares and imports for this "
+      "node\n";
   QUORATE_TRY(const NodeConfig parsed, parse(text, "the new node.toml"));
   (void)parsed;  // only that it is accepted
   return text;

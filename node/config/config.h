@@ -44,6 +44,8 @@ struct NodeConfig {
   std::string listen_host;
   std::uint16_t listen_port = 0;
   std::size_t administrators_needed = 1;
+  std::uint64_t refresh_every_s = 0;  // shares of that age are refreshed without them; 0: never
+  std::uint64_t retire_wait_s = 7ULL * 24 * 3600;  // from a retirement to the share's end, at least
   CustodySettings custody;
   bool requires_memory_lock = false;  // [memory] require_lock: not to start without locked memory
   std::vector<Client> clients;

@@ -32,8 +32,10 @@
 #include "node/ledger/cosigner.h"
 #include "node/ledger/ledger.h"
 #include "node/policy/policy.h"
+#include "node/store/seen_clients.h"
 #include "node/store/store.h"
 #include "node/trust/held_trust.h"
+#include "proto/layout/protocol.h"
 #include "proto/oidc/providers.h"
 #include "proto/oidc/verifier.h"
 
@@ -72,6 +74,7 @@ struct PolicyFiles {
 struct Asked {
   ed25519::Point client;
   Ask ask;
+  layout::Protocol protocol = layout::Protocol::v2;  // of its channel
 };
 
 // Whether the operator vouches for a clock that is behind the last record.
@@ -91,7 +94,8 @@ class Core {
   ledger::Ledger& ledger() { return *ledger_; }
 
   // One answer for each ask, in their order. Nothing in an answer's place: a provider's keys are
-  // being fetched; ask again once fetched() was told what came of it.
+  // being fetched; ask again once fetched() was told what came of it. Without any ask it does what
+  // time alone brings: ceremonies expire, roots retire.
   std::vector<std::optional<Answer>> handle(std::span<const Asked> asks, const Now& now);
 
   // Which providers' keys are to be fetched, over the node's own connections; and what came of it.
@@ -111,13 +115,9 @@ class Core {
   [[nodiscard]] Status stop(const Now& now);
 
  private:
-  // A root that this node is a member of, ready to sign.
-  struct Root {
-    ceremony::EpochRecord record;
+  struct Root : HeldRoot {
     frost::Quorum quorum;
-    frost::VerificationShares shares;
-    frost::Identifier holder;
-    std::optional<store::SealedShare> share;
+    std::map<std::pair<store::SeenClient::Why, ByteArray<32>>, store::SeenClient> seen{};
   };
   struct Judged;  // judge.h
   struct Entry;
@@ -127,7 +127,7 @@ class Core {
 
   Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::HeldTrust held_trust,
        std::uint64_t latest_ms);
-  [[nodiscard]] Status load_roots();
+
   [[nodiscard]] Status take_policy(Result<PolicyFiles> files, const Now& now);
   [[nodiscard]] Status record_people(const std::string& before, const std::string& now_json,
                                      const Now& now);
@@ -142,9 +142,15 @@ class Core {
   Answer answer(const ed25519::Point& client, const Cosign& ask, const Now& now);
   Answer answer(const ed25519::Point& client, const Held& ask, const Now& now);
 
+  // roots.cpp
+  [[nodiscard]] Status load_roots(const Now& now);
+  void note_client(const Asked& asked, const Now& now);
+  std::uint64_t time_s(const Now& now) const;
+  RootLine line_of(const Root& root, std::uint64_t now_s) const;
   // The root that signs in this epoch; or why not.
-  [[nodiscard]] Answered<const Root*> find_root(const RootId& id, std::uint64_t epoch) const;
-  [[nodiscard]] custody::ShareRef share_of(const Root& root) const;
+  [[nodiscard]] Answered<const Root*> find_root(const RootId& id, std::uint64_t epoch,
+                                                const Now& now) const;
+
   [[nodiscard]] std::optional<Commitments> fresh_commitments(const Root& root,
                                                              const ed25519::Point& client,
                                                              const Now& now);
@@ -194,8 +200,8 @@ class Core {
   std::unique_ptr<ledger::Ledger> ledger_;
   ledger::Cosigner cosigner_;
   Journal journal_;
-  Ceremonies ceremonies_;
   trust::HeldTrust held_trust_;
+  Ceremonies ceremonies_;
   policy::Policy policy_ = policy::Policy::none();
   std::vector<oidc::Issuer> issuers_;
   std::map<std::string, std::string> pinned_keys_;
@@ -209,6 +215,8 @@ class Core {
   Attempts pairs_;              // that it asked for, per client
   Attempts strangers_;          // requests that showed nobody's evidence, per client
   Attempts publishes_;          // per client
+  Attempts fetches_;            // per client
+  Attempts certificates_;       // that were refused, per client
   Attempts unapproved_;         // refusals and pendings, per person
   Attempts all_refusals_;
   Attempts approvals_;  // per person: what would grow the disk without end

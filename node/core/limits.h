@@ -19,8 +19,11 @@ inline constexpr std::size_t commits_a_second = 200;
 // Twice what a client can ever hold here. Each takes two multiplications of this node's one thread.
 inline constexpr std::size_t pairs_a_second = 2048;
 inline constexpr std::size_t publishes_a_minute = 30;
+// Where it has not the role `operator`. An auditor fetches every epoch of a root once.
+inline constexpr std::size_t fetches_a_minute = 3000;
+inline constexpr std::size_t refused_certificates_a_minute = 30;
 inline constexpr std::size_t strangers_a_minute = 120;  // evidence that is nobody's
-inline constexpr std::uint32_t minute_wait_s = 60;      // beyond either of the two
+inline constexpr std::uint32_t minute_wait_s = 60;      // beyond any of those
 
 // Of a person. Far above what people and build farms ask, and far below what would fill a disk
 // overnight.

@@ -12,11 +12,13 @@
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
 #include "crypto/frost/package.h"
+#include "node/ceremony/ceremonies.h"
 #include "node/policy/policy.h"
 #include "node/refusal/refusal.h"
 #include "node/trust/held_trust.h"
 #include "proto/ceremony/ask.h"
 #include "proto/ceremony/certificate.h"
+#include "proto/ceremony/root_life.h"
 
 namespace quorate::node {
 
@@ -78,7 +80,8 @@ using Ask = std::variant<Describe, Commit, SignAsk, CeremonyAsk, History, Publis
 
 struct RootLine {
   Bytes record;
-  std::string state;  // active; or share_missing, or why the share does not open
+  std::string state;  // a HeldRoot::State; or retiring, or why the share does not open
+  ceremony::RootLife life{};
 };
 struct CeremonyLine {
   Bytes proposal;
@@ -103,6 +106,8 @@ struct Description {
   std::string checkpoint;      // the ledger's newest, a signed note
   std::vector<CeremonyLine> ceremonies;
   std::optional<AccessTerms> access{};  // none: no profile is for access statements
+  std::uint64_t refresh_every_s = 0;
+  std::vector<ceremony::Waiting> waiting{};
 };
 
 struct Commitments {
@@ -124,8 +129,6 @@ struct Refused {
   Bytes verdict{};       // signed verdict, where one was written
   std::optional<Commitments> fresh{};
 };
-
-using CeremonyAnswer = std::variant<layout::Signed, ceremony::Certificate, std::string>;
 
 struct VeiledText {
   ByteArray<16> salt;

@@ -29,7 +29,7 @@ std::string as_reason(std::string message) {
 
 const frost::Commitment& Core::Entry::own() const {
   for (const frost::Commitment& commitment : *ask.commitments) {
-    if (commitment.signer == root.holder) return commitment;
+    if (commitment.signer == root.share->holder) return commitment;
   }
   QUORATE_INVARIANT(false);
 }
@@ -42,7 +42,7 @@ Status Core::check_session(const Root& root, const Point& client, const SignAsk&
   // Exactly t, ascending, members only: before the pool or anything costly is touched.
   const auto package = frost::Package::make(root.quorum, {}, *ask.commitments);
   if (!package) return fail(Code::commitments_malformed, package.error().message);
-  const frost::Commitment* own = package->find(root.holder);
+  const frost::Commitment* own = package->find(root.share->holder);
   if (own == nullptr) {
     return fail(Code::commitments_malformed, "this session is not for this node");
   }
@@ -58,7 +58,7 @@ Status Core::check_session(const Root& root, const Point& client, const SignAsk&
 
 void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, const SignAsk& ask,
                          const Now& now, Slots& slots) {
-  const Answered<const Root*> found = find_root(ask.root, ask.epoch);
+  const Answered<const Root*> found = find_root(ask.root, ask.epoch, now);
   if (!found) {
     slots[place] = refused(found.error());
     return;
@@ -203,7 +203,7 @@ Answered<PartialAnswer> Core::sign_partial(const Entry& entry, const Now& now) {
       frost::Package::make(root.quorum, entry.judged.to_be_signed, *entry.ask.commitments);
   if (!package) return refuse(Code::commitments_malformed, package.error().message);
   const Result<frost::Partial> partial =
-      parts_.custody.frost_partial(share_of(root), entry.client.bytes(), *package, now.clocks);
+      parts_.custody.frost_partial(root.share_ref(), entry.client.bytes(), *package, now.clocks);
   if (!partial) return refuse(partial.error());
 
   const Bytes body = signing::encode({signing::session(root.record.root_id(), *package), *partial});

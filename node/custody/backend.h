@@ -98,6 +98,7 @@ class Backend : public DataKeyWrapper {
   [[nodiscard]] virtual Status create_key(const KeyId& key, Entropy& entropy) = 0;
   // Does nothing when there is no such key. When it returns well, the key is gone for good.
   [[nodiscard]] virtual Status destroy_key(const KeyId& key) = 0;
+  // Where one key seals everything, every key is there.
   [[nodiscard]] virtual Result<bool> has_key(const KeyId& key) = 0;
 
   // The node's own key, made at `init`: for the identity key, the cosigner key and the canary.

@@ -34,27 +34,45 @@ Result<std::map<Identifier, dkg::ReceiveKey>> read_receive_keys(GuardedMemory se
 
 Status check_same_dealers(const CombineOrder& order,
                           const std::map<Identifier, dkg::ReceiveKey>& keys) {
-  const auto same_dealer = [](const auto& a, const auto& b) { return a.first == b.first; };
-  if (order.deals.empty() ||
-      !std::equal(order.deals.begin(), order.deals.end(), keys.begin(), keys.end(), same_dealer)) {
+  const auto has_key = [&](const auto& deal) { return keys.contains(deal.first); };
+  if (order.deals.empty() || !std::all_of(order.deals.begin(), order.deals.end(), has_key) ||
+      (order.deals.size() != keys.size() && order.sharing != dkg::Sharing::reshare)) {
     return fail(Code::wrong_participants, "the deals are not those of the ceremony's dealers");
   }
   const std::size_t threshold = order.deals.begin()->second.commitments.size();
   for (const auto& [dealer, deal] : order.deals) {
     if (QUORATE_PLANTED(unchecked_threshold)) break;
-    if (deal.commitments.size() != threshold || threshold < 2) {
+    if (deal.commitments.size() != threshold ||
+        threshold < dkg::commitments_of_a_deal(order.sharing, 2)) {
       return fail(Code::wrong_participants, "the dealers committed to different thresholds");
     }
   }
   return Done{};
 }
 
-// The share that `deal` has for this receiver, or why it is no share.
-Result<SecretScalar> open_deal(const ReceivedDeal& deal, Identifier receiver,
-                               const dkg::ReceiveKey& key) {
-  QUORATE_TRY(SecretScalar share, dkg::open(deal.envelope, key));
-  QUORATE_CHECK(dkg::check_share(receiver, share, deal.commitments));
-  return share;
+struct DealtShares {
+  std::map<Identifier, SecretScalar> shares;
+  std::optional<Accusation> accusation;  // against the first dealer who gave none that fits
+};
+
+Result<DealtShares> open_deals(Backend& backend, const CombineOrder& order) {
+  QUORATE_TRY(GuardedMemory secrets,
+              open_blob(backend, receive_keys_place(order.ceremony), order.sealed_receive_keys));
+  QUORATE_TRY(const auto keys, read_receive_keys(std::move(secrets)));
+  QUORATE_CHECK(check_same_dealers(order, keys));
+  DealtShares dealt;
+  for (const auto& [dealer, deal] : order.deals) {
+    const dkg::ReceiveKey& key = keys.at(dealer);
+    Result<SecretScalar> share = dkg::open(deal.envelope, key);
+    if (!share || !dkg::check_dealt_share(order.sharing, order.holder, *share, deal.commitments)) {
+      // The only key that is ever revealed: with an honest dealer's a corrupt minority would learn a
+      // point too many.
+      dealt.accusation = Accusation{dealer, key.secret.expose()};
+      break;
+    }
+    dealt.shares.emplace(dealer, *std::move(share));
+  }
+  return dealt;
 }
 
 }  // namespace
@@ -101,39 +119,45 @@ Result<ReceiveKeys> Custody::receive_keys(const CeremonyId& ceremony,
 
 Result<Deal> Custody::frost_deal(const DealOrder& order) {
   QUORATE_CHECK(frost::check_sizes(order.threshold, order.receivers.size()));
-  const Polynomial polynomial = Polynomial::draw(order.threshold, entropy_);
-  Deal deal{polynomial.commitments(),
-            polynomial.prove(order.dealer, order.ceremony, SecretScalar::draw(entropy_)),
-            {}};
-  for (const auto& [receiver, key] : order.receivers) {
-    QUORATE_TRY(const dkg::Envelope envelope, dkg::seal(polynomial.at(receiver), key, entropy_));
-    deal.envelopes.emplace(receiver, envelope);
+  const auto draw = [&]() -> Result<Polynomial> {
+    if (order.sharing != dkg::Sharing::reshare) {
+      return Polynomial::draw(dkg::commitments_of_a_deal(order.sharing, order.threshold), entropy_);
+    }
+    QUORATE_INVARIANT(order.share.has_value());
+    QUORATE_TRY(frost::Share own, try_share(*order.share));
+    return Polynomial::draw(std::move(own.secret), order.threshold, entropy_);
+  };
+  QUORATE_TRY(const Polynomial polynomial, draw());
+  Deal deal{polynomial.commitments(), {}, {}};
+  if (order.sharing == dkg::Sharing::new_key) {
+    deal.proof = polynomial.prove(order.dealer, order.ceremony, SecretScalar::draw(entropy_));
   }
+  QUORATE_TRY(deal.envelopes,
+              dkg::seal_shares(order.sharing, polynomial, order.receivers, entropy_));
   return deal;
 }
 
-Result<std::variant<Candidate, Accusation>> Custody::frost_combine(const CombineOrder& order) {
-  QUORATE_TRY(GuardedMemory secrets,
-              open_blob(backend_, receive_keys_place(order.ceremony), order.sealed_receive_keys));
-  QUORATE_TRY(const auto keys, read_receive_keys(std::move(secrets)));
-  QUORATE_CHECK(check_same_dealers(order, keys));
+Result<std::optional<Accusation>> Custody::frost_check(const CombineOrder& order) {
+  QUORATE_TRY(const DealtShares dealt, open_deals(backend_, order));
+  return dealt.accusation;
+}
 
-  std::vector<SecretScalar> shares;
-  shares.reserve(order.deals.size());  // so that nothing secret is copied about by growing
-  std::vector<dkg::Commitments> commitments;
-  for (const auto& [dealer, deal] : order.deals) {
-    const dkg::ReceiveKey& key = keys.at(dealer);
-    Result<SecretScalar> share = open_deal(deal, order.holder, key);
-    // The only key that is ever revealed: with more than one of them a corrupt minority would
-    // learn a point too many.
-    if (!share) return Accusation{dealer, key.secret.expose()};
-    shares.push_back(*std::move(share));
-    commitments.push_back(deal.commitments);
+Result<std::variant<Candidate, Accusation>> Custody::frost_combine(const CombineOrder& order) {
+  QUORATE_TRY(const DealtShares dealt, open_deals(backend_, order));
+  if (dealt.accusation) return *dealt.accusation;
+
+  std::map<Identifier, dkg::Commitments> commitments;
+  for (const auto& [dealer, deal] : order.deals) commitments.emplace(dealer, deal.commitments);
+  const Identifier members[] = {order.holder};
+  QUORATE_TRY(const dkg::Outcome outcome,
+              dkg::combine(order.sharing, order.base, commitments, members));
+  SecretScalar sum = dkg::combine_shares(order.sharing, dealt.shares);
+  if (order.sharing == dkg::Sharing::refresh) {
+    QUORATE_INVARIANT(order.share.has_value());
+    QUORATE_TRY(const frost::Share before, try_share(*order.share));
+    sum = sum + before.secret;
   }
 
-  const Identifier members[] = {order.holder};
-  QUORATE_TRY(const dkg::Outcome outcome, dkg::combine(commitments, members));
-  const SecretScalar sum = dkg::sum(shares);
   Candidate candidate{key_of_ceremony(KeyKind::share, order.ceremony),
                       {},
                       outcome.commitments.front(),

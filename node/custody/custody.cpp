@@ -167,8 +167,9 @@ Result<Partial> Custody::frost_partial(const ShareRef& share, const PeerKey& pee
 }
 
 void Custody::drop_nonces(const RootId& root) {
-  const std::lock_guard lock(pool_mutex_);
+  const std::scoped_lock lock(pool_mutex_, troubles_mutex_);
   pool_.drop(root);
+  troubles_.erase(root);
 }
 
 ByteArray<16> Custody::nonce_boot_id() const {

@@ -31,6 +31,7 @@
 #include "crypto/base/result.h"
 #include "crypto/dkg/dealer.h"
 #include "crypto/dkg/envelope.h"
+#include "crypto/dkg/sharing.h"
 #include "crypto/ed25519/point.h"
 #include "crypto/frost/identifier.h"
 #include "crypto/frost/package.h"
@@ -66,11 +67,13 @@ struct DealOrder {
   frost::Identifier dealer;  // this node
   std::uint16_t threshold;
   std::map<frost::Identifier, dkg::ReceivePublicKey> receivers;  // each one's key for this dealer
+  dkg::Sharing sharing = dkg::Sharing::new_key;
+  std::optional<ShareRef> share{};  // a reshare deals it
 };
 
 struct Deal {
   dkg::Commitments commitments;
-  dkg::Proof proof;  // its context is the ceremony's id
+  std::optional<dkg::Proof> proof;  // of a new key; its context is the ceremony's id
   std::map<frost::Identifier, dkg::Envelope> envelopes;
 };
 
@@ -86,6 +89,9 @@ struct CombineOrder {
   frost::Identifier holder;  // this node
   ByteView sealed_receive_keys;
   std::map<frost::Identifier, ReceivedDeal> deals;  // by dealer; all of one length
+  dkg::Sharing sharing = dkg::Sharing::new_key;
+  dkg::Commitments base{};          // of the shares before
+  std::optional<ShareRef> share{};  // a refresh adds to it
 };
 
 // The share of an epoch that is not active yet, and is sealed as the share of that epoch already.
@@ -143,6 +149,9 @@ class Custody {
   [[nodiscard]] Result<std::variant<Candidate, Accusation>> frost_combine(
       const CombineOrder& order);
 
+  // Opens and checks as frost_combine() does, and makes nothing.
+  [[nodiscard]] Result<std::optional<Accusation>> frost_check(const CombineOrder& order);
+
   // Public halves of up to `count` fresh pairs for this peer. One unsealing serves them all.
   // Fails with `busy` (before the share is opened).
   [[nodiscard]] Result<std::vector<frost::Commitment>> frost_nonces(
@@ -165,12 +174,13 @@ class Custody {
 
   // After this no copy of what was sealed under the key opens again. Idempotent.
   [[nodiscard]] Status destroy(const KeyId& key);
+  [[nodiscard]] Result<bool> has_key(const KeyId& key) { return backend_.has_key(key); }
 
   // Closes the shares whose time is over, or all where the backend is not ready: now and then, since
   // nobody may ask for one again.
   void close_shares(const Clocks& clocks);
 
-  // An epoch that became active, a root that ended: its pairs go.
+  // An epoch that became active, a root that ended: its pairs go, and what was wrong with its share.
   void drop_nonces(const RootId& root);
   ByteArray<16> nonce_boot_id() const;
 

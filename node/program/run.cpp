@@ -235,7 +235,7 @@ std::vector<std::optional<wire::v1::Answer>> Node::answer(
     Result<Ask> ask = decode(asks[i].ask);
     if (ask) {
       has_ceremony = has_ceremony || std::holds_alternative<CeremonyAsk>(*ask);
-      decoded.push_back({asks[i].client, *std::move(ask)});
+      decoded.push_back({asks[i].client, *std::move(ask), asks[i].protocol});
       in_words.push_back(&asks[i]);
       places.push_back(i);
     } else {

@@ -6,6 +6,7 @@
 #include "crypto/base/invariant.h"
 #include "node/server/refusal.h"
 #include "proto/wire/decode.h"
+#include "proto/wire/downgrade.h"
 #include "proto/wire/frame.h"
 
 namespace quorate::server {
@@ -87,7 +88,7 @@ void Connection::hand_over(wire::v1::Ask ask, std::size_t size) {
     return;
   }
   service_.ask(
-      client_, std::move(ask),
+      {client_, stream_->protocol()}, std::move(ask),
       [weak = weak_from_this(), executor = io_.get_executor(), id](wire::v1::Answer answer) {
         boost::asio::post(executor, [weak, id, answer = std::move(answer)]() mutable {
           if (const auto self = weak.lock()) self->on_answer(id, std::move(answer));
@@ -101,6 +102,7 @@ void Connection::on_answer(std::uint64_t id, wire::v1::Answer answer) {
   bytes_in_flight_ -= open->second;
   open_.erase(open);
   answer.set_id(id);
+  if (stream_->protocol() == layout::Protocol::v1) wire::downgrade(answer);
   Status queued = write(answer);
   if (!queued && queued.error().code == Code::too_large) {
     answer = refusal({Code::too_large, "the answer does not fit a frame; ask for less"});

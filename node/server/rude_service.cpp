@@ -44,7 +44,7 @@ RudeService::RudeService(boost::asio::io_context& io, const Rudeness& rudeness, 
 
 RudeService::~RudeService() = default;
 
-void RudeService::ask(const ed25519::Point& client, wire::v1::Ask ask, Reply reply) {
+void RudeService::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
   const AskKind kind = kind_of(ask);
   is_in_use_ = is_in_use_ || kind != AskKind::other;
   const Deed what = deed(rudeness_, now_ms(), kind, counts_[kind]++);
@@ -54,7 +54,7 @@ void RudeService::ask(const ed25519::Point& client, wire::v1::Ask ask, Reply rep
     case Deed::What::busy:
     case Deed::What::no_custody: refuse(what, reply); return;
     case Deed::What::pass:
-    case Deed::What::hold: pass(what, client, std::move(ask), std::move(reply)); return;
+    case Deed::What::hold: pass(what, caller, std::move(ask), std::move(reply)); return;
   }
 }
 
@@ -74,17 +74,17 @@ void RudeService::refuse(const Deed& deed, const Reply& reply) {
   reply(std::move(answer));
 }
 
-void RudeService::pass(const Deed& deed, const ed25519::Point& client, wire::v1::Ask ask,
-                       Reply reply) {
-  behind_.ask(client, std::move(ask),
-              [deed, client, reply = std::move(reply), executor = io_.get_executor(),
-               weak = std::weak_ptr<RudeService*>(alive_)](Answer answer) {
-                boost::asio::post(executor, [=, answer = std::move(answer)]() mutable {
-                  const auto self = weak.lock();
-                  if (!self) return;
-                  (*self)->on_answer(deed, client, std::move(answer), reply);
-                });
-              });
+void RudeService::pass(const Deed& deed, const Caller& caller, wire::v1::Ask ask, Reply reply) {
+  behind_.ask(
+      caller, std::move(ask),
+      [deed, client = caller.identity, reply = std::move(reply), executor = io_.get_executor(),
+       weak = std::weak_ptr<RudeService*>(alive_)](Answer answer) {
+        boost::asio::post(executor, [=, answer = std::move(answer)]() mutable {
+          const auto self = weak.lock();
+          if (!self) return;
+          (*self)->on_answer(deed, client, std::move(answer), reply);
+        });
+      });
 }
 
 void RudeService::on_answer(const Deed& deed, const ed25519::Point& client, Answer answer,

@@ -30,7 +30,7 @@ class RudeService : public Service {
   RudeService(const RudeService&) = delete;
   RudeService& operator=(const RudeService&) = delete;
 
-  void ask(const ed25519::Point& client, wire::v1::Ask ask, Reply reply) override;
+  void ask(const Caller& caller, wire::v1::Ask ask, Reply reply) override;
 
   enum class Presence { away, back };
   // Tells whenever the node goes away and comes back, from now on until stop().
@@ -45,7 +45,7 @@ class RudeService : public Service {
   using Answer = wire::v1::Answer;
 
   void refuse(const Deed& deed, const Reply& reply);
-  void pass(const Deed& deed, const ed25519::Point& client, wire::v1::Ask ask, Reply reply);
+  void pass(const Deed& deed, const Caller& caller, wire::v1::Ask ask, Reply reply);
   void on_answer(const Deed& deed, const ed25519::Point& client, Answer answer, const Reply& reply);
   void send_later(std::uint32_t delay_ms, Answer answer, const Reply& reply);
   void hold(const ed25519::Point& client, Answer answer, const Reply& reply);

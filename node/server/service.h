@@ -5,9 +5,16 @@
 #include <functional>
 
 #include "crypto/ed25519/point.h"
+#include "proto/layout/protocol.h"
 #include "proto/wire/quorate.pb.h"
 
 namespace quorate::server {
+
+// The channel that an ask came in on.
+struct Caller {
+  ed25519::Point identity;
+  layout::Protocol protocol = layout::Protocol::v2;
+};
 
 class Service {
  public:
@@ -16,10 +23,10 @@ class Service {
   virtual ~Service() = default;
 
   // Called on the server's thread, which must not be kept: a disk or a token belongs elsewhere
-  // (worker.h). `client` is the key of the channel the ask came in on. `reply` may be called once,
+  // (worker.h).  `reply` may be called once,
   // from any thread, also after the client has gone, as long as the server's io_context lives. It
   // sets the answer's id.
-  virtual void ask(const ed25519::Point& client, wire::v1::Ask ask, Reply reply) = 0;
+  virtual void ask(const Caller& caller, wire::v1::Ask ask, Reply reply) = 0;
 };
 
 }  // namespace quorate::server

@@ -29,13 +29,13 @@ struct StandIn::Asked {
 StandIn::StandIn(boost::asio::io_context& io, Service& behind, Look look)
     : io_(io), behind_(behind), look_(std::move(look)), alive_(std::make_shared<StandIn*>(this)) {}
 
-void StandIn::ask(const ed25519::Point& client, wire::v1::Ask ask, Reply reply) {
+void StandIn::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
   if (!ask.has_describe()) {
-    behind_.ask(client, std::move(ask), std::move(reply));
+    behind_.ask(caller, std::move(ask), std::move(reply));
     return;
   }
   const auto asked = std::make_shared<Asked>(io_, std::move(reply));
-  behind_.ask(client, std::move(ask),
+  behind_.ask(caller, std::move(ask),
               [asked, executor = io_.get_executor(),
                weak = std::weak_ptr<StandIn*>(alive_)](wire::v1::Answer answer) {
                 boost::asio::post(executor, [asked, weak, answer = std::move(answer)]() mutable {

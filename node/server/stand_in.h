@@ -38,7 +38,7 @@ class StandIn final : public Service {
   StandIn& operator=(const StandIn&) = delete;
   ~StandIn() override = default;
 
-  void ask(const ed25519::Point& client, wire::v1::Ask ask, Reply reply) override;
+  void ask(const Caller& caller, wire::v1::Ask ask, Reply reply) override;
 
   // What the node said of itself, so that there is something before anybody asked. On the server's
   // thread.

@@ -15,11 +15,12 @@ Worker::Worker(Handle handle, Limits limits) : handle_(std::move(handle)), limit
 
 Worker::~Worker() { stop(); }
 
-void Worker::ask(const ed25519::Point& client, wire::v1::Ask ask, Reply reply) {
+void Worker::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
   {
     const std::lock_guard lock(mutex_);
-    if (!is_stopping_ && has_room_for(client)) {
-      queue_of(client).push_back({{client, std::move(ask)}, std::move(reply)});
+    if (!is_stopping_ && has_room_for(caller.identity)) {
+      queue_of(caller.identity)
+          .push_back({{caller.identity, std::move(ask), caller.protocol}, std::move(reply)});
       ++waiting_;
       changed_.notify_one();
       return;

@@ -40,6 +40,7 @@ class Worker : public Service {
   struct Asked {
     ed25519::Point client;
     wire::v1::Ask ask;
+    layout::Protocol protocol = layout::Protocol::v2;
   };
   // Called on the worker's thread with what waits, the asks of one client in order of arrival;
   // gives one answer each. Nothing in an answer's place: the ask is parked until retry_parked(),
@@ -63,7 +64,7 @@ class Worker : public Service {
   Worker& operator=(const Worker&) = delete;
 
   // From any thread.
-  void ask(const ed25519::Point& client, wire::v1::Ask ask, Reply reply) override;
+  void ask(const Caller& caller, wire::v1::Ask ask, Reply reply) override;
 
   // Has the task run on the worker's thread, before asks that wait. From any thread. Once the
   // worker is stopping it is dropped.

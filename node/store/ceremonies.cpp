@@ -2,6 +2,7 @@
 
 #include "crypto/base/invariant.h"
 #include "node/store/exactly.h"
+#include "node/store/read_rows.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
 
@@ -51,9 +52,7 @@ Result<CeremonyRow> read(const Query& row) {
   const std::int64_t state = row.integer(4);
   if (state < 1 || state > 5) return fail(Code::io, "a ceremony of no known state");
   ceremony.state = static_cast<CeremonyState>(state);
-  QUORATE_TRY(const std::optional<Signed> hello, decode_one(row.blob(5)));
-  if (!hello) return fail(Code::io, "a ceremony without its hello");
-  ceremony.hello = *hello;
+  QUORATE_TRY(ceremony.hello, decode_one(row.blob(5)));
   ceremony.receive_keys = row.blob(6);
   QUORATE_TRY(ceremony.hellos, decode(row.blob(7)));
   QUORATE_TRY(ceremony.deal, decode_one(row.blob(8)));
@@ -76,13 +75,14 @@ Result<CeremonyRow> read(const Query& row) {
 }
 
 Result<std::vector<CeremonyRow>> read_all(Query& query) {
-  std::vector<CeremonyRow> rows;
-  for (;;) {
-    QUORATE_TRY(const bool has_row, query.step());
-    if (!has_row) return rows;
-    QUORATE_TRY(CeremonyRow row, read(query));
-    rows.push_back(std::move(row));
-  }
+  return read_rows<CeremonyRow>(query, read);
+}
+
+Result<std::optional<CeremonyRow>> read_first(Query& query) {
+  QUORATE_TRY(const bool has_row, query.step());
+  if (!has_row) return std::optional<CeremonyRow>();
+  QUORATE_TRY(CeremonyRow row, read(query));
+  return std::optional(std::move(row));
 }
 
 }  // namespace
@@ -100,10 +100,28 @@ std::string_view name(CeremonyState state) {
 
 Result<std::optional<CeremonyRow>> Ceremonies::find(const Hash& id) {
   QUORATE_TRY(Query query, database_.query((std::string(columns) + "WHERE id = ?1").c_str()));
-  query.bind(1, id);
-  QUORATE_TRY(std::vector<CeremonyRow> rows, read_all(query));
-  if (rows.empty()) return std::optional<CeremonyRow>();
-  return std::optional<CeremonyRow>(std::move(rows.front()));
+  return read_first(query.bind(1, id));
+}
+
+Result<std::optional<CeremonyRow>> Ceremonies::certified(const Hash& transcript) {
+  const std::string sql = std::string(columns) + "WHERE substr(record, -32) = ?1 AND +state = 4";
+  QUORATE_TRY(Query query, database_.query(sql.c_str()));
+  return read_first(query.bind(1, transcript));
+}
+
+Result<std::vector<CeremonyRow>> Ceremonies::unfinished(const std::string& root) {
+  const std::string sql =
+      std::string(columns) + "WHERE state IN (1, 2, 3) AND root = ?1 ORDER BY number";
+  QUORATE_TRY(Query query, database_.query(sql.c_str()));
+  return read_all(query.bind(1, root));
+}
+
+Result<std::vector<CeremonyRow>> Ceremonies::reshares(const std::string& root) {
+  const std::string sql =
+      std::string(columns) +
+      "WHERE state = 4 AND root = ?1 AND substr(proposal, 2, 1) IN (x'03', x'83')";
+  QUORATE_TRY(Query query, database_.query(sql.c_str()));
+  return read_all(query.bind(1, root));
 }
 
 Result<std::vector<CeremonyRow>> Ceremonies::of_state(CeremonyState state) {
@@ -149,7 +167,7 @@ Status Ceremonies::put(const CeremonyRow& row) {
       .bind(3, row.root)
       .bind(4, static_cast<std::int64_t>(row.not_after))
       .bind(5, static_cast<std::int64_t>(row.state))
-      .bind(6, encode(std::optional<Signed>(row.hello)))
+      .bind(6, encode(row.hello))
       .bind(7, row.receive_keys)
       .bind(8, encode(row.hellos))
       .bind(9, encode(row.deal))

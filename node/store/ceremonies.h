@@ -40,15 +40,15 @@ struct CeremonyRow {
   std::string root;
   std::uint64_t not_after = 0;  // unix seconds, the proposal's
   CeremonyState state = CeremonyState::hello_sent;
-  Signed hello;
-  Bytes receive_keys;          // sealed; empty once confirmed or ended
-  std::vector<Signed> hellos;  // those dealt upon; empty before
+  std::optional<Signed> hello;  // none: it receives nothing
+  Bytes receive_keys;           // sealed; empty once confirmed or ended
+  std::vector<Signed> hellos;   // those dealt or confirmed upon; empty before
   std::optional<Signed> deal;
-  std::vector<Signed> deals;     // those answered upon; empty before
-  std::optional<Signed> answer;  // the confirm; or, where aborted, the complaint or abort
-  Bytes record;                  // epoch record, from `confirmed` on
-  std::optional<SealedShare> candidate;
-  std::vector<Signed> confirms;  // of all members: the certificate, from `active` on
+  std::vector<Signed> deals;             // those answered upon; empty before
+  std::optional<Signed> answer;          // the confirm; or, where aborted, the complaint or abort
+  Bytes record;                          // epoch record, from `confirmed` on
+  std::optional<SealedShare> candidate;  // until it is given up
+  std::vector<Signed> confirms;          // of all members: the certificate, from `active` on
 };
 
 class Ceremonies {
@@ -57,6 +57,11 @@ class Ceremonies {
 
   [[nodiscard]] Result<std::optional<CeremonyRow>> find(const Hash& id);
   [[nodiscard]] Result<std::vector<CeremonyRow>> of_state(CeremonyState state);
+  // The active one that has this transcript. The active ones of a root are the chain of its epochs.
+  [[nodiscard]] Result<std::optional<CeremonyRow>> certified(const Hash& transcript);
+  // Of this root: those that are neither active nor aborted; the active ones of kind `reshare`.
+  [[nodiscard]] Result<std::vector<CeremonyRow>> unfinished(const std::string& root);
+  [[nodiscard]] Result<std::vector<CeremonyRow>> reshares(const std::string& root);
   // Whether another ceremony than this has an id with the same first 16 bytes, by which token keys
   // are named.
   [[nodiscard]] Result<bool> has_namesake(const Hash& id);

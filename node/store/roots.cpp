@@ -1,6 +1,7 @@
 #include "node/store/roots.h"
 
 #include "node/store/exactly.h"
+#include "node/store/read_rows.h"
 
 namespace quorate::store {
 namespace {
@@ -24,13 +25,13 @@ Result<std::vector<RootRow>> Roots::all() {
   QUORATE_TRY(Query query,
               database_.query("SELECT name, root_id, ceremony, record, share_key, share FROM root"
                               " ORDER BY name"));
-  std::vector<RootRow> rows;
-  for (;;) {
-    QUORATE_TRY(const bool has_row, query.step());
-    if (!has_row) return rows;
-    QUORATE_TRY(RootRow row, read_root(query));
-    rows.push_back(std::move(row));
-  }
+  return read_rows<RootRow>(query, read_root);
+}
+
+Result<std::optional<std::string>> Roots::name_of(const ByteArray<32>& root_id) {
+  QUORATE_TRY(Query query, database_.query("SELECT name FROM root WHERE root_id = ?1"));
+  QUORATE_TRY(const bool has_row, query.bind(1, root_id).step());
+  return has_row ? std::optional(query.text(0)) : std::nullopt;
 }
 
 Result<std::optional<RootRow>> Roots::find(const std::string& name) {

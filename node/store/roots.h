@@ -1,4 +1,4 @@
-// The roots that a node is a member of, each with its newest certified record and the node's sealed
+// The roots that a node is or was a member of, each with its newest certified record and the node's sealed
 // share.
 
 #pragma once
@@ -19,7 +19,7 @@ struct RootRow {
   ByteArray<32> root_id{};
   Hash ceremony{};
   Bytes record;                      // epoch record
-  std::optional<SealedShare> share;  // none: share_missing
+  std::optional<SealedShare> share;  // none: it was lost, given up or retired
 };
 
 class Roots {
@@ -28,6 +28,7 @@ class Roots {
 
   [[nodiscard]] Result<std::vector<RootRow>> all();  // by name
   [[nodiscard]] Result<std::optional<RootRow>> find(const std::string& name);
+  [[nodiscard]] Result<std::optional<std::string>> name_of(const ByteArray<32>& root_id);
   // Inserts, or writes over the root of the same name. Inside a transaction of the caller's.
   [[nodiscard]] Status put(const RootRow& row);
 

@@ -7,6 +7,7 @@ namespace quorate::store {
 namespace {
 
 constexpr std::int64_t layout_version = 2;
+constexpr std::int64_t layout_with_epochs = 3;
 
 constexpr const char* tables = R"(
 CREATE TABLE fact (name TEXT PRIMARY KEY, value BLOB NOT NULL) STRICT;
@@ -74,10 +75,35 @@ CREATE TABLE root (
   share BLOB) STRICT;
 )";
 
+// Beside those, in either layout.
+constexpr const char* tables_of_epochs = R"(
+CREATE TABLE consent (
+  id BLOB, place INTEGER, role INTEGER NOT NULL, person TEXT NOT NULL, signature BLOB NOT NULL,
+  PRIMARY KEY (id, place)) STRICT, WITHOUT ROWID;
+CREATE TABLE waiting (
+  id BLOB PRIMARY KEY, what TEXT NOT NULL, root TEXT NOT NULL, body BLOB NOT NULL,
+  not_after INTEGER NOT NULL, rejected INTEGER NOT NULL) STRICT, WITHOUT ROWID;
+CREATE TABLE mark (
+  mark INTEGER, ceremony BLOB, root TEXT NOT NULL, number INTEGER NOT NULL,
+  PRIMARY KEY (mark, ceremony)) STRICT, WITHOUT ROWID;
+CREATE TABLE retirement (
+  root_id BLOB, body BLOB, ends INTEGER NOT NULL, done INTEGER NOT NULL,
+  PRIMARY KEY (root_id, body)) STRICT, WITHOUT ROWID;
+CREATE TABLE seen_client (
+  root_id BLOB, why INTEGER, identity BLOB, period INTEGER NOT NULL, time INTEGER NOT NULL,
+  PRIMARY KEY (root_id, why, identity)) STRICT, WITHOUT ROWID;
+CREATE INDEX ceremony_by_transcript ON ceremony (substr(record, -32));
+)";
+
+// A release without marks left the keys of ended ceremonies to its next start.
+constexpr const char* mark_keys_left =
+    "INSERT INTO mark SELECT 1, id, root, 0 FROM ceremony WHERE state >= 3"
+    " UNION ALL SELECT 2, id, root, 0 FROM ceremony WHERE state = 5 AND candidate IS NULL";
+
 // One by one, as SQLite remembers them.
-std::vector<std::string> statements() {
+std::vector<std::string> statements(std::string_view rest) {
   std::vector<std::string> all;
-  std::string_view rest = tables;
+
   for (std::size_t end = rest.find(';'); end != std::string_view::npos; end = rest.find(';')) {
     const std::string_view statement = rest.substr(0, end);
     all.emplace_back(statement.substr(statement.find_first_not_of('\n')));
@@ -126,23 +152,46 @@ Status Store::create_tables() {
     QUORATE_INVARIANT(has_row);
     version = query.integer(0);
   }
-  if (version == layout_version) return check_tables();
+  if (version == layout_version || version == layout_with_epochs) {
+    QUORATE_CHECK(check_tables(tables));
+    if (version == layout_version) QUORATE_CHECK(add_tables_of_epochs());
+    QUORATE_CHECK(check_tables(tables_of_epochs));
+    return transaction.commit();
+  }
   if (version != 0) {
     return fail(Code::io, "the database was written by another release (layout " +
                               std::to_string(version) + ")");
   }
-  for (const std::string& statement : statements()) {
+  for (const std::string& statement : statements(tables)) {
     QUORATE_CHECK(database_->run(statement.c_str()));
   }
   QUORATE_CHECK(Buckets::create(*database_));
+  QUORATE_CHECK(add_tables_of_epochs());
   QUORATE_CHECK(database_->run("PRAGMA user_version = 2"));
   return transaction.commit();
 }
 
+Status Store::add_tables_of_epochs() {
+  {
+    QUORATE_TRY(Query query,
+                database_->query(
+                    "SELECT 1 FROM sqlite_master WHERE name IN ('consent',"
+                    " 'waiting', 'mark', 'retirement', 'seen_client', 'ceremony_by_transcript')"));
+    QUORATE_TRY(const bool are_there, query.step());
+    if (are_there) return Done{};
+  }
+  for (const std::string& statement : statements(tables_of_epochs)) {
+    QUORATE_CHECK(database_->run(statement.c_str()));
+  }
+  return database_->run(mark_keys_left);
+}
+
+Status Store::bar_older_releases() { return database_->run("PRAGMA user_version = 3"); }
+
 // SQLite keeps the text of each statement that made a table. Our own SQL must not meet others.
-Status Store::check_tables() {
+Status Store::check_tables(std::string_view sql) {
   QUORATE_TRY(Query query, database_->query("SELECT 1 FROM sqlite_master WHERE sql = ?1"));
-  for (const std::string& statement : statements()) {
+  for (const std::string& statement : statements(sql)) {
     QUORATE_TRY(const bool is_there, query.bind(1, statement).step());
     if (!is_there) {
       return fail(Code::io, "a table of the database was changed; expected was " +

@@ -16,6 +16,9 @@
 #include "crypto/base/result.h"
 #include "node/store/buckets.h"
 #include "node/store/ceremonies.h"
+#include "node/store/consents.h"
+#include "node/store/marks.h"
+#include "node/store/retirements.h"
 #include "node/store/roots.h"
 #include "node/store/verdicts.h"
 #include "proto/store/database.h"
@@ -52,6 +55,13 @@ class Store {
   Roots& roots() { return roots_; }
   Verdicts& verdicts() { return verdicts_; }
   Buckets& buckets() { return buckets_; }
+  Consents consents() { return Consents(*database_); }
+  Marks marks() { return Marks(*database_); }
+  Retirements retirements() { return Retirements(*database_); }
+
+  // In the transaction that first writes more than the creation of a root: a release that knows no
+  // more would misread it, and does not open the file from then on. Until then the node can go back.
+  [[nodiscard]] Status bar_older_releases();
 
   // What `init` writes once: the sealed identity, the canary, the name.
   [[nodiscard]] Result<std::optional<Bytes>> fact(std::string_view name);
@@ -63,7 +73,8 @@ class Store {
  private:
   explicit Store(std::unique_ptr<Database> database);
   [[nodiscard]] Status create_tables();
-  [[nodiscard]] Status check_tables();
+  [[nodiscard]] Status add_tables_of_epochs();
+  [[nodiscard]] Status check_tables(std::string_view sql);
 
   std::unique_ptr<Database> database_;
   Ceremonies ceremonies_;

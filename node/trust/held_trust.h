@@ -44,6 +44,7 @@ using statement::Statement;
 struct KnownRoot {
   std::string name;
   std::string purpose;  // of `revocation` roots it takes lists, of `bundle` roots a first bundle
+  bool is_imported = false;
 };
 using KnownRoots = std::map<RootId, KnownRoot>;
 

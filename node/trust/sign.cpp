@@ -81,12 +81,26 @@ Status check_place(Rows& rows, const BundleContents& asked, const Hash& hash) {
   return Done{};
 }
 
-Status check_bundle(Rows& rows, const Statement& statement) {
+// Whoever held an imported key can still sign alone, and no bundle may promise more.
+Status check_imported(const KnownRoots& own, const BundleContents& asked) {
+  for (const statement::TrustRoot& root : asked.roots) {
+    const std::optional<RootId> id = root.root_id();
+    if (!id || !own.contains(*id) || !own.at(*id).is_imported || root.members.empty()) continue;
+    if (root.members.size() != 1 || root.members.front().bytes() != *id) {
+      return not_allowed("roots: " + root.name +
+                         " was imported, so it is 1 of 1, with its own key as the member");
+    }
+  }
+  return Done{};
+}
+
+Status check_bundle(Rows& rows, const KnownRoots& own, const Statement& statement) {
   const Bytes& payload = std::get<statement::Bundle>(statement.body).payload;
   QUORATE_TRY(const BundleContents asked, statement::parse_bundle(payload));
   QUORATE_CHECK(check_no_split(rows));
   const Hash hash = statement::bundle_hash(payload);
   QUORATE_CHECK(check_place(rows, asked, hash));
+  QUORATE_CHECK(check_imported(own, asked));
   if (asked.issued > statement.not_before) {
     return not_allowed("issued: later than the statement's not_before");
   }
@@ -193,7 +207,7 @@ Status HeldTrust::may_sign(const Statement& statement) {
     case Kind::ssh_host:
     case Kind::file: return Done{};
     case Kind::access: return check_access(*this, rows, statement);
-    case Kind::bundle: return check_bundle(rows, statement);
+    case Kind::bundle: return check_bundle(rows, roots_, statement);
     case Kind::revocation: return check_list(rows, statement);
     case Kind::krl: break;
   }

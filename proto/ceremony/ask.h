@@ -2,7 +2,8 @@
 // (client/driver/answer.h), and nodes read them from it (node/codec/codec.h).
 //
 //   Open -> hello;  Hellos -> deal;  Deals -> confirm or complaint;  Activate -> state
-//   Fetch -> all that the member has;  Evidence, Reject -> abort
+//   Fetch -> all that the member has;  Evidence, Reject -> abort;  Retire -> state
+//   Check -> state or complaint
 
 #pragma once
 
@@ -21,12 +22,24 @@ namespace ask {
 struct Open {
   Bytes proposal;
   std::vector<Bytes> administrators;  // SSHSIG blobs
+  Bytes operator_word{};              // an SSHSIG blob, where the kind needs one and it is at hand
+};
+struct Retire {
+  Bytes retirement;  // retirement.h
+  std::vector<Bytes> administrators;
+  Bytes operator_word{};
 };
 struct Hellos {
   Id ceremony;
   std::vector<layout::Signed> messages;
 };
 struct Deals {
+  Id ceremony;
+  std::vector<layout::Signed> messages;  // in a reshare and an import behind all hellos
+};
+// Deals, without the confirm. A receiver confirms one set of dealers only; so a dealer who cheats
+// one of them would stop a reshare, unless all have looked before any confirms.
+struct Check {
   Id ceremony;
   std::vector<layout::Signed> messages;
 };
@@ -38,16 +51,16 @@ struct Reject {
   Bytes signature;  // SSHSIG blob
 };
 struct Fetch {
-  Id ceremony;
+  Id ceremony;  // or the transcript of an epoch: a proposal names its base by that
 };
 struct Evidence {
   Id ceremony;
-  std::vector<layout::Signed> messages;  // a complaint behind the deal that it is about
+  std::vector<layout::Signed> messages;  // judge_evidence() of blame.h
 };
 
 }  // namespace ask
 
 using Ask = std::variant<ask::Open, ask::Hellos, ask::Deals, ask::Activate, ask::Reject, ask::Fetch,
-                         ask::Evidence>;
+                         ask::Evidence, ask::Check, ask::Retire>;
 
 }  // namespace quorate::ceremony

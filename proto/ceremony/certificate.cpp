@@ -33,6 +33,10 @@ Bytes encode(const Certificate& certificate) {
   put(out, certificate.hellos);
   put(out, certificate.deals);
   put(out, certificate.confirms);
+  if (!is_create(certificate.proposal)) {
+    out.count(certificate.administrators.size());
+    for (const Bytes& signature : certificate.administrators) out.blob(signature);
+  }
   return std::move(out).bytes();
 }
 
@@ -46,6 +50,13 @@ Result<Certificate> decode_certificate(ByteView bytes) {
   QUORATE_TRY(certificate.hellos, read(in, "hellos"));
   QUORATE_TRY(certificate.deals, read(in, "deals"));
   QUORATE_TRY(certificate.confirms, read(in, "confirms"));
+  if (!is_create(proposal)) {
+    QUORATE_TRY(const std::uint16_t count, in.count(most_administrators, "administrators"));
+    for (std::uint16_t i = 0; i < count; ++i) {
+      QUORATE_TRY(const ByteView signature, in.blob(largest_sshsig, "administrator"));
+      certificate.administrators.emplace_back(signature.begin(), signature.end());
+    }
+  }
   QUORATE_CHECK(in.finish("the certificate"));
   return certificate;
 }
@@ -53,17 +64,17 @@ Result<Certificate> decode_certificate(ByteView bytes) {
 Checked<EpochRecord> verify(const Certificate& certificate) {
   const Result<Proposal> proposal = decode_proposal(certificate.proposal);
   if (!proposal) return tl::unexpected(Fault{proposal.error(), std::nullopt});
-  if (const Status form = check_create(*proposal); !form) {
+  if (const Status form = check(*proposal); !form) {
     return tl::unexpected(Fault{form.error(), std::nullopt});
   }
-  const auto hellos = check_hellos(*proposal, certificate.hellos);
-  if (!hellos) return tl::unexpected(hellos.error());
-  auto deals = check_deals(*proposal, hellos->hash, certificate.deals);
-  if (!deals) return tl::unexpected(deals.error());
-  if (auto confirms = check_confirms(deals->record, certificate.confirms); !confirms) {
-    return tl::unexpected(confirms.error());
-  }
-  return std::move(deals->record);
+  return verify(certificate, *proposal);
+}
+
+Checked<EpochRecord> verify(const Certificate& certificate, const Proposal& proposal) {
+  QUORATE_TRY(const Hellos hellos, check_hellos(proposal, certificate.hellos));
+  QUORATE_TRY(Deals deals, check_deals(proposal, hellos.hash, certificate.deals));
+  QUORATE_CHECK(check_confirms(deals.record, certificate.confirms));
+  return std::move(deals.record);
 }
 
 }  // namespace quorate::ceremony

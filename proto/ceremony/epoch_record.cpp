@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 
 #include "crypto/base/plant.h"
 #include "crypto/dkg/receiver.h"
@@ -63,6 +64,21 @@ Result<frost::VerificationShares> EpochRecord::verification_shares() const {
     shares.emplace(member.index, share);
   }
   return shares;
+}
+
+bool is_newer(const EpochRecord& record, const EpochRecord& than) {
+  return std::tie(record.members.epoch, record.transcript) >
+         std::tie(than.members.epoch, than.transcript);
+}
+
+bool is_same_root(const EpochRecord& one, const EpochRecord& other) {
+  return one.group_key() == other.group_key() && one.root == other.root &&
+         one.purpose == other.purpose;
+}
+
+EpochRecord base_of(const Proposal& proposal) {
+  return {proposal.root, proposal.purpose, proposal.base, proposal.base_commitments,
+          proposal.base_transcript};
 }
 
 Bytes encode(const EpochRecord& record) {

@@ -31,6 +31,15 @@ struct EpochRecord {
   friend bool operator==(const EpochRecord&, const EpochRecord&) = default;
 };
 
+// Of two records of one root the one with the greater epoch; of one epoch, the greater transcript.
+[[nodiscard]] bool is_newer(const EpochRecord& record, const EpochRecord& than);
+
+// Key, name and purpose: what no ceremony changes.
+[[nodiscard]] bool is_same_root(const EpochRecord& one, const EpochRecord& other);
+
+// The record that a checked proposal of another kind than `create` begins from.
+EpochRecord base_of(const Proposal& proposal);
+
 Bytes encode(const EpochRecord& record);
 // Strict, and only what a ceremony could have led to: sizes, points, one commitment per t.
 [[nodiscard]] Result<EpochRecord> decode_epoch_record(ByteView bytes);

@@ -29,7 +29,7 @@ Bytes encode(const Deal& deal) {
   layout::Writer writer;
   writer.raw(deal.ceremony).raw(deal.hellos).u16(deal.sender.number());
   for (const Point& commitment : deal.commitments) writer.raw(commitment.bytes());
-  writer.raw(deal.proof.bytes());
+  if (deal.proof) writer.raw(deal.proof->bytes());
   for (const dkg::Envelope& envelope : deal.envelopes) writer.raw(envelope);
   return std::move(writer).bytes();
 }
@@ -61,7 +61,7 @@ Result<Hello> decode_hello(const Proposal& proposal, ByteView body) {
   QUORATE_TRY(const Id ceremony, reader.array<32>("ceremony"));
   QUORATE_TRY(const Identifier sender, read_identifier(reader, "sender"));
   Hello hello{ceremony, sender, {}};
-  for (std::size_t i = 0; i < proposal.target.members.size(); ++i) {
+  for (std::size_t i = 0; i < proposal.dealers().members.size(); ++i) {
     QUORATE_TRY(const dkg::ReceivePublicKey key, reader.array<32>("receive key"));
     if (!dkg::is_usable(key)) return fail(Code::malformed, "a receive key of low order");
     hello.receive_keys.push_back(key);
@@ -76,16 +76,21 @@ Result<Deal> decode_deal(const Proposal& proposal, ByteView body) {
   QUORATE_TRY(const layout::Hash hellos, reader.array<32>("hellos"));
   QUORATE_TRY(const Identifier sender, read_identifier(reader, "sender"));
   const std::size_t members = proposal.target.members.size();
-  std::size_t count = proposal.target.threshold;
-  if (QUORATE_PLANTED(unchecked_threshold)) count = (reader.left() - 64 - 80 * members) / 32;
+  const bool has_proof = proposal.kind == Kind::create;
+  std::size_t count = dkg::commitments_of_a_deal(proposal.sharing(), proposal.target.threshold);
+  if (has_proof && QUORATE_PLANTED(unchecked_threshold))
+    count = (reader.left() - 64 - 80 * members) / 32;
   dkg::Commitments commitments;
   for (std::size_t k = 0; k < count; ++k) {
     QUORATE_TRY(const ByteView bytes, reader.raw(32, "commitment"));
     QUORATE_TRY(const Point commitment, Point::parse(bytes));
     commitments.push_back(commitment);
   }
-  QUORATE_TRY(const ByteView proof_bytes, reader.raw(64, "proof"));
-  QUORATE_TRY(const dkg::Proof proof, dkg::Proof::parse(proof_bytes));
+  std::optional<dkg::Proof> proof;
+  if (has_proof) {
+    QUORATE_TRY(const ByteView proof_bytes, reader.raw(64, "proof"));
+    QUORATE_TRY(proof, dkg::Proof::parse(proof_bytes));
+  }
   std::vector<dkg::Envelope> envelopes;
   for (std::size_t i = 0; i < members; ++i) {
     QUORATE_TRY(const dkg::Envelope envelope, reader.array<80>("envelope"));

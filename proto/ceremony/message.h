@@ -2,7 +2,8 @@
 // which the proposal implies, so a body that parses is one that an honest member could have sent.
 // Signed with the sender's identity key under the label named beside it.
 //
-// This release runs ceremonies of kind `create`: dealers and receivers are the target's members.
+// A deal bears its sender's index among the proposal's dealers(); hello, confirm and complaint that
+// in the target; an abort that in the target, where its sender has one.
 
 #pragma once
 
@@ -36,8 +37,8 @@ struct Deal {
   Id ceremony;
   layout::Hash hellos;
   frost::Identifier sender;
-  dkg::Commitments commitments;  // exactly t
-  dkg::Proof proof;
+  dkg::Commitments commitments;          // exactly t; in a refresh t-1
+  std::optional<dkg::Proof> proof;       // where a root is created
   std::vector<dkg::Envelope> envelopes;  // one for each receiver, ascending
 };
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "crypto/base/hex.h"
+#include "crypto/base/invariant.h"
 #include "proto/ceremony/limits.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
@@ -77,7 +77,7 @@ Status read_repair(layout::Reader& reader, Proposal& proposal) {
 }
 
 Result<Kind> kind_of(std::uint8_t number) {
-  for (const Kind kind : {Kind::create, Kind::refresh, Kind::reshare, Kind::repair}) {
+  for (const Kind kind : {Kind::create, Kind::refresh, Kind::reshare, Kind::import}) {
     if (static_cast<std::uint8_t>(kind) == number) return kind;
   }
   return fail(Code::malformed, "no ceremony of kind " + std::to_string(number));
@@ -101,7 +101,7 @@ const Member* Side::find(const Point& identity) const {
 Bytes encode(const Proposal& proposal) {
   layout::Writer writer;
   writer.u8(version)
-      .u8(static_cast<std::uint8_t>(proposal.kind))
+      .u8(proposal.kind_byte())
       .u8(ed25519_algorithm)
       .raw(proposal.nonce)
       .str(proposal.root)
@@ -130,7 +130,8 @@ Result<Proposal> decode_proposal(ByteView bytes) {
   if (found_version != version || algorithm != ed25519_algorithm) {
     return fail(Code::malformed, "this program knows proposals of version 1 for Ed25519 only");
   }
-  QUORATE_TRY(proposal.kind, kind_of(kind));
+  proposal.follows_import = (kind & imported_bit) != 0;
+  QUORATE_TRY(proposal.kind, kind_of(kind & (imported_bit - 1)));
   QUORATE_TRY(proposal.nonce, reader.array<16>("nonce"));
   QUORATE_TRY(proposal.root, reader.name("root"));
   QUORATE_TRY(proposal.purpose, reader.name("purpose"));
@@ -145,48 +146,27 @@ Result<Proposal> decode_proposal(ByteView bytes) {
 
 Id id(const Proposal& proposal) { return layout::hash("proposal", encode(proposal)); }
 
-Status check_create(const Proposal& proposal) {
-  if (proposal.kind != Kind::create) {
-    return fail(Code::unknown_kind, "this node takes part in ceremonies of kind create only");
-  }
-  if (proposal.base != Side{} || !proposal.base_commitments.empty() ||
-      proposal.base_transcript != layout::Hash{} || proposal.lost != 0 ||
-      !proposal.helpers.empty()) {
-    return fail(Code::limits, "a proposal to create a root has no base and no helpers");
-  }
-  const Side& target = proposal.target;
-  if (const Status sizes = frost::check_sizes(target.threshold, target.members.size()); !sizes) {
-    return fail(Code::limits, sizes.error().message);
-  }
-  // Numbers above not_before are refused for every kind, so that no signed proposal for epoch
-  // 2^64-1 can freeze a root for ever.
-  if (target.epoch == 0 || target.epoch > proposal.not_before) {
-    return fail(Code::limits, "the epoch must be at least 1 and not above not_before");
-  }
-  if (proposal.not_after <= proposal.not_before ||
-      proposal.not_after - proposal.not_before > longest_window_s) {
-    return fail(Code::outside_window, "a proposal is good for at most 30 days");
-  }
-  return Done{};
+bool is_create(ByteView proposal) {
+  return proposal.size() > 1 && proposal[1] == static_cast<std::uint8_t>(Kind::create);
 }
 
-std::vector<std::pair<std::string, std::string>> describe(const Proposal& proposal) {
-  std::vector<std::pair<std::string, std::string>> lines = {
-      {"ceremony", to_hex(id(proposal))},
-      {"kind", proposal.kind == Kind::create ? "create a root, no dealer" : "other"},
-      {"root", proposal.root},
-      {"purpose", proposal.purpose},
-      {"algorithm", "Ed25519"},
-      {"threshold", std::to_string(proposal.target.threshold) + " of " +
-                        std::to_string(proposal.target.members.size())},
-      {"epoch", std::to_string(proposal.target.epoch)},
-      {"not before", std::to_string(proposal.not_before)},
-      {"not after", std::to_string(proposal.not_after)}};
-  for (const Member& member : proposal.target.members) {
-    lines.emplace_back("member " + std::to_string(member.index.number()),
-                       to_hex(member.identity.bytes()));
+std::string_view name(Kind kind) {
+  switch (kind) {
+    case Kind::create: return "create";
+    case Kind::refresh: return "refresh";
+    case Kind::reshare: return "reshare";
+    case Kind::import: return "import";
   }
-  return lines;
+  QUORATE_INVARIANT(false);
+}
+
+dkg::Sharing Proposal::sharing() const {
+  if (kind == Kind::create) return dkg::Sharing::new_key;
+  return kind == Kind::refresh ? dkg::Sharing::refresh : dkg::Sharing::reshare;
+}
+
+std::uint8_t Proposal::kind_byte() const {
+  return static_cast<std::uint8_t>(static_cast<int>(kind) | (follows_import ? imported_bit : 0));
 }
 
 }  // namespace quorate::ceremony

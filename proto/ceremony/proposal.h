@@ -8,6 +8,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "crypto/dkg/sharing.h"
 #include "crypto/ed25519/point.h"
 #include "crypto/frost/identifier.h"
 #include "proto/layout/labelled.h"
@@ -16,7 +17,13 @@ namespace quorate::ceremony {
 
 using Id = layout::Hash;
 
-enum class Kind : std::uint8_t { create = 1, refresh = 2, reshare = 3, repair = 4 };
+enum class Kind : std::uint8_t { create = 1, refresh = 2, reshare = 3, import = 5 };
+std::string_view name(Kind kind);
+
+// Added to the kind's number in every proposal of a root after its import.
+inline constexpr std::uint8_t imported_bit = 0x80;
+// In an import the base is a quorum of one: the key itself, under this index.
+inline constexpr std::uint16_t holder_index = 65535;
 
 struct Member {
   frost::Identifier index;
@@ -47,8 +54,18 @@ struct Proposal {
   std::vector<ed25519::Point> base_commitments{};  // create: empty
   layout::Hash base_transcript{};                  // create: zeros
   Side target;
-  std::uint16_t lost = 0;  // repair only, as are the helpers
+  std::uint16_t lost = 0;  // in the layout and never used: 0, and no helpers
   std::vector<frost::Identifier> helpers{};
+  bool follows_import = false;  // `imported_bit`
+
+  // Who may deal. Of a reshare a threshold of them is enough; else all do.
+  const Side& dealers() const { return kind == Kind::create ? target : base; }
+  dkg::Sharing sharing() const;
+  // Whether somebody held the root's whole key once.
+  bool is_imported() const { return kind == Kind::import || follows_import; }
+  // Whether the operator of each node that takes part must accept it.
+  bool needs_operators() const { return kind == Kind::reshare || kind == Kind::import; }
+  std::uint8_t kind_byte() const;
 
   friend bool operator==(const Proposal&, const Proposal&) = default;
 };
@@ -56,18 +73,21 @@ struct Proposal {
 inline constexpr std::size_t largest_proposal =
     std::size_t{16} * 1024;  // 64 + 64 members, 64 commitments
 inline constexpr std::string_view proposal_namespace = "quorate-proposal";
+// Both are over the ceremony's id.
+inline constexpr std::string_view operator_namespace = "quorate-operator";
+inline constexpr std::string_view reject_namespace = "quorate-reject";
 
 Bytes encode(const Proposal& proposal);
 // Strict: one encoding. Fails with `malformed`, `too_large`, `unknown_participant`.
 [[nodiscard]] Result<Proposal> decode_proposal(ByteView bytes);
 Id id(const Proposal& proposal);
 
-// Whether a proposal of kind `create` makes sense by itself: sizes, emptiness of what the kind does
-// not use, epoch, window. Fails with `unknown_kind` (any other kind), `limits`, `outside_window`.
-// Time, administrators, own membership and the root's name are the node's to judge.
-[[nodiscard]] Status check_create(const Proposal& proposal);
+// Of an encoded proposal, without the cost of decoding it.
+[[nodiscard]] bool is_create(ByteView proposal);
 
-// Every field in words, for whoever is asked to sign or accept it.
-std::vector<std::pair<std::string, std::string>> describe(const Proposal& proposal);
+// Whether a proposal makes sense by itself: sizes, the base that its kind needs, epoch, window.
+// Fails with `limits`, `outside_window`, `epoch_used` (not above the base's). Time, administrators,
+// own membership and the root's name are the node's to judge.
+[[nodiscard]] Status check(const Proposal& proposal);
 
 }  // namespace quorate::ceremony

@@ -54,44 +54,38 @@ layout::Hash hash_of_bodies(std::string_view label, const std::vector<Signed>& m
   return layout::hash(label, bodies);
 }
 
-Checked<Deal> check_deal(const Proposal& proposal, const Id& ceremony, const layout::Hash& hellos,
-                         const Member& member, const Signed& message) {
-  if (!is_of(ceremony, message.body)) {
-    return fault(Code::ceremony_unknown,
-                 "the deal of " + name_of(member) + " belongs to another ceremony");
+// Who signed each of the deals.
+Checked<std::vector<Member>> dealers_of(const Proposal& proposal,
+                                        const std::vector<Signed>& messages) {
+  const Side& all = proposal.dealers();
+  if (proposal.kind != Kind::reshare) {
+    QUORATE_CHECK(check_signatures(all, deal_label, messages));
+    return all.members;
   }
-  Result<Deal> deal = decode_deal(proposal, message.body);
-  if (!deal) return signed_nonsense(member, deal.error().message);
-  if (deal->sender != member.index) return signed_nonsense(member, "signed for another index");
-  if (deal->hellos != hellos) {
-    return fault(Code::message_differs, name_of(member) + " saw other hellos than these");
+  if (messages.size() < all.threshold) {
+    return fault(Code::wrong_participants, "the deals of " + std::to_string(all.threshold) +
+                                               " members are needed, " +
+                                               std::to_string(messages.size()) + " came");
   }
-  if (const Status proof = dkg::check_proof(deal->sender, deal->commitments, deal->proof, ceremony);
-      !proof && !QUORATE_PLANTED(unchecked_possession)) {
-    return signed_nonsense(member, proof.error().message);
+  std::vector<Member> dealers;
+  for (const Signed& message : messages) {
+    const Member* dealer = signer_of_deal(proposal, message);
+    if (dealer == nullptr) return fault(Code::signature_invalid, "a deal is signed by no dealer");
+    if (!dealers.empty() && dealers.back().index >= dealer->index) {
+      return fault(Code::wrong_participants, "the deals are not strictly ascending");
+    }
+    dealers.push_back(*dealer);
   }
-  return std::move(*deal);
+  return dealers;
 }
 
-Checked<EpochRecord> conclude(const Proposal& proposal, const Id& ceremony,
-                              const layout::Hash& hellos, const layout::Hash& deals,
-                              const std::vector<Deal>& messages) {
-  std::vector<dkg::Commitments> commitments;
-  commitments.reserve(messages.size());
-  for (const Deal& deal : messages) commitments.push_back(deal.commitments);
-  std::vector<Identifier> members;
-  for (const Member& member : proposal.target.members) members.push_back(member.index);
-  const Result<dkg::Outcome> outcome = dkg::combine(commitments, members);
-  if (!outcome) return tl::unexpected(Fault{outcome.error(), std::nullopt});
-
-  layout::Writer writer;
-  writer.raw(ceremony).raw(hellos);
-  writer.raw(deals);
-  for (const ed25519::Point& commitment : outcome->commitments) writer.raw(commitment.bytes());
-  Bytes seen = std::move(writer).bytes();
-  if (QUORATE_PLANTED(transcript_without_deals)) seen.resize(ceremony.size() + hellos.size());
-  return EpochRecord{proposal.root, proposal.purpose, proposal.target, outcome->commitments,
-                     layout::hash("transcript", seen)};
+// That the dealer knows what it deals, or deals what it has.
+Status check_constant(const Proposal& proposal, const Deal& deal) {
+  if (proposal.sharing() == dkg::Sharing::reshare) {
+    return dkg::check_dealt_constant(proposal.base_commitments, deal.sender, deal.commitments);
+  }
+  if (!deal.proof || QUORATE_PLANTED(unchecked_possession)) return Done{};
+  return dkg::check_proof(deal.sender, deal.commitments, *deal.proof, deal.ceremony);
 }
 
 }  // namespace
@@ -111,7 +105,16 @@ std::size_t position(const Side& side, Identifier member) {
 const dkg::ReceivePublicKey& Hellos::receive_key(const Proposal& proposal, Identifier receiver,
                                                  Identifier dealer) const {
   const Hello& hello = messages[position(proposal.target, receiver)];
-  return hello.receive_keys[position(proposal.target, dealer)];
+  return hello.receive_keys[position(proposal.dealers(), dealer)];
+}
+
+std::map<Identifier, dkg::ReceivePublicKey> Hellos::receive_keys(const Proposal& proposal,
+                                                                 Identifier dealer) const {
+  std::map<Identifier, dkg::ReceivePublicKey> keys;
+  for (const Hello& hello : messages) {
+    keys.emplace(hello.sender, receive_key(proposal, hello.sender, dealer));
+  }
+  return keys;
 }
 
 Checked<Hellos> check_hellos(const Proposal& proposal, const std::vector<Signed>& messages) {
@@ -135,20 +138,76 @@ Checked<Hellos> check_hellos(const Proposal& proposal, const std::vector<Signed>
   return hellos;
 }
 
-Checked<Deals> check_deals(const Proposal& proposal, const layout::Hash& hellos,
-                           const std::vector<Signed>& messages) {
-  if (auto signatures = check_signatures(proposal.target, deal_label, messages); !signatures) {
-    return tl::unexpected(signatures.error());
+const Member* signer_of_deal(const Proposal& proposal, const Signed& message) {
+  const auto has_signed = [&](const Member& dealer) {
+    return layout::verifies(dealer.identity, deal_label, message.body, message.signature);
+  };
+  // First whom it names, behind its two hashes: all but a guilty dealer cost one verification.
+  const Bytes& body = message.body;
+  const int named = body.size() < 66 ? 0 : body[64] * 256 + body[65];
+  for (const bool is_named : {true, false}) {
+    for (const Member& dealer : proposal.dealers().members) {
+      if ((dealer.index.number() == named) == is_named && has_signed(dealer)) return &dealer;
+    }
   }
-  const Id ceremony = id(proposal);
+  return nullptr;
+}
+
+Checked<Deal> check_deal(const Proposal& proposal, const layout::Hash& hellos, const Member& dealer,
+                         const Signed& message) {
+  if (!is_of(id(proposal), message.body)) {
+    return fault(Code::ceremony_unknown,
+                 "the deal of " + name_of(dealer) + " belongs to another ceremony");
+  }
+  Result<Deal> deal = decode_deal(proposal, message.body);
+  if (!deal) return signed_nonsense(dealer, deal.error().message);
+  if (deal->sender != dealer.index) return signed_nonsense(dealer, "signed for another index");
+  if (deal->hellos != hellos) {
+    return fault(Code::message_differs, name_of(dealer) + " saw other hellos than these");
+  }
+  if (const Status constant = check_constant(proposal, *deal); !constant) {
+    return signed_nonsense(dealer, constant.error().message);
+  }
+  return std::move(*deal);
+}
+
+Checked<std::vector<Deal>> check_each_deal(const Proposal& proposal, const layout::Hash& hellos,
+                                           const std::vector<Signed>& messages) {
+  QUORATE_TRY(const std::vector<Member> dealers, dealers_of(proposal, messages));
   std::vector<Deal> deals;
   for (std::size_t i = 0; i < messages.size(); ++i) {
-    auto deal = check_deal(proposal, ceremony, hellos, proposal.target.members[i], messages[i]);
-    if (!deal) return tl::unexpected(deal.error());
-    deals.push_back(std::move(*deal));
+    QUORATE_TRY(Deal deal, check_deal(proposal, hellos, dealers[i], messages[i]));
+    deals.push_back(std::move(deal));
   }
-  auto record = conclude(proposal, ceremony, hellos, hash_of_bodies("deals", messages), deals);
-  if (!record) return tl::unexpected(record.error());
+  return deals;
+}
+
+Result<EpochRecord> conclude(const Proposal& proposal, const std::vector<Deal>& deals) {
+  std::map<Identifier, dkg::Commitments> commitments;
+  Bytes bodies;
+  for (const Deal& deal : deals) {
+    commitments.emplace(deal.sender, deal.commitments);
+    append(bodies, encode(deal));
+  }
+  std::vector<Identifier> members;
+  for (const Member& member : proposal.target.members) members.push_back(member.index);
+  QUORATE_TRY(const dkg::Outcome outcome,
+              dkg::combine(proposal.sharing(), proposal.base_commitments, commitments, members));
+
+  layout::Writer writer;
+  writer.raw(deals.front().ceremony).raw(deals.front().hellos).raw(layout::hash("deals", bodies));
+  for (const ed25519::Point& commitment : outcome.commitments) writer.raw(commitment.bytes());
+  Bytes seen = std::move(writer).bytes();
+  if (QUORATE_PLANTED(transcript_without_deals)) seen.resize(2 * sizeof(layout::Hash));
+  return EpochRecord{proposal.root, proposal.purpose, proposal.target, outcome.commitments,
+                     layout::hash("transcript", seen)};
+}
+
+Checked<Deals> check_deals(const Proposal& proposal, const layout::Hash& hellos,
+                           const std::vector<Signed>& messages) {
+  QUORATE_TRY(std::vector<Deal> deals, check_each_deal(proposal, hellos, messages));
+  Result<EpochRecord> record = conclude(proposal, deals);
+  if (!record) return tl::unexpected(Fault{record.error(), std::nullopt});
   return Deals{std::move(deals), std::move(*record)};
 }
 

@@ -1,6 +1,5 @@
-// The steps that every member and every client checks alike, in the order of a ceremony of kind
-// `create`: all hellos, then all deals, then what follows from them. Pure functions of signed
-// bytes.
+// The steps that every member and every client checks alike, in the order of a ceremony: all hellos,
+// then the deals, then what follows from them. Pure functions of signed bytes.
 
 #pragma once
 
@@ -21,7 +20,7 @@ using layout::Signed;
 // never for a bad signature (the relay may have changed the bytes) and never for silence.
 struct Fault {
   Error error;
-  std::optional<frost::Identifier> guilty;
+  std::optional<frost::Identifier> guilty;  // of a deal: among the dealers; else in the target
 };
 
 template <typename T>
@@ -35,6 +34,9 @@ struct Hellos {
   // The key to which `dealer` seals what it gives `receiver`. Both are members.
   const dkg::ReceivePublicKey& receive_key(const Proposal& proposal, frost::Identifier receiver,
                                            frost::Identifier dealer) const;
+  // All keys to which this dealer seals, by receiver.
+  std::map<frost::Identifier, dkg::ReceivePublicKey> receive_keys(const Proposal& proposal,
+                                                                  frost::Identifier dealer) const;
 };
 
 // Faults: `wrong_participants` (not one of each member, ascending), `signature_invalid`,
@@ -47,9 +49,27 @@ struct Deals {
   EpochRecord record;  // what the ceremony leads to, transcript included
 };
 
-// As check_hellos(); `message_differs` where a dealer saw other hellos: a relay that mixed two
-// views, or a member that signed two hellos, and nobody's guilt by itself. `identity_reached` where
-// the sums can't be a root.
+// The dealer who signed this as a deal, whatever it says; or nobody.
+const Member* signer_of_deal(const Proposal& proposal, const Signed& message);
+
+// One deal that this dealer has signed. Faults: `ceremony_unknown`, `guilty`, and `message_differs`
+// where it saw other hellos: a relay that mixed two views, or a member that signed two hellos, and
+// nobody's guilt by itself.
+[[nodiscard]] Checked<Deal> check_deal(const Proposal& proposal, const layout::Hash& hellos,
+                                       const Member& dealer, const Signed& message);
+
+// The deals of all dealers, in a reshare of a threshold or more, ascending. Faults as of
+// check_hellos() and check_deal().
+[[nodiscard]] Checked<std::vector<Deal>> check_each_deal(const Proposal& proposal,
+                                                         const layout::Hash& hellos,
+                                                         const std::vector<Signed>& messages);
+
+// What these deals lead to. `identity_reached` where the sums can't be a root: whoever aimed at
+// that can't have dealt shares that fit, so receivers open their envelopes first, and name him.
+[[nodiscard]] Result<EpochRecord> conclude(const Proposal& proposal,
+                                           const std::vector<Deal>& deals);
+
+// check_each_deal(), then conclude().
 [[nodiscard]] Checked<Deals> check_deals(const Proposal& proposal, const layout::Hash& hellos,
                                          const std::vector<Signed>& messages);
 

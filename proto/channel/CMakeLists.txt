@@ -2,5 +2,5 @@
 quorate_room(proto/channel
   SOURCES certificate.cpp context.cpp stream.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 Boost::headers OpenSSL::SSL OpenSSL::Crypto
-         Threads::Threads
+         Threads::Threads quorate::proto_layout
   PRIVATE quorate::proto_wire)

@@ -12,7 +12,7 @@ namespace quorate::channel {
 namespace {
 
 // In the form of the TLS extension: length, then the name.
-constexpr std::string_view protocols = "\x09quorate/1";
+constexpr std::string_view protocols = "\x09quorate/2\x09quorate/1";
 
 // A certificate with one Ed25519 key takes some 300 bytes; OpenSSL's own limit is 100 KiB.
 constexpr long longest_certificate_message = 4096;
@@ -105,14 +105,14 @@ void attach(SSL* connection, Judgement& judgement) {
   QUORATE_INVARIANT(SSL_set_ex_data(connection, judgement_index(), &judgement) == 1);
 }
 
-Status check_protocol(const SSL* connection) {
+Result<layout::Protocol> agreed_protocol(const SSL* connection) {
   const unsigned char* chosen = nullptr;
   unsigned int size = 0;
   SSL_get0_alpn_selected(connection, &chosen, &size);
-  if (text_of(ByteView(chosen, size)) != protocols.substr(1)) {
-    return fail(Code::unreachable, "the peer does not speak quorate/1");
-  }
-  return Done{};
+  const auto name = text_of(ByteView(chosen, size));
+  if (name == "quorate/2") return layout::Protocol::v2;
+  if (name == "quorate/1") return layout::Protocol::v1;
+  return fail(Code::unreachable, "the peer does not speak quorate/1 or quorate/2");
 }
 
 }  // namespace quorate::channel

@@ -1,4 +1,4 @@
-// How Quorate speaks TLS: 1.3 only, ALPN `quorate/1`, X25519, Ed25519, no resumption, no tickets,
+// How Quorate speaks TLS: 1.3 only, ALPN `quorate/2` or `/1`, X25519, Ed25519, no resumption, no tickets,
 // no early data, no server name; both sides present one self-signed certificate. docs/protocol.md,
 // "Channel". One Context serves all connections of one side of a process; Stream uses it.
 //
@@ -16,6 +16,7 @@
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
 #include "crypto/ed25519/signing_key.h"
+#include "proto/layout/protocol.h"
 
 namespace quorate::channel {
 
@@ -50,8 +51,8 @@ struct Judgement {
 };
 void attach(SSL* connection, Judgement& judgement);
 
-// Done when both sides agreed on `quorate/1`. A peer that offers no ALPN at all is found only here:
+// What both sides agreed on. A peer that offers no ALPN at all is found only here:
 // OpenSSL asks the node's callback only when there is an offer.
-Status check_protocol(const SSL* connection);
+Result<layout::Protocol> agreed_protocol(const SSL* connection);
 
 }  // namespace quorate::channel

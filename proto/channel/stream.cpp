@@ -62,11 +62,11 @@ void Stream::handshake(std::function<void(Status)> done) {
       [self = shared_from_this()](ErrorCode failed) { self->on_handshake(failed); });
 }
 
-Status Stream::judge_handshake(ErrorCode failed) const {
+Status Stream::judge_handshake(ErrorCode failed) {
   if (failed) return tl::unexpected(explain(failed));
   if (!judgement_.key) return fail(Code::not_pinned, "the peer presented no certificate");
-  // SSL_get0_alpn_selected wants no more than this.
-  return check_protocol(const_cast<Stream*>(this)->tls_.native_handle());
+  QUORATE_TRY(protocol_, agreed_protocol(tls_.native_handle()));
+  return Done{};
 }
 
 void Stream::on_handshake(ErrorCode failed) {

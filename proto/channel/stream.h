@@ -74,6 +74,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
   bool is_open() const { return !end_.has_value(); }
   // The peer's key: after a successful handshake always, after a refused one where it was seen.
   const std::optional<ed25519::Point>& peer_key() const { return judgement_.key; }
+  layout::Protocol protocol() const { return protocol_; }  // after the handshake
 
  private:
   using Tcp = boost::asio::ip::tcp;
@@ -87,7 +88,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
 
   Stream(Tcp::socket socket, const Context& context, Deadlines deadlines, PeerCheck check);
 
-  Status judge_handshake(ErrorCode failed) const;
+  Status judge_handshake(ErrorCode failed);
   void on_handshake(ErrorCode failed);
   bool deliver_frame();
   void answer_read(Result<Bytes> result);
@@ -108,6 +109,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
   ed25519::Point identity_;
   Deadlines deadlines_;
   Judgement judgement_;
+  layout::Protocol protocol_ = layout::Protocol::v1;
   boost::asio::ssl::stream<Tcp::socket> tls_;
   boost::asio::steady_timer reading_;  // the deadline of the handshake, then of incoming frames
   boost::asio::steady_timer writing_;  // of outgoing frames, then of the goodbye

@@ -295,7 +295,7 @@ void make_own_deals(const Led& led) {
     const auto theirs = ceremony::decode_deal(led->proposal, source->second.body);
     if (!theirs) return;
     led->deals.insert_or_assign(dealer,
-                                sealed_deal(*led, dealer, theirs->commitments, theirs->proof, {}));
+                                sealed_deal(*led, dealer, theirs->commitments, *theirs->proof, {}));
   }
   led->other_deals = led->deals;
   if (led->strategy == "split-transcript" || led->strategy == "activate-two-transcripts") {

@@ -72,6 +72,13 @@ SecretBytes<32> SigningKey::seed() const {
   return SecretBytes<32>(seed);
 }
 
+SecretScalar SigningKey::scalar() const {
+  ByteArray<32> bytes = public_key_.bytes();
+  Result<SecretScalar> secret = SecretScalar::parse(bytes);
+  QUORATE_INVARIANT(secret.has_value());
+  return *std::move(secret);
+}
+
 bool verifies(const Point& key, ByteView message, ByteView signature) {
   return verifies_for(key.bytes(), message, signature);
 }

@@ -26,7 +26,7 @@ std::string text(const NodeToml& file) {
     toml += "[[client]]\nname = \"" + name + "\"\nidentity = \"" + to_hex(identity.bytes()) +
             "\"\nroles = [\"operator\", \"auditor\"]\n";
   }
-  return toml + person(file.administrator) + "roles = [\"administrator\"]\n";
+  return toml + person(file.administrator) + "roles = [\"administrator\", \"operator\"]\n";
 }
 
 std::string text(const PolicyToml& file) {

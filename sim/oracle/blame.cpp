@@ -25,7 +25,7 @@ bool is_guilty_by_itself(const Proposal& proposal, const ceremony::Member& membe
   if (layout::verifies(member.identity, ceremony::deal_label, message.body, message.signature)) {
     const auto deal = ceremony::decode_deal(proposal, message.body);
     return !deal || deal->sender != member.index ||
-           !dkg::check_proof(deal->sender, deal->commitments, deal->proof, id).has_value();
+           !dkg::check_proof(deal->sender, deal->commitments, *deal->proof, id).has_value();
   }
   return false;
 }
@@ -58,7 +58,7 @@ void convict_by_complaints(const Proposal& proposal, const std::vector<Signed>& 
     for (const Signed& deal : evidence) {
       if (ceremony::deal_body_hash(deal.body) != decoded->deal_body) continue;
       const auto liar = ceremony::judge(proposal, hellos, deal, complaint);
-      if (liar) guilty.insert(*liar);
+      if (liar) guilty.insert(liar->index);
     }
   }
 }

@@ -2,9 +2,13 @@
 // and deal have sizes that a proposal implies: the input's first two bytes say how much of it is
 // the proposal.
 
+#include <algorithm>
+
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/message.h"
 #include "proto/ceremony/proposal.h"
+#include "proto/ceremony/retirement.h"
+#include "proto/ceremony/words.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {
@@ -38,18 +42,19 @@ void ceremony(ByteView input) {
 
   const auto proposal = ceremony::decode_proposal(input);
   look_at(proposal, input);
+  if (const auto retirement = ceremony::decode_retirement(input)) look_at(retirement, input);
+  if (auto shown = ceremony::show(input, {}, {})) {
+    std::replace(shown->text.begin(), shown->text.end(), '\n', ' ');
+    printable(shown->text);
+  }
   if (proposal) {
-    for (const auto& [name, value] : ceremony::describe(*proposal)) {
-      QUORATE_INVARIANT(!name.empty());
-      printable(value);
-    }
   }
   if (input.size() < 2) return;
   const std::size_t size = std::size_t{256} * input[0] + input[1];
   const ByteView rest = input.subspan(2);
   if (size > rest.size()) return;
   const auto opened = ceremony::decode_proposal(rest.first(size));
-  if (!opened || !ceremony::check_create(*opened)) return;
+  if (!opened || !ceremony::check(*opened)) return;
   look_at_bodies(*opened, rest.subspan(size));
 }
 

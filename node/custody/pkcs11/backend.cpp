@@ -102,7 +102,7 @@ class TokenBackend final : public Backend {
   Status destroy_key(const KeyId& key) override {
     QUORATE_INVARIANT(key.kind != KeyKind::seal);
     if (sealing().shares == Sealing::Shares::seal_key) return is_well();
-    return run<Done>([this_engine = engine_.get(), key](Session& session) -> Answer<Done> {
+    QUORATE_CHECK(run<Done>([this_engine = engine_.get(), key](Session& session) -> Answer<Done> {
       const auto found = find_surely(*this_engine, session, key);
       if (!found) return tl::unexpected(found.error());
       for (const ObjectHandle handle : *found) {
@@ -113,10 +113,16 @@ class TokenBackend final : public Backend {
       if (!left) return tl::unexpected(left.error());
       if (!left->empty()) return trouble(Remedy::report, "a destroyed key is still in the token");
       return Done{};
-    });
+    }));
+    // Nobody asks for it again: a power cut must not bring it back.
+    return sync_token(engine_->connection().config().token_folder);
   }
 
   Result<bool> has_key(const KeyId& key) override {
+    if (sealing().shares == Sealing::Shares::seal_key) {
+      QUORATE_CHECK(is_well());
+      return true;
+    }
     return run<bool>([this_engine = engine_.get(), key](Session& session) -> Answer<bool> {
       const auto found = find_surely(*this_engine, session, key);
       if (!found) return tl::unexpected(found.error());

@@ -42,7 +42,7 @@ FakeNode::FakeNode(frost::Share share, ceremony::EpochRecord record, ed25519::Si
       identity_(std::move(identity)),
       entropy_(seed) {}
 
-void FakeNode::ask(const ed25519::Point&, wire::v1::Ask ask, Reply reply) {
+void FakeNode::ask(const server::Caller&, wire::v1::Ask ask, Reply reply) {
   if (manner == Manner::silent) return;
   if (ask.has_describe()) {
     reply(describe());

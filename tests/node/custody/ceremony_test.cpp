@@ -25,7 +25,7 @@ TEST(CustodyCeremony, GivesEveryMemberTheSameKeyAndItsOwnShare) {
   std::vector<dkg::Commitments> commitments;
   std::vector<frost::Identifier> members;
   for (const auto& [dealer, deal] : ceremony.deals) {
-    EXPECT_TRUE(dkg::check_proof(dealer, deal.commitments, deal.proof, ceremony.id));
+    EXPECT_TRUE(dkg::check_proof(dealer, deal.commitments, deal.proof.value(), ceremony.id));
     commitments.push_back(deal.commitments);
     members.push_back(dealer);
   }

@@ -25,7 +25,7 @@ TEST(RudeService, AnswersEachAskOnceInTheNodesPlaceOrAfterIt) {
   constexpr std::size_t asks = 60;
   std::vector<wire::v1::Answer> answers;
   for (std::size_t i = 0; i < asks; ++i) {
-    rude.ask(key(2).public_key(), sign_ask(),
+    rude.ask({key(2).public_key()}, sign_ask(),
              [&answers](wire::v1::Answer answer) { answers.push_back(std::move(answer)); });
   }
   const std::size_t refused = answers.size();
@@ -58,7 +58,7 @@ TEST(RudeService, MayEndBeforeItsAnswers) {
   AskKeeper asks_kept;
   {
     RudeService rude(io, {5, 0, 3, 1}, asks_kept);
-    for (int i = 0; i < 20; ++i) rude.ask(key(2).public_key(), sign_ask(), [](auto) {});
+    for (int i = 0; i < 20; ++i) rude.ask({key(2).public_key()}, sign_ask(), [](auto) {});
     rude.watch([](RudeService::Presence) {});
   }
   for (std::size_t i = 0; i < asks_kept.kept.size(); ++i) asks_kept.answer(i, "late");

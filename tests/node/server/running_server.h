@@ -28,8 +28,8 @@ class AskKeeper : public Service {
     wire::v1::Ask ask;
     Reply reply;
   };
-  void ask(const ed25519::Point& client, wire::v1::Ask ask, Reply reply) override {
-    kept.push_back({client, std::move(ask), std::move(reply)});
+  void ask(const server::Caller& caller, wire::v1::Ask ask, Reply reply) override {
+    kept.push_back({caller.identity, std::move(ask), std::move(reply)});
   }
   void answer(std::size_t which, const std::string& name) {
     wire::v1::Answer out;

@@ -20,7 +20,7 @@ class StandInTest : public ::testing::Test {
   void ask() {
     wire::v1::Ask describe;
     describe.mutable_describe();
-    stand_in_.ask(key(2).public_key(), describe,
+    stand_in_.ask({key(2).public_key()}, describe,
                   [this](wire::v1::Answer answer) { answers_.push_back(std::move(answer)); });
   }
   bool is_answered() {

@@ -93,7 +93,7 @@ TEST(Worker, HandsOverWithTheClientsKeyAndAnswersEachAskWithItsOwn) {
     return out;
   };
   Worker worker(core, {});
-  for (std::uint64_t i = 0; i < 100; ++i) worker.ask(key(2).public_key(), ask(i), replies.next());
+  for (std::uint64_t i = 0; i < 100; ++i) worker.ask({key(2).public_key()}, ask(i), replies.next());
   const auto answers = replies.await(100);
   ASSERT_EQ(answers.size(), 100U);
   for (std::uint64_t i = 0; i < 100; ++i) EXPECT_EQ(answers[i].commitments().epoch(), i);
@@ -109,9 +109,9 @@ TEST(Worker, HandsOverTogetherWhatCameMeanwhileAndNoMoreThanABatch) {
     return answer_all(asks.size());
   };
   Worker worker(core, {.batch = 4});
-  worker.ask(key(2).public_key(), ask(0), replies.next());
+  worker.ask({key(2).public_key()}, ask(0), replies.next());
   gate.await_arrival();
-  for (int i = 0; i < 6; ++i) worker.ask(key(2).public_key(), ask(0), replies.next());
+  for (int i = 0; i < 6; ++i) worker.ask({key(2).public_key()}, ask(0), replies.next());
   gate.open();
   replies.await(7);
   worker.stop();
@@ -130,8 +130,8 @@ TEST(Worker, ParksAnAskUntilItIsToldToTryAgain) {
     return out;
   };
   Worker worker(core, {.queue = 2});
-  worker.ask(key(2).public_key(), ask(7), parked.next());
-  worker.ask(key(2).public_key(), ask(8), served.next());
+  worker.ask({key(2).public_key()}, ask(7), parked.next());
+  worker.ask({key(2).public_key()}, ask(8), served.next());
   EXPECT_EQ(served.await(1).at(0).commitments().epoch(), 8U);
   worker.post([&] {
     is_ready = true;
@@ -146,11 +146,11 @@ void park(Worker& worker, std::uint8_t client, int asks, Replies& replies) {
   // A task runs before asks that wait, and when what was in hand has been parked.
   worker.post([&] { are_queued.get_future().wait(); });
   for (int i = 0; i < asks; ++i) {
-    worker.ask(key(client).public_key(), ask(0), replies.next());
+    worker.ask({key(client).public_key()}, ask(0), replies.next());
   }
   are_queued.set_value();
   Replies last;
-  worker.ask(key(client).public_key(), ask(1), last.next());
+  worker.ask({key(client).public_key()}, ask(1), last.next());
   last.await(1);
   const auto are_parked =
       std::make_shared<std::promise<void>>();  // outlives this call for a moment
@@ -182,7 +182,7 @@ TEST(Worker, LetsWhatIsParkedTakeNoPlaceInTheQueue) {
   Worker worker(park_first_epoch, {.queue = 2, .per_client = 2});
   for (int i = 0; i < 4; ++i) park(worker, 2, 1, parked);
   for (const std::uint8_t client : {std::uint8_t{2}, std::uint8_t{3}}) {
-    worker.ask(key(client).public_key(), ask(1), served.next());
+    worker.ask({key(client).public_key()}, ask(1), served.next());
   }
   for (const auto& answer : served.await(2)) EXPECT_TRUE(answer.has_commitments());
   worker.stop();
@@ -228,7 +228,7 @@ TEST(Worker, HandsOverWhatWasParkedBeforeItsClientsOtherAsksInOrderOfArrival) {
   };
   Worker worker(core, {});
   for (const std::uint64_t epoch : {1U, 2U}) {
-    worker.ask(key(2).public_key(), ask(epoch), replies.next());
+    worker.ask({key(2).public_key()}, ask(epoch), replies.next());
   }
   are_parked.get_future().wait();
   std::promise<void> is_queued;
@@ -237,7 +237,7 @@ TEST(Worker, HandsOverWhatWasParkedBeforeItsClientsOtherAsksInOrderOfArrival) {
     is_ready = true;
     worker.retry_parked();
   });
-  worker.ask(key(2).public_key(), ask(3), replies.next());
+  worker.ask({key(2).public_key()}, ask(3), replies.next());
   is_queued.set_value();
   replies.await(3);
   worker.stop();
@@ -271,11 +271,11 @@ TEST(Worker, LetsClientsTakeTurns) {
   const auto two = key(2).public_key();
   const auto three = key(3).public_key();
   const auto four = key(4).public_key();
-  worker.ask(two, ask(0), replies.next());
+  worker.ask({two}, ask(0), replies.next());
   batches.gate.await_arrival();
-  for (std::uint64_t i = 1; i <= 5; ++i) worker.ask(two, ask(i), replies.next());
-  for (std::uint64_t i = 1; i <= 2; ++i) worker.ask(three, ask(i), replies.next());
-  worker.ask(four, ask(1), replies.next());
+  for (std::uint64_t i = 1; i <= 5; ++i) worker.ask({two}, ask(i), replies.next());
+  for (std::uint64_t i = 1; i <= 2; ++i) worker.ask({three}, ask(i), replies.next());
+  worker.ask({four}, ask(1), replies.next());
   batches.gate.open();
   replies.await(9);
   worker.stop();
@@ -292,14 +292,14 @@ TEST(Worker, HandsOverOnlySoManyHistoriesTogether) {
   Worker worker(batches.handle(), {.histories = 2});
   const auto two = key(2).public_key();
   const auto three = key(3).public_key();
-  worker.ask(two, ask(0), replies.next());
+  worker.ask({two}, ask(0), replies.next());
   batches.gate.await_arrival();
   for (std::uint64_t i = 1; i <= 5; ++i) {
     wire::v1::Ask history;
     history.mutable_history()->set_from(i);
-    worker.ask(two, history, replies.next());
+    worker.ask({two}, history, replies.next());
   }
-  worker.ask(three, ask(9), replies.next());
+  worker.ask({three}, ask(9), replies.next());
   batches.gate.open();
   replies.await(7);
   worker.stop();
@@ -319,10 +319,10 @@ TEST(Worker, RefusesAtOnceWhatItsQueueDoesNotHold) {
     return answer_all(asks.size());
   };
   Worker worker(core, {.queue = 2, .wait_s = 3});
-  worker.ask(key(2).public_key(), ask(0), served.next());
+  worker.ask({key(2).public_key()}, ask(0), served.next());
   gate.await_arrival();  // so that it is in hand, not in the queue
-  for (int i = 0; i < 2; ++i) worker.ask(key(2).public_key(), ask(0), served.next());
-  worker.ask(key(2).public_key(), ask(0), refused.next());
+  for (int i = 0; i < 2; ++i) worker.ask({key(2).public_key()}, ask(0), served.next());
+  worker.ask({key(2).public_key()}, ask(0), refused.next());
   const auto answer = refused.await(1).at(0);
   EXPECT_EQ(answer.refused().code(), number(Code::busy));
   EXPECT_EQ(answer.refused().wait_s(), 3U);
@@ -338,14 +338,14 @@ TEST(Worker, LetsTheAskInHandEndWhenItStopsAndRefusesTheRest) {
     return answer_all(asks.size());
   };
   Worker worker(core, {});
-  worker.ask(key(2).public_key(), ask(0), in_hand.next());
+  worker.ask({key(2).public_key()}, ask(0), in_hand.next());
   gate.await_arrival();
-  worker.ask(key(2).public_key(), ask(0), waiting.next());
+  worker.ask({key(2).public_key()}, ask(0), waiting.next());
   // The gate opens when the worker is known to be stopping: it says so to whoever asks.
   std::atomic<bool> is_stopping = false;
   std::thread opener([&] {
     while (!is_stopping) {
-      worker.ask(key(2).public_key(), ask(0), [&](const wire::v1::Answer& answer) {
+      worker.ask({key(2).public_key()}, ask(0), [&](const wire::v1::Answer& answer) {
         if (answer.refused().code() == number(Code::stopping)) is_stopping = true;
       });
       std::this_thread::yield();

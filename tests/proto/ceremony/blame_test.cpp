@@ -22,13 +22,20 @@ TEST(Complaint, IsJudgedAsTheVectorsSay) {
     const Signed complaint = CreateVector::signed_message(example.at("complaint"));
     const auto guilty = judge(vector.proposal, vector.hellos, deal, complaint);
     ASSERT_TRUE(guilty.has_value()) << example.at("what") << guilty.error().message;
-    EXPECT_EQ(guilty->number(), example.at("guilty")) << example.at("what");
+    EXPECT_EQ(guilty->index.number(), example.at("guilty")) << example.at("what");
 
     const Identifier complainant = identifier(example.at("complainant").get<std::uint32_t>());
     EXPECT_EQ(encode(decode_complaint(complaint.body).value()), complaint.body);
     EXPECT_EQ(layout::sign(vector.identity(complainant), complaint_label, complaint.body),
               complaint.signature);
   }
+}
+
+Result<frost::Identifier> index_of_guilty(const Proposal& proposal,
+                                          const std::vector<Signed>& hellos, const Signed& deal,
+                                          const Signed& complaint) {
+  QUORATE_TRY(const Culprit culprit, judge(proposal, hellos, deal, complaint));
+  return culprit.index;
 }
 
 class BlameTest : public ::testing::Test {
@@ -38,8 +45,8 @@ class BlameTest : public ::testing::Test {
   const Hellos heard_ = check_hellos(whole_.proposal, whole_.hellos).value();
 
   Result<Identifier> judged(std::size_t complainant, std::size_t accused) const {
-    return judge(whole_.proposal, whole_.hellos, whole_.deals[accused],
-                 whole_.complaint(complainant, accused));
+    return index_of_guilty(whole_.proposal, whole_.hellos, whole_.deals[accused],
+                           whole_.complaint(complainant, accused));
   }
   static void expect_failure(const Result<Identifier>& judged, Code code) {
     ASSERT_FALSE(judged.has_value()) << judged->number();
@@ -98,7 +105,7 @@ TEST_F(BlameTest, EvidenceMustHold) {
   const Signed deal = whole_.deals[1];
   const Signed complaint = whole_.complaint(0, 1);
   const auto judged_with = [&](const Signed& shown, const Signed& complained) {
-    return judge(whole_.proposal, whole_.hellos, shown, complained);
+    return index_of_guilty(whole_.proposal, whole_.hellos, shown, complained);
   };
   Signed broken = complaint;
   broken.signature[5] ^= 1;

@@ -24,7 +24,7 @@ TEST_F(CreateVectorTest, Proposal) {
   const Proposal& proposal = vector_.proposal;
   EXPECT_EQ(hex_of(encode(proposal)), vector_.json.at("proposal"));
   EXPECT_EQ(hex_of(id(proposal)), vector_.json.at("ceremony"));
-  EXPECT_TRUE(check_create(proposal).has_value());
+  EXPECT_TRUE(check(proposal).has_value());
   EXPECT_EQ(proposal.kind, Kind::create);
   EXPECT_EQ(proposal.root, "ssh-users");
   EXPECT_EQ(proposal.purpose, "ssh-user-ca");

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "proto/ceremony/words.h"
 #include "tests/proto/ceremony/create_vector.h"
 #include "tests/proto/ceremony/whole_ceremony.h"
 
@@ -32,7 +33,7 @@ class ProposalTest : public ::testing::Test {
     change(proposal);
     const auto decoded = decode_proposal(encode(proposal));
     ASSERT_TRUE(decoded.has_value()) << decoded.error().message;
-    const Status status = check_create(*decoded);
+    const Status status = check(*decoded);
     ASSERT_FALSE(status.has_value());
     EXPECT_EQ(status.error().code, code) << status.error().message;
   }
@@ -113,7 +114,7 @@ TEST_F(ProposalTest, RefusesNamesThatPeopleCouldMisread) {
 }
 
 TEST_F(ProposalTest, CreatesOnlyWhatCreateMayCreate) {
-  expect_unfit(Code::unknown_kind, [](Proposal& proposal) { proposal.kind = Kind::reshare; });
+  expect_unfit(Code::limits, [](Proposal& proposal) { proposal.kind = Kind::reshare; });
   expect_unfit(Code::limits, [](Proposal& proposal) { proposal.base.epoch = 1; });
   expect_unfit(Code::limits,
                [](Proposal& proposal) { proposal.base.members = proposal.target.members; });
@@ -134,7 +135,7 @@ TEST_F(ProposalTest, IsGoodForThirtyDaysAtMost) {
   constexpr std::uint64_t thirty_days = 30ULL * 24 * 3600;
   Proposal proposal = good_;
   proposal.not_after = proposal.not_before + thirty_days;
-  EXPECT_TRUE(check_create(proposal).has_value());
+  EXPECT_TRUE(check(proposal).has_value());
   for (const std::uint64_t end :
        {good_.not_before, good_.not_before - 1, good_.not_before + thirty_days + 1, UINT64_MAX}) {
     expect_unfit(Code::outside_window, [=](Proposal& changed) { changed.not_after = end; });
@@ -142,20 +143,18 @@ TEST_F(ProposalTest, IsGoodForThirtyDaysAtMost) {
 }
 
 TEST_F(ProposalTest, IsDescribedWithEveryFieldThatPeopleSignFor) {
-  const auto lines = describe(good_);
-  const auto value = [&](const std::string& name) {
-    const auto line = std::find_if(lines.begin(), lines.end(),
-                                   [&](const auto& pair) { return pair.first == name; });
-    return line == lines.end() ? std::string("missing") : line->second;
-  };
-  EXPECT_EQ(value("ceremony"), to_hex(id(good_)));
-  EXPECT_EQ(value("root"), "ssh-users");
-  EXPECT_EQ(value("purpose"), "ssh-user-ca");
-  EXPECT_EQ(value("threshold"), "2 of 3");
-  EXPECT_EQ(value("epoch"), "1");
-  EXPECT_EQ(value("not before"), "1767225600");
-  EXPECT_EQ(value("not after"), "1767312000");
-  EXPECT_EQ(value("member 3"), "bcc67f660eede60c75a29861eeb9d048213433fa1c75f21aaca54e775d4cb797");
+  const std::vector<Member>& members = good_.target.members;
+  const Shown shown =
+      show(encode(good_), {},
+           {{{members[0].identity, "alpha"}, {members[1].identity, "bravo"}}, {}, {}})
+          .value();
+  EXPECT_EQ(shown.id, id(good_));
+  for (const std::string& part :
+       {to_hex(id(good_)), std::string("ssh-users, purpose ssh-user-ca"),
+        "any 2 of alpha, bravo, UNKNOWN " + to_hex(members[2].identity.bytes()),
+        std::string("WARNING")}) {
+    EXPECT_NE(shown.text.find(part), std::string::npos) << part << " in " << shown.text;
+  }
 }
 
 }  // namespace

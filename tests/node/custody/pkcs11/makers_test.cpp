@@ -77,8 +77,9 @@ TEST_P(EachDevice, OpensAfterARestartWhatItSealed) {
   ASSERT_TRUE(second->destroy_key(a_share_key));
   const bool has_own_key = stored.shares == Sealing::Shares::own_keys;
   EXPECT_EQ(has_own_key, GetParam().maker != Maker::tpm);
+  // Else a node on a TPM would take its database for an old copy.
+  EXPECT_EQ(second->has_key(a_share_key).value(), !has_own_key);
   if (has_own_key) {
-    EXPECT_FALSE(second->has_key(a_share_key).value());
     EXPECT_EQ(open_blob(*second, share_place, blob).error().code, Code::key_missing);
   }
   ASSERT_TRUE(remove_token_keys(token_, {folder_ / "pin"}, stored, with_maker_rules));

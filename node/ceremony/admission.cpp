@@ -1,0 +1,113 @@
+#include "node/ceremony/admission.h"
+
+#include "proto/ceremony/limits.h"
+#include "proto/ceremony/words.h"
+
+namespace quorate::node {
+
+using ceremony::EpochRecord;
+using ceremony::Kind;
+using ceremony::Proposal;
+
+namespace {
+
+tl::unexpected<Error> other_base(const HeldRoot& own) {
+  return fail(Code::base_differs, "the proposal does not begin from root " + own.record.root +
+                                      " as this node has it, in epoch " +
+                                      std::to_string(own.record.members.epoch));
+}
+
+Status check_follows_own(const HeldRoot& own, const Proposal& proposal) {
+  if (own.state == HeldRoot::State::retired) return own.check_share();
+  if (proposal.kind == Kind::create || proposal.kind == Kind::import ||
+      proposal.base_commitments.front() != own.record.group_key()) {
+    return fail(Code::root_exists, "this node has a root called " + proposal.root + " already");
+  }
+  // A newer base is believed: a threshold of members must deal upon it, one of them honest.
+  const EpochRecord base = base_of(proposal);
+  if (!is_same_root(base, own.record) || proposal.follows_import != own.life.is_imported() ||
+      (base != own.record && !is_newer(base, own.record))) {
+    return other_base(own);
+  }
+  return Done{};
+}
+
+// A confirm without its certificate bars the name and the key, but not a later epoch of the two:
+// else one member that withholds its own would shut newcomers out for ever.
+Status check_not_barred(store::Store& store, const HeldRoot* own, const Proposal& proposal,
+                        const store::CeremonyRow& confirmed) {
+  QUORATE_TRY(const EpochRecord record, stored_record(confirmed.record));
+  const bool has_name = record.root == proposal.root;
+  const bool has_key =
+      proposal.kind != Kind::create && record.group_key() == proposal.base_commitments.front();
+  if (has_name && has_key && record.purpose == proposal.purpose) {
+    if (record.members.epoch < proposal.target.epoch) return Done{};
+    return fail(Code::epoch_used, "this node has confirmed epoch " +
+                                      std::to_string(record.members.epoch) +
+                                      " of that root; propose a greater one");
+  }
+  if (own != nullptr || (!has_name && !has_key)) return Done{};
+  QUORATE_TRY(const bool is_spoiled, store.marks().has(store::Mark::spoiled, confirmed.id));
+  if (is_spoiled && ceremony::is_create(confirmed.proposal) && !has_key) return Done{};
+  return fail(Code::root_exists, "another ceremony for a root called " + record.root +
+                                     " is confirmed here and waits for its certificate;"
+                                     " until it comes the name stays taken");
+}
+
+}  // namespace
+
+Status check_may_receive(store::Store& store, const HeldRoot* own, const Proposal& proposal) {
+  if (own != nullptr) {
+    QUORATE_CHECK(check_follows_own(*own, proposal));
+  } else if (proposal.kind != Kind::create) {
+    QUORATE_TRY(const auto other, store.roots().name_of(proposal.base_commitments.front().bytes()));
+    if (other)
+      return fail(Code::root_exists, "this node has that key already, as the root " + *other);
+  }
+  QUORATE_TRY(const auto confirmed, store.ceremonies().of_state(store::CeremonyState::confirmed));
+  for (const store::CeremonyRow& row : confirmed) {
+    QUORATE_CHECK(check_not_barred(store, own, proposal, row));
+  }
+  return Done{};
+}
+
+Status check_has_base(const HeldRoot* own, const Proposal& proposal) {
+  if (own == nullptr)
+    return fail(Code::base_differs, "this node has no root called " + proposal.root);
+  QUORATE_CHECK(own->check_share());
+  if (base_of(proposal) != own->record || proposal.follows_import != own->life.is_imported()) {
+    return other_base(*own);
+  }
+  return Done{};
+}
+
+Status check_timed_refresh(const config::NodeConfig& config, const HeldRoot& own,
+                           const Proposal& proposal, std::uint64_t now_s) {
+  const auto needed = [](const std::string& why) {
+    return fail(Code::administrators_missing, "this refresh takes administrators: " + why);
+  };
+  const std::uint64_t due = own.refresh_due(config.refresh_every_s, now_s);
+  if (due == 0) return needed("node.toml has no `refresh_every`");
+  if (now_s < due) return needed("none is due before " + ceremony::minute_in_words(due));
+  if (proposal.target.epoch != proposal.base.epoch + 1) return needed("it skips epochs");
+  if (proposal.not_after - proposal.not_before != ceremony::timed_refresh_window_s ||
+      now_s + ceremony::timed_refresh_window_s / 2 > proposal.not_after) {
+    return needed("it is not good for a day, with half of that left");
+  }
+  return Done{};
+}
+
+Result<Proposal> stored_proposal(ByteView bytes) {
+  Result<Proposal> proposal = ceremony::decode_proposal(bytes);
+  if (!proposal || !ceremony::check(*proposal))
+    return fail(Code::io, "a stored proposal is damaged");
+  return proposal;
+}
+
+Result<EpochRecord> stored_record(ByteView bytes) {
+  Result<EpochRecord> record = ceremony::decode_epoch_record(bytes);
+  if (!record) return fail(Code::io, "the stored record of a ceremony is damaged");
+  return record;
+}
+
+}  // namespace quorate::node

@@ -1,0 +1,31 @@
+// Whether a proposal fits what this node has of its root. Asked before each message of a ceremony:
+// another one may have ended meanwhile, and a deal from another epoch's share would be proof of guilt.
+// `own` is the root of the proposal's name, or null.
+
+#pragma once
+
+#include "node/ceremony/held_root.h"
+#include "node/config/config.h"
+
+namespace quorate::node {
+
+// Of who receives a share. Fails with `root_exists`, `root_retired`, `base_differs`, `epoch_used`,
+// `io`.
+[[nodiscard]] Status check_may_receive(store::Store& store, const HeldRoot* own,
+                                       const ceremony::Proposal& proposal);
+
+// Of who deals, or adds to, the share that it has: the base is its record, byte for byte. Fails
+// with `base_differs`, and as HeldRoot::check_share() does.
+[[nodiscard]] Status check_has_base(const HeldRoot* own, const ceremony::Proposal& proposal);
+
+// Of a refresh that no administrator signed. A client that abuses it gets one for each
+// `refresh_every`: it can't repeat it by old dates, fill tokens and disks, or outrun a reshare.
+// Fails with `administrators_missing`, and says why they are needed.
+[[nodiscard]] Status check_timed_refresh(const config::NodeConfig& config, const HeldRoot& own,
+                                         const ceremony::Proposal& proposal, std::uint64_t now_s);
+
+// Of what this node stored itself: `io` where it does not decode.
+[[nodiscard]] Result<ceremony::Proposal> stored_proposal(ByteView bytes);
+[[nodiscard]] Result<ceremony::EpochRecord> stored_record(ByteView bytes);
+
+}  // namespace quorate::node

@@ -1,0 +1,262 @@
+// Dealing and receiving: the steps that make something secret.
+
+#include <algorithm>
+
+#include "crypto/base/invariant.h"
+#include "crypto/base/plant.h"
+#include "crypto/base/probe.h"
+#include "node/ceremony/admission.h"
+#include "node/ceremony/ceremonies.h"
+#include "proto/ceremony/blame.h"
+
+namespace quorate::node {
+
+using ceremony::AbortReason;
+using ceremony::Kind;
+using ceremony::Member;
+using record::CeremonyEvent;
+using store::CeremonyState;
+
+// The messages of `deals`, with all checked that is public. It refers to the row and the root.
+struct Ceremonies::Received {
+  Proposal proposal;
+  std::vector<Signed> hellos;
+  std::vector<Signed> deals;
+  std::vector<ceremony::Deal> decoded;
+  custody::CombineOrder order;
+};
+
+namespace {
+
+bool are_same_bodies(const std::vector<Signed>& one, const std::vector<Signed>& other) {
+  return std::equal(one.begin(), one.end(), other.begin(), other.end(),
+                    [](const Signed& a, const Signed& b) { return a.body == b.body; });
+}
+
+tl::unexpected<Refusal> other_inputs(std::string_view what) {
+  QUORATE_REACHED("ceremonies: other inputs after an answer");
+  return refuse(Code::message_differs,
+                "this node has answered other " + std::string(what) + " of this ceremony already");
+}
+
+// Whether it has confirmed, or ended the ceremony by a complaint.
+bool has_answered_deals(const store::CeremonyRow& row) { return row.answer && !row.deals.empty(); }
+
+Answered<CeremonyAnswer> answer_again(const store::CeremonyRow& row,
+                                      const std::vector<Signed>& messages) {
+  std::vector<Signed> both = row.hellos;
+  both.insert(both.end(), row.deals.begin(), row.deals.end());
+  if (!are_same_bodies(row.deals, messages) && !are_same_bodies(both, messages))
+    return other_inputs("deals");
+  QUORATE_REACHED("ceremonies: deals came again");
+  return *row.answer;
+}
+
+tl::unexpected<Refusal> proven_by(const Signed& message, const ceremony::Fault& fault) {
+  Refusal guilt{fault.error};
+  guilt.evidence = {message};
+  return tl::unexpected(std::move(guilt));
+}
+
+const Signed& deal_of(const ceremony::Proposal& proposal, const std::vector<Signed>& deals,
+                      frost::Identifier dealer) {
+  for (const Signed& deal : deals) {
+    const Member* signer = ceremony::signer_of_deal(proposal, deal);
+    if (signer != nullptr && signer->index == dealer) return deal;
+  }
+  QUORATE_INVARIANT(false);  // the index came out of these deals
+}
+
+}  // namespace
+
+Answered<ceremony::Hellos> Ceremonies::hear(const Row& row, const Proposal& proposal,
+                                            const std::vector<Signed>& hellos) {
+  auto heard = ceremony::check_hellos(proposal, hellos);
+  if (!heard) {
+    const ceremony::Fault& fault = heard.error();
+    if (!fault.guilty) return refuse(fault.error);
+    // What its own signature proves can't be taken back: this ceremony will never end well.
+    QUORATE_CHECK(abort(row, AbortReason::guilty_message));
+    return proven_by(hellos[ceremony::position(proposal.target, *fault.guilty)], fault);
+  }
+  const Member* self = proposal.target.find(identity_.public_key());
+  if (self != nullptr &&
+      (!row.hello ||
+       hellos[ceremony::position(proposal.target, self->index)].body != row.hello->body)) {
+    return refuse(Code::message_differs,
+                  "the hello under this node's name is not the one that it sent");
+  }
+  return *std::move(heard);
+}
+
+Ceremonies::Reply Ceremonies::on(const ceremony::ask::Hellos& ask) {
+  QUORATE_TRY(Row row, find(ask.ceremony));
+  if (row.state == CeremonyState::aborted) return ended(row);
+  if (row.deal) {
+    if (are_same_bodies(row.hellos, ask.messages)) return *row.deal;
+    return other_inputs("hellos");
+  }
+  if (row.state != CeremonyState::hello_sent) {
+    return refuse(Code::message_differs, "the ceremony has gone on without this node's deal");
+  }
+  QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
+  const Member* self = proposal.dealers().find(identity_.public_key());
+  if (self == nullptr) return refuse(Code::not_a_member, "this node has no share to deal");
+  QUORATE_CHECK(check_window(proposal));
+  const HeldRoot* own = held(proposal.root);
+  QUORATE_CHECK(proposal.kind == Kind::create ? check_fits(proposal)
+                                              : check_has_base(own, proposal));
+  QUORATE_TRY(const ceremony::Hellos hellos, hear(row, proposal, ask.messages));
+
+  custody::DealOrder order{row.id, self->index, proposal.target.threshold,
+                           hellos.receive_keys(proposal, self->index), proposal.sharing()};
+  if (proposal.kind == Kind::reshare) order.share = own->share_ref();
+  QUORATE_TRY(const custody::Deal dealt, custody_.frost_deal(order));
+  ceremony::Deal body{row.id, hellos.hash, self->index, dealt.commitments, dealt.proof, {}};
+  for (const auto& [receiver, envelope] : dealt.envelopes) body.envelopes.push_back(envelope);
+
+  row.hellos = ask.messages;
+  row.deal = sign(ceremony::deal_label, ceremony::encode(body));
+  row.state = CeremonyState::dealt;
+  QUORATE_CHECK(durably([&]() -> Status {
+    QUORATE_CHECK(store_.ceremonies().put(row));
+    return write_event(row.id, CeremonyEvent::deal, proposal.target.epoch, row.deal->body);
+  }));
+  return *row.deal;
+}
+
+Answered<Ceremonies::Received> Ceremonies::receive(const Row& row,
+                                                   const std::vector<Signed>& messages) {
+  if (row.state != CeremonyState::hello_sent && row.state != CeremonyState::dealt)
+    return ended(row);
+  QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
+  const Member* self = proposal.target.find(identity_.public_key());
+  if (self == nullptr) return refuse(Code::not_a_member, "this node receives no share");
+  std::vector<Signed> hellos = row.hellos;
+  auto first_deal = messages.begin();
+  if (proposal.sharing() == dkg::Sharing::reshare) {
+    first_deal +=
+        static_cast<std::ptrdiff_t>(std::min(messages.size(), proposal.target.members.size()));
+    hellos.assign(messages.begin(), first_deal);
+    if (row.deal && !are_same_bodies(row.hellos, hellos)) return other_inputs("hellos");
+  } else if (!row.deal) {
+    return refuse(Code::message_differs, "this node has not dealt yet: the hellos come first");
+  }
+  std::vector<Signed> deals(first_deal, messages.end());
+  QUORATE_CHECK(check_window(proposal));
+  QUORATE_CHECK(check_fits(proposal));
+  QUORATE_TRY(const ceremony::Hellos heard, hear(row, proposal, hellos));
+
+  auto decoded = ceremony::check_each_deal(proposal, heard.hash, deals);
+  if (!decoded) {
+    const ceremony::Fault& fault = decoded.error();
+    if (!fault.guilty) return refuse(fault.error);
+    if (is_needed(proposal, ceremony::Role::dealer))
+      QUORATE_CHECK(abort(row, AbortReason::guilty_message));
+    return proven_by(deal_of(proposal, deals, *fault.guilty), fault);
+  }
+
+  custody::CombineOrder order{row.id,
+                              frost::Epoch{proposal.target.epoch},
+                              self->index,
+                              row.receive_keys,
+                              {},
+                              proposal.sharing(),
+                              proposal.base_commitments};
+  if (proposal.kind == Kind::refresh) order.share = roots_.at(proposal.root).share_ref();
+  const Member* as_dealer = proposal.dealers().find(identity_.public_key());
+  const std::size_t place = ceremony::position(proposal.target, self->index);
+  for (std::size_t i = 0; i < deals.size(); ++i) {
+    const ceremony::Deal& deal = (*decoded)[i];
+    const bool is_own = as_dealer != nullptr && as_dealer->index == deal.sender;
+    if (is_own && (!row.deal || deals[i].body != row.deal->body)) {
+      return refuse(Code::message_differs,
+                    "the deal under this node's name is not the one that it sent");
+    }
+    order.deals.emplace(deal.sender,
+                        custody::ReceivedDeal{deal.commitments, deal.envelopes[place]});
+  }
+  return Received{proposal, std::move(hellos), std::move(deals), *std::move(decoded),
+                  std::move(order)};
+}
+
+Ceremonies::Reply Ceremonies::on(const ceremony::ask::Check& ask) {
+  QUORATE_TRY(const Row row, find(ask.ceremony));
+  if (has_answered_deals(row)) {
+    QUORATE_TRY(CeremonyAnswer before, answer_again(row, ask.messages));
+    if (row.state == CeremonyState::aborted) return before;
+  } else {
+    QUORATE_TRY(const Received received, receive(row, ask.messages));
+    QUORATE_TRY(const auto accusation, custody_.frost_check(received.order));
+    if (accusation) return complain(row, received, *accusation);
+  }
+  return std::string("checked");
+}
+
+Ceremonies::Reply Ceremonies::on(const ceremony::ask::Deals& ask) {
+  QUORATE_TRY(const Row row, find(ask.ceremony));
+  if (has_answered_deals(row)) return answer_again(row, ask.messages);
+  QUORATE_TRY(const Received received, receive(row, ask.messages));
+  QUORATE_TRY(const auto combined, custody_.frost_combine(received.order));
+  if (const auto* accusation = std::get_if<custody::Accusation>(&combined)) {
+    return complain(row, received, *accusation);
+  }
+  return confirm(row, received, std::get<custody::Candidate>(combined));
+}
+
+Ceremonies::Reply Ceremonies::confirm(Row row, const Received& received,
+                                      const custody::Candidate& candidate) {
+  QUORATE_TRY(const Record record, ceremony::conclude(received.proposal, received.decoded));
+  // Said twice on purpose: custody summed what it opened, the transcript what everybody saw.
+  QUORATE_INVARIANT(candidate.group_key == record.group_key());
+
+  row.hellos = received.hellos;
+  row.deals = received.deals;
+  row.record = ceremony::encode(record);
+  row.candidate = store::SealedShare{candidate.key.id, candidate.sealed};
+  row.receive_keys.clear();
+  row.answer = sign(ceremony::confirm_label,
+                    ceremony::encode(ceremony::Confirm{record.transcript, received.order.holder}));
+  row.state = CeremonyState::confirmed;
+  if (QUORATE_PLANTED(unstored_share)) unwritten_[row.id] = *std::exchange(row.candidate, {});
+  const std::uint64_t epoch = record.members.epoch;
+  QUORATE_CHECK(durably([&]() -> Status {
+    // A spoiled creation has freed the name, and must not come back over this: else honest nodes
+    // would have two roots of one name.
+    QUORATE_TRY(std::vector<Row> others, store_.ceremonies().unfinished(row.root));
+    for (Row& other : others) {
+      if (other.candidate && ceremony::is_create(other.proposal))
+        QUORATE_CHECK(write_share_given_up(other));
+    }
+    QUORATE_CHECK(store_.ceremonies().put(row));
+    QUORATE_CHECK(store_.marks().put({store::Mark::receive_key_to_destroy, row.id, row.root}));
+    if (const HeldRoot* own = held(row.root);
+        own != nullptr && QUORATE_PLANTED(share_destroyed_at_confirm)) {
+      QUORATE_CHECK(
+          store_.marks().put({store::Mark::share_key_to_destroy, own->life.ceremony, row.root}));
+    }
+    // Auditors want a deal before a confirm.
+    if (!row.deal) QUORATE_CHECK(write_event(row.id, CeremonyEvent::deal, epoch, {}));
+    return journal_.ceremony({row.id, CeremonyEvent::confirm, epoch, record.transcript}, now_ms_);
+  }));
+  return *row.answer;
+}
+
+Ceremonies::Reply Ceremonies::complain(Row row, const Received& received,
+                                       const custody::Accusation& accusation) {
+  QUORATE_REACHED("ceremonies: complained");
+  const Signed& accused = deal_of(received.proposal, received.deals, accusation.dealer);
+  const ceremony::Complaint complaint{row.id, received.order.holder, accusation.dealer,
+                                      ceremony::deal_body_hash(accused.body),
+                                      accusation.receive_secret};
+  row.answer = sign(ceremony::complaint_label, ceremony::encode(complaint));
+  // Where the other dealers are enough nothing changes here: the deals come again without this one.
+  if (is_needed(received.proposal, ceremony::Role::dealer)) {
+    row.hellos = received.hellos;
+    row.deals = received.deals;
+    QUORATE_CHECK(durably([&] { return write_ended(row, received.proposal); }));
+  }
+  return *row.answer;
+}
+
+}  // namespace quorate::node

@@ -1,0 +1,56 @@
+// A root as this node has it: the newest record, and whether it can sign with it.
+
+#pragma once
+
+#include <optional>
+
+#include "node/custody/custody.h"
+#include "node/store/store.h"
+#include "proto/ceremony/epoch_record.h"
+#include "proto/ceremony/root_life.h"
+
+namespace quorate::node {
+
+struct HeldRoot {
+  enum class State {
+    active,
+    share_missing,  // a member whose database never had the share
+    rolled_back,    // the token has destroyed the share's key: the database is an old copy
+    removed,        // no member of this record
+    retired,
+  };
+
+  ceremony::EpochRecord record;
+  State state;
+  ceremony::RootLife life{};      // with all retirements, by `from`; no clients, no `refresh_due`
+  std::uint64_t timed_until = 0;  // not_after of the last refresh without administrators
+
+  // Of a member that has a share.
+  struct Share {
+    frost::Identifier holder;
+    ed25519::Point verification_share;
+    store::SealedShare sealed;
+  };
+  std::optional<Share> share{};
+
+  // Fails with `share_missing`, `rolled_back`, `not_a_member`, `root_retired`.
+  [[nodiscard]] Status check_share() const;
+  // After check_share(). It refers to this object.
+  custody::ShareRef share_ref() const;
+
+  // The retirement or drill by which it signs nothing at this time; the retirement by which its share
+  // is to be destroyed. Or none.
+  const ceremony::TakenRetirement* turned_off_by(std::uint64_t now_s) const;
+  const ceremony::TakenRetirement* retirement_due(std::uint64_t now_s) const;
+
+  // From when it takes part in a refresh that no administrator signed; 0: never.
+  std::uint64_t refresh_due(std::uint64_t every_s, std::uint64_t now_s) const;
+};
+
+std::string_view name(HeldRoot::State state);
+
+// Never `rolled_back`: that the token tells. Fails with `io`.
+[[nodiscard]] Result<HeldRoot> read_held_root(store::Store& store, const store::RootRow& row,
+                                              const ed25519::Point& identity);
+
+}  // namespace quorate::node

@@ -1,0 +1,198 @@
+// From a proposal to this node's hello: who must have agreed, and what waits until they have.
+
+#include <algorithm>
+#include <array>
+
+#include "crypto/base/probe.h"
+#include "node/ceremony/admission.h"
+#include "node/ceremony/ceremonies.h"
+#include "proto/ceremony/words.h"
+
+namespace quorate::node {
+
+using ceremony::Kind;
+using ceremony::Member;
+using record::CeremonyEvent;
+using store::CeremonyState;
+using store::Mark;
+
+namespace {
+
+constexpr std::array<std::string_view, 8> purposes = {
+    "ssh-user-ca", "ssh-host-ca", "file", "access", "bundle", "revocation", "x509-ca", "jwt"};
+
+CeremonyAnswer greeting(const store::CeremonyRow& row) {
+  if (row.hello) return *row.hello;
+  return std::string(name(row.state));
+}
+
+}  // namespace
+
+Ceremonies::Reply Ceremonies::on(const ceremony::ask::Open& ask) {
+  QUORATE_TRY(const Proposal proposal, ceremony::decode_proposal(ask.proposal));
+  if (!ask.operator_word.empty() && !proposal.needs_operators()) {
+    return refuse(Code::malformed, "a ceremony of this kind takes no operator's signature");
+  }
+  const ceremony::Id id = ceremony::id(proposal);
+  QUORATE_TRY(const std::optional<Row> known, store_.ceremonies().find(id));
+  if (known && known->state == CeremonyState::aborted) return ended(*known);
+  if (known) return greeting(*known);
+
+  QUORATE_CHECK(ceremony::check(proposal));
+  if (std::find(purposes.begin(), purposes.end(), proposal.purpose) == purposes.end()) {
+    return refuse(Code::limits, "no purpose is called " + proposal.purpose);
+  }
+  QUORATE_CHECK(check_window(proposal));
+  const bool is_timed = proposal.kind == Kind::refresh && ask.administrators.empty();
+  Consents consents;
+  if (!is_timed) {
+    QUORATE_TRY(consents, consent_.administrators(ceremony::proposal_namespace, ask.proposal,
+                                                  ask.administrators));
+  }
+  QUORATE_CHECK(check_fits(proposal));
+  if (is_timed) QUORATE_CHECK(check_timed(proposal));
+  QUORATE_CHECK(check_room(proposal.root, id));
+  if (proposal.needs_operators()) {
+    QUORATE_CHECK(add_operator(
+        {id, std::string(name(proposal.kind)), proposal.root, ask.proposal, proposal.not_after},
+        ask.operator_word, consents));
+  }
+  return begin(proposal, consents);
+}
+
+Status Ceremonies::check_fits(const Proposal& proposal) {
+  const HeldRoot* own = held(proposal.root);
+  const bool receives = proposal.target.find(identity_.public_key()) != nullptr;
+  const bool leaves = !receives && proposal.kind == Kind::reshare &&
+                      proposal.base.find(identity_.public_key()) != nullptr;
+  if (!receives && !leaves) {
+    return fail(Code::not_a_member, "this node is not among the members of the proposal");
+  }
+  if (leaves || proposal.kind == Kind::refresh) QUORATE_CHECK(check_has_base(own, proposal));
+  if (receives) QUORATE_CHECK(check_may_receive(store_, own, proposal));
+  if (own == nullptr) return Done{};
+  // A ceremony that it has forgotten would get a second hello.
+  if (own->state == HeldRoot::State::active && unverified_.contains(proposal.root)) {
+    return fail(Code::custody_unavailable,
+                "the token has not shown the key of this node's share yet");
+  }
+  QUORATE_TRY(const bool is_forgotten, store_.marks().has(Mark::forgotten, ceremony::id(proposal)));
+  if (is_forgotten || proposal.not_before < own->life.refuses_before) {
+    return fail(Code::rolled_back,
+                "this node runs on an old copy of its database, and takes no proposal"
+                " that began before its start, " +
+                    ceremony::minute_in_words(started_s_));
+  }
+  return Done{};
+}
+
+Result<store::Ceremonies::Open> Ceremonies::count_open(const std::string& root,
+                                                       const ceremony::Id& but) {
+  QUORATE_TRY(store::Ceremonies::Open open, store_.ceremonies().count_open(root));
+  QUORATE_TRY(const std::vector<store::WaitingRow> waiting, store_.consents().waiting());
+  for (const store::WaitingRow& row : waiting) {
+    if (row.is_rejected || row.id == but) continue;
+    ++open.in_all;
+    if (row.root == root) ++open.of_root;
+  }
+  return open;
+}
+
+Status Ceremonies::check_room(const std::string& root, const ceremony::Id& id) {
+  QUORATE_TRY(const store::Ceremonies::Open open, count_open(root, id));
+  if (open.of_root < most_open_of_a_root && open.in_all < most_open) return Done{};
+  QUORATE_REACHED("ceremonies: too many open");
+  return fail(Code::busy, "too many ceremonies are open here; let one end, or reject it");
+}
+
+Status Ceremonies::check_timed(const Proposal& proposal) {
+  QUORATE_TRY(const std::uint64_t now_s, judging_time_s());
+  QUORATE_CHECK(check_timed_refresh(config_, roots_.at(proposal.root), proposal, now_s));
+  QUORATE_TRY(const store::Ceremonies::Open open, count_open(proposal.root, {}));
+  if (open.of_root == 0) return Done{};
+  return fail(
+      Code::administrators_missing,
+      "this refresh takes administrators: another ceremony of the root is open or waits here");
+}
+
+Status Ceremonies::add_operator(const store::WaitingRow& waiting, ByteView word,
+                                Consents& consents) {
+  QUORATE_TRY(const auto kept, store_.consents().waiting(waiting.id));
+  if (kept && kept->is_rejected) return fail(Code::ceremony_ended, "this was rejected here");
+  Result<store::Consent> consent = consent_.own_operator(waiting.id, word);
+  if (consent) {
+    consents.push_back(*std::move(consent));
+    return Done{};
+  }
+  if (!kept && consent.error().code == Code::operator_missing) {
+    QUORATE_REACHED("ceremonies: waits for the operator");
+    QUORATE_CHECK(check_room(waiting.root, waiting.id));
+    QUORATE_CHECK(durably([&]() -> Status {
+      QUORATE_CHECK(write_end_of_timed(waiting.root));
+      QUORATE_CHECK(store_.consents().put(waiting));
+      return store_.consents().put(waiting.id, consents);
+    }));
+  }
+  return tl::unexpected(consent.error());
+}
+
+Status Ceremonies::write_consents(const ceremony::Id& id, std::uint64_t epoch,
+                                  const Consents& consents) {
+  QUORATE_CHECK(store_.bar_older_releases());
+  QUORATE_CHECK(store_.consents().forget_waiting(id));
+  QUORATE_CHECK(store_.consents().put(id, consents));
+  if (consents.empty() || consents.back().role != store::Consent::Role::operator_) return Done{};
+  return write_event(id, CeremonyEvent::opened, epoch, consents.back().signature);
+}
+
+// What people have signed goes before what a timer began.
+Status Ceremonies::write_end_of_timed(const std::string& root) {
+  QUORATE_TRY(std::vector<Row> rows, store_.ceremonies().unfinished(root));
+  for (Row& row : rows) {
+    QUORATE_TRY(const bool is_timed, store_.marks().has(Mark::timed, row.id));
+    if (!is_timed || row.state == CeremonyState::confirmed) continue;
+    QUORATE_CHECK(write_abort(row, ceremony::AbortReason::superseded));
+  }
+  return Done{};
+}
+
+Ceremonies::Reply Ceremonies::begin(const Proposal& proposal, const Consents& consents) {
+  Row row;
+  row.id = ceremony::id(proposal);
+  row.proposal = ceremony::encode(proposal);
+  row.root = proposal.root;
+  row.not_after = proposal.not_after;
+  // Ending one of two ceremonies whose keys have one name would destroy the other's share.
+  QUORATE_TRY(const bool has_namesake, store_.ceremonies().has_namesake(row.id));
+  if (has_namesake) return refuse(Code::limits, "another ceremony has this name in the token");
+
+  if (const Member* receiver = proposal.target.find(identity_.public_key())) {
+    std::vector<frost::Identifier> dealers;
+    for (const Member& dealer : proposal.dealers().members) dealers.push_back(dealer.index);
+    QUORATE_TRY(custody::ReceiveKeys keys, custody_.receive_keys(row.id, dealers));
+    ceremony::Hello hello{row.id, receiver->index, {}};
+    for (const auto& [dealer, key] : keys.public_keys) hello.receive_keys.push_back(key);
+    row.hello = sign(ceremony::hello_label, ceremony::encode(hello));
+    row.receive_keys = std::move(keys.sealed);
+  }
+
+  const auto write_timed = [&]() -> Status {
+    stale_.insert(row.root);
+    QUORATE_TRY(const auto before, store_.marks().of_root(Mark::timed, row.root));
+    for (const store::MarkRow& over : before)
+      QUORATE_CHECK(store_.marks().remove(Mark::timed, over.ceremony));
+    return store_.marks().put({Mark::timed, row.id, row.root, row.not_after});
+  };
+  const std::uint64_t epoch = proposal.target.epoch;
+  QUORATE_CHECK(durably([&]() -> Status {
+    QUORATE_CHECK(consents.empty() ? write_timed() : write_end_of_timed(row.root));
+    QUORATE_CHECK(store_.ceremonies().put(row));
+    QUORATE_CHECK(journal_.ceremony({row.id, CeremonyEvent::opened, epoch, row.id}, now_ms_));
+    if (proposal.kind != Kind::create) QUORATE_CHECK(write_consents(row.id, epoch, consents));
+    // Auditors want a hello before a deal: who sends none records the hash of nothing.
+    return write_event(row.id, CeremonyEvent::hello, epoch, row.hello ? row.hello->body : Bytes());
+  }));
+  return greeting(row);
+}
+
+}  // namespace quorate::node

@@ -1,0 +1,55 @@
+// What a node tells about itself.
+
+#include "node/core/core.h"
+#include "version.h"
+
+namespace quorate::node {
+
+using ed25519::Point;
+
+namespace {
+
+constexpr std::size_t ceremonies_described = 16;
+
+}  // namespace
+
+Answer Core::answer(const Point& /*client*/, const Describe& /*ask*/, const Now& now) {
+  Description answer{parts_.identity.public_key().bytes(),
+                     parts_.cosigner.public_key().bytes(),
+                     parts_.config.name,
+                     parts_.config.operator_name,
+                     std::string(version),
+                     {},
+                     parts_.custody.description(),
+                     custody::in_words(parts_.custody.health()),
+                     policy_.policies(),
+                     policy_trouble_,
+                     {},
+                     {}};
+  for (const auto& [id, root] : roots_) answer.roots.push_back(line_of(root, time_s(now)));
+  if (ceremonies_.are_keys_left()) answer.custody += " (keys of old shares are not destroyed yet)";
+  answer.refresh_every_s = parts_.config.refresh_every_s;
+  auto note = ledger_->note();
+  if (!note) return refused(refusal(note.error()));
+  answer.checkpoint = std::move(*note);
+  auto ceremonies = parts_.store.ceremonies().newest(ceremonies_described);
+  if (!ceremonies) return refused(refusal(ceremonies.error()));
+  for (store::CeremonyRow& row : *ceremonies) {
+    auto state = ceremonies_.state_of(row);
+    if (!state) return refused(refusal(state.error()));
+    answer.ceremonies.push_back({std::move(row.proposal), *std::move(state)});
+  }
+  const auto waiting = parts_.store.consents().waiting();
+  if (!waiting) return refused(refusal(waiting.error()));
+  for (const store::WaitingRow& row : *waiting) {
+    if (!row.is_rejected) answer.waiting.push_back({row.id, row.what, row.root, row.not_after});
+  }
+  std::vector<policy::AccessProfile> profiles = policy_.access_profiles();
+  if (profiles.empty()) return answer;
+  auto references = held_trust_.references();
+  if (!references) return refused(refusal(references.error()));
+  answer.access = AccessTerms{*std::move(references), std::move(profiles)};
+  return answer;
+}
+
+}  // namespace quorate::node

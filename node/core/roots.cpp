@@ -1,0 +1,145 @@
+// Which roots sign here, in which epoch, and which clients a change of that would hurt.
+
+#include <algorithm>
+
+#include "node/core/core.h"
+#include "proto/ceremony/words.h"
+
+namespace quorate::node {
+
+using store::SeenClient;
+
+namespace {
+
+constexpr std::uint64_t day_s = std::uint64_t{24} * 3600;
+constexpr std::uint64_t old_clients_remembered_s = 30 * day_s;
+constexpr std::uint64_t client_noted_every_s = 3600;
+
+std::string why_turned_off(const std::string& root, const ceremony::TakenRetirement& taken) {
+  const std::string ends = ceremony::minute_in_words(taken.ends);
+  if (taken.retirement.what == ceremony::Retirement::What::drill) {
+    return "root " + root + " is turned off for a drill until " + ends +
+           ": tell its operators that you rely on it";
+  }
+  return "root " + root + " is being retired: if you rely on it, tell its operators before " + ends;
+}
+
+}  // namespace
+
+Status Core::load_roots(const Now& now) {
+  const bool were_old = std::exchange(are_roots_old_, true);
+  QUORATE_CHECK(ceremonies_.update_roots(now.wall_ms));
+  if (ceremonies_.take_change() || were_old) {
+    std::map<RootId, Root> roots;
+    trust::KnownRoots known;
+    for (const auto& [root_name, held] : ceremonies_.roots()) {
+      const RootId& id = held.record.root_id();
+      Root root{held, held.record.quorum()};
+      QUORATE_TRY(const auto seen, store::seen_clients(parts_.store.database(), id));
+      for (const SeenClient& client : seen)
+        root.seen.emplace(std::pair(client.why, client.identity), client);
+      roots.emplace(id, std::move(root));
+      known.emplace(id, trust::KnownRoot{root_name, held.record.purpose, held.life.is_imported()});
+    }
+    roots_ = std::move(roots);
+    held_trust_.know_roots(std::move(known));
+  }
+  are_roots_old_ = false;
+  return Done{};
+}
+
+std::uint64_t Core::time_s(const Now& now) const {
+  return journal_.judging_time_ms(now.wall_ms).value_or(now.wall_ms) / 1000;
+}
+
+Answered<const Core::Root*> Core::find_root(const RootId& id, std::uint64_t epoch,
+                                            const Now& now) const {
+  if (are_roots_old_) return refuse(Code::ledger_unavailable, "this node can't read its roots");
+  const auto found = roots_.find(id);
+  if (found == roots_.end())
+    return refuse(Code::unknown_root, "this node has no share of that root");
+  const Root& root = found->second;
+  if (root.state == Root::State::retired) QUORATE_CHECK(root.check_share());
+  const bool is_removed = root.state == Root::State::removed;
+  if (const auto* taken = root.turned_off_by(time_s(now)); taken != nullptr && !is_removed) {
+    return refuse(Code::root_retired, why_turned_off(root.record.root, *taken));
+  }
+  const std::uint64_t active = root.record.members.epoch;
+  if (epoch != active || is_removed) {
+    Refusal other{
+        {epoch <= active ? Code::epoch_ahead : Code::epoch_behind,
+         "root " + root.record.root + " is in epoch " + std::to_string(active) +
+             (is_removed ? ", without this node" : " here, not " + std::to_string(epoch))}};
+    other.epoch = active;
+    return tl::unexpected(std::move(other));
+  }
+  QUORATE_CHECK(root.check_share());
+  return &root;
+}
+
+void Core::note_client(const Asked& asked, const Now& now) {
+  const auto* commit = std::get_if<Commit>(&asked.ask);
+  const auto* sign = std::get_if<SignAsk>(&asked.ask);
+  if (commit == nullptr && sign == nullptr) return;
+  const auto found = roots_.find(commit != nullptr ? commit->root : sign->root);
+  if (found == roots_.end()) return;
+  Root& root = found->second;
+  const std::uint64_t now_s = time_s(now);
+  const auto* taken = root.turned_off_by(now_s);
+  SeenClient seen{taken != nullptr ? SeenClient::Why::turned_away : SeenClient::Why::old_release,
+                  asked.client.bytes(),
+                  taken != nullptr ? taken->retirement.from : root.record.members.epoch, now_s};
+  const auto before = root.seen.find({seen.why, seen.identity});
+  const bool is_noted = before != root.seen.end() && before->second.period == seen.period;
+  if (taken == nullptr && asked.protocol != layout::Protocol::v1) {
+    // Upgraded; but several machines may share one identity, so not before the old one is quiet.
+    if (!is_noted || now_s < before->second.time_s + day_s) return;
+    seen.period = 0;
+  } else {
+    const bool is_left_behind =
+        taken == nullptr && (commit != nullptr ? commit->epoch : sign->epoch) != seen.period;
+    if (is_left_behind || (is_noted && now_s < before->second.time_s + client_noted_every_s))
+      return;
+  }
+  // No answer rests on it: where the disk fails, the next ask tries again.
+  auto transaction = parts_.store.begin();
+  if (transaction && store::put_seen_client(parts_.store.database(), found->first, seen) &&
+      transaction->commit()) {
+    root.seen.insert_or_assign({seen.why, seen.identity}, seen);
+  }
+}
+
+RootLine Core::line_of(const Root& root, std::uint64_t now_s) const {
+  RootLine line{ceremony::encode(root.record), std::string(name(root.state)), root.life};
+  const auto* in_force = root.turned_off_by(now_s);
+  if (root.state == Root::State::active) {
+    const std::string trouble = parts_.custody.share_trouble(root.record.root_id());
+    if (in_force != nullptr) line.state = "retiring";
+    if (!trouble.empty()) line.state = trouble;
+  }
+  line.life.refresh_due = root.refresh_due(parts_.config.refresh_every_s, now_s);
+
+  std::uint64_t last_began = 0;
+  for (const ceremony::TakenRetirement& taken : root.life.retirements) {
+    if (taken.retirement.from <= now_s) last_began = taken.retirement.from;
+  }
+  if (in_force != nullptr) last_began = in_force->retirement.from;
+  std::erase_if(line.life.retirements, [&](const ceremony::TakenRetirement& taken) {
+    return taken.retirement.from != last_began && (taken.is_taken_back || taken.ends <= now_s);
+  });
+
+  if (root.seen.empty()) return line;
+  for (const config::Client& client : parts_.config.clients) {
+    const auto old = root.seen.find({SeenClient::Why::old_release, client.identity.bytes()});
+    if (old != root.seen.end() && old->second.period == root.record.members.epoch &&
+        now_s < old->second.time_s + old_clients_remembered_s) {
+      line.life.old_clients.push_back(client.name);
+    }
+    const auto away = root.seen.find({SeenClient::Why::turned_away, client.identity.bytes()});
+    if (away != root.seen.end() && away->second.period >= last_began)
+      line.life.turned_away.push_back(client.name);
+  }
+  return line;
+}
+
+}  // namespace quorate::node

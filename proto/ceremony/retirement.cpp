@@ -1,0 +1,51 @@
+#include "proto/ceremony/retirement.h"
+
+#include "crypto/base/invariant.h"
+#include "proto/ceremony/limits.h"
+#include "proto/layout/reader.h"
+#include "proto/layout/sha256.h"
+#include "proto/layout/writer.h"
+
+namespace quorate::ceremony {
+
+std::string_view name(Retirement::What what) {
+  switch (what) {
+    case Retirement::What::retire: return "retire";
+    case Retirement::What::drill: return "drill";
+    case Retirement::What::take_back: return "take-back";
+  }
+  QUORATE_INVARIANT(false);
+}
+
+Bytes encode(const Retirement& retirement) {
+  return layout::Writer()
+      .u8(static_cast<std::uint8_t>(retirement.what))
+      .raw(retirement.root_id)
+      .u64(retirement.from)
+      .u64(retirement.until)
+      .bytes();
+}
+
+Result<Retirement> decode_retirement(ByteView bytes) {
+  constexpr std::uint64_t year_10000 = 253'402'300'800;
+  layout::Reader reader(bytes);
+  QUORATE_TRY(const std::uint8_t what, reader.u8("what"));
+  QUORATE_TRY(const auto root_id, reader.array<32>("root id"));
+  QUORATE_TRY(const std::uint64_t from, reader.u64("from"));
+  QUORATE_TRY(const std::uint64_t until, reader.u64("until"));
+  QUORATE_CHECK(reader.finish("the retirement"));
+  if (what < 1 || what > 3) return fail(Code::malformed, "no retirement of that number");
+  const Retirement retirement{static_cast<Retirement::What>(what), root_id, from, until};
+  if (until <= from || until >= year_10000) {
+    return fail(Code::outside_window,
+                "a retirement ends after it begins, and before the year 10000");
+  }
+  if (retirement.what == Retirement::What::drill && until - from > longest_drill_s) {
+    return fail(Code::outside_window, "a drill lasts a day at most");
+  }
+  return retirement;
+}
+
+Id id(const Retirement& retirement) { return layout::sha256({encode(retirement)}); }
+
+}  // namespace quorate::ceremony

@@ -1,0 +1,134 @@
+#include "proto/ceremony/words.h"
+
+#include <algorithm>
+#include <array>
+#include <ctime>
+
+#include "crypto/base/hex.h"
+#include "crypto/base/invariant.h"
+#include "proto/ceremony/retirement.h"
+#include "proto/ssh/sshsig.h"
+
+namespace quorate::ceremony {
+
+namespace {
+
+std::string line(std::string label, const std::string& text) {
+  label.resize(9, ' ');
+  return text.empty() ? "" : "  " + label + text + "\n";
+}
+
+// The members of `side` that `but` does not have.
+std::string members_in_words(const Side& side, const Side& but, const Names& names) {
+  std::string text;
+  for (const Member& member : side.members) {
+    if (but.find(member.identity) != nullptr) continue;
+    const auto named = names.nodes.find(member.identity);
+    text += text.empty() ? "" : ", ";
+    text +=
+        named != names.nodes.end() ? named->second : "UNKNOWN " + to_hex(member.identity.bytes());
+  }
+  return text;
+}
+
+std::string quorum_in_words(const Side& side, const Names& names) {
+  return "any " + std::to_string(side.threshold) + " of " + members_in_words(side, {}, names);
+}
+
+std::string signers_in_words(std::string_view name_space, ByteView body,
+                             const std::vector<Bytes>& administrators, const Names& names) {
+  std::string text;
+  for (const Bytes& blob : administrators) {
+    const Result<ssh::Sshsig> signature = ssh::Sshsig::parse_blob(blob);
+    if (!signature || !ssh::verify(*signature, name_space, body)) continue;
+    const std::string fingerprint = signature->key.fingerprint();
+    const auto named = names.people.find(fingerprint);
+    text += text.empty() ? "" : ", ";
+    text += named != names.people.end() ? named->second : fingerprint;
+  }
+  return text;
+}
+
+std::string title_of(Kind kind) {
+  switch (kind) {
+    case Kind::create: return "creation of a root";
+    case Kind::refresh: return "refresh: new shares for the same members";
+    case Kind::reshare: return "reshare: new shares of the same key";
+    case Kind::import: return "import of a key that is in use";
+  }
+  QUORATE_INVARIANT(false);
+}
+
+std::string in_words(const Proposal& proposal, const Names& names) {
+  std::string text =
+      title_of(proposal.kind) + "; good until " + minute_in_words(proposal.not_after) + "\n";
+  text += line("root", proposal.root + ", purpose " + proposal.purpose +
+                           (proposal.follows_import ? ", imported" : ""));
+  if (proposal.kind != Kind::create) {
+    text += line("key", ssh::PublicKey::of(proposal.base_commitments.front()).fingerprint() +
+                            "   compare it with the one that is in use");
+    text += line("before", proposal.kind == Kind::import
+                               ? "one holder, who will still be able to sign alone"
+                               : quorum_in_words(proposal.base, names));
+  }
+  text += line("after", quorum_in_words(proposal.target, names));
+  if (proposal.kind == Kind::reshare) {
+    text += line("leaves", members_in_words(proposal.base, proposal.target, names));
+    text += line("comes", members_in_words(proposal.target, proposal.base, names));
+  }
+  if (std::ranges::any_of(proposal.target.members, [&](const Member& member) {
+        return !names.nodes.contains(member.identity);
+      })) {
+    text +=
+        line("WARNING",
+             "a node that has no name here gets a share: ask its operator for its identity key");
+  }
+  return text;
+}
+
+std::string in_words(const Retirement& retirement, const Names& names) {
+  const auto named = names.roots.find(retirement.root_id);
+  const std::string root = line(
+      "root", named != names.roots.end() ? named->second : "UNKNOWN " + to_hex(retirement.root_id));
+  const std::string from = minute_in_words(retirement.from);
+  const std::string until = minute_in_words(retirement.until);
+  switch (retirement.what) {
+    case Retirement::What::retire:
+      return "retirement of a root, for good\n" + root + line("from", from + " it signs nothing") +
+             line("at", until + ", or after the node's `retire_wait`, the share is DESTROYED");
+    case Retirement::What::drill:
+      return "drill: who still relies on this root?\n" + root +
+             line("from", from + " it signs nothing") + line("at", until + " it signs again");
+    case Retirement::What::take_back:
+      return "taking a retirement or drill back\n" + root + line("from", from) +
+             line("until", until);
+  }
+  QUORATE_INVARIANT(false);
+}
+
+}  // namespace
+
+Result<Shown> show(ByteView body, const std::vector<Bytes>& administrators, const Names& names) {
+  const auto shown = [&](const auto& what, std::string_view name_space) {
+    return Shown{id(what),
+                 in_words(what, names) +
+                     line("asked by", signers_in_words(name_space, body, administrators, names)) +
+                     line("ceremony", to_hex(id(what)))};
+  };
+  if (const auto retirement = decode_retirement(body)) return shown(*retirement, retire_namespace);
+  QUORATE_TRY(const Proposal proposal, decode_proposal(body));
+  QUORATE_CHECK(check(proposal));
+  return shown(proposal, proposal_namespace);
+}
+
+std::string short_id(const Id& id) { return to_hex(ByteView(id).first(4)); }
+
+std::string minute_in_words(std::uint64_t time_s) {
+  const auto seconds = static_cast<std::time_t>(time_s);
+  std::tm parts{};
+  std::array<char, 40> text{};
+  if (seconds < 0 || gmtime_r(&seconds, &parts) == nullptr) return std::to_string(time_s);
+  return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%d %H:%M UTC", &parts)};
+}
+
+}  // namespace quorate::ceremony
