@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/driver/updating_roots.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::attest {
@@ -14,7 +15,8 @@ struct Discovery::Asked {
   std::shared_ptr<const QuorumHome> home;
   std::unique_ptr<driver::NodeConnections> quorum;
   std::optional<driver::Round> round;
-  std::optional<std::vector<NodeDescription>> answers;
+  std::optional<driver::UpdatingRoots> updating;
+  std::optional<driver::UpdatedRoots> updated;
 };
 
 namespace {
@@ -22,6 +24,7 @@ namespace {
 struct Heard {
   const QuorumHome& home;
   const std::vector<NodeDescription>& answers;
+  const std::map<std::string, driver::UpdatedRoot>& roots;
 };
 
 // Names of the roots that somebody here describes, and that fit.
@@ -41,13 +44,20 @@ std::set<std::string> names_of(const Heard& heard, const Fits& fits) {
 // which is then pinned.
 template <typename Fits>
 Result<std::optional<ceremony::EpochRecord>> record_of(const Heard& heard, const Fits& fits) {
-  QUORATE_TRY(const std::vector<ceremony::EpochRecord> pinned, heard.home.roots.list());
+  QUORATE_TRY(std::vector<ceremony::EpochRecord> pinned, heard.home.roots.list());
+  for (ceremony::EpochRecord& record : pinned) {
+    const auto updated = heard.roots.find(record.root);
+    if (updated != heard.roots.end() && updated->second.is_pinned) record = updated->second.record;
+  }
   const auto known = std::ranges::find_if(pinned, fits);
   if (known != pinned.end()) return std::optional(*known);
   for (const std::string& name : names_of(heard, fits)) {
     QUORATE_TRY(ceremony::EpochRecord record,
                 home::agreed_record(name, heard.home.roster, driver::heard(heard.answers)));
     if (!fits(record)) continue;
+    if (heard.roots.contains(name) && heard.roots.at(name).is_imported) {
+      QUORATE_CHECK(heard.home.roots.mark_imported(record));
+    }
     QUORATE_CHECK(heard.home.roots.pin(record));
     return std::optional(std::move(record));
   }
@@ -117,6 +127,17 @@ void listen(const RootSource& source, const std::vector<NodeDescription>& answer
   }
 }
 
+// Where the proven members are gone, those of an epoch that only a signature can prove may be there.
+RootSource within_reach(const RootSource& source, const driver::UpdatedRoots& updated) {
+  const auto root = updated.roots.find(source.record.root);
+  if (check_reach(source, updated.answers) || root == updated.roots.end()) return source;
+  for (const ceremony::EpochRecord& candidate : root->second.candidates) {
+    RootSource later{source.root, source.home, candidate, source.node};
+    if (check_reach(later, updated.answers)) return later;
+  }
+  return source;
+}
+
 }  // namespace
 
 Discovery::Discovery(boost::asio::io_context& loop, QuorumHomes homes, attestation::Policy policy,
@@ -131,12 +152,11 @@ Discovery::Discovery(boost::asio::io_context& loop, QuorumHomes homes, attestati
       asked->quorum = *std::move(quorum);
       asked->round.emplace(*asked->quorum, driver::describe_questions(*asked->quorum),
                            driver::Round::Terms{timeout, driver::Patience::first_failure},
-                           [this, &one = *asked](const driver::Answers& answers) {
-                             one.answers = driver::descriptions(*one.quorum, answers);
-                             turn_.after(driver::Milliseconds(0), [this] { conclude(); });
+                           [this, timeout, &one = *asked](const driver::Answers& answers) {
+                             update(one, driver::descriptions(*one.quorum, answers), timeout);
                            });
     } else {
-      asked->answers.emplace();
+      asked->updated.emplace();
     }
     asked_.push_back(std::move(asked));
   }
@@ -145,9 +165,20 @@ Discovery::Discovery(boost::asio::io_context& loop, QuorumHomes homes, attestati
 
 Discovery::~Discovery() = default;
 
+void Discovery::update(Asked& one, std::vector<NodeDescription> answers,
+                       driver::Milliseconds timeout) {
+  driver::UpdatingRoots::Terms terms{one.home->roots, one.home->roster, timeout,
+                                     driver::NewRoots::leave_unpinned, signs_access};
+  one.updating.emplace(*one.quorum, std::move(terms), std::move(answers),
+                       [this, &one](driver::UpdatedRoots updated) {
+                         one.updated = std::move(updated);
+                         turn_.after(driver::Milliseconds(0), [this] { conclude(); });
+                       });
+}
+
 void Discovery::conclude() {
   const bool is_complete =
-      std::ranges::all_of(asked_, [](const auto& one) { return one->answers.has_value(); });
+      std::ranges::all_of(asked_, [](const auto& one) { return one->updated.has_value(); });
   if (!found_ || !is_complete) return;
   Found found;
   for (const Root& root : policy_.roots()) {
@@ -155,14 +186,16 @@ void Discovery::conclude() {
     Error why{Code::unknown_root, "none of the quorums that are asked has this root"};
     bool has_seat = false;
     for (const auto& one : asked_) {
-      auto source = source_in({*one->home, *one->answers}, one->home, root);
+      auto source =
+          source_in({*one->home, one->updated->answers, one->updated->roots}, one->home, root);
       if (!source) {
         why = std::move(source).error();
         continue;
       }
       if (!*source) continue;
-      listen(**source, *one->answers, found);
-      const Status reach = check_reach(**source, *one->answers);
+      const RootSource asked = within_reach(**source, *one->updated);
+      listen(asked, one->updated->answers, found);
+      const Status reach = check_reach(asked, one->updated->answers);
       if (!reach) {
         why = reach.error();
         break;

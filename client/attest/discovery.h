@@ -1,5 +1,6 @@
 // Before anything is asked for: which of our quorums has which root of the policy, and what a
-// statement must say so that its nodes sign it. One round trip to every node.
+// statement must say so that its nodes sign it. One round trip to every node, and more only where a
+// root has changed its epoch.
 //
 //   Discovery discovery(loop, homes, policy, timeout, [&](Found found) {
 //     agree(found.said, profile) …  compose(wish, terms, now_s, entropy) …  Gathering (gather.h)
@@ -55,6 +56,8 @@ class Discovery {
  private:
   struct Asked;  // one quorum
 
+  void update(Asked& one, std::vector<driver::NodeDescription> answers,
+              driver::Milliseconds timeout);
   void conclude();
 
   attestation::Policy policy_;

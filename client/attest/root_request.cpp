@@ -67,7 +67,7 @@ RootOutcome outcome_of(const std::string& root, const coordinator::Report& repor
 
 RootRequest::RootRequest(const RootSource& source, const request::Request& request,
                          std::unique_ptr<driver::NodeConnections> quorum, Told told)
-    : root_(source.root),
+    : source_(source),
       request_(request::encode(request)),
       quorum_(std::move(quorum)),
       told_(std::move(told)) {}
@@ -94,13 +94,14 @@ Result<std::unique_ptr<RootRequest>> RootRequest::begin(boost::asio::io_context&
     if (node != nullptr) task.names.emplace(member.index, node->name);
   }
   if (source.node) {
-    const std::set<frost::Identifier> alone{source.record.members.find(*source.node)->index};
-    asking->showing_.emplace(
-        *asking->quorum_, driver::Showing::Request{std::move(task), asking->request_, alone},
-        timeout, [self](const driver::Showing::Reports& reports) { self->on_shown(reports); });
+    asking->shown_ = std::move(task);
+    asking->deadline_ms_ =
+        driver::NodeConnections::now_ms() + static_cast<std::uint64_t>(timeout.count());
+    asking->show();
     return asking;
   }
   asking->signing_.emplace(*asking->quorum_, source.record);
+  asking->signing_->may_also_ask(source.home->roster.nodes);
   QUORATE_CHECK(
       asking->signing_->begin(std::move(task), asking->request_, timeout,
                               [self](const driver::SigningEnd& end) { self->on_end(end); }));
@@ -114,23 +115,63 @@ void RootRequest::refuse(RootOutcome outcome) {
 }
 
 void RootRequest::on_end(const driver::SigningEnd& end) {
+  if (const auto* proven = signing_->followed().proven()) {
+    (void)source_.home->roots.pin(proven->certificate);  // else it is followed again next time
+  }
   if (const auto* failed = std::get_if<coordinator::Failed>(&end)) {
-    refuse(outcome_of(root_, failed->report));
+    refuse(outcome_of(source_.root, failed->report));
     return;
   }
   const auto& finished = std::get<coordinator::Finished>(end);
-  told_({{root_, Kind::vouched, "", "", finished.nodes},
+  told_({{source_.root, Kind::vouched, "", "", finished.nodes},
          Bytes(finished.signature.begin(), finished.signature.end())});
 }
 
+driver::Milliseconds RootRequest::time_left() const {
+  return driver::Milliseconds(deadline_ms_ -
+                              std::min(deadline_ms_, driver::NodeConnections::now_ms()));
+}
+
+void RootRequest::show() {
+  const std::set<frost::Identifier> alone{shown_->record.members.find(*source_.node)->index};
+  showing_.emplace(*quorum_, driver::Showing::Request{*shown_, request_, alone}, time_left(),
+                   [this](const driver::Showing::Reports& reports) { on_shown(reports); });
+}
+
+void RootRequest::on_caught_up() {
+  const ceremony::EpochRecord record = catching_up_->found().newest();
+  catching_up_.reset();
+  if (record.members.find(*source_.node) == nullptr) {
+    refuse({source_.root, Kind::refused, std::string(name(Code::not_a_member)),
+            "this node is no member of the root " + record.root + " any more"});
+    return;
+  }
+  epochs::Names names;
+  for (const auto& node : source_.home->roster.nodes) names.emplace(node.identity, node.name);
+  shown_ = epochs::in_epoch(*shown_, record, names);
+  show();
+}
+
 void RootRequest::on_shown(const driver::Showing::Reports& reports) {
+  const bool may_have_moved =
+      reports.empty() || epochs::hints_at_another_epoch(reports.front().code);
+  if (may_have_moved && !std::exchange(has_caught_up_, true)) {
+    const std::vector<home::RosterNode>& nodes = source_.home->roster.nodes;
+    for (const home::RosterNode& node : nodes) {
+      if (quorum_->find(node.identity) == nullptr) quorum_->add(node);
+    }
+    catching_up_.emplace(*quorum_, source_.record, std::vector<driver::NodeDescription>{},
+                         driver::CatchingUp::Terms{time_left() / 2, nodes.size()},
+                         [this] { on_caught_up(); });
+    return;
+  }
   if (reports.empty()) {
-    told_({{root_, Kind::unreachable, std::string(name(Code::too_few_nodes)),
+    told_({{source_.root, Kind::unreachable, std::string(name(Code::too_few_nodes)),
             "its verdict can be had only while enough nodes of its quorum answer"}});
     return;
   }
   const NodeReport& report = reports.front();
-  RootOutcome outcome{root_, Kind::refused, code_of(report), report.reason, reports};
+  RootOutcome outcome{source_.root, Kind::refused, code_of(report), report.reason, reports};
   if (report.conduct == Conduct::silent || report.conduct == Conduct::unreachable) {
     outcome.kind = Kind::unreachable;
   }
@@ -142,7 +183,7 @@ void RootRequest::on_shown(const driver::Showing::Reports& reports) {
     refuse(std::move(outcome));
     return;
   }
-  told_({{root_, Kind::vouched, "", "", reports}, report.verdict->signed_verdict});
+  told_({{source_.root, Kind::vouched, "", "", reports}, report.verdict->signed_verdict});
 }
 
 }  // namespace quorate::attest

@@ -12,6 +12,7 @@
 
 #include "client/attest/discovery.h"
 #include "client/attest/tally.h"
+#include "client/driver/catching_up.h"
 #include "client/driver/node_connections.h"
 #include "client/driver/showing.h"
 #include "client/driver/signing.h"
@@ -43,14 +44,21 @@ class RootRequest {
               std::unique_ptr<driver::NodeConnections> quorum, Told told);
   void refuse(RootOutcome outcome);
   void on_end(const driver::SigningEnd& end);
+  void show();
   void on_shown(const driver::Showing::Reports& reports);
+  void on_caught_up();
+  driver::Milliseconds time_left() const;
 
-  std::string root_;
+  RootSource source_;
   Bytes request_;
   std::unique_ptr<driver::NodeConnections> quorum_;
   Told told_;
   std::optional<driver::Signing> signing_;
   std::optional<driver::Showing> showing_;
+  std::optional<coordinator::Task> shown_;
+  std::optional<driver::CatchingUp> catching_up_;  // once, between two showings
+  bool has_caught_up_ = false;
+  std::uint64_t deadline_ms_ = 0;
 };
 
 }  // namespace quorate::attest

@@ -8,7 +8,7 @@ quorate_room(client/cli
     several_files.cpp sign.cpp request_signature.cpp
     ssh_cert.cpp status.cpp status_words.cpp token.cpp token_command.cpp read_artifact.cpp trust.cpp
     propose_bundle.cpp trust_sync.cpp validity.cpp
-    verdict_words.cpp verify.cpp voucher.cpp
+    refusal_advice.cpp verdict_words.cpp verify.cpp voucher.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony
          quorate::proto_ssh quorate::proto_request quorate::proto_statement
          quorate::proto_blame quorate::proto_record quorate::proto_attestation

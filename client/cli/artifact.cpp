@@ -100,7 +100,7 @@ Outcome<Delivered> write_out(const Client& client, const ceremony::EpochRecord& 
   }
   std::string words = is_to_standard_output ? ""
                                             : target.string() + ": " + artifact.kind + ", " +
-                                                  signers_in_words(record, signature) + "\n";
+                                                  signers_in_words(signature) + "\n";
   return Delivered{std::move(words), std::move(json)};
 }
 

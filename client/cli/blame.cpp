@@ -69,7 +69,7 @@ Known known_here(const blame::WrongPartial& evidence, const blame::Guilt& guilt,
     if (node != nullptr) known.node = node->name;
   }
   const auto pinned = home::KnownRoots(*home).find(evidence.record.root);
-  if (pinned && *pinned != evidence.record) {
+  if (pinned && !is_same_root(*pinned, evidence.record)) {
     known.root_trouble = "the root of this name that is pinned here is another one";
   }
   return known;
@@ -164,9 +164,9 @@ std::set<frost::Identifier> blamed_members(const Client& client,
 
 std::map<std::string, Path> keep_evidence(Client& client, const ceremony::EpochRecord& record,
                                           const std::vector<coordinator::NodeReport>& nodes,
-                                          const std::set<frost::Identifier>& honest) {
+                                          const std::set<frost::Identifier>& honest,
+                                          std::optional<ceremony::Certificate> certificate) {
   std::map<std::string, Path> files;
-  std::optional<ceremony::Certificate> certificate;
   for (const coordinator::NodeReport& node : nodes) {
     if (!node.evidence) continue;
     if (!certificate) certificate = certificate_of(client, record, honest);

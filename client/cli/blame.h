@@ -19,10 +19,12 @@ std::set<frost::Identifier> blamed_members(const Client& client,
                                            const ceremony::EpochRecord& record);
 
 // Keeps the evidence of every node that lied, with the certificate that makes it convince others:
-// the home's, or else one that the nodes in `honest` show. The files, by the node's name.
+// the one given, the home's, or else one that the nodes in `honest` show. The files, by the node's
+// name.
 std::map<std::string, Path> keep_evidence(Client& client, const ceremony::EpochRecord& record,
                                           const std::vector<coordinator::NodeReport>& nodes,
-                                          const std::set<frost::Identifier>& honest);
+                                          const std::set<frost::Identifier>& honest,
+                                          std::optional<ceremony::Certificate> certificate);
 
 // The files of every node that is blamed, by its name.
 using BlameFiles = std::map<std::string, std::vector<Path>>;

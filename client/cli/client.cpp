@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "client/driver/updating_roots.h"
 #include "client/home/identity.h"
 #include "client/status/report.h"
 #include "crypto/base/hex.h"
@@ -67,20 +68,47 @@ Outcome<driver::NodeConnections*> Client::quorum() {
 
 Outcome<ceremony::EpochRecord> Client::root(const std::string& name) {
   Result<ceremony::EpochRecord> known = known_roots().find(name);
-  if (known) return *std::move(known);
+  if (known) return quorum_ ? quorum_->newest(*std::move(known)) : *std::move(known);
   if (known.error().code != Code::unknown_root) return tl::unexpected(std::move(known).error());
-  return learn_root(name);
+  QUORATE_TRY(driver::NodeConnections* const nodes, quorum());
+  std::vector<driver::NodeDescription> answers =
+      driver::describe(*nodes, common_.timeout(), driver::Patience::first_failure);
+  return newest_root(name, answers);
 }
 
-Outcome<ceremony::EpochRecord> Client::learn_root(const std::string& name) {
+Outcome<std::vector<ceremony::EpochRecord>> Client::roots() const {
+  QUORATE_TRY(std::vector<ceremony::EpochRecord> records, known_roots().list());
+  if (!quorum_) return records;
+  for (ceremony::EpochRecord& record : records) record = quorum_->newest(record);
+  return records;
+}
+
+bool Client::is_imported(const std::string& name) const {
+  return imported_.contains(name) || known_roots().is_imported(name);
+}
+
+Outcome<Done> Client::update_roots(const std::string& name,
+                                   std::vector<driver::NodeDescription>& answers) {
   QUORATE_TRY(driver::NodeConnections* const nodes, quorum());
-  const std::vector<driver::NodeDescription> answers =
-      driver::describe(*nodes, common_.timeout(), driver::Patience::first_failure);
-  Result<ceremony::EpochRecord> record = home::agreed_record(name, roster_, driver::heard(answers));
-  if (record) {
-    QUORATE_CHECK(known_roots().pin(*record));
-    return *std::move(record);
+  const auto is_wanted = [&](const auto& record) { return name.empty() || record.root == name; };
+  driver::UpdatedRoots updated = driver::update_roots(
+      *nodes, {known_roots(), roster_, common_.timeout(), driver::NewRoots::pin, is_wanted},
+      std::move(answers));
+  answers = std::move(updated.answers);
+  for (const auto& [its_name, one] : updated.roots) {
+    if (one.trouble) return trouble(*one.trouble);
+    if (one.is_imported) imported_.insert(its_name);
   }
+  return Done{};
+}
+
+Outcome<ceremony::EpochRecord> Client::newest_root(const std::string& name,
+                                                   std::vector<driver::NodeDescription>& answers) {
+  QUORATE_CHECK(update_roots(name, answers));
+  Result<ceremony::EpochRecord> record = known_roots().find(name);
+  if (record) return quorum_->newest(*std::move(record));
+  if (record.error().code != Code::unknown_root) return tl::unexpected(std::move(record).error());
+  if (auto why = home::agreed_record(name, roster_, driver::heard(answers)); !why) record = why;
   // Who did not answer may be all that is missing.
   Trouble missing =
       trouble(std::move(record).error(), "`quorate root list` shows the roots there are").value();
@@ -98,19 +126,8 @@ Outcome<ceremony::EpochRecord> Client::learn_root(const std::string& name) {
 }
 
 Outcome<Done> Client::learn_roots(const std::vector<driver::NodeDescription>& answers) {
-  std::set<std::string> names;
-  for (const driver::NodeDescription& answer : answers) {
-    if (!answer.description) continue;
-    for (const driver::DescribedRoot& root : answer.description->roots) {
-      if (root.state == "active") names.insert(root.record.root);
-    }
-  }
-  for (const std::string& name : names) {
-    const Result<ceremony::EpochRecord> record =
-        home::agreed_record(name, roster_, driver::heard(answers));
-    if (record) QUORATE_CHECK(known_roots().pin(*record));
-  }
-  return Done{};
+  std::vector<driver::NodeDescription> afterwards = answers;
+  return update_roots("", afterwards);
 }
 
 std::string node_name(const home::Roster& roster, const ed25519::Point& identity) {

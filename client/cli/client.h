@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -37,14 +38,25 @@ class Client {
   // pinned: that takes a round trip.
   [[nodiscard]] Outcome<ceremony::EpochRecord> root(const std::string& name);
 
-  // Pins every root that its members agree on and that is not pinned yet. A root that is described
-  // otherwise than it is pinned is a loud refusal.
+  // The root in its newest proven epoch: learns it if it is unknown, brings certificates to nodes
+  // that are behind, and updates the pin and `answers`. Where the nodes agree on another key under
+  // its name, that is a loud refusal.
+  [[nodiscard]] Outcome<ceremony::EpochRecord> newest_root(
+      const std::string& name, std::vector<driver::NodeDescription>& answers);
+
+  // The same for every root that is pinned, or that its members agree on.
   [[nodiscard]] Outcome<Done> learn_roots(const std::vector<driver::NodeDescription>& answers);
+
+  // As known_roots() has them, and what was learned since that a read-only home could not keep.
+  [[nodiscard]] Outcome<std::vector<ceremony::EpochRecord>> roots() const;
+  bool is_imported(const std::string& name) const;
 
  private:
   Client(home::Home home, home::Roster roster, std::vector<home::RosterNode> asked, Common common,
          const Console& console);
-  Outcome<ceremony::EpochRecord> learn_root(const std::string& name);
+  // Of the root of that name; of all where it is empty.
+  Outcome<Done> update_roots(const std::string& name,
+                             std::vector<driver::NodeDescription>& answers);
 
   home::Home home_;
   home::Roster roster_;
@@ -52,6 +64,7 @@ class Client {
   Common common_;
   Console console_;
   std::unique_ptr<driver::NodeConnections> quorum_;
+  std::set<std::string> imported_;
 };
 
 // `bravo`, or the beginning of the key of a member that the roster does not have.

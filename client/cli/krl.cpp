@@ -83,7 +83,7 @@ Outcome<Exit> make(const MakeArguments& arguments, const Common& common, const C
   json["renewed"] = true;
   json["written"] = written.string();
   console.result(written.string() + ": KRL " + std::to_string(held.lists()->number()) + ", " +
-                     signers_in_words(record, signature) +
+                     signers_in_words(signature) +
                      "\n`quorate krl install` checks it where sshd runs, and puts it in place\n",
                  json);
   return Exit::done;

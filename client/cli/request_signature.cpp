@@ -5,6 +5,7 @@
 
 #include "client/cli/blame.h"
 #include "client/cli/krl_from_home.h"
+#include "client/cli/refusal_advice.h"
 #include "client/cli/request_words.h"
 #include "client/cli/token.h"
 #include "client/cli/validity.h"
@@ -101,44 +102,6 @@ bool is_short_of_approvals(const coordinator::Report& report) {
          std::ssize(report.nodes) - against >= report.threshold;
 }
 
-// By what most of the refusals were about: the form, the evidence, the node's list, its state.
-std::string advice_on_refusals(const coordinator::Report& report) {
-  std::uint32_t code = 0;
-  for (const coordinator::NodeReport& node : report.nodes) {
-    if (node.conduct == coordinator::Conduct::refused) code = node.code;
-  }
-  if (code == number(Code::expired) || code == number(Code::not_yet)) {
-    return "make the request again; if that does not help, compare this machine's clock with "
-           "theirs";
-  }
-  if (code == number(Code::life)) {
-    return "make the request again with a shorter --life";
-  }
-  if (code == number(Code::revoked)) {
-    return "`quorate revoke --list` shows who and what is revoked; nothing is signed for them";
-  }
-  if (code >= 100 && code < 200) {
-    return "the request itself is wrong: `quorate request show` lists its fields";
-  }
-  if (code == number(Code::token_expired)) return "have the provider issue another token";
-  if (code == number(Code::provider_unavailable)) {
-    return "ask again when the nodes reach the provider; their logs say what is wrong";
-  }
-  if (code >= number(Code::token_invalid) && code <= number(Code::token_key_unknown)) {
-    return "the nodes say what the token has and what they expect: have the provider issue "
-           "another, or their operators change its [[issuer]] in policy.toml";
-  }
-  if (code >= 200 && code < 300) {
-    return "the nodes don't take this evidence: --key names another key, and their operators add "
-           "keys under [[person]] in policy.toml";
-  }
-  if (code == number(Code::rate_limited)) return "ask again later";
-  if (code >= 300 && code < 400) {
-    return "ask for what the nodes allow, or their operators to change the profile in policy.toml";
-  }
-  return "`quorate status` shows which nodes answer, and what is wrong";
-}
-
 // The core knows only the names of whom it may ask.
 void name_the_others(const Client& client, const ceremony::EpochRecord& record,
                      std::vector<coordinator::NodeReport>& nodes) {
@@ -160,6 +123,17 @@ Trouble explain(Client& client, const ceremony::EpochRecord& record,
                 const driver::NodeConnections& quorum, coordinator::Report report) {
   name_the_others(client, record, report.nodes);
   Trouble out = trouble_of(report);
+  std::string unlisted;
+  for (const ceremony::Member& member : record.members.members) {
+    if (client.roster().find(member.identity) != nullptr) continue;
+    unlisted += (unlisted.empty() ? "" : ", ") + to_hex(member.identity.bytes());
+  }
+  if (!unlisted.empty()) {
+    out.next = (out.exit == Exit::too_few ? "" : out.next + "; also, ") +
+               "the root has members that " + client.home().roster().string() +
+               " lacks: ask their operators for the [[node]] entries with the identities " +
+               unlisted + ", and add them";
+  }
   if (is_anybody_not_pinned(quorum)) {
     out.next =
         "the keys do not fit: the node's operator adds this client's under [[client]] in "
@@ -235,10 +209,10 @@ void add_evidence_files(const std::map<std::string, Path>& files, std::vector<No
 Outcome<Signature> finish(Client& client, std::optional<driver::Signing>& signing,
                           const Underway& underway, const statement::Statement& statement,
                           Bytes to_be_signed) {
-  const ceremony::EpochRecord& record = underway.record;
   const statement::RequestId id = statement::request_id(underway.request.statement);
-  coordinator::Task task{record, client.roster().quorum, signing->names(), id, to_be_signed};
-  task.blamed = blamed_members(client, record);
+  coordinator::Task task{underway.record, client.roster().quorum, signing->names(), id,
+                         to_be_signed};
+  task.blamed = blamed_members(client, task.record);
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::optional<recording::ClientRecorder> recorder;
   if (const std::optional<Path>& file = client.common().record) {
@@ -248,13 +222,25 @@ Outcome<Signature> finish(Client& client, std::optional<driver::Signing>& signin
   QUORATE_TRY(driver::SigningEnd end,
               signing->finish(task, request::encode(underway.request), client.common().timeout(),
                               client.progress()));
+  const epochs::Follower& followed = signing->followed();
+  task = followed.task();
+  const ceremony::EpochRecord& record = task.record;
+  std::optional<ceremony::Certificate> certificate;
+  if (const auto* certified = followed.certified()) certificate = certified->certificate;
+  if (const auto* proven = followed.proven()) {
+    // A home that can't be written follows again next time.
+    const auto pinned = client.known_roots().pin(proven->certificate);
+    if (!pinned && pinned.error().code != Code::io)
+      client.console().note("quorate: " + pinned.error().message);
+  }
   signing.reset();
   if (recorder && !recorder->complaint().empty()) {
     client.console().note("quorate: " + recorder->complaint());
   }
   if (auto* failed = std::get_if<coordinator::Failed>(&end)) {
     const bool is_waiting = is_short_of_approvals(failed->report);
-    const auto files = keep_evidence(client, record, failed->report.nodes, honest(*failed));
+    const auto files =
+        keep_evidence(client, record, failed->report.nodes, honest(*failed), certificate);
     if (is_waiting) show_to_the_rest(client, *quorum, task, underway.request, failed->report);
     Trouble out = explain(client, record, *quorum, std::move(failed->report));
     add_evidence_files(files, out.nodes);
@@ -266,8 +252,9 @@ Outcome<Signature> finish(Client& client, std::optional<driver::Signing>& signin
   const auto& finished = std::get<coordinator::Finished>(end);
   std::set<frost::Identifier> signers;
   for (const auto& [who, verdict] : finished.verdicts) signers.insert(who);
-  const auto files = keep_evidence(client, record, finished.nodes, signers);
-  Signature signature{finished.signature, std::move(to_be_signed), id, {}, {}};
+  const auto files = keep_evidence(client, record, finished.nodes, signers, certificate);
+  Signature signature{finished.signature,           std::move(to_be_signed), id, {}, {},
+                      record.members.members.size()};
   for (const coordinator::NodeReport& node : finished.nodes) {
     const bool is_worth_a_word = node.conduct != coordinator::Conduct::answered &&
                                  node.conduct != coordinator::Conduct::not_asked &&
@@ -430,13 +417,13 @@ Trouble trouble_of(const coordinator::Report& report) {
   return out;
 }
 
-std::string signers_in_words(const ceremony::EpochRecord& record, const Signature& signature) {
+std::string signers_in_words(const Signature& signature) {
   std::string text;
   for (const NodeTrouble& signer : signature.signers) {
     text += (text.empty() ? "" : ", ") + signer.node;
   }
   return "signed by " + text + " (" + std::to_string(signature.signers.size()) + " of " +
-         std::to_string(record.members.members.size()) + ")";
+         std::to_string(signature.members) + ")";
 }
 
 Json json_of(const ceremony::EpochRecord& record, const Signature& signature) {

@@ -22,6 +22,7 @@ struct Signature {
   statement::RequestId request_id;
   std::vector<NodeTrouble> signers;      // the nodes that made it, with their verdicts
   std::vector<NodeTrouble> other_nodes;  // what the rest did, where it is worth a word
+  std::size_t members = 0;               // of the epoch in which it was made
 };
 
 // How long a request may be sent, in seconds.
@@ -88,7 +89,7 @@ void add_saving(CLI::App& command, std::optional<Path>& save, std::string& life,
 Trouble trouble_of(const coordinator::Report& report);
 
 // `signed by alpha, bravo (2 of 3)`
-std::string signers_in_words(const ceremony::EpochRecord& record, const Signature& signature);
+std::string signers_in_words(const Signature& signature);
 // request, root, signers, nodes: what every signing command answers with.
 Json json_of(const ceremony::EpochRecord& record, const Signature& signature);
 // Says who lied or failed beside a signature that came about all the same.

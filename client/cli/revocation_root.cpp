@@ -124,7 +124,7 @@ Outcome<Exit> deliver_trust(Client& client, const ceremony::EpochRecord& record,
   json["kind"] = statement::title(statement.kind);
   json["written"] = written.string();
   client.console().result(written.string() + ": " + std::string(statement::title(statement.kind)) +
-                              ", " + signers_in_words(record, signature) + "\n" + next,
+                              ", " + signers_in_words(signature) + "\n" + next,
                           json);
   return Exit::done;
 }

@@ -238,7 +238,7 @@ Outcome<Exit> revoke(const RevokeArguments& arguments, const Common& common,
   const RevocationContents list = newest_lists(held).front();
   std::string words;
   for (const RevocationEntry& entry : added) words += entry_in_words(entry);
-  words += stands(list) + ", " + signers_in_words(record, made.signature) + ", held by " +
+  words += stands(list) + ", " + signers_in_words(made.signature) + ", held by " +
            std::to_string(made.holders) + " nodes\n";
   if (!added.empty()) {
     words +=

@@ -14,20 +14,36 @@ struct RootShown {
   std::string format = "words";
 };
 
-std::string formatted(const std::string& format, const home::Roster& roster,
+std::string formatted(const std::string& format, const Client& client,
                       const ceremony::EpochRecord& record) {
   if (format == "ssh") return ssh_line(record) + "\n";
   if (format == "pem") return pem(record);
   if (format == "jwk") return jwk(record).dump(2) + "\n";
-  if (format == "json") return json_of(roster, record).dump(2) + "\n";
-  return root_in_words(roster, record);
+  if (format == "json") return json_of(client, record).dump(2) + "\n";
+  return root_in_words(client, record);
+}
+
+// A pinned root is shown whatever the nodes do, so they are not waited for long.
+Outcome<Done> follow_pinned(Client& client, const std::string& name) {
+  constexpr driver::Milliseconds longest_look = std::chrono::seconds(2);
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  auto answers = driver::describe(*quorum, std::min(client.common().timeout(), longest_look),
+                                  driver::Patience::first_failure);
+  QUORATE_CHECK(client.newest_root(name, answers));
+  return Done{};
 }
 
 Outcome<Exit> show(const RootShown& arguments, const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
+  // The key alone is the same in every epoch.
+  const bool shows_epoch =
+      arguments.format == "words" || arguments.format == "json" || console.style() != Style::words;
+  if (shows_epoch && client.known_roots().find(arguments.name)) {
+    const Outcome<Done> followed = follow_pinned(client, arguments.name);
+    if (!followed) console.note("quorate: " + followed.error().what);
+  }
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(arguments.name));
-  console.result(formatted(arguments.format, client.roster(), record),
-                 json_of(client.roster(), record));
+  console.result(formatted(arguments.format, client, record), json_of(client, record));
   return Exit::done;
 }
 
@@ -37,7 +53,7 @@ Outcome<Exit> list(const Common& common, const Console& console) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_CHECK(client.learn_roots(
       driver::describe(*quorum, common.timeout(), driver::Patience::first_failure)));
-  QUORATE_TRY(const std::vector<ceremony::EpochRecord> records, client.known_roots().list());
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> records, client.roots());
   std::string words;
   Json roots = Json::array();
   std::size_t width = 0;
@@ -46,8 +62,10 @@ Outcome<Exit> list(const Common& common, const Console& console) {
     words += padded(record.root, width) + "  " + padded(record.purpose, 11) + "  " +
              std::to_string(record.members.threshold) + " of " +
              std::to_string(record.members.members.size()) + "  " +
-             ssh::PublicKey::of(record.group_key()).fingerprint() + "\n";
-    roots.push_back(json_of(client.roster(), record));
+             ssh::PublicKey::of(record.group_key()).fingerprint() +
+             (client.is_imported(record.root) ? "  " + std::string(home::imported_words) : "") +
+             "\n";
+    roots.push_back(json_of(client, record));
   }
   if (records.empty()) words = "no roots yet: `quorate root create --help` shows how to make one\n";
   console.result(words, {{"roots", roots}});

@@ -39,7 +39,7 @@ Outcome<Exit> create(const CreateArguments& arguments, const Common& common,
         "is the root; take more members, or a lower threshold");
   }
   QUORATE_TRY(const ceremony::EpochRecord record, create_root(client, wish, common.timeout()));
-  console.result(root_in_words(client.roster(), record), json_of(client.roster(), record));
+  console.result(root_in_words(client, record), json_of(client, record));
   return Exit::done;
 }
 

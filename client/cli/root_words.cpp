@@ -47,10 +47,10 @@ Json jwk(const ceremony::EpochRecord& record) {
       {"kty", "OKP"}, {"crv", "Ed25519"}, {"x", base64url(record.root_id())}, {"kid", record.root}};
 }
 
-std::string root_in_words(const home::Roster& roster, const ceremony::EpochRecord& record) {
+std::string root_in_words(const Client& client, const ceremony::EpochRecord& record) {
   std::string members;
   for (const ceremony::Member& member : record.members.members) {
-    members += (members.empty() ? "" : ", ") + node_name(roster, member.identity);
+    members += (members.empty() ? "" : ", ") + node_name(client.roster(), member.identity);
   }
   return "root         " + record.root +
          "\n"
@@ -75,14 +75,15 @@ std::string root_in_words(const home::Roster& roster, const ceremony::EpochRecor
          ssh::PublicKey::of(record.group_key()).fingerprint() +
          "\n"
          "transcript   " +
-         to_hex(record.transcript) + "\n";
+         to_hex(record.transcript) + "\n" +
+         (client.is_imported(record.root) ? std::string(home::imported_words) + "\n" : "");
 }
 
-Json json_of(const home::Roster& roster, const ceremony::EpochRecord& record) {
+Json json_of(const Client& client, const ceremony::EpochRecord& record) {
   Json members = Json::array();
   for (const ceremony::Member& member : record.members.members) {
     members.push_back({{"participant", member.index.number()},
-                       {"name", node_name(roster, member.identity)},
+                       {"name", node_name(client.roster(), member.identity)},
                        {"identity", to_hex(member.identity.bytes())}});
   }
   return {{"name", record.root},
@@ -91,6 +92,7 @@ Json json_of(const home::Roster& roster, const ceremony::EpochRecord& record) {
           {"threshold", record.members.threshold},
           {"members", members},
           {"epoch", record.members.epoch},
+          {"imported", client.is_imported(record.root)},
           {"root_id", to_hex(record.root_id())},
           {"ssh", ssh_line(record)},
           {"fingerprint", ssh::PublicKey::of(record.group_key()).fingerprint()},

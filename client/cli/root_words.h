@@ -4,14 +4,13 @@
 
 #include <string>
 
-#include "client/cli/console.h"
-#include "client/home/roster.h"
+#include "client/cli/client.h"
 #include "proto/ceremony/epoch_record.h"
 
 namespace quorate::cli {
 
-std::string root_in_words(const home::Roster& roster, const ceremony::EpochRecord& record);
-Json json_of(const home::Roster& roster, const ceremony::EpochRecord& record);
+std::string root_in_words(const Client& client, const ceremony::EpochRecord& record);
+Json json_of(const Client& client, const ceremony::EpochRecord& record);
 
 // `ssh-ed25519 AAAA... NAME`: a line of authorized_keys, and of TrustedUserCAKeys.
 std::string ssh_line(const ceremony::EpochRecord& record);

@@ -7,10 +7,11 @@
 namespace quorate::driver {
 namespace {
 
-// Which ceremony of this node ended with a root of that name.
+// What to fetch. On `quorate/1` a root has one ceremony, which is known by its id alone.
 std::optional<ceremony::Id> ceremony_of(const wire::v1::Answer& answer, const Link& link,
                                         const ceremony::EpochRecord& record) {
   if (!answer.has_description()) return std::nullopt;
+  if (link.protocol() != layout::Protocol::v1) return record.transcript;
   const Result<Description> description = decode(answer.description(), link.node());
   if (!description) return std::nullopt;
   for (const DescribedCeremony& one : description->ceremonies) {

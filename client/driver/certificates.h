@@ -1,5 +1,5 @@
-// The certificate of a root's ceremony, from whoever still has it. Nodes show it to clients with
-// the role `operator`.
+// The certificate of a root's ceremony, from whoever still has it. Nodes on `quorate/1` show it
+// only to clients with the role `operator`.
 
 #pragma once
 

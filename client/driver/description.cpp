@@ -108,7 +108,8 @@ std::vector<home::Described> heard(const std::vector<NodeDescription>& answers) 
     if (!answer.description) continue;
     home::Described described{answer.node.identity, {}};
     for (const DescribedRoot& root : answer.description->roots) {
-      if (root.state == "active") described.records.push_back(root.bytes);
+      described.records.push_back(root.bytes);
+      if (root.life.is_imported()) described.imported.push_back(root.record.root_id());
     }
     out.push_back(std::move(described));
   }

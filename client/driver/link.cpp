@@ -48,14 +48,14 @@ void Link::connect() {
       while_alive([](Link& link, const Status& opened) { link.on_opened(opened); }));
 }
 
-void Link::ask(wire::v1::Ask ask, Answered answered) {
+void Link::ask(wire::v1::Ask ask, Answered answered, std::size_t lane) {
   if (trouble_) return;
-  question_ = Question{std::move(ask), std::move(answered), ++questions_};
-  if (state_ == State::open) send();
+  open_.insert_or_assign(lane, Question{std::move(ask), std::move(answered), ++questions_});
+  if (state_ == State::open) send(lane);
 }
 
 void Link::forget() {
-  question_.reset();
+  open_.clear();
   listener_ = {};
 }
 
@@ -67,28 +67,31 @@ void Link::on_opened(const Status& opened) {
   state_ = State::open;
   protocol_ = connection_->protocol();
   const bool was_lost = std::exchange(trouble_, std::nullopt).has_value();
-  if (question_) send();
+  for (const auto& [lane, question] : open_) send(lane);
   if (was_lost && listener_.back) listener_.back();
 }
 
-void Link::send() {
-  connection_->ask(std::move(question_->ask), longest_ask,
-                   while_alive([number = question_->number](Link& link, const auto& answer) {
-                     link.on_answer(number, answer);
+void Link::send(std::size_t lane) {
+  Question& question = open_.at(lane);
+  connection_->ask(std::move(question.ask), longest_ask,
+                   while_alive([lane, number = question.number](Link& link, const auto& answer) {
+                     link.on_answer(lane, number, answer);
                    }));
 }
 
 // A connection proves itself with its first answer. Before that it may be one that the node turns
 // away as soon as it has seen our key, and the pauses grow on.
-void Link::on_answer(std::uint64_t number, const Result<wire::v1::Answer>& answer) {
+void Link::on_answer(std::size_t lane, std::uint64_t number,
+                     const Result<wire::v1::Answer>& answer) {
   if (!answer) {
     if (state_ == State::open) on_lost(answer.error());
     return;
   }
   pause_ = pace_.first_pause;
-  if (!question_ || question_->number != number) return;  // another question took its place
-  const Answered answered = std::move(question_->answered);
-  question_.reset();
+  const auto asked = open_.find(lane);
+  if (asked == open_.end() || asked->second.number != number) return;  // another took its place
+  const Answered answered = std::move(asked->second.answered);
+  open_.erase(asked);
   answered(*answer);
 }
 
@@ -96,7 +99,7 @@ void Link::on_lost(const Error& why) {
   state_ = State::idle;
   if (connection_) connection_->close();
   connection_.reset();
-  question_.reset();
+  open_.clear();
   trouble_ = why;
   pause_timer_.expires_after(jittered(pause_));
   pause_ = std::min(2 * pause_, pace_.last_pause);

@@ -1,5 +1,5 @@
 // One node, as the drivers of the cores see it: connected to again whenever the connection breaks,
-// with one question at a time. What to ask, and whether to ask again, the cores say.
+// with one question at a time in each lane. What to ask, and whether to ask again, the cores say.
 
 #pragma once
 
@@ -7,6 +7,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -49,13 +50,14 @@ class Link {
   void connect();
   void listen(Listener listener) { listener_ = std::move(listener); }
 
-  // Replaces the question before it, whose answer is then dropped. While the first attempt to
+  // Replaces the question before it in its lane, whose answer is then dropped. While the first attempt to
   // connect is under way the question waits for it; after `lost` it is dropped until `back`.
-  void ask(wire::v1::Ask ask, Answered answered);
+  void ask(wire::v1::Ask ask, Answered answered, std::size_t lane = 0);
   // Nothing is awaited any more, and nobody is told.
   void forget();
 
-  bool is_awaited() const { return question_.has_value(); }
+  bool is_awaited() const { return !open_.empty(); }
+  bool is_awaited(std::size_t lane) const { return open_.contains(lane); }
   // Why there is no connection, where there is none.
   const std::optional<Error>& trouble() const { return trouble_; }
   layout::Protocol protocol() const { return protocol_; }  // of the last connection, if any
@@ -73,9 +75,9 @@ class Link {
   auto while_alive(Function function);
 
   void on_opened(const Status& opened);
-  void on_answer(std::uint64_t number, const Result<wire::v1::Answer>& answer);
+  void on_answer(std::size_t lane, std::uint64_t number, const Result<wire::v1::Answer>& answer);
   void on_lost(const Error& why);
-  void send();
+  void send(std::size_t lane);
 
   boost::asio::io_context& loop_;
   const channel::Context& context_;
@@ -87,7 +89,7 @@ class Link {
   State state_ = State::idle;
   layout::Protocol protocol_ = layout::Protocol::v2;
   std::shared_ptr<Connection> connection_;
-  std::optional<Question> question_;
+  std::map<std::size_t, Question> open_;  // by lane
   std::uint64_t questions_ = 0;
   std::optional<Error> trouble_;
   std::shared_ptr<Link*> alive_;  // gone with the link, while the loop may still hold callbacks

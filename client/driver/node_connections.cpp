@@ -39,12 +39,26 @@ Result<std::unique_ptr<NodeConnections>> NodeConnections::make_on(
     Pace pace) {
   QUORATE_TRY(channel::Context context, channel::Context::make(channel::Side::client, identity));
   std::unique_ptr<NodeConnections> quorum(new NodeConnections(std::move(context), callers));
-  for (home::RosterNode& node : nodes) {
-    quorum->links_.push_back(
-        std::make_unique<Link>(quorum->loop_, quorum->context_, std::move(node), pace));
-  }
-  for (const auto& link : quorum->links_) link->connect();
+  quorum->pace_ = pace;
+  for (home::RosterNode& node : nodes) quorum->add(std::move(node));
   return quorum;
+}
+
+Link& NodeConnections::add(home::RosterNode node) {
+  links_.push_back(std::make_unique<Link>(loop_, context_, std::move(node), pace_));
+  links_.back()->connect();
+  return *links_.back();
+}
+
+void NodeConnections::follow(const ceremony::EpochRecord& proven) {
+  followed_.insert_or_assign(proven.group_key(), newest(proven));
+}
+
+ceremony::EpochRecord NodeConnections::newest(ceremony::EpochRecord record) const {
+  const auto found = followed_.find(record.group_key());
+  if (found == followed_.end() || !is_same_root(found->second, record)) return record;
+  if (is_newer(found->second, record)) return found->second;
+  return record;
 }
 
 Link* NodeConnections::find(const ed25519::Point& identity) const {

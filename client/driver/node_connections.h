@@ -14,6 +14,7 @@
 #include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -49,11 +50,16 @@ class NodeConnections {
   const std::vector<std::unique_ptr<Link>>& links() const { return links_; }
   const ed25519::Point& identity() const { return context_.identity(); }  // our own
   Link* find(const ed25519::Point& identity) const;
+  // Begins to connect to one more, which find() does not have.
+  Link& add(home::RosterNode node);
 
   // What signing learns from request to request, for as long as the connections live: who answers
   // quickly, and commitments that came ahead.
   coordinator::Latencies& latencies() { return latencies_; }
   coordinator::CommitmentCache& commitments() { return commitments_; }
+  // And the epochs that were proven meanwhile: newest() is `record`, or a newer one of its root.
+  void follow(const ceremony::EpochRecord& proven);
+  ceremony::EpochRecord newest(ceremony::EpochRecord record) const;
 
   // Since some moment in the past, never going back.
   static std::uint64_t now_ms();
@@ -84,6 +90,8 @@ class NodeConnections {
   std::vector<std::unique_ptr<Link>> links_;
   coordinator::Latencies latencies_;
   coordinator::CommitmentCache commitments_;
+  std::map<ed25519::Point, ceremony::EpochRecord> followed_;  // by the root's key
+  Pace pace_;
 };
 
 }  // namespace quorate::driver

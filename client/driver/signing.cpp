@@ -1,47 +1,69 @@
 #include "client/driver/signing.h"
 
+#include <algorithm>
+
 #include "client/driver/answer.h"
+#include "client/driver/catching_up.h"
 
 namespace quorate::driver {
+namespace {
 
-Signing::Signing(NodeConnections& quorum, ceremony::EpochRecord record)
+// Each attempt has the lane of its number.
+constexpr std::size_t catching_up_lane = std::numeric_limits<std::size_t>::max();
+
+}  // namespace
+
+Signing::Signing(NodeConnections& quorum, const ceremony::EpochRecord& record)
     : quorum_(quorum),
-      record_(std::move(record)),
+      record_(quorum.newest(record)),
       wake_(quorum.loop()),
       deadline_(quorum.loop()),
       each_second_(quorum.loop()) {
-  for (const ceremony::Member& member : record_.members.members) {
-    Link* const link = quorum_.find(member.identity);
-    if (link == nullptr) continue;
-    const Identifier who = member.index;
-    links_.emplace(who, link);
-    if (link->trouble()) lost_early_.emplace(who, link->trouble()->message);
-    link->listen({[this, who](const std::string& why) {
-                    if (!coordinator_) {
-                      lost_early_[who] = why;
-                    } else {
-                      tell(coordinator::Lost{who, why});
-                    }
-                  },
-                  [this, who] {
-                    if (!coordinator_) {
-                      lost_early_.erase(who);
-                      ask_commitments(who);
-                    } else {
-                      tell(coordinator::Reconnected{who});
-                    }
-                  }});
+  for (const auto& link : quorum_.links()) {
+    const home::RosterNode& node = link->node();
+    if (const auto* given = record.members.find(node.identity)) {
+      names_.emplace(given->index, node.name);
+    }
+    if (const auto* member = record_.members.find(node.identity)) {
+      links_.emplace(member->index, link.get());
+    }
+    listen_to(*link);
   }
 }
 
 Signing::~Signing() {
-  for (const auto& [who, link] : links_) link->forget();
+  for (const auto& link : quorum_.links()) link->forget();
 }
 
-std::map<frost::Identifier, std::string> Signing::names() const {
-  std::map<Identifier, std::string> names;
-  for (const auto& [who, link] : links_) names.emplace(who, link->node().name);
-  return names;
+void Signing::listen_to(Link& link) {
+  const ed25519::Point who = link.node().identity;
+  link.listen({[this, who](const std::string& why) {
+                 if (follower_) tell(epochs::Lost{who, why});
+               },
+               [this, who] {
+                 if (follower_) {
+                   tell(epochs::Reconnected{who});
+                 } else if (const auto* member = record_.members.find(who)) {
+                   ask_commitments(member->index);
+                 }
+               }});
+}
+
+Link& Signing::link_to(const ed25519::Point& node) {
+  if (Link* const link = quorum_.find(node)) return *link;
+  Link& added = quorum_.add(*std::ranges::find(others_, node, &home::RosterNode::identity));
+  listen_to(added);
+  return added;
+}
+
+epochs::Observer Signing::observer() {
+  if (recorder_ == nullptr) return {};
+  return {[this](std::uint64_t now_ms, const coordinator::Task& task) {
+            recorder_->begin(now_ms, task, quorum_.latencies());
+          },
+          [this](std::uint64_t now_ms, const auto& event, const auto& actions) {
+            recorder_->event(now_ms, event, actions);
+          }};
 }
 
 void Signing::fetch_commitments() {
@@ -63,8 +85,12 @@ void Signing::ask_commitments(Identifier member) {
 Status Signing::begin(coordinator::Task task, Bytes request, Milliseconds timeout,
                       std::function<void(SigningEnd)> ended) {
   request_ = std::move(request);
-  if (recorder_ != nullptr) recorder_->begin(NodeConnections::now_ms(), task, quorum_.latencies());
-  QUORATE_TRY(coordinator_, coordinator::Coordinator::make(std::move(task), quorum_.latencies()));
+  epochs::Names all;
+  for (const auto& link : quorum_.links()) all.emplace(link->node().identity, link->node().name);
+  for (const home::RosterNode& node : others_) all.emplace(node.identity, node.name);
+  if (task.record != record_) task = epochs::in_epoch(std::move(task), record_, all);
+  QUORATE_TRY(follower_, epochs::Follower::make(std::move(task), std::move(all),
+                                                quorum_.latencies(), observer()));
   ended_ = std::move(ended);
   deadline_.after(timeout, [this] { tell(coordinator::Deadline{}); });
 
@@ -72,8 +98,12 @@ Status Signing::begin(coordinator::Task task, Bytes request, Milliseconds timeou
       quorum_.commitments().take(NodeConnections::now_ms(), record_);
   std::erase_if(pairs, [this](const auto& entry) { return !links_.contains(entry.first); });
   for (const auto& [who, pair] : early_) pairs.insert_or_assign(who, pair);
+  std::vector<epochs::Lost> lost;
+  for (const auto& link : quorum_.links()) {
+    if (link->trouble()) lost.push_back({link->node().identity, link->trouble()->message});
+  }
   tell(coordinator::Start{std::move(pairs)});
-  for (const auto& [who, why] : lost_early_) tell(coordinator::Lost{who, why});
+  for (const epochs::Lost& one : lost) tell(one);
   return Done{};
 }
 
@@ -93,43 +123,57 @@ void Signing::conclude(SigningEnd how) {
   end_ = std::move(how);
   wake_.cancel();
   deadline_.after(Milliseconds(0), [this] {
-    quorum_.commitments().give_back(record_, coordinator_->leftovers());
+    quorum_.commitments().give_back(follower_->task().record, follower_->leftovers());
+    if (const auto* proven = follower_->proven()) quorum_.follow(proven->record);
     const auto ended = std::exchange(ended_, {});
     ended(*std::move(end_));
   });
 }
 
-void Signing::tell(const coordinator::Event& event) {
+void Signing::tell(const epochs::Event& event) {
   if (end_) return;
-  const std::uint64_t now = NodeConnections::now_ms();
-  const std::vector<coordinator::Action> actions = coordinator_->handle(now, event);
-  if (recorder_ != nullptr) recorder_->event(now, event, actions);
-  for (const coordinator::Action& action : actions) {
+  for (const epochs::Action& action : follower_->handle(NodeConnections::now_ms(), event)) {
     std::visit([this](const auto& what) { perform(what); }, action);
   }
 }
 
-// Asked already, before there was a coordinator? Then that answer serves.
-void Signing::perform(const coordinator::AskCommitments& action) {
-  if (!links_.at(action.node)->is_awaited()) ask_commitments(action.node);
+void Signing::perform(const epochs::Ask& action) {
+  Link& link = link_to(action.node);
+  const std::size_t attempt = action.attempt;
+  const auto* sign = std::get_if<coordinator::AskToSign>(&action.what);
+  // Asked already, before there was a coordinator? Then that answer serves.
+  if (sign == nullptr && link.is_awaited(attempt)) return;
+  const ceremony::EpochRecord& record = follower_->record_of(attempt);
+  const Identifier member = record.members.find(action.node)->index;
+  link.ask(
+      sign != nullptr ? sign_ask(record, request_, sign->commitments) : commit_ask(record),
+      [this, attempt, member](const wire::v1::Answer& answer) {
+        tell(epochs::Answered{attempt,
+                              signing_event(follower_->record_of(attempt), member, answer)});
+      },
+      attempt);
 }
 
-void Signing::perform(const coordinator::AskToSign& action) {
-  const Identifier node = action.node;
-  links_.at(node)->ask(sign_ask(record_, request_, action.commitments),
-                       [this, node](const wire::v1::Answer& answer) { on_answer(node, answer); });
+void Signing::perform(const epochs::Question& action) {
+  Link& link = link_to(action.node);
+  link.ask(
+      epochs_ask(action),
+      [this, &link](const wire::v1::Answer& answer) {
+        tell(epochs_reply(record_, link.node(), link.protocol(), answer));
+      },
+      catching_up_lane);
 }
 
 void Signing::perform(const coordinator::WakeAt& action) {
   const std::uint64_t now = NodeConnections::now_ms();
   wake_.after(Milliseconds(action.time_ms > now ? action.time_ms - now : 0),
-              [this] { tell(coordinator::Tick{}); });
+              [this] { tell(epochs::Tick{}); });
 }
 
 void Signing::on_answer(Identifier member, const wire::v1::Answer& answer) {
   const coordinator::Event event = signing_event(record_, member, answer);
-  if (coordinator_) {
-    tell(event);
+  if (follower_) {
+    tell(epochs::Answered{0, event});
     return;
   }
   // A refusal is not kept: the coordinator asks again, and is told then.

@@ -1,6 +1,7 @@
-// Performs the coordinator's actions on connections and timers. Decides nothing. Commitments that a
+// Performs the actions of epochs::Follower on connections and timers. Decides nothing. Commitments that a
 // request did not need serve the next one on the same NodeConnections, which is then one round trip; a
 // quorum that signs for the first time asks all nodes, and goes on with the first that answer.
+// An epoch that one request has followed is where the next on these connections begins.
 //
 //   Signing signing(*quorum, record);
 //   signing.fetch_commitments();                   while the evidence is still being made
@@ -17,6 +18,7 @@
 #include "client/coordinator/coordinator.h"
 #include "client/driver/node_connections.h"
 #include "client/driver/timer.h"
+#include "client/epochs/follower.h"
 #include "client/recording/recording.h"
 #include "proto/ceremony/epoch_record.h"
 
@@ -27,7 +29,7 @@ using SigningEnd = std::variant<coordinator::Finished, coordinator::Failed>;
 class Signing {
  public:
   // Of the record's members, those that the quorum has links to are asked.
-  Signing(NodeConnections& quorum, ceremony::EpochRecord record);
+  Signing(NodeConnections& quorum, const ceremony::EpochRecord& record);
   ~Signing();
   Signing(const Signing&) = delete;
   Signing& operator=(const Signing&) = delete;
@@ -35,11 +37,14 @@ class Signing {
   // What goes into the coordinator is told to it from finish() on. It outlives that call.
   void record_to(recording::ClientRecorder& recorder) { recorder_ = &recorder; }
 
+  // Nodes that are connected to only if the root turns out to have moved. Before begin().
+  void may_also_ask(std::vector<home::RosterNode> nodes) { others_ = std::move(nodes); }
+
   // Asks every member for a commitment. What has come when finish() is called is used there.
   void fetch_commitments();
 
-  // For coordinator::Task: the members that can be asked.
-  std::map<frost::Identifier, std::string> names() const;
+  // For coordinator::Task: the members that can be asked, of the record that was given.
+  std::map<frost::Identifier, std::string> names() const { return names_; }
 
   // `request` is what every `sign` carries. `ended` is called once, by the loop, with the signature
   // or a reason why not, unless the Signing goes before that. Once. Fails as Coordinator::make()
@@ -50,12 +55,18 @@ class Signing {
   [[nodiscard]] Result<SigningEnd> finish(coordinator::Task task, Bytes request,
                                           Milliseconds timeout, const Progress& progress);
 
+  // After the end: of which epoch that speaks, and what there is to pin.
+  const epochs::Follower& followed() const { return *follower_; }
+
  private:
   using Identifier = frost::Identifier;
 
-  void tell(const coordinator::Event& event);
-  void perform(const coordinator::AskCommitments& action);
-  void perform(const coordinator::AskToSign& action);
+  void listen_to(Link& link);
+  Link& link_to(const ed25519::Point& node);
+  epochs::Observer observer();
+  void tell(const epochs::Event& event);
+  void perform(const epochs::Ask& action);
+  void perform(const epochs::Question& action);
   void perform(const coordinator::WakeAt& action);
   void perform(const coordinator::Finished& action) { conclude(action); }
   void perform(const coordinator::Failed& action) { conclude(action); }
@@ -65,13 +76,14 @@ class Signing {
   void report_each_second(const Progress& progress);
 
   NodeConnections& quorum_;
-  ceremony::EpochRecord record_;
+  std::map<Identifier, std::string> names_;
+  ceremony::EpochRecord record_;  // to begin with
+  std::vector<home::RosterNode> others_;
   Bytes request_;
-  std::map<Identifier, Link*> links_;
+  std::map<Identifier, Link*> links_;                // of its members
   std::map<Identifier, std::uint64_t> asked_early_;  // when
   std::map<Identifier, coordinator::Pair> early_;    // before there was a coordinator
-  std::map<Identifier, std::string> lost_early_;
-  std::optional<coordinator::Coordinator> coordinator_;
+  std::optional<epochs::Follower> follower_;
   recording::ClientRecorder* recorder_ = nullptr;  // off, unless somebody asks
   std::function<void(SigningEnd)> ended_;          // until it was called
   std::optional<SigningEnd> end_;

@@ -1,12 +1,18 @@
 #include "client/home/known_roots.h"
 
+#include <fcntl.h>
+#include <sys/file.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <map>
 #include <set>
+#include <sstream>
 #include <system_error>
 
 #include "crypto/base/hex.h"
 #include "proto/layout/reader.h"
+#include "proto/open_file/open_file.h"
 
 namespace quorate::home {
 
@@ -17,9 +23,24 @@ constexpr std::size_t known_roots_limit =
 
 constexpr std::size_t certificate_file_limit = 2 * ceremony::certificate_limit + 1;
 
+constexpr std::size_t history_limit = std::size_t{128} * 1024 * 1024;
+
 // No root has a dot in its name.
 Path certificate_path(const Path& folder, const std::string& root) {
   return folder / (root + ".certificate");
+}
+
+// Held from reading a pin to writing it: else a slower process would put an older record back.
+Result<OpenFile> lock_roots(const Path& folder) {
+  QUORATE_CHECK(make_folder(folder));
+  const Path path = folder / ".lock";
+  OpenFile file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  while (file.number() >= 0) {
+    if (::flock(file.number(), LOCK_EX) == 0) return file;
+    if (errno != EINTR) break;
+  }
+  return fail(Code::io,
+              "can't lock " + path.string() + ": " + std::generic_category().message(errno));
 }
 
 Result<ceremony::EpochRecord> decode(const Path& path, std::string_view name,
@@ -77,13 +98,21 @@ Result<std::vector<ceremony::EpochRecord>> KnownRoots::list() const {
   return records;
 }
 
-Status KnownRoots::pin(const ceremony::EpochRecord& record) const {
+Result<bool> KnownRoots::is_news(const ceremony::EpochRecord& record) const {
   const Path path = folder_ / record.root;
-  Status written =
-      write_file(path, to_hex(ceremony::encode(record)) + '\n', 0600, Existing::refuse);
-  if (written || written.error().code != Code::usage) return written;
+  if (!is_there(path)) {
+    QUORATE_TRY(const std::vector<ceremony::EpochRecord> others, list());
+    for (const ceremony::EpochRecord& other : others) {
+      if (other.group_key() != record.group_key() || other.root == record.root) continue;
+      return fail(
+          Code::not_pinned,
+          "WARNING: the root " + record.root + " has the key of the root " + other.root +
+              ", which this client trusts. Whoever held that key may have imported it twice");
+    }
+    return true;
+  }
   QUORATE_TRY(const ceremony::EpochRecord pinned, find(record.root));
-  if (pinned == record) return Done{};
+  if (is_same_root(record, pinned)) return is_newer(record, pinned);
   return fail(Code::not_pinned,
               "WARNING: the root " + record.root + " is not the one that this client trusts. Its " +
                   "key is " + to_hex(record.root_id()) + ", and the pinned one is " +
@@ -91,13 +120,73 @@ Status KnownRoots::pin(const ceremony::EpochRecord& record) const {
                   "it was made anew, remove " + path.string());
 }
 
+Status KnownRoots::write(const ceremony::EpochRecord& record) const {
+  return write_file(folder_ / record.root, to_hex(ceremony::encode(record)) + '\n', 0600,
+                    Existing::replace);
+}
+
+Status KnownRoots::pin(const ceremony::EpochRecord& record) const {
+  // First without the lock, which a home that is read-only does not give.
+  QUORATE_TRY(const bool seems_new, is_news(record));
+  if (!seems_new) return Done{};
+  QUORATE_TRY(const OpenFile lock, lock_roots(folder_));
+  QUORATE_TRY(const bool is_new, is_news(record));
+  return is_new ? write(record) : Done{};
+}
+
 Result<ceremony::EpochRecord> KnownRoots::pin(const ceremony::Certificate& certificate) const {
   auto record = ceremony::verify(certificate);
   if (!record) return tl::unexpected(record.error().error);
-  QUORATE_CHECK(pin(*record));
-  QUORATE_CHECK(write_file(certificate_path(folder_, record->root),
-                           to_hex(ceremony::encode(certificate)) + '\n', 0600, Existing::replace));
+  QUORATE_TRY(const ceremony::Proposal proposal, ceremony::decode_proposal(certificate.proposal));
+  QUORATE_TRY(const OpenFile lock, lock_roots(folder_));
+  QUORATE_TRY(const bool is_new, is_news(*record));
+  // The mark first: no crash leaves an imported root without it.
+  if (proposal.is_imported()) QUORATE_CHECK(mark_imported(*record));
+  if (is_new) QUORATE_CHECK(write(*record));
+  QUORATE_TRY(const ceremony::EpochRecord pinned, find(record->root));
+  if (pinned == *record) {
+    QUORATE_CHECK(write_file(certificate_path(folder_, record->root),
+                             to_hex(ceremony::encode(certificate)) + '\n', 0600,
+                             Existing::replace));
+  }
   return std::move(*record);
+}
+
+// A mark that names another key is left from an earlier root of the name. One that can't be read
+// counts.
+bool KnownRoots::is_imported(std::string_view name) const {
+  const Result<ceremony::EpochRecord> pinned = find(name);
+  const Path path = folder_ / (std::string(name) + ".imported");
+  if (!pinned || !is_there(path)) return false;
+  const std::string own = to_hex(pinned->root_id()) + '\n';
+  const Result<std::string> marked = read_file(path, own.size());
+  return !marked || marked->size() != own.size() || *marked == own;
+}
+
+Status KnownRoots::mark_imported(const ceremony::EpochRecord& record) const {
+  QUORATE_CHECK(is_news(record));
+  if (is_imported(record.root)) return Done{};
+  return write_file(folder_ / (record.root + ".imported"), to_hex(record.root_id()) + '\n', 0600,
+                    Existing::replace);
+}
+
+std::vector<ceremony::EpochRecord> KnownRoots::history(const ceremony::EpochRecord& root) const {
+  const Path path = folder_ / (root.root + ".epochs");
+  std::istringstream lines(read_file(path, history_limit).value_or(""));
+  std::vector<ceremony::EpochRecord> records;
+  for (std::string line; std::getline(lines, line);) {
+    Result<ceremony::EpochRecord> record = decode(path, root.root, line);
+    if (!record || !is_same_root(*record, root)) return {};
+    records.push_back(*std::move(record));
+  }
+  return records;
+}
+
+Status KnownRoots::keep_history(const std::vector<ceremony::EpochRecord>& records) const {
+  if (records.empty()) return Done{};
+  std::string lines;
+  for (const auto& record : records) lines += to_hex(ceremony::encode(record)) + '\n';
+  return write_file(folder_ / (records.front().root + ".epochs"), lines, 0600, Existing::replace);
 }
 
 Result<ceremony::Certificate> KnownRoots::certificate(const ceremony::EpochRecord& record) const {
@@ -116,7 +205,7 @@ Result<ceremony::Certificate> KnownRoots::certificate(const ceremony::EpochRecor
   if (!certificate) return missing(": " + path.string() + " is damaged");
   const auto certified = ceremony::verify(*certificate);
   if (!certified || *certified != record) {
-    return missing(": " + path.string() + " is that of another root");
+    return missing(": " + path.string() + " is that of another root or epoch");
   }
   return certificate;
 }
@@ -127,9 +216,9 @@ Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster&
   for (const Described& described : heard) {
     if (roster.find(described.identity) == nullptr) continue;
     for (const Bytes& bytes : described.records) {
-      const Result<ceremony::EpochRecord> record = ceremony::decode_epoch_record(bytes);
-      if (!record || record->root != name) continue;
-      if (record->members.find(described.identity) == nullptr) continue;
+      // Points are dear: only those of this root are decoded, and each record once.
+      if (layout::Reader(bytes).name("root").value_or("") != name) continue;
+      if (!witnesses.contains(bytes) && !ceremony::decode_epoch_record(bytes)) continue;
       witnesses[bytes].insert(described.identity);
     }
   }
@@ -138,6 +227,7 @@ Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster&
                 "no node that answered knows a root called " + std::string(name));
   }
   std::vector<ceremony::EpochRecord> agreed;
+  std::set<ed25519::Point> keys;
   std::string counts;
   for (const auto& [bytes, who] : witnesses) {
     QUORATE_TRY(ceremony::EpochRecord record, ceremony::decode_epoch_record(bytes));
@@ -145,18 +235,36 @@ Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster&
     // must vouch, too: those whom we chose to know.
     const std::size_t needed =
         std::max<std::size_t>(record.members.threshold, roster.nodes.size() / 2 + 1);
-    counts += (counts.empty() ? "" : ", ") + std::to_string(who.size()) + " of the " +
+    // Who was left out still knows the root, and counts for the roster alone.
+    std::size_t members = 0;
+    for (const ceremony::Member& member : record.members.members)
+      members += who.count(member.identity);
+    const std::size_t count = members < record.members.threshold ? members : who.size();
+    counts += (counts.empty() ? "" : ", ") + std::to_string(count) + " of the " +
               std::to_string(needed) + " that are needed";
-    if (who.size() >= needed) agreed.push_back(std::move(record));
+    keys.insert(record.group_key());
+    if (count >= needed) agreed.push_back(std::move(record));
   }
   if (agreed.size() == 1) return std::move(agreed.front());
-  if (witnesses.size() > 1) {
+  if (keys.size() > 1 || agreed.size() > 1) {
     return fail(Code::equivocation, "the nodes describe different roots called " +
                                         std::string(name) + " (" + counts +
                                         "): ask their operators which one is theirs");
   }
   return fail(Code::too_few_nodes,
               "too few nodes vouch for the root " + std::string(name) + ": " + counts);
+}
+
+Imported agreed_import(const ceremony::EpochRecord& record, const std::vector<Described>& heard) {
+  std::set<ed25519::Point> members;
+  for (const Described& described : heard) {
+    if (record.members.find(described.identity) != nullptr &&
+        std::ranges::count(described.imported, record.root_id()) > 0) {
+      members.insert(described.identity);
+    }
+  }
+  if (members.empty()) return Imported::no;
+  return members.size() >= record.members.threshold ? Imported::yes : Imported::disputed;
 }
 
 }  // namespace quorate::home

@@ -1,7 +1,13 @@
-// The roots that this client trusts: `roots/NAME` holds the epoch record in hex, pinned when it was
-// first accepted. A record is accepted from a finished ceremony (its certificate convinces by
-// itself, and is kept beside it in `roots/NAME.certificate`) or when a threshold of its own
-// members, known from the roster, describe it to the byte.
+// The roots that this client trusts. What is pinned is a root's key, name and purpose: first from a
+// ceremony that this client led, or from what the nodes describe alike (agreed_record()). Epoch,
+// threshold and members follow what client/epochs has proven.
+//
+//   roots/NAME              the newest epoch record, in hex
+//   roots/NAME.certificate  its certificate, where one was at hand
+//   roots/NAME.imported     the root's key, if somebody once held it whole
+//   roots/NAME.epochs       an auditor's: the records of earlier epochs, one a line
+//
+// Any number of processes may use one home at once.
 
 #pragma once
 
@@ -17,6 +23,10 @@
 
 namespace quorate::home {
 
+// Said wherever such a root is shown.
+inline constexpr std::string_view imported_words =
+    "imported: whoever held this key before can still sign alone";
+
 class KnownRoots {
  public:
   explicit KnownRoots(const Home& home) : folder_(home.roots()) {}
@@ -27,10 +37,12 @@ class KnownRoots {
   // All that are pinned, by name.
   [[nodiscard]] Result<std::vector<ceremony::EpochRecord>> list() const;
 
-  // Pins the record. Again the same: fine. Another under a name that is pinned: `not_pinned`, and
-  // nothing changes. That is either a different root that took the name, or an attack.
+  // Pins the record, in the place of an older one of the same root. The same or an older one changes
+  // nothing. `not_pinned`, and nothing changes: another key or purpose under a name that is pinned,
+  // or a pinned key under another name. `io` where the home can't be written.
   [[nodiscard]] Status pin(const ceremony::EpochRecord& record) const;
-  // Verifies the certificate, then pins what it certifies, and keeps it for certificate().
+  // Verifies the certificate, then pins what it certifies, and keeps it for certificate(), and
+  // marks an import. Anybody can make a certificate: the caller has reason to trust its record.
   [[nodiscard]] Result<ceremony::EpochRecord> pin(const ceremony::Certificate& certificate) const;
 
   // The certificate of this record, as pin() kept it. `evidence_missing` where there is none, or
@@ -38,18 +50,32 @@ class KnownRoots {
   [[nodiscard]] Result<ceremony::Certificate> certificate(
       const ceremony::EpochRecord& record) const;
 
+  // Whether whoever held the key before can still sign alone. No later pin takes the mark away.
+  bool is_imported(std::string_view name) const;
+  [[nodiscard]] Status mark_imported(const ceremony::EpochRecord& record) const;
+
+  // Records of this root as keep_history() was given them. What is damaged can be fetched again,
+  // and is as if there were none.
+  std::vector<ceremony::EpochRecord> history(const ceremony::EpochRecord& root) const;
+  [[nodiscard]] Status keep_history(const std::vector<ceremony::EpochRecord>& records) const;
+
  private:
+  // Whether the record is to be written; fails as pin() does.
+  Result<bool> is_news(const ceremony::EpochRecord& record) const;
+  Status write(const ceremony::EpochRecord& record) const;
+
   Path folder_;
 };
 
 // What a node said of its roots, on the channel pinned to `identity`.
 struct Described {
   ed25519::Point identity;
-  std::vector<Bytes> records;  // Root.record of its Description, those in state active
+  std::vector<Bytes> records;             // Root.record of its Description, in whatever state
+  std::vector<ByteArray<32>> imported{};  // the ids of those that it calls imported
 };
 
-// The record of the root called `name` that its members in the roster describe alike: at least a
-// threshold of them, and more than half of the roster. A record names its own threshold, so that
+// The record of the root called `name` that nodes of the roster describe alike: at least a
+// threshold of its members, and more than half of the roster. A record names its own threshold, so that
 // alone would let two liars make up a 2-of-2. What fewer than half say can at most hide a root.
 //   unknown_root   nobody describes a root of that name
 //   too_few_nodes  not enough describe it
@@ -57,5 +83,10 @@ struct Described {
 [[nodiscard]] Result<ceremony::EpochRecord> agreed_record(std::string_view name,
                                                           const Roster& roster,
                                                           const std::vector<Described>& heard);
+
+// What the record's members say of an import. `disputed`: some, and fewer than a threshold; then the
+// record's certificate tells.
+enum class Imported { no, disputed, yes };
+Imported agreed_import(const ceremony::EpochRecord& record, const std::vector<Described>& heard);
 
 }  // namespace quorate::home

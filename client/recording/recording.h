@@ -1,7 +1,7 @@
 // One signature's coordinator, recorded: its task, each event with its time, and the actions it
 // answered with, so that another release can be asked what it would have done.
 //
-//   entry kind   task     once, first
+//   entry kind   task     first, and again where the request goes on in another epoch
 //                event    and behind it
 //                actions  what the core answered
 //

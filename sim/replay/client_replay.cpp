@@ -37,10 +37,9 @@ Result<Entry> next_of(recording::Reader& reader, ClientEntry kind) {
   return *std::move(entry);
 }
 
-}  // namespace
-
-Status replay_client(recording::Reader& reader, const Teller& tell, Report& report) {
-  QUORATE_TRY(const Entry first, next_of(reader, ClientEntry::task));
+// One coordinator. Returns the task of the next, where the request went on in another epoch.
+Result<std::optional<Entry>> replay_task(const Entry& first, recording::Reader& reader,
+                                         const Teller& tell, Report& report) {
   QUORATE_TRY(recording::RecordedTask recorded, recording::decode_task(first.body));
   const coordinator::Task& task = recorded.task;
   QUORATE_TRY(coordinator::Coordinator coordinator,
@@ -50,8 +49,8 @@ Status replay_client(recording::Reader& reader, const Teller& tell, Report& repo
        std::to_string(task.record.members.members.size()));
   Order order;
   while (true) {
-    QUORATE_TRY(const std::optional<Entry> entry, reader.next());
-    if (!entry) return Done{};
+    QUORATE_TRY(std::optional<Entry> entry, reader.next());
+    if (!entry || entry->kind == static_cast<std::uint8_t>(ClientEntry::task)) return entry;
     if (entry->kind != static_cast<std::uint8_t>(ClientEntry::event)) {
       return fail(Code::malformed, "entry " + std::to_string(reader.count()) + " is not an event");
     }
@@ -65,7 +64,7 @@ Status replay_client(recording::Reader& reader, const Teller& tell, Report& repo
       tell("               " + recording::in_words(task, action));
     }
     QUORATE_TRY(const std::optional<Entry> then, reader.next());
-    if (!then) return Done{};  // killed between the two
+    if (!then) return std::nullopt;  // killed between the two
     if (then->kind != static_cast<std::uint8_t>(ClientEntry::actions)) {
       return fail(Code::malformed, "entry " + std::to_string(reader.count()) + " is not an answer");
     }
@@ -74,6 +73,16 @@ Status replay_client(recording::Reader& reader, const Teller& tell, Report& repo
     tell("               THEN IT DID SOMETHING ELSE");
     differs(report, reader.count(), "the coordinator does something else when " + words);
   }
+}
+
+}  // namespace
+
+Status replay_client(recording::Reader& reader, const Teller& tell, Report& report) {
+  QUORATE_TRY(std::optional<Entry> task, next_of(reader, ClientEntry::task));
+  while (task) {
+    QUORATE_TRY(task, replay_task(*task, reader, tell, report));
+  }
+  return Done{};
 }
 
 }  // namespace quorate::sim::replay
