@@ -33,8 +33,9 @@ quorate_install(quorate-node
 quorate_install(quorate-gateway
   UNITS quorate-gateway.service
   EXAMPLES caddy envoy ingress-nginx nginx sshd traefik)
+install(TARGETS quorate-read-key DESTINATION libexec/quorate COMPONENT quorate)
 install(FILES README.md SECURITY.md DESTINATION share/doc/quorate COMPONENT quorate)
 install(DIRECTORY docs DESTINATION share/doc/quorate COMPONENT quorate)
 
 # What `script/build` makes for those who want to use it.
-add_custom_target(programs DEPENDS quorate quorate-node quorate-gateway)
+add_custom_target(programs DEPENDS quorate quorate-read-key quorate-node quorate-gateway)

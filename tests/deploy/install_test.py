@@ -75,6 +75,7 @@ def main() -> int:
         for program in PROGRAMS:
             assert told(f"{prefix}/bin/{program}", "--version") == told(f"{build}/bin/{program}", "--version")
         assert os.path.exists(os.path.join(prefix, "share", "doc", "quorate", "README.md"))
+        assert os.access(f"{prefix}/libexec/quorate/quorate-read-key", os.X_OK)
         judge_man_pages(prefix)
         judge_units(prefix)
         judge_completion(prefix)

@@ -1,0 +1,73 @@
+#include "client/key_file/exchange.h"
+
+#include <unistd.h>
+
+#include <cerrno>
+#include <system_error>
+
+#include "crypto/ed25519/signing_key.h"
+#include "proto/ssh/ssh_buffer.h"
+
+namespace quorate::key_file {
+namespace {
+
+constexpr std::size_t words_limit = 16'384;
+constexpr std::uint32_t no_error = 0;
+
+}  // namespace
+
+std::string system_words() { return std::generic_category().message(errno); }
+
+Result<Wiped> read_up_to(int file, std::size_t limit) {
+  Wiped bytes(limit);
+  std::size_t size = 0;
+  while (size < limit) {
+    const ssize_t got = ::read(file, &bytes.writable()[size], limit - size);
+    if (got == 0) break;
+    if (got < 0 && errno != EINTR) return fail(Code::io, system_words());
+    if (got > 0) size += static_cast<std::size_t>(got);
+  }
+  bytes.shorten(size);
+  return bytes;
+}
+
+Status write_whole(int file, ByteView bytes) {
+  while (!bytes.empty()) {
+    const ssize_t written = ::write(file, bytes.data(), bytes.size());
+    if (written < 0 && errno != EINTR) return fail(Code::io, system_words());
+    if (written > 0) bytes = bytes.subspan(static_cast<std::size_t>(written));
+  }
+  return Done{};
+}
+
+Status send_answer(int pipe, const Result<Key>& answer) {
+  ssh::Writer out;
+  if (!answer) {
+    out.u32(static_cast<std::uint32_t>(answer.error().code));
+    return write_whole(pipe, out.text(answer.error().message.substr(0, words_limit)).bytes());
+  }
+  out.u32(no_error).text(answer->format).text(answer->name).u8(answer->holds_other_keys ? 1 : 0);
+  QUORATE_CHECK(write_whole(pipe, out.bytes()));
+  return write_whole(pipe, answer->seed.expose());
+}
+
+Result<Key> receive_answer(int pipe) {
+  QUORATE_TRY(const Wiped bytes, read_up_to(pipe, 2 * words_limit));
+  ssh::Reader in(bytes.expose());
+  QUORATE_TRY(const std::uint32_t code, in.u32("the reader's answer"));
+  if (code != no_error) {
+    QUORATE_TRY(const ByteView message, in.string(words_limit, "the reader's message"));
+    return fail(static_cast<Code>(code), std::string(text_of(message)));
+  }
+  QUORATE_TRY(std::string format, in.text(words_limit, "the key's format"));
+  QUORATE_TRY(std::string name, in.text(words_limit, "the key's name"));
+  QUORATE_TRY(const std::uint8_t others, in.u8("whether there are other keys"));
+  QUORATE_TRY(const ByteView sent, in.raw(32, "the seed"));
+  QUORATE_CHECK(in.finish("the reader's answer"));
+  SecretBytes<32> seed;
+  std::copy(sent.begin(), sent.end(), seed.writable().begin());
+  const ed25519::Point public_key = ed25519::SigningKey(seed).public_key();
+  return Key{std::move(seed), public_key, std::move(format), std::move(name), others != 0};
+}
+
+}  // namespace quorate::key_file

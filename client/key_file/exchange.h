@@ -1,0 +1,26 @@
+// What passes between `quorate` and `quorate-read-key FILE CHOICE`, which are of one release.
+//
+// In: nothing, or a passphrase and a line feed. Out: a key or an error, which is `pin_missing` where
+// the key is locked and no passphrase came, and `pin_refused` where the wrong one did.
+
+#pragma once
+
+#include "client/key_file/key_file.h"
+#include "client/key_file/wiped.h"
+
+namespace quorate::key_file {
+
+// With its line feed it fits into any pipe, so writing it never waits.
+inline constexpr std::size_t passphrase_limit = 2048;
+
+// Without buffers in between, which nobody would wipe. `io`, with the system's words alone.
+[[nodiscard]] Result<Wiped> read_up_to(int file, std::size_t limit);
+[[nodiscard]] Status write_whole(int file, ByteView bytes);
+
+[[nodiscard]] Status send_answer(int pipe, const Result<Key>& answer);
+[[nodiscard]] Result<Key> receive_answer(int pipe);
+
+// What errno says.
+std::string system_words();
+
+}  // namespace quorate::key_file

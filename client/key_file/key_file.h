@@ -1,0 +1,51 @@
+// The Ed25519 private key in a file of OpenSSH, PKCS#8, OpenPGP, minisign (or Tauri) or Nix.
+//
+//   QUORATE_TRY(const key_file::Key key, key_file::read({.file = "release_key"}));
+//
+// This process never sees the file. ../libexec/quorate/quorate-read-key, seen from the folder of the
+// running program, reads it, hands the seed over through a pipe, and ends.
+
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include "crypto/base/result.h"
+#include "crypto/base/secret_bytes.h"
+#include "crypto/ed25519/point.h"
+
+namespace quorate::key_file {
+
+// Of a file, in bytes. An OpenPGP key may carry photos and years of signatures.
+inline constexpr std::size_t size_limit = std::size_t{4} << 20;
+
+struct Key {
+  SecretBytes<32> seed;  // RFC 8032 section 5.1.5
+  // Of the seed, and the same as stands in the file. Only PKCS#8 of version 1 has none to compare.
+  ed25519::Point public_key;
+  std::string format;  // "OpenSSH", "PKCS#8", "OpenPGP", "minisign", "Nix"
+  // As its own tool names it: OpenPGP's fingerprint, minisign's id, Nix's name; else empty. Printable.
+  std::string name;
+  bool holds_other_keys = false;  // secret ones, which destroying the file would lose
+};
+
+struct Source {
+  std::filesystem::path file;
+  // --passphrase-file: its first line, read only if the key is locked. Without it the terminal is
+  // asked, without echo, up to three times.
+  std::optional<std::filesystem::path> passphrase_file = {};
+  // --subkey: which key of an OpenPGP file, by fingerprint or long id. Needed where several can sign.
+  std::string choice = {};
+};
+
+// Remembers nothing: a second call asks for the passphrase again. Messages name the file, the cause
+// and the way out.
+//   `usage`        a passphrase or a choice is missing or wrong
+//   `malformed`    no Ed25519 private key, or a damaged one
+//   `too_large`    the file, or what it would cost to unlock
+//   `io`           no regular file that can be read
+//   `tool_failed`  quorate-read-key is missing, or died
+[[nodiscard]] Result<Key> read(const Source& source);
+
+}  // namespace quorate::key_file

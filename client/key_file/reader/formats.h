@@ -1,0 +1,41 @@
+// One reader for each format, of the bytes inside its armour or base64, and what they all say alike.
+// Errors are those of key_file.h and exchange.h, without the file's name.
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "client/key_file/key_file.h"
+#include "client/key_file/wiped.h"
+
+namespace quorate::key_file {
+
+using Passphrase = std::optional<Wiped>;
+
+// Each refuses what it can before it wants a passphrase.
+[[nodiscard]] Result<Key> read_openssh(ByteView bytes, const Passphrase& passphrase);
+[[nodiscard]] Result<Key> read_pkcs8(ByteView bytes, const Passphrase& passphrase);
+[[nodiscard]] Result<Key> read_minisign(ByteView bytes, const Passphrase& passphrase);
+[[nodiscard]] Result<Key> read_openpgp(ByteView bytes, const Passphrase& passphrase,
+                                       std::string_view choice);
+
+struct Halves {
+  ByteView seed;
+  std::optional<ByteView> public_key;  // none where the format has none
+};
+// The one way to a Key: refuses halves that do not belong together.
+[[nodiscard]] Result<Key> key_of(const Halves& halves, std::string format, std::string name = "");
+
+// Passes over line ends, blanks, and the > of a quoted mail.
+std::optional<Wiped> secret_from_base64(std::string_view text);
+
+tl::unexpected<Error> damaged(std::string_view how);
+tl::unexpected<Error> not_ed25519(std::string_view algorithm);
+tl::unexpected<Error> not_private(std::string_view what);
+tl::unexpected<Error> in_hardware(std::string_view what);
+tl::unexpected<Error> too_costly(std::string_view command);
+tl::unexpected<Error> locked(const Passphrase& tried);
+
+}  // namespace quorate::key_file

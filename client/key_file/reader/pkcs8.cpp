@@ -1,0 +1,151 @@
+// RFC 5958 and RFC 8410, by OpenSSL's ASN.1 and ciphers. Not by its decoder of keys: that of 3.0
+// refuses version 2, which has the public key in it, and pays whatever the passphrase is said to cost.
+
+#include <openssl/evp.h>
+#include <openssl/pkcs12.h>
+#include <openssl/x509.h>
+
+#include "client/key_file/reader/formats.h"
+#include "crypto/base/owned.h"
+
+namespace quorate::key_file {
+namespace {
+
+constexpr std::uint64_t iterations_limit = 50'000'000;
+constexpr std::uint64_t scrypt_lanes_limit = 64;
+constexpr const char* encrypt_anew = "openssl pkcs8 -topk8 -in FILE -out NEW";
+
+// None unless it takes all the bytes: what follows might be another key.
+template <auto release, typename T>
+Owned<T, release> decoded(T* (*decode)(T**, const unsigned char**, long), ByteView bytes) {
+  const unsigned char* at = bytes.data();
+  Owned<T, release> made(decode(nullptr, &at, static_cast<long>(bytes.size())));
+  if (at != bytes.data() + bytes.size()) made.reset();
+  return made;
+}
+
+ByteView content_of(const ASN1_STRING* string) {
+  return {ASN1_STRING_get0_data(string), static_cast<std::size_t>(ASN1_STRING_length(string))};
+}
+
+// Empty where it has another type. Of a sequence or a tagged field, with its tag and length.
+ByteView field_as(int type, const ASN1_TYPE* field) {
+  if (field == nullptr || ASN1_TYPE_get(field) != type) return {};
+  return content_of(field->value.asn1_string);
+}
+
+ByteView parameters_of(const X509_ALGOR& algorithm) {
+  return field_as(V_ASN1_SEQUENCE, algorithm.parameter);
+}
+
+void wipe_fields(ASN1_SEQUENCE_ANY* fields) {
+  sk_ASN1_TYPE_pop_free(fields, [](ASN1_TYPE* field) {
+    const std::size_t size = field_as(V_ASN1_OCTET_STRING, field).size();
+    if (size > 0) sodium_memzero(field->value.octet_string->data, size);
+    ASN1_TYPE_free(field);
+  });
+}
+
+std::uint64_t number_of(const ASN1_INTEGER* integer) {
+  std::uint64_t value = 0;
+  return ASN1_INTEGER_get_uint64(&value, integer) == 1 ? value : ~std::uint64_t{0};
+}
+
+bool is_affordable(const X509_ALGOR& scheme) {
+  if (OBJ_obj2nid(scheme.algorithm) != NID_pbes2) {
+    const auto old = decoded<PBEPARAM_free>(d2i_PBEPARAM, parameters_of(scheme));
+    return old && number_of(old->iter) <= iterations_limit;
+  }
+  const auto parts = decoded<PBE2PARAM_free>(d2i_PBE2PARAM, parameters_of(scheme));
+  if (!parts) return false;
+  const ByteView costs = parameters_of(*parts->keyfunc);
+  if (OBJ_obj2nid(parts->keyfunc->algorithm) == NID_id_scrypt) {
+    const auto scrypt = decoded<SCRYPT_PARAMS_free>(d2i_SCRYPT_PARAMS, costs);
+    if (!scrypt) return false;
+    const std::uint64_t lanes = number_of(scrypt->parallelizationParameter);
+    return lanes <= scrypt_lanes_limit &&  // without a key to fill, OpenSSL only checks the memory
+           EVP_PBE_scrypt(nullptr, 0, nullptr, 0, number_of(scrypt->costParameter),
+                          number_of(scrypt->blockSize), lanes, 0, nullptr, 0) == 1;
+  }
+  const auto pbkdf2 = decoded<PBKDF2PARAM_free>(d2i_PBKDF2PARAM, costs);
+  return pbkdf2 && number_of(pbkdf2->iter) <= iterations_limit;
+}
+
+Result<Wiped> decrypted(const X509_SIG& encrypted, const Passphrase& passphrase) {
+  const X509_ALGOR* scheme = nullptr;
+  const ASN1_OCTET_STRING* data = nullptr;
+  X509_SIG_get0(&encrypted, &scheme, &data);
+  if (!is_affordable(*scheme)) return too_costly(encrypt_anew);
+  if (!passphrase) return locked(passphrase);
+  const Owned<EVP_CIPHER_CTX, EVP_CIPHER_CTX_free> cipher(EVP_CIPHER_CTX_new());
+  if (!cipher || EVP_PBE_CipherInit(scheme->algorithm, passphrase->expose_text().data(),
+                                    static_cast<int>(passphrase->size()), scheme->parameter,
+                                    cipher.get(), 0) != 1) {
+    return fail(Code::malformed, std::string("its cipher can't be read here: change it with `") +
+                                     encrypt_anew + " -provider legacy -provider default`");
+  }
+  Wiped open(content_of(data).size() + EVP_MAX_BLOCK_LENGTH);
+  int size = 0;
+  int last = 0;
+  if (EVP_CipherUpdate(cipher.get(), open.writable().data(), &size, data->data, data->length) !=
+          1 ||
+      EVP_CipherFinal_ex(cipher.get(), open.writable().data() + size, &last) != 1) {
+    return locked(passphrase);
+  }
+  open.shorten(static_cast<std::size_t>(size) + static_cast<std::size_t>(last));
+  // One wrong passphrase in 256 leaves a padding that looks right.
+  if (!decoded<wipe_fields>(d2i_ASN1_SEQUENCE_ANY, open.expose())) return locked(passphrase);
+  return open;
+}
+
+tl::unexpected<Error> other_algorithm(int nid) {
+  if (nid == NID_rsaEncryption) return not_ed25519("RSA");
+  if (nid == NID_X9_62_id_ecPublicKey) return not_ed25519("ECDSA");
+  return not_ed25519(nid > NID_undef ? OBJ_nid2sn(nid) : "of an unknown algorithm");
+}
+
+tl::unexpected<Error> other_der(ByteView bytes) {
+  if (decoded<X509_free>(d2i_X509, bytes)) return not_private("a certificate");
+  if (decoded<EVP_PKEY_free>(d2i_PUBKEY, bytes)) return not_private("a public key");
+  if (decoded<PKCS12_free>(d2i_PKCS12, bytes)) {
+    return fail(
+        Code::malformed,
+        "this is PKCS#12: take the key out with `openssl pkcs12 -nocerts -in FILE -out NEW`");
+  }
+  if (const auto key = decoded<EVP_PKEY_free>(d2i_AutoPrivateKey, bytes)) {
+    return other_algorithm(EVP_PKEY_get_base_id(key.get()));
+  }
+  return damaged("it is not one whole PKCS#8 structure");
+}
+
+Result<Key> key_in_der(ByteView bytes) {
+  const auto fields = decoded<wipe_fields>(d2i_ASN1_SEQUENCE_ANY, bytes);
+  const auto field = [&](int place, int type) {
+    return field_as(type, sk_ASN1_TYPE_value(fields.get(), place));
+  };
+  const ByteView wrapped = field(2, V_ASN1_OCTET_STRING);
+  const auto algorithm = decoded<X509_ALGOR_free>(d2i_X509_ALGOR, field(1, V_ASN1_SEQUENCE));
+  if (wrapped.empty() || !algorithm) return other_der(bytes);
+  const int nid = OBJ_obj2nid(algorithm->algorithm);
+  if (nid != NID_ED25519) return other_algorithm(nid);
+  if (!text_of(wrapped).starts_with("\x04\x20")) return damaged("the private key has not 32 bytes");
+  Halves halves{wrapped.subspan(2), std::nullopt};
+  for (int place = 3; place < sk_ASN1_TYPE_num(fields.get()); ++place) {
+    const ByteView tagged = field(place, V_ASN1_OTHER);
+    if (place == 3 && text_of(tagged).starts_with('\xa0')) continue;  // attributes
+    if (tagged.size() < 32 || halves.public_key) return damaged("it has an unknown field");
+    halves.public_key = tagged.last(32);  // whether it is tagged implicitly or explicitly
+  }
+  return key_of(halves, "PKCS#8");
+}
+
+}  // namespace
+
+Result<Key> read_pkcs8(ByteView bytes, const Passphrase& passphrase) {
+  const auto encrypted = decoded<X509_SIG_free>(d2i_X509_SIG, bytes);
+  if (!encrypted) return key_in_der(bytes);
+  QUORATE_TRY(const Wiped open, decrypted(*encrypted, passphrase));
+  return key_in_der(open.expose());
+}
+
+}  // namespace quorate::key_file
