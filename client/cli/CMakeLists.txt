@@ -15,6 +15,6 @@ quorate_room(client/cli
          quorate::proto_attestation_possession quorate::client_attest quorate::client_audit quorate::client_home
          quorate::client_coordinator quorate::client_driver quorate::client_status quorate::client_trust
          nlohmann_json::nlohmann_json
-  PRIVATE quorate::proto_command_line quorate::proto_settings quorate::client_ceremony_leader quorate::client_dev quorate::client_ssh_keygen quorate_version CLI11::CLI11 sodium
+  PRIVATE quorate::proto_command_line quorate::proto_settings quorate::client_ceremony_leader quorate::client_dev quorate::proto_ssh_keygen quorate_version CLI11::CLI11 sodium
           OpenSSL::Crypto)
 quorate_program(quorate SOURCES program.cpp LINK quorate::client_cli)

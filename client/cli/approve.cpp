@@ -8,10 +8,10 @@
 #include "client/cli/request_words.h"
 #include "client/cli/validity.h"
 #include "client/cli/voucher.h"
-#include "client/ssh_keygen/ssh_keygen.h"
 #include "crypto/base/hex.h"
 #include "proto/request/approval.h"
 #include "proto/ssh/sshsig.h"
+#include "proto/ssh_keygen/ssh_keygen.h"
 #include "proto/statement/describe.h"
 
 namespace quorate::cli {

@@ -13,11 +13,11 @@
 #include "client/cli/validity.h"
 #include "client/cli/voucher.h"
 #include "client/home/file.h"
-#include "client/ssh_keygen/ssh_keygen.h"
 #include "crypto/base/system_entropy.h"
 #include "proto/attestation/provider_keys.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/key_text.h"
+#include "proto/ssh_keygen/ssh_keygen.h"
 #include "proto/statement/access_payload.h"
 #include "proto/statement/dsse.h"
 

@@ -5,8 +5,8 @@
 #include "client/ceremony_leader/leader.h"
 #include "client/ceremony_leader/proposal.h"
 #include "client/driver/leading.h"
-#include "client/ssh_keygen/ssh_keygen.h"
 #include "crypto/base/system_entropy.h"
+#include "proto/ssh_keygen/ssh_keygen.h"
 
 namespace quorate::cli {
 namespace {

@@ -8,11 +8,11 @@
 #include "client/cli/confirm.h"
 #include "client/cli/revocation_root.h"
 #include "client/cli/trust_sync.h"
-#include "client/ssh_keygen/ssh_keygen.h"
 #include "client/trust/draft.h"
 #include "client/trust/next_bundle.h"
 #include "crypto/base/hex.h"
 #include "proto/ssh/key_text.h"
+#include "proto/ssh_keygen/ssh_keygen.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/dsse.h"
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "client/cli/token.h"
-#include "client/ssh_keygen/spawning.h"
 #include "proto/open_file/open_file.h"
+#include "proto/ssh_keygen/spawning.h"
 #include "proto/statement/to_be_signed.h"
 
 namespace quorate::cli {

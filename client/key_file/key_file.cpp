@@ -9,7 +9,7 @@
 
 #include "client/key_file/exchange.h"
 #include "client/key_file/passphrase.h"
-#include "client/ssh_keygen/spawning.h"
+#include "proto/ssh_keygen/spawning.h"
 
 namespace quorate::key_file {
 namespace {

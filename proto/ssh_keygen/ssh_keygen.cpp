@@ -1,4 +1,4 @@
-#include "client/ssh_keygen/ssh_keygen.h"
+#include "proto/ssh_keygen/ssh_keygen.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -17,7 +17,7 @@ extern "C" {
 #include <system_error>
 #include <vector>
 
-#include "client/ssh_keygen/spawning.h"
+#include "proto/ssh_keygen/spawning.h"
 
 namespace quorate::ssh_keygen {
 

@@ -1,4 +1,4 @@
-#include "client/ssh_keygen/spawning.h"
+#include "proto/ssh_keygen/spawning.h"
 
 #include <fcntl.h>
 #include <signal.h>

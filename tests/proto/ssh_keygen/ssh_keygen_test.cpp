@@ -1,6 +1,6 @@
 // With stock ssh-keygen, and with programs that only claim to be one.
 
-#include "client/ssh_keygen/ssh_keygen.h"
+#include "proto/ssh_keygen/ssh_keygen.h"
 
 #include <poll.h>
 #include <sys/stat.h>
