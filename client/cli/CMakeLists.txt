@@ -9,12 +9,14 @@ quorate_room(client/cli
     ssh_cert.cpp status.cpp status_words.cpp token.cpp token_command.cpp read_artifact.cpp trust.cpp
     propose_bundle.cpp trust_sync.cpp validity.cpp
     refusal_advice.cpp verdict_words.cpp verify.cpp voucher.cpp
+    root_accept.cpp root_import.cpp root_refresh.cpp root_reshare.cpp root_retire.cpp signers.cpp survey.cpp
+    unfinished_ceremony.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony
          quorate::proto_ssh quorate::proto_request quorate::proto_statement
          quorate::proto_blame quorate::proto_record quorate::proto_attestation
          quorate::proto_attestation_possession quorate::client_attest quorate::client_audit quorate::client_home
          quorate::client_coordinator quorate::client_driver quorate::client_status quorate::client_trust
          nlohmann_json::nlohmann_json
-  PRIVATE quorate::proto_command_line quorate::proto_settings quorate::client_ceremony_leader quorate::client_dev quorate::proto_ssh_keygen quorate_version CLI11::CLI11 sodium
+  PRIVATE quorate::proto_command_line quorate::proto_settings quorate::client_ceremony_leader quorate::client_dev quorate::client_key_file quorate::proto_ssh_keygen quorate_version CLI11::CLI11 sodium
           OpenSSL::Crypto)
 quorate_program(quorate SOURCES program.cpp LINK quorate::client_cli)

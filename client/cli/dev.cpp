@@ -14,7 +14,7 @@ namespace {
 constexpr std::string_view usual_folder = "quorate-dev";
 constexpr std::uint16_t usual_nodes = 3;
 constexpr std::uint16_t usual_threshold = 2;
-constexpr std::chrono::seconds patience_for_ceremony(120);
+constexpr double patience_for_ceremony_s = 120;
 
 struct UpArguments {
   Path folder{usual_folder};
@@ -68,6 +68,7 @@ Outcome<Done> make_if_needed(const UpArguments& arguments, const dev::Place& pla
 Outcome<Client> open_client(const dev::Place& place, const Console& console) {
   Common common;
   common.home = place.client();
+  common.timeout_s = patience_for_ceremony_s;
   return Client::open(common, console);
 }
 
@@ -84,8 +85,7 @@ Outcome<std::vector<ceremony::EpochRecord>> create_roots(const UpArguments& argu
     if (!known) {
       console.progress("creating the root " + std::string(purpose.root));
       QUORATE_TRY(known,
-                  create_root(client, {purpose.root, purpose.purpose, threshold, members, {}},
-                              patience_for_ceremony));
+                  create_root(client, {purpose.root, purpose.purpose, threshold, members, {}}));
     } else if (arguments.threshold && known->members.threshold != threshold) {
       return usage("the root " + std::string(purpose.root) + " has the threshold " +
                        std::to_string(known->members.threshold) + " already",

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/cli/client.h"
+#include "client/cli/lead_ceremony.h"
 #include "client/cli/root_words.h"
 #include "proto/ssh/ssh_key.h"
 
@@ -100,6 +101,11 @@ void add_root(CLI::App& program, Chosen& chosen) {
   add_root_create(root, chosen);
   add_list_command(root, chosen);
   add_root_show(root, chosen);
+  add_root_import(root, chosen);
+  add_root_refresh(root, chosen);
+  add_root_reshare(root, chosen);
+  add_root_accept(root, chosen);
+  add_root_retire(root, chosen);
 }
 
 }  // namespace quorate::cli

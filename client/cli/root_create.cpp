@@ -9,8 +9,6 @@
 namespace quorate::cli {
 namespace {
 
-constexpr double usual_timeout_s = 60;
-
 struct CreateArguments {
   RootWish wish;
   std::string algorithm;
@@ -33,12 +31,8 @@ Outcome<Exit> create(const CreateArguments& arguments, const Common& common,
                  "`quorate root show " + wish.name + "` shows it; choose another name");
   }
   console.note(proposal_in_words(wish));
-  if (wish.members.size() <= wish.threshold) {
-    console.note(
-        "quorate: warning: every member is needed for every signature: when one is gone, so "
-        "is the root; take more members, or a lower threshold");
-  }
-  QUORATE_TRY(const ceremony::EpochRecord record, create_root(client, wish, common.timeout()));
+  if (wish.members.size() <= wish.threshold) console.note(no_spare_member);
+  QUORATE_TRY(const ceremony::EpochRecord record, create_root(client, wish));
   console.result(root_in_words(client, record), json_of(client, record));
   return Exit::done;
 }
@@ -61,11 +55,8 @@ void add_root_create(CLI::App& root, Chosen& chosen) {
       Need::required, wish.purpose);
   add_text(command, {"--algorithm", "ed25519", "A"}, Need::required, arguments->algorithm,
            {"ed25519"});
-  add_number(command, {"--threshold", "how many nodes must sign", "T"}, wish.threshold, {2, 64});
-  add_list(command, {"--members", "the nodes, by their roster's names", "A,B,..."}, Need::required,
-           wish.members);
-  add_path(command, {"--admin-key", "the administrator's key; else `admin` in the home", "KEY"},
-           wish.administrator_key);
+  add_quorum(command, wish.threshold, wish.members);
+  add_administrators(command, wish.signers);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
     return create(*arguments, all, console);
   });

@@ -17,6 +17,8 @@ namespace {
 
 constexpr std::size_t key_file_limit = std::size_t{64} * 1024;
 constexpr mode_t owner_only = 0600;
+constexpr std::string_view first_lines =
+    "retire_wait = \"1s\"  # by `quorate dev up`; else 7 days\n\n";
 
 std::string word(Custody custody) { return custody == Custody::pkcs11 ? "pkcs11" : "file"; }
 
@@ -57,8 +59,8 @@ Result<home::RosterNode> make_node(const Place& place, const std::string& name, 
 
   const Path file = dir / "node.toml";
   QUORATE_TRY(const std::string text, home::read_file(file, key_file_limit));
-  QUORATE_CHECK(
-      home::write_file(file, text + sections(people), owner_only, home::Existing::replace));
+  QUORATE_CHECK(home::write_file(file, std::string(first_lines) + text + sections(people),
+                                 owner_only, home::Existing::replace));
   QUORATE_CHECK(
       home::write_file(dir / "policy.toml", policy(people), owner_only, home::Existing::replace));
   return home::RosterNode{name, operator_name, address, identity, cosigner};

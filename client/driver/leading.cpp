@@ -68,7 +68,7 @@ class Leading {
   void perform(const ceremony_leader::Send& action) {
     if (action.member == holders_number_) {
       const Result<layout::Signed> deal =
-          holder_(std::get<ceremony::ask::Hellos>(action.ask).messages);
+          holder_(leader_.proposal(), std::get<ceremony::ask::Hellos>(action.ask).messages);
       dealt_.after(Milliseconds(0), [this, who = action.member, deal] {
         if (deal) {
           tell(ceremony_leader::MessageArrived{who, *deal});

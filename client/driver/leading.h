@@ -12,7 +12,8 @@ namespace quorate::driver {
 using CeremonyEnd = std::variant<ceremony_leader::Finished, ceremony_leader::Failed>;
 
 // The deal of the holder in an import, upon these hellos.
-using Holder = std::function<Result<layout::Signed>(const std::vector<layout::Signed>&)>;
+using Holder = std::function<Result<layout::Signed>(const ceremony::Proposal&,
+                                                    const std::vector<layout::Signed>&)>;
 
 // Runs the loop until the root is active at every member, or there is a reason why it can't be.
 // Members that the quorum has no link to are reported as unreachable; so are those of an older

@@ -9,6 +9,7 @@
 //   blame/                     proofs against nodes that lied (blames.h)
 //   requester, requester.pub   the key that asks
 //   approver, approver.pub     the key that approves, where it is another one
+//   ceremonies/                what was proposed here (proposals.h)
 //   requests/                  request files (request_file.h)
 //   ledgers/NODE               the newest checkpoint that this client saw (seen_ledgers.h)
 //   audit/                     copies of the nodes' ledgers (client/audit)

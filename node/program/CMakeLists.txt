@@ -1,7 +1,7 @@
 # quorate-node: the process around the core. Clocks, signals, files and the socket are at home here,
 # and nothing is decided.
 quorate_room(node/program
-  SOURCES addresses.cpp clocks.cpp init.cpp keys.cpp policy_files.cpp recorder.cpp run.cpp system.cpp
+  SOURCES addresses.cpp clocks.cpp init.cpp keys.cpp policy_files.cpp recorder.cpp run.cpp system.cpp waiting_folder.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::node_config quorate::node_core quorate::node_custody
          quorate::node_recording quorate::node_server quorate::node_store quorate::node_status quorate::proto_recording
   PRIVATE quorate::node_custody_file quorate::node_custody_pkcs11
@@ -9,7 +9,7 @@ quorate_room(node/program
           sodium Boost::headers Threads::Threads)
 
 quorate_program(quorate-node
-  SOURCES custody.cpp trust.cpp ledger.cpp main.cpp policy.cpp
+  SOURCES accept.cpp custody.cpp trust.cpp ledger.cpp main.cpp policy.cpp
   LINK quorate::node_program quorate::node_trust quorate::node_ledger quorate::proto_command_line quorate::proto_oidc
-       quorate::node_policy quorate::proto_request quorate_version nlohmann_json::nlohmann_json
+       quorate::node_policy quorate::proto_request quorate::proto_ssh_keygen quorate_version nlohmann_json::nlohmann_json
        CLI11::CLI11 sodium)

@@ -12,6 +12,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
 #include "node/custody/memory.h"
+#include "node/program/accept.h"
 #include "node/program/custody.h"
 #include "node/program/exit.h"
 #include "node/program/init.h"
@@ -192,6 +193,7 @@ int quorate_node(int argc, char** argv) {
   bool accept_clock = false;
   add_init(app, init, as_json);
   add_run(app, run, accept_clock);
+  quorate::node::AcceptCommands accept(app);
   quorate::node::CustodyCommands custody(app);
   quorate::node::LedgerCommands ledger(app);
   quorate::node::BundleCommands bundle(app);
@@ -199,6 +201,7 @@ int quorate_node(int argc, char** argv) {
   quorate::node::PolicyCommands policy(app);
   if (const auto exit = quorate::command_line::parse_or_explain(app, argc, argv)) return *exit;
   if (app.got_subcommand("init")) return run_init(init, as_json);
+  if (accept.were_chosen()) return accept.run();
   if (custody.were_chosen()) return custody.run();
   if (ledger.were_chosen()) return ledger.run();
   if (bundle.were_chosen()) return bundle.run();

@@ -22,6 +22,7 @@
 #include "node/program/policy_files.h"
 #include "node/program/recorder.h"
 #include "node/program/system.h"
+#include "node/program/waiting_folder.h"
 #include "node/server/refusal.h"
 #include "node/server/rude_service.h"
 #include "node/server/server.h"
@@ -41,6 +42,7 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr auto custody_poll = std::chrono::seconds(1);
+constexpr auto idle_poll = std::chrono::minutes(1);
 constexpr std::size_t verdicts_remembered = 256;  // for what waits for approval
 
 // Whoever set up the provider and whoever wrote the policy are often two, and both read logs. Of a
@@ -86,10 +88,13 @@ class Node {
   Status check_rudeness();
   void start_rudeness();
   server::Service& service();
-  Answer describe(const Now& now);
+  Answer ask_self(Ask what, const Now& now);
   Status listen();
   Status open_window();
   void close_shares();
+  void keep_time();
+  void take_words();
+  void show_waiting();
   void watch_signals();
   void stop();
   void reload();
@@ -113,6 +118,7 @@ class Node {
   std::unique_ptr<server::Worker> worker_;
   std::unique_ptr<oidc::Fetcher> fetcher_;
   asio::steady_timer closing_{io_};  // of shares
+  asio::steady_timer idle_{io_};
   std::unique_ptr<server::StandIn> stand_in_;
   std::unique_ptr<server::RudeService> rude_;  // almost always none
   std::unique_ptr<server::Server> server_;
@@ -248,6 +254,7 @@ std::vector<std::optional<wire::v1::Answer>> Node::answer(
   const auto said = core_->handle(decoded, now);
   recorder_.answers(said, now);
   if (has_ceremony) {
+    show_waiting();
     const std::vector<Bytes> roots = root_records();
     for (const Bytes& record : roots) status_page_.know(record);
     if (recorder_.is_on()) recorder_.roots(roots, now);
@@ -352,7 +359,7 @@ server::Service& Node::service() {
     return server::StandIn::Keys{custody_->description(), custody::in_words(health), are_well};
   });
   worker_->post([this] {
-    const Answer self = describe(read_clocks());
+    const Answer self = ask_self(Describe{}, read_clocks());
     asio::post(io_, [this, answer = encode(self)] { stand_in_->remember(answer); });
   });
   if (!options_.rude) return *stand_in_;
@@ -361,8 +368,8 @@ server::Service& Node::service() {
 }
 
 // On the worker's thread.
-Answer Node::describe(const Now& now) {
-  const Asked ask{keys_->identity.public_key(), Describe{}};
+Answer Node::ask_self(Ask what, const Now& now) {
+  const Asked ask{keys_->identity.public_key(), std::move(what)};
   return *core_->handle({&ask, 1}, now).front();
 }
 
@@ -397,6 +404,8 @@ Status Node::listen() {
   spdlog::info("identity {}", to_hex(keys_->identity.public_key().bytes()));
   start_rudeness();
   close_shares();
+  worker_->post([this] { take_words(); });
+  keep_time();
   if (config_.clients.empty()) {
     spdlog::warn("node.toml has no [[client]]: nobody may connect");
   }
@@ -419,7 +428,7 @@ Status Node::open_window() {
     worker_->post([this, started_ms, tell = std::move(tell)] {
       const Now now = read_clocks();
       status::Overview seen =
-          status_page_.overview(describe(now), config_.quorum, started_ms, now.wall_ms);
+          status_page_.overview(ask_self(Describe{}, now), config_.quorum, started_ms, now.wall_ms);
       // A core whose disk fails can't describe itself.
       seen.disk_trouble = store_->database().trouble();
       tell(std::move(seen));
@@ -444,6 +453,35 @@ void Node::close_shares() {
   });
 }
 
+// Ceremonies expire and roots retire where nobody asks for anything, too.
+void Node::keep_time() {
+  idle_.expires_after(idle_poll);
+  idle_.async_wait([this](const boost::system::error_code& cancelled) {
+    if (cancelled) return;
+    worker_->post([this] {
+      core_->handle({}, read_clocks());
+      show_waiting();
+      say_alarms();
+    });
+    keep_time();
+  });
+}
+
+void Node::take_words() {
+  const Status taken = WaitingFolder(options_.directory).take_words([this](ceremony::Ask step) {
+    return ask_self(std::move(step), read_clocks());
+  });
+  if (!taken) spdlog::warn("{}", taken.error().message);
+  show_waiting();
+  say_alarms();
+}
+
+void Node::show_waiting() {
+  const Status shown =
+      WaitingFolder(options_.directory).show(*store_, keys_->identity.public_key(), config_.name);
+  if (!shown) spdlog::warn("what waits for the operator is not shown: {}", shown.error().message);
+}
+
 void Node::watch_signals() {
   signals_.async_wait([this](const boost::system::error_code& failed, int signal) {
     if (failed) return;
@@ -451,6 +489,7 @@ void Node::watch_signals() {
       spdlog::info("SIGHUP: reading policy.toml again, and trying custody again");
       if (custody_) custody_->retry_now();
       if (worker_) reload();
+      if (worker_) worker_->post([this] { take_words(); });
       watch_signals();
       return;
     }

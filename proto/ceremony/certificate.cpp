@@ -1,5 +1,6 @@
 #include "proto/ceremony/certificate.h"
 
+#include "proto/ceremony/administrators.h"
 #include "proto/ceremony/limits.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
@@ -33,10 +34,7 @@ Bytes encode(const Certificate& certificate) {
   put(out, certificate.hellos);
   put(out, certificate.deals);
   put(out, certificate.confirms);
-  if (!is_create(certificate.proposal)) {
-    out.count(certificate.administrators.size());
-    for (const Bytes& signature : certificate.administrators) out.blob(signature);
-  }
+  if (!is_create(certificate.proposal)) write_administrators(out, certificate.administrators);
   return std::move(out).bytes();
 }
 
@@ -51,11 +49,7 @@ Result<Certificate> decode_certificate(ByteView bytes) {
   QUORATE_TRY(certificate.deals, read(in, "deals"));
   QUORATE_TRY(certificate.confirms, read(in, "confirms"));
   if (!is_create(proposal)) {
-    QUORATE_TRY(const std::uint16_t count, in.count(most_administrators, "administrators"));
-    for (std::uint16_t i = 0; i < count; ++i) {
-      QUORATE_TRY(const ByteView signature, in.blob(largest_sshsig, "administrator"));
-      certificate.administrators.emplace_back(signature.begin(), signature.end());
-    }
+    QUORATE_TRY(certificate.administrators, read_administrators(in));
   }
   QUORATE_CHECK(in.finish("the certificate"));
   return certificate;

@@ -4,6 +4,7 @@
 
 #include "crypto/base/printable.h"
 #include "proto/ceremony/limits.h"
+#include "proto/layout/reader.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
 
@@ -37,6 +38,8 @@ Result<ceremony::Certificate> decode(const v1::Activate& message) {
       static_cast<int>(2 * ceremony::most_members)) {
     return fail(Code::too_large, "more messages of one step than a ceremony has");
   }
+  if (message.proposal().size() > ceremony::largest_proposal)
+    return fail(Code::too_large, "a proposal has at most 16 KiB");
   ceremony::Certificate certificate;
   append(certificate.proposal, view(message.proposal()));
   QUORATE_TRY(certificate.hellos, decode(message.hellos()));
@@ -62,7 +65,10 @@ Result<ceremony::RootLife> decode(const v1::Root& message) {
     if (!retirement) return fail(Code::malformed, retirement.error().message);
     life.retirements.push_back({*retirement, taken.ends(), taken.taken_back() != 0});
   }
-  for (const std::string& name : message.old_clients()) life.old_clients.push_back(printable(name));
+  // They end up in a command line that people copy.
+  for (const std::string& name : message.old_clients()) {
+    if (layout::is_name(name)) life.old_clients.push_back(name);
+  }
   for (const std::string& name : message.turned_away()) life.turned_away.push_back(printable(name));
   return life;
 }

@@ -8,7 +8,9 @@
 #include "proto/ceremony/message.h"
 #include "proto/ceremony/proposal.h"
 #include "proto/ceremony/retirement.h"
+#include "proto/ceremony/waiting_file.h"
 #include "proto/ceremony/words.h"
+#include "proto/ssh/armour.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {
@@ -47,7 +49,8 @@ void ceremony(ByteView input) {
     std::replace(shown->text.begin(), shown->text.end(), '\n', ' ');
     printable(shown->text);
   }
-  if (proposal) {
+  if (const auto file = ceremony::decode_waiting_file(ssh::armour("QUORATE CEREMONY", input))) {
+    QUORATE_INVARIANT(armour(*file) == ssh::armour("QUORATE CEREMONY", input));
   }
   if (input.size() < 2) return;
   const std::size_t size = std::size_t{256} * input[0] + input[1];

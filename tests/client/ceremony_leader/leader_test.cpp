@@ -115,7 +115,7 @@ TEST(Leader, NamesADealerOfAWrongShareAndTellsEverybody) {
   const std::vector<layout::Signed> hellos(report.evidence.begin(), report.evidence.begin() + 3);
   EXPECT_EQ(ceremony::judge(leader.proposal(), hellos, report.evidence[3], report.evidence[4])
                 .value()
-                .number(),
+                .index.number(),
             2);
 }
 

@@ -1,0 +1,217 @@
+#include "client/cli/survey.h"
+
+#include <algorithm>
+#include <set>
+
+#include "client/driver/answer.h"
+#include "crypto/base/printable.h"
+#include "proto/wire/ceremony.h"
+#include "proto/wire/convert.h"
+
+namespace quorate::cli {
+
+using ceremony::EpochRecord;
+using ed25519::Point;
+
+namespace {
+
+// A ceremony's --timeout may be hours, for people; a node that says nothing is not worth them.
+driver::Milliseconds patience_for_a_node(const Client& client) {
+  return std::min<driver::Milliseconds>(client.common().timeout(), std::chrono::seconds(20));
+}
+
+}  // namespace
+
+const driver::Description* Survey::of(const Point& node) const {
+  for (const driver::NodeDescription& answer : answers) {
+    if (answer.node.identity == node && answer.description) return &*answer.description;
+  }
+  return nullptr;
+}
+
+const driver::DescribedRoot* Survey::root_at(const Point& node, const EpochRecord& record) const {
+  const driver::Description* said = of(node);
+  if (said == nullptr) return nullptr;
+  const auto found = std::ranges::find(said->roots, record, &driver::DescribedRoot::record);
+  return found == said->roots.end() ? nullptr : &*found;
+}
+
+bool Survey::has_share(const Point& node, const EpochRecord& record) const {
+  const driver::DescribedRoot* root = root_at(node, record);
+  return root != nullptr && (root->state == "active" || root->state == "retiring");
+}
+
+ceremony_leader::Beyond Survey::beyond(const std::string& root, const Identities& receivers) const {
+  ceremony_leader::Beyond most;
+  for (const Point& node : receivers) {
+    const driver::Description* said = of(node);
+    if (said == nullptr) continue;
+    for (const driver::DescribedCeremony& one : said->ceremonies) {
+      if (one.proposal.root == root) most.epoch = std::max(most.epoch, one.proposal.target.epoch);
+    }
+    for (const driver::DescribedRoot& one : said->roots) {
+      if (one.record.root == root)
+        most.not_before = std::max(most.not_before, one.life.refuses_before);
+    }
+  }
+  return most;
+}
+
+Outcome<Survey> take_survey(Client& client) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  return Survey{
+      driver::describe(*quorum, patience_for_a_node(client), driver::Patience::first_failure)};
+}
+
+Outcome<ceremony_leader::Base> find_base(Client& client, Survey& survey, const std::string& name) {
+  QUORATE_TRY(EpochRecord record, client.newest_root(name, survey.answers));
+  return ceremony_leader::Base{std::move(record), client.is_imported(name)};
+}
+
+Identities identities_of(const ceremony::Side& side) {
+  Identities nodes;
+  for (const ceremony::Member& member : side.members) nodes.push_back(member.identity);
+  return nodes;
+}
+
+Identities identities_of(const home::Roster& roster) {
+  Identities nodes;
+  for (const home::RosterNode& node : roster.nodes) nodes.push_back(node.identity);
+  return nodes;
+}
+
+Outcome<Identities> identities_of(const home::Roster& roster, const std::vector<std::string>& names,
+                                  const std::string& flag) {
+  const auto unknown =
+      std::ranges::find_if(names, [&](const auto& name) { return roster.find(name) == nullptr; });
+  if (unknown != names.end()) {
+    return usage(flag + " names \"" + *unknown + "\", which is not in the roster",
+                 "`quorate status` shows the nodes of the roster");
+  }
+  Identities nodes;
+  for (const std::string& name : names) nodes.push_back(roster.find(name)->identity);
+  return nodes;
+}
+
+bool has_members(const ceremony::Side& side, std::uint16_t threshold, const Identities& members) {
+  return side.threshold == threshold && std::ranges::is_permutation(identities_of(side), members);
+}
+
+std::string names_of(const home::Roster& roster, const Identities& nodes) {
+  std::string names;
+  for (const Point& node : nodes) names += (names.empty() ? "" : ", ") + node_name(roster, node);
+  return names;
+}
+
+std::optional<NodeTrouble> why_absent(const Client& client, const Survey& survey,
+                                      const Point& node) {
+  const std::string called = node_name(client.roster(), node);
+  for (const driver::NodeDescription& answer : survey.answers) {
+    if (answer.node.identity != node) continue;
+    if (!answer.description) {
+      const Error& error = answer.description.error();
+      return NodeTrouble{called, std::string(name(error.code)), error.message};
+    }
+    if (answer.description->protocol != layout::Protocol::v1) return std::nullopt;
+    return NodeTrouble{called, std::string(name(Code::unknown_kind)),
+                       "it is of an older release: upgrade it first"};
+  }
+  return NodeTrouble{called, std::string(name(Code::unreachable)),
+                     "it is not in roster.toml, or not in --nodes"};
+}
+
+Outcome<Done> check_present(const Client& client, const Survey& survey, const Identities& nodes,
+                            const std::string& next) {
+  Identities absent;
+  std::vector<NodeTrouble> reasons;
+  for (const Point& node : nodes) {
+    if (auto why = why_absent(client, survey, node)) {
+      absent.push_back(node);
+      reasons.push_back(*std::move(why));
+    }
+  }
+  if (absent.empty()) return Done{};
+  Trouble missing = trouble({Code::too_few_nodes,
+                             "this can't be done without " + names_of(client.roster(), absent)},
+                            next)
+                        .value();
+  missing.nodes = std::move(reasons);
+  return tl::unexpected(std::move(missing));
+}
+
+void add_leave_behind(CLI::App& command, std::vector<std::string>& names) {
+  add_list(command,
+           {"--leave-behind", "clients of an older release that may stop signing", "A,B,..."},
+           Need::optional, names);
+}
+
+Outcome<Done> check_old_clients(const Survey& survey, const EpochRecord& record,
+                                const std::vector<std::string>& left_behind) {
+  std::set<std::string> old;
+  for (const ceremony::Member& member : record.members.members) {
+    const driver::DescribedRoot* root = survey.root_at(member.identity, record);
+    if (root != nullptr) old.insert(root->life.old_clients.begin(), root->life.old_clients.end());
+  }
+  // A member that is to be evicted could make up new names for ever.
+  if (std::ranges::count(left_behind, "all") > 0 || std::ranges::all_of(old, [&](const auto& name) {
+        return std::ranges::count(left_behind, name) > 0;
+      })) {
+    return Done{};
+  }
+  std::string names;
+  for (const std::string& name : old) names += (names.empty() ? "" : ",") + name;
+  return trouble(
+      {Code::epoch_ahead, "new shares of " + record.root +
+                              " would leave clients of an older release behind: " + names},
+      "upgrade them; `--leave-behind " + names +
+          "` goes on now, and does no harm to one that is upgraded");
+}
+
+Outcome<std::vector<StepAnswer>> ask_step(Client& client, const Identities& nodes,
+                                          const ceremony::Ask& ask) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  std::vector<driver::Question> questions;
+  std::vector<StepAnswer> out;
+  for (const Point& node : nodes) {
+    driver::Link* const link = quorum->find(node);
+    if (link == nullptr) continue;
+    questions.push_back({link, driver::ceremony_ask(ask)});
+    out.push_back({link->node().name});
+  }
+  if (out.empty()) return out;
+  // A token may take a minute to make the key of a ceremony.
+  const bool only_reads = std::holds_alternative<ceremony::ask::Fetch>(ask);
+  const driver::Answers answers =
+      driver::ask_all(*quorum, std::move(questions),
+                      only_reads ? patience_for_a_node(client) : client.common().timeout(),
+                      driver::Patience::first_failure);
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    if (!answers[i]) {
+      out[i].refusal = answers[i].error();
+    } else if (answers[i]->has_refused()) {
+      const wire::v1::Refused& refused = answers[i]->refused();
+      out[i].refusal = Error{driver::refusal(refused).code, printable(refused.reason())};
+      if (auto evidence = wire::decode(refused.evidence())) out[i].evidence = *std::move(evidence);
+    } else if (answers[i]->ceremony().has_known()) {
+      if (auto known = wire::decode(answers[i]->ceremony().known()))
+        out[i].known = *std::move(known);
+    } else {
+      out[i].state = printable(answers[i]->ceremony().state());
+    }
+  }
+  return out;
+}
+
+std::optional<Trouble> refusals_of(const std::vector<StepAnswer>& answers,
+                                   const std::string& what) {
+  std::optional<Trouble> out;
+  for (const StepAnswer& answer : answers) {
+    if (!answer.refusal) continue;
+    if (!out) out = trouble({answer.refusal->code, what}).value();
+    out->nodes.push_back(
+        {answer.node, std::string(name(answer.refusal->code)), answer.refusal->message});
+  }
+  return out;
+}
+
+}  // namespace quorate::cli

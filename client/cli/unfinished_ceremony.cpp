@@ -1,0 +1,110 @@
+#include "client/cli/unfinished_ceremony.h"
+
+#include <tuple>
+
+#include "client/home/proposals.h"
+#include "proto/ceremony/limits.h"
+
+namespace quorate::cli {
+
+using ceremony::Kind;
+using ceremony::Proposal;
+
+namespace {
+
+// How far a ceremony has come, where somebody still needs it.
+enum class Reached { nothing, open, dealt, confirmed, active };
+
+Reached reached_in(const std::string& state) {
+  if (state == "active") return Reached::active;
+  if (state == "confirmed") return Reached::confirmed;
+  if (state == "dealt") return Reached::dealt;
+  return state == "hello_sent" ? Reached::open : Reached::nothing;
+}
+
+bool has_same_target(const Proposal& one, const Proposal& wished) {
+  return ceremony::check(one) && one.kind_byte() == wished.kind_byte() && one.root == wished.root &&
+         one.purpose == wished.purpose &&
+         has_members(one.target, wished.target.threshold, identities_of(wished.target));
+}
+
+bool may_go_on_with(const Proposal& one, const CeremonyWish& wish, Reached reached) {
+  const Proposal& wished = wish.proposal;
+  if (reached == Reached::nothing || !has_same_target(one, wished) ||
+      base_of(one) != base_of(wished))
+    return false;
+  // Administrators who want new shares now get them: not a timer's, nor those of long ago.
+  const bool wants_fresh = wish.signers && (one.kind == Kind::refresh || one.kind == Kind::reshare);
+  if (wants_fresh && one.target.epoch == one.base.epoch + 1) return false;
+  const std::uint64_t now = now_s();
+  return one.not_before <= now &&
+         (now < one.not_after || (reached >= Reached::confirmed && !wants_fresh));
+}
+
+Outcome<std::optional<Proposal>> find_in_home(const Client& client, const CeremonyWish& wish) {
+  const home::Proposals proposals(client.home());
+  QUORATE_TRY(const std::vector<Bytes> bodies, proposals.unfinished());
+  for (const Bytes& body : bodies) {
+    const Result<Proposal> one = ceremony::decode_proposal(body);
+    if (!one || !wish.signers) continue;
+    // Certified, and other clients have brought it to some members: the round is finished.
+    const bool is_present_epoch = one->kind == Kind::reshare && one->target == wish.proposal.base &&
+                                  has_same_target(*one, wish.proposal) &&
+                                  wish.without_share.empty();
+    if (is_present_epoch || may_go_on_with(*one, wish, Reached::open)) return std::optional(*one);
+    const bool is_overtaken =
+        one->root == wish.proposal.root && one->base.epoch < wish.proposal.base.epoch;
+    if (is_overtaken || now_s() >= one->not_after) proposals.forget(id(*one));
+  }
+  return std::optional<Proposal>();
+}
+
+Outcome<std::optional<Proposal>> find_at_receivers(Client& client, const Survey& survey,
+                                                   const CeremonyWish& wish) {
+  std::optional<Proposal> best;
+  std::tuple<bool, std::uint64_t, Reached> best_rank{};
+  const auto consider = [&](const Proposal& one, Reached reached) {
+    const std::tuple rank(reached == Reached::active, one.target.epoch, reached);
+    if (rank <= best_rank || !may_go_on_with(one, wish, reached)) return;
+    best = one;
+    best_rank = rank;
+  };
+  std::set<ceremony::Id> fetched;
+  for (const ed25519::Point& node : identities_of(wish.proposal.target)) {
+    const driver::Description* said = survey.of(node);
+    if (said == nullptr) continue;
+    for (const driver::DescribedCeremony& one : said->ceremonies)
+      consider(one.proposal, reached_in(one.state));
+    for (const ceremony::Waiting& waiting : said->waiting) {
+      if (waiting.root != wish.proposal.root || !fetched.insert(waiting.id).second) continue;
+      QUORATE_TRY(const auto answers, ask_step(client, {node}, ceremony::ask::Fetch{waiting.id}));
+      if (!answers.front().known) break;
+      if (const auto one = ceremony::decode_proposal(answers.front().known->proposal))
+        consider(*one, Reached::open);
+    }
+  }
+  return best;
+}
+
+}  // namespace
+
+Outcome<std::optional<Unfinished>> find_unfinished(Client& client, const Survey& survey,
+                                                   const CeremonyWish& wish) {
+  QUORATE_TRY(std::optional<Proposal> proposal, find_in_home(client, wish));
+  if (!proposal) {
+    QUORATE_TRY(proposal, find_at_receivers(client, survey, wish));
+  }
+  if (!proposal) return std::optional<Unfinished>();
+  Unfinished found{*std::move(proposal)};
+  if (found.proposal.kind == Kind::create) return std::optional(std::move(found));
+  QUORATE_TRY(const auto answers, ask_step(client, identities_of(found.proposal.target),
+                                           ceremony::ask::Fetch{id(found.proposal)}));
+  for (const StepAnswer& answer : answers) {
+    if (answer.known && answer.known->administrators.size() > found.administrators.size()) {
+      found.administrators = answer.known->administrators;
+    }
+  }
+  return std::optional(std::move(found));
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,41 @@
+// What this home has proposed and not finished, so that the same command goes on with it, days later
+// too: operators have accepted these very bytes. Nothing in it is secret.
+//
+//   ceremonies/ID        a proposal or retirement, as administrators sign it
+//   ceremonies/ID.deal   the holder's deal in that import, with its proposal; kept for good
+
+#pragma once
+
+#include <vector>
+
+#include "client/home/home.h"
+#include "proto/ceremony/certificate.h"
+
+namespace quorate::home {
+
+class Proposals {
+ public:
+  explicit Proposals(const Home& home) : folder_(home.folder() / "ceremonies") {}
+
+  Path path(const ceremony::Id& id) const;
+
+  // All fail with `io`.
+  [[nodiscard]] Status keep(const ceremony::Id& id, ByteView body) const;
+  [[nodiscard]] Result<std::vector<Bytes>> unfinished() const;
+  void forget(const ceremony::Id& id) const;
+
+  struct Dealt {
+    ceremony::Proposal proposal;
+    layout::Signed deal;
+  };
+  // Durable when it returns. Gives the deal that is stored: an earlier one, where there is one.
+  [[nodiscard]] Result<layout::Signed> keep(const Dealt& dealt) const;
+  [[nodiscard]] Result<std::vector<Dealt>> dealt() const;
+
+ private:
+  [[nodiscard]] Result<std::vector<Path>> files(std::string_view suffix) const;
+
+  Path folder_;
+};
+
+}  // namespace quorate::home

@@ -1,0 +1,44 @@
+// DIR/waiting/: between a running node, which has its database for itself, and `quorate-node accept`
+// at the same machine. Nothing rests on who may write there: a word is judged as one from a client is.
+//
+//   ID          what waits (proto/ceremony/waiting_file.h)                      by the node
+//   names       lines `node|root KEY NAME`: whom it has cosigned, and its roots    by the node
+//   ID.word     the operator's SSHSIG blob; ID.reject likewise                  by the command
+//   ID.answer   empty, or why it was refused: at SIGHUP, and at a start         by the node
+
+#pragma once
+
+#include <filesystem>
+#include <functional>
+
+#include "node/core/message.h"
+#include "node/store/store.h"
+#include "proto/ceremony/waiting_file.h"
+#include "proto/ceremony/words.h"
+
+namespace quorate::node {
+
+class WaitingFolder {
+ public:
+  explicit WaitingFolder(const std::filesystem::path& directory) : folder_(directory / "waiting") {}
+
+  // The node's side. show() makes the folder say what the store does.
+  [[nodiscard]] Status show(store::Store& store, const ed25519::Point& identity,
+                            const std::string& name) const;
+  [[nodiscard]] Status take_words(const std::function<Answer(ceremony::Ask)>& ask) const;
+
+  // The command's side.
+  std::vector<ceremony::Id> ids() const;
+  [[nodiscard]] Result<ceremony::WaitingFile> read(const ceremony::Id& id) const;
+  ceremony::Names names() const;
+  enum class Word { accept, reject };
+  [[nodiscard]] Status leave(const ceremony::Id& id, Word word, ByteView signature) const;
+  std::optional<std::string> take_answer(const ceremony::Id& id) const;
+
+ private:
+  std::filesystem::path file(const ceremony::Id& id, std::string_view suffix = "") const;
+
+  std::filesystem::path folder_;
+};
+
+}  // namespace quorate::node
