@@ -5,3 +5,7 @@ quorate_test(cores_test
   LINK quorate::node_core quorate::node_custody quorate::client_coordinator
        quorate::client_ceremony_leader quorate::sim_node quorate::proto_ssh quorate::proto_request
        quorate::proto_statement quorate::proto_signing quorate::proto_ceremony)
+
+quorate_test(cores_epochs_test
+  SOURCES certificates_test.cpp consent_test.cpp epochs_fixture.cpp quorum_fixture.cpp resharing_test.cpp retirement_test.cpp
+  LINK quorate::node_core quorate::client_ceremony_leader quorate::sim_node quorate::proto_ssh quorate::proto_signing)

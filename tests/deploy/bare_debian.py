@@ -59,7 +59,7 @@ def try_packages(root: str, packages: str) -> None:
     for package in glob.glob(f"{packages}/*.deb"):
         shutil.copy(package, debian.path("/root"))
     debian.run("cd /root && apt-get install -qq -y ./quorate*.deb")
-    debian.run("for unit in quorate-gateway.service quorate-renew.timer quorate-krl.timer; do "
+    debian.run("for unit in quorate-gateway.service quorate-renew.timer quorate-krl.timer quorate-refresh.timer; do "
                '[ "$(systemctl is-enabled $unit)" = disabled ]; done')
     debian.run(lines_to_try(), user="alice")
     debian.run("runuser -u quorate-node -- quorate-node init /var/lib/quorate/alpha --name alpha --quorum acme "

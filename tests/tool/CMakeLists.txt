@@ -9,7 +9,7 @@ quorate_program(quorate-primitives
 target_include_directories(quorate-primitives PRIVATE ${PROJECT_SOURCE_DIR})
 
 quorate_test(tool_primitives_test
-  SOURCES document_lines_test.cpp hostile_lines_test.cpp primitives_test.cpp program_in_a_pipe.cpp
+  SOURCES document_lines_test.cpp hostile_lines_test.cpp primitives_test.cpp resharing_lines_test.cpp program_in_a_pipe.cpp
   LINK quorate::crypto_base quorate::crypto_ed25519)
 add_dependencies(tool_primitives_test quorate-primitives)
 add_dependencies(programs quorate-primitives)

@@ -72,6 +72,10 @@ class MemoryBackend final : public custody::Backend {
     const std::lock_guard lock(mutex_);
     state_ = state;
   }
+  std::size_t keys() const {
+    const std::lock_guard lock(mutex_);
+    return keys_.size();
+  }
   std::size_t unwraps() const {
     const std::lock_guard lock(mutex_);
     return unwraps_;

@@ -1,0 +1,150 @@
+// What a certificate may do, to nodes that were away, restored, or lied to.
+
+#include "tests/cores/epochs_fixture.h"
+
+namespace quorate::testing {
+
+namespace {
+
+namespace asks = ceremony::ask;
+
+class Certificates : public EpochsFixture {
+ protected:
+  // Made with identity keys alone: the envelopes are empty.
+  ceremony::Certificate forge(const Proposal& proposal) {
+    ceremony::Certificate whole{encode(proposal), {}, {}, {}};
+    const auto as = [&](const ceremony::Member& member, std::string_view label, const Bytes& body) {
+      const auto host = std::ranges::find(hosts, member.identity, &Host::identity);
+      return layout::Signed{body, layout::sign((*host)->signing_key(), label, body)};
+    };
+    for (const auto& member : proposal.target.members) {
+      const std::vector keys(proposal.base.members.size(),
+                             dkg::ReceiveKey::generate(entropy).public_key);
+      whole.hellos.push_back(
+          as(member, "hello", encode(ceremony::Hello{id(proposal), member.index, keys})));
+    }
+    const layout::Hash hellos = check_hellos(proposal, whole.hellos).value().hash;
+    for (const auto& dealer : proposal.base.members) {
+      auto points =
+          dkg::Polynomial::draw(
+              commitments_of_a_deal(proposal.sharing(), proposal.target.threshold), entropy)
+              .commitments();
+      points[0] = dkg::evaluate(proposal.base_commitments, dealer.index).value();
+      const std::vector<dkg::Envelope> envelopes(proposal.target.members.size());
+      whole.deals.push_back(
+          as(dealer, "deal",
+             encode(ceremony::Deal{id(proposal), hellos, dealer.index, points, {}, envelopes})));
+    }
+    const layout::Hash transcript =
+        check_deals(proposal, hellos, whole.deals).value().record.transcript;
+    for (const auto& member : proposal.target.members) {
+      whole.confirms.push_back(
+          as(member, "confirm", encode(ceremony::Confirm{transcript, member.index})));
+    }
+    EXPECT_TRUE(verify(whole));
+    return whole;
+  }
+};
+
+TEST_F(Certificates, ShownToOneMemberOnlyAnyClientBringsItToTheOthers) {
+  const auto certificate = certify(refresh(root));
+  const Record next = verify(certificate).value();
+  EXPECT_EQ(step(0, asks::Activate{certificate}), "active");
+  restart(1);
+  EXPECT_EQ(signing(root, {1, 2}), "signed");
+  EXPECT_EQ(signing(next, {0, 1}), "epoch_behind");
+
+  clock_ms += 40 * day_ms;
+  desk = ed25519::SigningKey::draw(entropy);  // without any role
+  const auto fetched = std::get<node::CeremonyAnswer>(ask(0, asks::Fetch{next.transcript}));
+  EXPECT_EQ(step(1, asks::Activate{std::get<ceremony::Certificate>(fetched)}), "active");
+  EXPECT_EQ(signing(next, {0, 1}), "signed");
+  EXPECT_EQ(step(1, opening(refresh(next))), "administrators_missing");
+}
+
+TEST_F(Certificates, WhoMissedTwoEpochsGivesItsShareUpForTheOldestFirst) {
+  hosts[0]->crash();
+  const auto first = finish(reshare(root, 2, {2, 3, 4}));
+  const auto second = finish(refresh(first.record));
+  start(0);
+  EXPECT_EQ(step(0, asks::Activate{second.certificate}), "base_differs");
+  EXPECT_EQ(hosts[0]->token.keys(), 2U);
+  EXPECT_EQ(step(0, asks::Activate{first.certificate}), "removed");
+  EXPECT_EQ(hosts[0]->token.keys(), 1U);
+  EXPECT_EQ(signing(root, {0}), "epoch_ahead");
+  EXPECT_EQ(signing(finish(reshare(second.record, 2, {0, 3})).record, {0, 3}), "signed");
+}
+
+TEST_F(Certificates, ANodeOnLastMonthsBackupRefusesUntilARepair) {
+  back_up(0);
+  clock_ms += 30 * day_ms;
+  const auto missed = finish(refresh(root));
+  const Proposal before_its_start = reshare(missed.record, 2, {0, 1, 2});
+  restore(0);
+  EXPECT_EQ(signing(root, {0}), "rolled_back");
+  EXPECT_EQ(step(0, asks::Activate{missed.certificate}), "rolled_back");
+  EXPECT_EQ(line_at(0).life.forgotten_epoch, missed.record.members.epoch);
+  EXPECT_EQ(step(0, opening(before_its_start)), "rolled_back");
+  EXPECT_EQ(step(0, opening(refresh(missed.record))), "rolled_back");
+
+  EXPECT_EQ(signing(finish(reshare(missed.record, 2, {0, 1, 2})).record, {0, 1}), "signed");
+  EXPECT_EQ(line_at(0).life.forgotten_epoch, 0U);
+  EXPECT_EQ(hosts[0]->token.keys(), 2U);  // nor that of the epoch that it forgot
+}
+
+TEST_F(Certificates, TheWrongBackupDestroysNoLivingShare) {
+  const Proposal proposal = refresh(root);
+  step(0, opening(proposal));
+  back_up(0);
+  const Record next = finish(proposal).record;
+  clock_ms += day_ms;
+  restore(0);
+  EXPECT_EQ(line_at(0).state, "rolled_back");
+  restore(0);
+  EXPECT_EQ(signing(next, {0, 1}), "signed");
+}
+
+TEST_F(Certificates, IdentityKeysAloneTakeNoShare) {
+  EXPECT_EQ(step(0, asks::Activate{forge(reshare(root, 2, {3, 4}))}), "administrators_missing");
+  EXPECT_EQ(step(0, asks::Activate{forge(refresh(root))}), "rolled_back");
+  EXPECT_EQ(signing(root, {0, 1}), "signed");
+}
+
+TEST_F(Certificates, NorDoAdministratorsWithDealersOfTheirOwn) {
+  Record made_up = root;
+  for (std::size_t i = 0; i < 2; ++i)
+    made_up.members.members[i].identity = hosts[3 + i]->identity();
+  const Proposal proposal = reshare(made_up, 2, {3, 4});
+  auto certificate = forge(proposal);
+  certificate.administrators = opening(proposal).administrators;
+  EXPECT_EQ(step(0, asks::Activate{certificate}), "base_differs");
+}
+
+TEST_F(Certificates, NorDoesWhoeverHeldAnImportedKey) {
+  finish(import_of("old", {0, 1, 2}));
+  EXPECT_EQ(step(0, asks::Activate{finish(import_of("old", {3, 4})).certificate}), "base_differs");
+  EXPECT_EQ(line_at(0, "old").state, "active");
+}
+
+TEST_F(Certificates, OfTwoResharesOfOneBaseTheNewerEndsTheOlder) {
+  const auto older = certify(reshare(root, 2, {2, 3, 4}));
+  const auto newer = finish(reshare(root, 2, {5, 6}));
+  EXPECT_EQ(step(2, asks::Activate{older}), "superseded");
+  EXPECT_EQ(step(3, asks::Activate{older}), "active");  // and echo has only confirmed it
+  for (const std::size_t host : Hosts{2, 3, 4}) {
+    EXPECT_EQ(step(host, asks::Activate{newer.certificate}), "removed");
+    EXPECT_EQ(hosts[host]->token.keys(), 1U);
+  }
+}
+
+TEST_F(Certificates, NobodyDealsFromAnEpochThatIsOver) {
+  const Proposal stale = reshare(root, 2, {3, 4});
+  EXPECT_EQ(step(0, opening(stale)), "hello_sent");
+  finish(refresh(root));
+  EXPECT_EQ(step(0, asks::Hellos{id(stale), {}}), "ceremony_ended");
+  EXPECT_EQ(step(1, opening(stale)), "base_differs");
+}
+
+}  // namespace
+
+}  // namespace quorate::testing

@@ -1,0 +1,80 @@
+// A root that is turned off.
+
+#include "tests/cores/epochs_fixture.h"
+
+namespace quorate::testing {
+
+namespace {
+
+namespace asks = ceremony::ask;
+using What = ceremony::Retirement::What;
+
+class Retiring : public EpochsFixture {
+ protected:
+  asks::Retire word(What what, std::uint64_t lasts_s = 3600) const {
+    const ceremony::Retirement body{what, root.root_id(), begin_of_time_s + 1000,
+                                    begin_of_time_s + 1000 + lasts_s};
+    asks::Retire signed_word{encode(body), {}, administrator.sshsig("quorate-operator", id(body))};
+    if (what != What::take_back)
+      signed_word.administrators = {administrator.sshsig("quorate-retire", encode(body))};
+    return signed_word;
+  }
+};
+
+TEST_F(Retiring, ADrillNamesWhoAskedAndEndsByItself) {
+  EXPECT_EQ(step(0, word(What::drill, 86'401)), "outside_window");
+  EXPECT_EQ(step(0, word(What::drill)), "taken");
+  EXPECT_EQ(signing(root, {0, 1}), "signed");
+  clock_ms += 1'000'000;
+  EXPECT_TRUE(line_at(0).life.turned_away.empty());
+  EXPECT_EQ(signing(root, {0, 1}), "root_retired");
+  restart(0);
+  EXPECT_EQ(line_at(0).state, "retiring");
+  clock_ms += 3'600'000;
+  EXPECT_EQ(signing(root, {0, 1}), "signed");
+  EXPECT_EQ(line_at(0).life.turned_away, std::vector<std::string>{"desk"});
+  EXPECT_EQ(step(1, word(What::drill)), "outside_window");
+}
+
+TEST_F(Retiring, TakesAdministratorsAndTheOperator) {
+  const asks::Retire whole = word(What::retire);
+  EXPECT_EQ(step(0, asks::Retire{whole.retirement, {}, whole.operator_word}),
+            "administrators_missing");
+  EXPECT_EQ(step(0, asks::Retire{whole.retirement, whole.administrators}), "operator_missing");
+  EXPECT_EQ(step(0, asks::Retire{word(What::take_back).retirement, {}, whole.operator_word}),
+            "operator_missing");
+  clock_ms += 1'000'000;
+  EXPECT_EQ(signing(root, {0, 1}), "signed");
+}
+
+TEST_F(Retiring, AllShareKeysGoAfterAWeekAndNothingBringsTheRootBack) {
+  const auto withheld = certify(refresh(root));
+  step(0, word(What::retire));
+  clock_ms += 7 * day_ms - 1000;
+  EXPECT_EQ(signing(root, {0}), "root_retired");
+  EXPECT_EQ(hosts[0]->token.keys(), 3U);
+  clock_ms += 1000;
+  hosts[0]->core().handle({}, now());
+  EXPECT_EQ(hosts[0]->token.keys(), 1U);
+  restart(0);
+  EXPECT_EQ(line_at(0).state, "retired");
+  for (const ceremony::Ask& what :
+       std::vector<ceremony::Ask>{asks::Activate{withheld}, word(What::take_back),
+                                  opening(reshare(root, 2, {0, 1})), opening(creation("files"))}) {
+    EXPECT_EQ(step(0, what), "root_retired");
+  }
+}
+
+TEST_F(Retiring, WhatIsTakenBackEndsNothingShownAgainOrLater) {
+  step(0, word(What::retire));
+  for (const std::size_t host : Hosts{0, 1}) {
+    EXPECT_EQ(step(host, word(What::take_back)), "taken_back");
+    EXPECT_EQ(step(host, word(What::retire)), "taken_back");
+  }
+  clock_ms += 8 * day_ms;
+  EXPECT_EQ(signing(root, {0, 1}), "signed");
+}
+
+}  // namespace
+
+}  // namespace quorate::testing

@@ -1,0 +1,22 @@
+# A root's life with real processes and SoftHSM tokens. `script/bench lifecycle` has the long forms.
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+quorate_program(quorate-load SOURCES load.cpp
+  LINK quorate::client_driver quorate::proto_request quorate::proto_statement quorate::proto_ssh sodium)
+target_include_directories(quorate-load PRIVATE ${PROJECT_SOURCE_DIR})
+quorate_program(quorate-stolen-share SOURCES stolen_share.cpp
+  LINK quorate::node_program quorate::node_custody_pkcs11 sodium)
+
+# Preloaded into programs that may not be built as this one is.
+add_library(quorate_crash_points MODULE crash_points.cpp)
+target_compile_options(quorate_crash_points PRIVATE -fno-sanitize=all -U_FORTIFY_SOURCE)
+target_link_options(quorate_crash_points PRIVATE -fno-sanitize=all)
+target_link_libraries(quorate_crash_points PRIVATE quorate_warnings ${CMAKE_DL_LIBS})
+
+function(quorate_lifecycle_test name)
+  add_test(NAME lifecycle_${name}_test
+    COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${PROJECT_BINARY_DIR}/bin ${ARGN})
+  set_tests_properties(lifecycle_${name}_test PROPERTIES TIMEOUT 900 LABELS end_to_end)
+endfunction()
+quorate_lifecycle_test(commands)
+quorate_lifecycle_test(refreshes --count 10)
+quorate_lifecycle_test(crashes --rate 10 --together 7 13)
