@@ -25,7 +25,7 @@ function(quorate_install program)
 endfunction()
 
 quorate_install(quorate
-  UNITS quorate-krl.service quorate-krl.timer quorate-renew.service quorate-renew.timer
+  UNITS quorate-krl.service quorate-krl.timer quorate-refresh.service quorate-refresh.timer quorate-renew.service quorate-renew.timer
   EXAMPLES prometheus)
 quorate_install(quorate-node
   UNITS quorate-node@.service
