@@ -20,6 +20,7 @@ class Wiped {
     text.copy(reinterpret_cast<char*>(bytes_.data()), size_);
   }
   Wiped(Wiped&&) noexcept = default;
+  Wiped& operator=(Wiped&&) = delete;
   Wiped(const Wiped&) = delete;
   Wiped& operator=(const Wiped&) = delete;
   ~Wiped() {

@@ -69,6 +69,9 @@ int main(int count, char** words) {
                  "secret, and so only into a pipe, never to a terminal or a file.\n";
     return 2;
   }
+  // Debian's librnp logs places in its source, and has no switch for that. Our words go by the pipe.
+  const quorate::OpenFile silence(::open("/dev/null", O_WRONLY));
+  ::dup2(silence.number(), STDERR_FILENO);
   const bool is_sent = send_answer(STDOUT_FILENO, answer_for(words[1], words[2])).has_value();
   // Without handlers at exit: LeakSanitizer's can't look into a process that is not dumpable.
   ::_exit(is_sent ? 0 : 1);

@@ -110,5 +110,13 @@ TEST_F(OpenPgpKeys, AKeyOfAnotherFormatBehindAnExportIsNotOverlooked) {
   EXPECT_EQ(code_of(key_in(gpg("--export-secret-keys") + known_file("nix"))), Code::malformed);
 }
 
+TEST_F(OpenPgpKeys, OfAnExportThatWasCutOffOnlyOurMessageIsSeen) {
+  generate("ed25519 sign");
+  const std::string cut = gpg("--export-secret-keys").substr(0, 60);
+  ::testing::internal::CaptureStderr();
+  EXPECT_THAT(outcome(cut), HasSubstr("damaged"));
+  EXPECT_EQ(::testing::internal::GetCapturedStderr(), "");
+}
+
 }  // namespace
 }  // namespace quorate::key_file
