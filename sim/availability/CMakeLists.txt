@@ -2,7 +2,7 @@
 # coordinator and the real cores in them, and the formulas beside.
 quorate_room(sim/availability
   SOURCES analytic.cpp availability.cpp cores.cpp cuts.cpp duration.cpp incidents.cpp lessons.cpp measure.cpp quorum.cpp
-    requests.cpp scenario.cpp story.cpp study.cpp timeline.cpp
+    requests.cpp scenario.cpp shares.cpp story.cpp study.cpp timeline.cpp
   PUBLIC quorate::crypto_base quorate::sim_world
   PRIVATE quorate::client_ceremony_leader quorate::client_coordinator quorate::node_core quorate::proto_settings
     quorate::proto_signing quorate::proto_text quorate::sim_actors quorate::sim_disk quorate::sim_hsm quorate::sim_node)

@@ -1,21 +1,57 @@
 #include "sim/availability/analytic.h"
 
 #include <algorithm>
+#include <cmath>
 
 namespace quorate::sim::availability {
 namespace {
 
 double hours_of(Time time) { return static_cast<double>(time) / static_cast<double>(hour); }
 
+// What is added to each of its absences.
+double people_hours(const Quorum& quorum, const Cause& cause) {
+  return cause.kind == Ailment::loss ? hours_of(quorum.upkeep.repair_takes) : 0;
+}
+
+// The mean of max(0, length - x), in hours.
+double excess(const Spread& spread, double x) {
+  const double mean = hours_of(spread.mean);
+  if (x <= 0) return mean - x;
+  const auto normal = [](double z) { return std::erfc(-z / std::sqrt(2.0)) / 2; };
+  switch (spread.shape) {
+    case Spread::Shape::exponential: return mean * std::exp(-x / mean);
+    case Spread::Shape::fixed: return std::max(0.0, mean - x);
+    case Spread::Shape::log_normal:
+      return mean * normal(std::log(mean / x) + 0.5) - x * normal(std::log(mean / x) - 0.5);
+    case Spread::Shape::incidents: break;
+  }
+  double sum = 0;
+  for (const Time seen : spread.seen) sum += std::max(0.0, hours_of(seen) - x);
+  return sum / static_cast<double>(spread.seen.size());
+}
+
+// How likely none, one, ... all of these independent things are: the coefficients of the product of
+// (1 - a) + a x.
+std::vector<double> how_many(const std::vector<double>& chances) {
+  std::vector<double> exactly(chances.size() + 1, 0);
+  exactly[0] = 1;
+  for (const double a : chances) {
+    for (std::size_t k = exactly.size(); k-- > 0;) {
+      exactly[k] = exactly[k] * (1 - a) + (k > 0 ? exactly[k - 1] * a : 0);
+    }
+  }
+  return exactly;
+}
+
 // How often a cause comes, and for how much of the time it isn't there.
 struct Rate {
   double per_hour;
   double away;
 };
-Rate rate_of(const Cause& cause) {
+Rate rate_of(const Quorum& quorum, const Cause& cause) {
   if (cause.breaking) {
     const double up = hours_of(cause.breaking->up.mean);
-    const double down = hours_of(cause.breaking->down.mean);
+    const double down = hours_of(cause.breaking->down.mean) + people_hours(quorum, cause);
     return {1 / (up + down), up / (up + down)};
   }
   if (cause.maintenance) {
@@ -35,7 +71,7 @@ Rate rate_of(const Cause& cause) {
 class Formula {
  public:
   explicit Formula(const Quorum& quorum) : quorum_(&quorum) {
-    for (const Cause& cause : quorum.causes) rates_.push_back(rate_of(cause));
+    for (const Cause& cause : quorum.causes) rates_.push_back(rate_of(quorum, cause));
   }
   void leave_out_shared() {
     for (std::size_t i = 0; i < rates_.size(); ++i) {
@@ -78,7 +114,8 @@ class Formula {
     Analytic made{able(none, 1), 0, 0, true};
     for (std::size_t i = 0; i < rates_.size(); ++i) {
       const Ailment kind = quorum_->causes[i].kind;
-      made.is_exact = made.is_exact && kind != Ailment::maintenance && kind != Ailment::upgrade;
+      made.is_exact = made.is_exact && kind != Ailment::maintenance && kind != Ailment::upgrade &&
+                      kind != Ailment::loss;
       if (kind != Ailment::slow) {
         made.outages_per_hour += rates_[i].per_hour * (able(i, 1) - able(i, 0));
       }
@@ -92,15 +129,8 @@ class Formula {
   }
 
  private:
-  // The coefficients of the product of (1 - a) + a x over the nodes, from x^t on.
   double at_least_threshold(const std::vector<double>& nodes) const {
-    std::vector<double> up(nodes.size() + 1, 0);
-    up[0] = 1;
-    for (const double a : nodes) {
-      for (std::size_t k = up.size(); k-- > 0;) {
-        up[k] = up[k] * (1 - a) + (k > 0 ? up[k - 1] * a : 0);
-      }
-    }
+    const std::vector<double> up = how_many(nodes);
     double sum = 0;
     for (std::size_t k = quorum_->threshold; k < up.size(); ++k) sum += up[k];
     return sum;
@@ -124,6 +154,53 @@ Analytic without_shared(const Quorum& quorum) {
   Formula formula(quorum);
   formula.leave_out_shared();
   return formula.result();
+}
+
+double all_there(const Quorum& quorum) {
+  double product = 1;
+  for (const Cause& cause : quorum.causes) {
+    if (cause.kind != Ailment::slow) product *= rate_of(quorum, cause).away;
+  }
+  return product;
+}
+
+double older_per_year(const Quorum& quorum, unsigned times) {
+  const double every = hours_of(*quorum.upkeep.refresh_every);
+  double per_hour = 0;
+  for (const Cause& cause : quorum.causes) {
+    if (cause.kind == Ailment::slow || cause.upgrade) continue;
+    const Spread length = cause.breaking ? cause.breaking->down
+                                         : Spread{Spread::Shape::fixed, cause.maintenance->lasts};
+    const double surely = times * every - people_hours(quorum, cause);
+    const double chance = (excess(length, surely - every) - excess(length, surely)) / every;
+    per_hour += rate_of(quorum, cause).per_hour * chance;
+  }
+  return per_hour * hours_per_year;
+}
+
+AnalyticLosses analytic_losses(const Quorum& quorum) {
+  std::vector<double> per_year(quorum.nodes.size(), 0);
+  std::vector<double> lost(quorum.nodes.size(), 0);  // share of the time
+  for (const Cause& cause : quorum.causes) {
+    if (cause.kind != Ailment::loss) continue;
+    const Rate rate = rate_of(quorum, cause);
+    per_year[cause.nodes.front()] = rate.per_hour * hours_per_year;
+    lost[cause.nodes.front()] = 1 - rate.away;
+  }
+  AnalyticLosses made;
+  for (std::size_t node = 0; node < lost.size(); ++node) {
+    std::vector<double> others = lost;
+    others[node] = 0;
+    made.per_year += per_year[node];
+    made.mean_hours += lost[node] * hours_per_year;
+    made.roots_per_year += per_year[node] * how_many(others)[lost.size() - quorum.threshold];
+  }
+  made.mean_hours /= made.per_year;
+  Quorum spared = quorum;
+  std::erase_if(spared.causes, [](const Cause& cause) { return cause.kind == Ailment::loss; });
+  const double cost = analytic(spared).availability - analytic(quorum).availability;
+  made.minutes_down_per_year = std::max(0.0, cost) * hours_per_year * 60;
+  return made;
 }
 
 double all_asked(const Threshold& choice) {

@@ -18,12 +18,29 @@ struct Analytic {
   double availability;  // Q
   double outages_per_hour;
   double mean_outage_hours;  // 0 where there is none
-  bool is_exact;             // no maintenance, no upgrade, nothing that is slow
+  bool is_exact;             // no maintenance, no upgrade, no loss, nothing that is slow
 };
 Analytic analytic(const Quorum& quorum);
 
 // The same, were the shared causes never there.
 Analytic without_shared(const Quorum& quorum);
+
+// The share of the time in which every member is there, as a refresh needs it.
+double all_there(const Quorum& quorum);
+
+// How often shares get older than `times` the quorum's `refresh_every`, R. An absence begins at any
+// age up to R, so one of length x gets there with the chance (x - (times - 1) R) / R. Absences that
+// prolong each other are not counted, nor are upgrades.
+double older_per_year(const Quorum& quorum, unsigned times);
+
+// Exact where no repair has to wait for a node that is away. Some node must have `hsm_loss`.
+struct AnalyticLosses {
+  double per_year = 0;
+  double mean_hours = 0;  // until the repair
+  double minutes_down_per_year = 0;
+  double roots_per_year = 0;  // a share is lost while exactly n - t others are
+};
+AnalyticLosses analytic_losses(const Quorum& quorum);
 
 // Of n answers, each exponential with mean 1, the time of the t-th: H_n - H_(n-t).
 double all_asked(const Threshold& choice);

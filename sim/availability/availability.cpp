@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/availability/lessons.h"
+#include "sim/availability/shares.h"
 #include "sim/availability/study.h"
 
 namespace quorate::sim::availability {
@@ -67,6 +68,7 @@ Result<AvailabilityReport> availability(const Scenario& scenario,
     if (options.every_request) extent.every_request_days = options.every_request_days;
     Study study(quorum, extent, std::move(requests));
     QUORATE_TRY(ChoiceReport made, study.run());
+    made.shares = share_figures(quorum, {report.years, report.seeds, options.first_seed});
     for (const std::string& surprise : study.surprises()) {
       report.notes.push_back(said(choice) + ": " + surprise + ".");
     }

@@ -8,6 +8,7 @@
 
 #include "sim/availability/analytic.h"
 #include "sim/availability/quorum.h"
+#include "sim/availability/shares.h"
 
 namespace quorate::sim::availability {
 namespace {
@@ -126,6 +127,28 @@ void tell_unusual_nodes(const Scenario& scenario, const ChoiceReport& own,
   }
 }
 
+void tell_refreshes(const RefreshFigures& refresh, std::vector<std::string>& told) {
+  told.push_back("A node may be away for " + said_hours(refresh.may_be_away_hours) +
+                 " and raise no alert by itself. After " +
+                 said_hours(alert_age * refresh.every_hours) +
+                 " at the latest the shares are reported as old, and after " +
+                 said_hours(reshare_age * refresh.every_hours) +
+                 " a reshare without it is advised. Signing never waits for a refresh.");
+}
+
+void tell_losses(const LossFigures& loss, std::vector<std::string>& told) {
+  told.push_back("By the formula a lost HSM leaves its node without a share for " +
+                 said_hours(loss.mean_hours_without_share.analytic) + ", and such losses cost " +
+                 minutes(loss.minutes_down_per_year.analytic) + ".");
+  const double rate = loss.roots_lost_per_year.analytic;
+  if (rate == 0) return;
+  told.push_back(
+      "Too few shares are left, and the root is lost for good, " +
+      (rate < 1e-6 ? "less than once in a million" : "once in " + said_figure(1 / rate)) +
+      " years by the formula; more often if HSMs can die together. No minute above counts "
+      "the time until verifiers trust a new key.");
+}
+
 void tell_one_more(const Scenario& scenario, const Quorum& quorum, std::vector<std::string>& told) {
   const Threshold own = quorum.choice();
   if (own.members >= nodes_limit) return;
@@ -178,6 +201,8 @@ std::vector<std::string> lessons(const Scenario& scenario,
   tell_costs(quorum, told);
   tell_careful(scenario, own, told);
   tell_unusual_nodes(scenario, own, told);
+  if (own.shares.refresh) tell_refreshes(*own.shares.refresh, told);
+  if (own.shares.loss) tell_losses(*own.shares.loss, told);
   tell_one_more(scenario, quorum, told);
   return told;
 }

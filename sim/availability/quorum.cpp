@@ -14,6 +14,7 @@ void add_own_causes(const Node& node, std::size_t place, const Scenario& scenari
   };
   if (node.host) add(Ailment::host, node.name, "host")->breaking = node.host;
   if (node.hsm) add(Ailment::hsm, node.name + "'s HSM", "hsm")->breaking = node.hsm;
+  if (node.hsm_loss) add(Ailment::loss, node.name + "'s share", "loss")->breaking = node.hsm_loss;
   if (node.maintenance) {
     add(Ailment::maintenance, node.name + "'s maintenance", "maintenance")->maintenance =
         node.maintenance;
@@ -30,7 +31,7 @@ void add_own_causes(const Node& node, std::size_t place, const Scenario& scenari
 }  // namespace
 
 Quorum quorum_of(const Scenario& scenario, const Threshold& choice) {
-  Quorum quorum{choice.threshold, {}, {}, scenario.load};
+  Quorum quorum{choice.threshold, {}, {}, scenario.load, scenario.upkeep};
   const std::size_t listed = scenario.nodes.size();
   for (std::size_t i = 0; i < choice.members; ++i) {
     Node node = scenario.nodes[i % listed];

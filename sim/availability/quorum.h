@@ -13,7 +13,7 @@
 namespace quorate::sim::availability {
 
 // Why a node is not there, or not as it should be.
-enum class Ailment { host, hsm, maintenance, upgrade, shared, slow };
+enum class Ailment { host, hsm, loss, maintenance, upgrade, shared, slow };
 
 // Something that comes and goes by itself.
 struct Cause {
@@ -33,6 +33,7 @@ struct Quorum {
   std::vector<Node> nodes;
   std::vector<Cause> causes;
   Load load;
+  Upkeep upkeep = {};
 
   Threshold choice() const { return {threshold, static_cast<std::uint16_t>(nodes.size())}; }
 };

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,9 +35,40 @@ struct Step {
   unsigned able;  // nodes that can sign, from here on
 };
 
+struct Compared {
+  double simulated;
+  double analytic;
+};
+
+struct RefreshFigures {
+  double every_hours;
+  double may_be_away_hours;  // one absence no longer than this never raises the alert
+  double refreshes_per_year;
+  double mean_age_hours;  // of the shares, at any moment
+  double oldest_hours;
+  Compared all_there;  // share of the time
+  Compared alerts_per_year;
+  Compared reshares_advised_per_year;
+};
+
+struct LossFigures {
+  Compared losses_per_year;
+  Compared mean_hours_without_share;
+  double longest_hours_without_share;
+  Compared minutes_down_per_year;  // in which the lost shares would have been enough to sign
+  std::uint64_t roots_lost;        // in all years of all seeds
+  Compared roots_lost_per_year;
+};
+
+struct ShareFigures {
+  std::optional<RefreshFigures> refresh;  // with `refresh_every`
+  std::optional<LossFigures> loss;        // where a node has `hsm_loss`
+};
+
 struct ChoiceReport {
   Threshold choice{};
   std::vector<std::string> nodes;
+  ShareFigures shares;
   // Simulated.
   double availability = 0;
   double ci95_low = 0;

@@ -130,12 +130,39 @@ Status read_hsm(Section& section, Node& node) {
   return Done{};
 }
 
+Status read_hsm_loss(Section& outer, Node& node) {
+  if (!outer.has("hsm_loss")) return Done{};
+  QUORATE_TRY(Section section, outer.section("hsm_loss"));
+  Breaking loss;
+  QUORATE_TRY(loss.up.mean, positive(section, "mtbf"));
+  if (loss.up.mean < day) return section.expected("mtbf", "at least a day");
+  QUORATE_TRY(loss.down.mean, positive(section, "mttr"));
+  if (loss.down.mean > year) return section.expected("mttr", "at most a year");
+  QUORATE_TRY(loss.down.shape, shape(section, "down"));
+  node.hsm_loss = loss;
+  return section.finish();
+}
+
+Status read_upkeep(Section& root, Upkeep& upkeep) {
+  if (root.has("refresh_every")) {
+    QUORATE_TRY(const Time every, duration(root, "refresh_every"));
+    // Nodes take part in one refresh a day that no administrator signed.
+    if (every < day || every > 10 * year)
+      return root.expected("refresh_every", "a day to 10 years");
+    upkeep.refresh_every = every;
+  }
+  QUORATE_CHECK(optional_duration(root, "repair_takes", upkeep.repair_takes));
+  if (upkeep.repair_takes > year) return root.expected("repair_takes", "at most a year");
+  return Done{};
+}
+
 // `node` is a default, or the one that this one is `like`.
 Status read_node(Section& section, const Files& files, Node& node) {
   QUORATE_TRY(node.site, section.text_or("site", node.site));
   QUORATE_TRY(node.operator_name, section.text_or("operator", node.operator_name));
   QUORATE_CHECK(read_host(section, files, node));
   QUORATE_CHECK(read_hsm(section, node));
+  QUORATE_CHECK(read_hsm_loss(section, node));
   if (section.has("maintenance")) {
     QUORATE_TRY(Section inner, section.section("maintenance"));
     QUORATE_TRY(node.maintenance, maintenance(std::move(inner)));
@@ -338,6 +365,7 @@ Result<Scenario> load(std::string_view text, const std::string& file_name, const
   if (algorithm != "ed25519") {
     return root.expected("algorithm", "\"ed25519\", the only one there is");
   }
+  QUORATE_CHECK(read_upkeep(root, scenario.upkeep));
   QUORATE_CHECK(root.finish());
   QUORATE_CHECK(read_shared(file, scenario));
   QUORATE_CHECK(read_upgrade(file, scenario));

@@ -58,6 +58,8 @@ struct Node {
   std::string operator_name;
   std::optional<Breaking> host;
   std::optional<Breaking> hsm;  // the node is up, but its token is gone
+  // The token dies, and the share with it. `down` is the time to get another; a repair follows.
+  std::optional<Breaking> hsm_loss;
   std::optional<Maintenance> maintenance;
   std::optional<Slowness> slow;
   bool lies = false;  // sends wrong partial signatures
@@ -107,6 +109,12 @@ struct Threshold {
   friend bool operator==(const Threshold&, const Threshold&) = default;
 };
 
+// How a root's shares are renewed.
+struct Upkeep {
+  std::optional<Time> refresh_every;  // none: no timer
+  Time repair_takes = 0;              // people's time, once the new token is there
+};
+
 struct Scenario {
   std::string file;
   std::string title;  // `title` of the file, else its name
@@ -115,6 +123,7 @@ struct Scenario {
   std::vector<Shared> shared;
   std::optional<Upgrade> upgrade;
   Load load;
+  Upkeep upkeep;
   std::uint64_t years = 20;
   std::uint64_t seeds = 32;
   std::vector<Threshold> compare;

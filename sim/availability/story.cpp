@@ -29,6 +29,7 @@ std::string begins(const Cause& cause) {
   switch (cause.kind) {
     case Ailment::host: return cause.name + " fails";
     case Ailment::hsm: return cause.name + " is gone: it answers, and cannot sign";
+    case Ailment::loss: return cause.name + " is lost with its HSM";
     case Ailment::maintenance: return cause.name + " begins";
     case Ailment::upgrade: return cause.name + " begins";
     case Ailment::shared: return cause.name + " fails";
@@ -41,6 +42,7 @@ std::string ends(const Cause& cause) {
   switch (cause.kind) {
     case Ailment::host: return cause.name + " is back";
     case Ailment::hsm: return cause.name + " is back";
+    case Ailment::loss: return cause.name + " is made anew";
     case Ailment::maintenance: return cause.name + " is over";
     case Ailment::upgrade: return cause.name + " is over";
     case Ailment::shared: return cause.name + " is back";
@@ -88,13 +90,18 @@ class Story {
   Status change(const Conditions& before, const Timeline& timeline) {
     const Cause& cause = quorum_.causes[timeline.latest()];
     if (timeline.was_put_off()) {
-      line(timeline.now(), cause.name + " is put off: " + away(timeline.conditions()));
+      const std::string of = cause.kind == Ailment::loss ? "the repair of " : "";
+      line(timeline.now(), of + cause.name + " is put off: " + away(timeline.conditions()));
       return Done{};
     }
     const bool came = timeline.is_there(timeline.latest());
     QUORATE_TRY(const std::string request, try_now(before, timeline.conditions()));
     line(timeline.now(), (came ? begins(cause) : ends(cause)) + "; " + able(timeline.conditions()) +
                              "; a request then " + request);
+    if (timeline.is_root_lost() && !is_root_lost_) {
+      line(timeline.now(), "** the root is lost for good; what follows is of a new one **");
+    }
+    is_root_lost_ = timeline.is_root_lost();
     if (!is_signed_ && !is_down_) {
       is_down_ = true;
       ++outages_;
@@ -154,6 +161,7 @@ class Story {
   std::size_t lines_ = 0;
   bool is_signed_ = true;
   bool is_down_ = false;
+  bool is_root_lost_ = false;
   Time down_since_ = 0;
   Time down_ = 0;
   std::size_t outages_ = 0;

@@ -8,7 +8,6 @@
 namespace quorate::sim::availability {
 namespace {
 
-constexpr Time warm_up = year;  // all nodes begin well: not a typical day
 constexpr Time close_look = 20 * second;
 constexpr std::size_t close_requests = 24;
 constexpr std::size_t just_before = 2;

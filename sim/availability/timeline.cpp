@@ -10,6 +10,8 @@ namespace {
 
 __extension__ using Wide = unsigned __int128;
 
+constexpr Time unplanned = ~Time{0};
+
 // mean * 2^(x / 2^16), by the binary digits of x: no library's exp(), which differ.
 Time scaled(Time mean, std::int64_t x) {
   static constexpr std::array<std::uint64_t, 16> roots = {
@@ -71,7 +73,9 @@ Timeline::Timeline(const Quorum& quorum, Seed seed)
 void Timeline::plan(std::size_t cause) {
   const Cause& one = quorum_->causes[cause];
   Running& running = running_[cause];
-  if (one.breaking) {
+  if (one.kind == Ailment::loss) {
+    plan_loss(one, running);
+  } else if (one.breaking) {
     const Breaking& breaking = *one.breaking;
     running.next = now_ + draw(running.is_there ? breaking.down : breaking.up, running.stream);
   } else if (one.maintenance) {
@@ -100,13 +104,50 @@ void Timeline::plan_upgrade(const Cause& cause, Running& running) {
   // A broken release that is noticed in time never reaches the last nodes.
   const bool is_spared = cause.turn * upgrade.step >= upgrade.noticed;
   if (is_spared && upgrade.botched_percent == 100) {
-    running.next = ~Time{0};
+    running.next = unplanned;
     return;
   }
   do {
     ++running.round;
   } while (is_spared && is_botched(running.round));
   running.next = running.round * upgrade.every + cause.turn * upgrade.step;
+}
+
+void Timeline::plan_loss(const Cause& cause, Running& running) {
+  if (was_put_off_) {
+    running.next = unplanned;  // until resume_repairs()
+    return;
+  }
+  // A token's life is drawn in seconds: it may outlast the 584 years that the clock holds.
+  const Wide length =
+      running.is_there
+          ? Wide{draw(cause.breaking->down, running.stream)} + quorum_->upkeep.repair_takes
+          : Wide{running.stream.exponential(cause.breaking->up.mean / second) + 1} * second;
+  running.next = static_cast<Time>(std::min<Wide>(now_ + length, unplanned - 1));
+}
+
+bool Timeline::is_up_but_for_loss(std::size_t node) const {
+  return std::none_of(causes_of_[node].begin(), causes_of_[node].end(), [&](std::size_t cause) {
+    const Ailment kind = quorum_->causes[cause].kind;
+    return is_there(cause) && kind != Ailment::loss && kind != Ailment::slow;
+  });
+}
+
+bool Timeline::can_repair(const Cause& cause) const {
+  const auto dealers = std::count_if(conditions_.begin(), conditions_.end(),
+                                     [](const Condition& one) { return one.reach == Reach::up; });
+  return is_up_but_for_loss(cause.nodes.front()) &&
+         (dealers >= quorum_->threshold || is_root_lost());
+}
+
+void Timeline::resume_repairs() {
+  for (std::size_t cause = 0; cause < running_.size(); ++cause) {
+    const Cause& one = quorum_->causes[cause];
+    if (one.kind == Ailment::loss && running_[cause].next == unplanned && can_repair(one)) {
+      running_[cause].next =
+          now_ + minute;  // not at once: an outage of no length would count twice
+    }
+  }
 }
 
 bool Timeline::must_wait(const Cause& cause) const {
@@ -123,10 +164,14 @@ void Timeline::advance() {
   latest_ = upcoming_;
   Running& running = running_[latest_];
   const Cause& cause = quorum_->causes[latest_];
-  was_put_off_ = !running.is_there && must_wait(cause);
+  const bool is_loss = cause.kind == Ailment::loss;
+  was_put_off_ = running.is_there ? is_loss && !can_repair(cause) : must_wait(cause);
   if (!was_put_off_) running.is_there = !running.is_there;
+  if (is_loss && !was_put_off_)
+    lost_shares_ = running.is_there ? lost_shares_ + 1 : lost_shares_ - 1;
   plan(latest_);
   for (const std::size_t node : cause.nodes) conditions_[node] = condition_of(node);
+  if (lost_shares_ > 0) resume_repairs();
   find_next();
 }
 
@@ -146,7 +191,8 @@ Condition Timeline::condition_of(std::size_t node) const {
       case Ailment::shared: worse(Reach::silent); break;
       case Ailment::maintenance:
       case Ailment::upgrade: worse(Reach::closed); break;
-      case Ailment::hsm: worse(Reach::no_token); break;
+      case Ailment::hsm:
+      case Ailment::loss: worse(Reach::no_token); break;
       case Ailment::slow: condition.is_slow = true; break;
     }
   }
@@ -154,7 +200,7 @@ Condition Timeline::condition_of(std::size_t node) const {
 }
 
 void Timeline::find_next() {
-  next_ = ~Time{0};
+  next_ = unplanned;
   for (std::size_t cause = 0; cause < running_.size(); ++cause) {
     if (running_[cause].next < next_) {
       next_ = running_[cause].next;

@@ -4,6 +4,10 @@
 //   while (timeline.now() < end) { ... timeline.conditions() ...; timeline.advance(); }
 //
 // Every cause has a stream of its own, so the same node fails at the same times in every choice.
+//
+// A lost share comes back by a repair: when the token is replaced, people have had their time, its
+// node is up, and so are t others with their shares. With fewer than t shares left the root is lost;
+// so that the years go on, replaced tokens then get shares without dealers, as of a new root.
 
 #pragma once
 
@@ -14,6 +18,8 @@
 #include "sim/world/stream.h"
 
 namespace quorate::sim::availability {
+
+inline constexpr Time warm_up = year;  // all nodes begin well: not a typical day
 
 // How a node meets a client.
 enum class Reach : std::uint8_t {
@@ -43,7 +49,9 @@ class Timeline {
   // By place in quorum.causes: those that are there now.
   bool is_there(std::size_t cause) const { return running_[cause].is_there; }
   std::size_t latest() const { return latest_; }     // which cause came or went last
-  bool was_put_off() const { return was_put_off_; }  // it should have come, and did not
+  bool was_put_off() const { return was_put_off_; }  // maintenance or a repair was due, and waits
+  bool is_root_lost() const { return quorum_->nodes.size() - lost_shares_ < quorum_->threshold; }
+  bool is_up_but_for_loss(std::size_t node) const;
 
  private:
   struct Running {
@@ -54,6 +62,9 @@ class Timeline {
   };
   void plan(std::size_t cause);
   void plan_upgrade(const Cause& cause, Running& running);
+  void plan_loss(const Cause& cause, Running& running);
+  bool can_repair(const Cause& cause) const;
+  void resume_repairs();
   bool must_wait(const Cause& cause) const;
   Condition condition_of(std::size_t node) const;
   void find_next();
@@ -66,6 +77,7 @@ class Timeline {
   Time next_ = 0;
   std::size_t latest_ = 0;
   std::size_t upcoming_ = 0;
+  std::size_t lost_shares_ = 0;
   bool was_put_off_ = false;
 };
 

@@ -17,6 +17,30 @@ Json cuts_of(const availability::ChoiceReport& choice) {
   return cuts;
 }
 
+Json compared(const availability::Compared& figure) {
+  return {{"simulated", figure.simulated}, {"analytic", figure.analytic}};
+}
+
+Json refresh_json(const availability::RefreshFigures& one) {
+  return {{"every_hours", one.every_hours},
+          {"may_be_away_hours", one.may_be_away_hours},
+          {"refreshes_per_year", one.refreshes_per_year},
+          {"mean_age_hours", one.mean_age_hours},
+          {"oldest_hours", one.oldest_hours},
+          {"all_there", compared(one.all_there)},
+          {"alerts_per_year", compared(one.alerts_per_year)},
+          {"reshares_advised_per_year", compared(one.reshares_advised_per_year)}};
+}
+
+Json loss_json(const availability::LossFigures& one) {
+  return {{"losses_per_year", compared(one.losses_per_year)},
+          {"mean_hours_without_share", compared(one.mean_hours_without_share)},
+          {"longest_hours_without_share", one.longest_hours_without_share},
+          {"minutes_down_per_year", compared(one.minutes_down_per_year)},
+          {"roots_lost", one.roots_lost},
+          {"roots_lost_per_year", compared(one.roots_lost_per_year)}};
+}
+
 Json choice_json(const availability::ChoiceReport& one) {
   Json cut_minutes = Json::array();
   for (const availability::Cut& cut : one.cuts) cut_minutes.push_back(cut.minutes_per_year);
@@ -53,6 +77,8 @@ std::string json(const availability::AvailabilityReport& report) {
   for (const availability::ChoiceReport& one : report.choices) {
     Json made = choice_json(one);
     if (report.every_request) made["every_request_signed"] = one.every_request_signed;
+    if (one.shares.refresh) made["refresh"] = refresh_json(*one.shares.refresh);
+    if (one.shares.loss) made["hsm_loss"] = loss_json(*one.shares.loss);
     choices.push_back(std::move(made));
   }
   const Json made = {{"choices", std::move(choices)}, {"cuts", cuts_of(report.choices.front())},

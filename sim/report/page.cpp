@@ -6,6 +6,7 @@
 #include "sim/report/figures.h"
 #include "sim/report/plot.h"
 #include "sim/report/report.h"
+#include "sim/report/shares.h"
 
 namespace quorate::sim::report {
 namespace {
@@ -207,6 +208,16 @@ std::string stops(const ChoiceReport& own) {
   return made;
 }
 
+std::string shares(const AvailabilityReport& report) {
+  std::string made;
+  for (const ShareTable& table : share_tables(report)) {
+    Grid grid(table.caption, table.columns);
+    for (const auto& row : table.rows) grid.add(row);
+    made += "<h2>" + escaped(table.title) + "</h2>\n" + grid.text();
+  }
+  return made;
+}
+
 std::string years(const AvailabilityReport& report) {
   std::string made = "<h2>The worst year</h2>\n";
   for (const ChoiceReport& one : report.choices) {
@@ -234,7 +245,8 @@ std::string html(const AvailabilityReport& report) {
         "wrong.</p>\n";
   }
   made += headline(report.choices.front()) + lessons(report) + survives(report) +
-          stops(report.choices.front()) + speed(report) + years(report) + formula(report);
+          stops(report.choices.front()) + shares(report) + speed(report) + years(report) +
+          formula(report);
   if (!report.notes.empty()) {
     made += "<h2>Notes</h2>\n<ul>\n";
     for (const std::string& one : report.notes) made += "<li>" + escaped(one) + "</li>\n";

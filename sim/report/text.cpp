@@ -6,6 +6,7 @@
 #include "sim/availability/lessons.h"
 #include "sim/report/figures.h"
 #include "sim/report/report.h"
+#include "sim/report/shares.h"
 #include "sim/report/table.h"
 
 namespace quorate::sim::report {
@@ -133,6 +134,11 @@ std::string text(const AvailabilityReport& report) {
   made += "\nHow fast it is\n\n" + speed(report);
   made += "\nWhat stops signing (" + said(report.choices.front().choice) + ")\n\n" +
           stops(report.choices.front());
+  for (const ShareTable& shares : share_tables(report)) {
+    Table table(shares.columns);
+    for (const auto& row : shares.rows) table.add(row);
+    made += "\n" + shares.title + "\n\n" + table.text() + wrapped(shares.caption, "  ", "  ");
+  }
   made += "\nWhat the formulas say, beside the simulation\n\n" + formula(report);
   made += wrapped(
       "ask n, ask t: the time of the t-th of n answers, and of the last of t, were all "

@@ -1,0 +1,30 @@
+// The life of the shares in the years of a timeline: how old they get, and what losing one costs.
+//
+// The refresh timer runs once in every hour, at a random time. It makes new shares if they are
+// `refresh_every` old and every member is there; so does every repair. Ceremonies take no time, and
+// signing waits for none.
+
+#pragma once
+
+#include <cstdint>
+
+#include "sim/availability/quorum.h"
+#include "sim/availability/report.h"
+#include "sim/world/stream.h"
+
+namespace quorate::sim::availability {
+
+// Ages of shares, in `refresh_every`.
+inline constexpr unsigned alert_age = 2;
+inline constexpr unsigned reshare_age = 3;
+
+struct Years {
+  std::uint64_t each;
+  std::uint64_t seeds;
+  Seed first_seed;
+};
+
+// The same years as a Study of these seeds sees, with the formulas beside.
+ShareFigures share_figures(const Quorum& quorum, const Years& years);
+
+}  // namespace quorate::sim::availability
