@@ -177,12 +177,13 @@ Ceremonies::Reply Ceremonies::give_share_up(const Certified& certified, Row row)
   QUORATE_TRY(const Record record, certified.verify());
   QUORATE_REACHED("ceremonies: left out");
   const bool has_consents = !row.proposal.empty();
-  QUORATE_CHECK(durably([&]() -> Status {
+  const auto writes = [&]() -> Status {
     if (!has_consents)
       QUORATE_CHECK(
           write_consents(certified.id, record.members.epoch, consents.value_or(Consents{})));
     return write_epoch(certified, record, std::move(row));
-  }));
+  };
+  QUORATE_CHECK(durably(writes));
   return std::string("removed");
 }
 

@@ -118,10 +118,11 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Hellos& ask) {
   row.hellos = ask.messages;
   row.deal = sign(ceremony::deal_label, ceremony::encode(body));
   row.state = CeremonyState::dealt;
-  QUORATE_CHECK(durably([&]() -> Status {
+  const auto writes = [&]() -> Status {
     QUORATE_CHECK(store_.ceremonies().put(row));
     return write_event(row.id, CeremonyEvent::deal, proposal.target.epoch, row.deal->body);
-  }));
+  };
+  QUORATE_CHECK(durably(writes));
   return *row.deal;
 }
 
@@ -220,7 +221,7 @@ Ceremonies::Reply Ceremonies::confirm(Row row, const Received& received,
   row.state = CeremonyState::confirmed;
   if (QUORATE_PLANTED(unstored_share)) unwritten_[row.id] = *std::exchange(row.candidate, {});
   const std::uint64_t epoch = record.members.epoch;
-  QUORATE_CHECK(durably([&]() -> Status {
+  const auto writes = [&]() -> Status {
     // A spoiled creation has freed the name, and must not come back over this: else honest nodes
     // would have two roots of one name.
     QUORATE_TRY(std::vector<Row> others, store_.ceremonies().unfinished(row.root));
@@ -238,7 +239,8 @@ Ceremonies::Reply Ceremonies::confirm(Row row, const Received& received,
     // Auditors want a deal before a confirm.
     if (!row.deal) QUORATE_CHECK(write_event(row.id, CeremonyEvent::deal, epoch, {}));
     return journal_.ceremony({row.id, CeremonyEvent::confirm, epoch, record.transcript}, now_ms_);
-  }));
+  };
+  QUORATE_CHECK(durably(writes));
   return *row.answer;
 }
 

@@ -127,11 +127,12 @@ Status Ceremonies::add_operator(const store::WaitingRow& waiting, ByteView word,
   if (!kept && consent.error().code == Code::operator_missing) {
     QUORATE_REACHED("ceremonies: waits for the operator");
     QUORATE_CHECK(check_room(waiting.root, waiting.id));
-    QUORATE_CHECK(durably([&]() -> Status {
+    const auto writes = [&]() -> Status {
       QUORATE_CHECK(write_end_of_timed(waiting.root));
       QUORATE_CHECK(store_.consents().put(waiting));
       return store_.consents().put(waiting.id, consents);
-    }));
+    };
+    QUORATE_CHECK(durably(writes));
   }
   return tl::unexpected(consent.error());
 }
@@ -184,14 +185,15 @@ Ceremonies::Reply Ceremonies::begin(const Proposal& proposal, const Consents& co
     return store_.marks().put({Mark::timed, row.id, row.root, row.not_after});
   };
   const std::uint64_t epoch = proposal.target.epoch;
-  QUORATE_CHECK(durably([&]() -> Status {
+  const auto writes = [&]() -> Status {
     QUORATE_CHECK(consents.empty() ? write_timed() : write_end_of_timed(row.root));
     QUORATE_CHECK(store_.ceremonies().put(row));
     QUORATE_CHECK(journal_.ceremony({row.id, CeremonyEvent::opened, epoch, row.id}, now_ms_));
     if (proposal.kind != Kind::create) QUORATE_CHECK(write_consents(row.id, epoch, consents));
     // Auditors want a hello before a deal: who sends none records the hash of nothing.
     return write_event(row.id, CeremonyEvent::hello, epoch, row.hello ? row.hello->body : Bytes());
-  }));
+  };
+  QUORATE_CHECK(durably(writes));
   return greeting(row);
 }
 

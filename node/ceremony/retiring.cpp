@@ -47,7 +47,7 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Retire& ask) {
   }
 
   stale_.insert(*root);
-  QUORATE_CHECK(durably([&]() -> Status {
+  const auto writes = [&]() -> Status {
     QUORATE_CHECK(store_.retirements().put(row));
     QUORATE_CHECK(
         write_event(id, record::CeremonyEvent::opened, own.record.members.epoch, row.body));
@@ -57,7 +57,8 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Retire& ask) {
           ceremony::id(Retirement{what, word.root_id, word.from, word.until})));
     }
     return write_consents(id, own.record.members.epoch, consents);
-  }));
+  };
+  QUORATE_CHECK(durably(writes));
   return std::string(takes_back ? "taken_back" : "taken");
 }
 
