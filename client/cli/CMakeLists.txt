@@ -20,3 +20,4 @@ quorate_room(client/cli
   PRIVATE quorate::proto_command_line quorate::proto_settings quorate::client_ceremony_leader quorate::client_dev quorate::client_key_file quorate::proto_ssh_keygen quorate_version CLI11::CLI11 sodium
           OpenSSL::Crypto)
 quorate_program(quorate SOURCES program.cpp LINK quorate::client_cli)
+add_dependencies(quorate quorate-read-key)

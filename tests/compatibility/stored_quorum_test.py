@@ -48,6 +48,10 @@ def judge(place):
         quorate("ssh-cert", "--root", "ssh-users", "-I", "after", "-n", "alice", "-V", "+1h", place / "user.pub")
         assert "Key ID: \"after\"" in run("ssh-keygen", "-L", "-f", place / "user-cert.pub")
 
+        quorate("root", "refresh", "files")
+        quorate("sign", "--root", "files", "--namespace", "file", "--force", new)
+        with open(new, encoding="utf-8") as text:
+            run("ssh-keygen", "-Y", "verify", "-f", signers, "-I", "files", "-n", "file", "-s", f"{new}.sig", stdin=text)
         quorate("request", "show", place / "pending.request")
         quorate("audit", "pull")
         quorate("audit", "verify")

@@ -70,6 +70,14 @@ class Revocation : public ::testing::Test {
   std::optional<ceremony::EpochRecord> revocations_;
 };
 
+TEST_F(Revocation, ARevokedAdministratorStartsNoCeremony) {
+  publish(payload(1, person("admin")));
+  const Bytes proposal = world_.propose("his-own", "file", 2);
+  const ceremony::ask::Open open{proposal,
+                                 {world_.administrator.sshsig("quorate-proposal", proposal)}};
+  EXPECT_EQ(code_of(world_.ask(0, open)), Code::revoked);
+}
+
 TEST_F(Revocation, ListOfOthersLeavesSigningAsItIsAndStandsInVerdicts) {
   publish(payload(1, person("mallory")));
   const node::Answer answer = ask_file();

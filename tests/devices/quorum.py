@@ -65,6 +65,7 @@ def sign_on_each(programs: pathlib.Path, folder: pathlib.Path, tokens: dict[str,
         signers = folder / "allowed_signers"
         key = run(quorate, "root", "show", "files", "--format", "ssh", environment=environment)
         signers.write_text("files " + key, encoding="utf-8")
+        run(quorate, "root", "refresh", "files", "--timeout", "200", environment=environment)
         for pair in ("alpha,bravo", "bravo,charlie"):
             run(quorate, "sign", "--root", "files", "--namespace", "file", "--force", "--nodes", pair, file, environment=environment)
             run("ssh-keygen", "-Y", "verify", "-f", signers, "-I", "files", "-n", "file", "-s", f"{file}.sig",

@@ -80,7 +80,7 @@ def many_leave_nothing_behind(quorum, root, count):
         epoch = now["epoch"]
         assert [quorum.keys_in_token(name) for name in quorum.names()] == keys
     quorum.signs("files", root["ssh"])
-    quorum.run("quorate audit verify")
+    quorum.run("quorate audit pull && quorate audit verify")
     print(f"{count} refreshes of 3 of 5: median {statistics.median(times):.0f} ms, slowest {max(times):.0f} ms, the whole command; "
           f"{keys[0]} objects in each token before and after; a node's KiB after each fifth: {memory[count // 5 - 1::count // 5]}")
 

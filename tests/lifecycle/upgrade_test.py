@@ -54,7 +54,7 @@ def upgrade(quorum):
     assert "epoch_ahead" in quorum.run(f"{OLD}/quorate sign --home old --root files --namespace file --force --timeout 2 old.txt", None).stderr
     quorum.run("rm old/roots/files")
     quorum.signs("files", key, "--home old", OLD / "quorate")
-    quorum.run(f"{OLD}/quorate audit verify --home old && quorate audit verify")
+    quorum.run(f"{OLD}/quorate audit pull --home old && {OLD}/quorate audit verify --home old && quorate audit pull && quorate audit verify")
     quorum.kill("alpha")
     assert "layout 3" in quorum.run(f"{OLD}/quorate-node run q/nodes/alpha", exit=2).stderr
     return counts

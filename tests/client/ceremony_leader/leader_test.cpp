@@ -149,8 +149,17 @@ TEST(Leader, NamesASignerOfTwoHellos) {
   const ceremony::ask::Fetch fetch{leader.id()};
   static_cast<void>(leader.handle(2, liar.answer(fetch, gathering.entropy)));
   const Identifier second = gathering.members.rbegin()->first;
-  const auto actions =
-      leader.handle(3, ceremony_leader::KnownArrived{second, {{}, {other}, {}, {}}});
+  std::vector<ceremony_leader::Action> actions;
+  std::size_t told = 0;
+  for (const auto& action :
+       leader.handle(3, ceremony_leader::KnownArrived{second, {{}, {other}, {}, {}}})) {
+    const auto* send = std::get_if<ceremony_leader::Send>(&action);
+    if (send == nullptr) continue;
+    EXPECT_EQ(std::get<ceremony::ask::Evidence>(send->ask).messages.at(1), other);
+    ++told;
+    actions = leader.handle(4, ceremony_leader::StateArrived{send->member, "aborted"});
+  }
+  EXPECT_EQ(told, 2U);
   ASSERT_FALSE(actions.empty());
   const ceremony_leader::Report& report = std::get<ceremony_leader::Failed>(actions.back()).report;
   EXPECT_EQ(line(report, 0), "node-1 guilty: signed two different messages of one step (hello)");
@@ -242,10 +251,11 @@ TEST(Leader, TakesAWholeCertificateFromOneMember) {
   static_cast<void>(again.handle(1, ceremony_leader::Start{Begin::resume}));
   std::vector<ceremony_leader::Action> actions;
   for (const auto& [who, member] : gathering.members) {
-    actions = again.handle(
+    const auto more = again.handle(
         2, who.number() == 1 ? ceremony_leader::Event(ceremony_leader::KnownArrived{who, whole})
                              : ceremony_leader::Refused{who, number(Code::ceremony_unknown),
                                                         "never heard of it"});
+    actions.insert(actions.end(), more.begin(), more.end());
   }
   std::size_t brought = 0;
   for (const ceremony_leader::Action& action : actions) {

@@ -27,9 +27,10 @@ class AskKeeper : public Service {
     ed25519::Point client;
     wire::v1::Ask ask;
     Reply reply;
+    layout::Protocol protocol;
   };
   void ask(const server::Caller& caller, wire::v1::Ask ask, Reply reply) override {
-    kept.push_back({caller.identity, std::move(ask), std::move(reply)});
+    kept.push_back({caller.identity, std::move(ask), std::move(reply), caller.protocol});
   }
   void answer(std::size_t which, const std::string& name) {
     wire::v1::Answer out;

@@ -25,6 +25,33 @@ TEST_F(RunningServer, HandsAnAskOverWithTheKeyOfItsChannelAndBringsTheAnswerBack
   EXPECT_EQ(answer->description().name(), "alpha");
 }
 
+TEST_F(RunningServer, ShowsAClientOfTheFirstProtocolNothingThatItCannotRead) {
+  start();
+  const auto who = testing::credentials(key(2));
+  const auto old = std::make_shared<testing::RawPeer>(socket(), &who);
+  old->handshake(boost::asio::ssl::stream_base::client);
+  ASSERT_TRUE(run_until(io_, [&] { return old->handshake_result().has_value(); }));
+  old->write(wire::frame(describe(1)).value());
+  ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 1; }));
+  EXPECT_EQ(asks_.kept[0].protocol, layout::Protocol::v1);
+
+  wire::v1::Answer answer;
+  answer.set_id(1);
+  wire::v1::Description& said = *answer.mutable_description();
+  said.add_roots()->set_state("active");
+  said.add_ceremonies()->set_proposal("\x01\x01");
+  const Bytes readable = wire::frame(wire::encode(answer)).value();
+  said.mutable_roots(0)->set_state("retiring");
+  said.mutable_roots(0)->set_kind(0x82);
+  said.add_ceremonies()->set_proposal("\x01\x82");
+  said.add_waiting()->set_what("reshare");
+  said.set_refresh_every_s(60);
+  asks_.kept[0].reply(answer);
+  ASSERT_TRUE(run_until(io_, [&] { return old->received().size() >= readable.size(); }));
+  EXPECT_EQ(old->received(), readable);
+  old->hang_up();
+}
+
 TEST_F(RunningServer, AnswersInTheOrderInWhichAnswersAreReadyAndOnce) {
   start();
   const auto stream = client(2);

@@ -83,7 +83,7 @@ TEST_F(ProposalTest, LargestOneIsBelowTheLimit) {
 
 TEST_F(ProposalTest, RefusesOtherVersionsKindsAndAlgorithms) {
   for (const std::size_t at : {0U, 1U, 2U}) {
-    for (const std::uint8_t value : std::initializer_list<std::uint8_t>{0, 5, 255}) {
+    for (const std::uint8_t value : std::initializer_list<std::uint8_t>{0, 4, 6, 255}) {
       Bytes changed = encode(good_);
       changed[at] = value;
       EXPECT_EQ(decode_proposal(changed).error().code, Code::malformed);

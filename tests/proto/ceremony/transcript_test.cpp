@@ -218,8 +218,8 @@ TEST_F(TranscriptTest, ACertificateIsCheckedAsAWhole) {
   certificate.proposal.push_back(0);
   expect(verify(certificate), Code::malformed, std::nullopt);
   certificate = whole_.certificate();
-  certificate.proposal[1] = 2;  // a refresh
-  expect(verify(certificate), Code::unknown_kind, std::nullopt);
+  certificate.proposal[1] = 2;  // a refresh, of no base
+  expect(verify(certificate), Code::limits, std::nullopt);
   certificate = whole_.certificate();
   certificate.hellos.pop_back();
   expect(verify(certificate), Code::wrong_participants, std::nullopt);
