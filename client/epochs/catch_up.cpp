@@ -30,6 +30,11 @@ std::uint64_t epoch_after(const EpochRecord& record, const EpochRecord& head) {
   return record.members.epoch < head.members.epoch ? record.members.epoch + 1 : head.members.epoch;
 }
 
+// A rival was proposed while the other reshare was open, and epochs are times.
+std::uint64_t rivals_from(const EpochRecord& record) {
+  return record.members.epoch - std::min(record.members.epoch, ceremony::longest_window_s);
+}
+
 }  // namespace
 
 CatchUp::CatchUp(Search search)
@@ -131,8 +136,17 @@ std::set<Point> CatchUp::witnesses(const EpochRecord& record) const {
 
 bool CatchUp::descends(const EpochRecord& head) const {
   const Chain chain = certificates_.chain(head, epoch_after(newest_, head));
-  return std::ranges::any_of(
-      chain.links, [this](const Certified* link) { return has_threshold(newest_, link->dealers); });
+  const auto dealt = [this](const Certified* link) {
+    return has_threshold(newest_, link->dealers);
+  };
+  return std::ranges::any_of(chain.links, dealt);
+}
+
+bool CatchUp::is_rival(const EpochRecord& head) const {
+  const Chain ours = certificates_.chain(newest_, rivals_from(newest_));
+  const Chain theirs = certificates_.chain(head, epoch_after(newest_, head));
+  if (theirs.links.empty() || !theirs.links.back()->base) return false;
+  return std::ranges::count(ours.links, theirs.links.back()->base, &Certified::base) > 0;
 }
 
 bool CatchUp::is_proven(const EpochRecord& claim) const {
@@ -206,11 +220,18 @@ void CatchUp::serve(const EpochRecord& head) {
   const bool is_newest = &head == &newest_;
   const std::set<Point> seen_by = witnesses(head);
   const bool can_sign = has_threshold(head, seen_by);
-  // The later of two rival reshares does not descend from the earlier, and still has to end it.
-  const bool evicts = is_newest || (can_sign && seen_by.size() >= newest_.members.threshold);
+  // The later of two reshares of one base ends the earlier: its members judge that for themselves.
+  const bool evicts = is_newest || (can_sign && is_rival(head));
 
   std::uint64_t oldest = is_newest ? history_from_ : head.members.epoch;
   if (!is_newest && can_sign) oldest = epoch_after(newest_, head);
+  // For is_rival(): the reshare that the proven epoch came from.
+  const auto may_be_rival = [this](const EpochRecord* claim) {
+    return certificates_.find(*claim) != nullptr && has_threshold(*claim, witnesses(*claim));
+  };
+  if (is_newest && std::ranges::any_of(claims(), may_be_rival)) {
+    oldest = std::min(oldest, rivals_from(newest_));
+  }
   std::map<Point, std::uint64_t> behind;
   for (const auto& [who, node] : nodes_) {
     const std::uint64_t from = lacks_from(who, node, head);

@@ -137,6 +137,7 @@ class CatchUp {
   std::vector<const EpochRecord*> claims() const;  // newer than newest_, oldest first
   std::set<Point> witnesses(const EpochRecord& record) const;
   bool is_proven(const EpochRecord& claim) const;
+  bool is_rival(const EpochRecord& head) const;  // of newest_: both come from one base
   bool is_awaited(const Node& node) const;
   // The oldest epoch of which the node may lack the certificate on the way to `head`, or no_epoch.
   static std::uint64_t lacks_from(const Point& who, const Node& node, const EpochRecord& head);
