@@ -87,10 +87,10 @@ bool Client::is_imported(const std::string& name) const {
   return imported_.contains(name) || known_roots().is_imported(name);
 }
 
-Outcome<Done> Client::update_roots(const std::string& name,
-                                   std::vector<driver::NodeDescription>& answers) {
+Outcome<Done> Client::update_roots(
+    const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
+    std::vector<driver::NodeDescription>& answers) {
   QUORATE_TRY(driver::NodeConnections* const nodes, quorum());
-  const auto is_wanted = [&](const auto& record) { return name.empty() || record.root == name; };
   driver::UpdatedRoots updated = driver::update_roots(
       *nodes, {known_roots(), roster_, common_.timeout(), driver::NewRoots::pin, is_wanted},
       std::move(answers));
@@ -104,7 +104,7 @@ Outcome<Done> Client::update_roots(const std::string& name,
 
 Outcome<ceremony::EpochRecord> Client::newest_root(const std::string& name,
                                                    std::vector<driver::NodeDescription>& answers) {
-  QUORATE_CHECK(update_roots(name, answers));
+  QUORATE_CHECK(update_roots([&](const auto& one) { return one.root == name; }, answers));
   Result<ceremony::EpochRecord> record = known_roots().find(name);
   if (record) return quorum_->newest(*std::move(record));
   if (record.error().code != Code::unknown_root) return tl::unexpected(std::move(record).error());
@@ -125,9 +125,22 @@ Outcome<ceremony::EpochRecord> Client::newest_root(const std::string& name,
   return tl::unexpected<Trouble>(std::move(missing));
 }
 
+void Client::follow_pinned(const std::string& name) {
+  constexpr driver::Milliseconds longest_look = std::chrono::seconds(2);
+  const Outcome<driver::NodeConnections*> nodes = quorum();
+  if (!nodes) return console_.note("quorate: " + nodes.error().what);
+  auto answers = driver::describe(**nodes, std::min(common_.timeout(), longest_look),
+                                  driver::Patience::first_failure);
+  const auto is_wanted = [&](const ceremony::EpochRecord& one) {
+    return (name.empty() || one.root == name) && known_roots().find(one.root).has_value();
+  };
+  const Outcome<Done> updated = update_roots(is_wanted, answers);
+  if (!updated) console_.note("quorate: " + updated.error().what);
+}
+
 Outcome<Done> Client::learn_roots(const std::vector<driver::NodeDescription>& answers) {
   std::vector<driver::NodeDescription> afterwards = answers;
-  return update_roots("", afterwards);
+  return update_roots({}, afterwards);
 }
 
 std::string node_name(const home::Roster& roster, const ed25519::Point& identity) {

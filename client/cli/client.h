@@ -47,6 +47,10 @@ class Client {
   // The same for every root that is pinned, or that its members agree on.
   [[nodiscard]] Outcome<Done> learn_roots(const std::vector<driver::NodeDescription>& answers);
 
+  // Follows the pinned root of that name, or all, for a command that works without nodes too: they
+  // are waited for two seconds at most, and what goes wrong is only noted.
+  void follow_pinned(const std::string& name = "");
+
   // As known_roots() has them, and what was learned since that a read-only home could not keep.
   [[nodiscard]] Outcome<std::vector<ceremony::EpochRecord>> roots() const;
   bool is_imported(const std::string& name) const;
@@ -54,8 +58,7 @@ class Client {
  private:
   Client(home::Home home, home::Roster roster, std::vector<home::RosterNode> asked, Common common,
          const Console& console);
-  // Of the root of that name; of all where it is empty.
-  Outcome<Done> update_roots(const std::string& name,
+  Outcome<Done> update_roots(const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
                              std::vector<driver::NodeDescription>& answers);
 
   home::Home home_;

@@ -6,6 +6,7 @@
 #include "client/cli/lead_ceremony.h"
 #include "client/cli/root_words.h"
 #include "proto/ssh/ssh_key.h"
+#include "proto/status/life.h"
 
 namespace quorate::cli {
 namespace {
@@ -24,24 +25,13 @@ std::string formatted(const std::string& format, const Client& client,
   return root_in_words(client, record);
 }
 
-// A pinned root is shown whatever the nodes do, so they are not waited for long.
-Outcome<Done> follow_pinned(Client& client, const std::string& name) {
-  constexpr driver::Milliseconds longest_look = std::chrono::seconds(2);
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  auto answers = driver::describe(*quorum, std::min(client.common().timeout(), longest_look),
-                                  driver::Patience::first_failure);
-  QUORATE_CHECK(client.newest_root(name, answers));
-  return Done{};
-}
-
 Outcome<Exit> show(const RootShown& arguments, const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   // The key alone is the same in every epoch.
   const bool shows_epoch =
       arguments.format == "words" || arguments.format == "json" || console.style() != Style::words;
   if (shows_epoch && client.known_roots().find(arguments.name)) {
-    const Outcome<Done> followed = follow_pinned(client, arguments.name);
-    if (!followed) console.note("quorate: " + followed.error().what);
+    client.follow_pinned(arguments.name);
   }
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(arguments.name));
   console.result(formatted(arguments.format, client, record), json_of(client, record));
@@ -64,7 +54,7 @@ Outcome<Exit> list(const Common& common, const Console& console) {
              std::to_string(record.members.threshold) + " of " +
              std::to_string(record.members.members.size()) + "  " +
              ssh::PublicKey::of(record.group_key()).fingerprint() +
-             (client.is_imported(record.root) ? "  " + std::string(home::imported_words) : "") +
+             (client.is_imported(record.root) ? "  " + std::string(status::imported_words) : "") +
              "\n";
     roots.push_back(json_of(client, record));
   }

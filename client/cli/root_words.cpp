@@ -7,6 +7,7 @@
 #include "crypto/base/hex.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/ssh_key.h"
+#include "proto/status/life.h"
 
 namespace quorate::cli {
 namespace {
@@ -76,7 +77,7 @@ std::string root_in_words(const Client& client, const ceremony::EpochRecord& rec
          "\n"
          "transcript   " +
          to_hex(record.transcript) + "\n" +
-         (client.is_imported(record.root) ? std::string(home::imported_words) + "\n" : "");
+         (client.is_imported(record.root) ? std::string(status::imported_words) + "\n" : "");
 }
 
 Json json_of(const Client& client, const ceremony::EpochRecord& record) {

@@ -27,13 +27,13 @@ Status write_page(const Client& client, const status::StatusReport& report, cons
 
 Outcome<Exit> look(Client& client, const std::optional<Path>& page) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  const std::vector<driver::NodeDescription> answers =
-      driver::describe(*quorum, client.common().timeout(), driver::Patience::first_failure);
-  QUORATE_TRY(const std::vector<ceremony::EpochRecord> pinned, client.known_roots().list());
+  QUORATE_CHECK(client.known_roots().list());  // a damaged pin is not passed over in silence
+  const driver::UpdatedRoots seen =
+      status::look_at(*quorum, client.home(), client.roster(), client.common().timeout());
   QUORATE_TRY(const BlameFiles blames, blame_files(client));
   const status::StatusReport report =
-      status::judge(quorum->identity(), client.roster(), pinned, answers,
-                    status::see_heads(client.home(), client.roster(), answers), blames);
+      status::judge(quorum->identity(), client.roster(), seen, now_s(),
+                    status::see_heads(client.home(), client.roster(), seen.answers), blames);
   if (page) QUORATE_CHECK(write_page(client, report, *page));
   client.console().result(in_words(report), json_of(client.roster(), report));
   return exit_of(report);
@@ -56,7 +56,8 @@ void add_status(CLI::App& program, Chosen& chosen) {
       program, "status", "Nodes, their custody, and how many failures each root survives",
       "  quorate status\n"
       "  exits with 3 when some root has fewer usable nodes than it needs, and with 1 when a node\n"
-      "  shows a smaller ledger than it did before");
+      "  shows a smaller ledger than it did before, or does not remember an epoch that it "
+      "confirmed");
   const auto common = add_common(command, Nodes::asked);
   const auto is_watching = std::make_shared<bool>(false);
   const auto page = std::make_shared<std::optional<Path>>();

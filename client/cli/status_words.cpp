@@ -14,6 +14,7 @@ using status::RootStatus;
 using status::StatusReport;
 
 std::string failures_in_words(const RootStatus& root) {
+  if (!root.life.is_in_use()) return status::in_words(root.life.state);
   const long survives = root.survives();
   if (survives < 0) return "can't sign: " + std::to_string(-survives) + " more needed";
   if (survives == 0) return "signs, and survives no failure";
@@ -83,7 +84,56 @@ std::string policies_in_words(const StatusReport& report) {
   return out;
 }
 
-std::string roots_in_words(const std::vector<RootStatus>& roots) {
+std::string alarms_in_words(const StatusReport& report) {
+  std::string out;
+  for (const RootStatus& root : report.roots) {
+    for (const status::Notice& notice : root.life.notices) {
+      if (notice.weight != status::Weight::alarm) continue;
+      out += "ALARM: root " + root.record.root + ": " + notice.words + "\n";
+    }
+  }
+  return out;
+}
+
+std::string unaccepted_in_words(const StatusReport& report) {
+  std::string out;
+  for (const NodeStatus& node : report.nodes) {
+    for (const status::Unaccepted& one : node.unaccepted)
+      out += "  " + status::in_words(one, report.now_s) + "\n";
+  }
+  return out.empty() ? out : "waiting for operators\n" + out;
+}
+
+Json unaccepted_json(const NodeStatus& node) {
+  Json out = Json::array();
+  for (const status::Unaccepted& one : node.unaccepted) {
+    out.push_back({{"id", one.id},
+                   {"what", one.what},
+                   {"root", one.root},
+                   {"until", one.until_s},
+                   {"command", one.command()}});
+  }
+  return out;
+}
+
+Json life_json(const status::Life& life) {
+  Json missing = Json::array();
+  for (const status::Missing& one : life.missing_from_refresh) missing.push_back(one.node);
+  Json notices = Json::array();
+  for (const status::Notice& one : life.notices) {
+    notices.push_back({{"code", one.code}, {"node", one.node}, {"text", one.words}});
+  }
+  const auto or_null = [](std::uint64_t value) { return value == 0 ? Json() : Json(value); };
+  return {{"state", status::name(life.state)},
+          {"epoch", life.epoch},
+          {"imported", life.is_imported},
+          {"shares_since", or_null(life.shares_since_s)},
+          {"refresh_every_s", or_null(life.refresh_every_s)},
+          {"missing_from_refresh", missing},
+          {"notices", notices}};
+}
+
+std::string roots_in_words(const std::vector<RootStatus>& roots, std::uint64_t now_s) {
   std::vector<std::string> names;
   names.reserve(roots.size());
   for (const RootStatus& root : roots) names.push_back(root.record.root);
@@ -94,7 +144,12 @@ std::string roots_in_words(const std::vector<RootStatus>& roots) {
            std::to_string(root.members.size()) + ", " + std::to_string(root.usable()) +
            " usable: " + failures_in_words(root) + "\n";
     for (const MemberStatus& member : root.members) {
-      if (!member.is_usable) out += "    not " + member.name + ": " + member.trouble + "\n";
+      if (member.is_usable || !root.life.is_in_use()) continue;
+      out += "    not " + member.name + ": " + member.trouble + "\n";
+    }
+    out += "    " + status::shares_in_words(root.life, now_s) + "\n";
+    for (const status::Notice& notice : root.life.notices) {
+      if (notice.weight != status::Weight::alarm) out += "    " + notice.words + "\n";
     }
   }
   if (roots.empty()) out += "  none yet: `quorate root create --help` shows how to make one\n";
@@ -105,14 +160,17 @@ std::string roots_in_words(const std::vector<RootStatus>& roots) {
 
 Exit exit_of(const StatusReport& report) {
   if (std::ranges::any_of(report.nodes, &NodeStatus::is_rewritten)) return Exit::refused;
-  const bool has_dead_root =
-      std::ranges::any_of(report.roots, [](const RootStatus& root) { return root.survives() < 0; });
+  if (!alarms_in_words(report).empty()) return Exit::refused;
+  const bool has_dead_root = std::ranges::any_of(report.roots, [](const RootStatus& root) {
+    return root.life.is_in_use() && root.survives() < 0;
+  });
   const bool has_node = std::ranges::any_of(report.nodes, &NodeStatus::is_reachable);
   return has_dead_root || !has_node ? Exit::too_few : Exit::done;
 }
 
 std::string in_words(const StatusReport& report) {
-  return roots_in_words(report.roots) + nodes_in_words(report.nodes) + policies_in_words(report) +
+  return alarms_in_words(report) + roots_in_words(report.roots, report.now_s) +
+         unaccepted_in_words(report) + nodes_in_words(report.nodes) + policies_in_words(report) +
          "this client\n  identity " + report.client + "\n";
 }
 
@@ -131,6 +189,7 @@ Json json_of(const home::Roster& roster, const StatusReport& report) {
                      {"survives", root.survives()},
                      {"pinned", root.is_pinned},
                      {"members", members}});
+    roots.back().update(life_json(root.life));
   }
   Json nodes = Json::array();
   for (const NodeStatus& node : report.nodes) {
@@ -152,6 +211,7 @@ Json json_of(const home::Roster& roster, const StatusReport& report) {
                      {"ledger", ledger},
                      {"ledger_trouble", node.ledger_trouble},
                      {"ledger_rewritten", node.is_rewritten},
+                     {"waiting", unaccepted_json(node)},
                      {"blames", node.blames}});
   }
   return {{"quorum", roster.quorum},

@@ -1,11 +1,11 @@
 #include "client/status/report.h"
 
 #include <algorithm>
-#include <set>
 
 #include "client/home/known_roots.h"
 #include "client/home/seen_ledgers.h"
 #include "crypto/base/hex.h"
+#include "proto/status/life.h"
 
 namespace quorate::status {
 namespace {
@@ -21,7 +21,8 @@ void add_ledger(NodeStatus& node, const SeenHeads& heads) {
   node.ledger_trouble = head->second.error().message;
 }
 
-NodeStatus node_status(const driver::NodeDescription& answer, const SeenHeads& heads) {
+NodeStatus node_status(const driver::NodeDescription& answer, const SeenHeads& heads,
+                       std::uint64_t now_s) {
   NodeStatus node;
   node.name = answer.node.name;
   node.operator_name = answer.node.operator_name;
@@ -38,6 +39,7 @@ NodeStatus node_status(const driver::NodeDescription& answer, const SeenHeads& h
   node.policies = to_hex(description.policies);
   node.policy_trouble = description.policy_trouble;
   node.rude = description.rude;
+  node.unaccepted = unaccepted_at(node.name, description.waiting, now_s);
   add_ledger(node, heads);
   if (description.custody_state != "ready") node.trouble = description.custody_state;
   if (!node.ledger_trouble.empty()) node.trouble = node.ledger_trouble;
@@ -52,46 +54,55 @@ std::string member_trouble(const ceremony::EpochRecord& record,
   const driver::Description& description = *answer->description;
   for (const driver::DescribedRoot& root : description.roots) {
     if (root.record.root != record.root) continue;
-    if (root.record != record) return "it describes another root of this name";
+    if (!is_same_root(root.record, record)) return "it describes another root of this name";
     if (root.state != "active") return root.state;
+    const std::string epoch = "epoch " + std::to_string(root.record.members.epoch);
+    if (is_newer(record, root.record)) return "it is behind, in " + epoch;
+    if (root.record != record) return "it describes an " + epoch + " that too few vouch for";
     return description.custody_state == "ready" ? "" : description.custody_state;
   }
   return "it does not know this root";
 }
 
-RootStatus root_status(const home::Roster& roster, const ceremony::EpochRecord& record,
-                       const std::vector<driver::NodeDescription>& answers) {
-  RootStatus root{record, {}, true};
+Holder holder_of(const ceremony::EpochRecord& record, const driver::NodeDescription& answer) {
+  Holder holder{answer.node.name, record.members.find(answer.node.identity) != nullptr,
+                member_trouble(record, &answer)};
+  if (!answer.description) return holder;
+  holder.refresh_every_s = answer.description->refresh_every_s;
+  holder.custody = answer.description->custody;
+  holder.is_older_release = answer.description->protocol == layout::Protocol::v1;
+  for (const driver::DescribedRoot& root : answer.description->roots) {
+    if (!is_same_root(root.record, record)) continue;
+    holder.record = root.record;
+    holder.state = root.state;
+    holder.life = root.life;
+    break;
+  }
+  return holder;
+}
+
+RootStatus root_status(const home::Roster& roster, const driver::UpdatedRoot& updated,
+                       const std::vector<driver::NodeDescription>& answers, std::uint64_t now_s) {
+  const ceremony::EpochRecord& record = updated.record;
+  RootStatus root{record, {}, updated.is_pinned};
+  std::vector<Holder> holders;
+  holders.reserve(answers.size());
+  for (const driver::NodeDescription& answer : answers)
+    holders.push_back(holder_of(record, answer));
   for (const ceremony::Member& member : record.members.members) {
     const auto answer = std::ranges::find_if(answers, [&](const driver::NodeDescription& other) {
       return other.node.identity == member.identity;
     });
     std::string trouble = member_trouble(record, answer == answers.end() ? nullptr : &*answer);
+    if (answer == answers.end()) {
+      holders.push_back({name_of(roster, member.identity), true, trouble});
+      holders.back().is_asked = false;
+    }
     const bool is_usable = trouble.empty();
     root.members.push_back({name_of(roster, member.identity), is_usable, std::move(trouble)});
   }
+  root.life = life_of(record, updated.is_imported, holders, now_s);
   return root;
-}
-
-// Roots that are not pinned, and on which enough members agree.
-std::vector<ceremony::EpochRecord> others(const home::Roster& roster,
-                                          const std::vector<ceremony::EpochRecord>& pinned,
-                                          const std::vector<driver::NodeDescription>& answers) {
-  std::set<std::string> names;
-  for (const driver::NodeDescription& answer : answers) {
-    if (!answer.description) continue;
-    for (const driver::DescribedRoot& root : answer.description->roots) {
-      names.insert(root.record.root);
-    }
-  }
-  for (const ceremony::EpochRecord& record : pinned) names.erase(record.root);
-  std::vector<ceremony::EpochRecord> found;
-  for (const std::string& name : names) {
-    Result<ceremony::EpochRecord> record =
-        home::agreed_record(name, roster, driver::heard(answers));
-    if (record) found.push_back(*std::move(record));
-  }
-  return found;
 }
 
 }  // namespace
@@ -128,30 +139,36 @@ SeenHeads see_heads(const home::Home& home, const home::Roster& roster,
   return heads;
 }
 
+driver::UpdatedRoots look_at(driver::NodeConnections& quorum, const home::Home& home,
+                             const home::Roster& roster, driver::Milliseconds timeout) {
+  return driver::update_roots(
+      quorum, {home::KnownRoots(home), roster, timeout, driver::NewRoots::leave_unpinned},
+      driver::describe(quorum, timeout, driver::Patience::first_failure));
+}
+
 StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
-                   const std::vector<ceremony::EpochRecord>& pinned,
-                   const std::vector<driver::NodeDescription>& answers, const SeenHeads& heads,
+                   const driver::UpdatedRoots& seen, std::uint64_t now_s, const SeenHeads& heads,
                    const BlameFiles& blames) {
+  const std::vector<driver::NodeDescription>& answers = seen.answers;
   StatusReport report;
+  report.now_s = now_s;
   report.client = to_hex(client.bytes());
   for (const driver::NodeDescription& answer : answers) {
-    report.nodes.push_back(node_status(answer, heads));
+    report.nodes.push_back(node_status(answer, heads, now_s));
     const auto found = blames.find(answer.node.name);
     if (found == blames.end()) continue;
     for (const home::Path& file : found->second)
       report.nodes.back().blames.push_back(file.string());
   }
-  for (const ceremony::EpochRecord& record : pinned) {
-    report.roots.push_back(root_status(roster, record, answers));
-  }
-  for (const ceremony::EpochRecord& record : others(roster, pinned, answers)) {
-    report.roots.push_back(root_status(roster, record, answers));
-    report.roots.back().is_pinned = false;
+  for (const auto& [root_name, root] : seen.roots) {
+    report.roots.push_back(root_status(roster, root, answers, now_s));
   }
   std::stable_partition(report.nodes.begin(), report.nodes.end(), [](const NodeStatus& node) {
     return !node.trouble.empty() || !node.blames.empty();
   });
-  std::ranges::stable_sort(report.roots, {}, &RootStatus::survives);
+  std::ranges::stable_sort(report.roots, {}, [](const RootStatus& root) {
+    return std::pair(!root.life.is_in_use(), root.survives());
+  });
   return report;
 }
 

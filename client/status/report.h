@@ -8,11 +8,12 @@
 #include <string>
 #include <vector>
 
-#include "client/driver/description.h"
+#include "client/driver/updating_roots.h"
 #include "client/home/home.h"
 #include "client/home/roster.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/record/checkpoint.h"
+#include "proto/status/overview.h"
 
 namespace quorate::status {
 
@@ -35,6 +36,7 @@ struct NodeStatus {
   std::string ledger_trouble;                // what is wrong with it; else empty
   bool is_rewritten = false;                 // it is smaller than before, or another
   std::vector<std::string> blames = {};      // files: proofs that it lied to this client
+  std::vector<Unaccepted> unaccepted = {};
 };
 
 struct MemberStatus {
@@ -47,6 +49,7 @@ struct RootStatus {
   ceremony::EpochRecord record;
   std::vector<MemberStatus> members;
   bool is_pinned = false;  // false: told by nodes, and not looked at closer
+  Life life = {};
 
   std::size_t usable() const;
   // Negative: that many are missing.
@@ -57,6 +60,7 @@ struct StatusReport {
   std::string client;             // our own identity key: what a node lists under [[client]]
   std::vector<NodeStatus> nodes;  // those in trouble first, else in the roster's order
   std::vector<RootStatus> roots;  // those that survive least first
+  std::uint64_t now_s = 0;
 
   // Names of nodes by the hash of their profiles. One entry: all have the same.
   std::map<std::string, std::vector<std::string>> policies() const;
@@ -72,11 +76,14 @@ SeenHeads see_heads(const home::Home& home, const home::Roster& roster,
 // The files of every node that is blamed, by its name.
 using BlameFiles = std::map<std::string, std::vector<home::Path>>;
 
-// `client` is our own identity key, `pinned` the roots of this home. Roots that only nodes know are
-// there too, when enough of their members describe them alike.
+// Asks every node, and follows the home's roots to their newest epochs. Roots that only nodes know
+// are there too, when enough of their members describe them alike; they are not pinned.
+driver::UpdatedRoots look_at(driver::NodeConnections& quorum, const home::Home& home,
+                             const home::Roster& roster, driver::Milliseconds timeout);
+
+// `client` is our own identity key.
 StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
-                   const std::vector<ceremony::EpochRecord>& pinned,
-                   const std::vector<driver::NodeDescription>& answers, const SeenHeads& heads,
+                   const driver::UpdatedRoots& seen, std::uint64_t now_s, const SeenHeads& heads,
                    const BlameFiles& blames = {});
 
 }  // namespace quorate::status

@@ -44,6 +44,7 @@ status::Node shown(const NodeStatus& node) {
   out.custody = node.custody;
   out.custody_state = node.custody_state;
   out.is_rewritten = node.is_rewritten;
+  out.unaccepted = node.unaccepted;
   out.trouble = trouble_of(node);
   if (node.ledger) {
     out.ledger = status::Ledger{node.ledger->tree.size, to_hex(node.ledger->tree.root), {}};
@@ -57,7 +58,8 @@ status::Root shown(const RootStatus& root) {
                    root.record.members.threshold,
                    static_cast<std::uint32_t>(root.members.size()),
                    static_cast<std::uint32_t>(root.usable()),
-                   {}};
+                   {},
+                   root.life};
   for (const MemberStatus& member : root.members) {
     if (!member.is_usable) out.missing.push_back({member.name, member.trouble});
   }

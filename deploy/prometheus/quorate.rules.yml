@@ -37,3 +37,36 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "The disk of {{ $labels.instance }} failed to write"
+      - alert: QuorateSharesAreOld
+        expr: max by (root) ((time() - quorate_root_shares_timestamp_seconds) / quorate_root_refresh_interval_seconds) > 2
+        for: 2h  # the timer stops waiting for old clients at this age, and runs once an hour
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The shares of root {{ $labels.root }} are more than twice as old as refresh_every allows;
+            {{ with printf "max by (node) (quorate_root_missing_from_refresh{root='%s'})" $labels.root | query -}}
+            missing:{{ range sortByLabel "node" . }} {{ .Labels.node }}{{ end }}
+            {{- else }}`quorate status` says why{{ end }}
+      - alert: QuorateEpochForgotten
+        expr: max by (root, node) (quorate_root_notice{code="forgotten_epoch"}) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.node }} does not remember an epoch of root {{ $labels.root }} that was confirmed in its name"
+      - alert: QuorateShareLost
+        expr: max by (root, node) (quorate_root_notice{code=~"share_missing|rolled_back"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A share is lost: quorate root repair {{ $labels.root }} --lost {{ $labels.node }}"
+      - alert: QuorateShareNotGivenUp
+        expr: max by (root, node) (quorate_root_notice{code="left_out_with_share"}) > 0
+        for: 30m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.node }} was left out of root {{ $labels.root }}, and still has its share"
+      - alert: QuorateWaitsForOperator
+        expr: max by (node) (quorate_ceremonies_waiting) > 0
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: "A ceremony or a retirement waits for the operator of {{ $labels.node }}"

@@ -7,6 +7,7 @@
 #include "proto/record/checkpoint.h"
 #include "proto/record/signed_verdict.h"
 #include "proto/statement/statement.h"
+#include "proto/status/life.h"
 
 namespace quorate::node {
 namespace {
@@ -50,7 +51,7 @@ std::optional<Verdict> verdict_in(ByteView signed_bytes) {
 }
 
 status::Root root_of(const RootLine& line, const ceremony::EpochRecord& record,
-                     const Description& self) {
+                     const Description& self, std::uint64_t now_s) {
   status::Root root{record.root,
                     record.purpose,
                     record.members.threshold,
@@ -58,6 +59,10 @@ status::Root root_of(const RootLine& line, const ceremony::EpochRecord& record,
                     std::nullopt,
                     {}};
   if (line.state != "active") root.missing.push_back({self.name, line.state});
+  root.life =
+      status::life_of({self.name, line.state != "removed", line.state == "active" ? "" : line.state,
+                       record, line.state, line.life, self.refresh_every_s, self.custody},
+                      now_s);
   return root;
 }
 
@@ -143,10 +148,12 @@ status::Overview StatusPage::overview(const Answer& answer, const std::string& q
     overview.about = "signer of quorum " + quorum + ", run by " + self->operator_name;
     overview.version = self->version;
     overview.nodes.push_back(self_of(*self, quorum));
+    overview.nodes.back().unaccepted =
+        status::unaccepted_at(self->name, self->waiting, now_ms / 1000);
     for (const RootLine& line : self->roots) {
       const auto record = ceremony::decode_epoch_record(line.record);
       if (!record) continue;
-      overview.roots.push_back(root_of(line, *record, *self));
+      overview.roots.push_back(root_of(line, *record, *self, now_ms / 1000));
     }
   } else if (const auto* const refused = std::get_if<Refused>(&answer)) {
     // Its disk, most likely: the page is where an operator looks for that.

@@ -1,5 +1,7 @@
 #include "proto/status/metrics.h"
 
+#include <set>
+
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 
@@ -64,14 +66,56 @@ void add_roots(Families& families, const std::vector<Root>& roots) {
   families.begin("quorate_root_spare_nodes", MetricType::Gauge,
                  "How many more members may fail before the root can't sign; below 0: it can't");
   for (const Root& root : roots) {
-    if (root.usable) {
+    if (root.usable && root.life.is_in_use()) {
       families.gauge({{"root", root.name}}, static_cast<double>(root.spare()));
     }
   }
   families.begin("quorate_root_share_usable", MetricType::Gauge,
                  "Whether this node can sign with its share of the root");
   for (const Root& root : roots) {
-    if (!root.usable) families.gauge({{"root", root.name}}, truth(root.missing.empty()));
+    if (!root.usable && root.life.is_in_use())
+      families.gauge({{"root", root.name}}, truth(root.missing.empty()));
+  }
+}
+
+void add_lives(Families& families, const std::vector<Root>& roots) {
+  families.begin("quorate_root_info", MetricType::Gauge,
+                 "1, with the root's state and whether it was imported");
+  for (const Root& root : roots) {
+    families.gauge({{"root", root.name},
+                    {"state", name(root.life.state)},
+                    {"imported", root.life.is_imported ? "true" : "false"}},
+                   1);
+  }
+  const auto where_known = [&](std::uint64_t Life::*value) {
+    for (const Root& root : roots) {
+      if (!root.life.is_in_use() || root.life.*value == 0) continue;
+      families.gauge({{"root", root.name}}, static_cast<double>(root.life.*value));
+    }
+  };
+  families.begin("quorate_root_epoch", MetricType::Gauge, "The epoch of the root's shares");
+  where_known(&Life::epoch);
+  families.begin("quorate_root_shares_timestamp_seconds", MetricType::Gauge,
+                 "When the ceremony began that made the shares");
+  where_known(&Life::shares_since_s);
+  families.begin("quorate_root_refresh_interval_seconds", MetricType::Gauge,
+                 "How often the shares are to be refreshed");
+  where_known(&Life::refresh_every_s);
+  families.begin("quorate_root_missing_from_refresh", MetricType::Gauge,
+                 "1 for each member that would hold a refresh up");
+  for (const Root& root : roots) {
+    for (const Missing& missing : root.life.missing_from_refresh) {
+      families.gauge({{"root", root.name}, {"node", missing.node}}, 1);
+    }
+  }
+  families.begin("quorate_root_notice", MetricType::Gauge,
+                 "1 for each notice about the root, by its stable code");
+  for (const Root& root : roots) {
+    std::set<std::pair<std::string, std::string>> once;
+    for (const Notice& notice : root.life.notices) once.emplace(notice.code, notice.node);
+    for (const auto& [code, node] : once) {
+      families.gauge({{"root", root.name}, {"code", code}, {"node", node}}, 1);
+    }
   }
 }
 
@@ -82,6 +126,12 @@ void add_nodes(Families& families, const std::vector<Node>& nodes) {
                  "Whether the node has its keys at hand");
   for (const Node& node : nodes) {
     if (node.is_reachable) families.gauge({{"node", node.name}}, truth(node.has_custody()));
+  }
+  families.begin("quorate_ceremonies_waiting", MetricType::Gauge,
+                 "Ceremonies and retirements that lack only the word of the node's operator");
+  for (const Node& node : nodes) {
+    if (!node.is_reachable) continue;
+    families.gauge({{"node", node.name}}, static_cast<double>(node.unaccepted.size()));
   }
   families.begin("quorate_ledger_records", MetricType::Gauge, "Size of the node's ledger");
   for (const Node& node : nodes) {
@@ -129,6 +179,7 @@ std::string metrics(const Overview& overview) {
                  "Requests that only approvals are missing for");
   families.gauge({}, static_cast<double>(overview.waiting.size()));
   add_roots(families, overview.roots);
+  add_lives(families, overview.roots);
   add_nodes(families, overview.nodes);
   add_documents(families, overview.documents);
   return families.text();

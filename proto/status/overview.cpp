@@ -15,8 +15,14 @@ std::string counted(std::uint64_t number, const char* one, const char* many) {
 }
 
 void judge(const Root& root, std::vector<Trouble>& found) {
+  for (const Notice& notice : root.life.notices) {
+    if (notice.weight == Weight::note) continue;
+    found.push_back({notice.weight, "root " + root.name + ": " + notice.words});
+  }
+  if (!root.life.is_in_use()) return;
   if (!root.usable) {
     for (const Missing& missing : root.missing) {
+      if (std::ranges::count(root.life.notices, missing.why, &Notice::code) > 0) continue;
       found.push_back({Weight::broken, "root " + root.name + ": " + missing.why});
     }
     return;
@@ -72,6 +78,37 @@ std::string span_in_words(std::uint64_t seconds) {
   return std::to_string(seconds / day_s) + " days";
 }
 
+std::string name(Life::State state) {
+  switch (state) {
+    case Life::State::active: break;
+    case Life::State::drill: return "drill";
+    case Life::State::retiring: return "retiring";
+    case Life::State::retired: return "retired";
+    case Life::State::removed: return "removed";
+  }
+  return "active";
+}
+
+std::string in_words(Life::State state) {
+  if (state == Life::State::drill) return "turned off for a drill";
+  return state == Life::State::removed ? "this node is no member any more" : name(state);
+}
+
+std::string shares_in_words(const Life& life, std::uint64_t now_s) {
+  std::string out = "epoch " + std::to_string(life.epoch);
+  if (life.shares_since_s == 0) return out;
+  out += ", shares " + span_in_words(now_s - std::min(now_s, life.shares_since_s)) + " old";
+  if (life.refresh_every_s != 0) out += ", due every " + span_in_words(life.refresh_every_s);
+  return out;
+}
+
+std::string in_words(const Unaccepted& unaccepted, std::uint64_t now_s) {
+  return "root " + unaccepted.root + ": " + unaccepted.what + " waits for the operator of " +
+         unaccepted.node + ", " +
+         span_in_words(unaccepted.until_s - std::min(now_s, unaccepted.until_s)) + " left: `" +
+         unaccepted.command() + "`";
+}
+
 std::vector<Trouble> troubles_of(const Overview& overview) {
   std::vector<Trouble> found;
   if (!overview.disk_trouble.empty()) found.push_back({Weight::broken, overview.disk_trouble});
@@ -79,7 +116,11 @@ std::vector<Trouble> troubles_of(const Overview& overview) {
   for (const Document& document : overview.documents) {
     judge(document, overview.now_ms / 1000, found);
   }
-  for (const Node& node : overview.nodes) judge(node, found);
+  for (const Node& node : overview.nodes) {
+    judge(node, found);
+    for (const Unaccepted& one : node.unaccepted)
+      found.push_back({Weight::worn, in_words(one, overview.now_ms / 1000)});
+  }
   std::ranges::stable_sort(found, {}, &Trouble::weight);
   return found;
 }

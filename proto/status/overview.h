@@ -1,8 +1,8 @@
 // What a node or a gateway knows of itself and its quorums, as plain data. Whoever has a status
 // page fills this in; page.h shows it to people, metrics.h to Prometheus.
 //
-// Nothing in it is secret or a person's: names of nodes, operators and roots, hashes, numbers and
-// stable codes.
+// Nothing in it is secret or a person's: names of nodes, clients, operators and roots, hashes,
+// numbers and stable codes.
 
 #pragma once
 
@@ -20,6 +20,51 @@ struct Missing {
   std::string why;
 };
 
+enum class Weight : std::uint8_t {
+  alarm,   // somebody may have broken in
+  broken,  // works no more
+  worn,    // works, and would not survive much
+  note,    // good to know; never among the troubles
+};
+
+struct Notice {
+  Weight weight;
+  std::string code;  // stable: docs/operations.md
+  std::string node;  // whom it is about, if it is one
+  std::string words;
+};
+
+// Where a root stands between its first ceremony and its retirement: life.h.
+struct Life {
+  // All but the first are what people decided, and no failure. `removed`: of a node's own share.
+  enum class State : std::uint8_t { active, drill, retiring, retired, removed };
+  State state = State::active;
+  std::uint64_t epoch = 0;
+  bool is_imported = false;
+  std::uint64_t shares_since_s = 0;   // unix time; 0: nobody says, or there are none
+  std::uint64_t refresh_every_s = 0;  // 0: no timer
+  std::vector<Missing> missing_from_refresh{};
+  std::vector<Notice> notices{};  // the worst first
+
+  bool is_in_use() const { return state == State::active; }
+};
+std::string name(Life::State state);
+std::string in_words(Life::State state);
+// `epoch 7, shares 3 days old, due every 7 days`
+std::string shares_in_words(const Life& life, std::uint64_t now_s);
+
+// A ceremony or a retirement that lacks only the word of a node's operator.
+struct Unaccepted {
+  std::string id;  // its beginning
+  std::string what;
+  std::string root;
+  std::string node;
+  std::uint64_t until_s = 0;
+
+  std::string command() const { return "quorate root accept " + id + " --nodes " + node; }
+};
+std::string in_words(const Unaccepted& unaccepted, std::uint64_t now_s);
+
 struct Root {
   std::string name;
   std::string purpose;
@@ -28,6 +73,7 @@ struct Root {
   // How many members can sign now; a node knows of itself alone, and leaves it out.
   std::optional<std::uint32_t> usable;
   std::vector<Missing> missing;  // the others
+  Life life{};
 
   // How many more failures it survives. Below 0: that many members are missing.
   std::int64_t spare() const {
@@ -56,6 +102,7 @@ struct Node {
   std::string custody_state;  // `ready`, or what is wrong and what to do
   std::optional<Ledger> ledger;
   bool is_rewritten = false;  // it showed a smaller ledger than before, or another
+  std::vector<Unaccepted> unaccepted{};
 
   bool has_custody() const { return custody_state == "ready"; }
 };
@@ -90,10 +137,6 @@ struct Overview {
 };
 
 // What somebody should do something about, in words, the worst first.
-enum class Weight : std::uint8_t {
-  broken,
-  worn
-};  // works no more; works, and would not survive much
 struct Trouble {
   Weight weight;
   std::string words;

@@ -28,10 +28,10 @@ Html state_of(const std::vector<Trouble>& troubles) {
   if (troubles.empty()) {
     return out.add("<div class=\"state good\"><p>All is well.</p></div>");
   }
-  out.add(troubles.front().weight == Weight::broken ? Markup("<div class=\"state bad\"><ul>")
+  out.add(troubles.front().weight <= Weight::broken ? Markup("<div class=\"state bad\"><ul>")
                                                     : Markup("<div class=\"state worn\"><ul>"));
   for (const Trouble& trouble : troubles) {
-    out.add(trouble.weight == Weight::broken ? Markup("<li class=\"bad\">")
+    out.add(trouble.weight <= Weight::broken ? Markup("<li class=\"bad\">")
                                              : Markup("<li class=\"worn\">"));
     out.say(trouble.words).add("</li>");
   }
@@ -51,6 +51,7 @@ Html pips(const Root& root, std::uint32_t usable) {
 
 Html words_of(const Root& root) {
   Html out;
+  if (!root.life.is_in_use()) return out.say(in_words(root.life.state));
   if (!root.usable) {
     return out.add(root.missing.empty() ? Markup("this node signs")
                                         : Markup("this node does not sign"));
@@ -66,6 +67,7 @@ Html words_of(const Root& root) {
 }
 
 Markup mood_of(const Root& root) {
+  if (!root.life.is_in_use()) return "quiet";
   if (!root.usable) return root.missing.empty() ? Markup("good") : Markup("bad");
   if (root.spare() < 0) return "bad";
   return root.spare() == 0 ? Markup("worn") : Markup("good");
@@ -79,10 +81,19 @@ Html roots_of(const Overview& overview) {
   for (const Root& root : overview.roots) {
     out.add("<li><div class=\"top\"><h3>").say(root.name).add("</h3><span class=\"quiet\">");
     out.say(root.purpose).add("</span></div><div class=\"").add(mood_of(root)).add("\">");
-    if (root.usable) out.add(pips(root, *root.usable));
+    if (root.usable && root.life.is_in_use()) out.add(pips(root, *root.usable));
     out.add("<p>").add(words_of(root)).add("</p></div><p class=\"quiet\">any ");
     out.say(root.threshold).add(" of ").say(root.members).add(" sign</p>");
+    if (root.life.epoch != 0) {
+      out.add("<p class=\"quiet\">")
+          .say(shares_in_words(root.life, overview.now_ms / 1000))
+          .add("</p>");
+    }
+    for (const Notice& notice : root.life.notices) {
+      if (notice.weight == Weight::note) out.add("<p>").say(notice.words).add("</p>");
+    }
     for (const Missing& missing : root.missing) {
+      if (!root.life.is_in_use()) break;
       out.add("<p class=\"quiet\">not ").say(missing.node).add(": ").say(missing.why).add("</p>");
     }
     out.add("</li>");

@@ -75,3 +75,57 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, job: quorate-node, instance: alpha, node: this node}
             exp_annotations: {summary: "alpha does not answer, or has lost its token"}
+  - name: two members miss the refresh, come back, and it is done
+    interval: 1m
+    input_series:
+      - {series: 'quorate_root_shares_timestamp_seconds{root="files", instance="gate"}', values: '-162000x420 25200x60'}
+      - {series: 'quorate_root_refresh_interval_seconds{root="files", instance="gate"}', values: '86400x480'}
+      - {series: 'quorate_root_shares_timestamp_seconds{root="by-hand", instance="gate"}', values: '-9000000x480'}
+      - {series: 'quorate_root_missing_from_refresh{root="files", node="echo"}', values: '1x360'}
+      - {series: 'quorate_root_missing_from_refresh{root="files", node="bravo"}', values: '1x360'}
+      - {series: 'quorate_root_missing_from_refresh{root="by-hand", node="delta"}', values: '1x480'}
+    alert_rule_test:
+      - {eval_time: 290m, alertname: QuorateSharesAreOld}
+      - eval_time: 310m
+        alertname: QuorateSharesAreOld
+        exp_alerts:
+          - exp_labels: {severity: ticket, root: files}
+            exp_annotations: {summary: "The shares of root files are more than twice as old as refresh_every allows; missing: bravo echo"}
+      - eval_time: 400m
+        alertname: QuorateSharesAreOld
+        exp_alerts:
+          - exp_labels: {severity: ticket, root: files}
+            exp_annotations: {summary: "The shares of root files are more than twice as old as refresh_every allows; `quorate status` says why"}
+      - {eval_time: 430m, alertname: QuorateSharesAreOld}
+  - name: each notice fires its own alert
+    interval: 1m
+    input_series:
+      - {series: 'quorate_root_notice{root="files", code="forgotten_epoch", node="alpha"}', values: '1x70'}
+      - {series: 'quorate_root_notice{root="files", code="rolled_back", node="bravo"}', values: '1x70'}
+      - {series: 'quorate_root_notice{root="files", code="left_out_with_share", node="charlie"}', values: '1x70'}
+      - {series: 'quorate_root_notice{root="files", code="older_release", node="delta"}', values: '1x70'}
+      - {series: 'quorate_ceremonies_waiting{node="delta"}', values: '0x70'}
+      - {series: 'quorate_ceremonies_waiting{node="echo"}', values: '1x70'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: QuorateShareNotGivenUp}
+      - {eval_time: 50m, alertname: QuorateWaitsForOperator}
+      - eval_time: 1m
+        alertname: QuorateEpochForgotten
+        exp_alerts:
+          - exp_labels: {severity: page, root: files, node: alpha}
+            exp_annotations: {summary: "alpha does not remember an epoch of root files that was confirmed in its name"}
+      - eval_time: 6m
+        alertname: QuorateShareLost
+        exp_alerts:
+          - exp_labels: {severity: ticket, root: files, node: bravo}
+            exp_annotations: {summary: "A share is lost: quorate root repair files --lost bravo"}
+      - eval_time: 31m
+        alertname: QuorateShareNotGivenUp
+        exp_alerts:
+          - exp_labels: {severity: ticket, root: files, node: charlie}
+            exp_annotations: {summary: "charlie was left out of root files, and still has its share"}
+      - eval_time: 61m
+        alertname: QuorateWaitsForOperator
+        exp_alerts:
+          - exp_labels: {severity: ticket, node: echo}
+            exp_annotations: {summary: "A ceremony or a retirement waits for the operator of echo"}

@@ -4,7 +4,6 @@
 
 #include "client/driver/node_connections.h"
 #include "client/home/identity.h"
-#include "client/home/known_roots.h"
 #include "client/status/report.h"
 #include "client/status/shown.h"
 #include "crypto/base/system_entropy.h"
@@ -12,7 +11,7 @@
 namespace quorate::gateway {
 namespace {
 
-constexpr std::chrono::seconds patience(3);  // also how long stopping may take
+constexpr std::chrono::seconds patience(3);  // stopping may take twice as long
 
 }  // namespace
 
@@ -32,13 +31,13 @@ struct Quorums::Watched {
   }
 
   void look(status::Overview& seen) const {
-    const auto answers = driver::describe(*quorum, patience, driver::Patience::first_failure);
+    const driver::UpdatedRoots found = status::look_at(*quorum, home, roster, patience);
+    const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
     // What can't be read of the home is left out: the nodes' own words still count.
-    const auto pinned = home::KnownRoots(home).list();
     const auto blames = status::blames_of(home, roster);
     const status::StatusReport report = status::judge(
-        quorum->identity(), roster, pinned.value_or(std::vector<ceremony::EpochRecord>{}), answers,
-        status::see_heads(home, roster, answers), blames.value_or(status::BlameFiles{}));
+        quorum->identity(), roster, found, static_cast<std::uint64_t>(now),
+        status::see_heads(home, roster, found.answers), blames.value_or(status::BlameFiles{}));
     status::show(report, home, roster, seen);
   }
 };
@@ -71,7 +70,9 @@ void Quorums::run() {
     lock.unlock();
     status::Overview seen;
     for (const auto& one : watched_) one->look(seen);
-    std::ranges::stable_sort(seen.roots, {}, &status::Root::spare);
+    std::ranges::stable_sort(seen.roots, {}, [](const status::Root& root) {
+      return std::pair(!root.life.is_in_use(), root.spare());
+    });
     // Not std::ranges': clang 14 does not compile what libstdc++ 12 has there.
     std::stable_partition(seen.nodes.begin(), seen.nodes.end(), [](const status::Node& node) {
       return !node.is_reachable || !node.has_custody() || !node.trouble.empty();

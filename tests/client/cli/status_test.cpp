@@ -1,6 +1,6 @@
 #include "client/cli/status_words.h"
 
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 #include "client/cli/root_words.h"
 #include "tests/support/dealer.h"
@@ -10,6 +10,8 @@ namespace {
 
 using status::SeenHeads;
 using status::StatusReport;
+using ::testing::HasSubstr;
+using ::testing::Not;
 
 // Points that parse: the commitments of a polynomial.
 const dkg::Commitments& points() {
@@ -63,11 +65,19 @@ class StatusTest : public ::testing::Test {
     answers[node].description = fail(Code::unreachable, "Connection refused");
   }
   StatusReport judged(const std::vector<ceremony::EpochRecord>& pinned) const {
-    return status::judge(points()[7], roster(), pinned, answers, heads);
+    driver::UpdatedRoots seen{{}, answers};
+    for (const auto& root : pinned) seen.roots.emplace(root.root, driver::UpdatedRoot{root});
+    return status::judge(points()[7], roster(), seen, time_s, heads);
+  }
+  driver::DescribedRoot& told(std::size_t node) { return answers[node].description->roots.at(0); }
+  ceremony::EpochRecord known_to_all() {
+    for (std::size_t i = 0; i < 3; ++i) know(i, record("files", 2));
+    return record("files", 2);
   }
 
   std::vector<driver::NodeDescription> answers;
   SeenHeads heads;
+  std::uint64_t time_s = 1'767'225'600;
 };
 
 TEST_F(StatusTest, CountsTheFailuresThatARootStillSurvives) {
@@ -125,14 +135,6 @@ TEST_F(StatusTest, PutsWhatIsWorstOnTop) {
   EXPECT_EQ(json_of(roster(), report)["roots"][0]["survives"], -1);
 }
 
-TEST_F(StatusTest, ShowsARootThatOnlyTheNodesKnow) {
-  const auto root = record("files", 2);
-  for (std::size_t i = 0; i < 3; ++i) know(i, root);
-  const StatusReport report = judged({});
-  ASSERT_EQ(report.roots.size(), 1u);
-  EXPECT_FALSE(report.roots[0].is_pinned);
-}
-
 TEST_F(StatusTest, ShowsHowFarEachLedgerReaches) {
   heads.emplace("bravo", record::Checkpoint{"test/bravo", {52, {0xab}}});
   const StatusReport report = judged({});
@@ -174,6 +176,59 @@ TEST_F(StatusTest, NamesTheNodesWhosePoliciesDiffer) {
 TEST_F(StatusTest, IsTooFewWhenNotOneNodeAnswers) {
   for (std::size_t i = 0; i < 3; ++i) lose(i);
   EXPECT_EQ(exit_of(judged({})), Exit::too_few);
+}
+
+TEST_F(StatusTest, SaysMoreTheOlderSharesGet) {
+  const auto root = known_to_all();
+  for (std::size_t i = 0; i < 3; ++i) {
+    told(i).life.not_before = time_s;
+    answers[i].description->refresh_every_s = 3600;  // and still one a day
+  }
+  told(0).life.not_before *= 2;  // a liar
+  lose(2);
+  time_s += 2 * 86'400;
+  EXPECT_THAT(in_words(judged({root})), Not(HasSubstr("shares are")));
+  time_s += 86'400;
+  EXPECT_THAT(in_words(judged({root})),
+              HasSubstr("shares are 3 days old; missing from the refresh: charlie"));
+  EXPECT_THAT(in_words(judged({root})), Not(HasSubstr("reshare")));
+  time_s += 1;
+  EXPECT_THAT(in_words(judged({root})),
+              HasSubstr("`quorate root reshare files --threshold 2 --members alpha,bravo`"));
+}
+
+TEST_F(StatusTest, ARetiredRootIsNoFailureButOneNodeDoesNotRetireIt) {
+  const auto root = known_to_all();
+  told(0).state = "retired";
+  lose(2);
+  EXPECT_EQ(exit_of(judged({root})), Exit::too_few);
+  told(1).state = "retired";
+  EXPECT_EQ(exit_of(judged({root})), Exit::done);
+  EXPECT_EQ(json_of(roster(), judged({root}))["roots"][0]["state"], "retired");
+}
+
+TEST_F(StatusTest, NamesWhoIsBehindAndWhoKeepsAShareThoughLeftOut) {
+  auto root = known_to_all();
+  root.members.epoch = 7;
+  root.members.members.pop_back();
+  told(0).record = root;
+  EXPECT_THAT(in_words(judged({root})), HasSubstr("not bravo: it is behind, in epoch 1"));
+  EXPECT_THAT(in_words(judged({root})), HasSubstr("charlie was left out, and still has its share"));
+  told(2).state = "removed";
+  EXPECT_THAT(in_words(judged({root})), Not(HasSubstr("left out")));
+}
+
+TEST_F(StatusTest, NamesWhatANewEpochWaitsFor) {
+  const auto root = known_to_all();
+  told(0).life.old_clients = {"ci"};
+  answers[1].description->waiting = {{{0xab}, "reshare", "files", time_s + 60},
+                                     {{0xcd}, "drill", "files", time_s}};
+  answers[2].description->protocol = layout::Protocol::v1;
+  const std::string words = in_words(judged({root}));
+  EXPECT_THAT(words, HasSubstr("would leave behind: ci"));
+  EXPECT_THAT(words, HasSubstr("`quorate root accept ab000000 --nodes bravo`"));
+  EXPECT_THAT(words, Not(HasSubstr("cd000000")));
+  EXPECT_THAT(words, HasSubstr("charlie is of an older release"));
 }
 
 }  // namespace

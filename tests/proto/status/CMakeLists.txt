@@ -1,3 +1,3 @@
 quorate_test(proto_status_test
-  SOURCES metrics_test.cpp overview_test.cpp page_test.cpp tally_test.cpp
+  SOURCES life_test.cpp metrics_test.cpp overview_test.cpp page_test.cpp tally_test.cpp
   LINK quorate::proto_status)

@@ -1,0 +1,46 @@
+// What nodes say of a root's life, added up: how old its shares are, who holds a refresh up, whether
+// it was turned off, and what somebody should do. A node adds up its own word, a client everybody's.
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "proto/ceremony/epoch_record.h"
+#include "proto/ceremony/root_life.h"
+#include "proto/status/overview.h"
+
+namespace quorate::status {
+
+// Said wherever such a root is shown.
+inline constexpr std::string_view imported_words =
+    "imported: whoever held this key before can still sign alone";
+
+// One node's word on one root.
+struct Holder {
+  std::string name;
+  bool is_member = false;                         // of the epoch that is shown
+  std::string trouble{};                          // why it can't sign in that epoch
+  std::optional<ceremony::EpochRecord> record{};  // none: it is away, or does not have the root
+  std::string state{};
+  ceremony::RootLife life{};
+  std::uint64_t refresh_every_s = 0;
+  std::string custody{};
+  bool is_older_release = false;
+  bool is_asked = true;  // else nobody knows whether it is away
+};
+
+// `holders`: every member, and whoever else has the root. Ages and intervals are the members' median,
+// so that one node can't hide that shares are old.
+Life life_of(const ceremony::EpochRecord& record, bool is_imported,
+             const std::vector<Holder>& holders, std::uint64_t now_s);
+// As one node sees it. `self.record` is there.
+Life life_of(const Holder& self, std::uint64_t now_s);
+
+// Without those whose time is over.
+std::vector<Unaccepted> unaccepted_at(const std::string& node,
+                                      const std::vector<ceremony::Waiting>& waiting,
+                                      std::uint64_t now_s);
+
+}  // namespace quorate::status
