@@ -229,6 +229,16 @@ Outcome<Exit> finish(Making& making, const HeldTrust& held, const MakingArgument
   return Exit::done;
 }
 
+// With the members that they have now: gateways judge by those whether two roots are independent.
+Outcome<std::vector<ceremony::EpochRecord>> roots_for_bundle(Client& client) {
+  client.follow_pinned();
+  QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, client.roots());
+  for (ceremony::EpochRecord& root : roots) {
+    if (client.is_imported(root.root)) root = trust::quorum_of_one(root);
+  }
+  return roots;
+}
+
 Outcome<Exit> propose(const MakingArguments& arguments, const Common& common,
                       const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
@@ -237,7 +247,7 @@ Outcome<Exit> propose(const MakingArguments& arguments, const Common& common,
   QUORATE_CHECK(check_target(target, arguments.is_forced ? Overwrite::yes : Overwrite::no));
   if (held.chain()) QUORATE_CHECK(sync_bundles(client, held));
   QUORATE_TRY(const std::string text, home::read_file(arguments.file, text_limit));
-  QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client.known_roots().list());
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, roots_for_bundle(client));
   const trust::ReadFile read = [&](const std::string& path) {
     return home::read_file(beside(arguments.file, path), text_limit);
   };
@@ -280,7 +290,7 @@ Outcome<Exit> sign_file(const MakingArguments& arguments, const Common& common,
 Outcome<Exit> show_draft(const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const HeldTrust held, HeldTrust::open(client.home()));
-  QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client.known_roots().list());
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, roots_for_bundle(client));
   const std::string text = trust::draft(newest_link(held), known, client.roster().quorum);
   console.result(text, {{"draft", text}});
   return Exit::done;

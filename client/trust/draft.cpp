@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "crypto/base/hex.h"
 #include "proto/statement/canonical_json.h"
 
 namespace quorate::trust {
@@ -56,6 +57,21 @@ std::string first_draft(const std::vector<ceremony::EpochRecord>& known,
   return out;
 }
 
+// After a reshare. Whether anything changed.
+bool update_members(json& root, const std::vector<ceremony::EpochRecord>& known) {
+  if (!root.contains("t")) return false;
+  const json before = root;
+  for (const ceremony::EpochRecord& record : known) {
+    if (root["key"] != to_hex(record.root_id())) continue;
+    root["t"] = record.members.threshold;
+    root["members"] = json::array();
+    for (const ceremony::Member& member : record.members.members) {
+      root["members"].push_back(to_hex(member.identity.bytes()));
+    }
+  }
+  return root != before;
+}
+
 }  // namespace
 
 std::string draft(const attestation::TrustChain::Link* before,
@@ -66,8 +82,9 @@ std::string draft(const attestation::TrustChain::Link* before,
   if (!bundle) return first_draft(known, operator_name);  // never: the chain has read it
   std::string out = head_of((*bundle)["rules"]["update"], (*bundle)["revocation"]["root"],
                             (*bundle)["revocation"]["list"]);
-  for (const json& root : (*bundle)["roots"]) {
+  for (json root : (*bundle)["roots"]) {
     out += "\n[[root]]\n" + line("name", root["name"]);
+    if (update_members(root, known)) out += "# t or members have changed since the last bundle\n";
     for (const auto& [key, value] : root.items()) {
       if (key != "name") out += line(key, value);
     }

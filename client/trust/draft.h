@@ -12,7 +12,8 @@
 namespace quorate::trust {
 
 // `operator_name` is written where nobody has said who runs a root. Known roots that the bundle
-// does not have stand there as comments.
+// does not have stand there as comments; those that it has, with threshold and members as `known`
+// has them now.
 std::string draft(const attestation::TrustChain::Link* before,
                   const std::vector<ceremony::EpochRecord>& known,
                   const std::string& operator_name);

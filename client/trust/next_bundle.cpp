@@ -101,6 +101,13 @@ Result<json> read_roots(Section& file, const Surroundings& surroundings) {
 
 }  // namespace
 
+ceremony::EpochRecord quorum_of_one(ceremony::EpochRecord imported) {
+  imported.members = {
+      0, 1, {{*frost::Identifier::make(ceremony::holder_index), imported.group_key()}}};
+  imported.commitments = {imported.group_key()};
+  return imported;
+}
+
 Result<Bytes> next_bundle(std::string_view text, const std::string& file,
                           const Surroundings& surroundings) {
   QUORATE_TRY(Section section, Section::parse(text, file));

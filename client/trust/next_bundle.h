@@ -32,6 +32,10 @@ namespace quorate::trust {
 
 using ReadFile = std::function<Result<std::string>(const std::string& path)>;
 
+// An imported root as a bundle has it: 1 of 1, with its own key as the member. Whoever held that can
+// sign alone, so nodes sign no bundle that promises more.
+ceremony::EpochRecord quorum_of_one(ceremony::EpochRecord imported);
+
 struct Surroundings {
   const attestation::TrustChain::Link* before;  // null: this is version 1
   const std::vector<ceremony::EpochRecord>& known;

@@ -119,5 +119,17 @@ TEST(NextBundle, MistakesSayWhere) {
   }
 }
 
+TEST(NextBundle, ADraftHasTheMembersThatARootHasNow) {
+  const Bytes first = make(draft(nullptr, known(), "demo")).value();
+  const attestation::TrustChain::Link before{
+      {"", first, {}}, statement::parse_bundle(first).value(), statement::bundle_hash(first)};
+  std::vector<ceremony::EpochRecord> reshared = known();
+  reshared.back().members.members.pop_back();
+  const auto next =
+      statement::parse_bundle(make(draft(&before, reshared, "demo"), &before).value());
+  EXPECT_EQ(next.value().find("trust")->members.size(), 2u);
+  EXPECT_EQ(next.value().find("revocations")->members.size(), 3u);
+}
+
 }  // namespace
 }  // namespace quorate::trust
