@@ -6,6 +6,7 @@
 #include <span>
 #include <tuple>
 
+#include "client/audit/approvals.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::audit {
@@ -38,7 +39,8 @@ class CrossCheck {
  public:
   CrossCheck(const std::vector<Witness>& witnesses, const std::vector<ceremony::EpochRecord>& roots)
       : witnesses_(witnesses) {
-    for (const ceremony::EpochRecord& root : roots) roots_.emplace(root.root_id(), &root);
+    for (const ceremony::EpochRecord& root : roots)
+      roots_[root.root_id()].emplace(root.members.epoch, &root);
   }
 
   CrossReport run() {
@@ -96,27 +98,33 @@ class CrossCheck {
     if (root == roots_.end()) {
       ++report_.unknown_roots;
     } else {
-      count(*root->second, entries);
+      count(root->second, entries);
     }
   }
 
-  void count(const ceremony::EpochRecord& root, const Entries& entries) {
-    std::set<std::string> approved;
+  void count(const Epochs& epochs, const Entries& entries) {
+    std::vector<Approval> approvals;
     std::uint64_t time_ms = 0;
     for (const Entry& entry : entries) {
-      const bool is_member = std::ranges::any_of(root.members.members, [&](const auto& member) {
-        return member.identity == entry.witness->node.identity;
-      });
-      if (is_member) approved.insert(entry.witness->node.name);
+      approvals.push_back(
+          {entry.witness->node.identity, entry.approved->epoch, entry.approved->not_after});
       time_ms = std::max(time_ms, entry.approved->time_ms);
     }
-    const std::size_t needed = root.members.threshold;
-    if (approved.size() >= needed) {
-      ++report_.settled;
+    const std::vector<EpochCount> counts = count_approvals(epochs, approvals);
+    if (counts.empty() || counts.front().is_enough()) {
+      ++(counts.empty() ? report_.unknown_epochs : report_.settled);
       return;
     }
+    const ceremony::EpochRecord& root = *counts.front().record;
+    const std::size_t needed = root.members.threshold;
+    std::set<std::string> approved;
+    for (const Witness& witness : witnesses_) {
+      if (counts.front().approved.contains(witness.node.identity))
+        approved.insert(witness.node.name);
+    }
     const Approved& first = *entries.front().approved;
-    if (may_be_elsewhere(root, approved, time_ms, needed)) {
+    if (std::ranges::any_of(counts,
+                            [&](const auto& one) { return may_be_elsewhere(one, time_ms); })) {
       report_.unsettled.push_back({first.request_id, root.root, approved.size(), needed});
       return;
     }
@@ -128,20 +136,20 @@ class CrossCheck {
   }
 
   // Enough other members' ledgers are not here, or were last pulled before that time.
-  bool may_be_elsewhere(const ceremony::EpochRecord& root, const std::set<std::string>& approved,
-                        std::uint64_t time_ms, std::size_t needed) const {
-    std::size_t open = approved.size();
+  bool may_be_elsewhere(const EpochCount& counted, std::uint64_t time_ms) const {
+    const ceremony::EpochRecord& root = *counted.record;
+    std::size_t open = counted.approved.size();
     for (const ceremony::Member& member : root.members.members) {
       const auto witness = std::ranges::find_if(
           witnesses_, [&](const Witness& other) { return other.node.identity == member.identity; });
       if (witness == witnesses_.end()) {
         ++open;
-      } else if (!approved.contains(witness->node.name) &&
+      } else if (!counted.approved.contains(member.identity) &&
                  witness->pulled_at_s * 1000 < time_ms + clock_skew_ms) {
         ++open;
       }
     }
-    return open >= needed;
+    return open >= root.members.threshold;
   }
 
   struct Common {
@@ -217,7 +225,7 @@ class CrossCheck {
   }
 
   const std::vector<Witness>& witnesses_;
-  std::map<ByteArray<32>, const ceremony::EpochRecord*> roots_;
+  std::map<ByteArray<32>, Epochs> roots_;
   CrossReport report_;
 };
 

@@ -1,5 +1,5 @@
 // Compares ledgers with each other: what was approved stands in the ledgers of a threshold of the
-// root's members, as the same request for the same document; and clocks agree.
+// members of its epoch (approvals.h), as the same request for the same document; and clocks agree.
 
 #pragma once
 
@@ -32,11 +32,12 @@ struct Unsettled {
 struct CrossReport {
   std::vector<Finding> findings;
   std::vector<Unsettled> unsettled;
-  std::uint64_t settled = 0;        // requests that stand in enough ledgers
-  std::uint64_t unknown_roots = 0;  // requests of roots that are not among `roots`
+  std::uint64_t settled = 0;         // requests that stand in enough ledgers
+  std::uint64_t unknown_roots = 0;   // requests of roots that are not among `roots`
+  std::uint64_t unknown_epochs = 0;  // and of epochs that are not
 };
 
-// `roots`: those that this auditor trusts; of others nobody knows the threshold.
+// `roots`: those that this auditor trusts, a record for each epoch; of others nobody knows the threshold.
 CrossReport cross_check(const std::vector<Witness>& witnesses,
                         const std::vector<ceremony::EpochRecord>& roots);
 

@@ -27,6 +27,13 @@ std::optional<CeremonyEvent> before(CeremonyEvent event) {
   return std::nullopt;
 }
 
+// A node opens a ceremony and says hello when its operator has accepted it, and hears of its end
+// when it is back: either may be days after the others. Only a creation waits for no operator.
+bool is_at_all_at_once(const record::Ceremony& step) {
+  return step.event == CeremonyEvent::deal || step.event == CeremonyEvent::confirm ||
+         (step.event == CeremonyEvent::hello && step.epoch == 1);
+}
+
 }  // namespace
 
 LedgerCheck::LedgerCheck(Node node) : node_(std::move(node)) {}
@@ -106,7 +113,8 @@ void LedgerCheck::see(const record::Record& record, const record::Ceremony& cere
          "is a step of the ceremony " + to_hex(ceremony.ceremony) + " without the one before it",
          leaf);
   }
-  if (ceremony_events_.insert({ceremony.ceremony, ceremony.event}).second) {
+  if (ceremony_events_.insert({ceremony.ceremony, ceremony.event}).second &&
+      is_at_all_at_once(ceremony)) {
     shared_.push_back({ceremony.ceremony, ceremony.event, record.time_ms});
   }
 }

@@ -8,7 +8,7 @@ quorate_room(client/cli
     several_files.cpp sign.cpp request_signature.cpp
     ssh_cert.cpp status.cpp status_words.cpp token.cpp token_command.cpp read_artifact.cpp trust.cpp
     propose_bundle.cpp trust_sync.cpp validity.cpp
-    refusal_advice.cpp verdict_words.cpp verify.cpp voucher.cpp
+    refusal_advice.cpp root_history.cpp verdict_words.cpp verify.cpp voucher.cpp
     root_accept.cpp root_import.cpp root_refresh.cpp root_reshare.cpp root_retire.cpp signers.cpp survey.cpp
     unfinished_ceremony.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony

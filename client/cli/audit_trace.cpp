@@ -3,12 +3,15 @@
 #include <algorithm>
 #include <set>
 
+#include "client/audit/approvals.h"
 #include "client/cli/audit_commands.h"
 #include "client/cli/ledgers.h"
 #include "client/cli/read_artifact.h"
+#include "client/cli/root_history.h"
 #include "client/cli/verdict_words.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/describe.h"
+#include "proto/status/life.h"
 
 namespace quorate::cli {
 namespace {
@@ -134,23 +137,53 @@ struct Conclusion {
   bool is_good;
 };
 
+std::vector<audit::EpochCount> count_signers(const Client& client, const Traced& traced,
+                                             const History& history,
+                                             const std::vector<ceremony::EpochRecord>& records) {
+  audit::Epochs epochs;
+  for (const ceremony::EpochRecord& record : records) {
+    if (record.root_id() == traced.root_id) epochs.emplace(record.members.epoch, &record);
+  }
+  std::vector<audit::Approval> approvals;
+  for (const Decided& one : history.decided) {
+    const record::Verdict& verdict = one.verdict();
+    if (verdict.decision != record::Decision::approve || verdict.document != traced.document)
+      continue;
+    approvals.push_back(
+        {client.roster().find(one.read.node)->identity, verdict.epoch, verdict.not_after});
+  }
+  return audit::count_approvals(epochs, approvals);
+}
+
 Outcome<Conclusion> conclude(const Client& client, const Traced& traced, const History& history) {
   if (!traced.trouble.empty()) return Conclusion{traced.trouble, false};
-  QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.known_roots().list());
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, known_epochs(client));
   const auto root = std::ranges::find_if(
       roots, [&](const ceremony::EpochRecord& one) { return one.root_id() == traced.root_id; });
   if (root == roots.end()) {
     return Conclusion{"the root is not pinned here, so nobody can say whose key it is", false};
   }
-  const std::size_t needed = root->members.threshold;
-  const std::string count = std::to_string(history.signers.size()) +
+  const std::vector<audit::EpochCount> counts = count_signers(client, traced, history, roots);
+  if (counts.empty() && !history.signers.empty()) {
+    return Conclusion{
+        "the members of its epoch are not known here: `quorate audit pull` fetches them from nodes "
+        "that were members then",
+        false};
+  }
+  const audit::EpochCount best = counts.empty() ? audit::EpochCount{&*root, {}} : counts.front();
+  const std::size_t needed = best.record->members.threshold;
+  const std::string count = std::to_string(best.approved.size()) +
                             " ledgers here say so, and it takes " + std::to_string(needed);
-  if (history.signers.size() >= needed) return Conclusion{"approved: " + count, true};
+  if (best.is_enough()) return Conclusion{"approved: " + count, true};
   // A request that was refused, or waits, was never to be more than that.
   if (traced.request_id) return Conclusion{"not signed, as far as is known: " + count, true};
+  const std::string otherwise =
+      client.is_imported(root->root)
+          ? "it was made by whoever held the key before, or by another quorum"
+          : "a node signed without writing it down";
   return Conclusion{"NOT ACCOUNTED FOR: " + count +
-                        "; pull the others' ledgers, and if they don't know it either, a node "
-                        "signed without writing it down",
+                        "; pull the others' ledgers, and if they don't know it either, " +
+                        otherwise,
                     false};
 }
 
@@ -186,12 +219,13 @@ Outcome<Exit> trace(const TraceArguments& arguments, const Common& common, const
   const Meaning meaning{none, roots};
   QUORATE_TRY(const Conclusion conclusion, conclude(client, traced, history));
   Json json = trace_json(traced, history, meaning);
+  std::string root = root_name(meaning, traced.root_id);
+  const bool is_imported = roots.contains(traced.root_id) && client.is_imported(root);
+  if (is_imported) root += "\n             " + std::string(status::imported_words);
+  json["imported"] = is_imported;
   json["conclusion"] = conclusion.text;
   json["findings"] = json_of(findings);
-  console.result(
-      in_words(findings) +
-          trace_in_words(traced, history, root_name(meaning, traced.root_id), conclusion.text),
-      json);
+  console.result(in_words(findings) + trace_in_words(traced, history, root, conclusion.text), json);
   return conclusion.is_good && findings.empty() ? Exit::done : Exit::refused;
 }
 

@@ -8,6 +8,7 @@
 #include "client/audit/receipts.h"
 #include "client/cli/audit_commands.h"
 #include "client/cli/ledgers.h"
+#include "client/cli/root_history.h"
 #include "client/home/seen_ledgers.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/describe.h"
@@ -36,7 +37,7 @@ class Verifying {
 
   Outcome<Verification> run() {
     QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client_));
-    QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client_.known_roots().list());
+    QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, known_epochs(client_));
     for (const audit::Replica& replica : replicas) {
       if (!replica.is_pulled()) {
         out_.missing.push_back(replica.node());
@@ -188,6 +189,11 @@ std::string verification_in_words(const Verification& verification) {
     out += std::to_string(across.unknown_roots) +
            " requests are of roots that are not pinned here: `quorate root list` pins them\n";
   }
+  if (across.unknown_epochs > 0) {
+    out += std::to_string(across.unknown_epochs) +
+           " requests are NOT COUNTED, since the members of their epochs are not known here: "
+           "`quorate audit pull` fetches them from nodes that were members then\n";
+  }
   const std::size_t found = verification.findings.size();
   return out + (found == 0 ? "nothing wrong was found\n"
                            : std::to_string(found) + (found == 1 ? " thing is" : " things are") +
@@ -222,6 +228,7 @@ Json verification_json(const Verification& verification) {
           {"damaged", verification.damaged},
           {"settled", verification.across.settled},
           {"unsettled", unsettled},
+          {"of_unknown_epochs", verification.across.unknown_epochs},
           {"of_unknown_roots", verification.across.unknown_roots}};
 }
 

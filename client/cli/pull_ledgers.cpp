@@ -6,6 +6,7 @@
 #include "client/audit/cosigning.h"
 #include "client/audit/pull.h"
 #include "client/cli/ledgers.h"
+#include "client/cli/root_history.h"
 #include "client/driver/answer.h"
 #include "client/driver/round.h"
 #include "client/home/seen_ledgers.h"
@@ -40,6 +41,7 @@ class Pulling {
     }
     for (Puller& puller : pullers_) QUORATE_CHECK(keep(puller));
     cosign_all();
+    follow_roots();
     for (Puller& puller : pullers_) {
       puller.report.size = puller.replica.mark().held.frontier.size();
       report_.nodes.push_back(std::move(puller.report));
@@ -158,6 +160,16 @@ class Pulling {
       }
     }
     return Done{};
+  }
+
+  // After the ledgers, so that every epoch which they name is known.
+  void follow_roots() {
+    std::vector<driver::Link*> answering;
+    for (const Puller& puller : pullers_) {
+      if (!puller.report.trouble) answering.push_back(puller.link);
+    }
+    const Outcome<Done> fetched = fetch_root_histories(client_, answering);
+    if (!fetched) client_.console().note("quorate: " + fetched.error().what);
   }
 
   // In rounds, in each of which every node is asked about one other.

@@ -121,6 +121,10 @@ Result<bool> KnownRoots::is_news(const ceremony::EpochRecord& record) const {
 }
 
 Status KnownRoots::write(const ceremony::EpochRecord& record) const {
+  // No history is fetched of a root in its first epoch, and ledgers that are here still name that.
+  if (const auto before = find(record.root); before && before->members.epoch == 1) {
+    QUORATE_CHECK(keep_history({{*before}, true}));
+  }
   return write_file(folder_ / record.root, to_hex(ceremony::encode(record)) + '\n', 0600,
                     Existing::replace);
 }
@@ -170,22 +174,25 @@ Status KnownRoots::mark_imported(const ceremony::EpochRecord& record) const {
                     Existing::replace);
 }
 
-std::vector<ceremony::EpochRecord> KnownRoots::history(const ceremony::EpochRecord& root) const {
+RootHistory KnownRoots::history(const ceremony::EpochRecord& root) const {
   const Path path = folder_ / (root.root + ".epochs");
   std::istringstream lines(read_file(path, history_limit).value_or(""));
   std::vector<ceremony::EpochRecord> records;
   for (std::string line; std::getline(lines, line);) {
+    if (line == "whole") return {std::move(records), true};
     Result<ceremony::EpochRecord> record = decode(path, root.root, line);
     if (!record || !is_same_root(*record, root)) return {};
     records.push_back(*std::move(record));
   }
-  return records;
+  return {std::move(records), false};
 }
 
-Status KnownRoots::keep_history(const std::vector<ceremony::EpochRecord>& records) const {
+Status KnownRoots::keep_history(const RootHistory& kept) const {
+  const std::vector<ceremony::EpochRecord>& records = kept.records;
   if (records.empty()) return Done{};
   std::string lines;
   for (const auto& record : records) lines += to_hex(ceremony::encode(record)) + '\n';
+  if (kept.is_whole) lines += "whole\n";
   return write_file(folder_ / (records.front().root + ".epochs"), lines, 0600, Existing::replace);
 }
 

@@ -5,7 +5,7 @@
 //   roots/NAME              the newest epoch record, in hex
 //   roots/NAME.certificate  its certificate, where one was at hand
 //   roots/NAME.imported     the root's key, if somebody once held it whole
-//   roots/NAME.epochs       an auditor's: the records of earlier epochs, one a line
+//   roots/NAME.epochs       for audits: the records of earlier epochs, one a line; then `whole`
 //
 // Any number of processes may use one home at once.
 
@@ -23,9 +23,10 @@
 
 namespace quorate::home {
 
-// Said wherever such a root is shown.
-inline constexpr std::string_view imported_words =
-    "imported: whoever held this key before can still sign alone";
+struct RootHistory {
+  std::vector<ceremony::EpochRecord> records;
+  bool is_whole = false;  // from the root's first epoch to the newest of them
+};
 
 class KnownRoots {
  public:
@@ -56,8 +57,8 @@ class KnownRoots {
 
   // Records of this root as keep_history() was given them. What is damaged can be fetched again,
   // and is as if there were none.
-  std::vector<ceremony::EpochRecord> history(const ceremony::EpochRecord& root) const;
-  [[nodiscard]] Status keep_history(const std::vector<ceremony::EpochRecord>& records) const;
+  RootHistory history(const ceremony::EpochRecord& root) const;
+  [[nodiscard]] Status keep_history(const RootHistory& kept) const;
 
  private:
   // Whether the record is to be written; fails as pin() does.

@@ -28,7 +28,18 @@ class CrossCheckTest : public ::testing::Test {
       witnesses.push_back(
           {check.node(), pulled_at_s, check.approved(), check.shared(), check.latest_ms()});
     }
-    return cross_check(witnesses, {record});
+    std::vector<ceremony::EpochRecord> records = later;
+    records.push_back(record);
+    return cross_check(witnesses, records);
+  }
+  void reshare(std::uint64_t epoch, const std::vector<const Ledger*>& members) {
+    later.push_back(testing::root_of(members));
+    later.back().members.epoch = epoch;
+  }
+  void approve_in(std::uint64_t epoch, Ledger& ledger) const {
+    record::Verdict verdict = testing::an_approval(request, root());
+    verdict.epoch = epoch;
+    ledger.add(verdict, noon_ms);
   }
   bool is_pulled(const Ledger& ledger) const { return &ledger != not_pulled; }
   Hash root() const { return record.root_id(); }
@@ -37,6 +48,7 @@ class CrossCheckTest : public ::testing::Test {
   Ledger bravo{"bravo", 2};
   Ledger charlie{"charlie", 3};
   ceremony::EpochRecord record = testing::root_of({&alpha, &bravo, &charlie});
+  std::vector<ceremony::EpochRecord> later;
   std::uint64_t pulled_at_s = noon_ms / 1000 + 24 * 3600;
   const Ledger* not_pulled = nullptr;
 };
@@ -141,6 +153,44 @@ TEST_F(CrossCheckTest, ComparesStepsOfCeremoniesToo) {
 TEST_F(CrossCheckTest, FindsARecordFromTheFuture) {
   charlie.add(record::Stop{}, pulled_at_s * 1000 + 121'000);
   EXPECT_THAT(kinds(run()), ElementsAre(Kind::clocks_disagree));
+}
+
+TEST_F(CrossCheckTest, CountsByTheMembersOfTheVerdictsEpoch) {
+  approve_in(5, alpha);
+  approve_in(5, bravo);
+  EXPECT_EQ(run().unknown_epochs, 1u);
+  EXPECT_THAT(run().findings, IsEmpty());
+  reshare(5, {&bravo, &charlie});
+  EXPECT_THAT(kinds(run()), ElementsAre(Kind::too_few_ledgers));
+}
+
+TEST_F(CrossCheckTest, CountsAnApprovalAgainInALaterEpoch) {
+  record.members.members.pop_back();
+  reshare(5, {&bravo, &charlie});
+  approve_in(1, alpha);
+  approve_in(5, charlie);
+  EXPECT_EQ(run().settled, 0u);  // these two were never members together
+  record.members.threshold = 3;
+  approve_in(1, bravo);
+  EXPECT_EQ(run().settled, 1u);
+}
+
+TEST_F(CrossCheckTest, ALowerThresholdCountsOnlyWhileTheRequestLives) {
+  record.members.threshold = 3;
+  approve_in(1, alpha);
+  approve_in(1, bravo);
+  reshare(noon_ms / 1000 + 25 * 3600, {&alpha, &bravo});
+  EXPECT_THAT(kinds(run()), ElementsAre(Kind::too_few_ledgers));
+  later.back().members.epoch = noon_ms / 1000 + 3600;
+  EXPECT_EQ(run().settled, 1u);
+}
+
+TEST_F(CrossCheckTest, OperatorsWhoAcceptHoursApartHaveNoWrongClocks) {
+  for (const auto event : {record::CeremonyEvent::opened, record::CeremonyEvent::hello}) {
+    alpha.add(record::Ceremony{hash_of(6), event, 5, hash_of(7)}, noon_ms);
+    bravo.add(record::Ceremony{hash_of(6), event, 5, hash_of(7)}, noon_ms + 3 * hour_ms);
+  }
+  EXPECT_THAT(run().findings, IsEmpty());
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "client/home/known_roots.h"
 
 #include <fstream>
+#include <thread>
 
 #include <gtest/gtest.h>
 
@@ -131,6 +132,57 @@ TEST_F(KnownRootsTest, ChoosesNoneOfTwoThatHaveTheirThreshold) {
   const Described both{roster_.nodes[1].identity, {ceremony::encode(one), ceremony::encode(other)}};
   EXPECT_EQ(agreed_record("files", roster_, {says(0, one), both, says(2, other)}).error().code,
             Code::equivocation);
+}
+
+TEST_F(KnownRootsTest, KeepsTheNewestRecordWhoeverPinsLast) {
+  const ceremony::EpochRecord first = record();
+  ASSERT_TRUE(roots_.pin(first));
+  std::vector<std::thread> writers;
+  for (std::uint64_t epoch = 9; epoch > 1; --epoch) {
+    writers.emplace_back([&, epoch] {
+      ceremony::EpochRecord later = first;
+      later.members.epoch = epoch;
+      EXPECT_TRUE(roots_.pin(later));
+    });
+  }
+  for (std::thread& writer : writers) writer.join();
+  EXPECT_TRUE(roots_.pin(first));
+  EXPECT_EQ(roots_.list().value().at(0).members.epoch, 9u);
+  EXPECT_EQ(roots_.history(first).records, std::vector{first});
+}
+
+TEST_F(KnownRootsTest, RefusesAPinnedKeyUnderAnotherNameOrPurpose) {
+  ceremony::EpochRecord made = record();
+  ASSERT_TRUE(roots_.pin(made));
+  made.members.epoch = 2;
+  made.purpose = "access";
+  EXPECT_EQ(roots_.pin(made).error().code, Code::not_pinned);
+  made.root = "others";
+  EXPECT_EQ(roots_.pin(made).error().code, Code::not_pinned);
+}
+
+TEST_F(KnownRootsTest, TheMarkOfAnImportStaysWithTheKey) {
+  ceremony::EpochRecord made = record();
+  ASSERT_TRUE(roots_.pin(made));
+  EXPECT_FALSE(roots_.is_imported("files"));
+  ASSERT_TRUE(roots_.mark_imported(made));
+  made.members.epoch = 2;
+  ASSERT_TRUE(roots_.pin(made));
+  EXPECT_FALSE(roots_.mark_imported(record()));
+  EXPECT_TRUE(roots_.is_imported("files"));
+  std::filesystem::remove(home_.roots() / "files");
+  ASSERT_TRUE(roots_.pin(record()));
+  EXPECT_FALSE(roots_.is_imported("files"));
+}
+
+TEST_F(KnownRootsTest, OneMemberNeitherAddsNorHidesAnImport) {
+  const ceremony::EpochRecord made = record();
+  std::vector<Described> heard = {says(0, made), says(1, made), says(2, made)};
+  EXPECT_EQ(agreed_import(made, heard), Imported::no);
+  heard[0].imported = {made.root_id(), made.root_id()};
+  EXPECT_EQ(agreed_import(made, heard), Imported::disputed);
+  heard[1].imported = {made.root_id()};
+  EXPECT_EQ(agreed_import(made, heard), Imported::yes);
 }
 
 }  // namespace
