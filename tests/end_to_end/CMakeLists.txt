@@ -90,3 +90,10 @@ foreach(suite gateway gateway_sshd)
     LABELS end_to_end)
   add_dependencies(end_to_end_${suite}_test quorate-gateway)
 endforeach()
+
+# Clients and auditors whose pins are older than their roots.
+quorate_test(end_to_end_following_test TOGETHER
+  SOURCES main.cpp dev_quorum.cpp following_test.cpp shell.cpp
+  LINK quorate::crypto_base quorate::proto_ssh
+  LABELS end_to_end)
+add_dependencies(end_to_end_following_test quorate quorate-node)
