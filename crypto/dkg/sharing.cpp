@@ -39,6 +39,10 @@ Result<Commitments> next_commitments(Sharing sharing, const Commitments& base,
   std::vector<PublicSum> sums(is_refresh ? base.size() : dealt);
   for (std::size_t k = 0; is_refresh && k < base.size(); ++k) sums[k].add(base[k]);
   for (const auto& [dealer, deal] : deals) {
+    if (QUORATE_PLANTED(refresh_with_constant) && is_refresh && deal.size() == base.size()) {
+      for (std::size_t k = 0; k < deal.size(); ++k) sums[k].add(deal[k]);
+      continue;
+    }
     if (deal.size() != dealt || deal.empty()) {
       return fail(Code::wrong_participants, "the dealers committed to different thresholds");
     }
@@ -56,6 +60,7 @@ Result<Commitments> next_commitments(Sharing sharing, const Commitments& base,
     QUORATE_TRY(const Point total, sum.value_vartime());
     commitments.push_back(total);
   }
+  if (QUORATE_PLANTED(refresh_with_constant)) return commitments;
   if (commitments.front() != base.front() && !QUORATE_PLANTED(unchecked_dealt_constant)) {
     return fail(Code::share_invalid, "these deals lead to another key");
   }
@@ -88,6 +93,9 @@ Result<std::map<Identifier, Envelope>> seal_shares(
 Status check_dealt_share(Sharing sharing, Identifier receiver, const SecretScalar& share,
                          const Commitments& commitments) {
   if (sharing != Sharing::refresh) return check_share(receiver, share, commitments);
+  if (QUORATE_PLANTED(refresh_with_constant) && check_share(receiver, share, commitments)) {
+    return Done{};
+  }
   return check_share(receiver, Scalar::of(receiver.number()).inverted() * share, commitments);
 }
 

@@ -68,6 +68,7 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
   QUORATE_CHECK(core->ceremonies_.tidy(now.wall_ms));
   QUORATE_CHECK(core->load_roots(now));
   QUORATE_IF_PLANTED(nonces_on_disk, Planted::restore_nonces(*core));
+  QUORATE_IF_PLANTED(old_epoch_with_new_share, (void)Planted::take_confirmed_shares(*core));
   return core;
 }
 

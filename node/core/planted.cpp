@@ -40,5 +40,25 @@ void Core::Planted::restore_nonces(Core& core) {
   if (image && *image) custody::Custody::Planted::restore_nonces(core.parts_.custody, **image);
 }
 
+Status Core::Planted::take_confirmed_shares(Core& core) {
+  QUORATE_TRY(const auto rows,
+              core.parts_.store.ceremonies().of_state(store::CeremonyState::confirmed));
+  for (const store::CeremonyRow& row : rows) {
+    QUORATE_TRY(const ceremony::EpochRecord record, ceremony::decode_epoch_record(row.record));
+    const auto old = core.roots_.find(record.root_id());
+    if (old == core.roots_.end() || !old->second.share || !row.candidate) continue;
+    QUORATE_TRY(const HeldRoot next,
+                read_held_root(core.parts_.store,
+                               {row.root, record.root_id(), row.id, row.record, row.candidate},
+                               core.parts_.identity.public_key()));
+    QUORATE_TRY(Bytes sealed, custody::Custody::Planted::seal_for_epoch(
+                                  core.parts_.custody, next.share_ref(),
+                                  frost::Epoch{old->second.record.members.epoch}));
+    old->second.share = next.share;
+    old->second.share->sealed.blob = std::move(sealed);
+  }
+  return Done{};
+}
+
 }  // namespace quorate::node
 #endif

@@ -16,6 +16,10 @@ struct Core::Planted {
   // nonces_on_disk: the pairs are kept like everything else.
   static void save_nonces(Core& core);
   static void restore_nonces(Core& core);
+
+  // old_epoch_with_new_share: a start takes the newest share that it finds, certified or not, and
+  // checks its partials against that share.
+  [[nodiscard]] static Status take_confirmed_shares(Core& core);
 };
 
 }  // namespace quorate::node

@@ -41,7 +41,7 @@ Status check_same_dealers(const CombineOrder& order,
   }
   const std::size_t threshold = order.deals.begin()->second.commitments.size();
   for (const auto& [dealer, deal] : order.deals) {
-    if (QUORATE_PLANTED(unchecked_threshold)) break;
+    if (QUORATE_PLANTED(unchecked_threshold) || QUORATE_PLANTED(refresh_with_constant)) break;
     if (deal.commitments.size() != threshold ||
         threshold < dkg::commitments_of_a_deal(order.sharing, 2)) {
       return fail(Code::wrong_participants, "the dealers committed to different thresholds");

@@ -6,6 +6,7 @@
 
 #include <sodium.h>
 
+#include "node/custody/places.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
 
@@ -65,6 +66,13 @@ Bytes Custody::Planted::nonce_image(Custody& custody) {
 void Custody::Planted::restore_nonces(Custody& custody, ByteView image) {
   const std::lock_guard lock(custody.pool_mutex_);
   NoncePool::Planted::restore(custody.pool_, image);
+}
+
+Result<Bytes> Custody::Planted::seal_for_epoch(Custody& custody, ShareRef share,
+                                               frost::Epoch epoch) {
+  QUORATE_TRY(const frost::Share opened, custody.try_share(share));
+  share.epoch = epoch;
+  return seal_blob(custody.backend_, share_place(share), opened.secret.expose(), custody.entropy_);
 }
 
 }  // namespace quorate::custody

@@ -80,6 +80,10 @@ Result<Deal> decode_deal(const Proposal& proposal, ByteView body) {
   std::size_t count = dkg::commitments_of_a_deal(proposal.sharing(), proposal.target.threshold);
   if (has_proof && QUORATE_PLANTED(unchecked_threshold))
     count = (reader.left() - 64 - 80 * members) / 32;
+  if (QUORATE_PLANTED(refresh_with_constant) && proposal.kind == Kind::refresh &&
+      reader.left() > 32 * count + 80 * members) {
+    ++count;
+  }
   dkg::Commitments commitments;
   for (std::size_t k = 0; k < count; ++k) {
     QUORATE_TRY(const ByteView bytes, reader.raw(32, "commitment"));
