@@ -64,7 +64,19 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Activate& ask) {
   const bool is_member = proposal.target.find(identity_.public_key()) != nullptr;
 
   const HeldRoot* own = held(proposal.root);
-  if (own != nullptr && own->state == HeldRoot::State::retired) QUORATE_CHECK(own->check_share());
+  const bool is_retired = own != nullptr && own->state == HeldRoot::State::retired;
+  // An old copy of the database may have gone past an epoch that it never heard of. The id, which names
+  // that share's key, is a hash over root and epoch: nothing needs verifying.
+  const bool is_over =
+      is_retired || (own != nullptr && proposal.target.epoch < own->record.members.epoch);
+  if (is_member && is_over && !store_.ceremonies().has_namesake(certified.id).value_or(true) &&
+      custody_.has_key(custody::key_of_ceremony(custody::KeyKind::share, certified.id))
+          .value_or(false)) {
+    QUORATE_CHECK(durably([&] {
+      return store_.marks().put({Mark::share_key_to_destroy, certified.id, proposal.root});
+    }));
+  }
+  if (is_retired) QUORATE_CHECK(own->check_share());
   QUORATE_TRY(const std::optional<Row> taken, store_.ceremonies().certified(first.transcript));
   if (taken && taken->id == certified.id) return std::string(is_member ? "active" : "removed");
   QUORATE_CHECK(check_is_for_own_root(certified));

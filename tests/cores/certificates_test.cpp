@@ -92,6 +92,17 @@ TEST_F(Certificates, ANodeOnLastMonthsBackupRefusesUntilARepair) {
   EXPECT_EQ(hosts[0]->token.keys(), 2U);  // nor that of the epoch that it forgot
 }
 
+TEST_F(Certificates, AForgottenEpochLosesItsKeyAlsoWhenItIsShownAfterTheRepair) {
+  back_up(0);
+  clock_ms += day_ms;
+  const auto missed = finish(refresh(root));
+  restore(0);
+  const Record repaired = finish(reshare(missed.record, 2, {0, 1, 2})).record;
+  EXPECT_EQ(step(0, asks::Activate{missed.certificate}), "superseded");
+  EXPECT_EQ(hosts[0]->token.keys(), 2U);
+  EXPECT_EQ(signing(repaired, {0, 1}), "signed");
+}
+
 TEST_F(Certificates, TheWrongBackupDestroysNoLivingShare) {
   const Proposal proposal = refresh(root);
   step(0, opening(proposal));
