@@ -31,7 +31,7 @@ Trouble trouble_with(const Client& client, const ceremony_leader::Report& report
   });
   const home::Proposals proposals(client.home());
   if (report.is_spoiled) {
-    out.next = "this ceremony is over; the same command proposes a new one";
+    out.next = "this ceremony can't go on; the same command proposes a new one";
   } else if (is_word_missing && wish.signers && proposals.keep(id(proposal), encode(proposal))) {
     out.file = proposals.path(id(proposal)).string();
     out.next = administrators_advice(ceremony::proposal_namespace, out.file);
@@ -76,7 +76,11 @@ Outcome<driver::CeremonyEnd> lead_once(Client& client, const CeremonyWish& wish,
   driver::CeremonyEnd end = driver::lead(*quorum, std::move(leader), begin,
                                          client.common().timeout(), client.progress(), wish.holder);
   const auto* failed = std::get_if<ceremony_leader::Failed>(&end);
-  if (failed != nullptr && failed->report.is_spoiled) proposals.forget(id(proposal));
+  if (failed != nullptr && failed->report.is_spoiled) {
+    proposals.forget(id(proposal));
+  } else if (failed != nullptr && wish.signers && proposal.kind == ceremony::Kind::refresh) {
+    (void)proposals.keep(id(proposal), encode(proposal));  // else each attempt might open another
+  }
   return end;
 }
 

@@ -122,7 +122,8 @@ std::filesystem::file_time_type written_at(const Path& file) {
   return std::filesystem::last_write_time(file, ignored);
 }
 
-Outcome<bool> end_key_file(const Console& console, const ImportArguments& arguments) {
+Outcome<bool> end_key_file(const Console& console, const ImportArguments& arguments,
+                           std::filesystem::file_time_type read_at) {
   const std::string file = arguments.source.file.string();
   if (arguments.keeps_key ||
       !confirm({"Every member has its share: " + file + " is not needed any more.\n", "destroy",
@@ -130,6 +131,10 @@ Outcome<bool> end_key_file(const Console& console, const ImportArguments& argume
     console.note("quorate: " + file +
                  " is kept, and signs alone; the same command with --destroy-key ends that");
     return false;
+  }
+  if (written_at(file) != read_at) {
+    return trouble({Code::io, file + " was changed meanwhile, and is left alone"},
+                   "the root signs; the same command reads the file again");
   }
   QUORATE_TRY(const key_file::Destroyed destroyed, key_file::destroy(arguments.source.file));
   console.note("quorate: " + destroyed.file.string() + " is overwritten and removed" +
@@ -170,11 +175,7 @@ Outcome<Exit> run_import(const ImportArguments& arguments, const Common& common,
   }
   QUORATE_TRY(const EpochRecord record, settle_import(client, wish, members));
   console.note("quorate: each member signs once its policy.toml has a profile for " + wish.name);
-  if (written_at(file) != read_at) {
-    return trouble({Code::io, file.string() + " was changed meanwhile, and is left alone"},
-                   "the root signs; the same command reads the file again");
-  }
-  QUORATE_TRY(const bool is_destroyed, end_key_file(console, arguments));
+  QUORATE_TRY(const bool is_destroyed, end_key_file(console, arguments, read_at));
   Json json = json_of(client, record);
   json["key_destroyed"] = is_destroyed;
   console.result(root_in_words(client, record), json);

@@ -136,6 +136,8 @@ Outcome<Exit> run_reshare(const ReshareArguments& arguments, const Common& commo
     QUORATE_TRY(members, members_after_repair(client, survey, base.record, lost));
   }
   base.beyond = survey.beyond(arguments.name, members);
+  base.beyond.epoch = std::max(
+      base.beyond.epoch, survey.beyond(arguments.name, identities_of(base.record.members)).epoch);
   SystemEntropy entropy;
   const std::uint16_t threshold = is_repair ? base.record.members.threshold : arguments.threshold;
   QUORATE_TRY(const ceremony::Proposal proposal,

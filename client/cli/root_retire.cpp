@@ -18,6 +18,9 @@ namespace {
 constexpr std::uint64_t usual_drill_s = 3600;
 constexpr std::uint64_t usual_retirement_s = std::uint64_t{7} * 24 * 3600;
 
+// In one run: each costs a round trip or a signature, and a node may make up any number.
+constexpr std::size_t most_words_of_a_node = 8;
+
 struct RetireArguments {
   std::string name;
   bool is_drill = false;
@@ -34,7 +37,7 @@ struct Retiring {
   std::vector<StepAnswer> absent{};
   struct Word {
     Retirement retirement;
-    std::set<ed25519::Point> nodes{};  // that have taken it, or where it waits
+    std::set<ed25519::Point> nodes{};  // that have taken it
     bool is_ours = false;              // proposed in this home
   };
   std::map<ceremony::Id, Word> words{};  // that are not over
@@ -46,6 +49,7 @@ struct Retiring {
 
 Outcome<Done> add_words_of(Client& client, const driver::NodeDescription& answer, Retiring& root) {
   const ed25519::Point& node = answer.node.identity;
+  std::size_t words = 0;
   for (const driver::DescribedRoot& held : answer.description->roots) {
     if (held.record.root_id() != root.record.root_id()) continue;
     root.turned_away.insert(held.life.turned_away.begin(), held.life.turned_away.end());
@@ -54,18 +58,32 @@ Outcome<Done> add_words_of(Client& client, const driver::NodeDescription& answer
       if (taken.is_taken_back) {
         root.taken_back.insert(id(taken.retirement));
       } else if (now_s() < taken.ends || taken.retirement.what == Retirement::What::retire) {
-        root.word(taken.retirement).nodes.insert(node);
+        if (++words <= most_words_of_a_node) root.word(taken.retirement).nodes.insert(node);
       }
     }
   }
   for (const ceremony::Waiting& waiting : answer.description->waiting) {
-    if (waiting.root != root.record.root) continue;
+    if (waiting.root != root.record.root || ++words > most_words_of_a_node) continue;
     QUORATE_TRY(const auto fetched, ask_step(client, {node}, ceremony::ask::Fetch{waiting.id}));
     if (!fetched.front().known) break;
     const auto word = ceremony::decode_retirement(fetched.front().known->proposal);
-    if (word && word->root_id == root.record.root_id()) root.word(*word).nodes.insert(node);
+    if (word && word->root_id == root.record.root_id()) root.word(*word);
   }
   return Done{};
+}
+
+// A retirement does not reach who is no member, and a withheld certificate would make them a quorum.
+void warn_of_unfinished(const Console& console, const driver::NodeDescription& answer,
+                        const EpochRecord& record) {
+  const bool holds_a_part =
+      std::ranges::any_of(answer.description->ceremonies, [&](const auto& one) {
+        return one.proposal.root == record.root &&
+               (one.state == "confirmed" || one.state == "spoiled");
+      });
+  if (!holds_a_part || record.members.find(answer.node.identity) != nullptr) return;
+  console.note("quorate: warning: " + answer.node.name +
+               " has a share from a reshare that was not finished, which no"
+               " retirement destroys: reshare to the present members before the root is gone");
 }
 
 Outcome<Retiring> find_retiring(Client& client, const std::string& name) {
@@ -84,6 +102,7 @@ Outcome<Retiring> find_retiring(Client& client, const std::string& name) {
   if (root.present.empty() && root.absent.empty())
     return usage("--nodes names no member of " + name);
   for (const driver::NodeDescription& answer : survey.answers) {
+    if (answer.description) warn_of_unfinished(client.console(), answer, root.record);
     if (std::ranges::count(root.present, answer.node.identity) > 0)
       QUORATE_CHECK(add_words_of(client, answer, root));
   }
@@ -96,7 +115,8 @@ Outcome<Retiring> find_retiring(Client& client, const std::string& name) {
   return root;
 }
 
-// The one that is under way, else a new one. Times that one node alone names are not signed.
+// The one that is under way, else a new one. Times that this home has not chosen are signed only
+// where a threshold of operators have agreed to them.
 Outcome<Retirement> choose_retirement(const RetireArguments& arguments, const Retiring& root,
                                       const Console& console) {
   const auto what = arguments.is_drill ? Retirement::What::drill : Retirement::What::retire;
@@ -106,8 +126,13 @@ Outcome<Retirement> choose_retirement(const RetireArguments& arguments, const Re
         root.taken_back.contains(id))
       continue;
     if (!word.is_ours && word.nodes.size() < root.record.members.threshold) continue;
-    console.note(
-        "quorate: going on with the one that is under way; for other times, --take-back first");
+    if (!arguments.from.empty() || !arguments.until.empty()) {
+      return usage("one is under way, from " + ceremony::minute_in_words(word.retirement.from) +
+                       " until " + ceremony::minute_in_words(word.retirement.until),
+                   "without --from and --until this command goes on with it; for other times, "
+                   "--take-back first");
+    }
+    console.note("quorate: going on with the one that is under way");
     return word.retirement;
   }
   Retirement next{what, root.record.root_id(), now, 0};
@@ -161,10 +186,9 @@ Outcome<Exit> turn_off(Client& client, const RetireArguments& arguments, Retirin
       (members.members.size() - taken >= members.threshold ? ", and the others are enough to sign"
                                                            : "");
   if (auto refused = refusals_of(answers, count)) {
-    refused->next =
-        refused->code == name(Code::administrators_missing)
-            ? administrators_advice(ceremony::retire_namespace, proposals.path(id))
-            : "each node takes it by itself; the same command goes on, and shows how far it is";
+    refused->next = refused->code == name(Code::administrators_missing)
+                        ? administrators_advice(ceremony::retire_namespace, proposals.path(id))
+                        : "each node takes it by itself; the same command, without times, goes on";
     return tl::unexpected(*std::move(refused));
   }
   proposals.forget(id);

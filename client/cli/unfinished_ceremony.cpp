@@ -1,5 +1,6 @@
 #include "client/cli/unfinished_ceremony.h"
 
+#include <algorithm>
 #include <tuple>
 
 #include "client/home/proposals.h"
@@ -61,11 +62,23 @@ Outcome<std::optional<Proposal>> find_in_home(const Client& client, const Ceremo
 
 Outcome<std::optional<Proposal>> find_at_receivers(Client& client, const Survey& survey,
                                                    const CeremonyWish& wish) {
+  // What people are to sign has times that an honest node has judged: a threshold of them show it.
+  const auto is_witnessed = [&](const ceremony::Id& ceremony) {
+    if (!wish.signers || wish.proposal.kind == Kind::create) return true;
+    return std::ranges::count_if(wish.proposal.target.members, [&](const ceremony::Member& member) {
+             const driver::Description* said = survey.of(member.identity);
+             return said != nullptr &&
+                    (std::ranges::count(said->waiting, ceremony, &ceremony::Waiting::id) > 0 ||
+                     std::ranges::any_of(said->ceremonies, [&](const auto& one) {
+                       return id(one.proposal) == ceremony;
+                     }));
+           }) >= wish.proposal.target.threshold;
+  };
   std::optional<Proposal> best;
   std::tuple<bool, std::uint64_t, Reached> best_rank{};
   const auto consider = [&](const Proposal& one, Reached reached) {
     const std::tuple rank(reached == Reached::active, one.target.epoch, reached);
-    if (rank <= best_rank || !may_go_on_with(one, wish, reached)) return;
+    if (rank <= best_rank || !may_go_on_with(one, wish, reached) || !is_witnessed(id(one))) return;
     best = one;
     best_rank = rank;
   };
@@ -76,7 +89,9 @@ Outcome<std::optional<Proposal>> find_at_receivers(Client& client, const Survey&
     for (const driver::DescribedCeremony& one : said->ceremonies)
       consider(one.proposal, reached_in(one.state));
     for (const ceremony::Waiting& waiting : said->waiting) {
-      if (waiting.root != wish.proposal.root || !fetched.insert(waiting.id).second) continue;
+      if (!wish.proposal.needs_operators() || waiting.root != wish.proposal.root ||
+          !is_witnessed(waiting.id) || !fetched.insert(waiting.id).second)
+        continue;
       QUORATE_TRY(const auto answers, ask_step(client, {node}, ceremony::ask::Fetch{waiting.id}));
       if (!answers.front().known) break;
       if (const auto one = ceremony::decode_proposal(answers.front().known->proposal))

@@ -13,7 +13,7 @@ struct Unfinished {
   std::vector<Bytes> administrators{};  // as its receivers have them; nobody has verified them
 };
 
-// That of this home; else one that a receiver shows, the newest and then the farthest. It differs
+// That of this home; else one that receivers show, the newest and then the farthest. It differs
 // from the wish in nonce, times, epoch and indices at most: a node might show a proposal of its own
 // making, to have it signed.
 [[nodiscard]] Outcome<std::optional<Unfinished>> find_unfinished(Client& client,

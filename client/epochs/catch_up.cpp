@@ -84,6 +84,7 @@ void CatchUp::on(const Reply& reply) {
       if (const auto* certificate = std::get_if<ceremony::Certificate>(&reply.what)) {
         if (is_newer(*node.about, newest_)) node.unproven_work += work_of(*node.about);
         certificates_.add(*certificate, *node.about);
+        node.gave.emplace(node.about->transcript, certificate->administrators);
       }
       return;
     case Open::activate:
@@ -249,11 +250,44 @@ void CatchUp::serve(const EpochRecord& head) {
     // Oldest first, unless the root can't sign until this member has the newest.
     const bool is_urgent = !can_sign && is_member(who, head);
     if (node.open != Open::nothing || (coming >= from && !is_urgent)) continue;
+    if (!is_member(who, head) && try_other_administrators(who, chain, head)) continue;
     if (const Certified* const next = next_for(who, node, chain)) {
       node.about = next->record;
       ask(node, Open::activate, {who, Activate{next->certificate}});
     }
   }
+}
+
+// No transcript covers those signatures. Whoever answers first could strip them, and so keep the share
+// of an honest node alive that was away when it was left out.
+bool CatchUp::try_other_administrators(const Point& who, const Chain& chain,
+                                       const EpochRecord& head) {
+  Node& node = nodes_.at(who);
+  const Certified* eviction = nullptr;
+  for (const Certified* link : chain.links) {
+    if (link->record.members.epoch >= lacks_from(who, node, head) && !is_member(who, link->record))
+      eviction = link;
+  }
+  if (eviction == nullptr) return false;
+  const layout::Hash& transcript = eviction->record.transcript;
+  ceremony::Certificate certificate = eviction->certificate;
+  if (!certificate.administrators.empty() && !node.brought.contains(transcript)) return false;
+  if (fetch(eviction->record, head)) return true;
+
+  node.tried.emplace();
+  node.tried.insert(certificate.administrators);
+  std::map<std::vector<Bytes>, std::size_t> sources;
+  for (const auto& [other, source] : nodes_) {
+    const auto gave = source.gave.find(transcript);
+    if (gave != source.gave.end() && !node.tried.contains(gave->second)) ++sources[gave->second];
+  }
+  if (sources.empty() || node.open != Open::nothing) return node.open != Open::nothing;
+  certificate.administrators =
+      std::ranges::max_element(sources, {}, [](const auto& one) { return one.second; })->first;
+  node.tried.insert(certificate.administrators);
+  node.about = eviction->record;
+  ask(node, Open::activate, {who, Activate{std::move(certificate)}});
+  return true;
 }
 
 bool CatchUp::fetch(const EpochRecord& record, const EpochRecord& head) {

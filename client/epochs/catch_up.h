@@ -123,6 +123,10 @@ class CatchUp {
     std::uint64_t asked_at = 0;
     std::set<layout::Hash> fetched{};
     std::set<layout::Hash> brought{};
+    // Administrators' signatures: those that it gave with each certificate, and others than the first
+    // that it was brought.
+    std::map<layout::Hash, std::vector<Bytes>> gave{};
+    std::set<std::vector<Bytes>> tried{};
     unsigned descriptions = 0;
     unsigned refusals = 0;
     std::size_t unproven_work = 0;
@@ -143,6 +147,8 @@ class CatchUp {
   static std::uint64_t lacks_from(const Point& who, const Node& node, const EpochRecord& head);
   static const Certified* next_for(const Point& who, const Node& node, const Chain& chain);
   void serve(const EpochRecord& head);
+  // Whether the node is asked, or will be.
+  bool try_other_administrators(const Point& who, const Chain& chain, const EpochRecord& head);
   bool fetch(const EpochRecord& record, const EpochRecord& head);  // whether it may still come
   void ask(Node& node, Open open, Question question);
 

@@ -8,6 +8,7 @@
 #include "crypto/base/probe.h"
 #include "node/ceremony/admission.h"
 #include "node/ceremony/ceremonies.h"
+#include "proto/ceremony/limits.h"
 
 namespace quorate::node {
 
@@ -156,6 +157,7 @@ Result<std::vector<Side>> Ceremonies::who_may_evict(const Certified& certified) 
   std::vector<Side> quorums;
   std::uint64_t newest = 0;
   for (const Row& row : rows) {
+    if (is_member && row.state != CeremonyState::active) continue;
     QUORATE_TRY(const Proposal reshare, stored_proposal(row.proposal));
     if (reshare.kind != Kind::reshare || !is_same_root(base_of(reshare), certified.claimed) ||
         reshare.follows_import != certified.proposal.follows_import ||
@@ -164,6 +166,9 @@ Result<std::vector<Side>> Ceremonies::who_may_evict(const Certified& certified) 
     }
     newest = reshare.target.epoch;
     quorums = {reshare.base};
+    // No rival is open any more, and identity keys of machines long gone are easy to come by.
+    const std::uint64_t now_s = judging_time_s().value_or(UINT64_MAX);
+    if (is_member && now_s >= reshare.not_after + ceremony::longest_window_s) quorums.clear();
   }
   if (own != nullptr) quorums.push_back(own->record.members);
   return quorums;

@@ -81,6 +81,31 @@ Status check_has_base(const HeldRoot* own, const Proposal& proposal) {
   return Done{};
 }
 
+Status check_no_rival(store::Store& store, const Proposal& proposal, std::uint64_t now_s) {
+  const bool is_refresh = proposal.kind == Kind::refresh;
+  QUORATE_TRY(const auto rows, is_refresh ? store.ceremonies().reshares(proposal.root)
+                                          : store.ceremonies().unfinished(proposal.root));
+  for (const store::CeremonyRow& row : rows) {
+    // A receiver's own abort rules the certificate out.
+    const bool can_be_used = (row.deal || row.candidate) && now_s < row.not_after &&
+                             !(row.hello && row.state == store::CeremonyState::aborted);
+    if (is_refresh ? !can_be_used : !row.candidate) continue;
+    QUORATE_TRY(const Proposal other, stored_proposal(row.proposal));
+    if (base_of(other) != base_of(proposal)) continue;
+    if (is_refresh && proposal.target.epoch >= other.target.epoch) {
+      return fail(Code::epoch_used, "this node has taken part in the reshare " +
+                                        ceremony::short_id(row.id) +
+                                        ": finish that, reshare anew, or refresh after " +
+                                        ceremony::minute_in_words(row.not_after));
+    }
+    if (other.kind == Kind::refresh && other.target.epoch >= proposal.target.epoch) {
+      return fail(Code::epoch_used,
+                  "this node has confirmed a later refresh; propose the reshare anew");
+    }
+  }
+  return Done{};
+}
+
 Status check_timed_refresh(const config::NodeConfig& config, const HeldRoot& own,
                            const Proposal& proposal, std::uint64_t now_s) {
   const auto needed = [](const std::string& why) {

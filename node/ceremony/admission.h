@@ -18,6 +18,13 @@ namespace quorate::node {
 // with `base_differs`, and as HeldRoot::check_share() does.
 [[nodiscard]] Status check_has_base(const HeldRoot* own, const ceremony::Proposal& proposal);
 
+// A refresh takes no operator's word, and its certificate can be withheld: with a greater epoch than
+// a reshare of the same base it would bring back whom that has evicted. So a node does not deal in
+// a reshare below what it has confirmed, and joins no such refresh while its deal can still be used.
+// Fails with `epoch_used`, `io`.
+[[nodiscard]] Status check_no_rival(store::Store& store, const ceremony::Proposal& proposal,
+                                    std::uint64_t now_s);
+
 // Of a refresh that no administrator signed. A client that abuses it gets one for each
 // `refresh_every`: it can't repeat it by old dates, fill tokens and disks, or outrun a reshare.
 // Fails with `administrators_missing`, and says why they are needed.

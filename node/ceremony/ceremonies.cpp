@@ -35,7 +35,7 @@ Status Ceremonies::update_roots(std::uint64_t now_ms) {
   now_ms_ = now_ms;
   QUORATE_CHECK(read_roots());
   const Result<std::uint64_t> now_s = judging_time_s();
-  if (!now_s) return Done{};  // a clock that is behind ends nothing
+  if (!now_s || !is_clock_steady_) return Done{};
   for (const auto& [root_name, root] : roots_) {
     // Where the disk refuses, the root signs nothing all the same, and the next call tries again.
     if (const auto* due = root.retirement_due(*now_s)) (void)retire(root, *due);

@@ -67,6 +67,10 @@ class Ceremonies {
   // that was away has left undone.
   [[nodiscard]] Status tidy(std::uint64_t now_ms);
 
+  // With each reading of the clocks. No root is retired within an hour after a start or a jump of the
+  // wall clock: a wrong one must not cut short the time in which that can be taken back.
+  void watch_clock(std::uint64_t wall_ms, std::int64_t monotonic_ms);
+
   // Before each use of roots(), which are what the store holds only if this succeeds: a commit that
   // fails with the disk may stand. Retires the roots whose time has come. Cheap.
   [[nodiscard]] Status update_roots(std::uint64_t now_ms);
@@ -163,6 +167,9 @@ class Ceremonies {
   TokenKeys keys_;
 
   std::uint64_t started_s_ = 0;
+  std::optional<std::int64_t> clock_offset_ms_;  // wall less monotonic, at the last reading
+  std::int64_t clock_set_at_ms_ = 0;             // monotonic
+  bool is_clock_steady_ = false;
   std::uint64_t now_ms_ = 0;  // the clock's, of the call under way
   std::map<std::string, HeldRoot> roots_;
   std::set<std::string> stale_;       // roots that the store may hold otherwise

@@ -104,8 +104,8 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Hellos& ask) {
   if (self == nullptr) return refuse(Code::not_a_member, "this node has no share to deal");
   QUORATE_CHECK(check_window(proposal));
   const HeldRoot* own = held(proposal.root);
-  QUORATE_CHECK(proposal.kind == Kind::create ? check_fits(proposal)
-                                              : check_has_base(own, proposal));
+  if (proposal.kind != Kind::create) QUORATE_CHECK(check_has_base(own, proposal));
+  QUORATE_CHECK(check_fits(proposal));
   QUORATE_TRY(const ceremony::Hellos hellos, hear(row, proposal, ask.messages));
 
   custody::DealOrder order{row.id, self->index, proposal.target.threshold,
@@ -226,8 +226,9 @@ Ceremonies::Reply Ceremonies::confirm(Row row, const Received& received,
     // would have two roots of one name.
     QUORATE_TRY(std::vector<Row> others, store_.ceremonies().unfinished(row.root));
     for (Row& other : others) {
-      if (other.candidate && ceremony::is_create(other.proposal))
-        QUORATE_CHECK(write_share_given_up(other));
+      if (!other.candidate || !ceremony::is_create(other.proposal)) continue;
+      QUORATE_TRY(const Record created, stored_record(other.record));
+      if (!is_same_root(created, record)) QUORATE_CHECK(write_share_given_up(other));
     }
     QUORATE_CHECK(store_.ceremonies().put(row));
     QUORATE_CHECK(store_.marks().put({store::Mark::receive_key_to_destroy, row.id, row.root}));

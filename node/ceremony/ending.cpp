@@ -16,6 +16,8 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Reject& ask) {
   if (waiting) {
     QUORATE_CHECK(consent_.rejection(ask.ceremony, ask.signature));
     waiting->is_rejected = true;
+    if (const auto word = ceremony::decode_retirement(waiting->body))
+      waiting->not_after = word->until;
     QUORATE_CHECK(durably([&] { return store_.consents().put(*waiting); }));
     return std::string("rejected");
   }

@@ -62,6 +62,16 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Retire& ask) {
   return std::string(takes_back ? "taken_back" : "taken");
 }
 
+void Ceremonies::watch_clock(std::uint64_t wall_ms, std::int64_t monotonic_ms) {
+  constexpr std::int64_t jump_ms = 300'000;
+  constexpr std::uint64_t steady_after_s = 3600;
+  const std::int64_t offset_ms = static_cast<std::int64_t>(wall_ms) - monotonic_ms;
+  if (!clock_offset_ms_ || offset_ms - *clock_offset_ms_ > jump_ms) clock_set_at_ms_ = monotonic_ms;
+  clock_offset_ms_ = offset_ms;
+  is_clock_steady_ = (monotonic_ms - clock_set_at_ms_) / 1000 >=
+                     static_cast<std::int64_t>(std::min(steady_after_s, config_.retire_wait_s));
+}
+
 // The record stays: nothing of that name or key is opened or activated here again, for a certificate
 // that somebody withheld would bring it back.
 Status Ceremonies::retire(const HeldRoot& root, const ceremony::TakenRetirement& taken) {

@@ -55,6 +55,7 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
   core->policy_ = std::move(policy.policy);
   core->issuers_ = std::move(policy.issuers);
   core->pinned_keys_ = std::move(policy.pinned_keys);
+  core->ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
   QUORATE_CHECK(core->ceremonies_.start(now.wall_ms));
   QUORATE_TRY(store::Transaction transaction, parts.store.begin());
   QUORATE_CHECK(core->journal_.start(
@@ -89,6 +90,7 @@ Status Core::stop(const Now& now) {
 
 std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, const Now& now) {
   Slots slots(asks.size());
+  ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
   // A file that failed once refuses to be read, too: without this the first ask after the disk is
   // well again would be refused. Where it is not well, whoever needs the disk says so.
   (void)parts_.store.database().recover();

@@ -125,7 +125,9 @@ RootLine Core::line_of(const Root& root, std::uint64_t now_s) const {
   }
   if (in_force != nullptr) last_began = in_force->retirement.from;
   std::erase_if(line.life.retirements, [&](const ceremony::TakenRetirement& taken) {
-    return taken.retirement.from != last_began && (taken.is_taken_back || taken.ends <= now_s);
+    const bool is_over =
+        taken.retirement.what == ceremony::Retirement::What::drill && taken.ends <= now_s;
+    return taken.retirement.from != last_began && (taken.is_taken_back || is_over);
   });
 
   if (root.seen.empty()) return line;

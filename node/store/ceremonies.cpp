@@ -119,7 +119,7 @@ Result<std::vector<CeremonyRow>> Ceremonies::unfinished(const std::string& root)
 Result<std::vector<CeremonyRow>> Ceremonies::reshares(const std::string& root) {
   const std::string sql =
       std::string(columns) +
-      "WHERE state = 4 AND root = ?1 AND substr(proposal, 2, 1) IN (x'03', x'83')";
+      "WHERE state IN (1, 2, 3, 4, 5) AND root = ?1 AND substr(proposal, 2, 1) IN (x'03', x'83')";
   QUORATE_TRY(Query query, database_.query(sql.c_str()));
   return read_all(query.bind(1, root));
 }

@@ -59,7 +59,7 @@ class Ceremonies {
   [[nodiscard]] Result<std::vector<CeremonyRow>> of_state(CeremonyState state);
   // The active one that has this transcript. The active ones of a root are the chain of its epochs.
   [[nodiscard]] Result<std::optional<CeremonyRow>> certified(const Hash& transcript);
-  // Of this root: those that are neither active nor aborted; the active ones of kind `reshare`.
+  // Of this root: those that are neither active nor aborted; all of kind `reshare`.
   [[nodiscard]] Result<std::vector<CeremonyRow>> unfinished(const std::string& root);
   [[nodiscard]] Result<std::vector<CeremonyRow>> reshares(const std::string& root);
   // Whether another ceremony than this has an id with the same first 16 bytes, by which token keys

@@ -148,6 +148,44 @@ TEST_F(Certificates, OfTwoResharesOfOneBaseTheNewerEndsTheOlder) {
   }
 }
 
+TEST_F(Certificates, NoRefreshIsConfirmedThatCouldUndoAnEviction) {
+  const Proposal eviction = reshare(root, 2, {1, 3, 4});
+  certify(eviction);
+  step(0, asks::Reject{id(eviction), administrator.sshsig("quorate-reject", id(eviction))});
+  for (const std::size_t host : Hosts{0, 1})
+    EXPECT_EQ(step(host, opening(refresh(root))), "epoch_used");
+  clock_ms += 3 * day_ms;
+  EXPECT_EQ(signing(finish(refresh(root)).record, {0, 1}), "signed");
+}
+
+TEST_F(Certificates, NobodyDealsForAnEvictionThatAWithheldRefreshWouldUndo) {
+  const Proposal eviction = reshare(root, 2, {3, 4});
+  step(0, opening(eviction));
+  step(1, opening(eviction));
+  const auto withheld = certify(refresh(root));
+  EXPECT_TRUE(std::get<ceremony_leader::Failed>(lead(eviction)).report.is_spoiled);
+  finish(reshare(root, 2, {3, 4}));
+  EXPECT_EQ(step(0, asks::Activate{withheld}), "superseded");
+}
+
+TEST_F(Certificates, AQuorumLongGoneEvictsNobodyEvenWithAdministrators) {
+  finish(reshare(root, 2, {3, 4}));
+  clock_ms += 34 * day_ms;
+  const Proposal proposal = reshare(root, 2, {5, 6});
+  auto certificate = forge(proposal);
+  certificate.administrators = opening(proposal).administrators;
+  EXPECT_EQ(step(3, asks::Activate{certificate}), "base_differs");
+}
+
+TEST_F(Certificates, ConfirmingAReshareKeepsTheShareOfACreationThatWasNotShown) {
+  const auto created = certify(creation("other"));
+  step(0, asks::Activate{created});
+  step(2, asks::Activate{created});
+  certify(reshare(verify(created).value(), 2, {0, 1, 2}));
+  step(1, asks::Activate{created});
+  EXPECT_EQ(line_at(1, "other").state, "active");
+}
+
 TEST_F(Certificates, NobodyDealsFromAnEpochThatIsOver) {
   const Proposal stale = reshare(root, 2, {3, 4});
   EXPECT_EQ(step(0, opening(stale)), "hello_sent");

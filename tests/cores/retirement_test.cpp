@@ -65,6 +65,23 @@ TEST_F(Retiring, AllShareKeysGoAfterAWeekAndNothingBringsTheRootBack) {
   }
 }
 
+TEST_F(Retiring, AClockThatJumpsAheadDestroysNothingForAnHour) {
+  step(0, word(What::retire));
+  node::Now wrong = now();
+  wrong.wall_ms += 365 * day_ms;
+  hosts[0]->core().handle({}, wrong);
+  EXPECT_EQ(hosts[0]->token.keys(), 2U);
+}
+
+TEST_F(Retiring, WhatIsRejectedStaysSoAsLongAsItCouldBeTaken) {
+  const asks::Retire whole = word(What::retire, 10'000'000);
+  step(0, asks::Retire{whole.retirement, whole.administrators});
+  const ceremony::Id id = describe(0).waiting.at(0).id;
+  step(0, asks::Reject{id, administrator.sshsig("quorate-reject", id)});
+  clock_ms += 60 * day_ms;
+  EXPECT_EQ(step(0, whole), "ceremony_ended");
+}
+
 TEST_F(Retiring, WhatIsTakenBackEndsNothingShownAgainOrLater) {
   step(0, word(What::retire));
   for (const std::size_t host : Hosts{0, 1}) {

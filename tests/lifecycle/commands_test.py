@@ -128,6 +128,7 @@ class Commands(unittest.TestCase):
         q.run("quorate root retire ending --drill")
         self.assertIn("drill", q.run("date >x; ! quorate sign --root ending --namespace file x").stderr)
         self.assertEqual(q.json("root retire ending --drill")["turned_away"], ["dev"])
+        self.assertIn("under way", q.run("quorate root retire ending --drill --until 2h", exit=2).stderr)
         q.run("quorate root retire ending --take-back")
         q.signs("ending", key)
         q.run("until quorate root retire ending --until 2s; do :; done")

@@ -64,6 +64,17 @@ TEST_F(MovingRoot, WhoWasLeftOutLongAgoIsBroughtTheOldestCertificateAndNoMore) {
   EXPECT_EQ(catch_up(fourth, 1).certificates().chain(fourth, 1).links.size(), 4u);
 }
 
+TEST_F(MovingRoot, WhoSpoilsTheAdministratorsSignaturesKeepsNoOldShareAlive) {
+  const EpochRecord second = reshare(first, {2, 3, 4}, {1, 2, 3, 4});
+  tamper = [](wire::v1::Activate& known) { known.clear_administrators(); };
+  catch_up(first);
+  EXPECT_EQ(standing(0).record, second);
+  const EpochRecord third = reshare(second, {3, 4}, {3, 4});
+  tamper = [](wire::v1::Activate& known) { known.set_administrators(0, "rubbish"); };
+  catch_up(second);
+  EXPECT_EQ(standing(2).record, third);
+}
+
 TEST_F(MovingRoot, NobodyIsEvictedBeforeTheNewMembersCanSign) {
   reshare(first, {3, 4}, {3});
   world.hosts[4]->crash();

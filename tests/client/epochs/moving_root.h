@@ -117,8 +117,10 @@ class MovingRoot : public ::testing::Test {
       if (std::holds_alternative<Describe>(question.what)) return Reply{who, Standing{lie->second}};
       if (!forged.proposal.empty()) return Reply{who, forged};
     }
-    const auto answer = send(who, driver::epochs_ask(question));
+    auto answer = send(who, driver::epochs_ask(question));
     if (!answer) return {};
+    if (tamper && answer->ceremony().has_known())
+      std::exchange(tamper, {})(*answer->mutable_ceremony()->mutable_known());
     if (answer->has_refused() && std::holds_alternative<Activate>(question.what)) ++refused;
     return driver::epochs_reply(first, {"", "", {}, who, who}, layout::Protocol::v2, *answer);
   }
@@ -193,6 +195,7 @@ class MovingRoot : public ::testing::Test {
           .value(),
       {0, 1, 2});
   Hosts silent;
+  std::function<void(wire::v1::Activate&)> tamper;  // with the first certificate that is fetched
   std::map<std::size_t, EpochRecord> lies;
   ceremony::Certificate forged;
   coordinator::Latencies latencies;

@@ -26,6 +26,17 @@ TEST_F(Bundles, FirstNeedsNoneBefore) {
       << "approved is not held";
 }
 
+TEST_F(Bundles, PromiseNoThresholdOfAnImportedRoot) {
+  json asked = first_bundle();
+  asked["roots"][0].update(
+      {{"t", 2}, {"members", json::array({to_hex(root_id(8)), to_hex(root_id(9))})}});
+  EXPECT_THAT(held_trust_->may_sign(bundle_statement(asked)), IsOk());
+  held_trust_->know_roots({{root_id(other_root), {"others", "file", true}}});
+  EXPECT_THAT(held_trust_->may_sign(bundle_statement(asked)), FailsWith(Code::field_not_allowed));
+  asked["roots"][0].update({{"t", 1}, {"members", json::array({to_hex(root_id(other_root))})}});
+  EXPECT_THAT(held_trust_->may_sign(bundle_statement(asked)), IsOk());
+}
+
 TEST_F(Bundles, NextIsSignedOnlyWhereItFits) {
   ASSERT_TRUE(publish_bundle(first_bundle()));
   const std::vector<BundleCase> cases = {
