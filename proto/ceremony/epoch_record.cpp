@@ -6,6 +6,7 @@
 
 #include "crypto/base/plant.h"
 #include "crypto/dkg/receiver.h"
+#include "proto/ceremony/known_points.h"
 #include "proto/ceremony/limits.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
@@ -24,7 +25,7 @@ Status read_members(layout::Reader& reader, EpochRecord& record) {
     QUORATE_TRY(const std::uint16_t number, reader.u16("index"));
     QUORATE_TRY(const ByteView key, reader.raw(32, "identity"));
     QUORATE_TRY(const Identifier index, Identifier::make(number));
-    QUORATE_TRY(const Point identity, Point::parse(key));
+    QUORATE_TRY(const Point identity, parse_known_point_vartime(key));
     const bool ascending =
         record.members.members.empty() || record.members.members.back().index < index;
     if (!ascending || !identities.insert(identity).second) {
@@ -39,7 +40,7 @@ Status read_commitments(layout::Reader& reader, EpochRecord& record) {
   QUORATE_TRY(const std::uint16_t count, reader.count(most_members, "commitments"));
   for (std::uint16_t k = 0; k < count; ++k) {
     QUORATE_TRY(const ByteView bytes, reader.raw(32, "commitment"));
-    QUORATE_TRY(const Point commitment, Point::parse(bytes));
+    QUORATE_TRY(const Point commitment, parse_known_point_vartime(bytes));
     record.commitments.push_back(commitment);
   }
   if (record.commitments.size() != record.members.threshold &&

@@ -1,6 +1,7 @@
 #include "proto/ceremony/message.h"
 
 #include "crypto/base/plant.h"
+#include "proto/ceremony/known_points.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
 
@@ -87,7 +88,7 @@ Result<Deal> decode_deal(const Proposal& proposal, ByteView body) {
   dkg::Commitments commitments;
   for (std::size_t k = 0; k < count; ++k) {
     QUORATE_TRY(const ByteView bytes, reader.raw(32, "commitment"));
-    QUORATE_TRY(const Point commitment, Point::parse(bytes));
+    QUORATE_TRY(const Point commitment, parse_known_point_vartime(bytes));
     commitments.push_back(commitment);
   }
   std::optional<dkg::Proof> proof;

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "crypto/base/invariant.h"
+#include "proto/ceremony/known_points.h"
 #include "proto/ceremony/limits.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
@@ -42,7 +43,7 @@ Result<Side> read_side(layout::Reader& reader) {
     QUORATE_TRY(const std::uint16_t number, reader.u16("index"));
     QUORATE_TRY(const ByteView key, reader.raw(32, "identity"));
     QUORATE_TRY(const Identifier index, Identifier::make(number));
-    QUORATE_TRY(const Point identity, Point::parse(key));
+    QUORATE_TRY(const Point identity, parse_known_point_vartime(key));
     if (!identities.insert(identity).second) {
       return fail(Code::malformed, "two members have one identity key");
     }
@@ -58,7 +59,7 @@ Status read_base(layout::Reader& reader, Proposal& proposal) {
   QUORATE_TRY(const std::uint16_t commitments, reader.count(most_members, "base commitments"));
   for (std::uint16_t k = 0; k < commitments; ++k) {
     QUORATE_TRY(const ByteView point, reader.raw(32, "base commitment"));
-    QUORATE_TRY(const Point commitment, Point::parse(point));
+    QUORATE_TRY(const Point commitment, parse_known_point_vartime(point));
     proposal.base_commitments.push_back(commitment);
   }
   QUORATE_TRY(proposal.base_transcript, reader.array<32>("base transcript"));
