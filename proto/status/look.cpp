@@ -22,6 +22,7 @@ h2 { font-size: .8rem; letter-spacing: .08em; text-transform: uppercase; color: 
 h3 { font-size: 1.05rem; overflow-wrap: anywhere; }
 ul, ol { list-style: none; padding: 0; }
 .quiet { color: var(--quiet); }
+.note { margin-top: .5rem; font-size: .875rem; }
 .good { color: var(--good); } .worn { color: var(--worn); } .bad { color: var(--bad); }
 code { font: .9em ui-monospace, "DejaVu Sans Mono", monospace; }
 .state { margin-top: 1rem; padding: .75rem 1rem; background: var(--card); border: 1px solid var(--line);

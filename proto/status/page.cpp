@@ -84,17 +84,18 @@ Html roots_of(const Overview& overview) {
     if (root.usable && root.life.is_in_use()) out.add(pips(root, *root.usable));
     out.add("<p>").add(words_of(root)).add("</p></div><p class=\"quiet\">any ");
     out.say(root.threshold).add(" of ").say(root.members).add(" sign</p>");
+    for (const Missing& missing : root.missing) {
+      if (!root.life.is_in_use()) break;
+      out.add("<p class=\"quiet\">not ").say(missing.node).add(": ").say(missing.why).add("</p>");
+    }
     if (root.life.epoch != 0) {
       out.add("<p class=\"quiet\">")
           .say(shares_in_words(root.life, overview.now_ms / 1000))
           .add("</p>");
     }
     for (const Notice& notice : root.life.notices) {
-      if (notice.weight == Weight::note) out.add("<p>").say(notice.words).add("</p>");
-    }
-    for (const Missing& missing : root.missing) {
-      if (!root.life.is_in_use()) break;
-      out.add("<p class=\"quiet\">not ").say(missing.node).add(": ").say(missing.why).add("</p>");
+      if (notice.weight != Weight::note) continue;
+      out.add("<p class=\"note\">").say(notice.words).add("</p>");
     }
     out.add("</li>");
   }
