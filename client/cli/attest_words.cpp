@@ -15,7 +15,7 @@ using attest::RootOutcome;
 
 namespace {
 
-std::string names_of(const attest::Gathered& gathered, RootOutcome::Kind kind) {
+std::string roots_that_are(const attest::Gathered& gathered, RootOutcome::Kind kind) {
   std::string out;
   for (const RootOutcome& root : gathered.roots) {
     if (root.kind == kind) out += (out.empty() ? "" : ", ") + root.root;
@@ -87,7 +87,7 @@ Json root_json(const RootOutcome& root) {
 std::string in_words(const RootOutcome& root) { return root.root + ": " + what_it_did(root); }
 
 std::string in_words(const attest::Gathered& gathered) {
-  std::string out = "vouched for by " + names_of(gathered, RootOutcome::Kind::vouched);
+  std::string out = "vouched for by " + roots_that_are(gathered, RootOutcome::Kind::vouched);
   const auto access = statement::parse_signed_access(gathered.envelope.payload);
   if (access) out += ", until " + statement::utc(access->access.exp);
   out += "\n";
@@ -115,7 +115,7 @@ Json json_of(const attest::Gathered& gathered) {
 }
 
 Trouble trouble_of(const attest::Gathered& gathered) {
-  const std::string vouched = names_of(gathered, RootOutcome::Kind::vouched);
+  const std::string vouched = roots_that_are(gathered, RootOutcome::Kind::vouched);
   Trouble out{gathered.lacks_only_reach ? Exit::too_few : Exit::refused,
               gathered.lacks_only_reach ? std::string(name(Code::too_few_nodes)) : "rule_unmet",
               "the policy's rule is not met: vouched for by " +

@@ -65,6 +65,10 @@ Answered<const Core::Root*> Core::find_root(const RootId& id, std::uint64_t epoc
     return refuse(Code::root_retired, why_turned_off(root.record.root, *taken));
   }
   const std::uint64_t active = root.record.members.epoch;
+  if (epoch > active && epoch == root.life.forgotten_epoch) {  // no certificate would help
+    return refuse(Code::rolled_back,
+                  "this node does not remember that epoch: `quorate status` says what to do");
+  }
   if (epoch != active || is_removed) {
     Refusal other{
         {epoch <= active ? Code::epoch_ahead : Code::epoch_behind,

@@ -2,7 +2,6 @@
 
 #include <csignal>
 
-#include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 #include <boost/asio.hpp>
@@ -18,6 +17,7 @@
 #include "node/custody/pkcs11/softhsm.h"
 #include "node/program/clocks.h"
 #include "node/program/keys.h"
+#include "node/program/log.h"
 #include "node/program/pid_file.h"
 #include "node/program/policy_files.h"
 #include "node/program/recorder.h"
@@ -44,29 +44,6 @@ namespace {
 constexpr auto custody_poll = std::chrono::seconds(1);
 constexpr auto idle_poll = std::chrono::minutes(1);
 constexpr std::size_t verdicts_remembered = 256;  // for what waits for approval
-
-// Whoever set up the provider and whoever wrote the policy are often two, and both read logs. Of a
-// token there is nothing in it but the value that was compared.
-void log_refused_token(const Answer& answer) {
-  const auto* refused = std::get_if<Refused>(&answer);
-  if (refused == nullptr) return;
-  const Error& error = refused->refusal.error;
-  if (error.code < Code::token_invalid || error.code > Code::provider_unavailable) return;
-  spdlog::warn("refused an ID token, {}: {}", name(error.code), error.message);
-}
-
-// Says a thing when it changes, and not every second.
-class Complaint {
- public:
-  void say(const std::string& what) {
-    if (what == last_) return;
-    last_ = what;
-    spdlog::warn("{}; waiting", what);
-  }
-
- private:
-  std::string last_;
-};
 
 class Node {
  public:
@@ -511,8 +488,7 @@ void Node::stop() {
 }  // namespace
 
 Status run(const RunOptions& options) {
-  spdlog::set_default_logger(spdlog::stderr_logger_mt("quorate-node"));
-  spdlog::set_pattern("%Y-%m-%dT%H:%M:%S%z %l %v");
+  start_log();
   if (const Status locked = custody::check_memory_lock(); !locked) {
     spdlog::warn("{}", locked.error().message);
   }

@@ -40,7 +40,7 @@ def upgrade(quorum):
                     quorum.kill(name)
                     quorum.start(name, programs=programs)
                     quorum.create(f"by-new-{name}-{turn}", 2, everybody)
-                quorum.run(f"{OLD}/quorate root create by-old-{name} --purpose file --algorithm ed25519 --threshold 2 --members {everybody}")
+                quorum.run(f"{OLD}/quorate root create old-{name} --purpose file --algorithm ed25519 --threshold 2 --members {everybody}")
         finally:
             is_over.set()
         counts = [load.result() for load in loads]
@@ -51,10 +51,11 @@ def upgrade(quorum):
     quorum.signs("files", key, "--home old", OLD / "quorate")
     quorum.run("quorate root refresh files --leave-behind dev")
     quorum.signs("files", key, "--home new")
-    assert "epoch_ahead" in quorum.run(f"{OLD}/quorate sign --home old --root files --namespace file --force --timeout 2 old.txt", None).stderr
+    assert "epoch_ahead" in quorum.run(f"{OLD}/quorate sign --home old --root files --namespace file --force old.txt", None).stderr
     quorum.run("rm old/roots/files")
     quorum.signs("files", key, "--home old", OLD / "quorate")
-    quorum.run(f"{OLD}/quorate audit pull --home old && {OLD}/quorate audit verify --home old && quorate audit pull && quorate audit verify")
+    quorum.run(f"{OLD}/quorate audit pull --home old && {OLD}/quorate audit verify --home old")
+    quorum.run("quorate audit pull && quorate audit verify")
     quorum.kill("alpha")
     assert "layout 3" in quorum.run(f"{OLD}/quorate-node run q/nodes/alpha", exit=2).stderr
     return counts

@@ -1,0 +1,41 @@
+// The log of a running node, on standard error.
+
+#pragma once
+
+#include <spdlog/sinks/stdout_sinks.h>
+#include <spdlog/spdlog.h>
+#include <string>
+
+#include "node/core/message.h"
+
+namespace quorate::node {
+
+// Whoever set up the provider and whoever wrote the policy are often two, and both read logs. Of a
+// token there is nothing in it but the value that was compared.
+inline void log_refused_token(const Answer& answer) {
+  const auto* refused = std::get_if<Refused>(&answer);
+  if (refused == nullptr) return;
+  const Error& error = refused->refusal.error;
+  if (error.code < Code::token_invalid || error.code > Code::provider_unavailable) return;
+  spdlog::warn("refused an ID token, {}: {}", name(error.code), error.message);
+}
+
+// Says a thing when it changes, and not every second.
+class Complaint {
+ public:
+  void say(const std::string& what) {
+    if (what == last_) return;
+    last_ = what;
+    spdlog::warn("{}; waiting", what);
+  }
+
+ private:
+  std::string last_;
+};
+
+inline void start_log() {
+  spdlog::set_default_logger(spdlog::stderr_logger_mt("quorate-node"));
+  spdlog::set_pattern("%Y-%m-%dT%H:%M:%S%z %l %v");
+}
+
+}  // namespace quorate::node
