@@ -81,7 +81,7 @@ TEST_F(StoreTest, CeremonyIsReadAsItWasWritten) {
   commit([&] { return store_->ceremonies().put(row); });
   row.state = CeremonyState::confirmed;
   row.receive_keys.clear();
-  row.hellos = {row.hello, {{9}, {}}};
+  row.hellos = {*row.hello, {{9}, {}}};
   row.deal = layout::Signed{{7}, {}};
   row.deals = {*row.deal};
   row.answer = layout::Signed{{8, 8}, {}};
