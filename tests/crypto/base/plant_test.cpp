@@ -19,7 +19,7 @@ TEST(PlantedBugs, AreStillFoundByTheirFormerNumbers) {
   EXPECT_EQ(bug_named("B01"), Bug::nonce_kept_after_use);
   EXPECT_EQ(bug_named("B24"), Bug::unchecked_partial);
   EXPECT_EQ(bug_named("B37"), Bug::limits_by_wall_clock);
-  EXPECT_EQ(bug_named("B38"), std::nullopt);
+  EXPECT_EQ(bug_named("B41"), std::nullopt);
 }
 
 }  // namespace
