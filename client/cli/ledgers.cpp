@@ -6,6 +6,23 @@
 
 namespace quorate::cli {
 
+namespace {
+
+// Whole, and signed by another key than the roster has now: the new node is not to be accused of it.
+bool is_of_former_node(const audit::Replica& replica, const audit::Node& node) {
+  if (!replica.is_pulled()) return false;
+  Result<audit::Leaves> leaves = replica.leaves();
+  if (!leaves) return false;
+  const auto first = record::decode_leaf(leaves->next().value_or(std::nullopt).value_or(Bytes()));
+  if (!first || first->record.node == node.identity.bytes()) return false;
+  const auto former = ed25519::Point::parse(first->record.node);
+  const std::string& note = replica.mark().held.note;
+  return former && record::open_note(note, node.origin, *former) &&
+         !record::open_note(note, node.origin, node.identity);
+}
+
+}  // namespace
+
 audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node) {
   return {node.name, record::origin_of(roster.quorum, node.name), node.identity, node.cosigner};
 }
@@ -16,6 +33,13 @@ Outcome<std::vector<audit::Replica>> open_replicas(const Client& client) {
   for (const home::RosterNode& node : client.roster().nodes) {
     if (!names.empty() && std::ranges::find(names, node.name) == names.end()) continue;
     QUORATE_TRY(audit::Replica replica, audit::Replica::open(client.home().audit(), node.name));
+    if (is_of_former_node(replica, audit_node(client.roster(), node))) {
+      return usage("the ledger of " + node.name +
+                       " that is kept here is of another identity key than the roster's",
+                   "if a new machine has taken that name, move " + node.name +
+                       ".* and *.cosigned." + node.name + " out of " +
+                       client.home().audit().string() + ", and keep them");
+    }
     replicas.push_back(std::move(replica));
   }
   return replicas;

@@ -17,7 +17,8 @@ Result<std::optional<record::Checkpoint>> load(const Path& path, const LedgerOwn
   Result<record::Checkpoint> seen = record::open_note(note, owner.origin, owner.identity);
   if (seen) return *std::move(seen);
   return fail(Code::configuration, path.string() + " is not a checkpoint of " + owner.origin +
-                                       ": " + seen.error().message);
+                                       ": " + seen.error().message +
+                                       "; if a new machine has taken that name, remove the file");
 }
 
 std::string in_words(const record::Tree& tree) {

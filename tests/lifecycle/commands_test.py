@@ -153,6 +153,7 @@ class Commands(unittest.TestCase):
     def test_when_a_machine_burns_another_takes_its_name(self):
         key = q.create("burnt", 2, "alpha,bravo,charlie")["ssh"]
         q.signs("burnt", key, "--nodes alpha,charlie")
+        q.run("quorate audit pull --nodes charlie")
         q.kill("charlie")
         settings = (q.node("charlie") / "node.toml").read_text()
         listen = re.search(r'^listen = "(.*)"', settings, re.M)[1]
@@ -165,6 +166,8 @@ class Commands(unittest.TestCase):
         q.start("charlie")
         q.run("quorate root repair burnt --lost charlie")
         q.signs("burnt", key, "--nodes alpha,charlie")
+        self.assertIn("a new machine has taken that name", q.run("quorate audit pull --nodes charlie", exit=2).stderr)
+        q.run("mv q/client/audit/charlie.* ashes && rm -f q/client/ledgers/charlie && quorate audit pull --nodes charlie")
 
 
 with Quorum(sys.argv.pop(1)) as q:
