@@ -35,6 +35,8 @@ def judge(place):
     try:
         for command, file in (("root list", "roots.json"), ("revoke --list", "revoked.json"), ("trust show", "trust.json")):
             shown = json.loads(quorate(*command.split(), "--json"))
+            for root in shown["roots"] if command == "root list" else []:
+                assert root.pop("imported") is False  # a field that the release did not have
             assert shown == json.loads((place / file).read_text(encoding="utf-8")), f"`quorate {command}` shows something else"
 
         signers = place / "allowed_signers"
