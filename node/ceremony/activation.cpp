@@ -122,7 +122,11 @@ Ceremonies::Reply Ceremonies::activate_member(const Certified& certified, Row ro
                              " was confirmed in this node's name, and it does not remember: its "
                              "database is an old copy, or"
                              " somebody else has its identity key";
-    if (epoch > own->life.forgotten_epoch) {
+    // The mark is also all that names this epoch's share key.
+    const custody::KeyId key = custody::key_of_ceremony(custody::KeyKind::share, certified.id);
+    QUORATE_TRY(const bool is_marked, store_.marks().has(Mark::forgotten, certified.id));
+    const bool is_newest = epoch > own->life.forgotten_epoch;
+    if (!is_marked && (is_newest || custody_.has_key(key).value_or(true))) {
       stale_.insert(record.root);
       QUORATE_CHECK(durably([&] {
         return store_.marks().put({Mark::forgotten, certified.id, record.root, epoch});

@@ -103,6 +103,18 @@ TEST_F(Certificates, AForgottenEpochLosesItsKeyAlsoWhenItIsShownAfterTheRepair) 
   EXPECT_EQ(signing(repaired, {0, 1}), "signed");
 }
 
+TEST_F(Certificates, AForgedEpochHidesNoForgottenShareKey) {
+  back_up(0);
+  const auto missed = finish(refresh(root));
+  clock_ms += day_ms;
+  restore(0);
+  EXPECT_EQ(step(0, asks::Activate{forge(refresh(missed.record))}), "rolled_back");
+  EXPECT_EQ(step(0, asks::Activate{missed.certificate}), "rolled_back");
+  clock_ms += day_ms;
+  finish(reshare(missed.record, 2, {0, 1, 2}));
+  EXPECT_EQ(hosts[0]->token.keys(), 2U);
+}
+
 TEST_F(Certificates, TheWrongBackupDestroysNoLivingShare) {
   const Proposal proposal = refresh(root);
   step(0, opening(proposal));
