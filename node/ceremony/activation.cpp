@@ -116,7 +116,12 @@ Ceremonies::Reply Ceremonies::activate_member(const Certified& certified, Row ro
   const bool has_share = row.candidate && row.record == ceremony::encode(record);
   const HeldRoot* own = held(record.root);
   const std::uint64_t epoch = record.members.epoch;
-  if (own != nullptr && !has_share) {
+  // A newcomer that has confirmed has a share to lose, though it has no root yet.
+  QUORATE_TRY(const std::vector<Row> others, store_.ceremonies().unfinished(record.root));
+  const bool awaits_certificate =
+      certified.proposal.kind != Kind::create &&
+      std::ranges::any_of(others, [](const Row& other) { return other.candidate.has_value(); });
+  if ((own != nullptr || awaits_certificate) && !has_share) {
     QUORATE_REACHED("ceremonies: a confirm that is not remembered");
     const std::string what = "epoch " + std::to_string(epoch) + " of root " + record.root +
                              " was confirmed in this node's name, and it does not remember: its "
@@ -125,7 +130,7 @@ Ceremonies::Reply Ceremonies::activate_member(const Certified& certified, Row ro
     // The mark is also all that names this epoch's share key.
     const custody::KeyId key = custody::key_of_ceremony(custody::KeyKind::share, certified.id);
     QUORATE_TRY(const bool is_marked, store_.marks().has(Mark::forgotten, certified.id));
-    const bool is_newest = epoch > own->life.forgotten_epoch;
+    const bool is_newest = own != nullptr && epoch > own->life.forgotten_epoch;
     if (!is_marked && (is_newest || custody_.has_key(key).value_or(true))) {
       stale_.insert(record.root);
       QUORATE_CHECK(durably([&] {

@@ -133,6 +133,15 @@ TEST_F(Certificates, IdentityKeysAloneTakeNoShare) {
   EXPECT_EQ(signing(root, {0, 1}), "signed");
 }
 
+TEST_F(Certificates, NorThatOfANewcomerWhoWaitsForItsCertificate) {
+  const auto certificate = certify(reshare(root, 2, {3, 4}));
+  const Record next = ceremony::verify(certificate).value();
+  EXPECT_EQ(step(3, asks::Activate{forge(refresh(next))}), "rolled_back");
+  for (const std::size_t host : Hosts{3, 4})
+    EXPECT_EQ(step(host, asks::Activate{certificate}), "active");
+  EXPECT_EQ(signing(next, {3, 4}), "signed");
+}
+
 TEST_F(Certificates, NorDoAdministratorsWithDealersOfTheirOwn) {
   Record made_up = root;
   for (std::size_t i = 0; i < 2; ++i)
