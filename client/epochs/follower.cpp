@@ -234,6 +234,11 @@ std::optional<std::size_t> Follower::failure() const {
            lost_.contains(record_of(current_).members.find(node.node)->identity);
   });
   if (!is_late_ && may_come) return std::nullopt;
+  // Or the witness that its word lacks is just connecting anew.
+  const bool lacks_witness = current_ + 1 == attempts_.size() && !lost_.empty() &&
+                             std::ranges::count(failed->report.nodes, number(Code::epoch_ahead),
+                                                &coordinator::NodeReport::code) > 0;
+  if (!is_late_ && lacks_witness && now_ < started_at_ + patience_ms) return std::nullopt;
   std::size_t best = current_;
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
     if (is_running(attempts_[i])) return std::nullopt;
@@ -278,6 +283,8 @@ void Follower::plan_wake() {
   std::optional<std::uint64_t> soonest = catch_up_ ? catch_up_->wake_at() : std::nullopt;
   const auto consider = [&](std::uint64_t due) { soonest = std::min(soonest.value_or(due), due); };
   if (!catch_up_ && has_others()) consider(started_at_ + look_around_ms);
+  if (attempts_[current_].failed && now_ < started_at_ + patience_ms)
+    consider(started_at_ + patience_ms);
   if (last_word_) consider(signed_at_ + linger_ms);
   for (const Attempt& one : attempts_) {
     if (is_running(one) && one.wake_at) consider(*one.wake_at);
