@@ -40,6 +40,10 @@ epochs::Standing standing_of(const Description& description, const ceremony::Epo
     break;
   }
   for (const DescribedCeremony& one : description.ceremonies) {
+    if (one.state == "confirmed" && one.proposal.root == root.root &&
+        one.proposal.target.epoch == standing.forgotten_epoch) {
+      standing.forgotten_epoch = 0;  // that was another certificate of this number
+    }
     const bool is_open =
         one.state == "hello_sent" || one.state == "dealt" || one.state == "confirmed";
     if (!is_open || one.proposal.kind != ceremony::Kind::reshare || !check(one.proposal)) continue;

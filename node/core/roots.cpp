@@ -24,6 +24,15 @@ std::string why_turned_off(const std::string& root, const ceremony::TakenRetirem
   return "root " + root + " is being retired: if you rely on it, tell its operators before " + ends;
 }
 
+// A forged certificate may have the number of a true one that is still to come.
+bool has_confirmed(store::Store& store, const std::string& root, std::uint64_t epoch) {
+  const auto rows = store.ceremonies().unfinished(root);
+  return rows && std::ranges::any_of(*rows, [&](const store::CeremonyRow& row) {
+           const auto record = ceremony::decode_epoch_record(row.record);
+           return record && record->members.epoch == epoch;
+         });
+}
+
 }  // namespace
 
 Status Core::load_roots(const Now& now) {
@@ -65,7 +74,8 @@ Answered<const Core::Root*> Core::find_root(const RootId& id, std::uint64_t epoc
     return refuse(Code::root_retired, why_turned_off(root.record.root, *taken));
   }
   const std::uint64_t active = root.record.members.epoch;
-  if (epoch > active && epoch == root.life.forgotten_epoch) {  // no certificate would help
+  if (epoch > active && epoch == root.life.forgotten_epoch &&
+      !has_confirmed(parts_.store, root.record.root, epoch)) {  // no certificate would help
     return refuse(Code::rolled_back,
                   "this node does not remember that epoch: `quorate status` says what to do");
   }
