@@ -124,6 +124,8 @@ class NodeReplay {
   Result<std::optional<node::Ask>> playable(ByteView bytes);
   void compare(std::size_t entry, const std::string& who, const AnswerLine& then,
                const AnswerLine& now);
+  std::string_view why_not_judged(const node::Ask& ask, const AnswerLine& then,
+                                  const AnswerLine& now, bool follows_a_step);
   void learn(const AnswerLine& then, const AnswerLine& now);
   void say(const std::string& what) const {
     tell_(time_in_words(latest_.wall_ms, begin_.now.wall_ms) + "  " + what);
@@ -141,6 +143,8 @@ class NodeReplay {
   node::Now latest_;
   std::set<Bytes> installed_;
   std::map<Point, frost::Commitment> pairs_;  // by the recorded hiding commitment
+  std::set<Point> unmatched_;                 // those that no pair stands in for
+  bool has_retirement_ = false;
 };
 
 Status NodeReplay::start() {
@@ -166,6 +170,7 @@ Status NodeReplay::install(const std::vector<Bytes>& records) {
     QUORATE_TRY(const store::RootRow row,
                 stand_in_root(record, begin_.identity, identity_.public_key(), token_, entropy_));
     QUORATE_CHECK(process_.store().roots().put(row));
+    process_.custody().drop_nonces(row.root_id);
   }
   return transaction.commit();
 }
@@ -225,9 +230,13 @@ Status NodeReplay::roots(const Entry& entry) {
 Result<std::optional<node::Ask>> NodeReplay::playable(ByteView bytes) {
   QUORATE_TRY(const wire::v1::Ask message, wire::decode_ask(bytes));
   QUORATE_TRY(node::Ask ask, node::decode(message));
-  if (std::holds_alternative<ceremony::Ask>(ask) || std::holds_alternative<node::History>(ask)) {
+  // A retirement holds nothing secret, and decides what is signed afterwards.
+  const auto* step = std::get_if<ceremony::Ask>(&ask);
+  if ((step != nullptr && !std::holds_alternative<ceremony::ask::Retire>(*step)) ||
+      std::holds_alternative<node::History>(ask)) {
     return std::optional<node::Ask>();
   }
+  has_retirement_ = has_retirement_ || step != nullptr;
   if (auto* sign = std::get_if<node::SignAsk>(&ask); sign != nullptr && sign->commitments) {
     for (frost::Commitment& commitment : *sign->commitments) {
       const auto own = pairs_.find(commitment.hiding);
@@ -242,10 +251,17 @@ Status NodeReplay::asks(const Entry& entry, recording::Reader& reader) {
   QUORATE_CHECK(check_time(asks.now));
   std::vector<node::Asked> played;
   std::vector<std::size_t> places;
+  std::size_t first_skipped = asks.asks.size();
   for (std::size_t i = 0; i < asks.asks.size(); ++i) {
     QUORATE_TRY(std::optional<node::Ask> ask, playable(asks.asks[i].ask));
-    if (!ask) continue;
-    played.push_back({asks.asks[i].client, *std::move(ask)});
+    if (!ask) {
+      first_skipped = std::min(first_skipped, i);
+      continue;
+    }
+    // Under its own key the program hands in what its operator accepted.
+    const Point& client = asks.asks[i].client;
+    played.push_back(
+        {client == begin_.identity ? identity_.public_key() : client, *std::move(ask)});
     places.push_back(i);
   }
   const auto answers = process_.core().handle(played, asks.now);
@@ -266,9 +282,38 @@ Status NodeReplay::asks(const Entry& entry, recording::Reader& reader) {
     const AnswerLine now = recording::line_of(answers[k]);
     const std::string who = to_hex(played[k].client.bytes()).substr(0, 8);
     learn(then[places[k]], now);
-    compare(reader.count(), who, then[places[k]], now);
+    const std::string_view unknown =
+        why_not_judged(played[k].ask, then[places[k]], now, places[k] > first_skipped);
+    if (unknown.empty()) {
+      compare(reader.count(), who, then[places[k]], now);
+    } else {
+      say(who + "  " + in_words(then[places[k]]) + "   not judged: " + std::string(unknown));
+    }
   }
   return Done{};
+}
+
+// Empty where the recording has all that the answer rested on.
+std::string_view NodeReplay::why_not_judged(const node::Ask& ask, const AnswerLine& then,
+                                            const AnswerLine& now, bool follows_a_step) {
+  if (is_same(then, now)) return {};
+  const auto is_of_epochs = [](const AnswerLine& line) {
+    return line.code == number(Code::epoch_ahead) || line.code == number(Code::epoch_behind) ||
+           line.code == number(Code::unknown_root);
+  };
+  if (follows_a_step && (is_of_epochs(then) || is_of_epochs(now))) {
+    for (const frost::Commitment& pair : then.fresh) unmatched_.insert(pair.hiding);
+    return "the epoch changed within this batch";
+  }
+  const auto* sign = std::get_if<node::SignAsk>(&ask);
+  if (sign != nullptr && sign->commitments &&
+      std::ranges::any_of(*sign->commitments,
+                          [this](const auto& pair) { return unmatched_.contains(pair.hiding); })) {
+    return "its nonce pair is of a batch in which the epoch changed";
+  }
+  if (then.code == number(Code::root_retired) && !has_retirement_)
+    return "the root was turned off before the recording began";
+  return {};
 }
 
 // The pairs that it gave out then, and those that take their place.

@@ -59,8 +59,11 @@ Result<store::RootRow> stand_in_root(ByteView record, const Point& recorded, con
   QUORATE_TRY(EpochRecord changed, ceremony::decode_epoch_record(record));
   const auto self =
       std::ranges::find(changed.members.members, recorded, &ceremony::Member::identity);
-  if (self == changed.members.members.end() || changed.commitments.size() < 2) {
-    return fail(Code::malformed, "the recorded node is not a member of its root " + changed.root);
+  if (changed.commitments.size() < 2)
+    return fail(Code::malformed, "root " + changed.root + " has no threshold");
+  if (self == changed.members.members.end()) {
+    return store::RootRow{
+        changed.root, changed.root_id(), changed.transcript, ceremony::encode(changed), {}};
   }
   self->identity = own;
   const SecretScalar share = SecretScalar::draw(entropy);

@@ -7,9 +7,12 @@
 #include <fstream>
 #include <iterator>
 
+#include "client/driver/answer.h"
 #include "client/recording/recording.h"
 #include "node/recording/recording.h"
 #include "proto/recording/writer.h"
+#include "proto/wire/decode.h"
+#include "sim/actors/setting.h"
 #include "sim/replay/replay.h"
 #include "tests/support/dealer.h"
 #include "tests/support/result.h"
@@ -215,6 +218,74 @@ TEST_F(Replay, OfANodeBeginsWithItsStart) {
   EXPECT_TRUE(play(Core::node, {{4, 0, {}}}).broken);
   Begin begin{"1.0", "no toml", point(entropy_), {}, node::ClockWord::none, {}, {}};
   EXPECT_EQ(play(Core::node, {{1, 0, encode(begin)}}).broken->code, Code::configuration);
+}
+
+// A node's recording, written by hand with what the node must have answered.
+class ReplayOfEpochs : public Replay {
+ protected:
+  ReplayOfEpochs() {
+    add(NodeEntry::begin, encode(Begin{"1.0", setting_.node_toml("node1"), record_.members.members[0].identity, now_, node::ClockWord::none, {}, {ceremony::encode(record_)}}));
+  }
+  void add(NodeEntry kind, Bytes body) { entries_.push_back({static_cast<std::uint8_t>(kind), now_.wall_ms, std::move(body)}); }
+  void asked(std::vector<wire::v1::Ask> batch, const std::vector<AnswerLine>& answers) {
+    Asks asks{now_, {}};
+    for (wire::v1::Ask& ask : batch) {
+      ask.set_id(1);
+      asks.asks.push_back({client_, wire::encode(ask)});
+    }
+    add(NodeEntry::asks, encode(asks));
+    add(NodeEntry::answers, encode(answers));
+  }
+  void next_epoch() {
+    ++record_.members.epoch;
+    ++record_.transcript[0];
+    add(NodeEntry::roots, encode_roots({ceremony::encode(record_)}));
+  }
+  static AnswerLine refused(Code code) { return {AnswerLine::Kind::refused, number(code)}; }
+  void expect_same(std::size_t compared) {
+    const auto report = play(Core::node, entries_);
+    EXPECT_FALSE(report.broken) << report.broken->message;
+    EXPECT_FALSE(report.difference) << report.difference->what;
+    EXPECT_EQ(report.compared, compared);
+  }
+
+  const AnswerLine pairs_{AnswerLine::Kind::commitments};
+  ceremony::EpochRecord record_ = task_of(entropy_).record;
+  ed25519::Point client_ = point(entropy_);
+  sim::Setting setting_{1, {}, {client_}};
+  node::Now now_{1'800'000'000'000, {}};
+  std::vector<Entry> entries_;
+};
+
+TEST_F(ReplayOfEpochs, GoesOnAcrossARefreshAndARemoval) {
+  const wire::v1::Ask old = driver::commit_ask(record_);
+  asked({old}, {pairs_});
+  next_epoch();
+  asked({old, driver::commit_ask(record_)}, {refused(Code::epoch_ahead), pairs_});
+  record_.members.members.erase(record_.members.members.begin());
+  next_epoch();
+  asked({driver::commit_ask(record_)}, {refused(Code::epoch_ahead)});
+  expect_same(4);
+}
+
+TEST_F(ReplayOfEpochs, RunsADrillAgain) {
+  const ceremony::Retirement drill{ceremony::Retirement::What::drill, record_.root_id(), 1'800'000'000, 1'800'000'060};
+  const sim::Person& person = setting_.administrator();
+  const Bytes body = ceremony::encode(drill);
+  const ceremony::ask::Retire ask{body, {person.sshsig(ceremony::retire_namespace, body)}, person.sshsig(ceremony::operator_namespace, id(drill))};
+  asked({driver::ceremony_ask(ask), driver::commit_ask(record_)}, {{AnswerLine::Kind::ceremony}, refused(Code::root_retired)});
+  now_.wall_ms += 61'000;
+  asked({driver::commit_ask(record_)}, {pairs_});
+  expect_same(3);
+}
+
+TEST_F(ReplayOfEpochs, DoesNotJudgeWhatRestsOnMoreThanTheRecording) {
+  const wire::v1::Ask commit = driver::commit_ask(record_);
+  asked({commit}, {refused(Code::root_retired)});
+  asked({driver::ceremony_ask(ceremony::ask::Activate{{Bytes(9, 1), {}, {}, {}}}), commit}, {{AnswerLine::Kind::ceremony}, refused(Code::epoch_ahead)});
+  expect_same(0);
+  asked({commit}, {refused(Code::epoch_ahead)});
+  EXPECT_TRUE(play(Core::node, entries_).difference);
 }
 
 }  // namespace
