@@ -14,6 +14,16 @@ constexpr Time last_pause = 1 * second;
 
 }  // namespace
 
+ceremony_leader::Plan unsigned_plan(const ceremony::Proposal& proposal,
+                                    const std::vector<RosterLine>& roster) {
+  ceremony_leader::Plan plan{ceremony::encode(proposal), {}, {}};
+  for (const ceremony_leader::Party& party : ceremony_leader::parties(proposal)) {
+    const auto line = std::ranges::find(roster, party.identity, &RosterLine::identity);
+    plan.names.emplace(party.number, line == roster.end() ? "holder" : line->name);
+  }
+  return plan;
+}
+
 ClientHost::ClientHost(World& world, std::string name, std::vector<RosterLine> roster)
     : world_(world),
       name_(std::move(name)),
@@ -44,12 +54,15 @@ void ClientHost::connect(std::size_t node) {
       world_.network.connect(host_, roster_[node].host, identity_.public_key(), *this);
 }
 
-void ClientHost::ask(std::size_t node, std::uint64_t job, wire::v1::Ask ask, Answered answered) {
+void ClientHost::ask(std::size_t node, std::uint64_t job, wire::v1::Ask ask, Answered answered,
+                     std::size_t lane) {
   Link& link = links_[node];
-  std::erase_if(link.questions, [&](const auto& entry) { return entry.second.job == job; });
+  std::erase_if(link.questions, [&](const auto& entry) {
+    return entry.second.job == job && entry.second.lane == lane;
+  });
   if (link.trouble) return;  // dropped: back() makes the core ask again
   const std::uint64_t id = next_ask_++;
-  link.questions.emplace(id, Question{job, std::move(answered)});
+  link.questions.emplace(id, Question{job, lane, std::move(answered)});
   if (link.is_open) {
     send(node, id, std::move(ask));
   } else {
@@ -171,6 +184,14 @@ std::uint64_t ClientHost::begin(std::unique_ptr<Job> job, Time deadline) {
     sweep_jobs();
   });
   return id;
+}
+
+void ClientHost::pin_if_newer(const ceremony::EpochRecord& record) {
+  if (is_newer(record, pinned(record))) pinned_.at(record.root_id()) = record;
+}
+
+const ceremony::EpochRecord& ClientHost::pinned(const ceremony::EpochRecord& root) {
+  return pinned_.try_emplace(root.root_id(), root).first->second;
 }
 
 void ClientHost::end_all() {

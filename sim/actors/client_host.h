@@ -14,6 +14,7 @@
 #include "client/ceremony_leader/leader.h"
 #include "client/coordinator/commitment_cache.h"
 #include "client/coordinator/coordinator.h"
+#include "client/epochs/catch_up.h"
 #include "proto/wire/frame.h"
 #include "proto/wire/quorate.pb.h"
 #include "sim/actors/world.h"
@@ -27,6 +28,22 @@ struct RosterLine {
   HostId host;
 };
 
+// The plan of a proposal that nobody has signed yet, with the names of its parties.
+ceremony_leader::Plan unsigned_plan(const ceremony::Proposal& proposal,
+                                    const std::vector<RosterLine>& roster);
+
+using CeremonyEnd = std::variant<ceremony_leader::Finished, ceremony_leader::Failed>;
+
+// What the program around a leader adds. Each may be empty.
+struct LeaderHooks {
+  // The holder's deal in an import, upon these hellos. Nothing: the process has died.
+  std::function<std::optional<layout::Signed>(const std::vector<layout::Signed>&)> holder{};
+  // Asked before each message leaves, and before the end is told: whether the process dies there.
+  std::function<bool()> dies{};
+  // Nothing: it died.
+  std::function<void(const std::optional<CeremonyEnd>&)> ended{};
+};
+
 class ClientHost final : public End {
  public:
   ClientHost(World& world, std::string name, std::vector<RosterLine> roster);
@@ -34,11 +51,17 @@ class ClientHost final : public End {
   ClientHost(const ClientHost&) = delete;
   ClientHost& operator=(const ClientHost&) = delete;
 
-  // One signature. The witness hears of the end. `keeps_pairs`: as a gateway does, with commitments
+  // One signature, from the epoch that this client has pinned into whichever the root is in by now.
+  // The witness hears of the end. `keeps_pairs`: as a gateway does, with commitments
   // fetched ahead; otherwise as a command, which asks for them.
   void sign(Request request, Time deadline, bool keeps_pairs);
   // One ceremony, from the proposal that the administrators signed.
-  void lead(ceremony_leader::Plan plan, ceremony_leader::Begin begin, Time deadline);
+  void lead(ceremony_leader::Plan plan, ceremony_leader::Begin begin, Time deadline,
+            LeaderHooks hooks = {});
+  // One ask to every node of the roster, again over each new connection, until all have answered.
+  void ask_all(const ceremony::Ask& ask, Time deadline, std::function<void()> then = {});
+  // Finds the root's newest epoch, pins it, and brings its certificates to nodes that are behind.
+  void catch_up(const ceremony::EpochRecord& root, Time deadline, std::function<void()> then);
 
   const std::string& name() const { return name_; }
   HostId host() const { return host_; }
@@ -55,8 +78,9 @@ class ClientHost final : public End {
     std::function<void(const std::string& why)> lost;
     std::function<void()> back;
   };
-  // By the node's place in the roster. A job's next question to a node replaces the one before it.
-  void ask(std::size_t node, std::uint64_t job, wire::v1::Ask ask, Answered answered);
+  // By the node's place in the roster. A job's next question to a node replaces the one before it in its lane.
+  void ask(std::size_t node, std::uint64_t job, wire::v1::Ask ask, Answered answered,
+           std::size_t lane = 0);
   const std::optional<std::string>& trouble(std::size_t node) const;
   const std::vector<RosterLine>& roster() const { return roster_; }
   std::optional<std::size_t> place_of(const ed25519::Point& identity) const;
@@ -80,8 +104,10 @@ class ClientHost final : public End {
  private:
   friend class SigningJob;
   friend class CeremonyJob;
+  friend class CatchUpJob;
   struct Question {
     std::uint64_t job;
+    std::size_t lane;
     Answered answered;
   };
   struct Link {
@@ -93,10 +119,15 @@ class ClientHost final : public End {
     std::optional<std::string> trouble;
     unsigned attempts = 0;
   };
+  void ask(const epochs::Question& question, const ceremony::EpochRecord& root, std::uint64_t job,
+           std::function<void(const epochs::Reply&)> replied);
   void connect(std::size_t node);
   void send(std::size_t node, std::uint64_t id, wire::v1::Ask ask);
   std::uint64_t begin(std::unique_ptr<Job> job, Time deadline);
   void sweep_jobs();
+  // The first record that it is told of a root is pinned.
+  const ceremony::EpochRecord& pinned(const ceremony::EpochRecord& root);
+  void pin_if_newer(const ceremony::EpochRecord& record);
   template <typename Tell>
   void tell_jobs(Tell tell);
 
@@ -112,6 +143,7 @@ class ClientHost final : public End {
   std::uint64_t next_ask_ = 1;
   coordinator::Latencies latencies_;
   coordinator::CommitmentCache cache_;
+  std::map<ByteArray<32>, ceremony::EpochRecord> pinned_;
 };
 
 }  // namespace quorate::sim

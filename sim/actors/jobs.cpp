@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "client/driver/answer.h"
+#include "client/epochs/follower.h"
 #include "crypto/base/invariant.h"
 #include "sim/actors/client_host.h"
 
@@ -15,113 +16,114 @@ class SigningJob final : public ClientHost::Job {
  public:
   SigningJob(ClientHost& host, Request request, bool keeps_pairs)
       : host_(host), request_(std::move(request)), keeps_pairs_(keeps_pairs) {
+    epochs::Names names;
+    for (const RosterLine& line : host_.roster()) names.emplace(line.identity, line.name);
+    const ceremony::EpochRecord& root = host_.pinned(request_.root);
     coordinator::Task task{
-        request_.root,         "sim",     {}, statement::request_id(request_.statement),
-        request_.to_be_signed, host.hedge};
-    for (const ceremony::Member& member : request_.root.members.members) {
-      const auto place = host_.place_of(member.identity);
-      if (!place) continue;
-      nodes_.emplace(*place, member.index);
-      places_.emplace(member.index, *place);
-      task.names.emplace(member.index, host_.roster()[*place].name);
-    }
-    auto made = coordinator::Coordinator::make(std::move(task), host_.latencies_);
+        root,      "sim", {}, statement::request_id(request_.statement), request_.to_be_signed,
+        host.hedge};
+    auto made = epochs::Follower::make(epochs::in_epoch(std::move(task), root, names), names,
+                                       host_.latencies_);
     QUORATE_INVARIANT(made.has_value());  // the record came out of a ceremony
-    coordinator_.emplace(*std::move(made));
+    follower_.emplace(*std::move(made));
   }
 
   void begin(std::uint64_t id) {
     id_ = id;
     coordinator::Start start;
-    if (keeps_pairs_) start.cached = host_.cache_.take(host_.now_ms(), request_.root);
+    if (keeps_pairs_) start.cached = host_.cache_.take(host_.now_ms(), follower_->record_of(0));
     tell(start);
-    for (const auto& [place, member] : nodes_) {
-      if (const auto& trouble = host_.trouble(place)) tell(coordinator::Lost{member, *trouble});
+    for (std::size_t node = 0; node < host_.roster().size(); ++node) {
+      if (const auto& trouble = host_.trouble(node)) lost(node, *trouble);
     }
   }
   void lost(std::size_t node, const std::string& why) override {
-    if (const auto member = nodes_.find(node); member != nodes_.end()) {
-      tell(coordinator::Lost{member->second, why});
-    }
+    tell(epochs::Lost{host_.roster()[node].identity, why});
   }
-  void back(std::size_t node) override {
-    if (const auto member = nodes_.find(node); member != nodes_.end()) {
-      tell(coordinator::Reconnected{member->second});
-    }
-  }
+  void back(std::size_t node) override { tell(epochs::Reconnected{host_.roster()[node].identity}); }
   void deadline() override { tell(coordinator::Deadline{}); }
   bool is_over() const override { return is_over_; }
 
  private:
-  void tell(const coordinator::Event& event) {
+  void tell(const epochs::Event& event) {
     if (is_over_) return;
-    for (const coordinator::Action& action : coordinator_->handle(host_.now_ms(), event)) {
+    for (const epochs::Action& action : follower_->handle(host_.now_ms(), event)) {
       std::visit([this](const auto& what) { perform(what); }, action);
     }
   }
-  void perform(const coordinator::AskCommitments& action) {
-    ask(action.node, driver::commit_ask(request_.root));
+  void perform(const epochs::Ask& action) {
+    if (!may_ask(action.node)) return;
+    const ceremony::EpochRecord& record = follower_->record_of(action.attempt);
+    const std::size_t place = *host_.place_of(action.node);
+    const auto* sign = std::get_if<coordinator::AskToSign>(&action.what);
+    if (sign != nullptr) {
+      if (std::ranges::count(sessions_, sign->commitments) == 0)
+        sessions_.push_back(sign->commitments);
+      host_.world().trace.say(host_.world().queue.now(), host_.name(), [&] {
+        return "#" + std::to_string(request_.number) + " session " +
+               std::to_string(sessions_.size()) + ": asks " + host_.roster()[place].name;
+      });
+    }
+    const auto answered =
+        [this, attempt = action.attempt,
+         member = record.members.find(action.node)->index](const wire::v1::Answer& answer) {
+          tell(epochs::Answered{
+              attempt, driver::signing_event(follower_->record_of(attempt), member, answer)});
+        };
+    host_.ask(place, id_,
+              sign != nullptr ? driver::sign_ask(record, request_.bytes, sign->commitments)
+                              : driver::commit_ask(record),
+              answered, action.attempt);
   }
-  void perform(const coordinator::AskToSign& action) {
-    host_.world().trace.say(host_.world().queue.now(), host_.name(), [&] {
-      return "#" + std::to_string(request_.number) + " session " +
-             std::to_string(coordinator_->sessions()) + ": asks " +
-             host_.roster()[places_.at(action.node)].name;
-    });
-    ask(action.node, driver::sign_ask(request_.root, request_.bytes, action.commitments));
+  void perform(const epochs::Question& question) {
+    if (!may_ask(question.node)) return;
+    host_.ask(question, request_.root, id_, [this](const epochs::Reply& reply) { tell(reply); });
   }
   void perform(const coordinator::WakeAt& action) {
     const std::uint64_t wake = ++wake_;
     const Time at = std::max(action.time_ms * millisecond, host_.world().queue.now());
     const std::weak_ptr<int> alive = alive_;
     host_.world().queue.at(at, [this, alive, wake] {
-      if (alive.lock() && wake == wake_) tell(coordinator::Tick{});
+      if (alive.lock() && wake == wake_) tell(epochs::Tick{});
     });
   }
   void perform(const coordinator::Finished& end) {
     is_over_ = true;
-    keep_pairs();
+    keep_pairs_and_epoch();
     host_.world().trace.event(host_.world().queue.now(), host_.name(), "signed", end.signature);
     host_.world().trace.say(host_.world().queue.now(), host_.name(), [&] {
       return "#" + std::to_string(request_.number) + " signed, sessions " +
-             std::to_string(coordinator_->sessions());
+             std::to_string(sessions_.size());
     });
-    host_.world().witness.signed_by_quorum(host_, request_, end, coordinator_->sessions());
+    host_.world().witness.signed_by_quorum(host_, request_, end, sessions_.size());
   }
   void perform(const coordinator::Failed& end) {
     is_over_ = true;
-    keep_pairs();
+    keep_pairs_and_epoch();
     host_.world().trace.event(host_.world().queue.now(), host_.name(), "failed");
     host_.world().trace.say(host_.world().queue.now(), host_.name(), [&] {
       return "#" + std::to_string(request_.number) + " failed: " + end.report.summary();
     });
     host_.world().witness.gave_up(host_, request_, end.report);
   }
-  void ask(Identifier member, wire::v1::Ask message) {
-    if (++asks_[member] == many_asks) {
-      host_.world().witness.pressed(host_, request_, many_asks);
-    }
-    if (asks_[member] > many_asks) return;  // the run has failed; it need not go on for ever
-    const std::weak_ptr<int> alive = alive_;
-    host_.ask(places_.at(member), id_, std::move(message),
-              [this, alive, member](const wire::v1::Answer& answer) {
-                if (alive.lock()) tell(driver::signing_event(request_.root, member, answer));
-              });
+  bool may_ask(const ed25519::Point& node) {
+    if (++asks_[node] == many_asks) host_.world().witness.pressed(host_, request_, many_asks);
+    return asks_[node] <= many_asks;  // else the run has failed; it need not go on for ever
   }
-  void keep_pairs() {
-    if (keeps_pairs_) host_.cache_.give_back(request_.root, coordinator_->leftovers());
+  void keep_pairs_and_epoch() {
+    if (keeps_pairs_) host_.cache_.give_back(follower_->task().record, follower_->leftovers());
+    if (const auto* proven = follower_->proven()) host_.pin_if_newer(proven->record);
   }
 
   ClientHost& host_;
   Request request_;
   bool keeps_pairs_;
   std::uint64_t id_ = 0;
-  std::map<std::size_t, Identifier> nodes_;
-  std::map<Identifier, std::size_t> places_;
-  std::optional<coordinator::Coordinator> coordinator_;
+  std::optional<epochs::Follower> follower_;
+  std::vector<std::vector<frost::Commitment>> sessions_;
   // Of one node in one request. Sessions are bounded, and so is the patience of a client.
   static constexpr std::size_t many_asks = 400;
-  std::map<Identifier, std::size_t> asks_;
+  std::map<ed25519::Point, std::size_t> asks_;
   std::uint64_t wake_ = 0;
   bool is_over_ = false;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
@@ -129,13 +131,14 @@ class SigningJob final : public ClientHost::Job {
 
 class CeremonyJob final : public ClientHost::Job {
  public:
-  CeremonyJob(ClientHost& host, ceremony_leader::Leader leader)
-      : host_(host), leader_(std::move(leader)) {
-    for (const ceremony::Member& member : leader_.proposal().target.members) {
-      const auto place = host_.place_of(member.identity);
+  CeremonyJob(ClientHost& host, ceremony_leader::Leader leader, LeaderHooks hooks)
+      : host_(host), leader_(std::move(leader)), hooks_(std::move(hooks)) {
+    for (const ceremony_leader::Party& party : ceremony_leader::parties(leader_.proposal())) {
+      if (party.is_holder && hooks_.holder) holder_ = party.number;
+      const auto place = host_.place_of(party.identity);
       if (!place) continue;
-      nodes_.emplace(*place, member.index);
-      places_.emplace(member.index, *place);
+      nodes_.emplace(*place, party.number);
+      places_.emplace(party.number, *place);
     }
   }
 
@@ -163,7 +166,7 @@ class CeremonyJob final : public ClientHost::Job {
   void tell(const ceremony_leader::Event& event) {
     if (is_over_) return;
     for (const ceremony_leader::Action& action : leader_.handle(host_.now_ms(), event)) {
-      std::visit([this](const auto& what) { perform(what); }, action);
+      if (!is_over_) std::visit([this](const auto& what) { perform(what); }, action);
     }
   }
   // Each line names the root, so that one ceremony can be followed.
@@ -172,7 +175,25 @@ class CeremonyJob final : public ClientHost::Job {
     host_.world().trace.say(host_.world().queue.now(), host_.name(),
                             [&] { return "root " + leader_.proposal().root + ": " + words(); });
   }
+  void end_with(std::optional<CeremonyEnd> end) {
+    is_over_ = true;
+    if (!end) say([] { return std::string("** the leader is killed **"); });
+    if (!hooks_.ended) return;
+    host_.world().queue.in(0, [&host = host_, ended = hooks_.ended, end = std::move(end)] {
+      host.sweep_jobs();
+      ended(end);
+    });
+  }
+  void ask_holder(const ceremony::ask::Hellos& ask) {
+    const std::optional<layout::Signed> deal = hooks_.holder(ask.messages);
+    if (!deal) return end_with(std::nullopt);
+    host_.world().queue.in(millisecond, [this, alive = std::weak_ptr(alive_), deal] {
+      if (alive.lock()) tell(ceremony_leader::MessageArrived{*holder_, *deal});
+    });
+  }
   void perform(const ceremony_leader::Send& action) {
+    if (hooks_.dies && hooks_.dies()) return end_with(std::nullopt);
+    if (action.member == holder_) return ask_holder(std::get<ceremony::ask::Hellos>(action.ask));
     const auto place = places_.find(action.member);
     if (place == places_.end()) return;
     const std::weak_ptr<int> alive = alive_;
@@ -197,14 +218,20 @@ class CeremonyJob final : public ClientHost::Job {
     });
   }
   void perform(const ceremony_leader::Finished& end) {
-    is_over_ = true;
+    if (hooks_.dies && hooks_.dies()) return end_with(std::nullopt);
+    end_with(end);
+    host_.pin_if_newer(end.record);
     host_.world().trace.event(host_.world().queue.now(), host_.name(), "root created",
                               leader_.id());
-    say([] { return std::string("created"); });
+    say([&] {
+      const ceremony::Kind kind = leader_.proposal().kind;
+      if (kind == ceremony::Kind::create) return std::string("created");
+      return std::string(name(kind)) + " done, epoch " + std::to_string(end.record.members.epoch);
+    });
     host_.world().witness.created(host_, end);
   }
   void perform(const ceremony_leader::Failed& end) {
-    is_over_ = true;
+    end_with(end);
     host_.world().trace.event(host_.world().queue.now(), host_.name(), "ceremony failed",
                               leader_.id());
     say([&] {
@@ -219,6 +246,8 @@ class CeremonyJob final : public ClientHost::Job {
 
   ClientHost& host_;
   ceremony_leader::Leader leader_;
+  LeaderHooks hooks_;
+  std::optional<Identifier> holder_;
   std::uint64_t id_ = 0;
   std::map<std::size_t, Identifier> nodes_;
   std::map<Identifier, std::size_t> places_;
@@ -240,10 +269,11 @@ void ClientHost::sign(Request request, Time deadline, bool keeps_pairs) {
   sweep_jobs();
 }
 
-void ClientHost::lead(ceremony_leader::Plan plan, ceremony_leader::Begin how, Time deadline) {
+void ClientHost::lead(ceremony_leader::Plan plan, ceremony_leader::Begin how, Time deadline,
+                      LeaderHooks hooks) {
   Result<ceremony_leader::Leader> leader = ceremony_leader::Leader::make(std::move(plan));
   QUORATE_INVARIANT(leader.has_value());
-  auto job = std::make_unique<CeremonyJob>(*this, *std::move(leader));
+  auto job = std::make_unique<CeremonyJob>(*this, *std::move(leader), std::move(hooks));
   CeremonyJob& begun = *job;
   const std::uint64_t id = begin(std::move(job), deadline);
   begun.begin(id, how);

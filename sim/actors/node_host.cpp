@@ -131,6 +131,12 @@ void NodeHost::crash_within(std::uint64_t n, Cut cut) {
   disk.crash_at(disk.operations() + 1 + n);
 }
 
+void NodeHost::crash_here(Cut cut) {
+  cut_ = cut;
+  disk.stop();
+  token.fail_until(world_.queue.now() + 1, custody::State::absent);
+}
+
 void NodeHost::pause(Time time) {
   if (!is_up()) return;
   const Time begun = std::max(paused_until_, world_.queue.now());

@@ -59,6 +59,9 @@ class NodeHost final : public Listener, public End {
   // The disk's next operation but `n` is where the power fails.
   void crash_within(std::uint64_t n, Cut cut);
 
+  // From within a call of the core: the power fails now, and disk and token hear of nothing more.
+  void crash_here(Cut cut);
+
   // It stands still, or waits for a slow disk or token, and will for longer than this.
   bool is_stuck(Time longer) const {
     const Time bound = world_.queue.now() + longer;

@@ -50,6 +50,10 @@ std::string Setting::node_toml(const std::string& name) const {
   return text(file);
 }
 
+std::string Setting::node_toml_with_timers(const std::string& name) const {
+  return "refresh_every = \"1m\"\nretire_wait = \"1m\"\n" + node_toml(name);
+}
+
 std::string Setting::policy_toml() const {
   PolicyToml file{{}, {"requester", "other"}, {plain_roots.begin(), plain_roots.end()}, 1};
   for (std::size_t i = 0; i < 5; ++i) {  // not the stranger

@@ -23,6 +23,8 @@ class Setting {
 
   const std::vector<std::string>& nodes() const { return nodes_; }
   std::string node_toml(const std::string& name) const;
+  // The same, with `refresh_every` and `retire_wait` short enough for a run to see them.
+  std::string node_toml_with_timers(const std::string& name) const;
   // What all honest nodes have in force, and another text that means the same.
   const node::PolicyFiles& policy() const { return policy_; }
   const node::PolicyFiles& policy_in_other_words();
@@ -54,6 +56,7 @@ class Setting {
 
   const Person& requester() const { return people_[0]; }
   const Person& other_requester() const { return people_[1]; }
+  const Person& administrator() const { return people_[4]; }  // and every node's operator
   const Person& stranger() const { return people_[5]; }
   const Person& approver(std::size_t i) const { return people_[2 + i % 2]; }
 

@@ -45,6 +45,7 @@ class Witness {
                        const coordinator::Report& /*report*/) {}
   // A client asked one node this often for one request.
   virtual void pressed(ClientHost& /*client*/, const Request& /*request*/, std::size_t /*asks*/) {}
+  // A ceremony of any kind is finished.
   virtual void created(ClientHost& /*client*/, const ceremony_leader::Finished& /*end*/) {}
   virtual void broke_off(ClientHost& /*client*/, const ceremony::Id& /*id*/,
                          const ceremony_leader::Report& /*report*/) {}

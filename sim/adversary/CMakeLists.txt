@@ -3,6 +3,8 @@ quorate_room(sim/adversary
   SOURCES
     adversary.cpp
     ceremony.cpp
+    epoch_attacks.cpp
+    epoch_lies.cpp
     leader_attacks.cpp
     liar.cpp
     member.cpp

@@ -22,14 +22,18 @@ std::string_view name(Stage stage) {
     case Stage::records: return "records";
     case Stage::client: return "client";
     case Stage::leader: return "leader";
+    case Stage::epoch_member: return "epoch member";
+    case Stage::epoch_client: return "epoch client";
   }
   return "unknown";
 }
 
 std::vector<Strategy> strategies() {
   std::vector<Strategy> all = node_strategies();
-  const std::vector<Strategy> of_clients = client_strategies();
-  all.insert(all.end(), of_clients.begin(), of_clients.end());
+  for (const auto& more :
+       {client_strategies(), epoch_member_strategies(), epoch_client_strategies()}) {
+    all.insert(all.end(), more.begin(), more.end());
+  }
   return all;
 }
 
@@ -79,6 +83,7 @@ void Adversary::saw(const ceremony::Ask& ask) {
 std::optional<StolenShare> Adversary::share_of(const ceremony::EpochRecord& root,
                                                const ceremony::Member& member) const {
   if (controlled(member.identity) == nullptr) return std::nullopt;
+  if (destroyed_.at(member.identity).contains(root.transcript)) return std::nullopt;
   const auto shares = root.verification_shares();
   if (!shares || !shares->contains(member.index)) return std::nullopt;
   const ed25519::Point& shown = shares->at(member.index);
@@ -102,7 +107,8 @@ std::vector<StolenShare> Adversary::shares_of(const ceremony::EpochRecord& root)
 Spoils Adversary::spoils(const ceremony::EpochRecord& root) const {
   Spoils spoils{root.quorum(), shares_of(root), {}};
   for (const Seen& seen : sessions_) {
-    if (seen.root == root.root_id()) spoils.sessions.push_back(seen.session);
+    if (seen.root == root.root_id() && seen.session.package.epoch() == spoils.quorum.epoch)
+      spoils.sessions.push_back(seen.session);
   }
   return spoils;
 }

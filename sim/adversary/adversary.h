@@ -15,6 +15,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -29,8 +30,8 @@
 namespace quorate::sim {
 
 // What a strategy attacks: an answer of a node, a ceremony, the records that answers show; or, for
-// clients, what is asked.
-enum class Stage { signing, ceremony, records, client, leader };
+// clients, what is asked. The last two need a root whose epochs change.
+enum class Stage { signing, ceremony, records, client, leader, epoch_member, epoch_client };
 std::string_view name(Stage stage);
 
 // How a strategy is called, and what it does, in a line.
@@ -49,7 +50,11 @@ class Adversary {
   explicit Adversary(Seed seed) : seed_(seed), entropy_(seed, "adversary") {}
 
   // --- what it controls
-  void take_over(NodeHost& node) { nodes_.push_back(&node); }
+  // `destroyed`: transcripts of the epochs whose shares the node no longer has.
+  void take_over(NodeHost& node, std::set<layout::Hash> destroyed = {}) {
+    nodes_.push_back(&node);
+    destroyed_.emplace(node.identity().public_key(), std::move(destroyed));
+  }
   const std::vector<NodeHost*>& nodes() const { return nodes_; }
   NodeHost* controlled(const ed25519::Point& identity) const;
 
@@ -93,6 +98,7 @@ class Adversary {
   StreamEntropy entropy_;
   std::map<std::string, Stream, std::less<>> streams_;
   std::vector<NodeHost*> nodes_;
+  std::map<ed25519::Point, std::set<layout::Hash>> destroyed_;
   std::vector<Bytes> targets_;
   std::vector<Seen> sessions_;
   std::vector<wire::v1::Ask> ceremony_asks_;

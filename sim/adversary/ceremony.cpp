@@ -1,6 +1,7 @@
 // Lies of a member in a ceremony. Where a liar says something else than its core, the core will
 // have no part of the rest, and the liar goes on by itself.
 
+#include <algorithm>
 #include <array>
 
 #include "proto/ceremony/message.h"
@@ -13,14 +14,6 @@ using ceremony::Signed;
 using node::Answer;
 using node::Asked;
 
-// How a member lies through a whole ceremony. It deals by hand, and another deal to everybody who
-// asks; who fetches is given its core's.
-struct Course {
-  bool says_other_hellos = false;  // one for each who asks; its core's to those who fetch
-  bool complains_without_cause = false;
-  DealPlan plan{};
-};
-
 OwnCeremony* find(Liar& liar, const ceremony::Id& id) {
   const auto found = liar.memory.ceremonies.find(id);
   return found == liar.memory.ceremonies.end() ? nullptr : &found->second;
@@ -29,7 +22,7 @@ OwnCeremony* find(Liar& liar, const ceremony::Id& id) {
 // The first member that is not the liar.
 std::optional<frost::Identifier> victim(const OwnCeremony& own) {
   for (const ceremony::Member& member : own.proposal.target.members) {
-    if (member.index != own.self.index) return member.index;
+    if (member.identity != own.self.identity) return member.index;
   }
   return std::nullopt;
 }
@@ -40,15 +33,19 @@ void answer_with(Answer& answer, Signed message) {
 
 void open(Liar& liar, NodeHost& node, const Asked& ask, const ceremony::ask::Open& what,
           const Course& course, Answer& answer) {
-  const auto* said = std::get_if<node::CeremonyAnswer>(&answer);
-  if (said == nullptr || !std::holds_alternative<Signed>(*said)) return;
+  if (!std::holds_alternative<node::CeremonyAnswer>(answer)) return;
   const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(what.proposal);
   if (!proposal) return;
-  const ceremony::Member* self = proposal->target.find(node.identity().public_key());
+  const ceremony::Member* before = proposal->base.find(node.identity().public_key());
+  if (before != nullptr && !liar.memory.first_base) liar.memory.first_base = base_of(*proposal);
+  if (course.only && course.only != proposal->kind) return;
+  const ceremony::Member* receiver = proposal->target.find(node.identity().public_key());
+  const ceremony::Member* self = receiver != nullptr ? receiver : before;
   if (self == nullptr) return;
   OwnCeremony& own =
       liar.memory.ceremonies.try_emplace(ceremony::id(*proposal), OwnCeremony{*proposal, *self})
           .first->second;
+  if (receiver == nullptr) return;
   if (!course.says_other_hellos && !course.complains_without_cause) return;
   if (!own.said_hello.contains(ask.client)) {
     own.said_hello.emplace(ask.client,
@@ -57,10 +54,19 @@ void open(Liar& liar, NodeHost& node, const Asked& ask, const ceremony::ask::Ope
   answer_with(answer, own.said_hello.at(ask.client));
 }
 
+std::optional<ed25519::Scalar> share_to_deal(Liar& liar, const OwnCeremony& own,
+                                             const Course& course) {
+  if (own.proposal.kind != ceremony::Kind::reshare) return std::nullopt;
+  const ceremony::EpochRecord epoch =
+      course.deals_stale_share ? *liar.memory.first_base : base_of(own.proposal);
+  const auto share = liar.adversary.share_of(epoch, *epoch.members.find(own.self.identity));
+  return share ? std::optional(share->value) : std::nullopt;
+}
+
 void deal(Liar& liar, NodeHost& node, const Asked& ask, const ceremony::ask::Hellos& what,
           const Course& course, Answer& answer) {
   OwnCeremony* own = find(liar, what.ceremony);
-  if (own == nullptr) return;
+  if (own == nullptr || own->proposal.dealers().find(own->self.identity) == nullptr) return;
   auto hellos = ceremony::check_hellos(own->proposal, what.messages);
   if (!hellos) return;
   own->hellos = *std::move(hellos);
@@ -71,6 +77,7 @@ void deal(Liar& liar, NodeHost& node, const Asked& ask, const ceremony::ask::Hel
     return;
   }
   DealPlan plan = course.plan;
+  plan.constant = share_to_deal(liar, *own, course);
   if (plan.zero_for) plan.zero_for = victim(*own);
   if (plan.wrong_for) plan.wrong_for = victim(*own);
   Signed made = deal_by_hand(*own, *own->hellos, node.identity(), plan, liar.adversary.entropy());
@@ -78,41 +85,39 @@ void deal(Liar& liar, NodeHost& node, const Asked& ask, const ceremony::ask::Hel
   answer_with(answer, std::move(made));
 }
 
-void conclude(Liar& liar, NodeHost& node, const ceremony::ask::Deals& what, const Course& course,
-              Answer& answer) {
+// The answer to `deals`, or to `check`.
+template <typename Step>
+void conclude(Liar& liar, NodeHost& node, const Step& what, const Course& course, Answer& answer) {
   const OwnCeremony* own = find(liar, what.ceremony);
-  if (own == nullptr || !own->hellos) return;
-  const auto deals = ceremony::check_deals(own->proposal, own->hellos->hash, what.messages);
+  if (own == nullptr || own->proposal.target.find(own->self.identity) == nullptr) return;
+  std::optional<ceremony::Hellos> hellos = own->hellos;
+  std::vector<Signed> messages = what.messages;
+  if (own->proposal.sharing() == dkg::Sharing::reshare) {
+    const auto end =
+        messages.begin() + std::min(std::ssize(messages), std::ssize(own->proposal.target.members));
+    if (auto brought = ceremony::check_hellos(own->proposal, {messages.begin(), end}))
+      hellos = *std::move(brought);
+    messages.erase(messages.begin(), end);
+  }
+  if (!hellos) return;
+  const auto deals = ceremony::check_deals(own->proposal, hellos->hash, messages);
   if (!deals) return;
   if (course.complains_without_cause) {
-    const std::optional<frost::Identifier> accused = victim(*own);
-    if (!accused) return;
-    const std::size_t place = ceremony::position(own->proposal.target, *accused);
-    const ceremony::Complaint complaint{what.ceremony, own->self.index, *accused,
-                                        ceremony::deal_body_hash(what.messages[place].body),
-                                        own->receive_keys[place].secret.expose()};
+    const std::size_t place = deals->messages.front().sender == own->self.index ? 1 : 0;
+    const frost::Identifier accused = deals->messages[place].sender;
+    const ceremony::Complaint complaint{
+        what.ceremony, own->self.index, accused, ceremony::deal_body_hash(messages[place].body),
+        own->receive_keys[ceremony::position(own->proposal.dealers(), accused)].secret.expose()};
     answer_with(answer,
                 signed_by(node.identity(), ceremony::complaint_label, ceremony::encode(complaint)));
-    return;
+  } else if (std::is_same_v<Step, ceremony::ask::Check>) {
+    answer = node::CeremonyAnswer(std::string("checked"));
+  } else {
+    answer_with(
+        answer,
+        signed_by(node.identity(), ceremony::confirm_label,
+                  ceremony::encode(ceremony::Confirm{deals->record.transcript, own->self.index})));
   }
-  answer_with(
-      answer,
-      signed_by(node.identity(), ceremony::confirm_label,
-                ceremony::encode(ceremony::Confirm{deals->record.transcript, own->self.index})));
-}
-
-std::optional<Time> take_course(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer,
-                                const Course& course) {
-  const auto* ceremony = std::get_if<ceremony::Ask>(&ask.ask);
-  if (ceremony == nullptr) return in_time;
-  if (const auto* what = std::get_if<ceremony::ask::Open>(ceremony)) {
-    open(liar, node, ask, *what, course, answer);
-  } else if (const auto* hellos = std::get_if<ceremony::ask::Hellos>(ceremony)) {
-    deal(liar, node, ask, *hellos, course, answer);
-  } else if (const auto* deals = std::get_if<ceremony::ask::Deals>(ceremony)) {
-    conclude(liar, node, *deals, course, answer);
-  }
-  return in_time;
 }
 
 // Any member will do: who it is, is known when the hellos are there.
@@ -201,6 +206,22 @@ constexpr std::array ceremony_strategies = {
 };
 
 }  // namespace
+
+std::optional<Time> take_course(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer,
+                                const Course& course) {
+  const auto* ceremony = std::get_if<ceremony::Ask>(&ask.ask);
+  if (ceremony == nullptr) return in_time;
+  if (const auto* what = std::get_if<ceremony::ask::Open>(ceremony)) {
+    open(liar, node, ask, *what, course, answer);
+  } else if (const auto* hellos = std::get_if<ceremony::ask::Hellos>(ceremony)) {
+    deal(liar, node, ask, *hellos, course, answer);
+  } else if (const auto* check = std::get_if<ceremony::ask::Check>(ceremony)) {
+    conclude(liar, node, *check, course, answer);
+  } else if (const auto* deals = std::get_if<ceremony::ask::Deals>(ceremony)) {
+    conclude(liar, node, *deals, course, answer);
+  }
+  return in_time;
+}
 
 std::span<const StrategyLine> ceremony_lines() { return ceremony_strategies; }
 

@@ -45,7 +45,7 @@ dkg::Polynomial with_root_at(frost::Identifier place, std::size_t size, Entropy&
 layout::Signed hello_by_hand(OwnCeremony& own, const ed25519::SigningKey& key, Entropy& entropy) {
   ceremony::Hello hello{ceremony::id(own.proposal), own.self.index, {}};
   own.receive_keys.clear();
-  for (std::size_t i = 0; i < own.proposal.target.members.size(); ++i) {
+  for (std::size_t i = 0; i < own.proposal.dealers().members.size(); ++i) {
     own.receive_keys.push_back(dkg::ReceiveKey::generate(entropy));
     hello.receive_keys.push_back(own.receive_keys.back().public_key);
   }
@@ -56,26 +56,30 @@ layout::Signed deal_by_hand(const OwnCeremony& own, const ceremony::Hellos& hell
                             const ed25519::SigningKey& key, const DealPlan& plan,
                             Entropy& entropy) {
   const ceremony::Proposal& proposal = own.proposal;
-  const auto size =
-      static_cast<std::uint16_t>(std::max(1, proposal.target.threshold + plan.more_coefficients));
-  const dkg::Polynomial polynomial = plan.zero_for ? with_root_at(*plan.zero_for, size, entropy)
-                                                   : dkg::Polynomial::draw(size, entropy);
+  const frost::Identifier dealer = proposal.dealers().find(own.self.identity)->index;
+  const dkg::Sharing sharing = plan.shifts_key ? dkg::Sharing::new_key : proposal.sharing();
+  const auto size = static_cast<std::uint16_t>(std::max(
+      1, dkg::commitments_of_a_deal(sharing, proposal.target.threshold) + plan.more_coefficients));
+  const dkg::Polynomial polynomial = [&] {
+    if (plan.constant) return dkg::Polynomial::draw(secret(*plan.constant), size, entropy);
+    if (plan.zero_for && size > 1) return with_root_at(*plan.zero_for, size, entropy);
+    return dkg::Polynomial::draw(size, entropy);
+  }();
   ceremony::Id context = ceremony::id(proposal);
-  ceremony::Deal deal{context,
-                      hellos.hash,
-                      own.self.index,
-                      polynomial.commitments(),
-                      polynomial.prove(own.self.index, context, SecretScalar::draw(entropy)),
-                      {}};
+  ceremony::Deal deal{context, hellos.hash, dealer, polynomial.commitments(), {}, {}};
+  if (proposal.kind == ceremony::Kind::create) {
+    deal.proof = polynomial.prove(dealer, context, SecretScalar::draw(entropy));
+  }
   if (plan.has_foreign_proof) {
     context[0] ^= 1U;
-    deal.proof = polynomial.prove(own.self.index, context, SecretScalar::draw(entropy));
+    deal.proof = polynomial.prove(dealer, context, SecretScalar::draw(entropy));
   }
   for (const ceremony::Member& receiver : proposal.target.members) {
-    const SecretScalar share = plan.wrong_for == receiver.index ? SecretScalar::draw(entropy)
-                                                                : polynomial.at(receiver.index);
+    const SecretScalar share = plan.wrong_for == receiver.index
+                                   ? SecretScalar::draw(entropy)
+                                   : dkg::dealt_share(sharing, polynomial, receiver.index);
     const auto envelope =
-        dkg::seal(share, hellos.receive_key(proposal, receiver.index, own.self.index), entropy);
+        dkg::seal(share, hellos.receive_key(proposal, receiver.index, dealer), entropy);
     QUORATE_INVARIANT(envelope.has_value());  // check_hellos() refuses keys of low order
     deal.envelopes.push_back(*envelope);
   }

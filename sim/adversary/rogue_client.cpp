@@ -13,7 +13,8 @@ namespace {
 
 std::vector<AttackLine> all_attacks() {
   std::vector<AttackLine> all;
-  for (const auto& lines : {signing_attacks(), request_attacks(), leader_attacks()}) {
+  for (const auto& lines :
+       {signing_attacks(), request_attacks(), leader_attacks(), epoch_attacks()}) {
     all.insert(all.end(), lines.begin(), lines.end());
   }
   return all;
@@ -23,7 +24,15 @@ std::vector<AttackLine> all_attacks() {
 
 std::vector<Strategy> client_strategies() {
   std::vector<Strategy> all;
-  for (const AttackLine& line : all_attacks()) all.push_back(line.strategy);
+  for (const AttackLine& line : all_attacks()) {
+    if (line.strategy.stage != Stage::epoch_client) all.push_back(line.strategy);
+  }
+  return all;
+}
+
+std::vector<Strategy> epoch_client_strategies() {
+  std::vector<Strategy> all;
+  for (const AttackLine& line : epoch_attacks()) all.push_back(line.strategy);
   return all;
 }
 

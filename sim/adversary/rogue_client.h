@@ -14,7 +14,9 @@
 #include "client/ceremony_leader/leader.h"
 #include "proto/wire/frame.h"
 #include "sim/actors/client_host.h"
+#include "sim/actors/person.h"
 #include "sim/adversary/adversary.h"
+#include "sim/oracle/epoch_promises.h"
 
 namespace quorate::sim {
 
@@ -27,6 +29,14 @@ struct Orders {
   // May ask, and plays along: a request without the approval that it needs. He tries so many nonces
   // that its id begins as that of the other does.
   std::function<Request(const Request& like)> insider;
+
+  // --- where epochs change
+  const EpochPromises* history = nullptr;  // of which it reads the certificates, as any client can
+  // A refresh or reshare that administrators and operators have signed, and have left to it.
+  std::function<std::optional<ceremony_leader::Plan>()> change{};
+  const ed25519::SigningKey* imported_key = nullptr;  // whose holder has kept a copy
+  const Person* administrator = nullptr;              // who signs that holder's next import
+  Time until = 0;                                     // it begins nothing later
 };
 
 class RogueClient final : public End {
@@ -99,5 +109,7 @@ void sign_often(RogueClient& client, const ed25519::Point& node, const Request& 
 
 // Those for clients, and those for whoever leads a ceremony.
 std::vector<Strategy> client_strategies();
+// And those that are played only where epochs change.
+std::vector<Strategy> epoch_client_strategies();
 
 }  // namespace quorate::sim

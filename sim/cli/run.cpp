@@ -90,6 +90,8 @@ struct SwarmCommand {
     if (const auto requests = options.overrides.requests) {
       words += " --requests " + std::to_string(*requests);
     }
+    if (const auto epochs = options.overrides.epochs)
+      words += *epochs ? " --epochs" : " --no-epochs";
     if (!bug.empty()) words += " --plant " + bug;
     return "what happened there: " + words + "\n";
   }
@@ -153,6 +155,9 @@ void add_run(CLI::App& app, Action& action) {
   arguments->telling.add_to(*command);
   command->add_option("--requests", arguments->overrides.requests,
                       "so many, as for swarm; where nothing is said, as the seed draws");
+  command->add_flag_function(
+      "--epochs,!--no-epochs",
+      [arguments](std::int64_t count) { arguments->overrides.epochs = count > 0; }, "as for swarm");
   command->add_flag("--twice", arguments->twice,
                     "run it twice, and name the first event that differs");
   command->add_option("--plant", arguments->bug, "with this planted bug");
@@ -170,6 +175,10 @@ void add_swarm(CLI::App& app, Action& action) {
       ->default_val(0);
   command->add_option("--requests", arguments->options.overrides.requests,
                       "requests of each seed; where nothing is said, 10 to 120, as the seed draws");
+  command->add_flag_function(
+      "--epochs,!--no-epochs",
+      [arguments](std::int64_t count) { arguments->options.overrides.epochs = count > 0; },
+      "refresh, reshare, repair, import and retire in every seed, or in none; else in a third");
   command->add_flag("--stop", arguments->options.stops_at_first, "stop at the first failure");
   command->add_option("--plant", arguments->bug, "with this planted bug");
   arguments->progress.add_to(*command);

@@ -38,6 +38,7 @@ std::string text_of_shrunk(const Shrunk& shrunk) {
   return shrunk.result.note + '\n' + line("faults left", faults) +
          line("requests left", of(after.asks.size(), before.asks.size())) +
          line("attacks left", of(after.attacks.size(), before.attacks.size())) +
+         line("changes left", of(after.changes.size(), before.changes.size())) +
          line("liars left", of(after.liars, before.liars)) +
          line("nodes", std::to_string(after.threshold) + " of " + std::to_string(after.nodes) +
                            ", were " + std::to_string(before.threshold) + " of " +
@@ -89,6 +90,11 @@ void add_shrink(CLI::App& app, Action& action) {
   auto arguments = std::make_shared<ShrinkCommand>();
   command->add_option("SEED", arguments->options.seed, "that fails")->required();
   command->add_option("--plant", arguments->bug, "with this planted bug");
+  command->add_flag_function(
+      "--epochs,!--no-epochs",
+      [arguments](std::int64_t count) { arguments->options.overrides.epochs = count > 0; },
+      "as for swarm");
+  command->add_option("--requests", arguments->options.overrides.requests, "as for swarm");
   command->add_option("--property", arguments->options.property,
                       "that is to fail still; where none is said, what fails first");
   command->add_option("-o,--output", arguments->file,

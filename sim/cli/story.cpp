@@ -85,7 +85,7 @@ std::string told_of_nodes(const RunPlan& plan, const std::string& subject,
   std::vector<std::string> liars;
   std::vector<std::string> silent;
   std::vector<std::string> unasked;
-  for (std::size_t i = 0; i < plan.nodes; ++i) {
+  for (std::size_t i = 0; i < plan.machines(); ++i) {
     const std::string name = "node" + std::to_string(i + 1);
     const auto any = [&](const auto& condition) {
       return std::any_of(about.begin(), about.end(), condition);

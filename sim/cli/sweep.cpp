@@ -100,8 +100,9 @@ void add_sweep(CLI::App& app, Action& action) {
                    "sectors); the first four where none is said")
       ->delimiter(',')
       ->check(CLI::IsMember({"drop", "keep", "subset", "torn", "sector"}));
-  command->add_option("--most", arguments->most,
-                      "so many crash points of each, evenly spread; all of them where 0");
+  command->add_option(
+      "--most", arguments->most,
+      "so many crash points of each, evenly spread, and fewer of long runs; all of them where 0");
   command->add_option("--seed", arguments->seed, "which run of that name")->capture_default_str();
   command->add_option("--plant", arguments->bug, "with this planted bug");
   arguments->progress.add_to(*command);

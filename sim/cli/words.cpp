@@ -36,7 +36,12 @@ constexpr std::array properties = {
     Property{"P5", "live: once t honest nodes are well again, every root signs"},
     Property{"P5a", "no pressure: nobody asks one node again and again for one request"},
     Property{"P6", "blame: evidence convicts nobody but liars"},
-    Property{"P8", "nothing lost: a root is active at all honest members or at none, with one key"},
+    Property{"P7",
+             "old shares die: those of several epochs add up to nothing, and no honest token keeps "
+             "the key of one"},
+    Property{"P8",
+             "nothing lost: all honest members of a root are in one epoch, each with its share"},
+    Property{"P9", "one key: key, name and purpose are the same in all epochs of a root"},
     Property{"P10", "secrets stay in: no key in what is written to a disk or sent"},
     Property{"P11", "ledger: append-only, whole from the first leaf to the last"},
     Property{"P12", "verifier: a second evaluator lets in exactly those whom the gateway lets in"},
@@ -52,6 +57,8 @@ const char* played_by(Stage stage) {
     case Stage::records: return "a node, with its ledger";
     case Stage::client: return "a client";
     case Stage::leader: return "who leads a ceremony";
+    case Stage::epoch_member: return "a member, where epochs change";
+    case Stage::epoch_client: return "a client, where epochs change";
   }
   return "";
 }
@@ -65,6 +72,13 @@ std::string number(double value, int digits = 0) {
     at -= 3;
     text.insert(at, ",");
   }
+  return text;
+}
+
+std::string lines_of_changes(const std::map<std::string, std::uint64_t>& changes) {
+  std::string text = changes.empty() ? "" : "  ceremonies finished\n";
+  for (const auto& [kind, count] : changes)
+    text += line("  " + kind, number(static_cast<double>(count)));
   return text;
 }
 
@@ -115,7 +129,7 @@ std::string text_of(const RunPlan& plan, const RunResult& result) {
       << line("with a second session", number(static_cast<double>(result.second_sessions)))
       << line("crashes", number(static_cast<double>(result.crashes)))
       << line("liars convicted", number(static_cast<double>(result.convictions)))
-      << line("trace", to_hex(result.hash));
+      << lines_of_changes(result.changes) << line("trace", to_hex(result.hash));
   for (const Violation& violation : result.violations) {
     out << "BROKEN " << violation.property << " at " << duration(violation.time) << ": "
         << violation.what << '\n';
@@ -132,6 +146,7 @@ std::string json_of(const RunResult& result, Layout layout) {
                         {"without_signature", result.failures},
                         {"crashes", result.crashes},
                         {"hash", to_hex(result.hash)},
+                        {"ceremonies", result.changes},
                         {"probes", result.probes},
                         {"violations", nlohmann::json::array()}};
   for (const Violation& violation : result.violations) {
@@ -180,6 +195,7 @@ std::string text_of(const SwarmReport& report) {
       << line("crashes", number(static_cast<double>(report.crashes)))
       << line("roots made", number(static_cast<double>(report.roots)))
       << line("liars convicted", number(static_cast<double>(report.convictions)))
+      << lines_of_changes(report.changes)
       << line("CPU time", number(report.cpu_seconds / 60, 1) + " min");
   std::vector<std::string_view> never;
   for (const std::string_view probe : reached_probes) {
@@ -197,11 +213,17 @@ std::string text_of(const SwarmReport& report) {
 }
 
 std::string json_of(const SwarmReport& report) {
-  nlohmann::json out = {{"seeds", report.seeds},           {"events", report.events},
-                        {"signatures", report.signatures}, {"virtual_hours", report.virtual_hours},
-                        {"node_hours", report.node_hours}, {"cpu_seconds", report.cpu_seconds},
-                        {"crashes", report.crashes},       {"convictions", report.convictions},
-                        {"probes", report.probes},         {"failures", nlohmann::json::array()}};
+  nlohmann::json out = {{"seeds", report.seeds},
+                        {"events", report.events},
+                        {"signatures", report.signatures},
+                        {"virtual_hours", report.virtual_hours},
+                        {"node_hours", report.node_hours},
+                        {"cpu_seconds", report.cpu_seconds},
+                        {"crashes", report.crashes},
+                        {"convictions", report.convictions},
+                        {"ceremonies", report.changes},
+                        {"probes", report.probes},
+                        {"failures", nlohmann::json::array()}};
   for (const SwarmFailure& failure : report.failures) {
     out["failures"].push_back(
         {{"seed", failure.seed}, {"property", failure.property}, {"what", failure.what}});

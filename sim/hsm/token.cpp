@@ -86,14 +86,18 @@ Result<ByteArray<32>> SimToken::find(const KeyId& key) const {
 }
 
 Status SimToken::create_key(const KeyId& key, Entropy& entropy) {
+  if (around_write) around_write();
   QUORATE_CHECK(begin_call());
   if (card_.keys.count(key) == 0) entropy.fill(card_.keys[key]);
+  if (around_write) around_write();
   return end_call();
 }
 
 Status SimToken::destroy_key(const KeyId& key) {
+  if (around_write) around_write();
   QUORATE_CHECK(begin_call());
   card_.keys.erase(key);
+  if (around_write) around_write();
   return end_call();
 }
 

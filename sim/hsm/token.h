@@ -13,8 +13,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
-
 #include <string>
 #include <string_view>
 #include <utility>
@@ -62,6 +62,9 @@ class SimToken final : public custody::Backend {
   Time take_latency() { return std::exchange(latency_, 0); }
   // The next call takes effect on the card, and then fails with `token_suspect`.
   void fail_after_effect() { fails_after_effect_ = true; }
+
+  // Called before and after each key that is made or destroyed.
+  std::function<void()> around_write;
 
   const Card& card() const { return card_; }
   // Another card in the slot: a swapped one, a clone, an older state of the same, a fresh one.

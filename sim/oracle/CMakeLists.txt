@@ -6,6 +6,7 @@ quorate_room(sim/oracle
     bounds.cpp
     collusion.cpp
     decision.cpp
+    epoch_promises.cpp
     expiry.cpp
     patience.cpp
     promises.cpp

@@ -77,7 +77,7 @@ void Promises::check_partial(NodeHost& node, const node::SignAsk& ask,
   if (const auto theatre = find_theatre(ask, answer)) {
     violate("P2", now, node.name() + ": " + *theatre);
   }
-  const auto quorum = quorums_.find(ask.root);
+  const auto quorum = quorums_.find({ask.root, ask.epoch, node.identity().public_key()});
   if (quorum != quorums_.end() && ask.commitments) {
     if (const auto broken = find_broken_list(quorum->second, *ask.commitments)) {
       violate("P6", now,
@@ -147,7 +147,7 @@ void Promises::leaves(NodeHost& node, const node::Asked& asked, const node::Answ
   if (partial == nullptr || ask == nullptr) return;
   // Also of nodes whose disk went back: their shares are as secret as before.
   if (watches_secrecy_ && node.behaviour() == nullptr) {
-    if (const auto known = secrecy_.learn(*ask, *partial)) {
+    if (const auto known = secrecy_.learn(node.identity().public_key(), *ask, *partial)) {
       violate("P1a", node.world().queue.now(), "the adversary can compute " + *known);
     }
   }
@@ -275,9 +275,18 @@ void Promises::pressed(ClientHost& client, const Request& request, std::size_t a
               std::to_string(request.number));
 }
 
-void Promises::created(ClientHost& /*client*/, const ceremony_leader::Finished& end) {
-  quorums_.emplace(end.record.root_id(), end.record.quorum());
-  if (watches_secrecy_) secrecy_.created(end.certificate, end.record, corrupt_);
+void Promises::know_epoch(const ceremony::Certificate& certificate,
+                          const ceremony::EpochRecord& record) {
+  for (const ceremony::Member& member : record.members.members) {
+    quorums_.emplace(std::tuple(record.root_id(), record.members.epoch, member.identity),
+                     record.quorum());
+  }
+  if (watches_secrecy_) secrecy_.certified(certificate, record);
+}
+
+void Promises::created(ClientHost& client, const ceremony_leader::Finished& end) {
+  know_epoch(end.certificate, end.record);
+  check_guilt(client, end.remarks);
 }
 
 void Promises::check_claim(const ByteArray<32>& root, ByteView message, const std::string& how,
@@ -289,12 +298,21 @@ void Promises::check_claim(const ByteArray<32>& root, ByteView message, const st
   }
 }
 
-// P6 of ceremonies: who is called guilty is.
 void Promises::broke_off(ClientHost& client, const ceremony::Id& /*id*/,
                          const ceremony_leader::Report& report) {
-  for (const ceremony_leader::MemberReport& member : report.members) {
+  check_guilt(client, report.members);
+}
+
+// P6 of ceremonies: who is called guilty is.
+void Promises::check_guilt(ClientHost& client,
+                           const std::vector<ceremony_leader::MemberReport>& members) {
+  for (const ceremony_leader::MemberReport& member : members) {
     if (member.conduct != ceremony_leader::Conduct::guilty) continue;
     ++convictions_;
+    if (member.name == "holder") {
+      violate("P6", client.world().queue.now(),
+              "the holder of a key was called guilty: " + member.reason);
+    }
     for (const auto& [identity, node] : by_identity_) {
       if (node->name() == member.name && node->is_honest()) {
         violate("P6", client.world().queue.now(),
@@ -327,7 +345,6 @@ void Promises::watch_secrets_of(NodeHost& node) {
 }
 
 void Promises::at_end(const std::vector<NodeHost*>& nodes, Time now) {
-  std::map<std::string, std::pair<const NodeHost*, Bytes>> roots;
   for (NodeHost* node : nodes) {
     if (!node->is_honest() || !node->is_up()) continue;
     // A disk that failed is left at the next write, and there may have been none.
@@ -340,6 +357,14 @@ void Promises::at_end(const std::vector<NodeHost*>& nodes, Time now) {
         !whole) {
       violate("P11", now, node->name() + "'s ledger: " + whole.error().message);
     }
+  }
+  check_roots(nodes, now);
+}
+
+void Promises::check_roots(const std::vector<NodeHost*>& nodes, Time now) {
+  std::map<std::string, std::pair<const NodeHost*, Bytes>> roots;
+  for (NodeHost* node : nodes) {
+    if (!node->is_honest() || !node->is_up()) continue;
     const auto rows = node->store().roots().all();
     if (!rows) {
       violate("P8", now, node->name() + ": " + rows.error().message);

@@ -48,8 +48,8 @@ class Promises : public Witness {
 
   // Whose knowledge is the adversary's from the beginning. In the real group secrecy is not looked
   // at: there a scalar shows nothing.
-  void watch_secrecy(std::vector<ed25519::Point> corrupt) {
-    corrupt_ = std::move(corrupt);
+  void watch_secrecy(const std::vector<ed25519::Point>& corrupt) {
+    for (const ed25519::Point& node : corrupt) secrecy_.corrupt(node);
     watches_secrecy_ = true;
   }
   // P10 for this node, which outlives the promises' use: costs a look at every byte that it writes.
@@ -79,6 +79,13 @@ class Promises : public Witness {
   void broke_off(ClientHost& client, const ceremony::Id& id,
                  const ceremony_leader::Report& report) override;
 
+ protected:
+  // P1a and P6 are checked in the epochs that were told here.
+  void know_epoch(const ceremony::Certificate& certificate, const ceremony::EpochRecord& record);
+  Secrecy& secrecy() { return secrecy_; }
+  // P8, of roots that have one epoch.
+  virtual void check_roots(const std::vector<NodeHost*>& nodes, Time now);
+
  private:
   using Key = ByteArray<32>;
   static Key key(ByteView bytes);
@@ -99,6 +106,7 @@ class Promises : public Witness {
   void check_recorded(NodeHost& node, ByteView verdict, const char* what);
   bool survives(NodeHost& node, const Place& place);
   void check_blame(ClientHost& client, const std::vector<coordinator::NodeReport>& reports);
+  void check_guilt(ClientHost& client, const std::vector<ceremony_leader::MemberReport>& members);
   bool holds(NodeHost& node, const Place& place);
 
   // What is looked at: a violation that is found meanwhile is about this request.
@@ -122,11 +130,11 @@ class Promises : public Witness {
   std::set<Key> allowed_;
   std::set<Key> forbidden_;
   std::set<Key> approved_;  // root ‖ document, by an honest node
-  std::map<ByteArray<32>, frost::Quorum> quorums_;
+  // By root, epoch and member: rival reshares to different members may have one number.
+  std::map<std::tuple<ByteArray<32>, std::uint64_t, ed25519::Point>, frost::Quorum> quorums_;
   Secrets secrets_;
   bool watches_secrets_ = false;
   Secrecy secrecy_;
-  std::vector<ed25519::Point> corrupt_;
   bool watches_secrecy_ = false;
   std::vector<Violation> violations_;
   std::uint64_t signatures_ = 0;

@@ -25,54 +25,113 @@ std::optional<Bytes> bytes_to_sign(const node::SignAsk& ask) {
   return *bytes;
 }
 
-}  // namespace
-
-void Secrecy::created(const ceremony::Certificate& certificate, const ceremony::EpochRecord& record,
-                      const std::vector<ed25519::Point>& corrupt) {
-  const auto proposal = ceremony::decode_proposal(certificate.proposal);
-  if (!proposal) return;
-  const auto is_corrupt = [&](const ceremony::Member& member) {
-    return std::find(corrupt.begin(), corrupt.end(), member.identity) != corrupt.end();
-  };
-  Known known{record, {}, {}, {}, {}};
-  for (const layout::Signed& message : certificate.deals) {
-    const auto deal = ceremony::decode_deal(*proposal, message.body);
-    if (!deal) return;
-    for (const ceremony::Member& member : record.members.members) {
-      if (member.index == deal->sender && !is_corrupt(member)) {
-        known.honest_deals.push_back(deal->commitments);
-      }
-    }
-  }
-  if (known.honest_deals.empty()) return;
-  known.root = root_form(known.honest_deals);
-  for (const ceremony::Member& member : record.members.members) {
-    if (is_corrupt(member)) {
-      for (const dkg::Commitments& deal : known.honest_deals) {
-        known.span.learn(dealt_share(deal, member.index));
-      }
-    } else {
-      known.shares.emplace(member.index, share_form(known.honest_deals, member.index));
-    }
-  }
-  roots_.insert_or_assign(record.root_id(), std::move(known));
+LinearForm secret_of(const ed25519::Point& image) {
+  return LinearForm().add(image, ed25519::Scalar::of(1));
 }
 
-std::optional<std::string> Secrecy::learn(const node::SignAsk& ask,
+// Each new coefficient is the sum of crypto/dkg/sharing.h.
+void learn_sums(Span& span, const ceremony::Proposal& proposal,
+                const std::vector<ceremony::Deal>& deals, const ceremony::EpochRecord& record) {
+  const ed25519::Scalar one = ed25519::Scalar::of(1);
+  const std::size_t shift = proposal.sharing() == dkg::Sharing::refresh ? 1 : 0;
+  std::vector<frost::Identifier> dealers;
+  dealers.reserve(deals.size());
+  for (const ceremony::Deal& deal : deals) dealers.push_back(deal.sender);
+  for (std::size_t k = shift; k < record.commitments.size(); ++k) {
+    LinearForm zero;
+    zero.add(record.commitments[k], ed25519::Scalar() - one);
+    if (shift == 1) zero.add(proposal.base_commitments[k], one);
+    for (const ceremony::Deal& deal : deals) {
+      if (k - shift >= deal.commitments.size()) continue;
+      const bool is_weighted = proposal.sharing() == dkg::Sharing::reshare;
+      zero.add(deal.commitments[k - shift],
+               is_weighted ? *frost::lagrange_coefficient(dealers, deal.sender) : one);
+    }
+    span.learn(zero);
+  }
+}
+
+}  // namespace
+
+bool Secrecy::holds(const ed25519::Point& node, const layout::Hash& transcript) const {
+  const auto found = corrupt_.find(node);
+  return found != corrupt_.end() && !found->second.contains(transcript);
+}
+
+void Secrecy::corrupt(const ed25519::Point& node, std::set<layout::Hash> destroyed) {
+  corrupt_.emplace(node, std::move(destroyed));
+  for (auto& [id, known] : roots_) {
+    for (const ceremony::EpochRecord& record : known.epochs) {
+      const ceremony::Member* member = record.members.find(node);
+      if (member == nullptr || !holds(node, record.transcript)) continue;
+      known.span.learn(dealt_share(record.commitments, member->index));
+    }
+  }
+}
+
+void Secrecy::learn_deal(Span& span, const ceremony::Proposal& proposal,
+                         const ceremony::Deal& deal) const {
+  if (proposal.kind == ceremony::Kind::reshare) {
+    span.learn(dealt_share(proposal.base_commitments, deal.sender)
+                   .add(deal.commitments.front(), ed25519::Scalar() - ed25519::Scalar::of(1)));
+  }
+  // Who had left the base before it was broken into had forgotten this ceremony, too.
+  if (holds(proposal.dealers().find(deal.sender)->identity, proposal.base_transcript)) {
+    for (const ed25519::Point& image : deal.commitments) span.learn(secret_of(image));
+  }
+  for (const ceremony::Member& member : proposal.target.members) {
+    if (holds(member.identity, proposal.base_transcript))
+      span.learn(dealt_share(deal.commitments, member.index));
+  }
+}
+
+void Secrecy::certified(const ceremony::Certificate& certificate,
+                        const ceremony::EpochRecord& record) {
+  const auto proposal = ceremony::decode_proposal(certificate.proposal);
+  if (!proposal) return;
+  std::vector<ceremony::Deal> deals;
+  for (const layout::Signed& message : certificate.deals) {
+    auto deal = ceremony::decode_deal(*proposal, message.body);
+    if (!deal) return;
+    deals.push_back(*std::move(deal));
+  }
+  Known& known = roots_[record.root_id()];
+  if (std::ranges::find(known.epochs, record) != known.epochs.end()) return;
+  known.epochs.push_back(record);
+  for (const ceremony::Deal& deal : deals) learn_deal(known.span, *proposal, deal);
+  learn_sums(known.span, *proposal, deals, record);
+}
+
+std::optional<std::string> Secrecy::find_known_root() const {
+  for (const auto& [id, known] : roots_) {
+    const ceremony::EpochRecord& first = known.epochs.front();
+    if (known.span.is_known(secret_of(first.group_key()))) return first.root;
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> Secrecy::learn(const ed25519::Point& node, const node::SignAsk& ask,
                                           const node::PartialAnswer& answer) {
   const auto found = roots_.find(ask.root);
   const auto body = signing::decode_partial(answer.partial.body);
   const std::optional<Bytes> message = bytes_to_sign(ask);
   if (found == roots_.end() || !body || !message || !ask.commitments) return std::nullopt;
   Known& known = found->second;
-  const auto package = frost::Package::make(known.record.quorum(), *message, *ask.commitments);
-  const auto share = known.shares.find(body->partial.signer);
-  if (!package || share == known.shares.end()) return std::nullopt;
-  known.span.learn(partial_form(*package, body->partial.signer, share->second));
-  if (known.span.is_known(known.root)) return "the secret of root " + known.record.root;
-  if (known.span.is_known(share->second)) {
-    return "the share of participant " + std::to_string(body->partial.signer.number()) +
-           " of root " + known.record.root;
+  const auto record = std::ranges::find_if(known.epochs, [&](const auto& one) {
+    return one.members.epoch == ask.epoch && one.members.find(node) != nullptr;
+  });
+  if (record == known.epochs.end()) return std::nullopt;
+  const auto package = frost::Package::make(record->quorum(), *message, *ask.commitments);
+  const ceremony::Member* signer = record->members.find(body->partial.signer);
+  if (!package || signer == nullptr || holds(signer->identity, record->transcript))
+    return std::nullopt;
+  const LinearForm share = dealt_share(record->commitments, signer->index);
+  known.span.learn(partial_form(*package, signer->index, share));
+  if (known.span.is_known(secret_of(record->group_key())))
+    return "the secret of root " + record->root;
+  if (known.span.is_known(share)) {
+    return "the share of participant " + std::to_string(signer->index.number()) + " of root " +
+           record->root;
   }
   return std::nullopt;
 }

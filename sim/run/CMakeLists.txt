@@ -6,6 +6,7 @@ quorate_room(sim/run
     chaos.cpp
     child.cpp
     doorstep.cpp
+    epoch_plan.cpp
     fault_kinds.cpp
     mutants.cpp
     plan.cpp
@@ -13,10 +14,11 @@ quorate_room(sim/run
     simulation.cpp
     swarm.cpp
     sweep.cpp
+    sweep_epochs.cpp
     sweep_quorum.cpp
     visits.cpp
   PUBLIC quorate::crypto_base quorate::sim_world quorate::sim_disk quorate::sim_hsm
          quorate::sim_net quorate::sim_node quorate::sim_actors quorate::sim_oracle quorate::sim_adversary quorate::sim_gateway
-         quorate::node_core quorate::client_ceremony_leader quorate::client_audit
+         quorate::sim_operators quorate::node_core quorate::client_ceremony_leader quorate::client_audit
   PRIVATE quorate::client_driver quorate::proto_record quorate::proto_signing quorate::proto_request quorate::proto_statement quorate::proto_ceremony
           quorate::proto_settings nlohmann_json::nlohmann_json quorate_version)

@@ -18,14 +18,18 @@ std::vector<ed25519::Point> Attackers::identities() const {
   return all;
 }
 
+void Attackers::take_over(NodeHost& node, std::set<layout::Hash> destroyed) {
+  const std::string& strategy = plan_.strategies[behaviours_.size() % plan_.strategies.size()];
+  behaviours_.push_back(make_behaviour(strategy, world_, adversary_));
+  QUORATE_INVARIANT(behaviours_.back() != nullptr);
+  adversary_.take_over(node, std::move(destroyed));
+  node.set_behaviour(behaviours_.back().get());
+  world_.trace.say(world_.queue.now(), node.name(),
+                   [&] { return "is the adversary's: " + strategy; });
+}
+
 void Attackers::begin(Time base, const std::function<Orders()>& orders) {
-  for (std::size_t i = 0; i < liars_.size(); ++i) {
-    const std::string& strategy = plan_.strategies[i % plan_.strategies.size()];
-    behaviours_.push_back(make_behaviour(strategy, world_, adversary_));
-    QUORATE_INVARIANT(behaviours_.back() != nullptr);
-    adversary_.take_over(*liars_[i]);
-    liars_[i]->set_behaviour(behaviours_.back().get());
-  }
+  for (NodeHost* node : liars_) take_over(*node);
   for (const Attack& attack : plan_.attacks) {
     world_.queue.at(base + attack.at, [this, &attack, orders] {
       const Orders given = orders();
@@ -70,11 +74,29 @@ std::vector<ceremony::EpochRecord> roots_of_honest(const std::vector<NodeHost*>&
   return all;
 }
 
+// For each index the newest share that it has: more than t, where it has moved from node to node.
+std::vector<StolenShare> shares_of_all(const Adversary& adversary,
+                                       const std::vector<CertifiedEpoch>& epochs) {
+  std::map<frost::Identifier, ed25519::Scalar> newest;
+  for (const CertifiedEpoch& epoch : epochs) {
+    for (const StolenShare& share : adversary.shares_of(epoch.record))
+      newest[share.holder] = share.value;
+  }
+  std::vector<StolenShare> all;
+  all.reserve(newest.size());
+  for (const auto& [holder, value] : newest) all.push_back({holder, value});
+  return all;
+}
+
 }  // namespace
 
-void Attackers::conclude(const std::vector<NodeHost*>& nodes, Promises& promises) {
-  for (const ceremony::EpochRecord& root : roots_of_honest(nodes)) {
-    const Spoils spoils = adversary_.spoils(root);
+void Attackers::conclude(const std::vector<NodeHost*>& nodes, EpochPromises& promises) {
+  std::vector<ceremony::EpochRecord> roots;
+  for (const auto& [name, epochs] : promises.epochs()) roots.push_back(epochs.back().record);
+  for (const ceremony::EpochRecord& root : plan_.has_epochs ? roots : roots_of_honest(nodes)) {
+    Spoils spoils = adversary_.spoils(root);
+    if (plan_.has_epochs)
+      spoils.shares = shares_of_all(adversary_, promises.epochs().at(root.root));
     for (const Forgery& forgery : collude_and_forge(spoils, adversary_.targets(), 100)) {
       promises.check_claim(root.root_id(), forgery.message, "by all that t - 1 members hold",
                            world_.queue.now());

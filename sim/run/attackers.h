@@ -24,10 +24,12 @@ class Attackers {
 
   // Nodes turn, and attacks are planned; `orders` is asked for at each.
   void begin(Time base, const std::function<Orders()>& orders);
+  // The adversary breaks into one more node: Adversary::take_over().
+  void take_over(NodeHost& node, std::set<layout::Hash> destroyed = {});
   // What nobody keeps, nearly as often in a minute as a node lets one client publish.
   void publish_often(std::size_t node);
   // What was made up, held against the promises.
-  void conclude(const std::vector<NodeHost*>& nodes, Promises& promises);
+  void conclude(const std::vector<NodeHost*>& nodes, EpochPromises& promises);
   std::vector<ed25519::Point> identities() const;
   RogueClient& client() { return client_; }
 

@@ -39,7 +39,8 @@ bool is_id(std::string_view id, const std::function<bool(std::string_view)>& is_
 }
 
 bool is_strategy(std::string_view name) {
-  const std::vector<Strategy> all = node_strategies();
+  std::vector<Strategy> all = node_strategies();
+  for (const Strategy& more : epoch_member_strategies()) all.push_back(more);
   return std::any_of(all.begin(), all.end(),
                      [&](const Strategy& strategy) { return strategy.name == name; });
 }
@@ -94,6 +95,7 @@ Result<Overrides> read_overrides(Section& from) {
                             std::numeric_limits<std::int64_t>::max(), out.length));
   QUORATE_TRY(out.ceremonies, from.truth_if_present("ceremonies"));
   QUORATE_TRY(out.interior_chaos, from.truth_if_present("interior_chaos"));
+  QUORATE_TRY(out.epochs, from.truth_if_present("epochs"));
   QUORATE_TRY(out.strategies, read_names(from, "strategies", is_strategy,
                                          "a strategy of quorate-sim list strategies"));
   QUORATE_TRY(const std::optional<Names> kinds, read_names(from, "without_kinds", is_fault_kind,
@@ -105,6 +107,8 @@ Result<Overrides> read_overrides(Section& from) {
                          out.keep_asks));
   QUORATE_CHECK(read_ids(from, "keep_attacks", only("attack"), "an attack's id like \"attack#2\"",
                          out.keep_attacks));
+  QUORATE_CHECK(read_ids(from, "keep_changes", only("change"), "a change's id like \"change#2\"",
+                         out.keep_changes));
   QUORATE_CHECK(from.finish());
   return out;
 }
@@ -200,11 +204,13 @@ std::string write_case(const Case& found) {
   write_number(out, "length_ns", overrides.length);
   write_truth(out, "ceremonies", overrides.ceremonies);
   write_truth(out, "interior_chaos", overrides.interior_chaos);
+  write_truth(out, "epochs", overrides.epochs);
   if (overrides.strategies) write_list(out, "strategies", *overrides.strategies);
   if (!overrides.without_kinds.empty()) write_list(out, "without_kinds", overrides.without_kinds);
   if (overrides.keep_faults) write_list(out, "keep_faults", *overrides.keep_faults);
   if (overrides.keep_asks) write_list(out, "keep_asks", *overrides.keep_asks);
   if (overrides.keep_attacks) write_list(out, "keep_attacks", *overrides.keep_attacks);
+  if (overrides.keep_changes) write_list(out, "keep_changes", *overrides.keep_changes);
   return out.str();
 }
 

@@ -95,6 +95,7 @@ std::string line_of(const RunResult& result) {
                         {"convictions", result.convictions},
                         {"crashes", result.crashes},
                         {"roots", result.roots},
+                        {"changes", result.changes},
                         {"probes", result.probes},
                         {"hash", to_hex(result.hash)},
                         {"violations", nlohmann::json::array()}};
@@ -120,6 +121,7 @@ RunResult result_of(const std::string& line) {
   out.convictions = from["convictions"].get<std::uint64_t>();
   out.crashes = from["crashes"].get<std::uint64_t>();
   out.roots = from["roots"].get<std::uint64_t>();
+  out.changes = from["changes"].get<std::map<std::string, std::uint64_t>>();
   out.probes = from["probes"].get<std::set<std::string>>();
   out.hash = *from_hex_exactly<32>(from["hash"].get<std::string>());
   for (const auto& violation : from["violations"]) {

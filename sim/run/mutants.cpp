@@ -40,6 +40,13 @@ const std::vector<Mutant>& mutants() {
       {Bug::hidden_clock, {"P14"}, ""},
       {Bug::no_backoff, {"P5a"}, ""},
       {Bug::limits_by_wall_clock, {"P5"}, ""},
+      {Bug::refresh_with_constant, {"P9"}, ""},
+      {Bug::old_share_keys_kept, {"P7"}, ""},
+      {Bug::share_destroyed_at_confirm, {"P8"}, ""},
+      {Bug::old_epoch_with_new_share, {"P6"}, ""},
+      {Bug::unchecked_dealt_constant, {"P9"}, ""},
+      {Bug::unchecked_eviction, {"P8"}, ""},
+      {Bug::key_destroyed_early, {"P8"}, ""},
   };
   return all;
 }

@@ -6,6 +6,7 @@
 #include "sim/adversary/liar.h"
 #include "sim/adversary/rogue_client.h"
 #include "sim/disk/disk.h"
+#include "sim/run/epoch_plan.h"
 
 namespace quorate::sim {
 namespace {
@@ -32,7 +33,7 @@ void add_faults(RunPlan& plan, const FaultKind& kind, const Overrides& overrides
     // The same fractions of the run whatever its length.
     fault.at = stream.below(1U << 20) * (plan.length >> 20);
     fault.lasts = kind.longest == 0 ? 0 : stream.log_uniform(10 * millisecond, kind.longest);
-    fault.node = static_cast<std::size_t>(stream.below(1U << 16)) % plan.nodes;
+    fault.node = static_cast<std::size_t>(stream.below(1U << 16)) % plan.machines();
     fault.value = kind.value_to == 0
                       ? 0
                       : (kind.value_from == 0 ? stream.between(0, kind.value_to)
@@ -116,7 +117,7 @@ Time draw_length(Seed seed, Time usual) {
 bool Overrides::is_empty() const {
   return !nodes && !threshold && !clients && !liars && !requests && !length && !keep_faults &&
          !keep_asks && without_kinds.empty() && !strategies && !keep_attacks && !ceremonies &&
-         !interior_chaos;
+         !interior_chaos && !epochs && !keep_changes;
 }
 
 RunPlan draw_plan(Seed seed, const Overrides& overrides) {
@@ -137,6 +138,15 @@ RunPlan draw_plan(Seed seed, const Overrides& overrides) {
   plan.length = overrides.length.value_or(draw_length(seed, length));
   const bool is_interior_chaos = shape.chance(half);
   plan.is_interior_chaos = overrides.interior_chaos.value_or(is_interior_chaos);
+
+  const bool has_epochs = Stream(seed, "plan/epochs").chance(one_in(3));
+  if (overrides.epochs.value_or(has_epochs && !overrides.keep_faults)) {
+    draw_quorum_with_epochs(plan, overrides);
+    add_asks(plan, overrides);
+    for (const FaultKind& kind : fault_kinds()) add_faults(plan, kind, overrides);
+    add_changes(plan, overrides);
+    return plan;
+  }
 
   // Never t.
   Stream adversary(seed, "plan/adversary");

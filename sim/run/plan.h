@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "crypto/base/result.h"
+#include "sim/operators/change.h"
 #include "sim/run/fault_kinds.h"
 #include "sim/world/queue.h"
 #include "sim/world/stream.h"
@@ -67,6 +68,12 @@ struct RunPlan {
   std::vector<Time> ceremonies;  // further roots are made then, under load
   std::vector<Fault> faults;
   bool is_interior_chaos = false;  // QUORATE_SOMETIMES
+  // It has one root that is made, and one that may be imported; and their epochs change.
+  bool has_epochs = false;
+  std::vector<Change> changes;
+
+  // With those that are no members at first.
+  std::size_t machines() const { return nodes + (has_epochs ? 2 : 0); }
 
   // The adversary has so many nodes that without them nobody signs. Then only safety is promised.
   bool can_be_stopped() const { return liars > nodes - threshold; }
@@ -83,6 +90,9 @@ struct Overrides {
   std::optional<std::set<std::string>> keep_attacks;
   std::optional<bool> ceremonies;
   std::optional<bool> interior_chaos;
+  // Without: as the seed draws; but a plan that lists its faults has none that it does not name.
+  std::optional<bool> epochs;
+  std::optional<std::set<std::string>> keep_changes;
 
   bool is_empty() const;
   friend bool operator==(const Overrides&, const Overrides&) = default;

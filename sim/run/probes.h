@@ -9,17 +9,22 @@
 namespace quorate::sim {
 
 // QUORATE_REACHED: rare states.
-inline constexpr std::array<std::string_view, 42> reached_probes = {
+inline constexpr std::array<std::string_view, 47> reached_probes = {
+    "ceremonies: a confirm that is not remembered",
     "ceremonies: active without a share",
     "ceremonies: complained",
     "ceremonies: complaint judged",
     "ceremonies: confirmed and not active at a start",
     "ceremonies: deals came again",
     "ceremonies: expired",
+    "ceremonies: left out",
     "ceremonies: other inputs after an answer",
+    "ceremonies: retired",
+    "ceremonies: rolled back",
     "ceremonies: superseded",
     "ceremonies: too many open",
     "ceremonies: two messages of one member",
+    "ceremonies: waits for the operator",
     "coordinator: asked again over a new connection",
     "coordinator: deadline",
     "coordinator: last session opened",

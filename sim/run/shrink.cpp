@@ -38,6 +38,8 @@ Overrides spelled_out(const RunPlan& plan) {
   out.keep_faults = as_set(ids_of(plan.faults));
   out.keep_asks = as_set(ids_of(plan.asks));
   out.keep_attacks = as_set(ids_of(plan.attacks));
+  out.epochs = plan.has_epochs;
+  if (plan.has_epochs) out.keep_changes = as_set(ids_of(plan.changes));
   return out;
 }
 
@@ -58,6 +60,7 @@ class Shrinker {
     // The interior's choices and the like are drawn when asked for, so the same plan spelled out
     // need not be the same run where a list is cut; then it begins with what was given.
     overrides_ = options_.overrides;
+    overrides_.epochs = plan_.has_epochs;
     doing_ = "writing the plan down";
     (void)holds(spelled_out(plan_));
     while (!is_time_over() && leave_out()) {
@@ -142,6 +145,9 @@ class Shrinker {
     doing_ = "ceremonies and interior choices";
     if (!plan_.ceremonies.empty()) (void)holds_with([](Overrides& o) { o.ceremonies = false; });
     if (plan_.is_interior_chaos) (void)holds_with([](Overrides& o) { o.interior_chaos = false; });
+    (void)smallest_part(ids_of(plan_.changes), [this](const Names& kept) {
+      return holds_with([&](Overrides& o) { o.keep_changes = as_set(kept); });
+    });
     shorten();
     have_fewer();
     doing_ = "single faults";
@@ -158,7 +164,8 @@ class Shrinker {
   std::size_t weight() const {
     return plan_.nodes + plan_.threshold + plan_.clients + plan_.liars + plan_.attacks.size() +
            plan_.asks.size() + plan_.ceremonies.size() + plan_.faults.size() +
-           static_cast<std::size_t>(plan_.length / second) + (plan_.is_interior_chaos ? 1 : 0);
+           plan_.changes.size() + static_cast<std::size_t>(plan_.length / second) +
+           (plan_.is_interior_chaos ? 1 : 0);
   }
 
   void leave_out_adversary() {

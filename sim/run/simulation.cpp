@@ -7,11 +7,12 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "sim/actors/setting.h"
-#include "sim/oracle/words.h"
+#include "sim/operators/operators.h"
 #include "sim/run/attackers.h"
 #include "sim/run/chaos.h"
 #include "sim/run/doorstep.h"
 #include "sim/run/interior.h"
+#include "sim/run/observer.h"
 #include "sim/run/visits.h"
 
 namespace quorate::sim {
@@ -37,53 +38,19 @@ constexpr std::array first_roots = {RootWanted{"files", "file"},
                                     RootWanted{"ssh-users", "ssh-user-ca"},
                                     RootWanted{"releases", "file"}};
 
-// Knows beside the promises which roots exist and how requests ended.
-class Observer final : public Promises {
- public:
-  void created(ClientHost& client, const ceremony_leader::Finished& end) override {
-    Promises::created(client, end);
-    roots.insert_or_assign(end.record.root, end.record);
-  }
-  void signed_by_quorum(ClientHost& client, const Request& request,
-                        const coordinator::Finished& end, std::size_t sessions) override {
-    Promises::signed_by_quorum(client, request, end, sessions);
-    ended.insert_or_assign(request.number, client.world().queue.now());
-  }
-  void gave_up(ClientHost& client, const Request& request,
-               const coordinator::Report& report) override {
-    Promises::gave_up(client, request, report);
-    std::string why = report.summary();
-    for (const coordinator::NodeReport& node : report.nodes) {
-      why += "; " + coordinator::text(node);
-    }
-    reasons.insert_or_assign(request.number, why);
-  }
-  void leaves(NodeHost& node, const node::Asked& asked, const node::Answer& answer) override {
-    if (const auto* ask = std::get_if<node::SignAsk>(&asked.ask)) {
-      node.world().trace.say(node.world().queue.now(), node.name(), [&] {
-        const std::uint64_t number = number_of(ask->request);
-        return (number == 0 ? "the rogue's request" : "#" + std::to_string(number)) + " " +
-               in_words(answer);
-      });
-    }
-    Promises::leaves(node, asked, answer);
-  }
-  std::map<std::string, ceremony::EpochRecord> roots;
-  std::map<std::uint64_t, Time> ended;  // with a signature
-  std::map<std::uint64_t, std::string> reasons;
-};
-
 class Run {
  public:
   Run(const RunPlan& plan, const RunOptions& options)
       : plan_(plan),
         interior_(plan.seed, plan.is_interior_chaos),
         world_(plan.seed, options.reader, observer_, options.watcher),
-        setting_(plan.seed, names("node", plan.nodes), identities(plan)) {
+        setting_(plan.seed, names("node", plan.machines()), identities(plan)) {
     world_.network.set_default_path({4 * millisecond, 2 * millisecond, one_in(2000)});
     for (const std::string& name : setting_.nodes()) {
-      nodes_.push_back(std::make_unique<NodeHost>(
-          world_, NodePlan{name, setting_.node_toml(name), &setting_.policy()}));
+      const std::string toml =
+          plan.has_epochs ? setting_.node_toml_with_timers(name) : setting_.node_toml(name);
+      nodes_.push_back(
+          std::make_unique<NodeHost>(world_, NodePlan{name, toml, &setting_.policy()}));
     }
     std::vector<RosterLine> roster;
     for (const auto& node : nodes_) {
@@ -93,6 +60,7 @@ class Run {
       clients_.push_back(std::make_unique<ClientHost>(world_, name, roster));
     }
     attackers_ = std::make_unique<Attackers>(plan_, world_, node_pointers(), roster);
+    if (plan.has_epochs) observer_.watch_epochs(node_pointers());
     if (is_group_transparent()) observer_.watch_secrecy(attackers_->identities());
   }
 
@@ -123,7 +91,11 @@ class Run {
       world_.queue.at(peace + plan_.ceremonies[k],
                       [this, k] { lead("extra" + std::to_string(k), "file"); });
     }
-    doorstep_.plan(peace, plan_.length);
+    if (plan_.has_epochs) {
+      plan_changes();
+    } else {
+      doorstep_.plan(peace, plan_.length);
+    }
     if (QUORATE_PLANTED(canary)) {
       world_.queue.at(hour, [this] {
         observer_.violate("canary", world_.queue.now(), "the canary sings after an hour");
@@ -133,8 +105,12 @@ class Run {
     chaos.heal();
     interior_.calm();
     run_until(world_.queue.now() + rest);
-    finish_ceremonies();
-    check_liveness();
+    if (operators_) {
+      settle_changes();
+    } else {
+      finish_ceremonies();
+      check_liveness();
+    }
     std::vector<NodeHost*> all = node_pointers();
     observer_.at_end(all, world_.queue.now());
     attackers_->conclude(all, observer_);
@@ -169,7 +145,7 @@ class Run {
 
   void make_first_roots() {
     Stream shape(plan_.seed, "plan/roots");
-    const std::uint64_t how_many = 1 + shape.below(first_roots.size());
+    const std::uint64_t how_many = plan_.has_epochs ? 1 : 1 + shape.below(first_roots.size());
     for (std::uint64_t k = 0; k < how_many; ++k) {
       const RootWanted wanted = first_roots.at(k);
       world_.queue.at(second * (1 + k), [this, wanted] { lead(wanted.name, wanted.purpose); });
@@ -177,7 +153,9 @@ class Run {
   }
   ceremony_leader::Plan propose(const std::string& root, const std::string& purpose) {
     std::map<std::string, ed25519::Point> members;
-    for (const auto& node : nodes_) members.emplace(node->name(), node->identity().public_key());
+    for (const auto& node : std::span(nodes_).first(plan_.nodes)) {
+      members.emplace(node->name(), node->identity().public_key());
+    }
     return setting_.propose(root, purpose, static_cast<std::uint16_t>(plan_.threshold), members,
                             now_s());
   }
@@ -185,6 +163,28 @@ class Run {
     ceremony_leader::Plan plan = propose(root, purpose);
     proposed_.push_back({root, plan, false});
     clients_.front()->lead(std::move(plan), ceremony_leader::Begin::anew, patience);
+  }
+
+  void plan_changes() {
+    operators_.emplace(world_, setting_, observer_, node_pointers(), client_pointers());
+    operators_->on_exposed = [this](NodeHost& node) {
+      attackers_->take_over(node, observer_.broken_into(node));
+    };
+    for (const Change& change : plan_.changes) {
+      world_.queue.at(peace + change.at, [this, &change] { operators_->make(change); });
+    }
+  }
+  // Clients must get their signatures before any operator has tidied up, and afterwards.
+  void settle_changes() {
+    operators_->stop();
+    run_until(world_.queue.now() + patience);
+    operators_->turn_roots_on();
+    for (const auto& [name, epochs] : observer_.epochs())
+      observer_.roots.emplace(name, epochs.front().record);
+    check_liveness();
+    const auto before = observer_.roots;
+    operators_->settle();
+    if (observer_.roots != before) check_liveness();
   }
 
   void visit(Visits& visits, const Fault& fault) {
@@ -216,6 +216,17 @@ class Run {
   }
   // What the adversary's client attacks with.
   Orders orders() {
+    if (operators_) {
+      return {approved_,
+              unapproved_,
+              {},
+              {},
+              &observer_,
+              [this] { return operators_->hand_over(); },
+              &operators_->imported_key(),
+              &setting_.administrator(),
+              peace + plan_.length};
+    }
     const std::string name = "rogue" + std::to_string(next_request_++);
     ceremony_leader::Plan plan = propose(name, "file");
     proposed_.push_back({name, plan, true});
@@ -275,7 +286,8 @@ class Run {
 
   // Where the root that it takes does not exist, a plain file.
   void make(const Ask& ask) {
-    const ceremony::EpochRecord* const named = root_called("files");
+    const ceremony::EpochRecord* const named =
+        root_called(plan_.has_epochs && ask.wanted == Wanted::certificate ? "extra0" : "files");
     const ceremony::EpochRecord& files =
         named == nullptr ? observer_.roots.begin()->second : *named;
     const ceremony::EpochRecord* const users = root_called("ssh-users");
@@ -353,7 +365,7 @@ class Run {
     std::vector<std::pair<std::uint64_t, std::string>> probes;
     const Time begun = world_.queue.now();
     for (const auto& [name, root] : observer_.roots) {
-      if (!Setting::has_files(name)) continue;
+      if (!Setting::has_files(name) || observer_.is_retiring(name)) continue;
       Request request = setting_.request(next_request_++, root, setting_.file(root, now_s()),
                                          setting_.requester(), name == "releases" ? 1 : 0, now_s());
       observer_.may_be_signed(request.statement);
@@ -389,6 +401,7 @@ class Run {
     out.convictions = observer_.convictions();
     for (const auto& node : nodes_) out.crashes += node->crashes();
     out.roots = observer_.roots.size();
+    if (operators_) out.changes = operators_->finished();
     out.probes = interior_.reached_names();
     out.violations = observer_.violations();
     out.hash = world_.trace.hash();
@@ -408,6 +421,7 @@ class Run {
   std::vector<std::unique_ptr<NodeHost>> nodes_;
   std::vector<std::unique_ptr<ClientHost>> clients_;
   std::unique_ptr<Attackers> attackers_;
+  std::optional<Operators> operators_;
   Doorstep doorstep_{world_, observer_};
   std::vector<Proposed> proposed_;
   std::vector<Request> approved_;

@@ -13,6 +13,7 @@
 
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -40,7 +41,8 @@ struct RunResult {
   std::uint64_t convictions = 0;      // liars that were named with evidence
   std::uint64_t crashes = 0;
   std::uint64_t roots = 0;
-  std::set<std::string> probes;  // rare states that were reached
+  std::map<std::string, std::uint64_t> changes;  // that were finished, by kind
+  std::set<std::string> probes;                  // rare states that were reached
   std::vector<Violation> violations;
   ByteArray<32> hash{};
 };

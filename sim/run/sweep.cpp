@@ -5,6 +5,7 @@
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
+#include "sim/run/sweep_epochs.h"
 #include "sim/run/sweep_quorum.h"
 
 namespace quorate::sim {
@@ -105,11 +106,31 @@ struct Named {
   std::function<std::unique_ptr<SweepScenario>(Seed)> make;
 };
 
+Named of_changes(const char* name, const SweptChanges& what) {
+  return {name, [what](Seed seed) { return sweep_of_changes(seed, what); }};
+}
+
 const std::vector<Named>& scenarios() {
+  using Kind = Change::Kind;
+  const auto change = [](Kind kind) { return Change{std::string(name(kind)), 0, kind}; };
   static const std::vector<Named> all = {
       {"dkg", [](Seed seed) { return std::make_unique<Dkg>(seed); }},
       {"ledger-copy", [](Seed seed) { return std::make_unique<LedgerCopy>(seed); }},
       {"signing", [](Seed seed) { return std::make_unique<Signing>(seed); }},
+      of_changes("refresh", {2, 3, 3, {change(Kind::refresh)}}),
+      // 3 of 5 become 4 of 7: two leave, four come, and every operator is waited for.
+      of_changes("reshare", {3,
+                             5,
+                             9,
+                             {{.id = "reshare",
+                               .kind = Kind::reshare,
+                               .words_after = 100 * millisecond,
+                               .members = {2, 3, 4, 5, 6, 7, 8},
+                               .threshold = 4}}}),
+      of_changes("repair", {2, 3, 3, {change(Kind::repair)}}),
+      of_changes("import", {2, 3, 3, {change(Kind::import)}}),
+      of_changes("retire",
+                 {2, 3, 3, {change(Kind::drill), change(Kind::take_back), change(Kind::retire)}}),
   };
   return all;
 }
@@ -135,17 +156,19 @@ SweepReport sweep(SweepScenario& scenario, std::string_view name, Cut cut, std::
   std::uint64_t all = 0;
   for (const std::uint64_t operations : whole.operations) all += operations;
   report.points = all;
-  const std::uint64_t runs = most == 0 ? all : std::min(all, most);
+  const std::uint64_t runs =
+      most == 0 ? all : std::min(all, std::max<std::uint64_t>(most / scenario.weight(), 1));
+  // Where they are few, each kind of cut has others.
+  const std::uint64_t shift =
+      scenario.weight() > 1 ? (static_cast<std::uint64_t>(cut) + 1) * all / 6 : 0;
   for (std::uint64_t i = 0; i < runs; ++i) {
-    std::uint64_t place = i * all / runs;
+    std::uint64_t place = (i * all + shift) / runs;
     std::size_t host = 0;
     while (place >= whole.operations[host]) place -= whole.operations[host++];
     const CrashPoint point{host, place + 1, cut};
     const SweptRun run = scenario.run(point);
     QUORATE_INVARIANT(run.was_cut);  // up to the crash it is the same run
-    add_run(
-        report, run,
-        "host " + std::to_string(host) + ", operation " + std::to_string(point.operation) + ": ");
+    add_run(report, run, scenario.place(point) + ": ");
     if (progress) progress(report, runs);
   }
   return report;

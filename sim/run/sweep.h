@@ -39,6 +39,11 @@ class SweepScenario {
   virtual ~SweepScenario() = default;
   // Nothing: to its end, without a crash.
   virtual SweptRun run(const std::optional<CrashPoint>& point) = 0;
+  // For how many of `most` one of its runs counts.
+  virtual std::uint64_t weight() const { return 1; }
+  virtual std::string place(const CrashPoint& point) const {
+    return "host " + std::to_string(point.host) + ", operation " + std::to_string(point.operation);
+  }
 };
 
 struct SweepReport {
@@ -57,7 +62,7 @@ struct SweepReport {
 // Told after each run.
 using SweepProgress = std::function<void(const SweepReport& so_far, std::uint64_t runs_in_all)>;
 
-// `most`: no more points than that, evenly spread over the run; 0: every one.
+// `most`: no more points than that, evenly spread over the run, and fewer of a long one; 0: every one.
 SweepReport sweep(SweepScenario& scenario, std::string_view name, Cut cut, std::uint64_t most = 0,
                   const SweepProgress& progress = {});
 

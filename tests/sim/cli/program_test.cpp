@@ -61,6 +61,16 @@ TEST(QuorateSim, HelpsWithEveryCommand) {
   }
 }
 
+TEST(QuorateSim, PlaysEpochsWhereTheSeedOrAFlagSaysSo) {
+  const auto has_epochs = [&](const std::string& words) {
+    return sim("swarm --seeds 1 --jobs 1 --requests 0 " + words).out.find("ceremonies finished") !=
+           std::string::npos;
+  };
+  EXPECT_TRUE(has_epochs("--first 5"));
+  EXPECT_FALSE(has_epochs("--first 5 --no-epochs"));
+  EXPECT_TRUE(has_epochs("--first 2 --epochs"));
+}
+
 TEST(QuorateSim, SaysWhatWasWrongWithTheWords) {
   EXPECT_EQ(sim("").exit, 2);
   EXPECT_EQ(sim("frobnicate").exit, 2);

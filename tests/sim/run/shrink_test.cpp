@@ -60,6 +60,8 @@ Overrides some_overrides() {
       out.strategies->emplace_back((*rc::gen::elementOf(node_strategies())).name);
     }
   }
+  out.epochs = maybe(rc::gen::arbitrary<bool>());
+  out.keep_changes = some_ids("change");
   out.ceremonies = maybe(rc::gen::arbitrary<bool>());
   out.interior_chaos = maybe(rc::gen::arbitrary<bool>());
   return out;
@@ -203,7 +205,7 @@ TEST(TheSmallestPart, KeepsTheOrder) {
 #if QUORATE_PLANT
 TEST(Shrinking, LeavesNothingButTheCanary) {
   Seed seed = 1;
-  while (draw_plan(seed).length < 2 * hour) ++seed;
+  while (draw_plan(seed).length < 2 * hour || draw_plan(seed).has_epochs) ++seed;
   std::size_t told = 0;
   const Result<Shrunk> shrunk = shrink({.seed = seed,
                                         .bug = plant::Bug::canary,
@@ -231,6 +233,22 @@ TEST(Shrinking, LeavesNothingButTheCanary) {
   const auto without = judge(plan, plant::Bug::none, read->property, std::chrono::minutes(1));
   ASSERT_TRUE(without);
   EXPECT_THAT(without->violations, ::testing::IsEmpty());
+}
+
+TEST(Shrinking, LeavesTheOneChangeThatItTakes) {
+  ShrinkOptions options;
+  options.bug = plant::Bug::share_destroyed_at_confirm;
+  options.overrides.epochs = true;
+  options.overrides.requests = 0;
+  options.overrides.liars = 0;
+  options.overrides.keep_faults.emplace();
+  options.overrides.keep_attacks.emplace();
+  options.overrides.length = 2 * second;
+  options.most = std::chrono::hours(24);
+  const Result<Shrunk> shrunk = shrink(options, {});
+  ASSERT_TRUE(shrunk) << shrunk.error().message;
+  EXPECT_GT(shrunk->before.changes.size(), 1U);
+  EXPECT_EQ(shrunk->after.changes.size(), 1U);
 }
 
 TEST(Shrinking, RefusesARunThatIsWell) {

@@ -27,11 +27,20 @@ TEST_P(Sweeps, LoseNothing) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(All, Sweeps, ::testing::ValuesIn(sweep_names()), [](const auto& swept) {
+INSTANTIATE_TEST_SUITE_P(All, Sweeps, ::testing::Values("dkg", "ledger-copy", "signing"), [](const auto& swept) {
   std::string name = swept.param;
   std::erase(name, '-');
   return name;
 });
+
+TEST(Sweep, OfEachChangeOfARootEndsInOneEpoch) {
+  for (const char* change : {"refresh", "reshare", "repair", "import", "retire"}) {
+    const SweepReport report = sweep(change, Cut::torn, 1, 1).value();
+    EXPECT_TRUE(report.is_clean()) << text(report);
+    EXPECT_EQ(report.runs, 2u);
+    EXPECT_GT(report.points, 50u);
+  }
+}
 
 TEST(Sweep, RefusesANameThatIsNone) {
   const auto report = sweep("everything", Cut::drop, 1);
@@ -81,6 +90,10 @@ TEST_F(PlantedBugs, GoingOnAfterAFailedSync) {
 
 TEST_F(PlantedBugs, ShareThatIsActiveBeforeItIsDurable) {
   EXPECT_FALSE(with(plant::Bug::unstored_share, "dkg", Cut::drop, 60).is_clean());
+}
+
+TEST_F(PlantedBugs, ShareKeyThatOutlivesItsEpoch) {
+  EXPECT_FALSE(with(plant::Bug::old_share_keys_kept, "refresh", Cut::drop, 1).is_clean());
 }
 
 #endif
