@@ -142,10 +142,8 @@ class CrossCheck {
     for (const ceremony::Member& member : root.members.members) {
       const auto witness = std::ranges::find_if(
           witnesses_, [&](const Witness& other) { return other.node.identity == member.identity; });
-      if (witness == witnesses_.end()) {
-        ++open;
-      } else if (!counted.approved.contains(member.identity) &&
-                 witness->pulled_at_s * 1000 < time_ms + clock_skew_ms) {
+      if (witness == witnesses_.end() || (!counted.approved.contains(member.identity) &&
+                                          witness->pulled_at_s * 1000 < time_ms + clock_skew_ms)) {
         ++open;
       }
     }

@@ -46,11 +46,12 @@ void LedgerCheck::expect(const record::Tree& tree, Finding otherwise) {
 void LedgerCheck::find(Kind kind, std::string what, ByteView leaf) {
   if (++found_[kind] > findings_limit) return;
   const std::uint64_t index = frontier_.size();
-  findings_.push_back(Finding{kind,
-                              {node_.name},
-                              "record " + std::to_string(index) + " of " + node_.name + " " + what,
-                              {{node_.name, index}},
-                              {{"leaf", to_hex(leaf)}}});
+  findings_.push_back(
+      Finding{kind,
+              {node_.name},
+              "record " + std::to_string(index) + " of " + node_.name + " " + std::move(what),
+              {{node_.name, index}},
+              {{"leaf", to_hex(leaf)}}});
 }
 
 void LedgerCheck::take(ByteView leaf) {

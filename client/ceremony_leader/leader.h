@@ -253,19 +253,19 @@ class Leader {
   std::optional<ceremony::Hellos> hellos_;
   std::vector<Signed> deals_;  // that were chosen
   std::size_t choices_ = 0;
-  bool are_deals_confirmed_ = false;             // by somebody, who can confirm no others
   std::optional<ceremony::EpochRecord> record_;  // none: the sums of the deals are no root
   std::vector<Signed> known_confirms_;  // until the transcript is known that they must name
-  bool is_certified_ = false;           // a member had all of it when it was taken up again
   std::vector<Signed> evidence_;
   std::vector<Signed> ending_;   // the first proof that it can't succeed, relayed to all
   std::optional<Error> broken_;  // why this run ends
-  bool is_spoiled_ = false;
   std::uint64_t settles_at_ = 0;
   std::uint64_t now_ = 0;
   std::optional<std::uint64_t> wake_at_;
   std::string said_;
   std::vector<Action> actions_;
+  bool are_deals_confirmed_ = false;  // by somebody, who can confirm no others
+  bool is_certified_ = false;         // a member had all of it when it was taken up again
+  bool is_spoiled_ = false;
   bool finished_ = false;
 };
 

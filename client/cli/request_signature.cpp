@@ -348,6 +348,7 @@ Outcome<Done> add_key_evidence(const Client& client, const Credentials& credenti
   if (!credentials.wants_key() || requests.empty()) return Done{};
   QUORATE_TRY(const Path key, client.home().requester_key(credentials.key));
   std::vector<Bytes> statements;
+  statements.reserve(requests.size());
   for (const request::Request& request : requests) statements.push_back(request.statement);
   QUORATE_TRY(const std::vector<ssh::Sshsig> signatures,
               ssh_keygen::sign_each(std::string(request::requester_namespace), key, statements));

@@ -59,7 +59,7 @@ Result<std::optional<Entry>> replay_task(const Entry& first, recording::Reader& 
     const auto actions = coordinator.handle(entry->time_ms, event);
     const std::string at = time_in_words(entry->time_ms, first.time_ms);
     const std::string words = recording::in_words(task, event);
-    tell(at + "  " + words);
+    tell((at + "  ").append(words));
     for (const coordinator::Action& action : actions) {
       tell("               " + recording::in_words(task, action));
     }

@@ -28,7 +28,7 @@ class Revocation : public ::testing::Test {
   }
   static Bytes bytes(const statement::RootId& root_id) { return {root_id.begin(), root_id.end()}; }
   std::string person(const std::string& name) const {
-    return R"({"type":"person","until":)" + std::to_string(world_.now_s() + 30 * 86'400) +
+    return R"({"type":"person","until":)" + std::to_string(world_.now_s() + 30UL * 86'400) +
            R"(,"value":")" + name + "\"}";
   }
   statement::Statement list(const std::string& text) {

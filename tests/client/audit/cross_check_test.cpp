@@ -49,7 +49,7 @@ class CrossCheckTest : public ::testing::Test {
   Ledger charlie{"charlie", 3};
   ceremony::EpochRecord record = testing::root_of({&alpha, &bravo, &charlie});
   std::vector<ceremony::EpochRecord> later;
-  std::uint64_t pulled_at_s = noon_ms / 1000 + 24 * 3600;
+  std::uint64_t pulled_at_s = noon_ms / 1000 + 24UL * 3600;
   const Ledger* not_pulled = nullptr;
 };
 
@@ -146,7 +146,7 @@ TEST_F(CrossCheckTest, DoesNotTakeARequestThatWasSentAgainForAWrongClock) {
 TEST_F(CrossCheckTest, ComparesStepsOfCeremoniesToo) {
   alpha.add(record::Ceremony{hash_of(6), record::CeremonyEvent::hello, 1, hash_of(7)}, noon_ms);
   bravo.add(record::Ceremony{hash_of(6), record::CeremonyEvent::hello, 1, hash_of(7)},
-            noon_ms + 10 * 60'000);
+            noon_ms + 10UL * 60'000);
   EXPECT_THAT(kinds(run()), ElementsAre(Kind::clocks_disagree));
 }
 
@@ -179,7 +179,7 @@ TEST_F(CrossCheckTest, ALowerThresholdCountsOnlyWhileTheRequestLives) {
   record.members.threshold = 3;
   approve_in(1, alpha);
   approve_in(1, bravo);
-  reshare(noon_ms / 1000 + 25 * 3600, {&alpha, &bravo});
+  reshare(noon_ms / 1000 + 25UL * 3600, {&alpha, &bravo});
   EXPECT_THAT(kinds(run()), ElementsAre(Kind::too_few_ledgers));
   later.back().members.epoch = noon_ms / 1000 + 3600;
   EXPECT_EQ(run().settled, 1u);

@@ -186,7 +186,7 @@ TEST_F(StatusTest, SaysMoreTheOlderSharesGet) {
   }
   told(0).life.not_before *= 2;  // a liar
   lose(2);
-  time_s += 2 * 86'400;
+  time_s += 2UL * 86'400;
   EXPECT_THAT(in_words(judged({root})), Not(HasSubstr("shares are")));
   time_s += 86'400;
   EXPECT_THAT(in_words(judged({root})),
