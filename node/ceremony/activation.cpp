@@ -116,10 +116,14 @@ Ceremonies::Reply Ceremonies::activate_member(const Certified& certified, Row ro
   const bool has_share = row.candidate && row.record == ceremony::encode(record);
   const HeldRoot* own = held(record.root);
   const std::uint64_t epoch = record.members.epoch;
+  QUORATE_TRY(const bool is_spoiled, store_.marks().has(Mark::spoiled, certified.id));
+  if (own == nullptr && !has_share && is_spoiled) {
+    return refuse(Code::root_exists,
+                  "this node has confirmed another root called " + record.root + " since");
+  }
   // A newcomer that has confirmed has a share to lose, though it has no root yet.
   QUORATE_TRY(const std::vector<Row> others, store_.ceremonies().unfinished(record.root));
   const bool awaits_certificate =
-      certified.proposal.kind != Kind::create &&
       std::ranges::any_of(others, [](const Row& other) { return other.candidate.has_value(); });
   if ((own != nullptr || awaits_certificate) && !has_share) {
     QUORATE_REACHED("ceremonies: a confirm that is not remembered");
@@ -139,11 +143,6 @@ Ceremonies::Reply Ceremonies::activate_member(const Certified& certified, Row ro
       alarms_.push_back(what);
     }
     return refuse(Code::rolled_back, what);
-  }
-  QUORATE_TRY(const bool is_spoiled, store_.marks().has(Mark::spoiled, certified.id));
-  if (!has_share && is_spoiled) {
-    return refuse(Code::root_exists,
-                  "this node has confirmed another root called " + record.root + " since");
   }
   if (!has_share) {
     QUORATE_REACHED("ceremonies: active without a share");

@@ -134,9 +134,14 @@ TEST_F(Certificates, IdentityKeysAloneTakeNoShare) {
 }
 
 TEST_F(Certificates, NorThatOfANewcomerWhoWaitsForItsCertificate) {
+  back_up(3);  // what it signs until the restore stands for what a thief of its identity key signs
+  const auto namesake = certify(
+      ceremony_leader::propose({"files", "file", 2, identities({3, 5})}, now_s(), entropy).value());
+  restore(3);
   const auto certificate = certify(reshare(root, 2, {3, 4}));
   const Record next = ceremony::verify(certificate).value();
   EXPECT_EQ(step(3, asks::Activate{forge(refresh(next))}), "rolled_back");
+  EXPECT_EQ(step(3, asks::Activate{namesake}), "rolled_back");
   for (const std::size_t host : Hosts{3, 4})
     EXPECT_EQ(step(host, asks::Activate{certificate}), "active");
   EXPECT_EQ(signing(next, {3, 4}), "signed");
