@@ -98,6 +98,8 @@ void CatchUp::on(const Reply& reply) {
 void CatchUp::on(const Lost& lost) {
   const auto found = nodes_.find(lost.node);
   if (found == nodes_.end()) return;
+  // Else a connection that breaks again and again is asked without end.
+  if (found->second.open == Open::describe) ++found->second.descriptions;
   found->second.is_lost = true;
   found->second.is_outdated = true;
   found->second.open = Open::nothing;
