@@ -224,9 +224,17 @@ TEST_F(Replay, OfANodeBeginsWithItsStart) {
 class ReplayOfEpochs : public Replay {
  protected:
   ReplayOfEpochs() {
-    add(NodeEntry::begin, encode(Begin{"1.0", setting_.node_toml("node1"), record_.members.members[0].identity, now_, node::ClockWord::none, {}, {ceremony::encode(record_)}}));
+    add(NodeEntry::begin, encode(Begin{"1.0",
+                                       setting_.node_toml("node1"),
+                                       record_.members.members[0].identity,
+                                       now_,
+                                       node::ClockWord::none,
+                                       {},
+                                       {ceremony::encode(record_)}}));
   }
-  void add(NodeEntry kind, Bytes body) { entries_.push_back({static_cast<std::uint8_t>(kind), now_.wall_ms, std::move(body)}); }
+  void add(NodeEntry kind, Bytes body) {
+    entries_.push_back({static_cast<std::uint8_t>(kind), now_.wall_ms, std::move(body)});
+  }
   void asked(std::vector<wire::v1::Ask> batch, const std::vector<AnswerLine>& answers) {
     Asks asks{now_, {}};
     for (wire::v1::Ask& ask : batch) {
@@ -269,11 +277,15 @@ TEST_F(ReplayOfEpochs, GoesOnAcrossARefreshAndARemoval) {
 }
 
 TEST_F(ReplayOfEpochs, RunsADrillAgain) {
-  const ceremony::Retirement drill{ceremony::Retirement::What::drill, record_.root_id(), 1'800'000'000, 1'800'000'060};
+  const ceremony::Retirement drill{ceremony::Retirement::What::drill, record_.root_id(),
+                                   1'800'000'000, 1'800'000'060};
   const sim::Person& person = setting_.administrator();
   const Bytes body = ceremony::encode(drill);
-  const ceremony::ask::Retire ask{body, {person.sshsig(ceremony::retire_namespace, body)}, person.sshsig(ceremony::operator_namespace, id(drill))};
-  asked({driver::ceremony_ask(ask), driver::commit_ask(record_)}, {{AnswerLine::Kind::ceremony}, refused(Code::root_retired)});
+  const ceremony::ask::Retire ask{body,
+                                  {person.sshsig(ceremony::retire_namespace, body)},
+                                  person.sshsig(ceremony::operator_namespace, id(drill))};
+  asked({driver::ceremony_ask(ask), driver::commit_ask(record_)},
+        {{AnswerLine::Kind::ceremony}, refused(Code::root_retired)});
   now_.wall_ms += 61'000;
   asked({driver::commit_ask(record_)}, {pairs_});
   expect_same(3);
@@ -282,7 +294,8 @@ TEST_F(ReplayOfEpochs, RunsADrillAgain) {
 TEST_F(ReplayOfEpochs, DoesNotJudgeWhatRestsOnMoreThanTheRecording) {
   const wire::v1::Ask commit = driver::commit_ask(record_);
   asked({commit}, {refused(Code::root_retired)});
-  asked({driver::ceremony_ask(ceremony::ask::Activate{{Bytes(9, 1), {}, {}, {}}}), commit}, {{AnswerLine::Kind::ceremony}, refused(Code::epoch_ahead)});
+  asked({driver::ceremony_ask(ceremony::ask::Activate{{Bytes(9, 1), {}, {}, {}}}), commit},
+        {{AnswerLine::Kind::ceremony}, refused(Code::epoch_ahead)});
   expect_same(0);
   asked({commit}, {refused(Code::epoch_ahead)});
   EXPECT_TRUE(play(Core::node, entries_).difference);

@@ -49,12 +49,14 @@ RunPlan with_attack(const std::string& strategy, const std::vector<Kind>& kinds,
 
 RunResult well(const RunPlan& plan) {
   RunResult result = run_in_child(plan, plant::Bug::none, std::chrono::hours(1)).value();
-  for (const Violation& violation : result.violations) ADD_FAILURE() << violation.property << ": " << violation.what;
+  for (const Violation& violation : result.violations)
+    ADD_FAILURE() << violation.property << ": " << violation.what;
   return result;
 }
 
 TEST(Epochs, ChangeByEachCeremonyAndTheRootGoesOnSigning) {
-  for (const Kind kind : {Kind::timed_refresh, Kind::reshare, Kind::repair, Kind::restore, Kind::import, Kind::take_back}) {
+  for (const Kind kind : {Kind::timed_refresh, Kind::reshare, Kind::repair, Kind::restore,
+                          Kind::import, Kind::take_back}) {
     const RunResult result = well(plan_with({Kind::refresh, kind}));
     EXPECT_THAT(result.changes, Contains(Pair(std::string(name(kind)), 1)));
     EXPECT_EQ(result.failures, 0U) << name(kind);
@@ -96,7 +98,8 @@ TEST(Epochs, TwoMessagesOfOneMemberEndTheCeremonyAndTheNextSucceeds) {
 }
 
 TEST(Epochs, NoClientBreaksAPromise) {
-  for (const char* strategy : {"restless-timer", "certificate-to-one", "forged-eviction", "former-holder"}) {
+  for (const char* strategy :
+       {"restless-timer", "certificate-to-one", "forged-eviction", "former-holder"}) {
     well(with_attack(strategy, {Kind::import}));
   }
   well(with_attack("mix-epochs", {Kind::refresh, Kind::refresh}, 20 * minute));
@@ -123,8 +126,11 @@ std::string broken_by(plant::Bug bug, const RunPlan& plan) {
 // The others are files in tests/sim/regressions.
 TEST(Epochs, PlantedBugsBreakTheirPromises) {
   using plant::Bug;
-  EXPECT_EQ(broken_by(Bug::refresh_with_constant, with_liar("refresh-shifts-key", {Kind::refresh})), "P9");
-  EXPECT_EQ(broken_by(Bug::unchecked_dealt_constant, with_liar("stale-epoch-reshare", {Kind::refresh, Kind::eviction})), "P9");
+  EXPECT_EQ(broken_by(Bug::refresh_with_constant, with_liar("refresh-shifts-key", {Kind::refresh})),
+            "P9");
+  EXPECT_EQ(broken_by(Bug::unchecked_dealt_constant,
+                      with_liar("stale-epoch-reshare", {Kind::refresh, Kind::eviction})),
+            "P9");
   EXPECT_EQ(broken_by(Bug::old_share_keys_kept, plan_with({Kind::refresh})), "P7");
   EXPECT_EQ(broken_by(Bug::old_share_keys_kept, plan_with({Kind::retire})), "P7");
   EXPECT_EQ(broken_by(Bug::share_destroyed_at_confirm, plan_with({Kind::refresh})), "P8");

@@ -27,11 +27,12 @@ TEST_P(Sweeps, LoseNothing) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(All, Sweeps, ::testing::Values("dkg", "ledger-copy", "signing"), [](const auto& swept) {
-  std::string name = swept.param;
-  std::erase(name, '-');
-  return name;
-});
+INSTANTIATE_TEST_SUITE_P(All, Sweeps, ::testing::Values("dkg", "ledger-copy", "signing"),
+                         [](const auto& swept) {
+                           std::string name = swept.param;
+                           std::erase(name, '-');
+                           return name;
+                         });
 
 TEST(Sweep, OfEachChangeOfARootEndsInOneEpoch) {
   for (const char* change : {"refresh", "reshare", "repair", "import", "retire"}) {
