@@ -125,7 +125,9 @@ Ceremonies::Reply Ceremonies::activate_member(const Certified& certified, Row ro
   QUORATE_TRY(const std::vector<Row> others, store_.ceremonies().unfinished(record.root));
   const bool awaits_certificate =
       std::ranges::any_of(others, [](const Row& other) { return other.candidate.has_value(); });
-  if ((own != nullptr || awaits_certificate) && !has_share) {
+  // Nor is a later epoch believed without a share: a made-up one would bar the node from the true root.
+  if (!has_share &&
+      (own != nullptr || awaits_certificate || certified.proposal.kind != Kind::create)) {
     QUORATE_REACHED("ceremonies: a confirm that is not remembered");
     const std::string what = "epoch " + std::to_string(epoch) + " of root " + record.root +
                              " was confirmed in this node's name, and it does not remember: its "

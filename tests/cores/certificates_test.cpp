@@ -147,6 +147,11 @@ TEST_F(Certificates, NorThatOfANewcomerWhoWaitsForItsCertificate) {
   EXPECT_EQ(signing(next, {3, 4}), "signed");
 }
 
+TEST_F(Certificates, NorDoTheyBarANodeThatHasNoRootYet) {
+  EXPECT_EQ(step(3, asks::Activate{forge(reshare(root, 2, {3, 4}))}), "rolled_back");
+  EXPECT_EQ(signing(finish(reshare(root, 2, {0, 3})).record, {0, 3}), "signed");
+}
+
 TEST_F(Certificates, NorDoAdministratorsWithDealersOfTheirOwn) {
   Record made_up = root;
   for (std::size_t i = 0; i < 2; ++i)
