@@ -125,16 +125,18 @@ Ceremonies::Reply Ceremonies::activate_member(const Certified& certified, Row ro
   QUORATE_TRY(const std::vector<Row> others, store_.ceremonies().unfinished(record.root));
   const bool awaits_certificate =
       std::ranges::any_of(others, [](const Row& other) { return other.candidate.has_value(); });
-  // Nor is a later epoch believed without a share: a made-up one would bar the node from the true root.
+  // Who has nothing to lose believes a later epoch only where its token shows that it took part: a
+  // made-up one would bar it from the true root.
+  const custody::KeyId key = custody::key_of_ceremony(custody::KeyKind::share, certified.id);
   if (!has_share &&
-      (own != nullptr || awaits_certificate || certified.proposal.kind != Kind::create)) {
+      (own != nullptr || awaits_certificate ||
+       (certified.proposal.kind != Kind::create && !custody_.has_key(key).value_or(false)))) {
     QUORATE_REACHED("ceremonies: a confirm that is not remembered");
     const std::string what = "epoch " + std::to_string(epoch) + " of root " + record.root +
                              " was confirmed in this node's name, and it does not remember: its "
                              "database is an old copy, or"
                              " somebody else has its identity key";
     // The mark is also all that names this epoch's share key.
-    const custody::KeyId key = custody::key_of_ceremony(custody::KeyKind::share, certified.id);
     QUORATE_TRY(const bool is_marked, store_.marks().has(Mark::forgotten, certified.id));
     const bool is_newest = own != nullptr && epoch > own->life.forgotten_epoch;
     if (!is_marked && (is_newest || custody_.has_key(key).value_or(true))) {

@@ -115,6 +115,16 @@ TEST_F(Certificates, AForgedEpochHidesNoForgottenShareKey) {
   EXPECT_EQ(hosts[0]->token.keys(), 2U);
 }
 
+TEST_F(Certificates, ABackupFromBeforeItJoinedLearnsOfTheRootFromItsToken) {
+  back_up(3);
+  const auto joined = finish(reshare(root, 2, {0, 1, 3}));
+  restore(3);
+  step(3, asks::Activate{joined.certificate});
+  EXPECT_EQ(line_at(3).state, "share_missing");
+  finish(reshare(joined.record, 2, {0, 1}));
+  EXPECT_EQ(hosts[3]->token.keys(), 1U);
+}
+
 TEST_F(Certificates, TheWrongBackupDestroysNoLivingShare) {
   const Proposal proposal = refresh(root);
   step(0, opening(proposal));
