@@ -235,9 +235,13 @@ std::optional<std::size_t> Follower::failure() const {
   });
   if (!is_late_ && may_come) return std::nullopt;
   // Or the witness that its word lacks is just connecting anew.
-  const bool lacks_witness = current_ + 1 == attempts_.size() && !lost_.empty() &&
-                             std::ranges::count(failed->report.nodes, number(Code::epoch_ahead),
-                                                &coordinator::NodeReport::code) > 0;
+  const auto is_overtaken = [this](const Attempt& one) {
+    return one.failed ? std::ranges::count(one.failed->report.nodes, number(Code::epoch_ahead),
+                                           &coordinator::NodeReport::code) > 0
+                      : !is_running(one);
+  };
+  const bool lacks_witness =
+      !lost_.empty() && is_overtaken(attempts_[current_]) && is_overtaken(attempts_.back());
   if (!is_late_ && lacks_witness && now_ < started_at_ + patience_ms) return std::nullopt;
   std::size_t best = current_;
   for (std::size_t i = 0; i < attempts_.size(); ++i) {

@@ -63,6 +63,14 @@ TEST(Epochs, ChangeByEachCeremonyAndTheRootGoesOnSigning) {
   }
 }
 
+TEST(Epochs, ClientsFollowPastBrokenConnectionsAndForgedNumbers) {
+  Overrides few;
+  few.requests = 8;
+  few.epochs = true;
+  for (const Seed seed : {1654U, 1894U, 112'795U})
+    EXPECT_GT(well(draw_plan(seed, few)).signatures, 0U) << seed;
+}
+
 TEST(Epochs, ARootThatIsTurnedOffSignsNothing) {
   EXPECT_EQ(well(plan_with({Kind::drill})).failures, 1U);
   EXPECT_EQ(well(plan_with({Kind::retire})).signatures, 0U);
