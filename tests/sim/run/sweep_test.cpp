@@ -62,7 +62,7 @@ TEST(Sweep, SaysTheSameTwice) {
 
 class PlantedBugs : public ::testing::Test {
  protected:
-  ~PlantedBugs() override { plant::plant(plant::Bug::none); }
+  void TearDown() override { plant::plant(plant::Bug::none); }
   SweepReport with(plant::Bug bug, const std::string& scenario, Cut cut, std::uint64_t most) {
     plant::plant(bug);
     return sweep(scenario, cut, 1, most).value();
