@@ -1,7 +1,11 @@
 #include "client/key_file/destroy.h"
 
+#include <linux/capability.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#include <array>
 
 #include "tests/client/key_file/workshop.h"
 
@@ -10,12 +14,14 @@ namespace {
 
 using KeyDestruction = Workshop;
 
-// In a process that permissions hold for, also where root runs the tests.
+// In a process that permissions hold for, also where root runs the tests. It gives up its capabilities and stays
+// who it is: another user could not enter a private TMPDIR.
 bool holds_unprivileged(bool (*claim)(const testing::TemporaryFolder&)) {
-  constexpr uid_t nobody = 65534;
   const pid_t child = ::fork();
   if (child == 0) {
-    const bool holds = (::getuid() != 0 || ::setuid(nobody) == 0) && claim({});
+    __user_cap_header_struct self{_LINUX_CAPABILITY_VERSION_3, 0};
+    std::array<__user_cap_data_struct, _LINUX_CAPABILITY_U32S_3> none{};
+    const bool holds = ::syscall(SYS_capset, &self, none.data()) == 0 && claim({});
     ::_exit(holds ? 0 : 1);
   }
   int ended = -1;
