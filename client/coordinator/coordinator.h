@@ -65,6 +65,7 @@ struct Task {
   Bytes to_be_signed;
   HedgeBounds hedge = {};
   std::set<Identifier> blamed = {};  // who lied before: asked last, until an operator forgives
+  Bytes first = {};  // for the driver: minisign's first signature, where this is the second
 };
 
 // Events. The driver takes every Identifier from the pinned channel that a message came in on,

@@ -185,12 +185,13 @@ wire::v1::Ask commit_ask(const ceremony::EpochRecord& record) {
 }
 
 wire::v1::Ask sign_ask(const ceremony::EpochRecord& record, ByteView request,
-                       const std::vector<frost::Commitment>& commitments) {
+                       const std::vector<frost::Commitment>& commitments, ByteView first) {
   wire::v1::Ask ask;
   wire::v1::SignRequest& sign = *ask.mutable_sign();
   sign.set_request(wire::field(request));
   sign.set_root(wire::field(record.root_id()));
   sign.set_epoch(record.members.epoch);
+  sign.set_first(wire::field(first));
   for (const frost::Commitment& commitment : commitments) {
     *sign.add_commitments() = wire::message_of(commitment);
   }

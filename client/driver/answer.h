@@ -31,7 +31,7 @@ Error refusal(const wire::v1::Refused& refused);
 // The other way.
 wire::v1::Ask commit_ask(const ceremony::EpochRecord& record);
 wire::v1::Ask sign_ask(const ceremony::EpochRecord& record, ByteView request,
-                       const std::vector<frost::Commitment>& commitments);
+                       const std::vector<frost::Commitment>& commitments, ByteView first = {});
 wire::v1::Ask ceremony_ask(const ceremony::Ask& ask);
 wire::v1::Ask history_ask(const audit::HistoryAsk& ask);
 wire::v1::Ask cosign_ask(const audit::CosignAsk& ask);

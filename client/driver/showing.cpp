@@ -96,7 +96,8 @@ void Showing::on_commitments(const Answers& answers) {
     if (!is_meant || !found.contains(member.index) || found.size() < threshold) continue;
     questions.push_back(
         {quorum_.find(member.identity),
-         sign_ask(record, request_.bytes, session_with(found, member.index, threshold))});
+         sign_ask(record, request_.bytes, session_with(found, member.index, threshold),
+                  request_.task.first)});
     asked_.push_back(member.index);
   }
   round_.emplace(quorum_, std::move(questions), Round::Terms{timeout_, Patience::first_failure},

@@ -146,7 +146,8 @@ void Signing::perform(const epochs::Ask& action) {
   const ceremony::EpochRecord& record = follower_->record_of(attempt);
   const Identifier member = record.members.find(action.node)->index;
   link.ask(
-      sign != nullptr ? sign_ask(record, request_, sign->commitments) : commit_ask(record),
+      sign != nullptr ? sign_ask(record, request_, sign->commitments, follower_->task().first)
+                      : commit_ask(record),
       [this, attempt, member](const wire::v1::Answer& answer) {
         tell(epochs::Answered{attempt,
                               signing_event(follower_->record_of(attempt), member, answer)});

@@ -26,7 +26,7 @@ Status write_all(const OpenFile& file, const Path& path, std::string_view conten
     if (written < 0) return failure(path, "can't write");
     content.remove_prefix(static_cast<std::size_t>(written));
   }
-  if (::fsync(file.number()) != 0) return failure(path, "can't write");
+
   return Done{};
 }
 
@@ -87,12 +87,21 @@ Result<std::string> read_file(const Path& path, std::size_t limit) {
 }
 
 Status write_file(const Path& path, std::string_view content, mode_t mode, Existing existing) {
+  return write_parts(path, {content}, mode, existing);
+}
+
+Status write_parts(const Path& path, std::initializer_list<std::string_view> parts, mode_t mode,
+                   Existing existing) {
   QUORATE_CHECK(make_folder(path.parent_path()));
   std::string temporary = path.string() + ".new-XXXXXX";
   const OpenFile file(::mkostemp(temporary.data(), O_CLOEXEC));
   if (file.number() < 0) return failure(path, "can't write");
-  Status status = write_all(file, path, content);
-  if (status && ::fchmod(file.number(), mode) != 0) status = failure(path, "can't write");
+  Status status = Done{};
+  for (const std::string_view part : parts) {
+    if (status) status = write_all(file, path, part);
+  }
+  if (status && (::fchmod(file.number(), mode) != 0 || ::fsync(file.number()) != 0))
+    status = failure(path, "can't write");
   if (status) status = put_in_place(temporary, path, existing);
   if (!status) {
     ::unlink(temporary.c_str());

@@ -26,6 +26,10 @@ enum class Existing { refuse, replace };
 [[nodiscard]] Status write_file(const Path& path, std::string_view content, mode_t mode,
                                 Existing existing);
 
+// The same of several parts, one after the other.
+[[nodiscard]] Status write_parts(const Path& path, std::initializer_list<std::string_view> parts,
+                                 mode_t mode, Existing existing);
+
 // Whether there is a file; not why not.
 bool is_there(const Path& path);
 

@@ -5,6 +5,7 @@
 //   identity.key               who we are to them (identity.h)
 //   roots/NAME                 epoch records that we trust (known_roots.h)
 //   roots/NAME.certificate     of the ceremony that the record came from
+//   roots/NAME.public          of an imported key for releases: as its users have it
 //   trust/                     bundles and revocation lists (trust_folder.h)
 //   blame/                     proofs against nodes that lied (blames.h)
 //   requester, requester.pub   the key that asks

@@ -47,12 +47,13 @@ Status send_answer(int pipe, const Result<Key>& answer) {
     return write_whole(pipe, out.text(answer.error().message.substr(0, words_limit)).bytes());
   }
   out.u32(no_error).text(answer->format).text(answer->name).u8(answer->holds_other_keys ? 1 : 0);
+  out.string(bytes_of(answer->public_file));
   QUORATE_CHECK(write_whole(pipe, out.bytes()));
   return write_whole(pipe, answer->seed.expose());
 }
 
 Result<Key> receive_answer(int pipe) {
-  QUORATE_TRY(const Wiped bytes, read_up_to(pipe, 2 * words_limit));
+  QUORATE_TRY(const Wiped bytes, read_up_to(pipe, 2 * words_limit + 2 * size_limit));
   ssh::Reader in(bytes.expose());
   QUORATE_TRY(const std::uint32_t code, in.u32("the reader's answer"));
   if (code != no_error) {
@@ -62,12 +63,14 @@ Result<Key> receive_answer(int pipe) {
   QUORATE_TRY(std::string format, in.text(words_limit, "the key's format"));
   QUORATE_TRY(std::string name, in.text(words_limit, "the key's name"));
   QUORATE_TRY(const std::uint8_t others, in.u8("whether there are other keys"));
+  QUORATE_TRY(const ByteView public_file, in.string(2 * size_limit, "the public key"));
   QUORATE_TRY(const ByteView sent, in.raw(32, "the seed"));
   QUORATE_CHECK(in.finish("the reader's answer"));
   SecretBytes<32> seed;
   std::copy(sent.begin(), sent.end(), seed.writable().begin());
   const ed25519::Point public_key = ed25519::SigningKey(seed).public_key();
-  return Key{std::move(seed), public_key, std::move(format), std::move(name), others != 0};
+  return Key{std::move(seed), public_key,  std::move(format),
+             std::move(name), others != 0, std::string(text_of(public_file))};
 }
 
 }  // namespace quorate::key_file

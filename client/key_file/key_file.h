@@ -28,6 +28,8 @@ struct Key {
   // As its own tool names it: OpenPGP's fingerprint, minisign's id, Nix's name; else empty. Printable.
   std::string name;
   bool holds_other_keys = false;  // secret ones, which destroying the file would lose
+  // The public key's file as that tool writes it: of OpenPGP, minisign and Nix.
+  std::string public_file = {};
 };
 
 struct Source {

@@ -7,6 +7,7 @@
 #include "node/ceremony/admission.h"
 #include "node/ceremony/ceremonies.h"
 #include "proto/ceremony/words.h"
+#include "proto/statement/release.h"
 
 namespace quorate::node {
 
@@ -39,7 +40,8 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Open& ask) {
   if (known) return greeting(*known);
 
   QUORATE_CHECK(ceremony::check(proposal));
-  if (std::find(purposes.begin(), purposes.end(), proposal.purpose) == purposes.end()) {
+  if (std::find(purposes.begin(), purposes.end(), proposal.purpose) == purposes.end() &&
+      !statement::release_kind(proposal.purpose)) {
     return refuse(Code::limits, "no purpose is called " + proposal.purpose);
   }
   QUORATE_CHECK(check_window(proposal));

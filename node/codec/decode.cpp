@@ -108,8 +108,8 @@ Result<Ask> decode(const v1::Ask& message) {
       const v1::SignRequest& sign = message.sign();
       QUORATE_CHECK(check_count(sign.commitments_size(), most_commitments, "commitments"));
       QUORATE_TRY(const RootId root, id(sign.root(), "a root id"));
-      return Ask(
-          SignAsk{bytes(sign.request()), root, sign.epoch(), wire::decode(sign.commitments())});
+      return Ask(SignAsk{bytes(sign.request()), root, sign.epoch(),
+                         wire::decode(sign.commitments()), bytes(sign.first())});
     }
     case v1::Ask::kCeremony: {
       QUORATE_TRY(CeremonyAsk step, decode_ceremony(message.ceremony()));

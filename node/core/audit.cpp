@@ -1,18 +1,33 @@
 // What auditors and other nodes get to see of the ledger.
 
 #include "node/core/core.h"
+#include "proto/layout/reader.h"
 
 namespace quorate::node {
 
 using ed25519::Point;
 
-Answer Core::answer(const Point& client, const History& ask, const Now& /*now*/) {
+Status Core::check_auditor(const Point& client) const {
   const config::Client* known = parts_.config.find_client(client);
-  if (known == nullptr || !known->roles.contains(config::ClientRole::auditor)) {
-    return refused(Refusal{{Code::requester_not_allowed,
-                            "this node shows its ledger only to clients with the role"
-                            " \"auditor\""}});
-  }
+  if (known != nullptr && known->roles.contains(config::ClientRole::auditor)) return Done{};
+  return fail(Code::requester_not_allowed,
+              "this node shows its ledger only to clients with the role \"auditor\"");
+}
+
+Result<Holding> Core::held_statement(const Point& client, const Held& ask) {
+  QUORATE_CHECK(check_auditor(client));
+  layout::Reader in(ask.root);
+  QUORATE_TRY(const layout::Hash id, in.array<32>("the request id"));
+  QUORATE_CHECK(in.finish("the request id"));
+  QUORATE_TRY(auto kept, parts_.store.releases().find_statement(id));
+  if (!kept) return Holding{};
+  Publish envelope{ask.type, std::move(kept->statement), {}};
+  if (!kept->first.empty()) envelope.signatures.push_back(std::move(kept->first));
+  return Holding{1, 1, std::move(envelope)};
+}
+
+Answer Core::answer(const Point& client, const History& ask, const Now& /*now*/) {
+  if (const Status may = check_auditor(client); !may) return refused(Refusal{may.error()});
   auto history = ledger_->history(ask.from, ask.count, ask.consistent_with);
   if (!history) return refused(refusal(history.error()));
   HistoryAnswer shown{

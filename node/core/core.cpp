@@ -10,6 +10,7 @@
 #include "node/core/planted.h"
 #include "proto/record/checkpoint.h"
 #include "proto/signing/limits.h"
+#include "proto/statement/release.h"
 #include "version.h"
 
 namespace quorate::node {
@@ -169,6 +170,7 @@ Answer Core::answer(const Point& client, const Publish& ask, const Now& now) {
     busy.wait_s = limits::minute_wait_s;
     return refused(std::move(busy));
   }
+  if (ask.type == openpgp::certificate_type) return or_refused(take_certificate(ask));
   const Result<std::uint64_t> time_ms = journal_.judging_time_ms(now.wall_ms);
   if (!time_ms) return refused(refusal(time_ms.error()));
   auto transaction = parts_.store.begin();
@@ -182,7 +184,9 @@ Answer Core::answer(const Point& client, const Publish& ask, const Now& now) {
   return Published{taken->number};
 }
 
-Answer Core::answer(const Point& /*client*/, const Held& ask, const Now& /*now*/) {
+Answer Core::answer(const Point& client, const Held& ask, const Now& /*now*/) {
+  if (ask.type == openpgp::certificate_type) return or_refused(held_certificate(ask));
+  if (ask.type == statement::kept_statement_type) return or_refused(held_statement(client, ask));
   auto held = held_trust_.held({ask.type, ask.root, ask.number});
   if (!held) return refused(refusal(held.error()));
   Holding answer{held->newest, static_cast<std::uint32_t>(held->envelopes.size()), {}};

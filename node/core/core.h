@@ -155,6 +155,11 @@ class Core {
                                                              const ed25519::Point& client,
                                                              const Now& now);
   Refused refused(Refusal refusal) const { return Refused{std::move(refusal)}; }
+  template <typename T>
+  Answer or_refused(Result<T> result) const {
+    if (!result) return refused(refusal(result.error()));
+    return *std::move(result);
+  }
 
   // sign.cpp: the order of docs/protocol.md.
   void begin_signing(Batch& batch, std::size_t place, const ed25519::Point& client,
@@ -183,7 +188,26 @@ class Core {
   [[nodiscard]] Status judge_policy(Judged& judged, std::uint64_t time_ms);
   [[nodiscard]] Result<bool> is_revoked(const std::string& person,
                                         const std::optional<ssh::PublicKey>& key);
-  [[nodiscard]] Result<Bytes> to_be_signed(const statement::Statement& asked);
+  [[nodiscard]] Result<Bytes> to_be_signed(const Judged& judged);
+  [[nodiscard]] Result<bool> was_charged(const Judged& judged);
+
+  // release.cpp
+  [[nodiscard]] static Status judge_first_signature(Judged& judged, const Root& root,
+                                                    ByteView first);
+  [[nodiscard]] Status remember_release(const Judged& judged, std::uint64_t time_ms);
+
+  // root_certificate.cpp
+  [[nodiscard]] Status judge_self_signature(Judged& judged, const Root& root,
+                                            std::uint64_t time_ms);
+  [[nodiscard]] Status count_administrators(Judged& judged, std::uint64_t time_ms);
+  [[nodiscard]] Result<openpgp::Certificate> certificate_of(const Root& root,
+                                                            std::uint64_t created);
+  [[nodiscard]] Result<Published> take_certificate(const Publish& ask);
+  [[nodiscard]] Result<Holding> held_certificate(const Held& ask);
+
+  // audit.cpp
+  [[nodiscard]] Status check_auditor(const ed25519::Point& client) const;
+  [[nodiscard]] Result<Holding> held_statement(const ed25519::Point& client, const Held& ask);
 
   // verdict.cpp
   [[nodiscard]] Status write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms,

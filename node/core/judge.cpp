@@ -9,6 +9,7 @@
 #include "proto/signing/session.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/statement/build_krl.h"
+#include "proto/statement/release.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/to_be_signed.h"
 
@@ -57,13 +58,14 @@ Status Core::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
                         std::uint64_t time_ms) {
   QUORATE_TRY(judged.request, request::decode(ask.request));
   QUORATE_TRY(Statement parsed, statement::parse(judged.request.statement));
-  judged.request_id = statement::request_id(judged.request.statement);
+  judged.statement_id = statement::request_id(judged.request.statement);
+  judged.request_id = judged.statement_id;
   judged.statement = std::move(parsed);
   const Statement& asked = *judged.statement;
   if (asked.root_id != ask.root) {
     return fail(Code::malformed, "the statement is for another root than the ask");
   }
-  if (statement::purpose(asked.kind) != root.record.purpose) {
+  if (!fits_purpose(asked.kind, root.record.purpose)) {
     return fail(Code::unknown_kind, "root " + root.record.root + " has the purpose " +
                                         root.record.purpose + ", which signs no " +
                                         std::string(statement::title(asked.kind)));
@@ -74,6 +76,7 @@ Status Core::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
   }
   QUORATE_CHECK(statement::check_time(asked, time_ms / 1000));
   QUORATE_CHECK(statement::check_life(asked));
+  if (!ask.first.empty()) return judge_first_signature(judged, root, ask.first);
   if (!is_certificate(asked.kind)) return Done{};
   judged.serial = ssh::derived_serial(asked.root_id, judged.request_id);
   QUORATE_TRY(const auto holder,
@@ -88,18 +91,22 @@ Status Core::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
 // their own expiry any more.
 Status Core::judge_requester(Judged& judged, const Root& root, const Time& time) {
   const Statement& asked = *judged.statement;
-  QUORATE_TRY(const auto listed, parts_.store.verdicts().listed(judged.request_id));
+  QUORATE_TRY(const auto listed, parts_.store.verdicts().listed(judged.statement_id));
   const oidc::Verifier tokens(
       providers_, {time.wall_ms / 1000, time.monotonic_ms},
       [this](const std::string& issuer, const std::string& subject) {
         return policy_.person_of_token(issuer, subject);
       },
       [&](std::string_view token) {
-        const auto found = listed.find(evidence_id(judged.request_id, bytes_of(token)));
+        const auto found = listed.find(evidence_id(judged.statement_id, bytes_of(token)));
         return found != listed.end() &&
                is_vouched(parts_.identity.public_key(), {found->first, found->second});
       });
-  QUORATE_TRY(judged.requester, request::judge_evidence(judged.request, asked, policy_, tokens));
+  QUORATE_TRY(judged.requester,
+              asked.kind == Kind::openpgp_certificate
+                  ? request::judge_evidence(judged.request, asked, parts_.config.people,
+                                            request::NoTokens())
+                  : request::judge_evidence(judged.request, asked, policy_, tokens));
   QUORATE_TRY(const ssh::PublicKey key, statement::ed25519_root(root.record.root_id()));
   QUORATE_CHECK(statement::check_fields(asked, key));
   for (const request::Requester& item : judged.requester->requesters) {
@@ -108,28 +115,29 @@ Status Core::judge_requester(Judged& judged, const Root& root, const Time& time)
       return fail(Code::revoked, item.person + " is on the revocation list, by name or by key");
     }
   }
-  return held_trust_.check_revoked(asked, judged.request_id);
+  return held_trust_.check_revoked(asked, judged.statement_id);
 }
 
 Status Core::judge_into(Judged& judged, const Root& root, const SignAsk& ask, const Time& time) {
   QUORATE_CHECK(judge_form(judged, root, ask, time.wall_ms));
   QUORATE_CHECK(judge_requester(judged, root, time));
   const Statement& asked = *judged.statement;
+  if (asked.kind == Kind::openpgp_certificate)
+    return judge_self_signature(judged, root, time.wall_ms);
   QUORATE_CHECK(find_stored_approval(judged, time.wall_ms));
   if (judged.stored_approval) {
     judged.decision.profile = judged.stored_approval->profile;
     QUORATE_CHECK(held_trust_.may_sign(asked));
-    QUORATE_TRY(judged.to_be_signed, to_be_signed(asked));
+    QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
     if (QUORATE_PLANTED(extra_byte)) judged.to_be_signed.push_back(0);
     QUORATE_REACHED("core: standing verdict used again");
     return Done{};
   }
-  QUORATE_TRY(judged.was_approved,
-              parts_.store.verdicts().was_approved(judged.request_id, judged.requester->person));
+  QUORATE_TRY(judged.was_approved, was_charged(judged));
   QUORATE_CHECK(judge_policy(judged, time.wall_ms));
   if (judged.decision.status || is_about_approvals(judged.decision.status)) {
     QUORATE_CHECK(held_trust_.may_sign(asked));
-    QUORATE_TRY(judged.to_be_signed, to_be_signed(asked));
+    QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
   }
   if (is_about_approvals(judged.decision.status)) QUORATE_REACHED("core: approval pending");
   return judged.decision.status;
@@ -139,6 +147,8 @@ Status Core::judge_into(Judged& judged, const Root& root, const SignAsk& ask, co
 // it was made under, as long as the approvals that it rests on.
 Status Core::find_stored_approval(Judged& judged, std::uint64_t time_ms) {
   QUORATE_TRY(judged.lists, held_trust_.heeded());
+  // A name may have got other content since, and have become final: such a request is judged anew.
+  if (has_names(judged.statement->kind)) return Done{};
   QUORATE_TRY(auto row,
               parts_.store.verdicts().stored_approval(judged.request_id, judged.requester->person,
                                                       policy_.file_hash(), judged.lists));
@@ -152,12 +162,18 @@ Status Core::find_stored_approval(Judged& judged, std::uint64_t time_ms) {
 Status Core::judge_policy(Judged& judged, std::uint64_t time_ms) {
   QUORATE_TRY(const bool is_stale, held_trust_.list_is_stale(time_ms / 1000));
   std::optional<Error> unread;
-  const policy::Facts facts{*judged.statement, *judged.requester, time_ms / 1000,
+  const policy::Facts facts{*judged.statement,
+                            *judged.requester,
+                            time_ms / 1000,
                             is_stale ? policy::ListState::stale : policy::ListState::fresh,
                             [&](const std::string& person, const ssh::PublicKey& key) {
                               const Result<bool> revoked = is_revoked(person, key);
                               if (!revoked) unread = revoked.error();
                               return revoked.value_or(true);
+                            },
+                            [&](const std::string& name) {
+                              return parts_.store.releases().find_name(judged.statement->root_id,
+                                                                       name);
                             }};
   const Buckets buckets(parts_.store.buckets(), time_ms);
   const policy::NoLimits no_limits;
@@ -178,7 +194,18 @@ Result<bool> Core::is_revoked(const std::string& person, const std::optional<ssh
   return held_trust_.is_revoked(statement::RevocationType::key, key->fingerprint());
 }
 
-Result<Bytes> Core::to_be_signed(const Statement& asked) {
+// minisign's two signatures count as one.
+Result<bool> Core::was_charged(const Judged& judged) {
+  const std::string& person = judged.requester->person;
+  QUORATE_TRY(const bool was, parts_.store.verdicts().was_approved(judged.request_id, person));
+  if (was || judged.first.empty()) return was;
+  return parts_.store.verdicts().was_approved(judged.statement_id, person);
+}
+
+Result<Bytes> Core::to_be_signed(const Judged& judged) {
+  const Statement& asked = *judged.statement;
+  if (!judged.first.empty())
+    return minisign::commented(judged.first, std::get<minisign::File>(asked.body).comment);
   if (asked.kind == Kind::krl) {
     QUORATE_TRY(const Bytes krl, held_trust_.krl(asked));
     return statement::krl_to_be_signed(krl);

@@ -16,7 +16,9 @@ namespace quorate::node {
 
 struct Core::Judged {
   request::Request request;
-  layout::Hash request_id{};
+  layout::Hash statement_id{};  // what evidence is bound to
+  layout::Hash request_id{};    // of the verdict: the same, but for minisign's second signature
+  Bytes first;                  // of that
   std::optional<statement::Statement> statement;
   std::optional<std::uint64_t> serial;          // of SSH certificates
   std::optional<request::Judgement> requester;  // once evidence of type 1 or 3 has held

@@ -40,6 +40,7 @@ struct SignAsk {
   std::uint64_t epoch;
   // What does not decode is answered in its turn, after the epoch: docs/protocol.md, "Verdict".
   Result<std::vector<frost::Commitment>> commitments;
+  Bytes first{};  // minisign's first signature, where the second is asked for
 };
 
 // The steps of a ceremony.

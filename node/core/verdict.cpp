@@ -178,7 +178,7 @@ Status Core::renew_approval(store::VerdictRow before, const store::VerdictRow& n
   return parts_.store.verdicts().renew(before);
 }
 
-// What an approval changes beside the ledger: its serial is taken, a list or bundle is remembered,
+// What an approval changes beside the ledger: its serial is taken, a list, bundle or release is remembered,
 // and the limits are charged.
 Status Core::apply_approval(const Entry& entry, std::uint64_t time_ms) {
   const Judged& judged = entry.judged;
@@ -187,6 +187,7 @@ Status Core::apply_approval(const Entry& entry, std::uint64_t time_ms) {
                                                       judged.request_id));
   }
   QUORATE_CHECK(held_trust_.remember(*judged.statement));
+  QUORATE_CHECK(remember_release(judged, time_ms));
   if (judged.stored_approval || judged.was_approved) return Done{};
   for (const policy::Charge& charge : judged.decision.charges) {
     QUORATE_CHECK(parts_.store.buckets().take(charge.bucket, charge.rate, time_ms));

@@ -16,8 +16,9 @@ bool is_over(const record::Record& record, std::uint64_t now_ms) {
   return verdict == nullptr || verdict->not_after <= now_ms / 1000;
 }
 
-Status erase_one(store::Verdicts& verdicts, std::uint64_t index, const record::Record& record,
+Status erase_one(store::Store& store, std::uint64_t index, const record::Record& record,
                  Erased& erased) {
+  store::Verdicts& verdicts = store.verdicts();
   for (const record::Hash& veil : veils(record)) {
     QUORATE_TRY(const bool was_there, verdicts.erase_text(veil));
     if (was_there) ++erased.texts;
@@ -26,6 +27,8 @@ Status erase_one(store::Verdicts& verdicts, std::uint64_t index, const record::R
     // Profiles name people, too. Those of today stand there again once the node starts.
     QUORATE_TRY(const bool had_profile, verdicts.erase_text(verdict->profile));
     if (had_profile) ++erased.texts;
+    QUORATE_TRY(const bool had_statement, store.releases().erase_statement(verdict->request_id));
+    if (had_statement) ++erased.texts;
     QUORATE_TRY(const std::size_t rows, verdicts.erase_of_leaf(index));
     erased.verdicts += rows;
   }
@@ -66,7 +69,7 @@ Result<Erased> erase(store::Store& store, Ledger& ledger, std::uint64_t before_m
   for (std::uint64_t index = 0; index < tree.size; ++index) {
     QUORATE_TRY(const record::Leaf leaf, ledger.leaf(index));
     if (leaf.record.time_ms < before_ms && is_over(leaf.record, now_ms)) {
-      QUORATE_CHECK(erase_one(store.verdicts(), index, leaf.record, erased));
+      QUORATE_CHECK(erase_one(store, index, leaf.record, erased));
     }
     if ((index + 1) % leaves_between_words == 0) progress(index + 1, tree.size);
   }

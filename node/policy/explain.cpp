@@ -3,6 +3,7 @@
 #include "crypto/base/hex.h"
 #include "proto/oidc/token.h"
 #include "proto/oidc/verifier.h"
+#include "proto/statement/release.h"
 #include "proto/statement/root_id.h"
 
 namespace quorate::policy {
@@ -50,6 +51,13 @@ Status explain_into(Explanation& out, const Policy& policy,
   out.request_id = to_hex(statement::request_id(request.statement));
   QUORATE_CHECK(statement::check_time(asked, now_s));
   QUORATE_CHECK(statement::check_life(asked));
+  if (asked.kind == statement::Kind::openpgp_certificate) {
+    return fail(
+        Code::profile_unknown,
+        "no profile decides this: the running node signs it for the administrators of node.toml");
+  }
+  if (has_names(asked.kind))
+    out.not_looked_at.emplace_back("which names were released before (final_after)");
   oidc::Providers providers;
   QUORATE_CHECK(providers.configure(policy.issuers(), pinned));
   const BelievingTokens tokens(policy, providers, now_s);

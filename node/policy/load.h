@@ -19,6 +19,9 @@ namespace quorate::policy {
 [[nodiscard]] Status read_access(settings::Section& section, Profile& profile);
 [[nodiscard]] Status read_limits(settings::Section& section, Profile& profile);
 
+// load_release.cpp
+[[nodiscard]] Status read_release(settings::Section& section, Profile& profile);
+
 // load_profile.cpp
 [[nodiscard]] Status read_profile(settings::Section& section, Contents& contents);
 

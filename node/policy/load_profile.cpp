@@ -14,6 +14,8 @@ namespace {
 
 constexpr Longest longest_life{statement::longest_life_s, "7d"};
 constexpr Longest longest_approval{request::longest_approval_s, "7d"};
+// A node keeps each, and one may have 768 KiB.
+constexpr Rate usual_rate_of_texts{100, 86'400};
 // One place of a request's evidence is the requester's.
 constexpr std::int64_t most_approvals = request::evidence_limit - 1;
 
@@ -78,14 +80,20 @@ struct Rules {
   Status (*read)(Section&, Profile&);
   std::vector<std::string_view> keys;
 };
-const std::array<Rules, 3>& all_rules() {
-  static const std::array<Rules, 3> rules = {
+const std::array<Rules, 9>& all_rules() {
+  static const std::array<Rules, 9> rules = {
       {{"ssh",
         read_ssh,
         {"principals", "max_validity", "subject_keys", "key_id", "extensions", "source_address",
          "force_command"}},
        {"file", read_file, {"namespaces", "max_size"}},
-       {"access", read_access, {"audiences", "resources", "actions", "subject", "max_life"}}}};
+       {"access", read_access, {"audiences", "resources", "actions", "subject", "max_life"}},
+       {"apt", read_release, {"suites", "origins", "max_age", "max_validity"}},
+       {"git", read_release, {"tags", "final_after"}},
+       {"sums", read_release, {"files", "final_after"}},
+       {"rpm", read_release, {"packages", "architectures", "final_after"}},
+       {"minisign", read_release, {"comments", "max_size"}},
+       {"nix", read_release, {"paths", "final_after"}}}};
   return rules;
 }
 
@@ -95,6 +103,13 @@ std::string_view section_of(Kind kind) {
     case Kind::ssh_host: return "ssh";
     case Kind::file: return "file";
     case Kind::access: return "access";
+    case Kind::apt:
+    case Kind::git:
+    case Kind::sums:
+    case Kind::rpm:
+    case Kind::minisign:
+    case Kind::nix: return word(kind);
+    case Kind::openpgp_certificate:
     case Kind::bundle:
     case Kind::revocation:
     case Kind::krl: break;
@@ -160,9 +175,9 @@ Status read_head(Section& section, Profile& profile, const Contents& contents) {
   QUORATE_TRY(const std::string kind, section.text("statement"));
   const std::optional<Kind> known = kind_of(kind);
   if (!known) {
-    return section.expected_word(
-        "statement", kind,
-        {"ssh-user", "ssh-host", "file", "access", "bundle", "revocation", "krl"});
+    return section.expected_word("statement", kind,
+                                 {"ssh-user", "ssh-host", "file", "access", "bundle", "revocation",
+                                  "krl", "apt", "git", "sums", "rpm", "minisign", "nix"});
   }
   profile.kind = *known;
   QUORATE_CHECK(check_root(section, profile, contents));
@@ -192,6 +207,8 @@ Status read_profile(Section& section, Contents& contents) {
     note_lines(limits, "limits.", {"per_requester", "per_profile", "hours"}, profile);
     QUORATE_CHECK(read_limits(limits, profile));
   }
+  const bool keeps_texts = profile.kind >= Kind::apt && profile.kind <= Kind::sums;
+  if (keeps_texts && !profile.per_requester) profile.per_requester = usual_rate_of_texts;
   QUORATE_CHECK(section.finish());
   QUORATE_CHECK(check_sound(section, profile, contents));
   profile.hash = record::profile_hash(bytes_of(canonical_json(profile)));

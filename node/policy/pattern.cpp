@@ -6,7 +6,7 @@ namespace quorate::policy {
 
 // The pattern as a machine that is in several places at once: no text, however long, makes it go
 // back.
-bool fits_pattern(std::string_view text, std::string_view pattern) {
+bool fits_pattern(std::string_view text, std::string_view pattern, std::string_view stops) {
   const std::size_t end = pattern.size();
   const auto is_star = [&](std::size_t place) { return place < end && pattern[place] == '*'; };
   // A star may stand for nothing.
@@ -24,7 +24,7 @@ bool fits_pattern(std::string_view text, std::string_view pattern) {
       if (!places[place]) continue;
       if (!is_star(place)) {
         if (pattern[place] == c) next[place + 1] = true;
-      } else if (c != '/' || is_star(place + 1)) {
+      } else if (stops.find(c) == std::string_view::npos || is_star(place + 1)) {
         next[place] = true;  // it takes this one, and may take more
       }
     }

@@ -1,4 +1,4 @@
-// What a claim may look like: "refs/tags/v*".
+// What a claim, or the name of a release, may look like: "refs/tags/v*".
 //
 //   *    any characters but `/`, also none
 //   **   any characters, also none
@@ -11,6 +11,7 @@
 
 namespace quorate::policy {
 
-bool fits_pattern(std::string_view text, std::string_view pattern);
+// `stops`: what a single star does not stand for.
+bool fits_pattern(std::string_view text, std::string_view pattern, std::string_view stops = "/");
 
 }  // namespace quorate::policy

@@ -20,6 +20,7 @@
 
 #include "crypto/base/result.h"
 #include "node/policy/limits.h"
+#include "node/store/releases.h"
 #include "proto/oidc/issuer.h"
 #include "proto/record/veil.h"
 #include "proto/request/judgement.h"
@@ -40,6 +41,8 @@ struct Facts {
   ListState list = ListState::fresh;
   // Whether an approver stands on the newest list this node holds. Nobody does where it is empty.
   std::function<bool(const std::string& person, const ssh::PublicKey& key)> is_revoked{};
+  // What this node approved under a name of the statement's root. Nothing, where it is empty.
+  std::function<Result<std::optional<store::ReleasedName>>(const std::string& name)> released{};
 };
 
 struct Decision {

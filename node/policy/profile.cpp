@@ -15,8 +15,10 @@ using statement::Kind;
 
 namespace {
 
-constexpr std::array<Kind, 7> kinds = {Kind::ssh_user, Kind::ssh_host,   Kind::file, Kind::access,
-                                       Kind::bundle,   Kind::revocation, Kind::krl};
+constexpr std::array kinds = {Kind::ssh_user, Kind::ssh_host,   Kind::file, Kind::access,
+                              Kind::bundle,   Kind::revocation, Kind::krl,  Kind::apt,
+                              Kind::git,      Kind::sums,       Kind::rpm,  Kind::minisign,
+                              Kind::nix};
 
 template <typename Named>
 const Named* find_named(const std::vector<Named>& all, const std::string& name) {
@@ -64,6 +66,15 @@ json json_of(const AccessRules& rules) {
           {"max_life", rules.max_life_s},
           {"resources", rules.resources},
           {"subject", rules.subject.text()}};
+}
+
+json json_of(const ReleaseRules& rules) {
+  json out = rules.lists;
+  if (rules.max_age_s) out["max_age"] = *rules.max_age_s;
+  if (rules.max_validity_s) out["max_validity"] = *rules.max_validity_s;
+  if (rules.max_size) out["max_size"] = *rules.max_size;
+  if (rules.final_after_s) out["final_after"] = *rules.final_after_s;
+  return out;
 }
 
 json json_of(const ClaimRule& rule) {
@@ -141,6 +152,13 @@ std::string_view word(Kind kind) {
     case Kind::bundle: return "bundle";
     case Kind::revocation: return "revocation";
     case Kind::krl: return "krl";
+    case Kind::apt:
+    case Kind::git:
+    case Kind::sums:
+    case Kind::rpm:
+    case Kind::minisign:
+    case Kind::nix: return statement::purpose(kind);
+    case Kind::openpgp_certificate: break;  // administrators ask for it, under no profile
   }
   return {};
 }
@@ -188,6 +206,7 @@ std::string canonical_json(const Profile& profile) {
   if (profile.ssh) out["ssh"] = json_of(*profile.ssh);
   if (profile.file) out["file"] = json_of(*profile.file);
   if (profile.access) out["access"] = json_of(*profile.access);
+  if (profile.release) out[std::string(word(profile.kind))] = json_of(*profile.release);
   return statement::canonical(out);
 }
 

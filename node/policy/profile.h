@@ -133,6 +133,21 @@ struct AccessRules {
   std::uint64_t max_life_s;
 };
 
+// The section of apt, git, sums, rpm, minisign or nix. What a kind does not have is empty.
+struct ReleaseRules {
+  // By their keys: `suites`, `origins`, `tags`, ... One that is absent allows all.
+  std::map<std::string, std::vector<std::string>> lists;
+  std::optional<std::uint64_t> max_age_s;
+  std::optional<std::uint64_t> max_validity_s;
+  std::optional<std::uint64_t> max_size;
+  std::optional<std::uint64_t> final_after_s;  // none: never
+
+  // Whether the list has patterns, not exact names.
+  static bool has_patterns(std::string_view key) {
+    return key != "suites" && key != "origins" && key != "architectures";
+  }
+};
+
 struct ApprovalRule {
   std::uint64_t count;
   std::vector<std::string> groups;
@@ -152,6 +167,7 @@ struct Profile {
   std::optional<SshRules> ssh;
   std::optional<FileRules> file;
   std::optional<AccessRules> access;
+  std::optional<ReleaseRules> release;
   std::vector<ApprovalRule> approvals;
   std::optional<Rate> per_requester;
   std::optional<Rate> per_profile;

@@ -63,6 +63,10 @@ Check check_namespace(const Case& asked);    // 306
 Check check_size(const Case& asked);         // 310
 Check check_access(const Case& asked);       // 310
 
+// release_rules.cpp
+Check check_release(const Case& asked);  // 310
+Check check_final(const Case& asked);    // 310
+
 // The buckets that an approval under this profile takes from.
 std::vector<Charge> charges(const Case& asked);
 

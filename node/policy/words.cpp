@@ -7,6 +7,7 @@
 #include "crypto/base/hex.h"
 #include "node/policy/rules.h"
 #include "node/policy/selection.h"
+#include "proto/statement/release.h"
 
 namespace quorate::policy {
 
@@ -117,6 +118,25 @@ std::string access_rules_in_words(const AccessRules& rules) {
          entry("life", "at most " + duration_in_words(rules.max_life_s));
 }
 
+std::string release_rules_in_words(const ReleaseRules& rules, Kind kind) {
+  std::string out;
+  for (const auto& [key, names] : rules.lists) out += entry(key, listed(names));
+  if (rules.max_age_s)
+    out += entry("Date", "at most " + duration_in_words(*rules.max_age_s) + " old");
+  if (rules.max_validity_s)
+    out +=
+        entry("Valid-Until", "at most " + duration_in_words(*rules.max_validity_s) + " after it");
+  if (rules.max_size)
+    out += entry("size",
+                 "at most " + std::to_string(*rules.max_size) + " bytes, as the requester says");
+  if (!has_names(kind)) return out;
+  if (!rules.final_after_s)
+    return out + entry("final", "never: a name that is out can get other content");
+  return out + entry("final", duration_in_words(*rules.final_after_s) +
+                                  " after a name's first approval; for t of n nodes that holds "
+                                  "while fewer than 2t - n are corrupt or new");
+}
+
 std::string limits_in_words(const Profile& profile) {
   const auto rate = [](const Rate& one) {
     return std::to_string(one.count) + " in " + duration_in_words(one.seconds);
@@ -136,6 +156,7 @@ std::string profile_in_words(const Profile& profile, const Contents& contents) {
   if (profile.ssh) out += ssh_rules_in_words(*profile.ssh, profile.kind);
   if (profile.file) out += file_rules_in_words(*profile.file);
   if (profile.access) out += access_rules_in_words(*profile.access);
+  if (profile.release) out += release_rules_in_words(*profile.release, profile.kind);
   out += entry("requests", "live at most " + duration_in_words(profile.life_s));
   if (profile.needs_fresh_list)
     out += entry("revocation", "needs a list that is not past its time");

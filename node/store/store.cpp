@@ -95,6 +95,16 @@ CREATE TABLE seen_client (
 CREATE INDEX ceremony_by_transcript ON ceremony (substr(record, -32));
 )";
 
+constexpr const char* tables_of_releases = R"(
+CREATE TABLE released (
+  root_id BLOB, name TEXT, content TEXT NOT NULL, since INTEGER NOT NULL,
+  PRIMARY KEY (root_id, name)) STRICT, WITHOUT ROWID;
+CREATE TABLE kept_statement (
+  request_id BLOB PRIMARY KEY, first BLOB NOT NULL, statement BLOB NOT NULL) STRICT;
+CREATE TABLE root_certificate (root_id BLOB PRIMARY KEY, certificate BLOB NOT NULL)
+  STRICT, WITHOUT ROWID;
+)";
+
 // A release without marks left the keys of ended ceremonies to its next start.
 constexpr const char* mark_keys_left =
     "INSERT INTO mark SELECT 1, id, root, 0 FROM ceremony WHERE state >= 3"
@@ -156,6 +166,7 @@ Status Store::create_tables() {
     QUORATE_CHECK(check_tables(tables));
     if (version == layout_version) QUORATE_CHECK(add_tables_of_epochs());
     QUORATE_CHECK(check_tables(tables_of_epochs));
+    QUORATE_CHECK(add_tables_of_releases());
     return transaction.commit();
   }
   if (version != 0) {
@@ -167,6 +178,7 @@ Status Store::create_tables() {
   }
   QUORATE_CHECK(Buckets::create(*database_));
   QUORATE_CHECK(add_tables_of_epochs());
+  QUORATE_CHECK(add_tables_of_releases());
   QUORATE_CHECK(database_->run("PRAGMA user_version = 2"));
   return transaction.commit();
 }
@@ -184,6 +196,19 @@ Status Store::add_tables_of_epochs() {
     QUORATE_CHECK(database_->run(statement.c_str()));
   }
   return database_->run(mark_keys_left);
+}
+
+Status Store::add_tables_of_releases() {
+  {
+    QUORATE_TRY(Query query,
+                database_->query("SELECT 1 FROM sqlite_master WHERE name IN ('released', "
+                                 "'kept_statement', 'root_certificate')"));
+    QUORATE_TRY(const bool are_there, query.step());
+    if (are_there) return check_tables(tables_of_releases);
+  }
+  for (const std::string& statement : statements(tables_of_releases))
+    QUORATE_CHECK(database_->run(statement.c_str()));
+  return Done{};
 }
 
 Status Store::bar_older_releases() { return database_->run("PRAGMA user_version = 3"); }

@@ -18,6 +18,7 @@
 #include "node/store/ceremonies.h"
 #include "node/store/consents.h"
 #include "node/store/marks.h"
+#include "node/store/releases.h"
 #include "node/store/retirements.h"
 #include "node/store/roots.h"
 #include "node/store/verdicts.h"
@@ -57,6 +58,7 @@ class Store {
   Buckets& buckets() { return buckets_; }
   Consents consents() { return Consents(*database_); }
   Marks marks() { return Marks(*database_); }
+  Releases releases() { return Releases(*database_); }
   Retirements retirements() { return Retirements(*database_); }
 
   // In the transaction that first writes more than the creation of a root: a release that knows no
@@ -74,6 +76,7 @@ class Store {
   explicit Store(std::unique_ptr<Database> database);
   [[nodiscard]] Status create_tables();
   [[nodiscard]] Status add_tables_of_epochs();
+  [[nodiscard]] Status add_tables_of_releases();
   [[nodiscard]] Status check_tables(std::string_view sql);
 
   std::unique_ptr<Database> database_;

@@ -205,7 +205,14 @@ Status HeldTrust::may_sign(const Statement& statement) {
   switch (statement.kind) {
     case Kind::ssh_user:
     case Kind::ssh_host:
-    case Kind::file: return Done{};
+    case Kind::file:
+    case Kind::apt:
+    case Kind::git:
+    case Kind::sums:
+    case Kind::rpm:
+    case Kind::minisign:
+    case Kind::nix:
+    case Kind::openpgp_certificate: return Done{};
     case Kind::access: return check_access(*this, rows, statement);
     case Kind::bundle: return check_bundle(rows, roots_, statement);
     case Kind::revocation: return check_list(rows, statement);

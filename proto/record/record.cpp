@@ -11,9 +11,14 @@ using layout::Writer;
 
 void write(Writer& out, const Verdict& verdict) {
   QUORATE_INVARIANT(is_consistent(verdict));
-  out.raw(verdict.request_id).raw(verdict.root_id).u64(verdict.epoch).u8(verdict.kind);
+  const bool is_plain = verdict.kind <= last_plain_kind;
+  const std::uint64_t top = is_plain ? 0 : std::uint64_t{verdict.kind} << kind_shift;
+  out.raw(verdict.request_id)
+      .raw(verdict.root_id)
+      .u64(verdict.epoch)
+      .u8(is_plain ? verdict.kind : file_kind);
   out.u8(static_cast<std::uint8_t>(verdict.decision)).u16(verdict.code).raw(verdict.document);
-  out.raw(verdict.profile).u64(verdict.revocation).u64(verdict.not_after).raw(verdict.reason);
+  out.raw(verdict.profile).u64(top | verdict.revocation).u64(verdict.not_after).raw(verdict.reason);
   out.count(verdict.evidence.size());
   for (const SeenEvidence& seen : verdict.evidence) {
     out.u8(seen.type).raw(seen.data).raw(seen.person);

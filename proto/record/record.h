@@ -47,7 +47,7 @@ struct Verdict {
   Hash request_id;
   Hash root_id;
   std::uint64_t epoch;
-  std::uint8_t kind;  // of the statement, 1..7
+  std::uint8_t kind;  // of the statement, from 1
   Decision decision;
   std::uint16_t code;
   Hash document;

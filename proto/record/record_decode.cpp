@@ -10,7 +10,6 @@ namespace {
 
 using layout::Reader;
 
-constexpr std::uint8_t last_kind = 7;
 constexpr std::uint8_t last_evidence_type = 3;
 constexpr std::uint16_t first_refusal = 100;
 constexpr std::uint16_t last_refusal = 399;  // 4xx is about the node's state and never recorded
@@ -35,6 +34,13 @@ Result<Verdict> read_verdict(Reader& in) {
     QUORATE_TRY(evidence.data, in.array<32>("the evidence's data"));
     QUORATE_TRY(evidence.person, in.array<32>("the evidence's person"));
     verdict.evidence.push_back(evidence);
+  }
+  if (verdict.kind > last_plain_kind)
+    return fail(Code::malformed, "no verdict has this kind in that place");
+  const std::uint64_t top = verdict.revocation >> kind_shift;
+  if (verdict.kind == file_kind && top > last_plain_kind) {
+    verdict.kind = static_cast<std::uint8_t>(top);
+    verdict.revocation -= top << kind_shift;
   }
   if (decision < 1 || decision > 3) {
     return fail(Code::malformed, "there is no decision " + std::to_string(decision));
@@ -107,7 +113,8 @@ bool is_zero(const Hash& hash) { return hash == Hash{}; }
 }  // namespace
 
 bool is_consistent(const Verdict& verdict) {
-  if (verdict.kind < 1 || verdict.kind > last_kind) return false;
+  const bool shares_top_byte = verdict.kind == file_kind || verdict.kind > last_plain_kind;
+  if (verdict.kind < 1 || (shares_top_byte && verdict.revocation >> kind_shift != 0)) return false;
   if (verdict.evidence.size() > verdict_evidence_limit) return false;
   std::uint8_t type_before = 1;  // a request's evidence ascends by type
   for (const SeenEvidence& seen : verdict.evidence) {

@@ -3,6 +3,8 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
+#include "proto/layout/sha256.h"
+#include "proto/statement/release_words.h"
 #include "proto/statement/revocation_list.h"
 
 namespace quorate::statement {
@@ -110,6 +112,34 @@ void add(Lines& out, const Krl& krl) {
   out.emplace_back("of list document", to_hex(krl.list_document));
 }
 
+void add(Lines& out, const ReleaseText& release) {
+  out.emplace_back("SHA-256 of it all", to_hex(layout::sha256({release.text})));
+}
+
+void add(Lines& out, const openpgp::SelfSignature& self) {
+  out.emplace_back("key created", utc(self.created));
+  out.emplace_back("dated", utc(self.time));
+  if (self.revoked != openpgp::Revoked::no) {
+    out.emplace_back("REVOKES the key as", name(self.revoked));
+    return;
+  }
+  out.emplace_back("user id", self.user_id);
+  out.emplace_back("key expires", self.expires == 0 ? "never" : utc(self.expires));
+}
+
+void add(Lines& out, const minisign::File& file) {
+  out.emplace_back("BLAKE2b-512", to_hex(file.blake2b));
+  out.emplace_back("size", std::to_string(file.size) + " bytes");
+  out.emplace_back("trusted comment", file.comment);
+}
+
+void add(Lines& out, const nix::PathInfo& info) {
+  out.emplace_back("store path", info.path);
+  out.emplace_back("NAR's SHA-256", to_hex(info.nar_hash));
+  out.emplace_back("NAR's size", std::to_string(info.nar_size) + " bytes");
+  for (const std::string& reference : info.references) out.emplace_back("refers to", reference);
+}
+
 }  // namespace
 
 std::string utc(std::uint64_t seconds) {
@@ -132,6 +162,7 @@ std::vector<std::pair<std::string, std::string>> describe(const Statement& state
   out.emplace_back("not before", utc(statement.not_before));
   out.emplace_back("not after", utc(statement.not_after));
   out.emplace_back("nonce", to_hex(statement.nonce));
+  if (std::holds_alternative<ReleaseText>(statement.body)) describe_text(statement, out);
   std::visit([&out](const auto& body) { add(out, body); }, statement.body);
   return out;
 }

@@ -5,6 +5,7 @@
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
 #include "proto/statement/form.h"
+#include "proto/statement/release.h"
 
 namespace quorate::statement {
 namespace {
@@ -31,6 +32,25 @@ void write(Writer& out, const Bundle& bundle) { out.blob(bundle.payload); }
 void write(Writer& out, const RevocationList& list) { out.blob(list.payload); }
 void write(Writer& out, const Krl& krl) { out.u64(krl.number).raw(krl.list_document); }
 
+void write(Writer& out, const ReleaseText& release) { out.blob(release.text); }
+
+void write(Writer& out, const openpgp::SelfSignature& self) {
+  out.u8(static_cast<std::uint8_t>(self.revoked))
+      .u64(self.created)
+      .u64(self.time)
+      .u64(self.expires)
+      .text(self.user_id);
+}
+
+void write(Writer& out, const minisign::File& file) {
+  out.raw(file.blake2b).u64(file.size).text(file.comment);
+}
+
+void write(Writer& out, const nix::PathInfo& info) {
+  out.text(info.path).raw(info.nar_hash).u64(info.nar_size).count(info.references.size());
+  for (const std::string& reference : info.references) out.text(reference);
+}
+
 bool fits(Kind kind, const Body& body) {
   const auto* certificate = std::get_if<SshCertificate>(&body);
   switch (kind) {
@@ -43,6 +63,13 @@ bool fits(Kind kind, const Body& body) {
     case Kind::bundle: return std::holds_alternative<Bundle>(body);
     case Kind::revocation: return std::holds_alternative<RevocationList>(body);
     case Kind::krl: return std::holds_alternative<Krl>(body);
+    case Kind::apt:
+    case Kind::git:
+    case Kind::sums:
+    case Kind::rpm: return std::holds_alternative<ReleaseText>(body);
+    case Kind::openpgp_certificate: return std::holds_alternative<openpgp::SelfSignature>(body);
+    case Kind::minisign: return std::holds_alternative<minisign::File>(body);
+    case Kind::nix: return std::holds_alternative<nix::PathInfo>(body);
   }
   return false;
 }
@@ -73,6 +100,10 @@ Status check_texts(const Body& body) {
     QUORATE_CHECK(check_text(file->name_space, namespace_limit, "the namespace"));
     return check_text(file->label, label_limit, "the label");
   }
+  if (const auto* file = std::get_if<minisign::File>(&body))
+    return check_text(file->comment, minisign::comment_limit, "the comment");
+  if (const auto* self = std::get_if<openpgp::SelfSignature>(&body)) return check_form(*self);
+  if (const auto* info = std::get_if<nix::PathInfo>(&body)) return check_form(*info);
   return Done{};
 }
 
@@ -108,8 +139,21 @@ std::string_view purpose(Kind kind) {
     case Kind::bundle: return "bundle";
     case Kind::revocation:
     case Kind::krl: return "revocation";
+    case Kind::apt: return "apt";
+    case Kind::git: return "git";
+    case Kind::sums: return "sums";
+    case Kind::rpm: return "rpm";
+    case Kind::openpgp_certificate: return "apt, git, sums or rpm";
+    case Kind::minisign: return "minisign";
+    case Kind::nix: return "nix";
   }
   QUORATE_INVARIANT(false);
+}
+
+bool fits_purpose(Kind kind, std::string_view root_purpose) {
+  if (kind != Kind::openpgp_certificate) return purpose(kind) == root_purpose;
+  const std::optional<Kind> signed_kind = release_kind(root_purpose);
+  return signed_kind && is_openpgp(*signed_kind);
 }
 
 std::string_view title(Kind kind) {
@@ -121,8 +165,15 @@ std::string_view title(Kind kind) {
     case Kind::bundle: return "trust bundle";
     case Kind::revocation: return "revocation list";
     case Kind::krl: return "SSH key revocation list";
+    case Kind::apt: return "apt Release";
+    case Kind::git: return "git tag";
+    case Kind::sums: return "list of hashes";
+    case Kind::rpm: return "rpm package";
+    case Kind::openpgp_certificate: return "OpenPGP certificate";
+    case Kind::minisign: return "minisign signature";
+    case Kind::nix: return "Nix store path";
   }
-  QUORATE_INVARIANT(false);
+  return "statement of a newer kind";
 }
 
 }  // namespace quorate::statement

@@ -26,6 +26,9 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "proto/layout/labelled.h"
+#include "proto/release/minisign.h"
+#include "proto/release/nix.h"
+#include "proto/release/openpgp_certificate.h"
 #include "proto/ssh/ssh_certificate.h"
 
 namespace quorate::statement {
@@ -42,6 +45,14 @@ enum class Kind : std::uint8_t {
   bundle = 5,
   revocation = 6,
   krl = 7,
+  // Releases: release.h
+  apt = 11,
+  git = 12,
+  sums = 13,
+  rpm = 14,
+  openpgp_certificate = 15,
+  minisign = 16,
+  nix = 17,
 };
 
 // Kinds 1 and 2, whose `type` says the same as the kind. Nonce and serial of the certificate are
@@ -83,7 +94,15 @@ struct Krl {
   friend bool operator==(const Krl&, const Krl&) = default;
 };
 
-using Body = std::variant<SshCertificate, File, Access, Bundle, RevocationList, Krl>;
+// Kinds 11 to 14: a Release, a tag, a list of hashes, a package's header. Never a hash in its place.
+struct ReleaseText {
+  Bytes text;
+
+  friend bool operator==(const ReleaseText&, const ReleaseText&) = default;
+};
+
+using Body = std::variant<SshCertificate, File, Access, Bundle, RevocationList, Krl, ReleaseText,
+                          openpgp::SelfSignature, minisign::File, nix::PathInfo>;
 
 // The kind goes with the body.
 struct Statement {
@@ -102,7 +121,7 @@ struct Statement {
 inline constexpr std::size_t payload_limit =
     std::size_t{16} * 1024;  // of kind 4; the others fill the statement
 inline constexpr std::size_t largest_statement = std::size_t{768} * 1024;
-// 64 KiB, or 768 KiB for kinds 5 to 7. `kind` as it stands in the bytes, known or not.
+// 64 KiB, or 768 KiB for kinds 5 to 7, 11 to 14 and 17. `kind` as it stands in the bytes, known or not.
 std::size_t size_limit(std::uint8_t kind);
 
 inline constexpr std::uint64_t last_second = 253'402'300'799;  // of the year 9999
@@ -141,10 +160,11 @@ Bytes encode(const Statement& statement);
 RequestId request_id(ByteView statement);
 
 // The purpose that a root must have to sign this kind: `ssh-user-ca`, `ssh-host-ca`, `file`,
-// `access`, `bundle`, `revocation`.
+// `access`, `bundle`, `revocation`, `apt`, ... Of an OpenPGP certificate there are several: their list, in words.
 std::string_view purpose(Kind kind);
+bool fits_purpose(Kind kind, std::string_view root_purpose);
 
-// `SSH user certificate`, `file signature`, ...
+// `SSH user certificate`, `file signature`, ...; also for a number that only a newer release knows.
 std::string_view title(Kind kind);
 
 }  // namespace quorate::statement

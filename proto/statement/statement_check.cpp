@@ -1,4 +1,5 @@
 #include "proto/statement/access_payload.h"
+#include "proto/statement/release.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/statement.h"
@@ -81,6 +82,7 @@ Status check_fields(const Statement& statement, const ssh::PublicKey& root) {
   if (const auto* list = std::get_if<RevocationList>(&statement.body)) {
     return check_list(*list, statement.not_before);
   }
+  if (is_release(statement.kind)) return check_release_fields(statement);
   return Done{};  // bundles and KRLs: only a node that holds the one before can judge
 }
 

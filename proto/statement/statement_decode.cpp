@@ -6,6 +6,7 @@
 #include "proto/statement/access_payload.h"
 #include "proto/statement/bundle.h"
 #include "proto/statement/form.h"
+#include "proto/statement/release.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/statement.h"
 
@@ -22,11 +23,11 @@ Result<Kind> read_kind(Reader& in, std::size_t statement_size) {
     return fail(Code::too_large, "a statement of this kind has at most " +
                                      std::to_string(size_limit(kind)) + " bytes");
   }
-  if (kind < static_cast<std::uint8_t>(Kind::ssh_user) ||
-      kind > static_cast<std::uint8_t>(Kind::krl)) {
+  const auto known = static_cast<Kind>(kind);
+  if ((known < Kind::ssh_user || known > Kind::krl) && !is_release(known)) {
     return fail(Code::unknown_kind, "there is no kind " + std::to_string(kind) + " of statement");
   }
-  return static_cast<Kind>(kind);
+  return known;
 }
 
 Result<SshCertificate> read_certificate(Reader& in, ssh::CertificateType type) {
@@ -76,6 +77,37 @@ Result<Krl> read_krl(Reader& in) {
   return out;
 }
 
+Result<openpgp::SelfSignature> read_self_signature(Reader& in) {
+  openpgp::SelfSignature out;
+  QUORATE_TRY(const std::uint8_t what, in.u8("what is said of the key"));
+  out.revoked = static_cast<openpgp::Revoked>(what);
+  QUORATE_TRY(out.created, in.u64("created"));
+  QUORATE_TRY(out.time, in.u64("the time"));
+  QUORATE_TRY(out.expires, in.u64("expires"));
+  QUORATE_TRY(out.user_id, in.text(openpgp::user_id_limit, "the user id"));
+  return out;
+}
+
+Result<minisign::File> read_minisign(Reader& in) {
+  minisign::File out;
+  QUORATE_TRY(out.blake2b, in.array<64>("the file's hash"));
+  QUORATE_TRY(out.size, in.u64("the file's size"));
+  QUORATE_TRY(out.comment, in.text(minisign::comment_limit, "the comment"));
+  return out;
+}
+
+Result<nix::PathInfo> read_store_path(Reader& in) {
+  nix::PathInfo out;
+  QUORATE_TRY(out.path, in.text(nix::path_limit, "the store path"));
+  QUORATE_TRY(out.nar_hash, in.array<32>("the NAR's hash"));
+  QUORATE_TRY(out.nar_size, in.u64("the NAR's size"));
+  QUORATE_TRY(const std::uint16_t references, in.count(UINT16_MAX, "the references"));
+  for (std::uint16_t i = 0; i < references; ++i) {
+    QUORATE_TRY(out.references.emplace_back(), in.text(nix::path_limit, "a reference"));
+  }
+  return out;
+}
+
 Result<Body> read_body(Reader& in, Kind kind) {
   switch (kind) {
     case Kind::ssh_user: return read_certificate(in, ssh::CertificateType::user);
@@ -94,13 +126,23 @@ Result<Body> read_body(Reader& in, Kind kind) {
       return RevocationList{copy(payload)};
     }
     case Kind::krl: return read_krl(in);
+    case Kind::apt:
+    case Kind::git:
+    case Kind::sums:
+    case Kind::rpm: {
+      QUORATE_TRY(const ByteView text, in.blob(largest_statement, "the text"));
+      return ReleaseText{copy(text)};
+    }
+    case Kind::openpgp_certificate: return read_self_signature(in);
+    case Kind::minisign: return read_minisign(in);
+    case Kind::nix: return read_store_path(in);
   }
   return fail(Code::unknown_kind, "there is no such kind of statement");
 }
 
 Result<Statement> read_layout(ByteView statement) {
   if (statement.size() > largest_statement) {
-    return fail(Code::too_large, "the statement is too large");
+    return fail(Code::too_large, "the statement is too large: it has at most 768 KiB");
   }
   Reader in(statement);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version"));
@@ -145,13 +187,22 @@ Status form_of(const Access& access) { return status_of(parse_access(access.payl
 Status form_of(const Bundle& bundle) { return status_of(parse_bundle(bundle.payload)); }
 Status form_of(const RevocationList& list) { return status_of(parse_revocation(list.payload)); }
 Status form_of(const Krl& /*krl*/) { return Done{}; }
+Status form_of(const ReleaseText& /*release*/) { return Done{}; }  // only its kind says what it is
+Status form_of(const openpgp::SelfSignature& self) { return check_form(self); }
+Status form_of(const nix::PathInfo& info) { return check_form(info); }
+
+Status form_of(const minisign::File& file) {
+  if (file.comment.empty()) return fail(Code::malformed, "the comment is empty");
+  return Done{};
+}
 
 }  // namespace
 
 std::size_t size_limit(std::uint8_t kind) {
   constexpr std::size_t usual = std::size_t{64} * 1024;
-  const bool is_large = kind >= static_cast<std::uint8_t>(Kind::bundle) &&
-                        kind <= static_cast<std::uint8_t>(Kind::krl);
+  const auto known = static_cast<Kind>(kind);
+  const bool is_large = (known >= Kind::bundle && known <= Kind::krl) ||
+                        (known >= Kind::apt && known <= Kind::rpm) || known == Kind::nix;
   return is_large ? largest_statement : usual;
 }
 
@@ -164,6 +215,8 @@ Result<Statement> parse(ByteView statement) {
     return fail(Code::malformed, "the window has no length: not_before must be below not_after");
   }
   QUORATE_CHECK(std::visit([](const auto& body) { return form_of(body); }, out.body));
+  if (const auto* text = std::get_if<ReleaseText>(&out.body))
+    QUORATE_CHECK(check_release_text(out.kind, text->text));
   return out;
 }
 

@@ -4,6 +4,7 @@
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/access_payload.h"
 #include "proto/statement/dsse.h"
+#include "proto/statement/release.h"
 #include "proto/statement/revocation_list.h"
 
 namespace quorate::statement {
@@ -15,6 +16,8 @@ Result<Bytes> certificate_bytes(const Statement& statement, const SshCertificate
   return ssh::to_be_signed(certificate, root, ssh::derived_nonce(statement.root_id, id),
                            ssh::derived_serial(statement.root_id, id));
 }
+
+Bytes owned(ByteView bytes) { return Bytes(bytes.begin(), bytes.end()); }
 
 Bytes access_bytes(const Access& access) { return pae(access_type, with_req(access.payload)); }
 
@@ -34,6 +37,13 @@ Result<Bytes> to_be_signed(const Statement& statement, const ssh::PublicKey& roo
     case Kind::bundle: return pae(bundle_type, std::get<Bundle>(statement.body).payload);
     case Kind::revocation:
       return pae(revocation_type, std::get<RevocationList>(statement.body).payload);
+    case Kind::apt:
+    case Kind::git:
+    case Kind::sums:
+    case Kind::rpm:
+    case Kind::openpgp_certificate: return owned(openpgp_draft(statement).digest);
+    case Kind::minisign: return owned(std::get<minisign::File>(statement.body).blake2b);
+    case Kind::nix: return owned(bytes_of(fingerprint(std::get<nix::PathInfo>(statement.body))));
     case Kind::krl: break;
   }
   return fail(Code::field_not_allowed,

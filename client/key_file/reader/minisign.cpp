@@ -8,6 +8,7 @@
 
 #include "client/key_file/reader/formats.h"
 #include "crypto/base/hex.h"
+#include "proto/release/minisign.h"
 
 namespace quorate::key_file {
 namespace {
@@ -38,7 +39,11 @@ Result<Key> key_in_body(ByteView body) {
   const ByteView id = body.first(8);
   std::string name = to_hex(Bytes(id.rbegin(), id.rend()));
   for (char& digit : name) digit = static_cast<char>(std::toupper(digit));
-  return key_of({body.subspan(8, 32), body.subspan(40, 32)}, "minisign", name);
+  QUORATE_TRY(Key key, key_of({body.subspan(8, 32), body.subspan(40, 32)}, "minisign", name));
+  minisign::PublicKey half{{}, key.public_key.bytes()};
+  std::copy(id.begin(), id.end(), half.id.begin());
+  key.public_file = file_text(half);
+  return key;
 }
 
 }  // namespace

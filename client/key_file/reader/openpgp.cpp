@@ -171,6 +171,27 @@ Result<Wiped> open_packet(const Listed& key, const Passphrase& passphrase) {
   return packet;
 }
 
+// As `gpg --export --armor`: the primary key with all that belongs to it.
+Result<std::string> public_file_of(const Listed& key, const std::vector<Listed>& keys) {
+  const std::string wanted = key.is(rnp_key_is_primary)
+                                 ? key.fingerprint
+                                 : told_of(key.handle.get(), rnp_key_get_primary_fprint);
+  const auto primary = std::ranges::find(keys, wanted, &Listed::fingerprint);
+  if (primary == keys.end()) return damaged("its primary key is missing");
+  rnp_output_t output = nullptr;
+  if (rnp_output_to_memory(&output, 2 * size_limit) != RNP_SUCCESS)
+    return fail(Code::tool_failed, "librnp is out of memory");
+  const Owned<rnp_output_st, rnp_output_destroy> owned(output);
+  std::uint8_t* data = nullptr;
+  std::size_t size = 0;
+  if (rnp_key_export(primary->handle.get(), output,
+                     RNP_KEY_EXPORT_ARMORED | RNP_KEY_EXPORT_PUBLIC | RNP_KEY_EXPORT_SUBKEYS) !=
+          RNP_SUCCESS ||
+      rnp_output_memory_get_buf(output, &data, &size, false) != RNP_SUCCESS)
+    return damaged("librnp does not give its public key out");
+  return std::string(text_of({data, size}));
+}
+
 }  // namespace
 
 Result<Key> read_openpgp(ByteView bytes, const Passphrase& passphrase, std::string_view choice) {
@@ -192,6 +213,7 @@ Result<Key> read_openpgp(ByteView bytes, const Passphrase& passphrase, std::stri
   std::copy_backward(numbers->seed.begin(), numbers->seed.end(), seed.writable().end());
   QUORATE_TRY(Key key,
               key_of({seed.expose(), numbers->public_key}, "OpenPGP", chosen->fingerprint));
+  QUORATE_TRY(key.public_file, public_file_of(*chosen, keys));
   key.holds_other_keys = std::any_of(keys.begin(), keys.end(), [&](const Listed& one) {
     return &one != chosen && one.secret == Secret::here;
   });

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "crypto/base/printable.h"
+#include "proto/release/nix.h"
 #include "proto/text/saved.h"
 
 namespace quorate::key_file {
@@ -214,7 +215,9 @@ Result<Key> key_in_file(ByteView content, const Passphrase& passphrase, std::str
     case Format::minisign: return read_minisign(bytes, passphrase);
     case Format::nix: break;
   }
-  return key_of({bytes.first(32), bytes.last(32)}, "Nix", found.name);
+  QUORATE_TRY(Key key, key_of({bytes.first(32), bytes.last(32)}, "Nix", found.name));
+  key.public_file = nix::named_text(found.name, key.public_key.bytes()) + "\n";
+  return key;
 }
 
 }  // namespace quorate::key_file

@@ -57,9 +57,9 @@ inline record::Verdict any_verdict() {
   verdict.request_id = any_hash();
   verdict.root_id = any_hash();
   verdict.epoch = any_number();
-  verdict.kind = *rc::gen::inRange<std::uint8_t>(1, 8);
+  verdict.kind = *rc::gen::inRange<std::uint8_t>(1, 22);
   verdict.profile = any_hash();
-  verdict.revocation = any_number();
+  verdict.revocation = any_number() >> 11;  // as JSON has them
   verdict.not_after = any_number();
   verdict.evidence.resize(*rc::gen::inRange<std::size_t>(0, 3));
   return verdict;

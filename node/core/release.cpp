@@ -1,0 +1,35 @@
+// What releases need of the core beyond other statements.
+
+#include "proto/statement/release.h"
+#include "node/core/judge.h"
+
+namespace quorate::node {
+
+// Without this check the second signature would be one over 64 bytes of anybody's choice and a comment.
+Status Core::judge_first_signature(Judged& judged, const Root& root, ByteView first) {
+  const auto* file = std::get_if<minisign::File>(&judged.statement->body);
+  if (file == nullptr || first.size() != sizeof(ed25519::Signature))
+    return fail(Code::malformed, "`first` has 64 bytes, and is for minisign alone");
+  if (!ed25519::verifies(root.record.group_key(), file->blake2b, first))
+    return fail(Code::signature_invalid, "`first` is not this root's signature of the file");
+  append(judged.first, first);
+  judged.request_id = statement::comment_request_id(judged.statement_id, first);
+  return Done{};
+}
+
+Status Core::remember_release(const Judged& judged, std::uint64_t time_ms) {
+  const statement::Statement& asked = *judged.statement;
+  if (!is_release(asked.kind) || judged.stored_approval) return Done{};
+  store::Releases releases = parts_.store.releases();
+  if (asked.kind != statement::Kind::rpm) {  // a package has its header with it
+    QUORATE_CHECK(
+        releases.put_statement(judged.request_id, {judged.request.statement, judged.first}));
+  }
+  // An old request that is sent again does not bring back what was replaced since.
+  if (judged.was_approved) return Done{};
+  for (const auto& [name, content] : released_names(asked))
+    QUORATE_CHECK(releases.put_name(asked.root_id, name, {content, time_ms / 1000}));
+  return Done{};
+}
+
+}  // namespace quorate::node

@@ -1,0 +1,82 @@
+// A root's OpenPGP certificate: administrators have it signed, anybody brings and fetches it.
+
+#include "node/core/judge.h"
+#include "proto/layout/reader.h"
+
+namespace quorate::node {
+
+// `created` is believed only of an imported key that has no certificate here yet.
+Result<openpgp::Certificate> Core::certificate_of(const Root& root, std::uint64_t created) {
+  QUORATE_TRY(const Bytes held, parts_.store.releases().certificate(root.record.root_id()));
+  if (!held.empty()) return openpgp::verify_certificate(held, root.record.group_key());
+  return openpgp::Certificate{{root.record.root_id(), root.life.is_imported()
+                                                          ? static_cast<std::uint32_t>(created)
+                                                          : openpgp::usual_creation}};
+}
+
+Status Core::judge_self_signature(Judged& judged, const Root& root, std::uint64_t time_ms) {
+  const std::string& person = judged.requester->person;
+  if (!parts_.config.people.has_role(person, config::PersonRole::administrator))
+    return fail(Code::requester_not_allowed, person + " is no administrator of this node");
+  if (!judged.statement->profile.empty())
+    return fail(Code::profile_unknown, "a root's own certificate is signed under no profile");
+  const auto& self = std::get<openpgp::SelfSignature>(judged.statement->body);
+  QUORATE_TRY(const openpgp::Certificate held, certificate_of(root, self.created));
+  // Whatever the former holder of a key brought here, it does not keep the key from being revoked.
+  if (self.revoked == openpgp::Revoked::no) QUORATE_CHECK(held.check_fits(self));
+  QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
+  return count_administrators(judged, time_ms);
+}
+
+Status Core::count_administrators(Judged& judged, std::uint64_t time_ms) {
+  std::set<std::string> counted = {judged.requester->person};
+  for (const request::Approver& approver : judged.requester->approvers) {
+    QUORATE_TRY(const bool revoked, is_revoked(approver.person, approver.key));
+    if (!revoked && request::check_time(approver.approval, time_ms / 1000) &&
+        parts_.config.people.has_role(approver.person, config::PersonRole::administrator)) {
+      counted.insert(approver.person);
+    }
+  }
+  const std::size_t needed = parts_.config.administrators_needed;
+  if (counted.size() >= needed) return Done{};
+  return fail(Code::approval_missing, "this node needs the approval of " +
+                                          std::to_string(needed - counted.size()) +
+                                          " more of its administrators");
+}
+
+Result<Published> Core::take_certificate(const Publish& ask) {
+  if (ask.payload.size() > openpgp::certificate_limit)
+    return fail(Code::too_large, "a root's certificate has at most 64 KiB");
+  QUORATE_TRY(const openpgp::Packets packets, openpgp::parse_packets(ask.payload));
+  const auto key = packets.empty() ? std::nullopt : key_in(packets.front());
+  if (!key || !ask.signatures.empty())
+    return fail(Code::malformed,
+                "a certificate begins with its key, and has no signatures beside it");
+  const auto root = roots_.find(key->point);
+  if (root == roots_.end() ||
+      !fits_purpose(statement::Kind::openpgp_certificate, root->second.record.purpose)) {
+    return fail(Code::unknown_root, "this node has no root for OpenPGP with that key");
+  }
+  QUORATE_TRY(const auto brought,
+              openpgp::verify_certificate(ask.payload, root->second.record.group_key()));
+  QUORATE_TRY(openpgp::Certificate held, certificate_of(root->second, key->created));
+  QUORATE_CHECK(held.merge(brought));
+  const Bytes all = encode(held.packets());
+  if (all.size() > openpgp::certificate_limit)
+    return fail(Code::too_large, "with what this node holds, the certificate has more than 64 KiB");
+  QUORATE_TRY(store::Transaction transaction, parts_.store.begin());
+  QUORATE_CHECK(parts_.store.releases().put_certificate(key->point, all));
+  QUORATE_CHECK(transaction.commit());
+  return Published{held.signatures.size()};
+}
+
+Result<Holding> Core::held_certificate(const Held& ask) {
+  layout::Reader in(ask.root);
+  QUORATE_TRY(const RootId id, in.array<32>("the root id"));
+  QUORATE_CHECK(in.finish("the root id"));
+  QUORATE_TRY(Bytes held, parts_.store.releases().certificate(id));
+  if (held.empty()) return Holding{};
+  return Holding{1, 1, Publish{ask.type, std::move(held), {}}};
+}
+
+}  // namespace quorate::node

@@ -1,0 +1,62 @@
+#include "node/store/releases.h"
+
+namespace quorate::store {
+
+Result<std::optional<ReleasedName>> Releases::find_name(const Id& root, const std::string& name) {
+  QUORATE_TRY(
+      Query query,
+      database_.query("SELECT content, since FROM released WHERE root_id = ?1 AND name = ?2"));
+  QUORATE_TRY(const bool has_row, query.bind(1, root).bind(2, name).step());
+  if (!has_row) return std::nullopt;
+  return ReleasedName{query.text(0), static_cast<std::uint64_t>(query.integer(1))};
+}
+
+Status Releases::put_name(const Id& root, const std::string& name, const ReleasedName& released) {
+  QUORATE_TRY(
+      Query query,
+      database_.query(
+          "INSERT INTO released VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO UPDATE SET content = ?3"));
+  return query.bind(1, root)
+      .bind(2, name)
+      .bind(3, released.content)
+      .bind(4, static_cast<std::int64_t>(released.since_s))
+      .run();
+}
+
+Result<std::optional<KeptStatement>> Releases::find_statement(const Id& request) {
+  QUORATE_TRY(
+      Query query,
+      database_.query(
+          "SELECT statement, first FROM kept_statement WHERE request_id = ?1"
+          " UNION ALL SELECT text, x'' FROM veiled WHERE veil = ?1 AND salt = zeroblob(16)"));
+  QUORATE_TRY(const bool has_row, query.bind(1, request).step());
+  if (!has_row) return std::nullopt;
+  return KeptStatement{query.blob(0), query.blob(1)};
+}
+
+Status Releases::put_statement(const Id& request, const KeptStatement& kept) {
+  QUORATE_TRY(
+      Query query,
+      database_.query("INSERT INTO kept_statement VALUES (?1, ?2, ?3) ON CONFLICT DO NOTHING"));
+  return query.bind(1, request).bind(2, kept.first).bind(3, kept.statement).run();
+}
+
+Result<bool> Releases::erase_statement(const Id& request) {
+  QUORATE_TRY(Query query,
+              database_.query("DELETE FROM kept_statement WHERE request_id = ?1 RETURNING 1"));
+  return query.bind(1, request).step();
+}
+
+Result<Bytes> Releases::certificate(const Id& root) {
+  QUORATE_TRY(Query query,
+              database_.query("SELECT certificate FROM root_certificate WHERE root_id = ?1"));
+  QUORATE_TRY(const bool has_row, query.bind(1, root).step());
+  return has_row ? query.blob(0) : Bytes();
+}
+
+Status Releases::put_certificate(const Id& root, ByteView certificate) {
+  QUORATE_TRY(Query query, database_.query("REPLACE INTO root_certificate VALUES (?1, ?2)"));
+  return query.bind(1, root).bind(2, certificate).run();
+}
+
+}  // namespace quorate::store

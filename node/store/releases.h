@@ -1,0 +1,48 @@
+// What a node keeps of releases: which name has which content, the statements that it approved, and its
+// roots' OpenPGP certificates. Writes are inside a transaction of the caller's.
+
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "proto/store/database.h"
+
+namespace quorate::store {
+
+struct ReleasedName {
+  std::string content;    // that was approved last
+  std::uint64_t since_s;  // the first approval, of whatever content
+};
+
+struct KeptStatement {
+  Bytes statement;
+  Bytes first;  // minisign's, where the request id is that of the comment
+};
+
+class Releases {
+ public:
+  using Id = ByteArray<32>;
+  explicit Releases(Database& database) : database_(database) {}
+
+  [[nodiscard]] Result<std::optional<ReleasedName>> find_name(const Id& root,
+                                                              const std::string& name);
+  // A name that is there keeps its time.
+  [[nodiscard]] Status put_name(const Id& root, const std::string& name,
+                                const ReleasedName& released);
+
+  // Also those of SSH certificates, which stand among the veiled texts.
+  [[nodiscard]] Result<std::optional<KeptStatement>> find_statement(const Id& request);
+  [[nodiscard]] Status put_statement(const Id& request, const KeptStatement& kept);
+  // Whether there was one.
+  [[nodiscard]] Result<bool> erase_statement(const Id& request);
+
+  // Empty: there is none.
+  [[nodiscard]] Result<Bytes> certificate(const Id& root);
+  [[nodiscard]] Status put_certificate(const Id& root, ByteView certificate);
+
+ private:
+  Database& database_;
+};
+
+}  // namespace quorate::store

@@ -1,0 +1,22 @@
+// An annotated tag of a commit, as git hands it to a signer.
+
+#pragma once
+
+#include <string>
+
+#include "crypto/base/bytes.h"
+#include "crypto/base/result.h"
+
+namespace quorate::release {
+
+struct GitTag {
+  std::string object;  // 40 or 64 hex digits
+  std::string name;
+  std::string tagger;  // `WHO <MAIL> SECONDS ZONE`. This and the message are UTF-8
+  std::string message;
+};
+
+// `malformed`; also for control characters and those that turn the direction of writing.
+[[nodiscard]] Result<GitTag> parse_tag(std::string_view text);
+
+}  // namespace quorate::release

@@ -1,0 +1,80 @@
+#include "proto/release/minisign.h"
+
+#include "proto/layout/labelled.h"
+#include "proto/layout/reader.h"
+#include "proto/layout/writer.h"
+#include "proto/release/lines.h"
+#include "proto/ssh/armour.h"
+#include "proto/text/saved.h"
+
+namespace quorate::minisign {
+
+namespace {
+
+std::string line_of(std::string_view algorithm, ByteView id, ByteView bytes) {
+  return ssh::to_base64(layout::Writer().raw(bytes_of(algorithm)).raw(id).raw(bytes).bytes()) +
+         "\n";
+}
+
+// Those behind the untrusted comment.
+std::vector<std::string> lines_in(std::string_view saved_text) {
+  std::string text(saved::without_mark(saved_text));
+  std::erase(text, '\r');
+  text.erase(text.find_last_not_of("\n ") + 1);
+  const Bytes inner = ssh::from_base64(text).value_or(Bytes());
+  if (text_of(inner).starts_with("untrusted comment:")) text = text_of(inner);
+  std::vector<std::string> lines;
+  for (const std::string_view line : release::split(text, '\n')) {
+    if (!line.empty() && !line.starts_with("untrusted comment:")) lines.emplace_back(line);
+  }
+  return lines;
+}
+
+}  // namespace
+
+Bytes commented(ByteView first, std::string_view comment) {
+  return layout::Writer().raw(first).raw(bytes_of(comment)).bytes();
+}
+
+PublicKey derived_key(const ByteArray<32>& key) {
+  PublicKey out{{}, key};
+  std::copy_n(layout::hash("minisign", key).begin(), out.id.size(), out.id.begin());
+  return out;
+}
+
+std::string file_text(const PublicKey& key) {
+  return "untrusted comment: minisign public key\n" + line_of("Ed", key.id, key.key);
+}
+
+std::string file_text(const Signature& signature) {
+  return "untrusted comment: signature by a quorum\n" +
+         line_of("ED", signature.key_id, signature.first) +
+         "trusted comment: " + signature.comment + "\n" + ssh::to_base64(signature.second) + "\n";
+}
+
+std::string for_tauri(std::string_view file_text) { return ssh::to_base64(bytes_of(file_text)); }
+
+Result<PublicKey> parse_key(std::string_view text) {
+  const auto lines = lines_in(text);
+  const Bytes bytes = ssh::from_base64(lines.size() == 1 ? lines[0] : "").value_or(Bytes());
+  if (bytes.size() != 42 || !text_of(bytes).starts_with("Ed"))
+    return fail(Code::malformed, "this is no public key of minisign");
+  layout::Reader in(ByteView(bytes).subspan(2));
+  return PublicKey{*in.array<8>("the id"), *in.array<32>("the key")};
+}
+
+Result<Signature> parse_signature(std::string_view text) {
+  const auto wrong = fail(Code::malformed, "this is no signature of minisign");
+  const auto lines = lines_in(text);
+  if (lines.size() < 3) return wrong;
+  const Bytes first = ssh::from_base64(lines[0]).value_or(Bytes());
+  std::string_view comment = lines[1];
+  const Bytes second = ssh::from_base64(lines[2]).value_or(Bytes());
+  if (first.size() != 74 || second.size() != 64 || !release::skip(comment, "trusted comment: "))
+    return wrong;
+  layout::Reader in(ByteView(first).subspan(2));
+  return Signature{*in.array<8>("the id"), *in.array<64>("the signature"), std::string(comment),
+                   *layout::Reader(second).array<64>("the signature")};
+}
+
+}  // namespace quorate::minisign

@@ -1,0 +1,169 @@
+#include "proto/release/rpm.h"
+
+#include <map>
+
+#include "proto/layout/reader.h"
+#include "proto/layout/writer.h"
+#include "proto/release/lines.h"
+
+namespace quorate::release {
+
+namespace {
+
+constexpr std::uint64_t header_magic = 0x8eade801'00000000;
+constexpr std::size_t lead_size = 96;
+constexpr std::uint32_t entry_size = 16;
+constexpr std::uint32_t most_entries = 1000;
+
+namespace rpm_type {
+constexpr std::uint32_t int16 = 3, int64 = 5, string = 6, binary = 7, strings = 8, translated = 9;
+}
+namespace rpm_tag {
+constexpr std::uint32_t signatures = 62, eddsa = 267, rsa = 268, whole_rsa = 1002, whole_dsa = 1005;
+constexpr std::uint32_t immutable = 63, name = 1000, version = 1001, release = 1002,
+                        architecture = 1022, source_rpm = 1044, is_source = 1106,
+                        payload_hash = 5092;
+}  // namespace rpm_tag
+
+struct RpmEntry {
+  std::uint32_t type;
+  std::uint32_t count;
+  ByteView data;  // from its offset to the end of the header
+};
+using RpmEntries = std::map<std::uint32_t, RpmEntry>;
+
+Result<RpmEntries> read_entries(layout::Reader& in, std::uint32_t region) {
+  if (in.u64("the magic").value_or(0) != header_magic)
+    return fail(Code::malformed, "this is no rpm header");
+  QUORATE_TRY(const std::uint32_t count, in.u32("the number of entries"));
+  QUORATE_TRY(const std::uint32_t size, in.u32("the header's size"));
+  if (count > most_entries) return fail(Code::too_large, "an rpm header has at most 1,000 entries");
+  QUORATE_TRY(const ByteView table,
+              in.raw(std::size_t{count} * entry_size, "the header's entries"));
+  QUORATE_TRY(const ByteView data, in.raw(size, "the header's data"));
+  layout::Reader index(table);
+  RpmEntries entries;
+  while (index.left() > 0) {
+    QUORATE_TRY(const std::uint32_t tag, index.u32("a tag"));
+    QUORATE_TRY(const std::uint32_t type, index.u32("a type"));
+    QUORATE_TRY(const std::uint32_t offset, index.u32("an offset"));
+    QUORATE_TRY(const std::uint32_t values, index.u32("a count"));
+    const bool is_next = entries.empty() ? tag == region : tag > entries.rbegin()->first;
+    if (!is_next || offset > size)
+      return fail(Code::malformed,
+                  "the header's tag " + std::to_string(tag) + " is out of order or of bounds");
+    entries.emplace(tag, RpmEntry{type, values, data.subspan(offset)});
+  }
+  return entries;
+}
+
+// Numbers stand at a multiple of their size.
+std::size_t width_of(const RpmEntry& entry) {
+  const bool is_wide = entry.type >= rpm_type::int16 && entry.type <= rpm_type::int64;
+  return is_wide ? std::size_t{2} << (entry.type - rpm_type::int16) : 1;
+}
+
+Result<ByteView> value_of(const RpmEntry& entry) {
+  std::size_t size = entry.count * width_of(entry);
+  if (entry.type == rpm_type::string || entry.type == rpm_type::strings ||
+      entry.type == rpm_type::translated) {
+    size = 0;
+    for (std::uint32_t i = 0; i < entry.count && size <= entry.data.size(); ++i) {
+      size = std::min(text_of(entry.data).find('\0', size), entry.data.size()) + 1;
+    }
+  }
+  return layout::Reader(entry.data).raw(size, "a value of the header");
+}
+
+// Empty unless the tag has exactly one, of this type.
+std::string string_of(const RpmEntries& entries, std::uint32_t tag,
+                      std::uint32_t type = rpm_type::string) {
+  const auto found = entries.find(tag);
+  if (found == entries.end() || found->second.type != type || found->second.count != 1) return "";
+  const Result<ByteView> value = value_of(found->second);
+  return value ? std::string(text_of(value->first(value->size() - 1))) : "";
+}
+
+std::size_t padding(std::size_t size, std::size_t unit) { return (unit - size % unit) % unit; }
+
+}  // namespace
+
+Result<RpmHeader> parse_rpm_header(ByteView header) {
+  layout::Reader in(header);
+  QUORATE_TRY(const RpmEntries entries, read_entries(in, rpm_tag::immutable));
+  QUORATE_CHECK(in.finish("the rpm header"));
+  for (const auto tag :
+       {rpm_tag::name, rpm_tag::version, rpm_tag::release, rpm_tag::architecture}) {
+    const std::string word = string_of(entries, tag);
+    if (!is_word(word.substr(0, 1), 1, "") || !is_word(word, 128, "._+~^-")) {
+      return fail(Code::malformed,
+                  "a package's name, version, release and architecture are 1 to 128 letters, "
+                  "digits and ._+~^-");
+    }
+  }
+  if (!is_hex(string_of(entries, rpm_tag::payload_hash, rpm_type::strings), 64)) {
+    return fail(
+        Code::malformed,
+        "the header has no SHA-256 of the payload: build the package with rpm 4.14 or newer");
+  }
+  const bool is_source =
+      entries.contains(rpm_tag::is_source) && !entries.contains(rpm_tag::source_rpm);
+  return RpmHeader{
+      string_of(entries, rpm_tag::name),
+      string_of(entries, rpm_tag::version) + "-" + string_of(entries, rpm_tag::release),
+      is_source ? "src" : string_of(entries, rpm_tag::architecture)};
+}
+
+bool is_rpm(ByteView file) { return text_of(file).starts_with("\xed\xab\xee\xdb"); }
+
+Result<RpmPackage> split_rpm(ByteView file) {
+  if (!is_rpm(file)) return fail(Code::malformed, "this is no rpm package");
+  layout::Reader in(file);
+  RpmPackage out;
+  QUORATE_TRY(out.lead, in.raw(lead_size, "the package's lead"));
+  QUORATE_TRY(const RpmEntries signatures, read_entries(in, rpm_tag::signatures));
+  out.signatures = file.subspan(lead_size, file.size() - lead_size - in.left());
+  if (signatures.contains(rpm_tag::eddsa)) {
+    QUORATE_TRY(out.signature, value_of(signatures.at(rpm_tag::eddsa)));
+  }
+  QUORATE_CHECK(in.raw(padding(out.signatures.size(), 8), "the padding"));
+  const ByteView rest = file.last(in.left());
+  QUORATE_CHECK(read_entries(in, rpm_tag::immutable));
+  out.header = rest.first(rest.size() - in.left());
+  out.payload = file.last(in.left());
+  return out;
+}
+
+Result<Bytes> signed_rpm_start(const RpmPackage& package, ByteView packet) {
+  layout::Reader in(package.signatures);
+  QUORATE_TRY(RpmEntries entries, read_entries(in, rpm_tag::signatures));
+  for (const auto tag : {rpm_tag::signatures, rpm_tag::rsa, rpm_tag::whole_rsa, rpm_tag::whole_dsa})
+    entries.erase(tag);
+  entries[rpm_tag::eddsa] = {rpm_type::binary, static_cast<std::uint32_t>(packet.size()), packet};
+  layout::Writer index;
+  Bytes data;
+  for (const auto& [tag, entry] : entries) {
+    QUORATE_TRY(const ByteView value, value_of(entry));
+    data.resize(data.size() + padding(data.size(), width_of(entry)));
+    index.u32(tag).u32(entry.type).u32(static_cast<std::uint32_t>(data.size())).u32(entry.count);
+    append(data, value);
+    if (data.size() > package.signatures.size() + packet.size())
+      return fail(Code::malformed, "the package's signatures overlap");
+  }
+  const auto count = static_cast<std::uint32_t>(entries.size() + 1);
+  const auto size = static_cast<std::uint32_t>(data.size());
+  layout::Writer out;
+  out.raw(package.lead).u64(header_magic).u32(count).u32(size + entry_size);
+  // The region's entry points at one behind the data, which points back over all entries.
+  out.u32(rpm_tag::signatures)
+      .u32(rpm_type::binary)
+      .u32(size)
+      .u32(entry_size)
+      .raw(index.bytes())
+      .raw(data);
+  out.u32(rpm_tag::signatures).u32(rpm_type::binary).u32(0U - count * entry_size).u32(entry_size);
+  out.raw(Bytes(padding(size, 8)));
+  return std::move(out).bytes();
+}
+
+}  // namespace quorate::release

@@ -1,0 +1,37 @@
+// An rpm package of version 4: lead, signatures, header, payload. The header is what is signed; it has
+// the payload's hash. Errors are `malformed` and `too_large`.
+
+#pragma once
+
+#include <string>
+
+#include "crypto/base/bytes.h"
+#include "crypto/base/result.h"
+
+namespace quorate::release {
+
+struct RpmHeader {
+  std::string name;
+  std::string version;       // with its release: `1.0-1`
+  std::string architecture;  // `src` for a source package, whose header has that of its builder
+
+  std::string full_name() const { return name + "-" + version + "." + architecture; }
+};
+[[nodiscard]] Result<RpmHeader> parse_rpm_header(ByteView header);
+
+// Views into the file.
+struct RpmPackage {
+  ByteView lead;
+  ByteView signatures;
+  ByteView header;
+  ByteView payload;
+  ByteView signature;  // the OpenPGP packet of an EdDSA key; empty: there is none
+};
+bool is_rpm(ByteView file);
+[[nodiscard]] Result<RpmPackage> split_rpm(ByteView file);
+
+// All that stands before the header, with this packet in the place of all OpenPGP signatures, as
+// `rpmsign --addsign` leaves it.
+[[nodiscard]] Result<Bytes> signed_rpm_start(const RpmPackage& package, ByteView packet);
+
+}  // namespace quorate::release
