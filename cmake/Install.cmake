@@ -34,6 +34,7 @@ quorate_install(quorate-gateway
   UNITS quorate-gateway.service
   EXAMPLES caddy envoy ingress-nginx nginx sshd traefik)
 install(TARGETS quorate-read-key DESTINATION libexec/quorate COMPONENT quorate)
+install(DIRECTORY ${PROJECT_BINARY_DIR}/lib/quorate DESTINATION lib COMPONENT quorate)
 install(FILES README.md SECURITY.md DESTINATION share/doc/quorate COMPONENT quorate)
 install(DIRECTORY docs DESTINATION share/doc/quorate COMPONENT quorate)
 

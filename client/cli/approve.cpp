@@ -5,6 +5,7 @@
 #include "client/cli/artifact.h"
 #include "client/cli/client.h"
 #include "client/cli/confirm.h"
+#include "client/cli/release_input.h"
 #include "client/cli/request_words.h"
 #include "client/cli/validity.h"
 #include "client/cli/voucher.h"
@@ -19,6 +20,7 @@ namespace {
 
 struct ApproveArguments {
   Path file;
+  std::optional<Path> own;  // --file
   std::optional<Path> key;
   std::optional<Path> output;
   std::string expires = "12h";
@@ -71,6 +73,7 @@ Outcome<Exit> approve(const ApproveArguments& arguments, const Common& common,
   if (const Status status = statement::check_time(loaded.statement, now); !status) {
     return trouble(status.error(), "have its requester make the request again");
   }
+  if (arguments.own) QUORATE_CHECK(check_same_content(loaded.statement, *arguments.own));
   QUORATE_TRY(const home::Home home,
               home::Home::locate(common.home, home::Environment::of_process()));
   QUORATE_TRY(const Path key, home.approver_key(arguments.key));
@@ -121,6 +124,9 @@ void add_approve(CLI::App& program, Chosen& chosen) {
            arguments->expires);
   add_path(command, {"-o,--output", "instead of adding to FILE; - is standard output", "OUT"},
            arguments->output);
+  add_path(command,
+           {"--file", "only if this, your own file or folder, is what the request names", "OWN"},
+           arguments->own);
   add_flag(command, {"--yes", "without asking, for scripts"}, arguments->is_confirmed);
   add_path(command, {"FILE", "what --save wrote; - is standard input"}, Need::required,
            arguments->file);

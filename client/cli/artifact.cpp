@@ -87,21 +87,24 @@ Outcome<Delivered> write_out(const Client& client, const ceremony::EpochRecord& 
   if (!is_to_standard_output || client.console().style() == Style::words) {
     QUORATE_CHECK(write_artifact(artifact, target, overwrite));
   }
+  Delivered out = written_to(target, record, statement, signature);
+  if (is_to_standard_output) out.json["artifact"] = artifact.text;
+  return out;
+}
+
+Delivered written_to(const Path& target, const ceremony::EpochRecord& record,
+                     const statement::Statement& statement, const Signature& signature) {
+  const std::string kind(statement::title(statement.kind));
   Json json = json_of(record, signature);
-  json["kind"] = artifact.kind;
+  json["kind"] = kind;
   if (const auto* file = std::get_if<statement::File>(&statement.body)) add_file(json, *file);
   if (const auto* fields = std::get_if<statement::SshCertificate>(&statement.body)) {
     add_certificate(json, record, *fields, signature.request_id);
   }
-  if (is_to_standard_output) {
-    json["artifact"] = artifact.text;
-  } else {
-    json["written"] = target.string();
-  }
-  std::string words = is_to_standard_output ? ""
-                                            : target.string() + ": " + artifact.kind + ", " +
-                                                  signers_in_words(signature) + "\n";
-  return Delivered{std::move(words), std::move(json)};
+  if (target == "-") return {"", std::move(json)};
+  json["written"] = target.string();
+  return {target.string() + ": " + kind + ", " + signers_in_words(signature) + "\n",
+          std::move(json)};
 }
 
 Outcome<Exit> deliver(const Client& client, const ceremony::EpochRecord& record,

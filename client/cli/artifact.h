@@ -44,6 +44,9 @@ struct Delivered {
                                            const statement::Statement& statement,
                                            const Signature& signature, const Artifact& artifact,
                                            const Path& target, Overwrite overwrite);
+// The same, for one that the caller has written.
+Delivered written_to(const Path& target, const ceremony::EpochRecord& record,
+                     const statement::Statement& statement, const Signature& signature);
 // write_out(), and says it.
 [[nodiscard]] Outcome<Exit> deliver(const Client& client, const ceremony::EpochRecord& record,
                                     const statement::Statement& statement,

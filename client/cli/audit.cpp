@@ -128,12 +128,14 @@ void add_trace(CLI::App& audit, Chosen& chosen) {
       "  quorate audit trace ~/.ssh/id_ed25519-cert.pub\n"
       "  quorate audit trace release.tar.gz.sig --file release.tar.gz");
   const auto arguments = std::make_shared<TraceArguments>();
-  add_path(command, {"--file", "what a .sig is a signature of; else its name less .sig", "FILE"},
+  add_path(command, {"--file", "what a signature is of; else its name less the extension", "FILE"},
            arguments->of);
   add_flag(command, {"--offline", "ask no node: read the copies as they are"},
            arguments->is_offline);
-  add_path(command, {"FILE", "a certificate, a .sig, or a request"}, Need::required,
-           arguments->file);
+  add_path(
+      command,
+      {"FILE", "a certificate, a signature, a request, InRelease, a tag, a package or a .narinfo"},
+      Need::required, arguments->file);
   choose(command, chosen, add_common(command, Nodes::asked),
          [arguments](const Common& common, const Console& console) {
            return trace(*arguments, common, console);
@@ -152,6 +154,7 @@ void add_audit(CLI::App& program, Chosen& chosen) {
   add_show(audit, chosen);
   add_export(audit, chosen);
   add_trace(audit, chosen);
+  add_audit_statement(audit, chosen);
 }
 
 }  // namespace quorate::cli

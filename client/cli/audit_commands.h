@@ -27,4 +27,6 @@ struct TraceArguments {
 [[nodiscard]] Outcome<Exit> trace(const TraceArguments& arguments, const Common& common,
                                   const Console& console);
 
+void add_audit_statement(CLI::App& audit, Chosen& chosen);
+
 }  // namespace quorate::cli

@@ -201,7 +201,7 @@ Outcome<std::vector<audit::Finding>> pull_first(Client& client) {
 }  // namespace
 
 Outcome<Exit> trace(const TraceArguments& arguments, const Common& common, const Console& console) {
-  QUORATE_TRY(const Traced traced, read_traced(arguments.file, arguments.of));
+  QUORATE_TRY(Traced read, read_traced(arguments.file, arguments.of));
   QUORATE_TRY(Client client, Client::open(common, console));
   std::vector<audit::Finding> findings;
   if (!arguments.is_offline) {
@@ -213,6 +213,8 @@ Outcome<Exit> trace(const TraceArguments& arguments, const Common& common, const
                    "`quorate audit pull` fetches them; nodes give them to clients with the role "
                    "auditor");
   }
+  QUORATE_TRY(const auto pinned, client.roots());
+  QUORATE_TRY(const Traced traced, attribute(std::move(read), pinned));
   QUORATE_TRY(const History history, look_up(replicas, traced));
   QUORATE_TRY(const auto roots, root_names(client));
   const audit::Texts none;

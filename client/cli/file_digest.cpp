@@ -17,6 +17,15 @@ namespace {
 
 constexpr std::size_t chunk_size = 1 << 18;
 
+const EVP_MD* algorithm_of(Hashed by) {
+  switch (by) {
+    case Hashed::sha256: return EVP_sha256();
+    case Hashed::blake2b: return EVP_blake2b512();
+    case Hashed::sha512: break;
+  }
+  return EVP_sha512();
+}
+
 tl::unexpected<Error> unreadable(const std::filesystem::path& path, int error) {
   return fail(Code::io, "can't read " + (path == "-" ? "standard input" : path.string()) + ": " +
                             std::system_category().message(error));
@@ -26,12 +35,12 @@ tl::unexpected<Error> unreadable(const std::filesystem::path& path, int error) {
 
 // OpenSSL's SHA-512 rather than libsodium's: twice as quick, which is felt with images of disks.
 Result<FileDigest> digest_file(const std::filesystem::path& path,
-                               const std::function<void(std::uint64_t)>& progress) {
+                               const std::function<void(std::uint64_t)>& progress, Hashed by) {
   const OpenFile file(path == "-" ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
                                   : open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (file.number() < 0) return unreadable(path, errno);
   const Owned<EVP_MD_CTX, EVP_MD_CTX_free> hash(EVP_MD_CTX_new());
-  QUORATE_INVARIANT(hash && EVP_DigestInit_ex(hash.get(), EVP_sha512(), nullptr) == 1);
+  QUORATE_INVARIANT(hash && EVP_DigestInit_ex(hash.get(), algorithm_of(by), nullptr) == 1);
 
   FileDigest digest{};
   std::vector<unsigned char> chunk(chunk_size);
@@ -45,9 +54,9 @@ Result<FileDigest> digest_file(const std::filesystem::path& path,
     digest.size += size;
     if (progress) progress(digest.size);
   }
-  unsigned written = 0;
-  QUORATE_INVARIANT(EVP_DigestFinal_ex(hash.get(), digest.sha512.data(), &written) == 1);
-  QUORATE_INVARIANT(written == digest.sha512.size());
+
+  QUORATE_INVARIANT(EVP_DigestFinal_ex(hash.get(), digest.hash.data(), nullptr) == 1);
+
   return digest;
 }
 

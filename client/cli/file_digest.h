@@ -1,4 +1,4 @@
-// The SHA-512 of a file: what an SSHSIG stands over.
+// The hashes of a file that signatures stand over.
 
 #pragma once
 
@@ -11,14 +11,17 @@
 
 namespace quorate::cli {
 
+enum class Hashed { sha512, sha256, blake2b };
+
 struct FileDigest {
-  ByteArray<64> sha512;
+  ByteArray<64> hash;  // SHA-256 fills the first half
   std::uint64_t size;
 };
 
 // Reads the file ("-": standard input) once, of whatever size, in little memory. `progress` gets the
 // bytes that are done, now and then. Fails with `io`.
 [[nodiscard]] Result<FileDigest> digest_file(const std::filesystem::path& path,
-                                             const std::function<void(std::uint64_t)>& progress);
+                                             const std::function<void(std::uint64_t)>& progress,
+                                             Hashed by = Hashed::sha512);
 
 }  // namespace quorate::cli

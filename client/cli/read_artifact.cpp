@@ -6,6 +6,7 @@
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"
+#include "proto/statement/release.h"
 #include "proto/statement/to_be_signed.h"
 
 namespace quorate::cli {
@@ -49,7 +50,7 @@ Outcome<Traced> trace_signature(std::string_view text, const Path& file,
   }
   const Result<FileDigest> digest = digest_file(signed_file, {});
   if (!digest) return usage(digest.error().message, "--file names the file that was signed");
-  const Bytes signed_bytes = ssh::signed_data(sshsig.name_space, digest->sha512);
+  const Bytes signed_bytes = ssh::signed_data(sshsig.name_space, digest->hash);
   const bool holds = ssh::verify(sshsig.key, sshsig.signature, signed_bytes).has_value();
   return Traced{std::string(statement::title(statement::Kind::file)), root,
                 layout::document(signed_bytes), std::nullopt,
@@ -71,10 +72,32 @@ Outcome<Traced> trace_request(const Path& file) {
 }  // namespace
 
 Outcome<Traced> read_traced(const Path& file, const std::optional<Path>& of) {
+  Traced released{};
+  QUORATE_TRY(released.unattributed, package_signatures(file));
+  if (released.unattributed) return released;
   QUORATE_TRY(const std::string text, home::read_file(file, traced_file_limit));
+  // First: a tag's message may hold anybody's armour.
+  QUORATE_TRY(released.unattributed, release_signatures(text, file, of));
+  if (released.unattributed) return released;
   if (request::is_armour(text)) return trace_request(file);
   if (ssh::Sshsig::is_armour(text)) return trace_signature(text, file, of);
   return trace_certificate(text, file);
+}
+
+Outcome<Traced> attribute(Traced traced, const std::vector<ceremony::EpochRecord>& roots) {
+  if (!traced.unattributed) return traced;
+  for (const ceremony::EpochRecord& root : roots) {
+    const auto kind = statement::release_kind(root.purpose);
+    if (!kind) continue;
+    for (const auto& [message, signature] : *traced.unattributed) {
+      if (ed25519::verifies(root.group_key(), message, signature))
+        return Traced{std::string(title(*kind)), root.root_id(), layout::document(message),
+                      std::nullopt, ""};
+    }
+  }
+  return trouble(
+      {Code::signature_invalid, "NOT ACCOUNTED FOR: no root that is pinned here signed this"},
+      "if its users' tools take it, it is by another key, or by whoever held an imported one");
 }
 
 }  // namespace quorate::cli

@@ -7,6 +7,8 @@
 #include <string>
 
 #include "client/cli/arguments.h"
+#include "client/cli/release_signatures.h"
+#include "proto/ceremony/epoch_record.h"
 #include "proto/record/record.h"
 
 namespace quorate::cli {
@@ -17,10 +19,15 @@ struct Traced {
   record::Hash document;
   std::optional<record::Hash> request_id;  // of a request; an artifact does not have it
   std::string trouble;                     // the signature that does not hold; else empty
+  ReleaseSignatures unattributed = {};     // of a release, in the place of all above
 };
 
 // `of`: the file that a .sig is a signature of; without it the .sig's own name less `.sig`. `usage`
 // where the file is none of these, or that other file is not there.
 [[nodiscard]] Outcome<Traced> read_traced(const Path& file, const std::optional<Path>& of);
+
+// Of a release: finds the root that signed it. Fails where none of these did.
+[[nodiscard]] Outcome<Traced> attribute(Traced traced,
+                                        const std::vector<ceremony::EpochRecord>& roots);
 
 }  // namespace quorate::cli

@@ -2,11 +2,15 @@
 
 #include "client/cli/artifact.h"
 #include "client/cli/client.h"
+#include "client/cli/release_input.h"
+#include "client/cli/release_output.h"
 #include "client/cli/request_signature.h"
 #include "client/cli/request_words.h"
 #include "client/cli/revocation_root.h"
+#include "client/cli/root_certify.h"
 #include "client/home/request_file.h"
 #include "crypto/base/hex.h"
+#include "proto/statement/release.h"
 #include "proto/statement/to_be_signed.h"
 
 namespace quorate::cli {
@@ -46,17 +50,22 @@ Outcome<Exit> audience(const ShowArguments& arguments, const Console& console) {
 
 struct SendArguments {
   Path file;
-  std::optional<Path> output;
+  std::optional<Path> signed_file;  // --file
   Credentials credentials;
-  bool is_forced = false;
+  ReleaseOptions written;
+
+  Overwrite overwrite() const { return written.is_forced ? Overwrite::yes : Overwrite::no; }
 };
 
 // release.tar.request: release.tar.sig; alice.request: alice-cert.pub. What came from standard input
-// goes to standard output.
+// goes to standard output. Of a release: the file that is signed.
 Path target_of(const Path& file, const statement::Statement& statement) {
   if (file == "-") return file;
   Path stem = file;
   if (stem.extension() == ".request" || stem.extension() == ".req") stem.replace_extension();
+  if (statement.kind == statement::Kind::apt) return stem.replace_filename("Release");
+  if (statement.kind == statement::Kind::sums) return stem.replace_filename(sums_name);
+  if (is_release(statement.kind)) return stem;
   const bool is_certificate = std::holds_alternative<statement::SshCertificate>(statement.body);
   if (is_certificate) return stem.string() + "-cert.pub";
   return stem.string() + (statement.kind == statement::Kind::file ? ".sig" : ".json");
@@ -75,6 +84,57 @@ Outcome<Done> complete(const Client& client, const SendArguments& arguments,
   return Done{};
 }
 
+Outcome<Signature> complete_and_sign(Client& client, const ceremony::EpochRecord& record,
+                                     const SendArguments& arguments, LoadedRequest& loaded) {
+  QUORATE_CHECK(complete(client, arguments, loaded));
+  return sign(client, record, loaded.statement, loaded.request,
+              arguments.file == "-" ? std::nullopt : std::optional(arguments.file));
+}
+
+// The file beside or into which the signature goes. The repository may have moved on while the request waited.
+Outcome<Path> signed_file_of(const SendArguments& arguments,
+                             const statement::Statement& statement) {
+  using statement::Kind;
+  const Path file = arguments.signed_file.value_or(target_of(arguments.file, statement));
+  const bool is_there = home::is_there(file);
+  if (statement.kind == Kind::sums) {
+    std::error_code ignored;
+    if (!is_directory(file, ignored)) {
+      if (is_there && file.filename() != sums_name) {
+        QUORATE_CHECK(check_same_content(statement, file));
+        QUORATE_TRY(const ReleaseInput own, read_release(statement.kind, file));
+        return own.file;
+      }
+      return file;  // the list is written there
+    }
+    QUORATE_CHECK(check_same_content(statement, file));
+    return file / sums_name;
+  }
+  const bool is_needed =
+      arguments.signed_file || statement.kind == Kind::rpm || statement.kind == Kind::nix;
+  if (is_needed && !is_there)
+    return usage("there is no file " + file.string(),
+                 "--file names the one that the request is for");
+  if (is_there && file != arguments.file) QUORATE_CHECK(check_same_content(statement, file));
+  return file;
+}
+
+Outcome<Exit> send_release(Client& client, const ceremony::EpochRecord& record,
+                           const SendArguments& arguments, LoadedRequest& loaded) {
+  QUORATE_TRY(const Path file, signed_file_of(arguments, loaded.statement));
+  QUORATE_TRY(const WriteRelease write,
+              prepare_release(client, record, loaded.statement, file, arguments.written));
+  Outcome<Signature> signature = complete_and_sign(client, record, arguments, loaded);
+  if (!signature) {
+    return tl::unexpected(arguments.signed_file
+                              ? with_file_to_finish(signature.error(), file, arguments.written)
+                              : signature.error());
+  }
+  QUORATE_TRY(const Delivered delivered, write(*signature));
+  client.console().result(delivered.words, delivered.json);
+  return Exit::done;
+}
+
 Outcome<Exit> send(const SendArguments& arguments, const Common& common, const Console& console) {
   QUORATE_TRY(LoadedRequest loaded, load_request(arguments.file));
   const statement::Statement& statement = loaded.statement;
@@ -82,9 +142,15 @@ Outcome<Exit> send(const SendArguments& arguments, const Common& common, const C
     return usage("`quorate attest` gathers attestations, and the request is for one");
   }
   QUORATE_TRY(Client client, Client::open(common, console));
-  const Path target = arguments.output.value_or(target_of(arguments.file, statement));
-  const Overwrite overwrite = arguments.is_forced ? Overwrite::yes : Overwrite::no;
-  QUORATE_CHECK(check_target(target, overwrite));
+  const Path target = arguments.written.output.value_or(target_of(arguments.file, statement));
+  const Overwrite overwrite = arguments.overwrite();
+  const bool is_self_signature = statement.kind == statement::Kind::openpgp_certificate;
+  const bool is_signed_release = is_release(statement.kind) && !is_self_signature;
+  QUORATE_CHECK(check_release_options(arguments.written, statement.kind));
+  if (arguments.signed_file && !is_signed_release)
+    return usage("--file is for releases", "-o names the output");
+  if (is_self_signature ? arguments.written.output.has_value() : !is_signed_release)
+    QUORATE_CHECK(check_target(target, overwrite));
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(statement.root));
   if (record.root_id() != statement.root_id) {
     return trouble(
@@ -93,10 +159,11 @@ Outcome<Exit> send(const SendArguments& arguments, const Common& common, const C
         "make the request again, for the root that `quorate root show " + statement.root +
             "` shows");
   }
-  QUORATE_CHECK(complete(client, arguments, loaded));
-  QUORATE_TRY(const Signature signature,
-              sign(client, record, statement, loaded.request,
-                   arguments.file == "-" ? std::nullopt : std::optional(arguments.file)));
+  if (is_signed_release) return send_release(client, record, arguments, loaded);
+  QUORATE_TRY(const Signature signature, complete_and_sign(client, record, arguments, loaded));
+  if (is_self_signature)
+    return deliver_certificate(client, record, statement, signature, arguments.written.output,
+                               overwrite);
   if (statement::purpose(statement.kind) == "revocation" ||
       statement.kind == statement::Kind::bundle) {
     return deliver_trust(client, record, statement, signature, target);
@@ -157,10 +224,14 @@ void add_send(CLI::App& request, Chosen& chosen) {
   add_path(command,
            {"-o,--output",
             "instead of FILE-cert.pub or FILE.sig (less .request); - is standard output", "OUT"},
-           arguments->output);
+           arguments->written.output);
+  add_path(command,
+           {"--file", "of a release: what is signed, so that the signature goes there", "SIGNED"},
+           arguments->signed_file);
+  add_release_options(command, arguments->written);
   add_credentials(command, arguments->credentials);
   add_recording(command, *common);
-  add_flag(command, {"--force", "overwrite what is there"}, arguments->is_forced);
+  add_flag(command, {"--force", "overwrite what is there"}, arguments->written.is_forced);
   add_path(command, {"FILE", "what --save wrote; - is standard input"}, Need::required,
            arguments->file);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {

@@ -19,6 +19,7 @@
 #include "proto/ssh_keygen/ssh_keygen.h"
 #include "proto/statement/build_krl.h"
 #include "proto/statement/describe.h"
+#include "proto/statement/release.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/to_be_signed.h"
 
@@ -147,6 +148,7 @@ struct Underway {
   const ceremony::EpochRecord& record;
   const request::Request& request;
   std::optional<Path> file;
+  ByteView first = {};  // minisign's first signature, where the second is asked for
 };
 
 // Every node that did not see the request yet sees it now: a token that it carries counts from
@@ -206,16 +208,18 @@ void add_evidence_files(const std::map<std::string, Path>& files, std::vector<No
   }
 }
 
-Outcome<Signature> finish(Client& client, std::optional<driver::Signing>& signing,
-                          const Underway& underway, const statement::Statement& statement,
-                          Bytes to_be_signed) {
-  const statement::RequestId id = statement::request_id(underway.request.statement);
+Outcome<Signature> gather_signature(Client& client, std::optional<driver::Signing>& signing,
+                                    const Underway& underway, const statement::Statement& statement,
+                                    Bytes to_be_signed) {
+  statement::RequestId id = statement::request_id(underway.request.statement);
+  if (!underway.first.empty()) id = statement::comment_request_id(id, underway.first);
   coordinator::Task task{underway.record, client.roster().quorum, signing->names(), id,
                          to_be_signed};
+  append(task.first, underway.first);
   task.blamed = blamed_members(client, task.record);
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::optional<recording::ClientRecorder> recorder;
-  if (const std::optional<Path>& file = client.common().record) {
+  if (const std::optional<Path>& file = client.common().record; file && underway.first.empty()) {
     QUORATE_TRY(recorder, recording::ClientRecorder::create(*file, recording::Writer::usual_limit));
     signing->record_to(*recorder);
   }
@@ -269,6 +273,27 @@ Outcome<Signature> finish(Client& client, std::optional<driver::Signing>& signin
   return signature;
 }
 
+Outcome<Signature> finish(Client& client, std::optional<driver::Signing>& signing,
+                          Underway underway, const statement::Statement& statement,
+                          Bytes to_be_signed) {
+  QUORATE_TRY(Signature signature,
+              gather_signature(client, signing, underway, statement, std::move(to_be_signed)));
+  const auto* file = std::get_if<minisign::File>(&statement.body);
+  if (file == nullptr) return signature;
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  signing.emplace(*quorum, underway.record);
+  underway.first = signature.signature;
+  QUORATE_TRY(const Signature second,
+              gather_signature(client, signing, underway, statement,
+                               minisign::commented(underway.first, file->comment)));
+  signature.second = second.signature;
+  for (const NodeTrouble& node : second.other_nodes) {
+    if (std::ranges::count(signature.other_nodes, node.node, &NodeTrouble::node) == 0)
+      signature.other_nodes.push_back(node);
+  }
+  return signature;
+}
+
 }  // namespace
 
 Outcome<std::uint64_t> life_of(const std::string& option, Sent sent) {
@@ -282,7 +307,7 @@ Outcome<std::uint64_t> life_of(const std::string& option, Sent sent) {
 
 Outcome<statement::Statement> new_statement(const ceremony::EpochRecord& record,
                                             StatementWish wish) {
-  if (record.purpose != statement::purpose(wish.kind)) {
+  if (!fits_purpose(wish.kind, record.purpose)) {
     return usage("the root " + record.root + " has the purpose " + record.purpose + ", and " +
                      std::string(statement::title(wish.kind)) + " needs one of the purpose " +
                      std::string(statement::purpose(wish.kind)),

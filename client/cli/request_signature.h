@@ -20,9 +20,10 @@ struct Signature {
   ed25519::Signature signature;
   Bytes to_be_signed;
   statement::RequestId request_id;
-  std::vector<NodeTrouble> signers;      // the nodes that made it, with their verdicts
-  std::vector<NodeTrouble> other_nodes;  // what the rest did, where it is worth a word
-  std::size_t members = 0;               // of the epoch in which it was made
+  std::vector<NodeTrouble> signers;               // the nodes that made it, with their verdicts
+  std::vector<NodeTrouble> other_nodes;           // what the rest did, where it is worth a word
+  std::size_t members = 0;                        // of the epoch in which it was made
+  std::optional<ed25519::Signature> second = {};  // minisign's, over `signature` and the comment
 };
 
 // How long a request may be sent, in seconds.

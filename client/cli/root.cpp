@@ -4,6 +4,8 @@
 
 #include "client/cli/client.h"
 #include "client/cli/lead_ceremony.h"
+#include "client/cli/release_key.h"
+#include "client/cli/root_certify.h"
 #include "client/cli/root_words.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/status/life.h"
@@ -14,6 +16,7 @@ namespace {
 struct RootShown {
   std::string name;
   std::string format = "words";
+  std::string key_name;
 };
 
 std::string formatted(const std::string& format, const Client& client,
@@ -34,7 +37,18 @@ Outcome<Exit> show(const RootShown& arguments, const Common& common, const Conso
     client.follow_pinned(arguments.name);
   }
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(arguments.name));
-  console.result(formatted(arguments.format, client, record), json_of(client, record));
+  const std::string& format = arguments.format;
+  if (!arguments.key_name.empty() && format != "nix")
+    return usage("--key-name is for --format nix");
+  if (format == "openpgp" || format == "minisign" || format == "tauri" || format == "nix") {
+    QUORATE_TRY(const std::string text,
+                release_key_text(client, record, format, arguments.key_name));
+    Json json = json_of(client, record);
+    json[format] = text;
+    console.result(text, json);
+    return Exit::done;
+  }
+  console.result(formatted(format, client, record), json_of(client, record));
   return Exit::done;
 }
 
@@ -76,8 +90,14 @@ void add_root_show(CLI::App& root, Chosen& chosen) {
   const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<RootShown>();
   add_text(command, {"NAME", "the root"}, Need::required, arguments->name);
-  add_text(command, {"--format", "words; ssh: one line as in authorized_keys; pem; jwk; json"},
-           Need::optional, arguments->format, {"words", "ssh", "pem", "jwk", "json"});
+  add_text(command,
+           {"--format",
+            "words; ssh: one line as in authorized_keys; pem; jwk; json; for releases: openpgp, "
+            "minisign, tauri, nix"},
+           Need::optional, arguments->format,
+           {"words", "ssh", "pem", "jwk", "json", "openpgp", "minisign", "tauri", "nix"});
+  add_text(command, {"--key-name", "nix: as in trusted-public-keys; else the root's name", "NAME"},
+           Need::optional, arguments->key_name);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
     return show(*arguments, all, console);
   });
@@ -91,6 +111,7 @@ void add_root(CLI::App& program, Chosen& chosen) {
   add_root_create(root, chosen);
   add_list_command(root, chosen);
   add_root_show(root, chosen);
+  add_root_certify(root, chosen);
   add_root_import(root, chosen);
   add_root_refresh(root, chosen);
   add_root_reshare(root, chosen);

@@ -5,13 +5,14 @@
 #include "client/cli/client.h"
 #include "client/cli/lead_ceremony.h"
 #include "client/cli/root_words.h"
+#include "proto/statement/release.h"
 
 namespace quorate::cli {
 namespace {
 
 struct CreateArguments {
   RootWish wish;
-  std::string algorithm;
+  std::string algorithm = "ed25519";
 };
 
 std::string proposal_in_words(const RootWish& wish) {
@@ -32,6 +33,12 @@ Outcome<Exit> create(const CreateArguments& arguments, const Common& common,
   }
   console.note(proposal_in_words(wish));
   if (wish.members.size() <= wish.threshold) console.note(no_spare_member);
+  const auto kind = statement::release_kind(wish.purpose);
+  if (kind && has_names(*kind) && wish.threshold <= wish.members.size() / 2) {
+    console.note(
+        "quorate: warning: final_after protects what is released only where the threshold is more "
+        "than half of the members");
+  }
   QUORATE_TRY(const ceremony::EpochRecord record, create_root(client, wish));
   console.result(root_in_words(client, record), json_of(client, record));
   return Exit::done;
@@ -48,12 +55,13 @@ void add_root_create(CLI::App& root, Chosen& chosen) {
   const auto arguments = std::make_shared<CreateArguments>();
   RootWish& wish = arguments->wish;
   add_text(command, {"NAME", "what to call it"}, Need::required, wish.name);
-  add_text(
-      command,
-      {"--purpose",
-       "ssh-user-ca, ssh-host-ca, file, access, bundle or revocation: it signs nothing else", "P"},
-      Need::required, wish.purpose);
-  add_text(command, {"--algorithm", "ed25519", "A"}, Need::required, arguments->algorithm,
+  add_text(command,
+           {"--purpose",
+            "ssh-user-ca, ssh-host-ca, file, access, bundle, revocation, apt, git, sums, rpm, "
+            "minisign or nix: it signs nothing else",
+            "P"},
+           Need::required, wish.purpose);
+  add_text(command, {"--algorithm", "ed25519", "A"}, Need::optional, arguments->algorithm,
            {"ed25519"});
   add_quorum(command, wish.threshold, wish.members);
   add_administrators(command, wish.signers);

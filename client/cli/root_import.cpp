@@ -5,6 +5,7 @@
 
 #include "client/ceremony_leader/holder.h"
 #include "client/cli/confirm.h"
+#include "client/cli/release_key.h"
 #include "client/cli/root_refresh.h"
 #include "client/cli/root_words.h"
 #include "client/home/proposals.h"
@@ -13,6 +14,7 @@
 #include "crypto/base/system_entropy.h"
 #include "proto/ceremony/words.h"
 #include "proto/ssh/ssh_key.h"
+#include "proto/statement/release.h"
 
 namespace quorate::cli {
 
@@ -99,6 +101,19 @@ Outcome<EpochRecord> settle_import(Client& client, const RootWish& wish,
   return refreshed;
 }
 
+// Whoever trusts the key takes what it signs for what it signed before. And a root for minisign signs any 64
+// bytes, which to OpenPGP are any document.
+Outcome<Done> check_past(const std::string& purpose, const std::string& format) {
+  if ((purpose == "minisign") != (format == "minisign"))
+    return usage("the purpose minisign is for keys of minisign, and they are for no other",
+                 "for anything else `quorate root create` makes a new root");
+  if (format == "Nix" && purpose != "nix") return usage("a key of Nix gets the purpose nix");
+  if (format == "OpenPGP" && !fits_purpose(statement::Kind::openpgp_certificate, purpose))
+    return usage("a key of OpenPGP gets the purpose apt, git, sums or rpm",
+                 "apt, if any apt trusts it");
+  return Done{};
+}
+
 Outcome<Done> introduce_key(const Console& console, const ImportArguments& arguments,
                             const key_file::Key& key) {
   const std::string file = arguments.source.file.string();
@@ -109,12 +124,7 @@ Outcome<Done> introduce_key(const Console& console, const ImportArguments& argum
     return usage(file + " holds other secret keys too, which would be destroyed with it",
                  "say --keep-key, and delete this one key with its own tool afterwards");
   }
-  if (key.format != "OpenSSH") {
-    console.note(
-        "quorate: warning: roots sign in SSH's formats only; keep the key while you need "
-        "signatures of another kind");
-  }
-  return Done{};
+  return check_past(arguments.wish.purpose, key.format);
 }
 
 std::filesystem::file_time_type written_at(const Path& file) {
@@ -171,7 +181,9 @@ Outcome<Exit> run_import(const ImportArguments& arguments, const Common& common,
       return usage("there is a root " + wish.name + " already, with another key",
                    "choose another name");
     }
-    if (!known) QUORATE_CHECK(deal_to_members(client, survey, wish, members, key));
+    QUORATE_TRY(const EpochRecord dealt,
+                known ? *known : deal_to_members(client, survey, wish, members, key));
+    QUORATE_CHECK(keep_public_file(client, dealt, key.public_file));
   }
   QUORATE_TRY(const EpochRecord record, settle_import(client, wish, members));
   console.note("quorate: each member signs once its policy.toml has a profile for " + wish.name);
@@ -195,7 +207,10 @@ void add_root_import(CLI::App& root, Chosen& chosen) {
   RootWish& wish = arguments->wish;
   add_text(command, {"NAME", "what to call it"}, Need::required, wish.name);
   add_text(command,
-           {"--purpose", "ssh-user-ca, ssh-host-ca, file or access: it signs nothing else", "P"},
+           {"--purpose",
+            "ssh-user-ca, ssh-host-ca, file, access, apt, git, sums, rpm, minisign or nix: it "
+            "signs nothing else",
+            "P"},
            Need::required, wish.purpose);
   add_quorum(command, wish.threshold, wish.members);
   add_path(command,

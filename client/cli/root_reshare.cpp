@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "client/cli/lead_ceremony.h"
+#include "client/cli/root_certify.h"
 #include "client/cli/root_words.h"
 #include "client/cli/trust_sync.h"
 #include "client/driver/holdings.h"
@@ -152,6 +153,7 @@ Outcome<Exit> run_reshare(const ReshareArguments& arguments, const Common& commo
       const EpochRecord record,
       lead_ceremony(client, survey, {proposal, arguments.signers, {lost.begin(), lost.end()}}));
   welcome(client, base.record, record);
+  hand_certificate_on(client, record);
   // Receivers of a rival reshare hold parts of the key until they see this certificate.
   if (survey.beyond(record.root, identities_of(client.roster())).epoch >
       base.record.members.epoch) {

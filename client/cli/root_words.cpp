@@ -4,6 +4,7 @@
 #include <array>
 
 #include "client/cli/client.h"
+#include "client/cli/release_key.h"
 #include "crypto/base/hex.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/ssh_key.h"
@@ -53,6 +54,7 @@ std::string root_in_words(const Client& client, const ceremony::EpochRecord& rec
   for (const ceremony::Member& member : record.members.members) {
     members += (members.empty() ? "" : ", ") + node_name(client.roster(), member.identity);
   }
+  const auto entry = openpgp_key(client, record);
   return "root         " + record.root +
          "\n"
          "purpose      " +
@@ -77,6 +79,7 @@ std::string root_in_words(const Client& client, const ceremony::EpochRecord& rec
          "\n"
          "transcript   " +
          to_hex(record.transcript) + "\n" +
+         (entry ? "openpgp      " + entry->key().name() + "\n" : "") +
          (client.is_imported(record.root) ? std::string(status::imported_words) + "\n" : "");
 }
 
@@ -87,17 +90,20 @@ Json json_of(const Client& client, const ceremony::EpochRecord& record) {
                        {"name", node_name(client.roster(), member.identity)},
                        {"identity", to_hex(member.identity.bytes())}});
   }
-  return {{"name", record.root},
-          {"purpose", record.purpose},
-          {"algorithm", "ed25519"},
-          {"threshold", record.members.threshold},
-          {"members", members},
-          {"epoch", record.members.epoch},
-          {"imported", client.is_imported(record.root)},
-          {"root_id", to_hex(record.root_id())},
-          {"ssh", ssh_line(record)},
-          {"fingerprint", ssh::PublicKey::of(record.group_key()).fingerprint()},
-          {"transcript", to_hex(record.transcript)}};
+  Json json = {{"name", record.root},
+               {"purpose", record.purpose},
+               {"algorithm", "ed25519"},
+               {"threshold", record.members.threshold},
+               {"members", members},
+               {"epoch", record.members.epoch},
+               {"imported", client.is_imported(record.root)},
+               {"root_id", to_hex(record.root_id())},
+               {"ssh", ssh_line(record)},
+               {"fingerprint", ssh::PublicKey::of(record.group_key()).fingerprint()},
+               {"transcript", to_hex(record.transcript)}};
+  if (const auto entry = openpgp_key(client, record))
+    json["openpgp_fingerprint"] = entry->key().name();
+  return json;
 }
 
 }  // namespace quorate::cli

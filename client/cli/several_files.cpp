@@ -43,18 +43,21 @@ class Results {
   std::vector<Exit> exits_;
 };
 
-Outcome<Delivered> sign_one(Client& client, const ceremony::EpochRecord& record,
-                            const Credentials& token, const Wanted& wanted,
-                            request::Request& request, Overwrite overwrite) {
+}  // namespace
+
+Outcome<Delivered> sign_wanted(Client& client, const ceremony::EpochRecord& record,
+                               const Credentials& credentials, const Wanted& wanted,
+                               request::Request& request, Overwrite overwrite) {
+  Credentials token = credentials;  // and no key
+  token.is_left_out = true;
   QUORATE_CHECK(add_evidence(client, wanted.statement, token, request));
-  QUORATE_TRY(const Signature signature,
-              sign(client, record, wanted.statement, request, std::nullopt));
+  Outcome<Signature> outcome = sign(client, record, wanted.statement, request, std::nullopt);
+  if (wanted.conclude) return wanted.conclude(std::move(outcome));
+  QUORATE_TRY(const Signature signature, std::move(outcome));
   return write_out(client, record, wanted.statement, signature,
                    artifact_of(record, wanted.statement, signature, wanted.comment), wanted.target,
                    overwrite);
 }
-
-}  // namespace
 
 Outcome<Done> check_several(const std::vector<std::string>& files,
                             const std::vector<ForOneFile>& options) {
@@ -74,8 +77,6 @@ Outcome<Exit> sign_several(Client& client, const ceremony::EpochRecord& record,
   Results results(client.console(), several.files);
   Credentials nothing;
   nothing.is_left_out = true;
-  Credentials token = credentials;  // and no key
-  token.is_left_out = true;
   std::vector<std::size_t> places;  // on the line, of those that can be asked for
   std::vector<Wanted> all_wanted;
   std::vector<request::Request> requests;
@@ -97,7 +98,7 @@ Outcome<Exit> sign_several(Client& client, const ceremony::EpochRecord& record,
   QUORATE_CHECK(add_key_evidence(client, credentials, requests));
   for (std::size_t i = 0; i < places.size(); ++i) {
     Outcome<Delivered> delivered =
-        sign_one(client, record, token, all_wanted[i], requests[i], several.overwrite);
+        sign_wanted(client, record, credentials, all_wanted[i], requests[i], several.overwrite);
     if (delivered) {
       results.done(places[i], *delivered);
     } else {

@@ -17,6 +17,8 @@ struct Wanted {
   statement::Statement statement;
   Path target;
   std::string comment = {};  // at the end of a certificate's line
+  // Of releases: takes the place of writing an artifact to `target`.
+  std::function<Outcome<Delivered>(Outcome<Signature>)> conclude = {};
 };
 
 struct SeveralFiles {
@@ -32,6 +34,11 @@ struct ForOneFile {
 };
 [[nodiscard]] Outcome<Done> check_several(const std::vector<std::string>& files,
                                           const std::vector<ForOneFile>& options);
+
+// Of one of them, whose request has the key's evidence: the token, the signature, the output.
+[[nodiscard]] Outcome<Delivered> sign_wanted(Client& client, const ceremony::EpochRecord& record,
+                                             const Credentials& credentials, const Wanted& wanted,
+                                             request::Request& request, Overwrite overwrite);
 
 // The requester's key signs all requests in one go, then the root signs each. A token is fetched
 // just before that: it may last for minutes only. With --json the answer

@@ -1,4 +1,5 @@
-// quorate sign: a signature over a file, which `ssh-keygen -Y verify` checks.
+// quorate sign: a signature over a file, which `ssh-keygen -Y verify` checks; releases are in
+// sign_release.cpp.
 
 #include <algorithm>
 
@@ -6,29 +7,18 @@
 #include "client/cli/client.h"
 #include "client/cli/file_digest.h"
 #include "client/cli/several_files.h"
+#include "client/cli/sign_release.h"
+#include "proto/statement/release.h"
 
 namespace quorate::cli {
 namespace {
 
 constexpr std::size_t label_limit = 255;
 
-struct SignArguments {
-  std::string root;
-  std::string name_space = "file";
-  std::string profile;
-  std::vector<std::string> files;
-  std::optional<Path> output;
-  Credentials credentials;
-  std::optional<Path> save;
-  std::string life;
-  bool is_forced = false;
-
-  Overwrite overwrite() const { return is_forced ? Overwrite::yes : Overwrite::no; }
-  // Without -o: what comes from standard input goes to standard output.
-  Path target_of(const Path& file) const {
-    return output.value_or(file == "-" ? file : Path(file.string() + ".sig"));
-  }
-};
+// Without -o: what comes from standard input goes to standard output.
+Path signature_file(const SignArguments& arguments, const Path& file) {
+  return arguments.written.output.value_or(file == "-" ? file : Path(file.string() + ".sig"));
+}
 
 // The file's name, as far as a statement can hold it: it is shown to people and signed by nobody.
 std::string label_of(const Path& file) {
@@ -55,17 +45,15 @@ Outcome<statement::Statement> file_statement(const SignArguments& arguments, con
               life_of(arguments.life, arguments.save ? Sent::later : Sent::now));
   return new_statement(
       record, {statement::Kind::file, arguments.profile, life_s,
-               statement::File{arguments.name_space, digest.sha512, digest.size, label_of(file)}});
+               statement::File{arguments.name_space, digest.hash, digest.size, label_of(file)}});
 }
 
-Outcome<Exit> sign_file(const SignArguments& arguments, const Path& file, const Common& common,
-                        const Console& console) {
-  QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_CHECK(life_of(arguments.life, Sent::now));
-  const Path target = arguments.save.value_or(arguments.target_of(file));
+Outcome<Exit> sign_file(Client& client, const ceremony::EpochRecord& record,
+                        const SignArguments& arguments) {
+  const Path file = arguments.files.front();
+  const Path target = arguments.save.value_or(signature_file(arguments, file));
   QUORATE_CHECK(check_target(target, arguments.overwrite()));
-  QUORATE_TRY(const FileDigest digest, digest_file(file, hashing_progress(console, file)));
-  QUORATE_TRY(const ceremony::EpochRecord record, client.root(arguments.root));
+  QUORATE_TRY(const FileDigest digest, digest_file(file, hashing_progress(client.console(), file)));
   QUORATE_TRY(const statement::Statement statement,
               file_statement(arguments, file, record, digest));
   if (arguments.save) {
@@ -80,18 +68,19 @@ Outcome<Exit> sign_file(const SignArguments& arguments, const Path& file, const 
 
 Outcome<Exit> sign_files(const SignArguments& arguments, const Common& common,
                          const Console& console) {
-  if (arguments.files.size() == 1) {
-    return sign_file(arguments, arguments.files.front(), common, console);
-  }
-  QUORATE_CHECK(
-      check_several(arguments.files, {{"-o", arguments.output.has_value()},
-                                      {"--save", arguments.save.has_value()},
-                                      {"--token", arguments.credentials.token.file.has_value()},
-                                      {"--record", common.record.has_value()}}));
   QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_CHECK(life_of(arguments.life, Sent::now));
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(arguments.root));
+  const statement::Kind kind =
+      statement::release_kind(record.purpose).value_or(statement::Kind::file);
+  QUORATE_CHECK(check_release_options(arguments.written, kind));
+  if (!arguments.comment.empty() && kind != statement::Kind::minisign)
+    return usage("--comment is for a root of purpose minisign");
+  if (is_release(kind)) return sign_release(client, record, arguments);
+  if (arguments.files.size() == 1) return sign_file(client, record, arguments);
+  QUORATE_CHECK(check_several(arguments.files, arguments.for_one_file(common)));
   const auto prepare = [&](const Path& file) -> Outcome<Wanted> {
-    const Path target = arguments.target_of(file);
+    const Path target = signature_file(arguments, file);
     QUORATE_CHECK(check_target(target, arguments.overwrite()));
     QUORATE_TRY(const FileDigest digest, digest_file(file, hashing_progress(console, file)));
     QUORATE_TRY(statement::Statement statement, file_statement(arguments, file, record, digest));
@@ -104,10 +93,13 @@ Outcome<Exit> sign_files(const SignArguments& arguments, const Common& common,
 }  // namespace
 
 void add_sign(CLI::App& program, Chosen& chosen) {
-  CLI::App& command =
-      add_command(program, "sign", "Have a file signed by a threshold of the root's nodes",
-                  "  quorate sign --root files --namespace file release.tar.gz\n"
-                  "  writes release.tar.gz.sig, which `ssh-keygen -Y verify` checks");
+  CLI::App& command = add_command(
+      program, "sign", "Have a file signed by a threshold of the root's nodes",
+      "  quorate sign --root files --namespace file release.tar.gz\n"
+      "  writes release.tar.gz.sig, which `ssh-keygen -Y verify` checks\n"
+      "  quorate sign --root archive dists/stable/Release\n"
+      "  with a root of purpose apt writes InRelease and Release.gpg; git, sums, rpm, minisign\n"
+      "  and nix have their own formats");
   const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<SignArguments>();
   add_text(command, {"--root", "the root to sign with", "NAME"}, Need::required, arguments->root);
@@ -116,14 +108,18 @@ void add_sign(CLI::App& program, Chosen& chosen) {
   add_text(command, {"--profile", "the nodes' profile, where there are several", "NAME"},
            Need::optional, arguments->profile);
   add_path(command, {"-o,--output", "instead of FILE.sig; - is standard output", "OUT"},
-           arguments->output);
+           arguments->written.output);
+  add_release_options(command, arguments->written);
+  add_text(command, {"--comment", "minisign: the trusted comment; else file:NAME", "TEXT"},
+           Need::optional, arguments->comment);
   add_credentials(command, arguments->credentials);
   add_recording(command, *common);
   add_saving(command, arguments->save, arguments->life, arguments->credentials);
-  add_flag(command, {"--force", "overwrite what is there"}, arguments->is_forced);
+  add_flag(command, {"--force", "overwrite what is there"}, arguments->written.is_forced);
   add_elsewhere(
       command, {{"-Y", "this command signs, and `ssh-keygen -Y verify` checks what it makes"},
                 {"-f", "the root's nodes sign, which --root NAME says; --key is the key that asks"},
+                {"--format", "the purpose of the root says it"},
                 {"-U", "--key takes a key that an agent holds, by its public half"},
                 {"-O", "the hash is always sha512, and there is nothing else to choose"}});
   add_files(command, {"FILE", "the files to sign; - is standard input"}, arguments->files);

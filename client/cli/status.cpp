@@ -3,6 +3,7 @@
 
 #include "client/cli/blame.h"
 #include "client/cli/client.h"
+#include "client/cli/root_certify.h"
 #include "client/cli/status_words.h"
 #include "client/home/file.h"
 #include "client/status/shown.h"
@@ -35,7 +36,13 @@ Outcome<Exit> look(Client& client, const std::optional<Path>& page) {
       status::judge(quorum->identity(), client.roster(), seen, now_s(),
                     status::see_heads(client.home(), client.roster(), seen.answers), blames);
   if (page) QUORATE_CHECK(write_page(client, report, *page));
-  client.console().result(in_words(report), json_of(client.roster(), report));
+  std::string words = in_words(report);
+  Json json = json_of(client.roster(), report);
+  for (const std::string& line : expiring_keys(client)) {
+    words += line + "\n";
+    json["expiring_keys"].push_back(line);
+  }
+  client.console().result(words, json);
   return exit_of(report);
 }
 

@@ -27,6 +27,8 @@ std::uint64_t seconds_of_unit(char unit) {
     case 'D': return std::uint64_t{24} * 60 * 60;
     case 'w':
     case 'W': return std::uint64_t{7} * 24 * 60 * 60;
+    case 'y':
+    case 'Y': return std::uint64_t{365} * 24 * 60 * 60;
     default: return 0;
   }
 }

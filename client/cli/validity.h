@@ -1,6 +1,6 @@
 // When a certificate is valid, as people write it after -V: ssh-keygen's forms.
 //
-//   +8h, +1d12h, +30m     from now on, for that long; s m h d w, added up
+//   +8h, +1d12h, +30m     from now on, for that long; s m h d w, and y of 365 days, added up
 //   TIME                  from now on, until then
 //   FROM:TO               each of them a TIME; FROM may be `always`
 //

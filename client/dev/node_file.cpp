@@ -86,6 +86,23 @@ name = "which-roots-there-are"
 root = "trust"
 statement = "bundle"
 requester = { groups = ["keepers"] }
+
+# For roots that you may create: docs/releases.md.
+[[profile]]
+name = "archive"
+root = "archive"
+statement = "apt"
+requester = { groups = ["requesters"] }
+[profile.apt]
+suites = ["stable"]
+
+[[profile]]
+name = "downloads"
+root = "downloads"
+statement = "sums"
+requester = { groups = ["requesters"] }
+[profile.sums]
+files = ["**"]
 )";
 
 }  // namespace

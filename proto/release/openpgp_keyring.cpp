@@ -40,7 +40,7 @@ std::string KeyringEntry::user_id() const {
   return found == packets_.end() ? "" : std::string(text_of(found->body));
 }
 
-std::uint64_t KeyringEntry::expires() const {
+ParsedSignature KeyringEntry::newest_self_signature() const {
   const ByteArray<20> primary = fingerprint(packets_.front());
   ParsedSignature newest;
   bool is_about_key = false;
@@ -51,6 +51,11 @@ std::uint64_t KeyringEntry::expires() const {
       continue;
     if (one->type < Type::revocation && one->time >= newest.time) newest = *one;
   }
+  return newest;
+}
+
+std::uint64_t KeyringEntry::expires() const {
+  const ParsedSignature newest = newest_self_signature();
   return newest.key_life_s == 0 ? 0 : std::uint64_t{key_.created} + newest.key_life_s;
 }
 

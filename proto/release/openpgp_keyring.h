@@ -19,12 +19,15 @@ class KeyringEntry {
   std::string user_id() const;  // the first; empty: nobody can use the key yet
   // By the newest self-signature; 0: never. For warnings.
   std::uint64_t expires() const;
+  std::uint64_t certified_at() const { return newest_self_signature().time; }
   std::string text() const;
 
   // Puts in the self-signatures that it lacks. Not for a subkey.
   void add(const Certificate& certificate);
 
  private:
+  ParsedSignature newest_self_signature() const;
+
   Key key_;
   Packets packets_;
 };

@@ -79,7 +79,7 @@ TEST_F(TracedTest, SaysThatACertificatesSignatureDoesNotHold) {
 TEST_F(TracedTest, FindsTheDocumentOfAFilesSignature) {
   const auto file = folder.write("note.txt", "hello file\n");
   const FileDigest digest = digest_file(file, {}).value();
-  const Bytes to_be_signed = ssh::signed_data("file", digest.sha512);
+  const Bytes to_be_signed = ssh::signed_data("file", digest.hash);
   const auto signature = folder.write(
       "note.txt.sig",
       ssh::file_signature("file", root.public_key(), root.sign(to_be_signed)).armour());
@@ -95,7 +95,7 @@ TEST_F(TracedTest, FindsTheDocumentOfAFilesSignature) {
 
 TEST_F(TracedTest, FindsTheSameHoweverTheSignatureWasSaved) {
   const FileDigest digest = digest_file(folder.write("note.txt", "hello file\n"), {}).value();
-  const auto signature = root.sign(ssh::signed_data("file", digest.sha512));
+  const auto signature = root.sign(ssh::signed_data("file", digest.hash));
   testing::expect_same_from_others(
       ssh::file_signature("file", root.public_key(), signature).armour(), testing::Blanks::separate,
       [&](const std::string& text) {

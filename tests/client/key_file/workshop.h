@@ -54,7 +54,7 @@ class Workshop : public ::testing::Test {
 
   testing::TemporaryFolder folder;
   std::filesystem::path passphrase = folder.write("pw", "pw\n");
-  nlohmann::json known = testing::known_answers("key_files.json");
+  nlohmann::json known = testing::known_answers("release.json", "imports");
   std::string known_public = known.at("public");
 };
 

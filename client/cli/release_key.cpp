@@ -1,0 +1,154 @@
+#include "client/cli/release_key.h"
+
+#include "client/driver/holdings.h"
+#include "client/home/file.h"
+#include "client/key_file/key_file.h"
+#include "proto/statement/release.h"
+#include "proto/text/saved.h"
+
+namespace quorate::cli {
+
+namespace {
+
+Path public_file_of(const Client& client, const ceremony::EpochRecord& record) {
+  return client.home().roots() / (record.root + ".public");
+}
+
+tl::unexpected<Trouble> no_public_file(const Client& client, const ceremony::EpochRecord& record,
+                                       const std::string& why) {
+  return trouble({Code::configuration, public_file_of(client, record).string() + ": " + why},
+                 "put the public key of " + record.root +
+                     " there, as its users have it; the home that imported it has a copy");
+}
+
+// None: the root needs none.
+Outcome<std::optional<std::string>> read_public_file(const Client& client,
+                                                     const ceremony::EpochRecord& record) {
+  const Path file = public_file_of(client, record);
+  if (!home::is_there(file)) {
+    if (client.is_imported(record.root))
+      return no_public_file(client, record, "an imported root needs this file");
+    return std::nullopt;
+  }
+  QUORATE_TRY(std::string text, home::read_file(file, 2 * key_file::size_limit));
+  return text;
+}
+
+}  // namespace
+
+Outcome<openpgp::KeyringEntry> openpgp_key(const Client& client,
+                                           const ceremony::EpochRecord& record) {
+  if (!fits_purpose(statement::Kind::openpgp_certificate, record.purpose)) {
+    return usage("the root " + record.root + " has the purpose " + record.purpose +
+                 ", and OpenPGP is for " +
+                 std::string(purpose(statement::Kind::openpgp_certificate)));
+  }
+  QUORATE_TRY(const auto text, read_public_file(client, record));
+  if (!text) return openpgp::KeyringEntry({record.root_id()});
+  auto entry = openpgp::KeyringEntry::find(*text, record.root_id());
+  if (!entry) return no_public_file(client, record, entry.error().message);
+  return *std::move(entry);
+}
+
+Outcome<minisign::PublicKey> minisign_key(const Client& client,
+                                          const ceremony::EpochRecord& record) {
+  QUORATE_TRY(const auto text, read_public_file(client, record));
+  if (!text) return minisign::derived_key(record.root_id());
+  const auto key = minisign::parse_key(*text);
+  if (key && key->key == record.root_id()) return *key;
+  return no_public_file(client, record, key ? "this is another key" : key.error().message);
+}
+
+Outcome<std::string> nix_key_name(const Client& client, const ceremony::EpochRecord& record,
+                                  const std::string& option) {
+  if (!option.empty()) {
+    if (const Status fits = nix::check_key_name(option); !fits)
+      return usage("--key-name: " + fits.error().message);
+    return option;
+  }
+  QUORATE_TRY(const auto text, read_public_file(client, record));
+  if (!text) return record.root;
+  const auto key =
+      nix::parse_named(saved::without_mark(text->substr(0, text->find_last_not_of("\r\n ") + 1)));
+  if (key && std::ranges::equal(key->bytes, record.root_id())) return key->name;
+  return no_public_file(client, record, key ? "this is another key" : key.error().message);
+}
+
+Outcome<Done> keep_public_file(const Client& client, const ceremony::EpochRecord& record,
+                               std::string text) {
+  const auto kind = statement::release_kind(record.purpose);
+  if (!kind) return Done{};
+  if (text.empty())
+    text = is_openpgp(*kind) ? openpgp::KeyringEntry({record.root_id()}).text()
+                             : nix::named_text(record.root, record.root_id());
+  const Path file = public_file_of(client, record);
+  QUORATE_CHECK(home::write_file(file, text, 0644, home::Existing::replace));
+  client.console().note("quorate: every home that signs with " + record.root + " needs a copy of " +
+                        file.string());
+  return Done{};
+}
+
+Outcome<openpgp::Certificate> fetch_self_signatures(Client& client,
+                                                    const ceremony::EpochRecord& record,
+                                                    driver::Milliseconds timeout) {
+  QUORATE_TRY(const openpgp::KeyringEntry entry, openpgp_key(client, record));
+  openpgp::Certificate all{entry.key()};
+  if (entry.is_subkey()) return all;
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  driver::WantedHolding wanted{std::string(openpgp::certificate_type)};
+  append(wanted.root, record.root_id());
+  Trouble few = trouble({Code::too_few_nodes, "too few members of " + record.root +
+                                                  " say what they hold of its certificate"},
+                        "`quorate status` shows them")
+                    .value();
+  std::size_t answered = 0;
+  for (const auto& [node, holding] : ask_what_is_held(*quorum, wanted, timeout)) {
+    if (!holding) {
+      few.nodes.push_back(
+          {node.name, std::string(name(holding.error().code)), holding.error().message});
+      continue;
+    }
+    if (record.members.find(node.identity) != nullptr) ++answered;
+    if (!holding->envelope) continue;
+    const auto held = openpgp::verify_certificate(holding->envelope->payload, record.group_key());
+    const Status merged = held ? all.merge(*held) : tl::unexpected(held.error());
+    if (!merged)
+      client.console().note("quorate: the certificate of " + node.name +
+                            " is left out: " + merged.error().message);
+  }
+  if (answered < record.members.threshold) return tl::unexpected(std::move(few));
+  return all;
+}
+
+Outcome<openpgp::KeyringEntry> certified_key(Client& client, const ceremony::EpochRecord& record,
+                                             driver::Milliseconds timeout) {
+  QUORATE_TRY(openpgp::KeyringEntry entry, openpgp_key(client, record));
+  QUORATE_TRY(const openpgp::Certificate held, fetch_self_signatures(client, record, timeout));
+  if (!held.signatures.empty()) entry.add(held);
+  return entry;
+}
+
+Outcome<std::string> release_key_text(Client& client, const ceremony::EpochRecord& record,
+                                      const std::string& format, const std::string& key_name) {
+  if (format == "openpgp") {
+    client.follow_pinned(record.root);
+    QUORATE_TRY(const ceremony::EpochRecord newest, client.root(record.root));
+    QUORATE_TRY(const openpgp::KeyringEntry entry,
+                certified_key(client, newest, client.common().timeout()));
+    if (!entry.user_id().empty()) return entry.text();
+    return usage("the root " + record.root + " has no OpenPGP certificate yet",
+                 "an administrator runs: quorate root certify " + record.root + " \"NAME <MAIL>\"");
+  }
+  const std::string needed = format == "tauri" ? "minisign" : format;
+  if (record.purpose != needed)
+    return usage("the root " + record.root + " has the purpose " + record.purpose +
+                 ", and this format is for " + needed);
+  if (format == "nix") {
+    QUORATE_TRY(const std::string called, nix_key_name(client, record, key_name));
+    return nix::named_text(called, record.root_id()) + "\n";
+  }
+  QUORATE_TRY(const minisign::PublicKey key, minisign_key(client, record));
+  return format == "tauri" ? minisign::for_tauri(file_text(key)) + "\n" : file_text(key);
+}
+
+}  // namespace quorate::cli

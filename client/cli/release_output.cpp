@@ -1,0 +1,257 @@
+#include "client/cli/release_output.h"
+
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "client/cli/release_key.h"
+#include "client/home/mapped_file.h"
+#include "client/key_file/exchange.h"
+
+#include "proto/release/lines.h"
+#include "proto/release/openpgp_armour.h"
+#include "proto/release/rpm.h"
+#include "proto/ssh_keygen/spawning.h"
+#include "proto/statement/release.h"
+
+namespace quorate::cli {
+
+namespace {
+
+std::string shell_word(const std::string& text) {
+  if (release::is_word(text, text.size(), "._+@%/:=-")) return text;
+  std::string word = "'";
+  for (const char c : text) word += c == '\'' ? "'\\''" : std::string(1, c);
+  return word + "'";
+}
+
+// --beside: the same text by the user's gpg, in the same form, so that both fit into one armour.
+Outcome<openpgp::Packets> sign_with_gpg(std::string_view text, const std::string& key) {
+  const OpenFile in(::memfd_create("text", MFD_CLOEXEC));
+  const OpenFile out(::memfd_create("signature", MFD_CLOEXEC));
+  QUORATE_CHECK(key_file::write_whole(in.number(), bytes_of(text)));
+  ::lseek(in.number(), 0, SEEK_SET);
+  ssh_keygen::Spawning spawning;
+  spawning.give(in, STDIN_FILENO);
+  spawning.give(out, STDOUT_FILENO);
+  pid_t child = 0;
+  if (spawning.run(
+          {"gpg", "--textmode", "--digest-algo", "SHA512", "--local-user", key, "--detach-sign"},
+          child) != 0) {
+    return trouble({Code::tool_failed, "--beside needs gpg, which does not start"});
+  }
+  int ended = -1;
+  while (::waitpid(child, &ended, 0) < 0 && errno == EINTR) {
+  }
+  if (ended != 0)
+    return trouble(
+        {Code::tool_failed, "gpg did not sign with " + key + "; its own message is above"});
+  QUORATE_TRY(const std::string made,
+              home::read_file("/proc/self/fd/" + std::to_string(out.number()),
+                              statement::largest_statement));
+  QUORATE_TRY(openpgp::SignedFile signed_file, openpgp::read_signed(made));
+  return std::move(signed_file.signatures);
+}
+
+class ReleaseWriter {
+ public:
+  using Kind = statement::Kind;
+
+  ReleaseWriter(const Client& client, const ceremony::EpochRecord& record,
+                statement::Statement statement, Path file, ReleaseOptions options)
+      : client_(client),
+        record_(record),
+        statement_(std::move(statement)),
+        file_(std::move(file)),
+        options_(std::move(options)) {}
+
+  Outcome<Done> prepare() {
+    QUORATE_CHECK(check_target(target(), overwrite()));
+    if (statement_.kind == Kind::rpm && target() == "-")
+      return usage("a package is written to a file", "-o names it");
+    if (options_.inline_output == "-" || options_.inline_output == target())
+      return usage("--inline names a file of its own");
+    if (lacks_list()) QUORATE_CHECK(check_target(file_, overwrite()));
+    if (statement_.kind == Kind::minisign) {
+      QUORATE_TRY(minisign_, minisign_key(client_, record_));
+    } else if (statement_.kind == Kind::nix) {
+      if (file_ == "-") return usage("a .narinfo is read from a file");
+      QUORATE_TRY(options_.key_name, nix_key_name(client_, record_, options_.key_name));
+    } else {
+      QUORATE_TRY(const openpgp::KeyringEntry entry, openpgp_key(client_, record_));
+      openpgp_ = entry.key();
+    }
+    if (options_.beside.empty()) return Done{};
+    QUORATE_TRY(beside_, sign_with_gpg(release_text(statement_), options_.beside));
+    return Done{};
+  }
+
+  Outcome<Delivered> operator()(const Signature& signature) const {
+    if (statement_.kind == Kind::rpm) return write_package(signature);
+    if (statement_.kind == Kind::nix) return write_narinfo(signature);
+    if (const auto* hashed = std::get_if<minisign::File>(&statement_.body)) {
+      const std::string text = file_text(minisign::Signature{minisign_.id, signature.signature,
+                                                             hashed->comment, *signature.second});
+      return write_text(signature, options_.is_for_tauri ? minisign::for_tauri(text) : text);
+    }
+    const std::string text(release_text(statement_));
+    const std::string detached = armour(openpgp::signature_label, packets(signature));
+    if (statement_.kind == Kind::git) return write_text(signature, text + detached);
+    if (lacks_list()) QUORATE_CHECK(write_artifact({text, ""}, file_, overwrite()));
+    QUORATE_TRY(Delivered out, write_text(signature, detached));
+    if (statement_.kind == Kind::sums && file_ != "-") add_how_to_check(out);
+    if (const std::optional<Path> joined = inline_target()) {
+      QUORATE_CHECK(
+          write_artifact({clear_signed(text, packets(signature)), ""}, *joined, Overwrite::yes));
+      out.json["inline"] = joined->string();
+      if (!out.words.empty()) out.words.insert(0, joined->string() + ", ");
+    }
+    return out;
+  }
+
+ private:
+  Path target() const {
+    if (options_.output || file_ == "-") return options_.output.value_or(file_);
+    if (statement_.kind == Kind::apt) return file_.string() + ".gpg";
+    if (statement_.kind == Kind::git) return file_.string() + ".signed";
+    if (statement_.kind == Kind::sums) return file_.string() + ".asc";
+    if (statement_.kind == Kind::minisign)
+      return file_.string() + (options_.is_for_tauri ? ".sig" : ".minisig");
+    return file_;
+  }
+
+  std::optional<Path> inline_target() const {
+    if (statement_.kind != Kind::apt || options_.inline_output || options_.output || file_ == "-")
+      return options_.inline_output;
+    return file_.parent_path() / ("In" + file_.filename().string());
+  }
+
+  // A repository is signed again with each change, and the old signatures are of no use then.
+  Overwrite overwrite() const {
+    const bool is_in_place = !options_.output && target() == file_;
+    return options_.is_forced || is_in_place || statement_.kind == Kind::apt ? Overwrite::yes
+                                                                             : Overwrite::no;
+  }
+
+  bool lacks_list() const {
+    return statement_.kind == Kind::sums && file_ != "-" &&
+           home::read_file(file_, statement::largest_statement).value_or("") !=
+               release_text(statement_);
+  }
+
+  openpgp::Packets packets(const Signature& signature) const {
+    openpgp::Packets all = beside_;
+    all.push_back(signature_packet(openpgp_draft(statement_), openpgp_, signature.signature));
+    return all;
+  }
+
+  void add_how_to_check(Delivered& out) const {
+    out.json["list"] = file_.string();
+    if (out.words.empty()) return;
+    const std::string list = shell_word(file_.filename());
+    out.words += "  users check with: sqv --keyring " + record_.root + ".asc " +
+                 shell_word(target().filename()) + " " + list +
+                 " && sha256sum --check --ignore-missing " + list + "\n";
+  }
+
+  Outcome<Delivered> write_text(const Signature& signature, std::string text) const {
+    return write_out(client_, record_, statement_, signature,
+                     {std::move(text), std::string(title(statement_.kind))}, target(), overwrite());
+  }
+
+  tl::unexpected<Trouble> changed() const {
+    return trouble({Code::io, file_.string() + " was changed meanwhile, and is left alone"});
+  }
+
+  // With the file's own permissions, and where it is a link, behind that.
+  Outcome<Delivered> write_amended(const Signature& signature,
+                                   std::initializer_list<std::string_view> parts) const {
+    struct stat about {};
+    std::error_code failed;
+    const Path behind = weakly_canonical(target(), failed);
+    if (failed || ::stat(file_.c_str(), &about) != 0) return changed();
+    QUORATE_CHECK(home::write_parts(
+        behind, parts, about.st_mode & 0777,
+        overwrite() == Overwrite::yes ? home::Existing::replace : home::Existing::refuse));
+    note_others(client_.console(), signature);
+    return written_to(target(), record_, statement_, signature);
+  }
+
+  Outcome<Delivered> write_package(const Signature& signature) const {
+    using quorate::text_of;
+    QUORATE_TRY(const home::MappedFile mapped, home::MappedFile::open(file_));
+    const auto package = release::split_rpm(mapped.bytes());
+    if (!package || text_of(package->header) != release_text(statement_)) return changed();
+    QUORATE_TRY(const Bytes start, signed_rpm_start(*package, encode(packets(signature))));
+    return write_amended(signature,
+                         {text_of(start), text_of(package->header), text_of(package->payload)});
+  }
+
+  Outcome<Delivered> write_narinfo(const Signature& signature) const {
+    QUORATE_TRY(std::string text, home::read_file(file_, statement::largest_statement));
+    const auto narinfo = nix::parse_narinfo(text);
+    if (!narinfo || narinfo->info != std::get<nix::PathInfo>(statement_.body)) return changed();
+    text += "Sig: " + nix::named_text(options_.key_name, signature.signature) + "\n";
+    return target() == "-" ? write_text(signature, text) : write_amended(signature, {text});
+  }
+
+  const Client& client_;
+  const ceremony::EpochRecord& record_;
+  statement::Statement statement_;
+  Path file_;
+  ReleaseOptions options_;
+  openpgp::Key openpgp_;
+  openpgp::Packets beside_;
+  minisign::PublicKey minisign_{};
+};
+
+}  // namespace
+
+void add_release_options(CLI::App& command, ReleaseOptions& options) {
+  add_path(command, {"--inline", "apt: instead of InRelease", "OUT"}, options.inline_output);
+  add_text(command, {"--beside", "apt, sums: gpg signs too, with this key", "KEY"}, Need::optional,
+           options.beside);
+  add_flag(command, {"--tauri", "minisign: FILE.sig, as Tauri's updater reads it"},
+           options.is_for_tauri);
+  add_text(command, {"--key-name", "nix: as in trusted-public-keys; else the root's name", "NAME"},
+           Need::optional, options.key_name);
+}
+
+Outcome<Done> check_release_options(const ReleaseOptions& options, statement::Kind kind) {
+  using statement::Kind;
+  if (options.inline_output && kind != Kind::apt)
+    return usage("--inline is for a root of purpose apt");
+  if (!options.beside.empty() && kind != Kind::apt && kind != Kind::sums)
+    return usage("--beside is for a root of purpose apt or sums");
+  if (options.is_for_tauri && kind != Kind::minisign)
+    return usage("--tauri is for a root of purpose minisign");
+  if (!options.key_name.empty() && kind != Kind::nix)
+    return usage("--key-name is for a root of purpose nix");
+  return Done{};
+}
+
+Outcome<WriteRelease> prepare_release(const Client& client, const ceremony::EpochRecord& record,
+                                      const statement::Statement& statement, const Path& file,
+                                      const ReleaseOptions& options) {
+  ReleaseWriter writer(client, record, statement, file, options);
+  QUORATE_CHECK(writer.prepare());
+  return WriteRelease(std::move(writer));
+}
+
+Trouble with_file_to_finish(Trouble trouble, const Path& file, const ReleaseOptions& options) {
+  if (trouble.code != "pending") return trouble;
+  std::string line = "quorate request sign " + shell_word(trouble.file);
+  if (file != "-") line += " --file " + shell_word(file);
+  if (options.output || file == "-") line += " -o " + shell_word(options.output.value_or(file));
+  if (options.inline_output) line += " --inline " + shell_word(*options.inline_output);
+  if (!options.beside.empty()) line += " --beside " + shell_word(options.beside);
+  if (!options.key_name.empty()) line += " --key-name " + shell_word(options.key_name);
+  if (options.is_for_tauri) line += " --tauri";
+  if (options.is_forced) line += " --force";
+  trouble.next = "those whom the nodes name run `quorate approve --file THEIR-OWN " +
+                 shell_word(trouble.file) + "`, then `" + line + "`";
+  return trouble;
+}
+
+}  // namespace quorate::cli

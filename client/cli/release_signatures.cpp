@@ -1,0 +1,74 @@
+#include "client/cli/release_signatures.h"
+
+#include "client/cli/file_digest.h"
+#include "client/home/mapped_file.h"
+#include "proto/release/openpgp_armour.h"
+#include "proto/release/rpm.h"
+#include "proto/statement/statement.h"
+
+namespace quorate::cli {
+
+namespace {
+
+// Each costs a hash of the whole text.
+constexpr std::size_t most_traced_signatures = 256;
+
+ReleaseSignature signature_over(ByteView message, ByteView signature) {
+  return {Bytes(message.begin(), message.end()), Bytes(signature.begin(), signature.end())};
+}
+
+Outcome<ReleaseSignatures> openpgp_signatures(const openpgp::Packets& packets, ByteView data) {
+  if (packets.size() > most_traced_signatures) return usage("it has more than 256 signatures");
+  std::vector<ReleaseSignature> all;
+  for (const openpgp::Packet& packet : packets) {
+    const auto parsed = parse_signature(packet);
+    if (parsed && parsed->ed25519)
+      all.push_back(signature_over(parsed->digest(data), *parsed->ed25519));
+  }
+  return all;
+}
+
+}  // namespace
+
+Outcome<ReleaseSignatures> package_signatures(const Path& file) {
+  if (!home::is_there(file)) return std::nullopt;
+  const auto mapped = home::MappedFile::open(file);
+  if (!mapped || !release::is_rpm(mapped->bytes())) return std::nullopt;
+  QUORATE_TRY(const release::RpmPackage package, release::split_rpm(mapped->bytes()));
+  QUORATE_TRY(const openpgp::Packets packets, openpgp::parse_packets(package.signature));
+  return openpgp_signatures(packets, package.header);
+}
+
+Outcome<ReleaseSignatures> release_signatures(std::string_view content, const Path& file,
+                                              const std::optional<Path>& of) {
+  const Path signed_file = of.value_or(Path(file).replace_extension());
+  const auto missing = [](const Error& error) {
+    return usage(error.message, "--file names the file that was signed");
+  };
+  std::vector<ReleaseSignature> all;
+  if (const auto narinfo = nix::parse_narinfo(content)) {
+    if (narinfo->signatures.size() > most_traced_signatures)
+      return usage("it has more than 256 signatures");
+    for (const nix::Named& one : narinfo->signatures)
+      all.push_back(signature_over(bytes_of(fingerprint(narinfo->info)), one.bytes));
+    return all;
+  }
+  if (const auto both = minisign::parse_signature(content)) {
+    const auto digest = digest_file(signed_file, {}, Hashed::blake2b);
+    if (!digest) return missing(digest.error());
+    // The first, which brings up every request for this content.
+    all.push_back(signature_over(digest->hash, both->first));
+    return all;
+  }
+  const auto pgp = openpgp::read_signed(content);
+  if (!pgp) {
+    if (content.find("-----BEGIN PGP") == std::string_view::npos) return std::nullopt;
+    return usage(file.string() + ": " + pgp.error().message);
+  }
+  if (pgp->text) return openpgp_signatures(pgp->signatures, bytes_of(*pgp->text));
+  const auto text = home::read_file(signed_file, 2 * statement::largest_statement);
+  if (!text) return missing(text.error());
+  return openpgp_signatures(pgp->signatures, bytes_of(*text));
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,25 @@
+// The signatures in a released file. None of these formats says reliably whose they are: the ids of keys
+// are not signed. So each is tried under each root.
+
+#pragma once
+
+#include "client/cli/arguments.h"
+#include "crypto/base/bytes.h"
+
+namespace quorate::cli {
+
+struct ReleaseSignature {
+  Bytes message;  // that Ed25519 signed
+  Bytes signature;
+};
+using ReleaseSignatures =
+    std::optional<std::vector<ReleaseSignature>>;  // none: a file of another format
+
+// Of an rpm package, whatever its size.
+[[nodiscard]] Outcome<ReleaseSignatures> package_signatures(const Path& file);
+// Of InRelease, a tag, a .narinfo; or a detached signature of `of`, else of the file's name less its extension.
+[[nodiscard]] Outcome<ReleaseSignatures> release_signatures(std::string_view content,
+                                                            const Path& file,
+                                                            const std::optional<Path>& of);
+
+}  // namespace quorate::cli

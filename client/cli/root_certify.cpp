@@ -1,0 +1,206 @@
+#include "client/cli/root_certify.h"
+
+#include "client/cli/confirm.h"
+#include "client/cli/release_key.h"
+#include "client/cli/validity.h"
+#include "client/driver/holdings.h"
+#include "proto/statement/describe.h"
+#include "proto/statement/release.h"
+
+namespace quorate::cli {
+
+namespace {
+
+struct CertifyArguments {
+  std::string name;
+  std::string user_id;
+  std::string validity;
+  std::string reason;
+  std::optional<Path> key;
+  std::optional<Path> output;
+  bool is_confirmed = false;
+};
+
+Outcome<Done> publish_certificate(Client& client, const ceremony::EpochRecord& record,
+                                  const openpgp::Certificate& certificate) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  std::vector<home::RosterNode> members;
+  for (const auto& link : quorum->links()) {
+    if (record.members.find(link->node().identity) != nullptr) members.push_back(link->node());
+  }
+  std::size_t taken = 0;
+  for (const auto& [node, newest] :
+       driver::publish(*quorum, members,
+                       {std::string(openpgp::certificate_type), encode(certificate.packets()), {}},
+                       client.common().timeout())) {
+    if (newest) {
+      ++taken;
+    } else {
+      client.console().note("quorate: " + node.name +
+                            " did not take the certificate: " + newest.error().message);
+    }
+  }
+  if (taken >= record.members.threshold) return Done{};
+  return trouble({Code::too_few_nodes, "too few members took the certificate of " + record.root},
+                 "give the command again, or with -o FILE");
+}
+
+Outcome<openpgp::SelfSignature> wish_revocation(const CertifyArguments& arguments,
+                                                openpgp::SelfSignature self) {
+  if (!arguments.user_id.empty() || !arguments.validity.empty())
+    return usage("--revoke takes neither a user id nor -V");
+  for (const auto reason :
+       {openpgp::Revoked::superseded, openpgp::Revoked::compromised, openpgp::Revoked::retired}) {
+    if (name(reason) == arguments.reason) self.revoked = reason;
+  }
+  if (arguments.output) return self;
+  QUORATE_CHECK(
+      confirm({"Whoever fetches the key of " + arguments.name +
+                   " from now on takes no new signature of it. That can't be taken back.\n",
+               "revoke", arguments.is_confirmed}));
+  return self;
+}
+
+Outcome<openpgp::SelfSignature> wish_self_signature(const CertifyArguments& arguments,
+                                                    openpgp::KeyringEntry entry,
+                                                    const openpgp::Certificate& held) {
+  entry.add(held);
+  const std::uint64_t now = now_s();
+  openpgp::SelfSignature self{.time = now, .created = entry.key().created};
+  if (!arguments.reason.empty()) return wish_revocation(arguments, self);
+  if (entry.user_id().empty()) {
+    self.time = self.created;  // sqv refuses what was signed before the first
+    if (arguments.user_id.empty())
+      return usage("the first certificate needs a user id",
+                   "quorate root certify " + arguments.name + " \"NAME <MAIL>\"");
+  } else if (entry.certified_at() >= now && entry.certified_at() < now + statement::clock_skew_s) {
+    self.time = entry.certified_at() + 1;  // of two in one second, tools choose as they like
+  }
+  self.user_id = arguments.user_id.empty() ? held.user_id() : arguments.user_id;
+  if (self.user_id.empty()) self.user_id = entry.user_id();
+  if (!arguments.validity.empty() && arguments.validity != "forever") {
+    const std::string_view end = arguments.validity;
+    QUORATE_TRY(self.expires, parse_end(end.substr(end.starts_with('+') ? 1 : 0), 36'600, now));
+  }
+  QUORATE_CHECK(held.check_fits(self));
+  return self;
+}
+
+Outcome<Exit> certify_root(const CertifyArguments& arguments, const Common& common,
+                           const Console& console) {
+  if (arguments.output) QUORATE_CHECK(check_target(*arguments.output, Overwrite::no));
+  QUORATE_TRY(Client client, Client::open(common, console));
+  client.follow_pinned(arguments.name);
+  QUORATE_TRY(const ceremony::EpochRecord record, client.root(arguments.name));
+  QUORATE_TRY(openpgp::KeyringEntry entry, openpgp_key(client, record));
+  if (entry.is_subkey())
+    return usage(record.root + " is a subkey, which only its primary key renews or revokes",
+                 "do that with gpg, and export it to roots/" + record.root + ".public in the home");
+  QUORATE_TRY(const openpgp::Certificate held,
+              fetch_self_signatures(client, record, common.timeout()));
+  QUORATE_TRY(const openpgp::SelfSignature self,
+              wish_self_signature(arguments, std::move(entry), held));
+  QUORATE_TRY(const statement::Statement asked,
+              new_statement(record, {statement::Kind::openpgp_certificate, "", saved_life_s, self,
+                                     std::max(self.time, now_s())}));
+  Credentials credentials;
+  QUORATE_TRY(credentials.key, client.home().administrator_key(arguments.key));
+  Outcome<Signature> signature = sign(client, record, asked, credentials);
+  if (signature)
+    return deliver_certificate(client, record, asked, *signature, arguments.output, Overwrite::no);
+  Trouble why = std::move(signature).error();
+  if (why.code == "refused")
+    why.next = "--admin-key names the key of an administrator in the members' node.toml";
+  if (why.code == "pending" && arguments.output)
+    why.next += " with -o FILE: without that it is published";
+  return tl::unexpected(std::move(why));
+}
+
+}  // namespace
+
+Outcome<Exit> deliver_certificate(Client& client, const ceremony::EpochRecord& record,
+                                  const statement::Statement& statement, const Signature& signature,
+                                  const std::optional<Path>& output, Overwrite overwrite) {
+  const auto& self = std::get<openpgp::SelfSignature>(statement.body);
+  QUORATE_TRY(openpgp::KeyringEntry entry, openpgp_key(client, record));
+  QUORATE_TRY(openpgp::Certificate all,
+              fetch_self_signatures(client, record, client.common().timeout()));
+  QUORATE_CHECK(all.check_fits(self));
+  all.signatures.emplace(self, signature.signature);
+  entry.add(all);
+  if (output)
+    return deliver(client, record, statement, signature,
+                   {entry.text(), std::string(title(statement.kind))}, *output, overwrite);
+  QUORATE_CHECK(publish_certificate(client, record, all));
+  note_others(client.console(), signature);
+  Json json = json_of(record, signature);
+  json.update({{"openpgp_fingerprint", all.key.name()},
+               {"user_id", all.user_id()},
+               {"expires", entry.expires()},
+               {"revoked", name(self.revoked)}});
+  const std::string what =
+      self.revoked != openpgp::Revoked::no
+          ? "revoked as " + std::string(name(self.revoked))
+          : self.user_id + (self.expires == 0 ? ", does not expire"
+                                              : ", expires " + statement::utc(self.expires));
+  client.console().result(all.key.name() + ": " + what + ", " + signers_in_words(signature) +
+                              "\n  next: give users what `quorate root show " + record.root +
+                              " --format openpgp` writes\n",
+                          json);
+  return Exit::done;
+}
+
+void hand_certificate_on(Client& client, const ceremony::EpochRecord& record) {
+  if (!fits_purpose(statement::Kind::openpgp_certificate, record.purpose)) return;
+  const auto held = fetch_self_signatures(client, record, client.common().timeout());
+  if (held && held->signatures.empty()) return;
+  const Outcome<Done> published =
+      held ? publish_certificate(client, record, *held) : tl::unexpected(held.error());
+  if (!published)
+    client.console().note(
+        "quorate: newcomers lack the OpenPGP certificate until the next `quorate root certify`: " +
+        published.error().what);
+}
+
+std::vector<std::string> expiring_keys(Client& client) {
+  constexpr std::uint64_t ahead_s = std::uint64_t{90} * 86'400;
+  std::vector<std::string> lines;
+  for (const ceremony::EpochRecord& record :
+       client.roots().value_or(std::vector<ceremony::EpochRecord>())) {
+    const auto entry = certified_key(
+        client, record, std::min(client.common().timeout(), driver::Milliseconds(2000)));
+    const std::uint64_t end = entry ? entry->expires() : 0;
+    if (end == 0 || end > now_s() + ahead_s) continue;
+    lines.push_back("the OpenPGP key of " + record.root +
+                    (end > now_s() ? " expires on " : " EXPIRED on ") + statement::utc(end) +
+                    ": `quorate root certify " + record.root +
+                    "` renews it, and its users must fetch it anew");
+  }
+  return lines;
+}
+
+void add_root_certify(CLI::App& root, Chosen& chosen) {
+  CLI::App& command =
+      add_command(root, "certify", "Make, renew or revoke a root's OpenPGP certificate",
+                  "  quorate root certify archive \"Example Archive <archive@example.org>\"\n"
+                  "  quorate root certify archive --revoke compromised -o revoked.asc");
+  const auto common = add_common(command, Nodes::asked);
+  const auto arguments = std::make_shared<CertifyArguments>();
+  add_text(command, {"NAME", "a root of purpose apt, git, sums or rpm"}, Need::required,
+           arguments->name);
+  add_text(command, {"USER-ID", "the first time; it stays"}, Need::optional, arguments->user_id);
+  add_text(command, {"-V,--valid", "when it expires: +3y, 2030-12-31; else never", "END"},
+           Need::optional, arguments->validity);
+  add_text(command, {"--revoke", "superseded, compromised or retired", "WHY"}, Need::optional,
+           arguments->reason, {"superseded", "compromised", "retired"});
+  add_path(command, {"--admin-key", "an administrator's key; else `admin` in the home", "KEY"},
+           arguments->key);
+  add_path(command, {"-o,--output", "write it here, and publish nothing", "OUT"},
+           arguments->output);
+  add_flag(command, {"--yes", "revoke without asking"}, arguments->is_confirmed);
+  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
+    return certify_root(*arguments, all, console);
+  });
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,102 @@
+// What git, aptly and rpmsign ask of gpg.
+
+#include <unistd.h>
+#include <climits>
+
+#include "client/cli/artifact.h"
+#include "client/cli/release_key.h"
+#include "client/key_file/exchange.h"
+#include "client/wrapper/gpg_call.h"
+#include "client/wrapper/signing.h"
+#include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
+#include "proto/release/lines.h"
+#include "proto/release/openpgp_armour.h"
+#include "proto/statement/release.h"
+
+namespace quorate::wrapper {
+
+namespace {
+
+cli::Outcome<Done> check_call(const GpgCall& call, statement::Kind kind) {
+  if (!call.unknown.empty())
+    return cli::usage("a root does not sign with gpg's option " + printable(call.unknown.front()));
+  if (call.keys.size() > 1)
+    return cli::usage("a root signs alone here", "`quorate sign --beside KEY` adds another key");
+  if (call.files.size() > 1) return cli::usage("one signature is of one file");
+  if (call.form == GpgCall::Form::message)
+    return cli::usage("a root makes detached signatures", "--detach-sign");
+  if (call.form == GpgCall::Form::clear && kind != statement::Kind::apt)
+    return cli::usage("--clearsign is for apt's InRelease alone", "--detach-sign");
+  if (!call.status_fd.empty() && release::decimal(call.status_fd).value_or(UINT64_MAX) > INT_MAX)
+    return cli::usage("--status-fd takes a number");
+  return Done{};
+}
+
+cli::Outcome<Done> sign_for(cli::Client& client, const ceremony::EpochRecord& record,
+                            const openpgp::Key& key, const GpgCall& call, const Asking& asking) {
+  const statement::Kind kind = *statement::release_kind(record.purpose);
+  QUORATE_CHECK(check_call(call, kind));
+  const bool is_clear = call.form == GpgCall::Form::clear;
+  const std::string file = call.files.empty() ? "-" : call.files.front();
+  std::string target = call.output;
+  if (target.empty())
+    target = file == "-" ? file : file + (call.is_armoured || is_clear ? ".asc" : ".sig");
+  const auto overwrite = call.overwrites ? cli::Overwrite::yes : cli::Overwrite::no;
+  if (!check_target(target, overwrite))
+    return cli::usage(target + " exists", "--yes overwrites it");
+
+  QUORATE_TRY(const std::string text, home::read_file(file, statement::largest_statement));
+  QUORATE_TRY(
+      const statement::Statement asked,
+      cli::new_statement(record, {kind, asking.profile, cli::usual_life_s,
+                                  statement::ReleaseText{Bytes(text.begin(), text.end())}}));
+  QUORATE_TRY(const cli::Signature signature, sign(client, record, asked, asking.credentials));
+  note_others(client.console(), signature);
+  const openpgp::Draft draft = openpgp_draft(asked);
+  const openpgp::Packets packets = {signature_packet(draft, key, signature.signature)};
+  std::string made = call.is_armoured ? armour(openpgp::signature_label, packets)
+                                      : std::string(text_of(encode(packets)));
+  if (is_clear) made = clear_signed(text, packets);
+  QUORATE_CHECK(write_artifact({made, ""}, target, overwrite));
+  if (call.status_fd.empty()) return Done{};
+  // git looks for the second line, with a line feed in front of it.
+  const std::string lines = "[GNUPG:] BEGIN_SIGNING H10\n[GNUPG:] SIG_CREATED " +
+                            std::string(is_clear ? "C" : "D") + " 22 10 " +
+                            to_hex(ByteView(draft.hashed).subspan(1, 1)) + " " +
+                            std::to_string(asked.not_before) + " " + key.name() + "\n";
+  QUORATE_CHECK(
+      key_file::write_whole(static_cast<int>(*release::decimal(call.status_fd)), bytes_of(lines)));
+  return Done{};
+}
+
+}  // namespace
+
+cli::Outcome<bool> sign_as_gpg(cli::Client& client, const std::vector<std::string>& words,
+                               const Asking& asking) {
+  const GpgCall call = parse_gpg_call(words);
+  if (call.form == GpgCall::Form::none || call.keys.empty()) return false;
+  QUORATE_TRY(const auto roots, client.roots());
+  std::vector<std::string> doubts;
+  for (const ceremony::EpochRecord& record : roots) {
+    if (!fits_purpose(statement::Kind::openpgp_certificate, record.purpose)) continue;
+    const auto entry = openpgp_key(client, record);
+    if (!entry) {
+      doubts.push_back(entry.error().what);
+      continue;
+    }
+    // Only by the whole fingerprint: an address or a short id may be of somebody's own key, too.
+    const std::string fingerprint = entry->key().name();
+    if (std::ranges::count(call.keys, fingerprint) > 0) {
+      QUORATE_CHECK(sign_for(client, record, entry->key(), call, asking));
+      return true;
+    }
+    if (call.keys.front().size() >= 8 && fingerprint.ends_with(call.keys.front()))
+      doubts.push_back("a root is named by its whole fingerprint, " + fingerprint);
+  }
+  for (const std::string& doubt : doubts)
+    client.console().note("quorate: no root is asked: " + doubt);
+  return false;
+}
+
+}  // namespace quorate::wrapper
