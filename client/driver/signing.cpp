@@ -85,6 +85,7 @@ void Signing::ask_commitments(Identifier member) {
 Status Signing::begin(coordinator::Task task, Bytes request, Milliseconds timeout,
                       std::function<void(SigningEnd)> ended) {
   request_ = std::move(request);
+  first_ = task.first;
   epochs::Names all;
   for (const auto& link : quorum_.links()) all.emplace(link->node().identity, link->node().name);
   for (const home::RosterNode& node : others_) all.emplace(node.identity, node.name);
@@ -146,8 +147,7 @@ void Signing::perform(const epochs::Ask& action) {
   const ceremony::EpochRecord& record = follower_->record_of(attempt);
   const Identifier member = record.members.find(action.node)->index;
   link.ask(
-      sign != nullptr ? sign_ask(record, request_, sign->commitments, follower_->task().first)
-                      : commit_ask(record),
+      sign != nullptr ? sign_ask(record, request_, sign->commitments, first_) : commit_ask(record),
       [this, attempt, member](const wire::v1::Answer& answer) {
         tell(epochs::Answered{attempt,
                               signing_event(follower_->record_of(attempt), member, answer)});

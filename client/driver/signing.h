@@ -80,6 +80,7 @@ class Signing {
   ceremony::EpochRecord record_;  // to begin with
   std::vector<home::RosterNode> others_;
   Bytes request_;
+  Bytes first_;                                      // of the task
   std::map<Identifier, Link*> links_;                // of its members
   std::map<Identifier, std::uint64_t> asked_early_;  // when
   std::map<Identifier, coordinator::Pair> early_;    // before there was a coordinator

@@ -35,7 +35,7 @@ def profile(root, kind, more=""):
 def policy(text):
     """What the guides say, but that names are final at once, and the provider's key is ours."""
     text = text.split("# For roots that you may create")[0]
-    text += re.sub(r"^binding", f'keys_file = "{q.folder}/jwks"\nbinding', blocks("ci.md", "toml").split("[[profile]]")[0], flags=re.M)
+    text += re.sub(r"^url", f'keys_file = "{q.folder}/jwks"\nissuer', blocks("ci.md", "toml").split("[[profile]]")[0], flags=re.M)
     text += '[[group]]\nname = "taggers"\nmembers = ["requester"]\n[[group]]\nname = "maintainers"\nmembers = ["admin", "approver"]\n'
     for page in ("apt-repository.md", "project-releases.md", "nix-cache.md"):
         text += re.sub(r"\[profile.(git|nix)\]", r'\g<0>\nfinal_after = "0s"', blocks(page, "toml")).replace('"1h"', '"0s"')
