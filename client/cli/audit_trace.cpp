@@ -49,7 +49,8 @@ Outcome<std::set<Hash>> requests_of(const std::vector<audit::Replica>& replicas,
     QUORATE_CHECK(read_records(replica, [&](const ReadRecord& read) {
       const auto* verdict = std::get_if<record::Verdict>(&read.record.body);
       if (verdict == nullptr || verdict->root_id != traced.root_id) return;
-      if (verdict->document == traced.document) requests.insert(verdict->request_id);
+      if (verdict->document == traced.document || verdict->document == traced.first_document)
+        requests.insert(verdict->request_id);
     }));
   }
   return requests;
@@ -219,7 +220,13 @@ Outcome<Exit> trace(const TraceArguments& arguments, const Common& common, const
   QUORATE_TRY(const auto roots, root_names(client));
   const audit::Texts none;
   const Meaning meaning{none, roots};
-  QUORATE_TRY(const Conclusion conclusion, conclude(client, traced, history));
+  QUORATE_TRY(Conclusion conclusion, conclude(client, traced, history));
+  if (conclusion.is_good && traced.first_document) {
+    QUORATE_TRY(
+        conclusion,
+        conclude(client, {traced.what, traced.root_id, *traced.first_document, std::nullopt, ""},
+                 history));
+  }
   Json json = trace_json(traced, history, meaning);
   std::string root = root_name(meaning, traced.root_id);
   const bool is_imported = roots.contains(traced.root_id) && client.is_imported(root);

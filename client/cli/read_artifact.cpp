@@ -89,10 +89,14 @@ Outcome<Traced> attribute(Traced traced, const std::vector<ceremony::EpochRecord
   for (const ceremony::EpochRecord& root : roots) {
     const auto kind = statement::release_kind(root.purpose);
     if (!kind) continue;
-    for (const auto& [message, signature] : *traced.unattributed) {
-      if (ed25519::verifies(root.group_key(), message, signature))
-        return Traced{std::string(title(*kind)), root.root_id(), layout::document(message),
-                      std::nullopt, ""};
+    for (const auto& [message, signature, file_hash] : *traced.unattributed) {
+      if (!ed25519::verifies(root.group_key(), message, signature)) continue;
+      Traced found{std::string(title(*kind)), root.root_id(), layout::document(message),
+                   std::nullopt, ""};
+      if (file_hash.empty()) return found;
+      found.first_document = layout::document(file_hash);
+      if (ed25519::verifies(root.group_key(), file_hash, ByteView(message).first(signature.size())))
+        return found;
     }
   }
   return trouble(

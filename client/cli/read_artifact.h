@@ -20,6 +20,8 @@ struct Traced {
   std::optional<record::Hash> request_id;  // of a request; an artifact does not have it
   std::string trouble;                     // the signature that does not hold; else empty
   ReleaseSignatures unattributed = {};     // of a release, in the place of all above
+  std::optional<record::Hash> first_document =
+      {};  // minisign's, where `document` is of the comment
 };
 
 // `of`: the file that a .sig is a signature of; without it the .sig's own name less `.sig`. `usage`

@@ -67,6 +67,13 @@ class ReleaseWriter {
         options_(std::move(options)) {}
 
   Outcome<Done> prepare() {
+    const bool is_amended = statement_.kind == Kind::rpm || statement_.kind == Kind::nix;
+    for (const Path& output : {target(), inline_target().value_or("")}) {
+      std::error_code ignored;
+      if (!is_amended && equivalent(output, file_, ignored))
+        return usage(output.string() + " is what is signed",
+                     "the signature needs a file of its own");
+    }
     QUORATE_CHECK(check_target(target(), overwrite()));
     if (statement_.kind == Kind::rpm && target() == "-")
       return usage("a package is written to a file", "-o names it");

@@ -35,7 +35,7 @@ Outcome<ReleaseSignatures> package_signatures(const Path& file) {
   const auto mapped = home::MappedFile::open(file);
   if (!mapped || !release::is_rpm(mapped->bytes())) return std::nullopt;
   QUORATE_TRY(const release::RpmPackage package, release::split_rpm(mapped->bytes()));
-  QUORATE_TRY(const openpgp::Packets packets, openpgp::parse_packets(package.signature));
+  QUORATE_TRY(const openpgp::Packets packets, openpgp::parse_packets(package.openpgp));
   return openpgp_signatures(packets, package.header);
 }
 
@@ -46,7 +46,11 @@ Outcome<ReleaseSignatures> release_signatures(std::string_view content, const Pa
     return usage(error.message, "--file names the file that was signed");
   };
   std::vector<ReleaseSignature> all;
-  if (const auto narinfo = nix::parse_narinfo(content)) {
+  // What people check as a detached signature counts as one, whatever text it brings along.
+  const bool is_detached = of || file.extension() == ".asc" || file.extension() == ".gpg" ||
+                           file.extension() == ".sig" || file.extension() == ".minisig";
+  if (const auto narinfo = nix::parse_narinfo(content);
+      narinfo && !is_detached && !content.starts_with("object ") && !content.starts_with("-----")) {
     if (narinfo->signatures.size() > most_traced_signatures)
       return usage("it has more than 256 signatures");
     for (const nix::Named& one : narinfo->signatures)
@@ -56,8 +60,8 @@ Outcome<ReleaseSignatures> release_signatures(std::string_view content, const Pa
   if (const auto both = minisign::parse_signature(content)) {
     const auto digest = digest_file(signed_file, {}, Hashed::blake2b);
     if (!digest) return missing(digest.error());
-    // The first, which brings up every request for this content.
-    all.push_back(signature_over(digest->hash, both->first));
+    all.push_back(signature_over(minisign::commented(both->first, both->comment), both->second));
+    append(all.back().file_hash, digest->hash);
     return all;
   }
   const auto pgp = openpgp::read_signed(content);
@@ -65,7 +69,7 @@ Outcome<ReleaseSignatures> release_signatures(std::string_view content, const Pa
     if (content.find("-----BEGIN PGP") == std::string_view::npos) return std::nullopt;
     return usage(file.string() + ": " + pgp.error().message);
   }
-  if (pgp->text) return openpgp_signatures(pgp->signatures, bytes_of(*pgp->text));
+  if (pgp->text && !is_detached) return openpgp_signatures(pgp->signatures, bytes_of(*pgp->text));
   const auto text = home::read_file(signed_file, 2 * statement::largest_statement);
   if (!text) return missing(text.error());
   return openpgp_signatures(pgp->signatures, bytes_of(*text));

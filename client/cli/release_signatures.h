@@ -11,6 +11,8 @@ namespace quorate::cli {
 struct ReleaseSignature {
   Bytes message;  // that Ed25519 signed
   Bytes signature;
+  // Of minisign, where `message` is the first signature and the comment: what that first one signed.
+  Bytes file_hash = {};
 };
 using ReleaseSignatures =
     std::optional<std::vector<ReleaseSignature>>;  // none: a file of another format

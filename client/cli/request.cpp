@@ -99,16 +99,13 @@ Outcome<Path> signed_file_of(const SendArguments& arguments,
   const bool is_there = home::is_there(file);
   if (statement.kind == Kind::sums) {
     std::error_code ignored;
-    if (!is_directory(file, ignored)) {
-      if (is_there && file.filename() != sums_name) {
-        QUORATE_CHECK(check_same_content(statement, file));
-        QUORATE_TRY(const ReleaseInput own, read_release(statement.kind, file));
-        return own.file;
-      }
-      return file;  // the list is written there
+    if (file.filename() == sums_name) return file;  // the list is written there
+    if (is_there || is_directory(file, ignored)) {
+      QUORATE_CHECK(check_same_content(statement, file));
+      if (!is_there) return file / sums_name;
+      QUORATE_TRY(const ReleaseInput own, read_release(statement.kind, file));
+      return own.file;
     }
-    QUORATE_CHECK(check_same_content(statement, file));
-    return file / sums_name;
   }
   const bool is_needed =
       arguments.signed_file || statement.kind == Kind::rpm || statement.kind == Kind::nix;

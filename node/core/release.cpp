@@ -21,7 +21,12 @@ Status Core::remember_release(const Judged& judged, std::uint64_t time_ms) {
   const statement::Statement& asked = *judged.statement;
   if (!is_release(asked.kind) || judged.stored_approval) return Done{};
   store::Releases releases = parts_.store.releases();
-  if (asked.kind != statement::Kind::rpm) {  // a package has its header with it
+  // Packages and store paths come by the thousand, and have what was signed with them.
+  constexpr std::size_t largest_kept_path = std::size_t{8} * 1024;
+  const bool is_bulky =
+      asked.kind == statement::Kind::rpm ||
+      (asked.kind == statement::Kind::nix && judged.request.statement.size() > largest_kept_path);
+  if (!is_bulky) {
     QUORATE_CHECK(
         releases.put_statement(judged.request_id, {judged.request.statement, judged.first}));
   }

@@ -108,18 +108,19 @@ Result<Named> parse_named(std::string_view text) {
 }
 
 Result<NarInfo> parse_narinfo(std::string_view text) {
-  QUORATE_TRY(const auto lines, release::ascii_lines(text));
+  if (!text.ends_with('\n')) return fail(Code::malformed, "a .narinfo ends with a line feed");
   NarInfo out;
   std::map<std::string_view, std::string_view> fields;
-  for (std::size_t i = 0; i < lines.size(); ++i) {
-    const std::string_view name = lines[i].substr(0, lines[i].find(':'));
-    std::string_view value = lines[i].substr(name.size());
-    if (!release::skip(value, ": ")) return release::wrong_line(i, "is no field of a .narinfo");
-    if (name == "Sig") {
-      if (auto signature = parse_named(value)) out.signatures.push_back(*std::move(signature));
-    } else if (!fields.emplace(name, value).second) {
-      return release::wrong_line(i, "has its field a second time");
-    }
+  // As Nix reads it: a name up to the next colon, any one character, and the last value counts.
+  while (!text.empty()) {
+    const std::string_view name = text.substr(0, text.find(':'));
+    const std::size_t end = text.find('\n', name.size() + 2);
+    if (end == std::string_view::npos)
+      return fail(Code::malformed, "a .narinfo has lines like `NarSize: 120`");
+    fields[name] = text.substr(0, end).substr(name.size() + 2);
+    text.remove_prefix(end + 1);
+    if (name != "Sig") continue;
+    if (auto signature = parse_named(fields[name])) out.signatures.push_back(*std::move(signature));
   }
   if (!fields.contains("StorePath"))
     return fail(Code::malformed, "this is no .narinfo: it has no StorePath");

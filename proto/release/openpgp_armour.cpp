@@ -85,16 +85,18 @@ std::string clear_signed(std::string_view text, const Packets& signatures) {
 Result<SignedFile> read_signed(std::string_view file) {
   SignedFile out;
   const std::string begin = "\n" + begin_line(signature_label);
-  const std::size_t message = file.find(begin_line(message_label));
+
   std::size_t at = 0;
   if (file.starts_with("object ")) {
     at = file.rfind(begin) + 1;
     out.text = file.substr(0, at);
-  } else if (message != std::string_view::npos) {
-    file.remove_prefix(message);
+  } else if (file.starts_with(begin_line(message_label))) {
     at = file.find(begin) + 1;
     out.text = clear_text(file.substr(0, at));
   }
+  if (out.text && file.find("-----BEGIN", at + 1) != std::string_view::npos)
+    return fail(Code::malformed,
+                "there is more than one signed part, and tools differ in which they read");
   QUORATE_TRY(out.signatures, read_packets(signature_label, file.substr(at)));
   if (out.signatures.empty()) return fail(Code::malformed, "there is no OpenPGP signature");
   return out;

@@ -123,8 +123,11 @@ Result<RpmPackage> split_rpm(ByteView file) {
   QUORATE_TRY(out.lead, in.raw(lead_size, "the package's lead"));
   QUORATE_TRY(const RpmEntries signatures, read_entries(in, rpm_tag::signatures));
   out.signatures = file.subspan(lead_size, file.size() - lead_size - in.left());
-  if (signatures.contains(rpm_tag::eddsa)) {
-    QUORATE_TRY(out.signature, value_of(signatures.at(rpm_tag::eddsa)));
+  // rpm takes any algorithm under either tag.
+  for (const auto tag : {rpm_tag::eddsa, rpm_tag::rsa}) {
+    if (!signatures.contains(tag)) continue;
+    QUORATE_TRY(const ByteView packet, value_of(signatures.at(tag)));
+    append(out.openpgp, packet);
   }
   QUORATE_CHECK(in.raw(padding(out.signatures.size(), 8), "the padding"));
   const ByteView rest = file.last(in.left());

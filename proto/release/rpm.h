@@ -25,7 +25,7 @@ struct RpmPackage {
   ByteView signatures;
   ByteView header;
   ByteView payload;
-  ByteView signature;  // the OpenPGP packet of an EdDSA key; empty: there is none
+  Bytes openpgp;  // the packets that sign the header
 };
 bool is_rpm(ByteView file);
 [[nodiscard]] Result<RpmPackage> split_rpm(ByteView file);

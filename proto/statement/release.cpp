@@ -61,7 +61,8 @@ openpgp::Draft openpgp_draft(const Statement& statement) {
 std::map<std::string, std::string> released_names(const Statement& statement) {
   if (!has_names(statement.kind)) return {};
   if (const auto* info = std::get_if<nix::PathInfo>(&statement.body))
-    return {{info->hash_part(), to_hex(info->nar_hash)}};
+    return {{info->hash_part(),
+             to_hex(info->nar_hash) + to_hex(layout::sha256({bytes_of(fingerprint(*info))}))}};
   const std::string_view text = release_text(statement);
   if (statement.kind == Kind::sums) return *release::parse_sums(text);
   if (statement.kind == Kind::rpm)

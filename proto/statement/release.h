@@ -32,7 +32,7 @@ std::string_view release_text(const Statement& statement);
 openpgp::Draft openpgp_draft(const Statement& statement);
 
 // What an approving node remembers: from a tag to its object, from a file, a package or a store path to
-// its hash, in hex.
+// its hash, in hex. Behind a NAR's stands that of all that is signed: references are content, too.
 std::map<std::string, std::string> released_names(const Statement& statement);
 
 // minisign's second signature has a verdict of its own, under this id: to auditors one request with two

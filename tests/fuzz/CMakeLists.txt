@@ -9,7 +9,7 @@ endif()
 set(targets
   access answer armour ask attestation blame bundle ceremony checkpoint json krl node_config oidc_keys
   oidc_provider
-  oidc_token policy record recording request revocation roster rule settings ssh_certificate ssh_key sshsig spki
+  oidc_token policy record recording release_file request revocation roster rule settings ssh_certificate ssh_key sshsig spki
   statement)
 
 set(DECLARATIONS "")

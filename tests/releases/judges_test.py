@@ -47,6 +47,8 @@ class Apt(Case):
                               ("sed 1iSIGNED-BY:\\ x", "Signed-By"), ("sed /^Suite/d", "Release::Suite=stable"), ("head -c0", "empty")):
             self.refused(f"{change} <dists/stable/Release >Release; quorate sign --root archive {TOKEN} Release", words, 2)
         self.sh("test ! -e InRelease")
+        for option in ("-o", "--inline"):
+            self.refused(f"cd dists/stable; quorate sign --root archive {TOKEN} {option} ./Release Release", "is what is signed", 2)
 
 
 class Project(Case):
@@ -73,6 +75,7 @@ class Project(Case):
         self.sh("mkdir dist .quorate; echo 1 >dist/app-4.tar; cp -r $QUORATE_HOME/ro* .quorate")
         job = "QUORATE_IDENTITY=$(cat $QUORATE_HOME/identity.key); QUORATE_HOME=.quorate\n"
         self.sh(job + "\n".join(lines[1:3]))
+        self.refused("quorate request sign --file dits dist.request", "no file dits", 2)
         self.sh(job + ". ./audience.env; TOKEN=$(${QUORATE_TOKEN_COMMAND% *} $AUDIENCE)\n" + "\n".join(lines[3:]))
         self.sh("sqv --keyring downloads.asc dist/SHA256SUMS.asc dist/SHA256SUMS")
         self.assertEqual(self.traced("dist/SHA256SUMS.asc")["asked_by"], [JOB])
@@ -119,6 +122,7 @@ class Others(Case):
         self.sh(f"""quorate sign --root app {TOKEN} --tauri App; base64 -d App.sig >inner
             quorate root show app --format tauri | base64 -d >tauri.pub; minisign -V -p tauri.pub -x inner -m App; quorate audit pull; quorate audit verify""")
         self.assertEqual(self.traced("App.sig")["asked_by"], [JOB])
+        self.refused("sed -i s/version:2/version:9/ App.minisig; quorate audit trace App.minisig", "NOT ACCOUNTED FOR")
         self.refused(f"quorate sign --root app {TOKEN} --force --comment 'file:App and more' App", "comments:")
 
     def test_nix_takes_a_closure_and_only_what_is_new_is_signed(self):

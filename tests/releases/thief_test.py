@@ -25,6 +25,8 @@ class Thief(Case):
             self.sh(f"quorate sign --force --nodes alpha,bravo {arguments}")
         q.kill(*q.names())
         q.start(*q.names())
+        self.sh(f"sed 's/^References: /&{'0' * 32}-hello-evil/' {narinfo} >more.narinfo")
+        self.no_pair_signs(f"--root cache {TOKEN} more.narinfo", "takes no other content")
         self.make_tag("v7", "evil")
         self.make_rpm("hello-out", "evil")
         self.sh(f"echo evil >app-7.tar; sed -i 's/^NarHash.*/NarHash: sha256:{'0' * 52}/' {narinfo}")
@@ -40,7 +42,7 @@ class Thief(Case):
         self.no_pair_signs(f"--root archive {TOKEN} Release", "does not allow `security`")
         self.make_tag("latest", "evil")
         self.no_pair_signs("--root tags tag", "does not allow `latest`")
-        self.refused(f"quorate sign --root archive {TOKEN} tag", "no field of a Release", 2)
+        self.refused(f"sed s/ë/e/ tag | quorate sign --root archive {TOKEN} -", "no field of a Release", 2)
 
     def test_alone_nothing_is_signed_and_the_second_server_approves_only_its_own_build(self):
         self.sh("mkdir good evil")
@@ -70,3 +72,19 @@ class Thief(Case):
         self.assertEqual((found["root"], found["asked_by"]), ("archive", [JOB]))
         self.sh(f"quorate audit statement {found['requests'][0][:16]} | cmp - dists/stable/Release")
         self.refused("sed s/stable/table/ shown | quorate audit trace -", "NOT ACCOUNTED FOR")
+
+    def test_an_honest_text_hidden_in_a_signature_file_does_not_take_the_blame(self):
+        self.sh(f"for n in good evil; do echo $n >app-$n; sha256sum app-$n >$n; quorate sign --root downloads {TOKEN} $n; done")
+        guilty = self.traced("evil.asc")["requests"]
+        self.sh("""(echo x-----BEGIN PGP SIGNED MESSAGE-----; echo; cat good; echo; echo -----BEGIN PGP SIGNATURE-----x
+            sed 's/^--/x&/' good.asc) >>evil.asc; sqv --keyring downloads.asc evil.asc evil""")
+        self.assertEqual(self.traced("evil.asc")["requests"], guilty)
+
+    def test_what_is_not_signed_in_a_file_hides_nothing(self):
+        self.make_rpm("hello-hidden")
+        narinfo = self.make_store_paths("hello-hidden")[1]
+        self.sh(f"quorate sign --root packages {TOKEN} a.rpm; quorate sign --root cache {TOKEN} cache; printf 'X: 1\\nX:ä\\n' >>{narinfo}")
+        package = self.folder / "a.rpm"
+        package.write_bytes(package.read_bytes().replace(b"\0\0\1\x0b\0\0\0\7", b"\0\0\1\x0c\0\0\0\7", 1))
+        self.traced("a.rpm")
+        self.traced(narinfo)

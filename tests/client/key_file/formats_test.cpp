@@ -17,8 +17,9 @@ TEST_F(KeyFormats, EveryFormatGivesTheKnownSeed) {
   for (const auto& [file, format] : formats) {
     const Result<Key> key = key_in(known_file(file));
     ASSERT_EQ(said(key), known_public) << file;
-    EXPECT_EQ(testing::hex_of(key->seed), known.at("seed"));
+    EXPECT_EQ(testing::hex_of(key->seed), known_file("seed").substr(0, 64));
     EXPECT_EQ(key->format, format);
+    EXPECT_EQ(key->public_file.empty(), file == "openssh" || file == "pkcs8");
     EXPECT_FALSE(key->holds_other_keys);
   }
   EXPECT_EQ(key_in(known_file("nix")).value().name, "cache.example.org-1");
@@ -66,7 +67,7 @@ TEST_F(KeyFormats, FilesAsPeopleSaveThemGiveTheKey) {
 }
 
 TEST_F(KeyFormats, ASeedThatDoesNotGiveThePublicKeyIsRefused) {
-  const std::string seed = known.at("seed");
+  const std::string seed = known_file("seed").substr(0, 64);
   const std::string other = "00" + seed.substr(2);
   const auto version_2 = [&](const std::string& with) {
     return unhexed("3051020101300506032b657004220420" + with + "812100" + known_public);

@@ -1,0 +1,195 @@
+// Releases at the nodes: what takes a clock, or a client that keeps no rule.
+
+#include "node/ledger/erasure.h"
+#include "proto/record/signed_verdict.h"
+#include "proto/request/approval.h"
+#include "proto/statement/release.h"
+#include "tests/cores/gather.h"
+#include "tests/support/saved_as.h"
+
+namespace quorate::testing {
+
+namespace {
+
+class Releasing : public ::testing::Test {
+ protected:
+  using Kind = statement::Kind;
+
+  Status allow(const std::string& purpose, const std::string& rules) {
+    const std::string policy =
+        world_.policy() +
+        "[[group]]\nname = 'ci'\nmembers = ['requester']\n[[profile]]\nname = 'out'\nroot = 'out'\n"
+        "requester = { groups = ['ci'] }\nstatement = '" +
+        purpose + "'\n[profile." + purpose + "]\n" + rules;
+    for (const auto& host : world_.hosts) QUORATE_CHECK(host->reload(policy, world_.now()));
+    if (!root_) root_ = world_.create_root("out", purpose);
+    return Done{};
+  }
+  statement::Statement wish(Kind kind, statement::Body body) {
+    statement::Statement asked = world_.file_statement(*root_);
+    asked.kind = kind;
+    asked.body = std::move(body);
+    asked.not_before = world_.now_s();
+    asked.not_after = asked.not_before + 86'400;
+    return asked;
+  }
+  statement::Statement text(Kind kind, const std::string& all) {
+    return wish(kind, statement::ReleaseText{Bytes(all.begin(), all.end())});
+  }
+  statement::Statement list(char hash, const std::string& name = "app") {
+    return text(Kind::sums, std::string(64, hash) + "  " + name + "\n");
+  }
+  node::SignAsk sign_ask(const statement::Statement& asked, Bytes first = {}) {
+    return {world_.request_for(asked, world_.requester), root_->root_id(), 1,
+            world_.commitments(*root_, {0, 1}), std::move(first)};
+  }
+  // `signed`, or the reason up to its colon.
+  static std::string word_of(const node::Answer& answer) {
+    const auto* refused = std::get_if<node::Refused>(&answer);
+    if (refused == nullptr) return "signed";
+    const Error& error = refused->refusal.error;
+    return error.code == Code::field_not_allowed ? error.message.substr(0, error.message.find(':'))
+                                                 : std::string(name(error.code));
+  }
+  std::string ask(const statement::Statement& asked, Bytes first = {}) {
+    return word_of(world_.ask(0, sign_ask(asked, std::move(first))));
+  }
+  void restart_with(const std::string& toml) {
+    world_.hosts[0]->crash();
+    world_.hosts[0]->set_toml(toml);
+    world_.start(0);
+  }
+
+  QuorumFixture world_;
+  std::optional<ceremony::EpochRecord> root_;
+};
+
+TEST_F(Releasing, TheHourCountsFromTheFirstApprovalAndTheLastContentStays) {
+  ASSERT_TRUE(allow("sums", "files = ['*']\nfinal_after = '1h'"));
+  const auto first = list('a');
+  EXPECT_EQ(ask(first), "signed");
+  world_.clock_ms += 3'599'000;
+  EXPECT_EQ(ask(list('b')), "signed");
+  EXPECT_EQ(ask(first), "signed");
+  world_.clock_ms += 1000;
+  EXPECT_EQ(ask(first), "final_after");
+  EXPECT_EQ(ask(list('c')), "final_after");
+  EXPECT_EQ(ask(list('b')), "signed");
+  EXPECT_EQ(ask(list('c', "next")), "signed");
+  EXPECT_EQ(ask(list('c', "in/app")), "files");
+}
+
+TEST_F(Releasing, TwoContentsInOneBatchDoNotBothPass) {
+  ASSERT_TRUE(allow("sums", "files = ['*']\nfinal_after = '0s'"));
+  const std::vector<node::Asked> both = {{world_.desk.public_key(), sign_ask(list('a'))},
+                                         {world_.desk.public_key(), sign_ask(list('b'))}};
+  const auto answers = world_.hosts[0]->core().handle(both, world_.now());
+  EXPECT_EQ(word_of(*answers[0]), "signed");
+  EXPECT_EQ(word_of(*answers[1]), "final_after");
+}
+
+TEST_F(Releasing, AReleaseIsJudgedByOriginAndTimes) {
+  ASSERT_TRUE(allow("apt", "suites = ['stable']\norigins = ['Us']\nmax_validity = '7d'"));
+  const auto release = [&](const std::string& more) {
+    return ask(
+        text(Kind::apt, more + "Suite: stable\nDate: Thu, 14 Jan 2027 08:00:00 UTC\nSHA256:\n " +
+                            std::string(64, 'a') + " 1 Packages\n"));
+  };
+  const std::string week = "Valid-Until: Thu, 21 Jan 2027 08:00:00 UTC\n";
+  EXPECT_EQ(release(week + "Origin: Us\n"), "signed");
+  EXPECT_EQ(release(week), "origins");
+  EXPECT_EQ(release(week + "Origin: Us\nCODENAME: sid\n"), "suites");
+  EXPECT_EQ(release("Origin: Us\n"), "max_validity");
+  EXPECT_EQ(release("Origin: Us\nValid-Until: Thu, 21 Jan 2027 08:00:01 UTC\n"), "max_validity");
+  world_.clock_ms += 1000;
+  EXPECT_EQ(release(week + "Origin: Us\n"), "max_age");
+  EXPECT_EQ(ask(list('a')), "unknown_kind");
+  EXPECT_EQ(ask(wish(Kind::minisign, minisign::File{{}, 1, "a digest"})), "unknown_kind");
+}
+
+TEST_F(Releasing, RulesThatWouldMeanSomethingElseDoNotLoad) {
+  EXPECT_FALSE(allow("apt", "suites = ['stable*']"));
+  EXPECT_FALSE(allow("apt", "suites = ['stable']\nfinal_after = '1h'"));
+  EXPECT_FALSE(allow("git", "tags = ['refs/tags/v*']"));
+  EXPECT_FALSE(allow("git", "tags = ['v*']\nfinal_after = 1"));
+  EXPECT_FALSE(allow("nix", "paths = ['/nix/store/*']"));
+  EXPECT_FALSE(allow("sums", ""));
+}
+
+TEST_F(Releasing, TheSecondSignatureNeedsTheFirstAndCostsNothingMore) {
+  ASSERT_TRUE(allow(
+      "minisign", "comments = ['*']\nmax_size = '1KiB'\n[profile.limits]\nper_requester = '1/1d'"));
+  EXPECT_EQ(ask(wish(Kind::minisign, minisign::File{{1}, 1025, "one"})), "max_size");
+  const auto asked = wish(Kind::minisign, minisign::File{{1}, 1024, "one"});
+  Bytes first;
+  append(first, std::get<coordinator::Finished>(gather(world_, *root_, asked)).signature);
+  EXPECT_EQ(ask(asked, Bytes(64, 1)), "signature_invalid");
+  EXPECT_EQ(ask(asked, Bytes(63, 1)), "malformed");
+  EXPECT_EQ(ask(asked, first), "signed");
+  EXPECT_EQ(ask(wish(Kind::minisign, minisign::File{{1}, 1024, "another"}), first), "rate_limited");
+}
+
+TEST_F(Releasing, ACertificateTakesAsManyAdministratorsAsACeremony) {
+  ASSERT_TRUE(allow("sums", "files = ['*']"));
+  const auto person = [](const std::string& called, const Person& who, const std::string& role) {
+    return "\n[[person]]\nname = '" + called + "'\nkeys = ['" + who.line(called) +
+           "']\nroles = ['" + role + "']\n";
+  };
+  restart_with(each(world_.hosts[0]->toml(), "needed = 1", "needed = 2") +
+               person("carol", world_.carol, "administrator") +
+               person("dave", world_.dave, "operator"));
+  openpgp::SelfSignature self{.time = world_.now_s(), .user_id = "Us"};
+  const auto certify = [&](const Person& requester, const Person& approver) {
+    auto both =
+        request::decode(world_.request_for(wish(Kind::openpgp_certificate, self), requester))
+            .value();
+    Bytes data;
+    append(data, encode(request::Approval{statement::request_id(both.statement),
+                                          root_->root_id(),
+                                          world_.now_s(),
+                                          world_.now_s() + 60,
+                                          {}}));
+    append(data, approver.sshsig("quorate-approval", data));
+    EXPECT_TRUE(request::add(both, {request::approval, data}));
+    return word_of(world_.sign_with(0, *root_, encode(both)));
+  };
+  EXPECT_EQ(certify(world_.dave, world_.carol), "requester_not_allowed");
+  EXPECT_EQ(certify(world_.carol, world_.dave), "approval_missing");
+  EXPECT_EQ(certify(world_.carol, world_.carol), "approval_missing");
+  EXPECT_EQ(certify(world_.carol, world_.administrator), "signed");
+  ++self.created;
+  EXPECT_EQ(certify(world_.carol, world_.administrator), "created");
+}
+
+TEST_F(Releasing, TheTextIsForAuditorsUntilItIsErasedAndTheNameStays) {
+  ASSERT_TRUE(allow("sums", "files = ['*']\nfinal_after = '1h'"));
+  const auto asked = list('a');
+  ASSERT_EQ(ask(asked), "signed");
+  node::Held wanted{"statement", {}, 0, 0};
+  append(wanted.root, statement::request_id(encode(asked)));
+  Host& host = *world_.hosts[0];
+  EXPECT_EQ(std::get<node::Holding>(world_.ask(0, wanted)).envelope.value().payload, encode(asked));
+  EXPECT_EQ(word_of(*host.handle(host.identity(), wanted, world_.now())), "requester_not_allowed");
+  world_.clock_ms += 86'400'000;
+  ASSERT_TRUE(ledger::erase(host.store(), host.core().ledger(), world_.clock_ms, world_.clock_ms,
+                            [](auto, auto) {}));
+  EXPECT_FALSE(std::get<node::Holding>(world_.ask(0, wanted)).envelope);
+  EXPECT_EQ(ask(list('b')), "final_after");
+}
+
+TEST_F(Releasing, ToAnOlderAuditorTheVerdictIsOfAFile) {
+  ASSERT_TRUE(allow("sums", "files = ['*']"));
+  const Bytes written =
+      record::decode_signed_verdict(
+          std::get<node::PartialAnswer>(world_.ask(0, sign_ask(list('a')))).verdict)
+          .value()
+          .record;
+  EXPECT_EQ(written.at(2 + 32 + 8 + 32 + 32 + 8), 3);
+  const auto verdict = std::get<record::Verdict>(record::decode(written).value().body);
+  EXPECT_EQ(verdict.kind, 13);
+  EXPECT_EQ(verdict.revocation, 0U);
+}
+
+}  // namespace
+
+}  // namespace quorate::testing

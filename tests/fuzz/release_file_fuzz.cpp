@@ -1,0 +1,39 @@
+// Released files and public keys, as victims and nodes bring them: what is read means the same when it is written again.
+
+#include "proto/release/minisign.h"
+#include "proto/release/nix.h"
+#include "proto/release/openpgp_armour.h"
+#include "proto/release/openpgp_keyring.h"
+#include "proto/release/rpm.h"
+#include "tests/fuzz/promise.h"
+
+namespace quorate::fuzz {
+
+void release_file(ByteView input) {
+  const std::string_view text = quorate::text_of(input);
+  if (const auto file = openpgp::read_signed(text)) {
+    QUORATE_INVARIANT(*openpgp::read_packets("X", openpgp::armour("X", file->signatures)) ==
+                      file->signatures);
+    for (const openpgp::Packet& packet : file->signatures) {
+      if (const auto one = parse_signature(packet)) one->digest(bytes_of(file->text.value_or("")));
+    }
+    if (const auto key = key_in(file->signatures.front())) {
+      if (const auto entry = openpgp::KeyringEntry::find(text, key->point)) entry->expires();
+      const auto root = ed25519::Point::parse(key->point);
+      if (root && openpgp::verify_certificate(input, *root)) same(encode(file->signatures), input);
+    }
+  }
+  if (const auto package = release::split_rpm(input)) {
+    if (auto again = signed_rpm_start(*package, package->lead)) {
+      append(*again, package->header);
+      if (const auto read = release::split_rpm(*again)) same(read->openpgp, package->lead);
+    }
+  }
+  if (const auto narinfo = nix::parse_narinfo(text)) printable(fingerprint(narinfo->info));
+  if (const auto key = minisign::parse_key(text))
+    same(minisign::parse_key(file_text(*key))->key, key->key);
+  if (const auto both = minisign::parse_signature(text))
+    same(minisign::parse_signature(file_text(*both))->second, both->second);
+}
+
+}  // namespace quorate::fuzz
