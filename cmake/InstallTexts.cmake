@@ -14,7 +14,11 @@ foreach(unit ${units})
   cmake_path(GET unit FILENAME name)
   file(READ "${unit}" text)
   string(REPLACE "/usr/bin/quorate" "${prefix}/bin/quorate" text "${text}")
-  write(lib/systemd/system/${name} "${text}")
+  if(unit MATCHES "/user/[^/]+$")
+    write(lib/systemd/user/${name} "${text}")
+  else()
+    write(lib/systemd/system/${name} "${text}")
+  endif()
 endforeach()
 
 string(TIMESTAMP today "%Y-%m-%d" UTC)  # or the day of SOURCE_DATE_EPOCH

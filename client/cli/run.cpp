@@ -30,6 +30,7 @@ void add_commands(CLI::App& program, Chosen& chosen) {
   add_root(program, chosen);
   add_sign(program, chosen);
   add_ssh_cert(program, chosen);
+  add_agent(program, chosen);
   add_request(program, chosen);
   add_approve(program, chosen);
   add_audit(program, chosen);

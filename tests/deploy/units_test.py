@@ -89,6 +89,9 @@ def main():
         wrong += judge(unit, WITHOUT_DEVICES, programs)
     for timer in timers:
         wrong += judge_timer(timer, programs)
+    with tempfile.TemporaryDirectory() as folder:
+        if words := not_understood(copy_of(os.path.join(UNITS, "user", "quorate-agent.service"), folder, programs)):
+            wrong.append(words)
     signer = os.path.join(UNITS, "quorate-node@.service")
     for drop_in in sorted(glob.glob(os.path.join(UNITS, "drop-in", "*.conf"))):
         wrong += judge(signer, WITH_DEVICES, programs, drop_in)

@@ -1,0 +1,27 @@
+// The loop around the agent. It is poll() in one thread, and not Asio, because jobs are forked.
+
+#pragma once
+
+#include <filesystem>
+#include <functional>
+
+#include "client/agent/agent.h"
+
+namespace quorate::agent {
+
+// More wait to be accepted. Each takes two of a process's usual 1024 files.
+inline constexpr std::size_t connections_limit = 400;
+
+struct Surroundings {
+  std::filesystem::path socket;
+  std::filesystem::path upstream;          // the agent behind; empty for none
+  std::function<JobEnd(const Job&)> work;  // called in a process of its own
+  std::function<Hosts()> hosts;            // called for each connection
+  std::function<void()> listening;
+  std::function<void(const std::string&)> log;
+};
+
+// Until SIGTERM, SIGINT or SIGHUP; then the socket is removed. Fails as listen_at().
+[[nodiscard]] Status serve(Agent& agent, const Surroundings& surroundings);
+
+}  // namespace quorate::agent

@@ -1,0 +1,233 @@
+// quorate agent: an SSH agent that fetches certificates when logins need them, and through which
+// ssh-keygen asks roots.
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "client/agent/driver/server.h"
+#include "client/cli/agent_jobs.h"
+#include "client/cli/certificate_options.h"
+#include "client/cli/validity.h"
+#include "client/home/file.h"
+#include "crypto/base/system_entropy.h"
+#include "proto/ssh/key_text.h"
+
+namespace quorate::cli {
+namespace {
+
+constexpr std::size_t hosts_file_limit = std::size_t{16} * 1024 * 1024;
+
+struct AgentArguments {
+  std::string root;
+  std::string profile;
+  std::string key_id;
+  std::vector<std::string> principals;
+  std::string validity = "+1h";
+  std::vector<std::string> options;
+  std::string hosts;
+  std::vector<std::string> signing_roots;
+  Credentials credentials;
+  std::string life;
+  std::optional<Path> socket;
+  std::optional<Path> upstream;
+  std::optional<std::uint16_t> wait_ms;
+};
+
+Path path_in_variable(const char* variable) {
+  const char* const value = std::getenv(variable);  // NOLINT(concurrency-mt-unsafe): one thread
+  return value == nullptr ? "" : value;
+}
+
+Outcome<agent::Surroundings> sockets_of(const AgentArguments& arguments, const Client& client) {
+  Path folder = path_in_variable("XDG_RUNTIME_DIR");
+  if (folder.empty()) folder = client.home().folder();
+  std::error_code ignored;
+  agent::Surroundings out;
+  out.socket =
+      std::filesystem::absolute(arguments.socket.value_or(folder / "quorate-agent"), ignored);
+  out.upstream = arguments.upstream.value_or(path_in_variable("SSH_AUTH_SOCK"));
+  const auto resolved = [&](const Path& path) {
+    return std::filesystem::weakly_canonical(std::filesystem::absolute(path, ignored), ignored);
+  };
+  if (out.upstream == "none") out.upstream.clear();
+  if (!out.upstream.empty() && resolved(out.upstream) == resolved(out.socket)) {
+    client.console().note("quorate agent: " + out.upstream.string() +
+                          " is this agent, so none stands behind it: --upstream names yours");
+    out.upstream.clear();
+  }
+  // ssh-keygen, which signs our requests, must not come back to us. Empty is none.
+  ::setenv("SSH_AUTH_SOCK", out.upstream.c_str(), 1);  // NOLINT(concurrency-mt-unsafe): one thread
+  return out;
+}
+
+// Where only the public half is named, an agent has the key, and signs logins with it. ssh-keygen
+// can't sign a login with a key file, and no private key is read here.
+Outcome<std::optional<ssh::PublicKey>> key_in_agent(const Credentials& credentials,
+                                                    const Client& client, const Path& upstream) {
+  if (!credentials.wants_key()) return std::nullopt;
+  QUORATE_TRY(const Path file, client.home().requester_key(credentials.key));
+  if (file.extension() != ".pub") return std::nullopt;
+  QUORATE_TRY(const std::string text, home::read_file(file, ssh::key_text_limit));
+  Result<ssh::PublicKey> key = ssh::read_signing_key(text);
+  if (!key) return usage(file.string() + " holds no OpenSSH public key: " + key.error().message);
+  if (!upstream.empty()) return *std::move(key);
+  return usage(file.string() + " is a public key, and no agent is named that has its other half",
+               "--upstream names that agent's socket, or --key the private key's file");
+}
+
+// A quorum that is away does not keep the agent from starting: other logins go through it.
+Outcome<std::optional<ceremony::EpochRecord>> root_if_known(Client& client, const std::string& root,
+                                                            const std::string& otherwise) {
+  Outcome<ceremony::EpochRecord> record = client.root(root);
+  if (record) return *std::move(record);
+  if (record.error().exit != Exit::too_few) return tl::unexpected(std::move(record).error());
+  client.console().note("quorate agent: " + root +
+                        " is not pinned yet, and its nodes do not answer: " + otherwise);
+  return std::nullopt;
+}
+
+Outcome<Done> set_up_logins(const AgentArguments& arguments, Client& client,
+                            const ssh::PublicKey& subject, AgentJobs& jobs) {
+  if (arguments.principals.empty()) return usage("--root needs -n: the names to log in as");
+  const Result<std::uint64_t> lasts_s =
+      parse_period(arguments.validity.substr(arguments.validity.starts_with('+') ? 1 : 0));
+  if (!arguments.validity.starts_with('+') || !lasts_s || *lasts_s == 0) {
+    return usage("-V says how long each certificate lasts: +1h, +30m");
+  }
+  QUORATE_TRY(CertificateOptions options, parse_options(arguments.options));
+  jobs.login.type = ssh::CertificateType::user;
+  jobs.login.subject = subject.blob();
+  jobs.login.key_id = arguments.key_id.empty() ? arguments.principals.front() : arguments.key_id;
+  jobs.login.principals = arguments.principals;
+  jobs.login.critical = std::move(options.critical);
+  jobs.login.extensions = std::move(options.extensions);
+  jobs.login_lasts_s = *lasts_s;
+  jobs.login_profile = arguments.profile;
+  QUORATE_TRY(const auto record, root_if_known(client, arguments.root, "a login asks again"));
+  if (!record) return Done{};
+  // What no node would sign is said now, and not at the first login.
+  QUORATE_TRY(const statement::Statement trial, new_statement(*record, jobs.login_wish()));
+  if (const auto bytes = statement::compose(trial); !bytes) return usage(bytes.error().message);
+  return Done{};
+}
+
+Outcome<std::vector<agent::Root>> set_up_roots(const AgentArguments& arguments, Client& client,
+                                               AgentJobs& jobs) {
+  using statement::Kind;
+  std::vector<agent::Root> roots;
+  for (const std::string& word : arguments.signing_roots) {
+    const std::string root = word.substr(0, word.find(':'));
+    if (!jobs.profiles.emplace(root, word.substr(std::min(word.size(), root.size() + 1))).second) {
+      return usage("--sign names " + root + " twice");
+    }
+    QUORATE_TRY(const auto record, root_if_known(client, root, "it is left out until a restart"));
+    if (!record) continue;
+    if (std::ranges::none_of(std::array{Kind::file, Kind::ssh_user, Kind::ssh_host},
+                             [&](Kind kind) { return purpose(kind) == record->purpose; })) {
+      return usage("the root " + root + " has the purpose " + record->purpose,
+                   "--sign takes roots of the purposes file, ssh-user-ca and ssh-host-ca");
+    }
+    roots.push_back({root, ssh::PublicKey::of(record->group_key())});
+  }
+  return roots;
+}
+
+// The file may change while the agent runs; while it can't be read, its last content holds.
+Outcome<std::function<agent::Hosts()>> hosts_from(const std::string& option) {
+  if (option.empty()) return [] { return agent::Hosts(); };
+  if (option == "all") return &agent::Hosts::all;
+  QUORATE_TRY(std::string text, home::read_file(option, hosts_file_limit));
+  return [option, text, hosts = agent::Hosts::listed(text)]() mutable {
+    std::error_code ignored;
+    if (!std::filesystem::is_regular_file(option, ignored)) return hosts;  // a pipe is read once
+    if (auto now = home::read_file(option, hosts_file_limit); now && *now != text) {
+      text = *std::move(now);
+      hosts = agent::Hosts::listed(text);
+    }
+    return hosts;
+  };
+}
+
+Outcome<Exit> run_agent(const AgentArguments& arguments, const Common& common,
+                        const Console& console) {
+  if (arguments.root.empty() && arguments.signing_roots.empty()) {
+    return usage("the agent has nothing to do",
+                 "--root names the root for logins, --sign one that signs for ssh-keygen and git");
+  }
+  if (arguments.credentials.token.file) {
+    return usage("a token is good for one request", "--token-command fetches one for each");
+  }
+  SystemEntropy entropy;
+  agent::Settings settings{arguments.root,
+                           ed25519::SigningKey::draw(entropy),
+                           {},
+                           arguments.wait_ms.value_or(agent::usual_wait_ms)};
+  AgentJobs jobs{common, arguments.credentials};
+  QUORATE_TRY(jobs.life_s, life_of(arguments.life, Sent::now));
+  agent::Surroundings surroundings;
+  {  // its connections and their threads end before any job is forked
+    QUORATE_TRY(Client client, Client::open(common, console));
+    QUORATE_TRY(surroundings, sockets_of(arguments, client));
+    QUORATE_TRY(const auto key, key_in_agent(arguments.credentials, client, surroundings.upstream));
+    if (key) settings.subject = *key;
+    if (!arguments.root.empty()) {
+      QUORATE_CHECK(set_up_logins(arguments, client, settings.subject_key(), jobs));
+    }
+    QUORATE_TRY(settings.roots, set_up_roots(arguments, client, jobs));
+  }
+  QUORATE_TRY(surroundings.hosts, hosts_from(arguments.hosts));
+  surroundings.work = [&](const agent::Job& job) { return jobs.work(job); };
+  surroundings.log = [&](const std::string& line) { console.note(line); };
+  surroundings.listening = [&] {
+    const std::string socket = surroundings.socket.string();
+    console.result("listening on " + socket + "\n", {{"socket", socket}});
+  };
+  agent::Agent core(std::move(settings));
+  QUORATE_CHECK(agent::serve(core, surroundings));
+  return Exit::done;
+}
+
+}  // namespace
+
+void add_agent(CLI::App& program, Chosen& chosen) {
+  CLI::App& command = add_command(
+      program, "agent", "Run an SSH agent that asks the quorum for certificates and signatures",
+      "  quorate agent --root ssh-users -n alice --socket ~/.ssh/quorate-agent &\n"
+      "  SSH_AUTH_SOCK=~/.ssh/quorate-agent ssh server");
+  const auto common = add_common(command, Nodes::asked);
+  const auto arguments = std::make_shared<AgentArguments>();
+  add_text(command, {"--root", "the root whose certificates log you in", "NAME"}, Need::optional,
+           arguments->root);
+  add_text(command, {"--profile", "the nodes' profile, where there are several", "NAME"},
+           Need::optional, arguments->profile);
+  add_list(command, {"-n,--principals", "the names to log in as", "A,B,..."}, Need::optional,
+           arguments->principals);
+  add_text(command, {"-I,--id", "what sshd writes into its log; else the first of -n", "ID"},
+           Need::optional, arguments->key_id);
+  add_text(command, {"-V,--validity", "how long each certificate lasts", "V"}, Need::optional,
+           arguments->validity);
+  add_repeated(command, {"-O,--option", "as with `quorate ssh-cert`; once for each", "OPTION"},
+               arguments->options);
+  add_text(command,
+           {"--hosts", "the hosts that take the certificate, as in known_hosts; or `all`", "FILE"},
+           Need::optional, arguments->hosts);
+  add_repeated(
+      command,
+      {"--sign", "a root that signs for ssh-keygen and git; once for each", "ROOT[:PROFILE]"},
+      arguments->signing_roots);
+  add_credentials(command, arguments->credentials);
+  add_text(command, {"--life", "how long a request may be sent; else 1h", "P"}, Need::optional,
+           arguments->life);
+  add_path(command, {"--socket", "else quorate-agent in $XDG_RUNTIME_DIR, or in the home", "PATH"},
+           arguments->socket);
+  add_path(command,
+           {"--upstream", "your own agent's socket, or `none`; else $SSH_AUTH_SOCK", "PATH"},
+           arguments->upstream);
+  add_number(command, {"--wait-ms", "how long a client waits for the quorum; else 1500", "MS"},
+             arguments->wait_ms, {1, 60'000});
+  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
+    return run_agent(*arguments, all, console);
+  });
+}
+
+}  // namespace quorate::cli

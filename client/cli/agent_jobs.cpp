@@ -1,0 +1,84 @@
+#include "client/cli/agent_jobs.h"
+
+#include "client/cli/validity.h"
+#include "client/home/request_file.h"
+#include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
+
+namespace quorate::cli {
+namespace {
+
+Outcome<statement::Statement> statement_of_job(const AgentJobs& jobs, const agent::MakeRequest& job,
+                                               const ceremony::EpochRecord& record) {
+  if (const auto* file = std::get_if<agent::FileWish>(&job.wish)) {
+    return new_statement(record, {statement::Kind::file, jobs.profiles.at(job.root), jobs.life_s,
+                                  statement::File{file->name_space, file->sha512, UINT64_MAX,
+                                                  "through an SSH agent"}});
+  }
+  if (std::holds_alternative<agent::CertificateWish>(job.wish)) {
+    return usage("nodes choose a certificate's nonce and serial", "`quorate ssh-cert` asks them");
+  }
+  return new_statement(record, jobs.login_wish());
+}
+
+Outcome<agent::JobEnd> run_job(Client& client, const AgentJobs& jobs,
+                               const agent::MakeRequest& job) {
+  QUORATE_TRY(const ceremony::EpochRecord record, client.root(job.root));
+  QUORATE_TRY(const statement::Statement statement, statement_of_job(jobs, job, record));
+  QUORATE_TRY(const request::Request request, make_request(client, statement, jobs.credentials));
+  return agent::JobEnd{agent::Ending::done, "", request::encode(request)};
+}
+
+Outcome<agent::JobEnd> run_job(Client& client, const AgentJobs& /*jobs*/,
+                               const agent::SendRequest& job) {
+  QUORATE_TRY(request::Request request, request::decode(job.request));
+  QUORATE_TRY(const statement::Statement statement, statement::decode(request.statement));
+  QUORATE_TRY(const ceremony::EpochRecord record, client.root(statement.root));
+  const std::string id = to_hex(statement::request_id(request.statement));
+  // Where sign() kept it if it lacked approvals, which it may have by now.
+  std::optional<Path> file = client.home().requests() / (id.substr(0, 16) + ".request");
+  if (auto kept = home::read_request(*file); kept && kept->statement == request.statement) {
+    request = *std::move(kept);
+  } else {
+    file.reset();
+  }
+  QUORATE_TRY(const Signature signature, sign(client, record, statement, request, file));
+  note_others(client.console(), signature);
+  return agent::JobEnd{agent::Ending::done,
+                       statement.root + ": " + std::string(statement::title(statement.kind)) +
+                           ", " + signers_in_words(signature) + ", request " + id,
+                       signature.to_be_signed, ssh::ed25519_signature_blob(signature.signature)};
+}
+
+agent::JobEnd failed_job(const Trouble& trouble) {
+  agent::JobEnd end{agent::Ending::refused, printable(trouble.what)};
+  if (trouble.exit == Exit::too_few) end.ending = agent::Ending::unreachable;
+  if (trouble.code == "pending") end.ending = agent::Ending::pending;
+  for (const NodeTrouble& node : trouble.nodes) {
+    end.words += "\n  " + printable(node.node + "  " + in_words(node));
+  }
+  if (!trouble.next.empty()) end.words += "\n  next: " + printable(trouble.next);
+  return end;
+}
+
+}  // namespace
+
+StatementWish AgentJobs::login_wish() const {
+  const std::uint64_t now = now_s();
+  ssh::CertificateFields fields = login;
+  fields.valid_after = now - backdate_s;
+  fields.valid_before = now + login_lasts_s;
+  return {statement::Kind::ssh_user, login_profile, life_s, std::move(fields), now};
+}
+
+agent::JobEnd AgentJobs::work(const agent::Job& job) const {
+  const Console console(Style::words,
+                        common.wants_progress ? ShowProgress::always : ShowProgress::automatic);
+  Outcome<Client> client = Client::open(common, console);
+  if (!client) return failed_job(client.error());
+  const Outcome<agent::JobEnd> end =
+      std::visit([&](const auto& one) { return run_job(*client, *this, one); }, job);
+  return end ? *end : failed_job(end.error());
+}
+
+}  // namespace quorate::cli

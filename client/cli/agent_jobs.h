@@ -1,0 +1,26 @@
+// What `quorate agent` has done in processes of their own: making a request, and sending it.
+
+#pragma once
+
+#include <map>
+
+#include "client/agent/action.h"
+#include "client/cli/request_signature.h"
+
+namespace quorate::cli {
+
+struct AgentJobs {
+  Common common;
+  Credentials credentials;
+  std::uint64_t life_s = usual_life_s;  // of a request
+  ssh::CertificateFields login = {};    // without its times
+  std::uint64_t login_lasts_s = 0;
+  std::string login_profile = {};
+  std::map<std::string, std::string> profiles = {};  // by the roots of --sign
+
+  // Opens the home anew, so that a changed roster or pin needs no restart.
+  agent::JobEnd work(const agent::Job& job) const;
+  StatementWish login_wish() const;
+};
+
+}  // namespace quorate::cli
