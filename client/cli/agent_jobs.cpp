@@ -11,12 +11,23 @@ namespace {
 Outcome<statement::Statement> statement_of_job(const AgentJobs& jobs, const agent::MakeRequest& job,
                                                const ceremony::EpochRecord& record) {
   if (const auto* file = std::get_if<agent::FileWish>(&job.wish)) {
-    return new_statement(record, {statement::Kind::file, jobs.profiles.at(job.root), jobs.life_s,
-                                  statement::File{file->name_space, file->sha512, UINT64_MAX,
-                                                  "through an SSH agent"}});
+    return new_statement(record,
+                         {statement::Kind::file, jobs.profiles.at(job.root), jobs.life_s,
+                          statement::File{file->name_space, file->sha512, statement::unknown_size,
+                                          "through an SSH agent, size unknown"}});
   }
-  if (std::holds_alternative<agent::CertificateWish>(job.wish)) {
-    return usage("nodes choose a certificate's nonce and serial", "`quorate ssh-cert` asks them");
+  if (const auto* certificate = std::get_if<agent::CertificateWish>(&job.wish)) {
+    if (certificate->fields.valid_before == UINT64_MAX) {
+      return usage("what a quorum signs ends", "-V says when, as in -V +8h");
+    }
+    const auto kind = certificate->fields.type == ssh::CertificateType::user
+                          ? statement::Kind::ssh_user_chosen
+                          : statement::Kind::ssh_host_chosen;
+    QUORATE_TRY(statement::Statement statement,
+                new_statement(
+                    record, {kind, jobs.profiles.at(job.root), jobs.life_s, certificate->fields}));
+    statement.chosen = {certificate->nonce, certificate->serial};
+    return statement;
   }
   return new_statement(record, jobs.login_wish());
 }

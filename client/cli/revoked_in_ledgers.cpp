@@ -49,6 +49,12 @@ void note_what_is_left_out(const Certificates& certificates, const Certificates:
                  " certificates in the ledgers are left out: they name roots that neither this "
                  "client nor its trust bundle knows, and no KRL could be made of such a list");
   }
+  if (entries.without_serial > 0) {
+    console.note(
+        "quorate: WARNING: " + std::to_string(entries.without_serial) +
+        " certificates are left out whose serials were chosen with `ssh-keygen -z`, and erased "
+        "from the ledgers. sshd GOES ON TAKING them: revoke them by file or serial");
+  }
   for (const auto& [node, count] : entries.left_out) {
     console.note("quorate: WARNING: " + std::to_string(count) +
                  " certificates are left out that "

@@ -22,7 +22,7 @@ bool is_one_of(const std::string& text, const std::vector<std::string>& texts) {
 }
 
 bool is_certificate(const record::Verdict& verdict) {
-  const auto kind = static_cast<statement::Kind>(verdict.kind);
+  const auto kind = plain_kind(static_cast<statement::Kind>(verdict.kind));
   return verdict.decision == record::Decision::approve &&
          (kind == statement::Kind::ssh_user || kind == statement::Kind::ssh_host);
 }
@@ -124,7 +124,12 @@ void Certificates::see(const record::Record& record, const Known& known) {
   one.profiles.insert(verdict->profile);
   if (known.profile != nullptr) learn_profile(verdict->profile, *known.profile);
   const auto* fields = asked ? std::get_if<statement::SshCertificate>(&asked->body) : nullptr;
+  // The statement has the last word: its hash is the request's id, whatever kind a ledger claims.
+  if (!one.serial && !has_chosen_serial(static_cast<statement::Kind>(verdict->kind))) {
+    one.serial = ssh::derived_serial(id.root_id, id.request_id);
+  }
   if (fields == nullptr) return;
+  one.serial = serial_of(*asked, id.request_id);
   one.valid_before = std::max(one.valid_before.value_or(0), end_of(*asked, *fields));
   if (fields->type != ssh::CertificateType::user) return;
   if (const auto key = ssh::PublicKey::parse(fields->subject)) one.key = key->fingerprint();
@@ -151,17 +156,22 @@ Certificates::Entries Certificates::entries(const KnownPeople& people) const {
            !people.is_key_of_others(fingerprint, revoked);
   };
   AllFound found;
+  std::size_t without_serial = 0;
   for (const auto& [id, one] : certificates_) {
     if (until(one) <= now_s_ || (!one.is_of_person && !one.is_of_request)) continue;
     const auto key = keys.find(one.key);
     const bool is_by_key = key != keys.end() && stands_for_many(key->first, key->second);
-    const std::uint64_t serial = ssh::derived_serial(id.root_id, id.request_id);
-    Found& entry = is_by_key ? found[{RevocationType::key, key->first}]
-                             : found[{RevocationType::serial, serial_value(id.root_id, serial)}];
+    if (!one.serial) {
+      ++without_serial;
+      continue;
+    }
+    Found& entry = is_by_key
+                       ? found[{RevocationType::key, key->first}]
+                       : found[{RevocationType::serial, serial_value(id.root_id, *one.serial)}];
     entry.until = std::max(entry.until, is_by_key ? key->second.until : until(one));
     entry.nodes.insert(one.nodes.begin(), one.nodes.end());
   }
-  Entries out{{}, bound(found)};
+  Entries out{{}, bound(found), without_serial};
   out.list.reserve(found.size());
   for (const auto& [what, entry] : found) {
     out.list.push_back({what.first, entry.until, what.second});

@@ -57,6 +57,8 @@ class Certificates {
     std::vector<statement::RevocationEntry> list;  // in the order of a list
     // How many were left out that stand in the ledger of this node alone; those that end first.
     std::map<std::string, std::size_t> left_out = {};
+    // How many were left out because their serial was chosen, and no node kept the statement.
+    std::size_t without_serial = 0;
   };
   // A key is never entered that is somebody else's, too.
   Entries entries(const KnownPeople& people) const;
@@ -77,6 +79,7 @@ class Certificates {
     std::uint64_t approved = 0;            // by the last node; clocks differ
     std::set<std::string> nodes = {};      // in whose ledgers it stands
     std::set<record::Hash> profiles = {};  // of all nodes that approved it
+    std::optional<std::uint64_t> serial = {};
     // Of its statement, once a node has shown it.
     std::optional<std::uint64_t> valid_before = {};
     std::string key = {};  // its subject's fingerprint; none of hosts

@@ -77,12 +77,13 @@ Status Core::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
   QUORATE_CHECK(statement::check_time(asked, time_ms / 1000));
   QUORATE_CHECK(statement::check_life(asked));
   if (!ask.first.empty()) return judge_first_signature(judged, root, ask.first);
-  if (!is_certificate(asked.kind)) return Done{};
-  judged.serial = ssh::derived_serial(asked.root_id, judged.request_id);
+  if (!is_certificate(plain_kind(asked.kind))) return Done{};
+  judged.serial = serial_of(asked, judged.request_id);
   QUORATE_TRY(const auto holder,
               parts_.store.verdicts().holder_of_serial(asked.root_id, *judged.serial));
   if (holder && *holder != judged.request_id) {
-    return fail(Code::serial_taken, "another request has this serial already; ask anew");
+    return fail(Code::serial_taken, std::string("another request has this serial already; ") +
+                                        (asked.chosen ? "choose another" : "ask anew"));
   }
   return Done{};
 }

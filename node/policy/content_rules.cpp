@@ -131,8 +131,10 @@ Check check_size(const Case& asked) {
   }
   return field(asked, "file.max_size",
                "profile " + asked.profile.name + " allows files of at most " +
-                   std::to_string(*asked.profile.file->max_size) +
-                   " bytes; the requester says that this one has " + std::to_string(file->size));
+                   std::to_string(*asked.profile.file->max_size) + " bytes; " +
+                   (file->size == statement::unknown_size
+                        ? "the requester does not know the size of this one"
+                        : "the requester says that this one has " + std::to_string(file->size)));
 }
 
 Check check_access(const Case& asked) {

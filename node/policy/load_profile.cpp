@@ -85,7 +85,7 @@ const std::array<Rules, 9>& all_rules() {
       {{"ssh",
         read_ssh,
         {"principals", "max_validity", "subject_keys", "key_id", "extensions", "source_address",
-         "force_command"}},
+         "force_command", "chosen_serials"}},
        {"file", read_file, {"namespaces", "max_size"}},
        {"access", read_access, {"audiences", "resources", "actions", "subject", "max_life"}},
        {"apt", read_release, {"suites", "origins", "max_age", "max_validity"}},
@@ -100,6 +100,8 @@ const std::array<Rules, 9>& all_rules() {
 std::string_view section_of(Kind kind) {
   switch (kind) {
     case Kind::ssh_user:
+    case Kind::ssh_user_chosen:
+    case Kind::ssh_host_chosen:
     case Kind::ssh_host: return "ssh";
     case Kind::file: return "file";
     case Kind::access: return "access";

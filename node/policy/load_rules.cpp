@@ -238,6 +238,8 @@ Status read_ssh(Section& section, Profile& profile) {
                            "options of others with their domain, as in \"name@example.com\""));
   QUORATE_CHECK(read_source_address(section, rules));
   QUORATE_CHECK(read_force_command(section, rules));
+  QUORATE_TRY(const std::optional<bool> chosen, section.truth_if_present("chosen_serials"));
+  rules.allows_chosen_serials = chosen.value_or(false);
   profile.ssh = std::move(rules);
   return section.finish();
 }

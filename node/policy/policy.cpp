@@ -25,10 +25,10 @@ Status read_each(Section& file, std::string_view key, ReadSection read, Contents
 // In the order of docs/protocol.md: the first that fails is the answer, so that two nodes with one
 // policy refuse alike.
 constexpr std::array checks = {
-    check_life,        check_evidence,    check_principals, check_ssh_validity,
-    check_access_life, check_subject_key, check_options,    check_namespace,
-    check_limits,      check_hours,       check_key_id,     check_size,
-    check_access,      check_release,     check_final,      check_fresh_list};
+    check_life,        check_evidence,  check_principals, check_ssh_validity, check_access_life,
+    check_subject_key, check_options,   check_namespace,  check_limits,       check_hours,
+    check_key_id,      check_serial,    check_size,       check_access,       check_release,
+    check_final,       check_fresh_list};
 
 std::string place(const Contents& contents, std::size_t line, const std::string& key) {
   if (line == 0) return contents.file + ": no profile";

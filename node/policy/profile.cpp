@@ -52,6 +52,7 @@ json json_of(const SshRules& rules) {
               {"subject_keys", subject_keys}};
   // Only where it is there: nodes that do not know the key have the same hash for the same profile.
   if (!rules.critical_options.empty()) out["critical_options"] = texts_of(rules.critical_options);
+  if (rules.allows_chosen_serials) out["chosen_serials"] = true;
   return out;
 }
 
@@ -145,8 +146,10 @@ bool OptionRule::allows(const ssh::Option& asked, const Identity& identity) cons
 
 std::string_view word(Kind kind) {
   switch (kind) {
-    case Kind::ssh_user: return "ssh-user";
-    case Kind::ssh_host: return "ssh-host";
+    case Kind::ssh_user:
+    case Kind::ssh_user_chosen: return "ssh-user";
+    case Kind::ssh_host:
+    case Kind::ssh_host_chosen: return "ssh-host";
     case Kind::file: return "file";
     case Kind::access: return "access";
     case Kind::bundle: return "bundle";

@@ -118,6 +118,7 @@ struct SshRules {
   bool source_address_required = false;
   std::vector<NamedNetwork> source_within;  // empty: any network
   ForceCommand force_command;
+  bool allows_chosen_serials = false;
 };
 
 struct FileRules {

@@ -57,6 +57,7 @@ Check check_ssh_validity(const Case& asked);  // 303
 Check check_subject_key(const Case& asked);   // 304
 Check check_options(const Case& asked);       // 305
 Check check_key_id(const Case& asked);        // 309
+Check check_serial(const Case& asked);        // 310
 // content_rules.cpp
 Check check_access_life(const Case& asked);  // 303
 Check check_namespace(const Case& asked);    // 306

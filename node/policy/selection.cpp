@@ -89,7 +89,7 @@ Selection select(const Contents& contents, const Facts& facts) {
   Profiles candidates;
   Profiles fitting;  // all of them candidates
   for (const Profile& profile : contents.profiles) {
-    if (profile.root != asked.root || profile.kind != asked.kind) continue;
+    if (profile.root != asked.root || profile.kind != plain_kind(asked.kind)) continue;
     profiles.push_back(&profile);
     const bool fits = is_in(profile.groups, facts.judgement, contents);
     if (fits || could_take(profile, person, contents)) candidates.push_back(&profile);

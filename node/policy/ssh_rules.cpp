@@ -231,4 +231,14 @@ Check check_key_id(const Case& asked) {
   return wrong("the key id must be `" + *filled + "`, by profile " + asked.profile.name);
 }
 
+Check check_serial(const Case& asked) {
+  const auto ssh = certificate_of(asked);
+  if (!ssh || !asked.facts.statement.chosen || ssh->rules.allows_chosen_serials)
+    return std::nullopt;
+  return breach(asked, "ssh.chosen_serials", Code::field_not_allowed,
+                "profile " + asked.profile.name +
+                    " has no `chosen_serials = true`, which `ssh-keygen -U -s` needs; `quorate "
+                    "ssh-cert` does not");
+}
+
 }  // namespace quorate::policy

@@ -91,6 +91,7 @@ std::string ssh_rules_in_words(const SshRules& rules, Kind kind) {
                     entry("validity", "at most " + duration_in_words(rules.max_validity_s)) +
                     entry("subject keys", listed(keys)) +
                     entry("key id", rules.key_id ? rules.key_id->text() : "anything printable");
+  if (rules.allows_chosen_serials) out += entry("serial", "the requester may choose it");
   if (kind == Kind::ssh_host) return out;
   std::vector<std::string> within;
   for (const NamedNetwork& network : rules.source_within) within.push_back(network.text);

@@ -129,10 +129,10 @@ Status HeldTrust::check_revoked(const Statement& statement,
   if (const auto* certificate = std::get_if<SshCertificate>(&statement.body)) {
     QUORATE_TRY(const ssh::PublicKey subject, ssh::PublicKey::parse(certificate->subject));
     mentioned.push_back({RevocationType::key, subject.fingerprint(), "the subject key"});
-    mentioned.push_back({RevocationType::serial,
-                         to_hex(statement.root_id) + ":" +
-                             std::to_string(ssh::derived_serial(statement.root_id, request_id)),
-                         "the certificate's serial"});
+    mentioned.push_back(
+        {RevocationType::serial,
+         to_hex(statement.root_id) + ":" + std::to_string(serial_of(statement, request_id)),
+         "the certificate's serial"});
   }
   if (const auto* access = std::get_if<Access>(&statement.body)) {
     QUORATE_TRY(const AccessPayload payload, statement::parse_access(access->payload));

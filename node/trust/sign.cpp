@@ -204,6 +204,8 @@ Status HeldTrust::may_sign(const Statement& statement) {
   Rows rows(*database_);
   switch (statement.kind) {
     case Kind::ssh_user:
+    case Kind::ssh_user_chosen:
+    case Kind::ssh_host_chosen:
     case Kind::ssh_host:
     case Kind::file:
     case Kind::apt:

@@ -164,6 +164,10 @@ std::vector<std::pair<std::string, std::string>> describe(const Statement& state
   out.emplace_back("nonce", to_hex(statement.nonce));
   if (std::holds_alternative<ReleaseText>(statement.body)) describe_text(statement, out);
   std::visit([&out](const auto& body) { add(out, body); }, statement.body);
+  if (statement.chosen) {
+    out.emplace_back("chosen serial", std::to_string(statement.chosen->serial));
+    out.emplace_back("chosen nonce", to_hex(statement.chosen->nonce));
+  }
   return out;
 }
 

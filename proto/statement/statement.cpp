@@ -55,8 +55,10 @@ bool fits(Kind kind, const Body& body) {
   const auto* certificate = std::get_if<SshCertificate>(&body);
   switch (kind) {
     case Kind::ssh_user:
+    case Kind::ssh_user_chosen:
       return certificate != nullptr && certificate->type == ssh::CertificateType::user;
     case Kind::ssh_host:
+    case Kind::ssh_host_chosen:
       return certificate != nullptr && certificate->type == ssh::CertificateType::host;
     case Kind::file: return std::holds_alternative<File>(body);
     case Kind::access: return std::holds_alternative<Access>(body);
@@ -111,11 +113,13 @@ Status check_texts(const Body& body) {
 
 Bytes encode(const Statement& statement) {
   QUORATE_INVARIANT(fits(statement.kind, statement.body));
+  QUORATE_INVARIANT(has_chosen_serial(statement.kind) == statement.chosen.has_value());
   Writer out;
   out.u8(1).u8(static_cast<std::uint8_t>(statement.kind)).raw(statement.root_id);
   out.str(statement.root).str(statement.profile).raw(statement.nonce);
   out.u64(statement.not_before).u64(statement.not_after);
   std::visit([&out](const auto& body) { write(out, body); }, statement.body);
+  if (statement.chosen) out.raw(statement.chosen->nonce).u64(statement.chosen->serial);
   return std::move(out).bytes();
 }
 
@@ -130,10 +134,16 @@ Result<Bytes> compose(const Statement& statement) {
 
 RequestId request_id(ByteView statement) { return layout::hash("request", statement); }
 
+std::uint64_t serial_of(const Statement& statement, const RequestId& id) {
+  return statement.chosen ? statement.chosen->serial : ssh::derived_serial(statement.root_id, id);
+}
+
 std::string_view purpose(Kind kind) {
   switch (kind) {
-    case Kind::ssh_user: return "ssh-user-ca";
-    case Kind::ssh_host: return "ssh-host-ca";
+    case Kind::ssh_user:
+    case Kind::ssh_user_chosen: return "ssh-user-ca";
+    case Kind::ssh_host:
+    case Kind::ssh_host_chosen: return "ssh-host-ca";
     case Kind::file: return "file";
     case Kind::access: return "access";
     case Kind::bundle: return "bundle";
@@ -158,8 +168,10 @@ bool fits_purpose(Kind kind, std::string_view root_purpose) {
 
 std::string_view title(Kind kind) {
   switch (kind) {
-    case Kind::ssh_user: return "SSH user certificate";
-    case Kind::ssh_host: return "SSH host certificate";
+    case Kind::ssh_user:
+    case Kind::ssh_user_chosen: return "SSH user certificate";
+    case Kind::ssh_host:
+    case Kind::ssh_host_chosen: return "SSH host certificate";
     case Kind::file: return "file signature";
     case Kind::access: return "access statement";
     case Kind::bundle: return "trust bundle";

@@ -19,6 +19,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -53,11 +54,34 @@ enum class Kind : std::uint8_t {
   openpgp_certificate = 15,
   minisign = 16,
   nix = 17,
+  // As 1 and 2, with a ChosenSerial
+  ssh_user_chosen = 18,
+  ssh_host_chosen = 19,
 };
 
-// Kinds 1 and 2, whose `type` says the same as the kind. Nonce and serial of the certificate are
-// derived; nobody chooses them.
+// The kind whose profiles judge it: 1 for 18, 2 for 19, else itself.
+constexpr Kind plain_kind(Kind kind) {
+  if (kind == Kind::ssh_user_chosen) return Kind::ssh_user;
+  return kind == Kind::ssh_host_chosen ? Kind::ssh_host : kind;
+}
+constexpr bool has_chosen_serial(Kind kind) { return plain_kind(kind) != kind; }
+
+// Kinds 1, 2, 18 and 19, whose `type` says the same as the kind. In 1 and 2, nonce and serial of the
+// certificate are derived; nobody chooses them.
 using SshCertificate = ssh::CertificateFields;
+
+// `ssh-keygen -U -s` has fixed both before it asks, and takes a signature over nothing else.
+struct ChosenSerial {
+  ByteArray<32> nonce;
+  std::uint64_t serial;  // from 1: no KRL can name 0
+
+  friend bool operator==(const ChosenSerial&, const ChosenSerial&) = default;
+};
+// Nearly all derived serials are above it, out of reach of whoever would share one's revocation.
+inline constexpr std::uint64_t last_chosen_serial = (std::uint64_t{1} << 48) - 1;
+
+// Of a file that is known by its hash alone: above every `max_size`, also at older nodes.
+inline constexpr std::uint64_t unknown_size = UINT64_MAX;
 
 struct File {
   std::string name_space;  // of the SSHSIG: `file`, `git`
@@ -114,6 +138,7 @@ struct Statement {
   std::uint64_t not_before;
   std::uint64_t not_after;
   Body body;
+  std::optional<ChosenSerial> chosen = {};  // exactly where has_chosen_serial(kind)
 
   friend bool operator==(const Statement&, const Statement&) = default;
 };
@@ -158,6 +183,9 @@ Bytes encode(const Statement& statement);
 [[nodiscard]] Result<Bytes> compose(const Statement& statement);
 
 RequestId request_id(ByteView statement);
+
+// Of the certificate that the statement with this id asks for.
+std::uint64_t serial_of(const Statement& statement, const RequestId& id);
 
 // The purpose that a root must have to sign this kind: `ssh-user-ca`, `ssh-host-ca`, `file`,
 // `access`, `bundle`, `revocation`, `apt`, ... Of an OpenPGP certificate there are several: their list, in words.

@@ -24,7 +24,8 @@ Result<Kind> read_kind(Reader& in, std::size_t statement_size) {
                                      std::to_string(size_limit(kind)) + " bytes");
   }
   const auto known = static_cast<Kind>(kind);
-  if ((known < Kind::ssh_user || known > Kind::krl) && !is_release(known)) {
+  if ((known < Kind::ssh_user || known > Kind::krl) && !is_release(known) &&
+      !has_chosen_serial(known)) {
     return fail(Code::unknown_kind, "there is no kind " + std::to_string(kind) + " of statement");
   }
   return known;
@@ -110,8 +111,10 @@ Result<nix::PathInfo> read_store_path(Reader& in) {
 
 Result<Body> read_body(Reader& in, Kind kind) {
   switch (kind) {
-    case Kind::ssh_user: return read_certificate(in, ssh::CertificateType::user);
-    case Kind::ssh_host: return read_certificate(in, ssh::CertificateType::host);
+    case Kind::ssh_user:
+    case Kind::ssh_user_chosen: return read_certificate(in, ssh::CertificateType::user);
+    case Kind::ssh_host:
+    case Kind::ssh_host_chosen: return read_certificate(in, ssh::CertificateType::host);
     case Kind::file: return read_file(in);
     case Kind::access: {
       QUORATE_TRY(const ByteView payload, in.blob(payload_limit, "the payload"));
@@ -158,6 +161,11 @@ Result<Statement> read_layout(ByteView statement) {
   QUORATE_TRY(out.not_before, in.u64("not_before"));
   QUORATE_TRY(out.not_after, in.u64("not_after"));
   QUORATE_TRY(out.body, read_body(in, out.kind));
+  if (has_chosen_serial(out.kind)) {
+    ChosenSerial& chosen = out.chosen.emplace();
+    QUORATE_TRY(chosen.nonce, in.array<32>("the certificate's nonce"));
+    QUORATE_TRY(chosen.serial, in.u64("the serial"));
+  }
   QUORATE_CHECK(in.finish("the statement"));
   return out;
 }
@@ -213,6 +221,9 @@ Result<Statement> parse(ByteView statement) {
   }
   if (out.not_before >= out.not_after) {
     return fail(Code::malformed, "the window has no length: not_before must be below not_after");
+  }
+  if (out.chosen && (out.chosen->serial == 0 || out.chosen->serial > last_chosen_serial)) {
+    return fail(Code::malformed, "a chosen serial is 1 to " + std::to_string(last_chosen_serial));
   }
   QUORATE_CHECK(std::visit([](const auto& body) { return form_of(body); }, out.body));
   if (const auto* text = std::get_if<ReleaseText>(&out.body))

@@ -13,8 +13,9 @@ namespace {
 Result<Bytes> certificate_bytes(const Statement& statement, const SshCertificate& certificate,
                                 const ssh::PublicKey& root) {
   const RequestId id = request_id(encode(statement));
-  return ssh::to_be_signed(certificate, root, ssh::derived_nonce(statement.root_id, id),
-                           ssh::derived_serial(statement.root_id, id));
+  const ByteArray<32> nonce =
+      statement.chosen ? statement.chosen->nonce : ssh::derived_nonce(statement.root_id, id);
+  return ssh::to_be_signed(certificate, root, nonce, serial_of(statement, id));
 }
 
 Bytes owned(ByteView bytes) { return Bytes(bytes.begin(), bytes.end()); }
@@ -27,6 +28,8 @@ Result<Bytes> to_be_signed(const Statement& statement, const ssh::PublicKey& roo
   QUORATE_CHECK(check_fields(statement, root));
   switch (statement.kind) {
     case Kind::ssh_user:
+    case Kind::ssh_user_chosen:
+    case Kind::ssh_host_chosen:
     case Kind::ssh_host:
       return certificate_bytes(statement, std::get<SshCertificate>(statement.body), root);
     case Kind::file: {

@@ -53,15 +53,21 @@ def setUpModule():
     q.make(3)
     for kind in KEYS:
         run(f"ssh-keygen -q -N '' -t {kind} {'-b 2048' * (kind == 'rsa')} -f {kind} && cp {kind}.pub only-{kind}.pub")
+    run("ssh-keygen -q -N '' -t ed25519 -f bob")
     q.edit("policy.toml", lambda text: text + f"""
 [[person]]
 name = "alice"
 keys = {[read(kind + ".pub") for kind in KEYS]}
+[[person]]
+name = "bob"
+keys = ["{read("bob.pub")}"]
 [[group]]
 name = "users"
-members = ["alice"]
+members = ["alice", "bob"]
 """ + profile("login", "ssh-users", "ssh-user", SSH_RULES)
            + profile("approved", "ssh-users", "ssh-user", SSH_RULES + APPROVAL)
+           + profile("chosen", "ssh-users", "ssh-user", SSH_RULES + "chosen_serials = true\n")
+           + profile("hosts", "hosts", "ssh-host", '[profile.ssh]\nprincipals = ["db"]\nmax_validity = "2h"\nchosen_serials = true\n')
            + profile("git", "files", "file", '[profile.file]\nnamespaces = ["git"]\n')
            + profile("small", "files", "file", '[profile.file]\nnamespaces = ["git"]\nmax_size = "4GiB"\n'))
     q.start(*q.names())
@@ -266,7 +272,26 @@ class Signatures(unittest.TestCase):
 
     def test_a_profile_with_max_size_signs_no_file_of_unknown_size(self):
         with agent("--sign files:small"):
-            self.assertIn("at most 4294967296 bytes", on_terminal("ssh-keygen -Y sign -n git -f files.pub <principals", 255))
+            self.assertIn("does not know the size", on_terminal("ssh-keygen -Y sign -n git -f files.pub <principals", 255))
+
+    def test_ssh_keygen_issues_certificates_that_are_traced_and_revoked(self):
+        run("quorate root create hosts --purpose ssh-host-ca --threshold 2 --members alpha,bravo,charlie")
+        run("quorate root show hosts --format ssh >hosts.pub; for key in laptop db; do ssh-keygen -q -N '' -t ed25519 -f $key; done")
+        issue = "ssh-keygen -U -s ssh-users.pub -I laptop"
+        with agent("--sign ssh-users:chosen --sign hosts", "bob"):
+            run(f"{issue} -n alice -V +1h -z 7 -O source-address=0.0.0.0/0 db.pub && {issue} -n alice -V +1h -z 42 laptop.pub")
+            run("ssh-keygen -U -s hosts.pub -h -I db -n db -V +1h -z 42 db.pub")
+            for options, words in {"-n alice -V +1h -z 42": "serial_taken", "-n alice -V +1h": "-z SERIAL", "-n alice -z 8": "-V says",
+                                   f"-n alice -V +1h -z {2**48}": "1 to", "-n root -V +1h -z 8": "principal_not_allowed"}.items():
+                self.assertIn(words, on_terminal(f"{issue} {options} laptop.pub", 255))
+        run(f"{SSH} -i laptop ours true")
+        self.assertEqual(q.json("audit trace laptop-cert.pub")["asked_by"], ["bob"])
+        run("quorate audit verify && quorate revoke bob && quorate krl make --to lists")
+        self.assertEqual(run("ssh-keygen -Q -f lists/revocation.krl laptop-cert.pub db-cert.pub", 1).stdout.count("REVOKED"), 2)
+
+    def test_a_profile_must_allow_chosen_serials(self):
+        with agent("--sign ssh-users:login"):
+            self.assertIn("chosen_serials", on_terminal("ssh-keygen -U -s ssh-users.pub -I a -n alice -V +1h -z 9 bob.pub", 255))
 
 
 class Socket(unittest.TestCase):

@@ -98,6 +98,26 @@ TEST(Certificates, GoWithThePersonWhoAskedForThem) {
   EXPECT_EQ(entries.at(0).until, today + 7 * hour + clock_tolerance_s);
 }
 
+TEST(Certificates, AChosenSerialIsTakenFromTheStatementWhateverKindALedgerClaims) {
+  Approved lie = approve(today, hour);
+  statement::Statement asked = statement::parse(lie.statement).value();
+  asked.kind = Kind::ssh_user_chosen;
+  asked.chosen = {{}, 42};
+  const Bytes bytes = statement::encode(asked);
+  std::get<record::Verdict>(lie.record.body).request_id = statement::request_id(bytes);
+  record::Record honest = lie.record;
+  std::get<record::Verdict>(honest.body).kind = static_cast<std::uint8_t>(asked.kind);
+
+  Certificates certificates(alice, today, ssh_roots);
+  certificates.see(honest, {{"alice"}, true, nullptr});
+  EXPECT_EQ(values(certificates.entries(people()).list), Values{});
+  EXPECT_EQ(certificates.entries(people()).without_serial, 1U);
+  certificates.see(lie.record, {{"alice"}, true, nullptr});
+  certificates.see(honest, {{"alice"}, true, &bytes});
+  certificates.see(lie.record, {{"alice"}, true, nullptr});
+  EXPECT_EQ(values(certificates.entries(people()).list), Values{serial_value(root_id, 42)});
+}
+
 TEST(Certificates, GoWithTheirRequest) {
   const Approved one = approve(today, hour, laptop(), Kind::ssh_host);
   const Approved other = approve(today, hour, laptop(), Kind::ssh_host);

@@ -28,6 +28,8 @@ Body body_of(const json& fields) {
   const Kind kind{fields.at("kind").get<std::uint8_t>()};
   switch (kind) {
     case Kind::ssh_user:
+    case Kind::ssh_user_chosen:
+    case Kind::ssh_host_chosen:
     case Kind::ssh_host: {
       SshCertificate out{};
       out.type = kind == Kind::ssh_user ? ssh::CertificateType::user : ssh::CertificateType::host;
