@@ -17,7 +17,7 @@ import unittest
 from unittest import mock
 
 sys.path.insert(0, str(pathlib.Path(__file__).parents[2] / "lifecycle"))
-from local_quorum import Quorum
+from local_quorum import Quorum  # noqa: E402 (found by the line above)
 
 FIDO = os.path.realpath(sys.argv.pop(2))
 q = Quorum(sys.argv.pop(1))
@@ -67,7 +67,8 @@ members = ["alice", "bob"]
 """ + profile("login", "ssh-users", "ssh-user", SSH_RULES)
            + profile("approved", "ssh-users", "ssh-user", SSH_RULES + APPROVAL)
            + profile("chosen", "ssh-users", "ssh-user", SSH_RULES + "chosen_serials = true\n")
-           + profile("hosts", "hosts", "ssh-host", '[profile.ssh]\nprincipals = ["db"]\nmax_validity = "2h"\nchosen_serials = true\n')
+           + profile("hosts", "hosts", "ssh-host",
+                     '[profile.ssh]\nprincipals = ["db"]\nmax_validity = "2h"\nchosen_serials = true\n')
            + profile("git", "files", "file", '[profile.file]\nnamespaces = ["git"]\n')
            + profile("small", "files", "file", '[profile.file]\nnamespaces = ["git"]\nmax_size = "4GiB"\n'))
     q.start(*q.names())
@@ -78,7 +79,8 @@ members = ["alice", "bob"]
 
 def set_up_hosts():
     """`ours` takes the quorum's certificates alone, and has a host certificate; `elsewhere` takes one plain key."""
-    run("for key in ours elsewhere host-ca; do ssh-keygen -q -N '' -t ed25519 -f $key; done; ssh-keygen -s host-ca -h -I h -n ours ours.pub")
+    run("for key in ours elsewhere host-ca; do ssh-keygen -q -N '' -t ed25519 -f $key; done")
+    run("ssh-keygen -s host-ca -h -I h -n ours ours.pub")
     if os.geteuid() == 0:
         os.makedirs("/run/sshd", 0o755, exist_ok=True)
     # Without PAM sshd lets nobody into an account that has no password.

@@ -22,6 +22,7 @@ TEST_F(CommandLine, EveryHelpEndsWithAnExample) {
       {"root", "show"},
       {"sign"},
       {"ssh-cert"},
+      {"agent"},
       {"request"},
       {"request", "show"},
       {"request", "sign"},
