@@ -17,12 +17,12 @@ home::Existing existing(Overwrite overwrite) {
   return overwrite == Overwrite::yes ? home::Existing::replace : home::Existing::refuse;
 }
 
-void add_certificate(Json& json, const ceremony::EpochRecord& record,
+void add_certificate(Json& json, const statement::Statement& statement,
                      const statement::SshCertificate& fields,
                      const statement::RequestId& request_id) {
   json["key_id"] = fields.key_id;
   json["principals"] = fields.principals;
-  json["serial"] = std::to_string(ssh::derived_serial(record.root_id(), request_id));
+  json["serial"] = std::to_string(serial_of(statement, request_id));
   json["valid_after"] = fields.valid_after;
   json["valid_before"] = fields.valid_before;
 }
@@ -37,14 +37,13 @@ void add_file(Json& json, const statement::File& file) {
 
 Artifact artifact_of(const ceremony::EpochRecord& record, const statement::Statement& statement,
                      const Signature& signature, const std::string& comment) {
-  const std::string kind(statement::title(statement.kind));
   if (const auto* file = std::get_if<statement::File>(&statement.body)) {
-    return {ssh::file_signature(file->name_space, record.group_key(), signature.signature).armour(),
-            kind};
+    return {
+        ssh::file_signature(file->name_space, record.group_key(), signature.signature).armour()};
   }
   const Bytes blob =
       ssh::certificate(signature.to_be_signed, ssh::ed25519_signature_blob(signature.signature));
-  return {ssh::to_line(blob, comment) + "\n", kind};
+  return {ssh::to_line(blob, comment) + "\n"};
 }
 
 Outcome<Done> check_target(const Path& path, Overwrite overwrite) {
@@ -73,7 +72,7 @@ Outcome<Done> put_request(const Console& console, const request::Request& reques
     json["written"] = file.string();
     return Done{};
   }
-  const Artifact artifact{request::armour(request), "request"};
+  const Artifact artifact{request::armour(request)};
   json["artifact"] = artifact.text;
   if (console.style() == Style::json) return Done{};
   return write_artifact(artifact, file, overwrite);
@@ -99,7 +98,7 @@ Delivered written_to(const Path& target, const ceremony::EpochRecord& record,
   json["kind"] = kind;
   if (const auto* file = std::get_if<statement::File>(&statement.body)) add_file(json, *file);
   if (const auto* fields = std::get_if<statement::SshCertificate>(&statement.body)) {
-    add_certificate(json, record, *fields, signature.request_id);
+    add_certificate(json, statement, *fields, signature.request_id);
   }
   if (target == "-") return {"", std::move(json)};
   json["written"] = target.string();

@@ -13,7 +13,6 @@ namespace quorate::cli {
 
 struct Artifact {
   std::string text;  // the file's content
-  std::string kind;  // `file signature`, `SSH user certificate`: what people call it
 };
 
 // The statement's kind is one of the certificates', or `file`. `comment` goes to the end of a

@@ -235,7 +235,7 @@ Outcome<Gathered> gather(attest::Assignment assignment, const Console& console) 
 }
 
 Outcome<Done> write(const attestation::Envelope& envelope, const Path& path, Overwrite overwrite) {
-  return write_artifact({attestation::write(envelope) + "\n", "attestation"}, path, overwrite);
+  return write_artifact({attestation::write(envelope) + "\n"}, path, overwrite);
 }
 
 // Whoever is here vouches, though it will not be enough: others go on from the file.

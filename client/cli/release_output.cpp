@@ -105,12 +105,12 @@ class ReleaseWriter {
     const std::string text(release_text(statement_));
     const std::string detached = armour(openpgp::signature_label, packets(signature));
     if (statement_.kind == Kind::git) return write_text(signature, text + detached);
-    if (lacks_list()) QUORATE_CHECK(write_artifact({text, ""}, file_, overwrite()));
+    if (lacks_list()) QUORATE_CHECK(write_artifact({text}, file_, overwrite()));
     QUORATE_TRY(Delivered out, write_text(signature, detached));
     if (statement_.kind == Kind::sums && file_ != "-") add_how_to_check(out);
     if (const std::optional<Path> joined = inline_target()) {
       QUORATE_CHECK(
-          write_artifact({clear_signed(text, packets(signature)), ""}, *joined, Overwrite::yes));
+          write_artifact({clear_signed(text, packets(signature))}, *joined, Overwrite::yes));
       out.json["inline"] = joined->string();
       if (!out.words.empty()) out.words.insert(0, joined->string() + ", ");
     }
@@ -163,8 +163,8 @@ class ReleaseWriter {
   }
 
   Outcome<Delivered> write_text(const Signature& signature, std::string text) const {
-    return write_out(client_, record_, statement_, signature,
-                     {std::move(text), std::string(title(statement_.kind))}, target(), overwrite());
+    return write_out(client_, record_, statement_, signature, {std::move(text)}, target(),
+                     overwrite());
   }
 
   tl::unexpected<Trouble> changed() const {

@@ -129,8 +129,7 @@ Outcome<Exit> deliver_certificate(Client& client, const ceremony::EpochRecord& r
   all.signatures.emplace(self, signature.signature);
   entry.add(all);
   if (output)
-    return deliver(client, record, statement, signature,
-                   {entry.text(), std::string(title(statement.kind))}, *output, overwrite);
+    return deliver(client, record, statement, signature, {entry.text()}, *output, overwrite);
   QUORATE_CHECK(publish_certificate(client, record, all));
   note_others(client.console(), signature);
   Json json = json_of(record, signature);

@@ -58,7 +58,7 @@ cli::Outcome<Done> sign_for(cli::Client& client, const ceremony::EpochRecord& re
   std::string made = call.is_armoured ? armour(openpgp::signature_label, packets)
                                       : std::string(text_of(encode(packets)));
   if (is_clear) made = clear_signed(text, packets);
-  QUORATE_CHECK(write_artifact({made, ""}, target, overwrite));
+  QUORATE_CHECK(write_artifact({made}, target, overwrite));
   if (call.status_fd.empty()) return Done{};
   // git looks for the second line, with a line feed in front of it.
   const std::string lines = "[GNUPG:] BEGIN_SIGNING H10\n[GNUPG:] SIG_CREATED " +

@@ -47,7 +47,8 @@ def policy(text):
 
 def prepare():
     q.environment |= {"HOME": str(q.folder), "GNUPGHOME": f"{q.folder}/gnupg", "LC_ALL": "C.UTF-8", "GIT_CONFIG_NOSYSTEM": "1",
-                      "QUORATE_TOKEN_COMMAND": f"{HERE}/job-token {q.folder}/provider {{audience}}", "XDG_CONFIG_HOME": "", "XDG_CACHE_HOME": str(q.folder),
+                      "QUORATE_TOKEN_COMMAND": f"{HERE}/job-token {q.folder}/provider {{audience}}",
+                      "XDG_CONFIG_HOME": "", "XDG_CACHE_HOME": str(q.folder),
                       "NIX_CONFIG": f"experimental-features = nix-command\nsubstituters =\nbuild-users-group =\nstore = {q.folder}/nix"}
     q.run("mkdir -m700 gnupg; git config --global user.name 'Zoë Example'; git config --global user.email zoe@example.org")
     atexit.register(q.run, "gpgconf --kill all")
@@ -125,9 +126,11 @@ class Case(unittest.TestCase):
             apt-get update; apt-cache show hello-q | grep -x 'Version: {version}'"""
 
     def make_rpm(self, name, text="hello"):
-        (self.folder / "spec").write_text(f"Name: {name}\nVersion: 1.0\nRelease: 1\nSummary: s\nLicense: MIT\nBuildArch: noarch\n%description\nd\n"
-                                          f"%install\nmkdir -p %buildroot; echo {text} >%buildroot/hello\n%files\n/hello\n")
-        self.sh('rpmbuild -ba --nodeps -D "_topdir $PWD/top" -D "_tmppath $PWD" spec; mv top/RPMS/*/*.rpm a.rpm; mv top/SRPMS/*.rpm source.rpm')
+        (self.folder / "spec").write_text(
+            f"Name: {name}\nVersion: 1.0\nRelease: 1\nSummary: s\nLicense: MIT\nBuildArch: noarch\n%description\nd\n"
+            f"%install\nmkdir -p %buildroot; echo {text} >%buildroot/hello\n%files\n/hello\n")
+        self.sh('rpmbuild -ba --nodeps -D "_topdir $PWD/top" -D "_tmppath $PWD" spec')
+        self.sh('mv top/RPMS/*/*.rpm a.rpm; mv top/SRPMS/*.rpm source.rpm')
 
     def make_store_paths(self, *names):
         """Each refers to the one before. Without `CA`, as built paths are: Nix takes those only with a signature."""

@@ -65,7 +65,8 @@ class Project(Case):
             self.takes_no_changed_bit(f"{judge} binary SHA256SUMS", "binary", -30)
 
     def test_a_list_that_the_build_wrote_is_signed_as_it_is(self):
-        self.sh(f"echo 1 >app-2; sha256sum app-2 >list; quorate sign --root downloads {TOKEN} list; sqv --keyring downloads.asc list.asc list")
+        self.sh(f"echo 1 >app-2; sha256sum app-2 >list; quorate sign --root downloads {TOKEN} list")
+        self.sh("sqv --keyring downloads.asc list.asc list")
         self.refused(f"sha256sum -b app-2 >other; quorate sign --root downloads {TOKEN} other", "sha256sum --text", 2)
         self.refused(f"echo >'app 3'; quorate sign --root downloads {TOKEN} app*", "`app 3`", 2)
         self.refused(f"mkdir in; quorate sign --root downloads {TOKEN} app-2 in", "not their folders", 2)
@@ -93,7 +94,8 @@ class Project(Case):
         self.refused(f"{WRAPPERS}/gpg -bsau {root[-16:]} tag", "whole fingerprint", 2)
 
     def test_git_verifies_commits_and_tags_by_ssh(self):
-        self.sh(f"git init; unset QUORATE_TOKEN_COMMAND; PATH={WRAPPERS}:$PATH\n" + blocks("project-releases.md", "sh", "Commits, and tags by SSH") + """
+        self.sh(f"git init; unset QUORATE_TOKEN_COMMAND; PATH={WRAPPERS}:$PATH\n"
+                + blocks("project-releases.md", "sh", "Commits, and tags by SSH") + """
             git tag -s -m one one; echo "zoe@example.org $(quorate root show files --format ssh)" >signers
             git config gpg.ssh.allowedSignersFile signers; git verify-tag one; git cat-file commit HEAD >commit""")
         judge = "git -c gpg.ssh.program=ssh-keygen verify-commit $(git hash-object -w --literally -t commit commit)"
@@ -120,7 +122,8 @@ class Others(Case):
         self.takes_no_changed_bit("minisign -V -H -m App", "App")
         self.takes_no_changed_bit("minisign -V -H -m App", "App.minisig", self.find("App.minisig", "\n") + 1, -5, count=20)
         self.sh(f"""quorate sign --root app {TOKEN} --tauri App; base64 -d App.sig >inner
-            quorate root show app --format tauri | base64 -d >tauri.pub; minisign -V -p tauri.pub -x inner -m App; quorate audit pull; quorate audit verify""")
+            quorate root show app --format tauri | base64 -d >tauri.pub; minisign -V -p tauri.pub -x inner -m App
+            quorate audit pull; quorate audit verify""")
         self.assertEqual(self.traced("App.sig")["asked_by"], [JOB])
         self.refused("sed -i s/version:2/version:9/ App.minisig; quorate audit trace App.minisig", "NOT ACCOUNTED FOR")
         self.refused(f"quorate sign --root app {TOKEN} --force --comment 'file:App and more' App", "comments:")

@@ -20,7 +20,8 @@ class Thief(Case):
         self.make_rpm("hello-out")
         narinfo = self.make_store_paths("hello-out")[1]
         self.sh("echo good >app-7.tar")
-        releases = ["--root tags tag", f"--root packages {TOKEN} a.rpm", f"--root cache {TOKEN} cache", f"--root downloads {TOKEN} app-7.tar"]
+        releases = ["--root tags tag", f"--root packages {TOKEN} a.rpm", f"--root cache {TOKEN} cache",
+                    f"--root downloads {TOKEN} app-7.tar"]
         for arguments in releases * 2:
             self.sh(f"quorate sign --force --nodes alpha,bravo {arguments}")
         q.kill(*q.names())
@@ -52,12 +53,14 @@ class Thief(Case):
             self.make_rpm("hello", build)
             narinfo = self.make_store_paths(build)[1]
             self.sh(f"cp dists/stable/Release tag a.rpm {build}; cp {narinfo} {build}/a.narinfo; echo {build} >{build}/app")
-        for kind, file, made in (("apt", "Release", "InRelease"), ("git", "tag", "tag.signed"), ("rpm", "a.rpm", "a.rpm"), ("sums", "app", "SHA256SUMS.asc"),
-                                 ("nix", "a.narinfo", "a.narinfo"), ("minisign", "app", "app.minisig")):
+        for kind, file, made in (("apt", "Release", "InRelease"), ("git", "tag", "tag.signed"), ("rpm", "a.rpm", "a.rpm"),
+                                 ("sums", "app", "SHA256SUMS.asc"), ("nix", "a.narinfo", "a.narinfo"),
+                                 ("minisign", "app", "app.minisig")):
             with self.subTest(kind):
                 sign = f"quorate sign --root approved-{kind}"
                 self.sh(f"quorate root create approved-{kind} --purpose {kind} {THREE}; {sign} --force --save evil.request evil/{file}")
-                self.refused(f"quorate approve --yes --file {'good' if kind == 'sums' else 'good/' + file} evil.request", "is not what the request names")
+                self.refused(f"quorate approve --yes --file {'good' if kind == 'sums' else 'good/' + file} evil.request",
+                             "is not what the request names")
                 self.refused("quorate approve --yes --key $QUORATE_HOME/requester evil.request", "their own request")
                 self.refused(f"quorate request sign --file evil/{file} evil.request", "waits for approvals")
                 approve, finish = re.search("run `(.*)`, then `(.*)`", self.sh(f"{sign} good/{file}", 1)).groups()

@@ -177,12 +177,14 @@ INSTANTIATE_TEST_SUITE_P(
     ::testing::Values(
         Mistake{"statement", "statement = \"file\"", "statement = \"files\"",
                 "statement = \"files\"",
-                "`statement`: expected ssh-user, ssh-host, file, access, bundle, revocation or "
-                "krl, not `files`; did you mean `file`?"},
+                "`statement`: expected ssh-user, ssh-host, file, access, bundle, revocation, krl, "
+                "apt, git, sums, rpm, minisign or "
+                "nix, not `files`; did you mean `file`?"},
         Mistake{"kind_kept_free", "statement = \"file\"", "statement = \"x509\"",
                 "statement = \"x509\"",
-                "`statement`: expected ssh-user, ssh-host, file, access, bundle, revocation or "
-                "krl, not `x509`"},
+                "`statement`: expected ssh-user, ssh-host, file, access, bundle, revocation, krl, "
+                "apt, git, sums, rpm, minisign or "
+                "nix, not `x509`"},
         Mistake{"root_of_another_purpose", "root = \"files\"", "root = \"ssh-users\"",
                 "root = \"ssh-users\"\nstatement = \"file\"",
                 "`root`: expected another root: `ssh-users` has the purpose ssh-user-ca by the "
