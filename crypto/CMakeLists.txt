@@ -1,4 +1,5 @@
 add_subdirectory(base)
+add_subdirectory(vartime)
 add_subdirectory(ed25519)
 foreach(room frost dkg)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)

@@ -1,6 +1,6 @@
-# The Ed25519 group and its ordinary signatures, on libsodium. Whatever is secret goes through
-# constant-time calls; arithmetic on public points has a door of its own (public_arithmetic.h).
+# The Ed25519 group and its ordinary signatures. Whatever is secret goes through libsodium's constant-time calls; what is
+# public, through crypto/vartime.
 quorate_room(crypto/ed25519
-  SOURCES foreign_key.cpp point.cpp public_arithmetic.cpp scalar.cpp signing_key.cpp
+  SOURCES foreign_key.cpp known_keys.cpp point.cpp public_arithmetic.cpp scalar.cpp signing_key.cpp
   PUBLIC quorate::crypto_base
-  PRIVATE sodium)
+  PRIVATE quorate::crypto_vartime sodium)

@@ -1,49 +1,39 @@
 #include "crypto/ed25519/foreign_key.h"
 
+#include <sodium.h>
 #include <algorithm>
 
-#include <sodium.h>
+#include "crypto/ed25519/known_keys.h"
+#include "crypto/ed25519/scalar.h"
 
 namespace quorate::ed25519 {
-namespace {
-
-using Encoding = ByteArray<crypto_core_ed25519_BYTES>;
-
-constexpr Encoding identity_encoding = {1};
-
-// RFC 8032 section 5.1.3: y < p = 2^255 - 19, little-endian, the top bit being the sign of x.
-// (The other non-canonical form, x = 0 with its sign set, exists only for points of small order.)
-bool is_reduced(const Encoding& point) {
-  if ((point[31] & 0x7f) != 0x7f) return true;
-  const bool all_ones = std::all_of(point.begin() + 1, point.begin() + 31,
-                                    [](std::uint8_t byte) { return byte == 0xff; });
-  return !all_ones || point[0] < 0xed;
-}
-
-}  // namespace
 
 bool is_usable_key(ByteView encoded) {
-  Encoding encoding;
-  if (encoded.size() != encoding.size()) return false;
-  std::copy(encoded.begin(), encoded.end(), encoding.begin());
-  if (!is_reduced(encoding)) return false;
-  // Adding fails off the curve and knows nothing of subgroups, unlike is_valid_point(), which
-  // demands the prime-order one. Three doublings multiply by the cofactor 8, and only what has
-  // small order ends at the identity.
-  Encoding multiple = encoding;
-  for (int doubling = 0; doubling < 3; ++doubling) {
-    if (crypto_core_ed25519_add(multiple.data(), multiple.data(), multiple.data()) != 0) {
-      return false;
-    }
-  }
-  return multiple != identity_encoding;
+  vartime::Encoding key;
+  if (encoded.size() != key.size()) return false;
+  std::copy(encoded.begin(), encoded.end(), key.begin());
+  return is_known_as_usable(key);
 }
 
+// S < L; S·B - k·A has the very bytes of R, without the cofactor; neither A nor R is of small order.
 bool verifies_for(ByteView encoded_key, ByteView message, ByteView signature) {
-  return encoded_key.size() == crypto_sign_PUBLICKEYBYTES &&
-         signature.size() == crypto_sign_BYTES &&
-         crypto_sign_verify_detached(signature.data(), message.data(), message.size(),
-                                     encoded_key.data()) == 0;
+  vartime::Encoding key;
+  if (encoded_key.size() != key.size() || signature.size() != crypto_sign_BYTES) return false;
+  std::copy(encoded_key.begin(), encoded_key.end(), key.begin());
+  const Result<Scalar> s = Scalar::parse(signature.last(32));
+  if (!s) return false;
+  crypto_hash_sha512_state state;
+  crypto_hash_sha512_init(&state);
+  for (const ByteView part : {signature.first(32), encoded_key, message}) {
+    if (!part.empty()) crypto_hash_sha512_update(&state, part.data(), part.size());
+  }
+  ByteArray<64> k;
+  crypto_hash_sha512_final(&state, k.data());
+  const auto term = minus_key_term(Scalar::reduce(k).bytes(), key);
+  if (!term) return false;
+  const vartime::Curve& curve = vartime::fastest_curve();
+  const vartime::Decoded r = curve.sum(std::array{base_term(s->bytes()), *term});
+  return text_of(r.encoding) == text_of(signature.first(32)) && !curve.has_small_order(r);
 }
 
 }  // namespace quorate::ed25519

@@ -8,7 +8,7 @@
 namespace quorate::ed25519 {
 
 // Canonical, on the curve, not of small order (under which the signatures of anybody would verify).
-// Of mixed order is allowed: libsodium's verifier judges such keys unambiguously.
+// Of mixed order is allowed: the verifier judges such keys unambiguously.
 [[nodiscard]] bool is_usable_key(ByteView encoded);
 
 // The same verifier as verifies() of signing_key.h. False also where a length is wrong.

@@ -1,5 +1,5 @@
-// Arithmetic on public points: commitments, verification shares, group keys. The one place where a
-// fast variable-time multi-scalar multiplication may stand, so nothing secret may enter: the type
+// Arithmetic on public points: commitments, verification shares, group keys. It is one
+// multi-scalar multiplication in variable time, so nothing secret may enter: the type
 // takes Scalar, never SecretScalar, and the name says what it is.
 //
 //   Result<Point> r = PublicSum().add(hiding).add_product(factor, binding).value_vartime();
@@ -26,13 +26,11 @@ class PublicSum {
   [[nodiscard]] bool is_identity_vartime() const;
 
  private:
-  ByteArray<32> encoding_vartime() const;
-
   struct Term {
     Scalar scalar;
     Point point;
   };
-  std::vector<Point> points_;
+
   std::vector<Term> terms_;
   Scalar base_;
 };

@@ -3,6 +3,7 @@
 #include <sodium.h>
 
 #include "crypto/base/invariant.h"
+#include "crypto/ed25519/foreign_key.h"
 
 namespace quorate::ed25519 {
 namespace {
@@ -42,9 +43,7 @@ SecretScalar SigningKey::scalar() const {
 }
 
 bool verifies(const Point& key, ByteView message, ByteView signature) {
-  return signature.size() == 64 &&
-         crypto_sign_verify_detached(signature.data(), message.data(), message.size(),
-                                     key.bytes().data()) == 0;
+  return verifies_for(key.bytes(), message, signature);
 }
 
 }  // namespace quorate::ed25519

@@ -1,6 +1,6 @@
 // Ordinary Ed25519 signatures (RFC 8032): the identity keys of nodes and clients, and the check of
-// everything a quorum assembled. One verifier, libsodium's, so that no two honest nodes can judge
-// one signature differently.
+// everything a quorum assembled. One verifier, with exactly the verdicts of libsodium 1.0.18, so that no
+// two honest nodes can judge one signature differently. It takes variable time: for public data.
 
 #pragma once
 

@@ -30,6 +30,17 @@ bool is_strictly_ascending(std::span<const Identifier> set) {
   return std::adjacent_find(set.begin(), set.end(), std::greater_equal<>()) == set.end();
 }
 
+// An inversion costs more than a signature, and the same few sets of signers come again and again.
+Scalar remembered_inverse(const Scalar& denominator) {
+  constexpr std::size_t most_remembered = 1024;
+  thread_local std::map<ByteArray<32>, Scalar> inverses;
+  if (inverses.size() == most_remembered) inverses.clear();
+  Scalar& inverse = inverses[denominator.bytes()];
+  // Checked each time: a flipped bit would spoil a partial and its check alike.
+  if (inverse * denominator != Scalar::of(1)) inverse = denominator.inverted();
+  return inverse;
+}
+
 std::vector<Identifier> signers_of(const std::vector<Commitment>& commitments) {
   std::vector<Identifier> signers;
   signers.reserve(commitments.size());
@@ -86,15 +97,10 @@ BindingFactors binding_factors(const Package& package) {
   return factors;
 }
 
-Result<Point> group_commitment(const Package& package, const BindingFactors& factors,
-                               const std::optional<OwnTerm>& own) {
+Result<Point> group_commitment(const Package& package, const BindingFactors& factors) {
   PublicSum sum;
   for (const Commitment& commitment : package.commitments()) {
-    if (own && own->signer == commitment.signer) {
-      sum.add(own->point);
-    } else {
-      sum.add(commitment.hiding).add_product(factors.at(commitment.signer), commitment.binding);
-    }
+    sum.add(commitment.hiding).add_product(factors.at(commitment.signer), commitment.binding);
   }
   return sum.value_vartime();
 }
@@ -122,7 +128,7 @@ Result<Scalar> lagrange_coefficient(std::span<const Identifier> set, Identifier 
     numerator = numerator * (Scalar::of(x) - j);
     denominator = denominator * (Scalar::of(of.number()) - j);
   }
-  return numerator * denominator.inverted();
+  return numerator * remembered_inverse(denominator);
 }
 
 Scalar lagrange_coefficient(const Package& package, Identifier of) {

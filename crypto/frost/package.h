@@ -4,7 +4,7 @@
 #pragma once
 
 #include <map>
-#include <optional>
+
 #include <span>
 #include <vector>
 
@@ -61,16 +61,9 @@ using BindingFactors = std::map<Identifier, ed25519::Scalar>;  // rho_i
 // RFC 9591 section 4.4, compute_binding_factors.
 BindingFactors binding_factors(const Package& package);
 
-// D_i + rho_i E_i of one signer, known to that signer without a multiplication of its own points.
-struct OwnTerm {
-  Identifier signer;
-  ed25519::Point point;
-};
-
 // RFC 9591 section 4.5, compute_group_commitment. Fails with `identity_reached`.
 [[nodiscard]] Result<ed25519::Point> group_commitment(const Package& package,
-                                                      const BindingFactors& factors,
-                                                      const std::optional<OwnTerm>& own = {});
+                                                      const BindingFactors& factors);
 
 // RFC 9591 section 4.6, compute_challenge: exactly Ed25519's.
 ed25519::Scalar challenge(const ed25519::Point& group_commitment, const ed25519::Point& group_key,

@@ -3,6 +3,7 @@
 #include <sodium.h>
 
 #include "crypto/base/invariant.h"
+#include "crypto/ed25519/public_arithmetic.h"
 #include "crypto/frost/hash.h"
 
 namespace quorate::frost {
@@ -44,7 +45,7 @@ NoncePair NoncePair::generate(const Share& share, Entropy& entropy) {
 
 // The pair comes by value because that is how it is consumed.
 // NOLINTNEXTLINE(performance-unnecessary-value-param)
-Result<Partial> sign(const Share& share, NoncePair nonce, const Package& package) {
+Result<Response> respond(const Share& share, NoncePair nonce, const Package& package) {
   QUORATE_INVARIANT(!nonce.hiding_.is_zero() && !nonce.binding_.is_zero());  // not moved from
   QUORATE_INVARIANT(nonce.commitment_.signer == share.holder);
 
@@ -57,14 +58,44 @@ Result<Partial> sign(const Share& share, NoncePair nonce, const Package& package
   }
 
   const BindingFactors factors = binding_factors(package);
-  // d + rho e: its multiple of B is our term of R, at the price of one base multiplication.
+
   const SecretScalar bound = nonce.hiding_ + factors.at(share.holder) * nonce.binding_;
   if (bound.is_zero()) return fail(Code::identity_reached, "our own nonces cancel each other");
-  QUORATE_TRY(const Point commitment,
-              group_commitment(package, factors, OwnTerm{share.holder, Point::base_times(bound)}));
+  QUORATE_TRY(const Point commitment, group_commitment(package, factors));
   const Scalar c = challenge(commitment, package.group_key(), package.message());
   const Scalar lambda = lagrange_coefficient(package, share.holder);
-  return Partial{share.holder, Scalar::reveal(bound + (lambda * c) * share.secret)};
+  return Response{{share.holder, Scalar::reveal(bound + (lambda * c) * share.secret)},
+                  factors.at(share.holder),
+                  commitment,
+                  &package};
+}
+
+Result<Partial> sign(const Share& share, NoncePair nonce, const Package& package) {
+  QUORATE_TRY(const Response response, respond(share, std::move(nonce), package));
+  return response.partial;
+}
+
+// z B - (c lambda) Y is the own term of R, reached in another way than respond() took. With the others' terms it is R.
+bool are_faultless(std::span<const Response> own, const Point& verification_share) {
+  ed25519::PublicSum anew;
+  ed25519::PublicSum used;
+  Scalar weight;
+  for (const auto& [partial, own_factor, commitment, package] : own) {
+    const BindingFactors factors = binding_factors(*package);
+    if (factors.at(partial.signer) != own_factor)
+      return false;  // it would be wrong in z and R alike
+    for (const Commitment& other : package->commitments()) {
+      if (other.signer != partial.signer)
+        anew.add(other.hiding).add_product(factors.at(other.signer), other.binding);
+    }
+    anew.add_base_product(partial.value);
+    weight = weight - challenge(commitment, package->group_key(), package->message()) *
+                          lagrange_coefficient(*package, partial.signer);
+    used.add(commitment);
+  }
+  const Result<Point> left = anew.add_product(weight, verification_share).value_vartime();
+  const Result<Point> right = used.value_vartime();
+  return left && right ? *left == *right : !left && !right;
 }
 
 }  // namespace quorate::frost

@@ -31,7 +31,7 @@ struct Share {
 // guilty.
 [[nodiscard]] bool fits(const Share& share, const ed25519::Point& verification_share);
 
-struct Partial;
+struct Response;
 
 class NoncePair {
  public:
@@ -48,7 +48,7 @@ class NoncePair {
   ed25519::SecretScalar binding_;
   Commitment commitment_;
 
-  friend Result<Partial> sign(const Share&, NoncePair, const Package&);
+  friend Result<Response> respond(const Share&, NoncePair, const Package&);
 };
 
 // One signer's part of a signature: z_i. Public once sent.
@@ -65,5 +65,19 @@ struct Partial {
 //   commitment_mismatch  the package lacks this nonce's commitment, or carries another
 //   identity_reached     the other signers' commitments cancel ours
 [[nodiscard]] Result<Partial> sign(const Share& share, NoncePair nonce, const Package& package);
+
+// sign(), for a signer that checks itself afterwards.
+struct Response {
+  Partial partial;
+  ed25519::Scalar binding_factor;
+  ed25519::Point group_commitment;
+  const Package* package;
+};
+[[nodiscard]] Result<Response> respond(const Share& share, NoncePair nonce, const Package& package);
+
+// Whether all of one signer's own responses are right, from public values and by one equation. That finds
+// what a faulty machine does, not what a liar does: two errors can be chosen to cancel.
+[[nodiscard]] bool are_faultless(std::span<const Response> own,
+                                 const ed25519::Point& verification_share);
 
 }  // namespace quorate::frost

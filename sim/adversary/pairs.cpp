@@ -16,8 +16,10 @@ using node::Asked;
 
 // No honest program holds such points: Point::parse() makes none. What leaves a liar need not be
 // possible.
-static_assert(sizeof(Point) == sizeof(ByteArray<32>) && std::is_trivially_copyable_v<Point>);
-Point impossible(const ByteArray<32>& encoding) { return std::bit_cast<Point>(encoding); }
+static_assert(std::is_trivially_copyable_v<Point>);
+Point impossible(const ByteArray<32>& encoding) {
+  return std::bit_cast<Point>(std::array<ByteArray<32>, 2>{encoding, {}});
+}
 
 // Zero in the transparent group, where 1 is the generator; 1 on the curve.
 ByteArray<32> identity() {

@@ -21,4 +21,4 @@ quorate_room(sim/cli
 quorate_program(quorate-sim SOURCES fast.cpp
   LINK $<TARGET_OBJECTS:quorate_sim_group> $<TARGET_OBJECTS:quorate_sim_memory> quorate_sim_hashes quorate::sim_cli)
 quorate_program(quorate-sim-real SOURCES real.cpp
-  LINK $<TARGET_OBJECTS:quorate_sim_memory> quorate_sim_hashes quorate_sim_curve quorate::sim_cli)
+  LINK $<TARGET_OBJECTS:quorate_sim_memory> quorate_sim_hashes quorate::sim_cli)

@@ -12,23 +12,24 @@ namespace quorate::ed25519 {
 
 using sim::Residue;
 
-// Here every element but zero has the group's prime order, so there is nothing to find.
-bool library_check_finds_mixed_order() { return true; }
-
-bool is_of_prime_order_by_multiplication(const ByteArray<32>& encoded) {
-  const std::optional<Residue> value = Residue::parse(encoded);
-  return value && !value->is_zero();
-}
-
 Result<Point> Point::parse(ByteView encoded) {
   if (encoded.size() != 32) return fail(Code::malformed, "a point has 32 bytes");
   Point point;
   std::copy(encoded.begin(), encoded.end(), point.bytes_.begin());
   if (QUORATE_PLANTED(identity_point) && point.bytes_ == ByteArray<32>{}) return point;
-  if (!is_of_prime_order_by_multiplication(point.bytes_)) {
+  const std::optional<Residue> value = Residue::parse(point.bytes_);
+  if (!value || value->is_zero()) {
     return fail(Code::malformed, "not a point of the transparent group");
   }
   return point;
+}
+
+Result<std::vector<Point>> Point::parse_all(std::span<const ByteView> encoded) {
+  std::vector<Point> points(encoded.size(), Point());
+  for (std::size_t i = 0; i < encoded.size(); ++i) {
+    QUORATE_TRY(points[i], parse(encoded[i]));
+  }
+  return points;
 }
 
 Point Point::base_times(const SecretScalar& scalar) {

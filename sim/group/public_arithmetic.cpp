@@ -31,14 +31,12 @@ PublicSum& PublicSum::add_base_product(const Scalar& scalar) {
   return *this;
 }
 
-ByteArray<32> PublicSum::encoding_vartime() const { return base_.bytes(); }
-
 Result<Point> PublicSum::value_vartime() const {
   if (base_.is_zero()) {
     return fail(Code::identity_reached, "a sum of points came out as the identity");
   }
   Point point;
-  point.bytes_ = encoding_vartime();
+  point.bytes_ = base_.bytes();
   return point;
 }
 

@@ -14,12 +14,3 @@ target_link_libraries(quorate_sim_hashes PUBLIC OpenSSL::Crypto sodium PRIVATE q
 quorate_in_place_of_sodium(quorate_sim_hashes
   crypto_hash_sha256 crypto_hash_sha256_init crypto_hash_sha256_update crypto_hash_sha256_final
   crypto_hash_sha512 crypto_hash_sha512_init crypto_hash_sha512_update crypto_hash_sha512_final)
-
-# The curve, with a memory: in one process all nodes and clients calculate the same.
-add_library(quorate_sim_curve OBJECT curve.cpp)
-target_compile_options(quorate_sim_curve PRIVATE ${QUORATE_CORE_OPTIONS})
-target_link_libraries(quorate_sim_curve PUBLIC quorate::crypto_base sodium PRIVATE quorate_warnings)
-quorate_in_place_of_sodium(quorate_sim_curve
-  crypto_core_ed25519_add crypto_core_ed25519_is_valid_point crypto_core_ed25519_scalar_invert
-  crypto_scalarmult_ed25519_base_noclamp crypto_scalarmult_ed25519_noclamp
-  crypto_sign_detached crypto_sign_verify_detached)

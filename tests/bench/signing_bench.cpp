@@ -19,6 +19,17 @@ using frost::Partial;
 using testing::DealtRoot;
 using testing::SeededEntropy;
 
+// From their bytes, as proto/wire has them.
+std::vector<Commitment> as_received(std::vector<Commitment> list) {
+  std::vector<ByteView> sent;
+  for (const Commitment& one : list)
+    sent.insert(sent.end(), {one.hiding.bytes(), one.binding.bytes()});
+  const auto points = ed25519::Point::parse_all(sent).value();
+  for (std::size_t i = 0; i < list.size(); ++i)
+    list[i] = {list[i].signer, points[2 * i], points[2 * i + 1]};
+  return list;
+}
+
 // A root and its first t members, who sign a message of a certificate's size again and again.
 class Signers {
  public:
@@ -28,6 +39,7 @@ class Signers {
       nonces_.push_back(NoncePair::generate(root_.shares[i], entropy_));
       commitments_.push_back(nonces_.back().commitment());
     }
+    commitments_ = as_received(commitments_);
   }
 
   const DealtRoot& root() const { return root_; }
@@ -52,7 +64,7 @@ class Signers {
   Turn turn() {
     NoncePair nonce = NoncePair::generate(root_.shares[0], entropy_);
     std::vector<Commitment> commitments = commitments_;
-    commitments[0] = nonce.commitment();
+    commitments[0] = as_received({nonce.commitment()}).front();
     return {std::move(nonce), package(std::move(commitments))};
   }
 
@@ -90,13 +102,8 @@ void partial_from_bytes(benchmark::State& state, const Shape& shape) {
   measure(
       state, [&] { return signers.turn(); },
       [&](Signers::Turn& turn) {
-        std::vector<Commitment> decoded;
-        for (const Commitment& sent : turn.package.commitments()) {
-          decoded.push_back({sent.signer, ed25519::Point::parse(sent.hiding.bytes()).value(),
-                             ed25519::Point::parse(sent.binding.bytes()).value()});
-        }
         QUORATE_INVARIANT(frost::fits(share, known_by));
-        const Package package = signers.package(std::move(decoded));
+        const Package package = signers.package(as_received(turn.package.commitments()));
         return frost::sign(share, std::move(turn.nonce), package).value();
       });
 }

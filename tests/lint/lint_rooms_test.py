@@ -79,7 +79,7 @@ VIOLATIONS = [
     ("node/server/CMakeLists.txt", "target_link_libraries(x PRIVATE quorate_sim_group)", "the transparent group"),
     ("node/core/CMakeLists.txt", "target_sources(x PRIVATE $<TARGET_OBJECTS:quorate_sim_group>)", "the transparent group"),
     ("sim/world/CMakeLists.txt", "target_link_libraries(x PUBLIC quorate_sim_group)", "the transparent group"),
-    ("node/custody/CMakeLists.txt", "target_link_libraries(x PRIVATE quorate_sim_curve)", "stands in for libsodium"),
+    ("node/custody/CMakeLists.txt", "target_link_libraries(x PRIVATE quorate_sim_hashes)", "stands in for libsodium"),
     ("crypto/base/CMakeLists.txt", "target_link_libraries(x PRIVATE quorate::crypto_frost)", "arrows run in a circle"),
     ("node/core/CMakeLists.txt", "quorate_room(node/kernel SOURCES a.cpp)", "must stand in the folder node/kernel"),
 ]

@@ -69,35 +69,10 @@ TEST(Point, OfMixedOrderIsRefused) {
   EXPECT_FALSE(Point::parse(sum_of(base, order_eight)).has_value());
 }
 
-// The way taken where libsodium lacks the repair of CVE-2025-69277: tested on every machine.
-TEST(Point, SlowSubgroupCheckFindsMixedAndSmallOrder) {
-  EXPECT_TRUE(is_of_prime_order_by_multiplication(testing::array<32>(base)));
-  EXPECT_FALSE(is_of_prime_order_by_multiplication(sum_of(base, order_two)));
-  EXPECT_FALSE(is_of_prime_order_by_multiplication(sum_of(base, order_eight)));
-  EXPECT_FALSE(is_of_prime_order_by_multiplication(testing::array<32>(order_two)));
-  EXPECT_FALSE(is_of_prime_order_by_multiplication(testing::array<32>(order_eight)));
-}
-
-// Both ways agree on every example for which the library's answer can be trusted.
-TEST(Point, SlowSubgroupCheckAgreesWithTheVectors) {
-  for (const auto& example : known_answers("frost-ed25519/encodings.json", "points")) {
-    const auto encoded = testing::array<32>(example.at("bytes"));
-    EXPECT_EQ(is_of_prime_order_by_multiplication(encoded) &&
-                  crypto_core_ed25519_is_valid_point(encoded.data()) == 1,
-              example.at("valid").get<bool>())
-        << example.at("what");
-  }
-}
-
-TEST(Point, ProbeSaysWhatTheInstalledLibraryDoes) {
-  const bool refuses = crypto_core_ed25519_is_valid_point(sum_of(base, order_two).data()) == 0;
-  EXPECT_EQ(library_check_finds_mixed_order(), refuses);
-}
-
 RC_GTEST_PROP(Point, TimesTheBaseIsOfPrimeOrderAndParsesAgain, (std::uint64_t seed)) {
   const Point point = any_point(seed);
   RC_ASSERT(Point::parse(point.bytes()).value() == point);
-  RC_ASSERT(is_of_prime_order_by_multiplication(point.bytes()));
+  RC_ASSERT(crypto_core_ed25519_is_valid_point(point.bytes().data()) == 1);
   for (const std::string& torsion : {order_two, order_eight}) {
     RC_ASSERT(!Point::parse(sum_of(testing::hex_of(point), torsion)).has_value());
   }

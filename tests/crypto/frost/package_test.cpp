@@ -111,23 +111,6 @@ TEST(GroupCommitment, CannotBeTheIdentity) {
   EXPECT_EQ(group_commitment(package, none).error().code, Code::identity_reached);
 }
 
-TEST(GroupCommitment, IsTheSameWithTheOwnTermGiven) {
-  SeededEntropy entropy(3);
-  const DealtRoot root = deal(3, 3, entropy);
-  const Package package =
-      Package::make(root.quorum, {}, commit(root, first(3), entropy).commitments).value();
-  const BindingFactors factors = binding_factors(package);
-  for (const Commitment& own : package.commitments()) {
-    const Point term = ed25519::PublicSum()
-                           .add(own.hiding)
-                           .add_product(factors.at(own.signer), own.binding)
-                           .value_vartime()
-                           .value();
-    EXPECT_EQ(group_commitment(package, factors, OwnTerm{own.signer, term}).value(),
-              group_commitment(package, factors).value());
-  }
-}
-
 // Interpolation finds the polynomial's value: at 0, at a member's place, anywhere.
 RC_GTEST_PROP(Lagrange, CoefficientsInterpolate, (std::uint64_t seed, std::uint16_t x)) {
   SeededEntropy entropy(seed);

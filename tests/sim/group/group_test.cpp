@@ -52,7 +52,6 @@ TEST(TransparentGroup, IsTheOneThatWasLinked) {
   EXPECT_EQ(Scalar::reduce(wide), scalar(8));
   EXPECT_EQ(SecretScalar::reduce(wide).expose(), encoded(8));
   EXPECT_EQ(wide, ByteArray<64>{}) << "wiped";
-  EXPECT_TRUE(ed25519::library_check_finds_mixed_order());
 }
 
 TEST(TransparentGroup, RefusesWhatTheRealOneRefusesWithTheSameCodes) {
@@ -70,7 +69,6 @@ TEST(TransparentGroup, RefusesWhatTheRealOneRefusesWithTheSameCodes) {
   EXPECT_THAT(Point::parse(ByteView(encoded(5)).first(31)), FailsWith(Code::malformed));
   EXPECT_THAT(Scalar::parse(ByteView(encoded(5)).first(31)), FailsWith(Code::malformed));
   EXPECT_TRUE(Scalar::parse(encoded(0)).value().is_zero());
-  EXPECT_FALSE(ed25519::is_of_prime_order_by_multiplication(encoded(0)));
 }
 
 TEST(TransparentGroup, AddsPoints) {

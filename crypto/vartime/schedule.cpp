@@ -1,0 +1,51 @@
+#include "crypto/vartime/schedule.h"
+
+#include "crypto/base/invariant.h"
+
+namespace quorate::vartime {
+
+namespace {
+
+// take(position, |digit| / 2, digit < 0)
+template <typename Take>
+void each_digit(const ByteArray<32>& scalar, std::size_t multiples, Take take) {
+  QUORATE_INVARIANT(scalar[31] < 0x20);
+  const Element number = number_in(scalar);
+  const auto bits_at = [&](unsigned at) {
+    const std::uint64_t above = at < 192 ? number.limb[at / 64 + 1] << 1 << (63 - at % 64) : 0;
+    return number.limb[at / 64] >> at % 64 | above;
+  };
+  const std::uint64_t window = 4 * multiples;
+  std::uint64_t carry = 0;
+  for (unsigned at = 0; at < 256;) {
+    // With a carry it is the ones that give no digit.
+    const std::uint64_t differing = bits_at(at) ^ (0 - carry);
+    at += static_cast<unsigned>(std::countr_zero(differing));
+    if (differing == 0) continue;
+    const std::uint64_t digit = (bits_at(at) & (window - 1)) + carry;
+    carry = digit > window / 2 ? 1 : 0;
+    take(at, ((digit ^ (0 - carry)) & (window - 1)) / 2, carry != 0);
+    at += static_cast<unsigned>(std::countr_zero(window));
+  }
+}
+
+}  // namespace
+
+void Schedule::add(const ByteArray<32>& scalar, std::span<const Addend> multiples) {
+  each_digit(scalar, multiples.size(), [&](unsigned at, std::size_t which, bool is_negative) {
+    steps.push_back({&multiples[which], first[at], is_negative, false});
+    first[at] = static_cast<std::uint32_t>(steps.size() - 1);
+  });
+}
+
+void Schedule::add(const ByteArray<32>& scalar, const Table& table) {
+  each_digit(scalar, Table::multiples, [&](unsigned at, std::size_t which, bool is_negative) {
+    const Addend& addend = table.rows[at / Table::stride * Table::multiples + which];
+    __builtin_prefetch(&addend.sum);
+    __builtin_prefetch(&addend.t);
+    steps.push_back({&addend, first[at % Table::stride], is_negative, true});
+    first[at % Table::stride] = static_cast<std::uint32_t>(steps.size() - 1);
+  });
+}
+
+}  // namespace quorate::vartime

@@ -1,0 +1,38 @@
+// Which multiples are added between which doublings, so that all products of a sum share their doublings
+// (Straus). Scalars are in non-adjacent form: odd digits of either sign, with zeros between them.
+
+#pragma once
+
+#include "crypto/vartime/curve.h"
+
+namespace quorate::vartime {
+
+// A point as additions want it: Y + X, Y - X, 2dT, 2Z.
+struct Addend {
+  Element sum, difference, t, z;
+};
+
+struct Table {
+  static constexpr std::size_t stride = 16;  // bits
+  static constexpr std::size_t multiples = 16;
+  // 2^(stride·row) times 1, 3, 5, ..., with Z = 1.
+  std::array<Addend, 256 / stride * multiples> rows;
+};
+
+struct Schedule {
+  struct Step {
+    const Addend* addend;
+    std::uint32_t next;  // in `steps`; 0: none
+    bool is_negative;
+    bool is_affine;
+  };
+
+  // `multiples`: 1, 3, 5, ... times the point; a power of two of them.
+  void add(const ByteArray<32>& scalar, std::span<const Addend> multiples);
+  void add(const ByteArray<32>& scalar, const Table& table);
+
+  std::array<std::uint32_t, 256> first{};  // by the number of doublings that follow
+  std::vector<Step> steps = std::vector<Step>(1);
+};
+
+}  // namespace quorate::vartime

@@ -1,0 +1,105 @@
+#include "crypto/vartime/x86_64_lanes.h"
+
+#if defined(__x86_64__)
+
+#include <algorithm>
+
+#include "crypto/vartime/power.h"
+
+namespace quorate::vartime {
+namespace {
+
+// Ten limbs of 26 and 25 bits in turn, since lanes multiply 32 bits. Between operations each is at most 2^18 above that: 19
+// times any, and 38 times an odd one, fit 32 bits, and sums of products stay below 2^61.
+using Lanes = std::uint64_t __attribute__((vector_size(32)));
+struct alignas(32) Four {
+  Lanes limb[10];
+};
+
+constexpr int start_of(int limb) { return (51 * limb + 1) / 2; }
+constexpr int width_of(int limb) { return 26 - limb % 2; }
+constexpr std::uint64_t mask_of(int limb) { return (std::uint64_t{1} << width_of(limb)) - 1; }
+
+// In assembly: compilers make a full 64-bit product of the intrinsic, or put all products before all sums.
+[[gnu::target("avx2"), gnu::always_inline]] inline Lanes product(Lanes a, const Lanes& b) {
+  Lanes out;
+  asm("vpmuludq %2, %1, %0" : "=x"(out) : "x"(a), "xm"(b));
+  return out;
+}
+
+[[gnu::target("avx2"), gnu::always_inline]] inline void accumulate(Lanes& sum, Lanes more) {
+  sum += more;
+  asm("" : "+x"(sum));
+}
+
+[[gnu::target("avx2"), gnu::always_inline]] inline void carry(Four& a) {
+  // Two chains side by side.
+#pragma GCC unroll 12
+  for (int step = 0; step < 12; ++step) {
+    const int i = (step / 2 + step % 2 * 5) % 10;
+    const Lanes over = a.limb[i] >> width_of(i);
+    a.limb[i] &= mask_of(i);
+    a.limb[(i + 1) % 10] += i == 9 ? over + over + over + (over << 4) : over;
+  }
+}
+
+// The product of two odd limbs counts twice, and what lies beyond 2^255 counts 19 times.
+template <bool is_square>
+[[gnu::target("avx2"), gnu::always_inline]] inline Four multiply(const Four& a, const Four& b) {
+  Four beyond;
+#pragma GCC unroll 10
+  for (int k = 0; k < 10; ++k) beyond.limb[k] = product(b.limb[k], Lanes{19, 19, 19, 19});
+  Four out{};
+#pragma GCC unroll 10
+  for (int i = 0; i < 10; ++i) {
+    const Lanes twice = a.limb[i] + a.limb[i];
+#pragma GCC unroll 10
+    for (int k = 0; k < 10; ++k) {
+      if (is_square && k < i) continue;
+      const int doublings = (i & k & 1) + (is_square && k != i ? 1 : 0);
+      const Lanes factor = doublings == 0 ? a.limb[i] : doublings == 1 ? twice : twice + twice;
+      accumulate(out.limb[(i + k) % 10], product(factor, i + k < 10 ? b.limb[k] : beyond.limb[k]));
+    }
+  }
+  carry(out);
+  return out;
+}
+
+[[gnu::target("avx2")]] Four squares_times_in_lanes(const Four& a, int squarings, const Four& b) {
+  Four raised = a;
+  for (int i = 0; i < squarings; ++i) raised = multiply<true>(raised, raised);
+  return multiply<false>(raised, b);
+}
+
+}  // namespace
+
+std::size_t root_powers_in_lanes(std::span<Element> elements) {
+  __extension__ using Wide = unsigned __int128;
+  const std::size_t count = std::min<std::size_t>(elements.size(), 4);
+  Four all{};
+  for (std::size_t lane = 0; lane < count; ++lane) {
+    const Element a = number_in(canonical(elements[lane]));
+#pragma GCC unroll 10
+    for (int i = 0; i < 10; ++i) {
+      const int word = start_of(i) / 64;
+      const Wide both = Wide{word < 3 ? a.limb[word + 1] : 0} << 64 | a.limb[word];
+      all.limb[i][lane] = static_cast<std::uint64_t>(both >> start_of(i) % 64) & mask_of(i);
+    }
+  }
+  all = root_power(all, squares_times_in_lanes);
+  for (std::size_t lane = 0; lane < count; ++lane) {
+    Wide sum = 0;
+#pragma GCC unroll 10
+    for (int i = 0; i < 10; ++i) {
+      const int word = start_of(i) / 64;
+      sum += Wide{all.limb[i][lane]} << start_of(i) % 64;
+      elements[lane].limb[word] = static_cast<std::uint64_t>(sum);
+      if (start_of(i + 1) / 64 > word) sum >>= 64;
+    }
+  }
+  return count;
+}
+
+}  // namespace quorate::vartime
+
+#endif
