@@ -124,6 +124,7 @@ void Certificates::see(const record::Record& record, const Known& known) {
   one.profiles.insert(verdict->profile);
   if (known.profile != nullptr) learn_profile(verdict->profile, *known.profile);
   const auto* fields = asked ? std::get_if<statement::SshCertificate>(&asked->body) : nullptr;
+  one.is_serial_chosen |= has_chosen_serial(static_cast<statement::Kind>(verdict->kind));
   // The statement has the last word: its hash is the request's id, whatever kind a ledger claims.
   if (!one.serial && !has_chosen_serial(static_cast<statement::Kind>(verdict->kind))) {
     one.serial = ssh::derived_serial(id.root_id, id.request_id);
@@ -161,10 +162,8 @@ Certificates::Entries Certificates::entries(const KnownPeople& people) const {
     if (until(one) <= now_s_ || (!one.is_of_person && !one.is_of_request)) continue;
     const auto key = keys.find(one.key);
     const bool is_by_key = key != keys.end() && stands_for_many(key->first, key->second);
-    if (!one.serial) {
-      ++without_serial;
-      continue;
-    }
+    if (one.is_serial_chosen && !one.valid_before) ++without_serial;
+    if (!one.serial) continue;
     Found& entry = is_by_key
                        ? found[{RevocationType::key, key->first}]
                        : found[{RevocationType::serial, serial_value(id.root_id, *one.serial)}];

@@ -84,7 +84,8 @@ class Certificates {
     std::optional<std::uint64_t> valid_before = {};
     std::string key = {};  // its subject's fingerprint; none of hosts
 
-    bool is_of_request = false;  // that is revoked
+    bool is_serial_chosen = false;  // as any ledger says
+    bool is_of_request = false;     // that is revoked
     bool is_of_person = false;
     bool has_names = false;
   };

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <csignal>
 
@@ -85,6 +86,10 @@ class Server {
     room_ = lacks_files ? callers_.size() : connections_limit;
     const std::optional<pid_t> peer = admitted_peer(socket);
     if (!peer) return;
+    // Or one host that the agent is forwarded to could take all. 0 is every process of another namespace.
+    constexpr std::ptrdiff_t most_of_one_process = 100;
+    const auto is_its = [&](const auto& one) { return one.second.process == *peer; };
+    if (*peer != 0 && std::ranges::count_if(callers_, is_its) >= most_of_one_process) return;
     callers_.try_emplace(++last_id_, *peer, std::move(socket), surroundings_.upstream);
     agent_.set_hosts(surroundings_.hosts());
     agent_.opened(last_id_, program_of(*peer));

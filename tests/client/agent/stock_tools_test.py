@@ -315,7 +315,11 @@ class Socket(unittest.TestCase):
                 with connection() as client:
                     client.sendall(length.to_bytes(4, "big"))
                     self.assertEqual(client.recv(1), b"")
-            crowd = [connection() for _ in range(450)]
+            crowd = [connection() for _ in range(98)]
+            with connection() as one_too_many:
+                self.assertEqual(one_too_many.recv(1), b"")
+            run("ssh-add -l")  # by another process
+
             for client in crowd:
                 client.sendall(b"\0\0\0\1\x0d")
             for client in crowd:

@@ -113,6 +113,7 @@ TEST(Certificates, AChosenSerialIsTakenFromTheStatementWhateverKindALedgerClaims
   EXPECT_EQ(values(certificates.entries(people()).list), Values{});
   EXPECT_EQ(certificates.entries(people()).without_serial, 1U);
   certificates.see(lie.record, {{"alice"}, true, nullptr});
+  EXPECT_EQ(certificates.entries(people()).without_serial, 1U);
   certificates.see(honest, {{"alice"}, true, &bytes});
   certificates.see(lie.record, {{"alice"}, true, nullptr});
   EXPECT_EQ(values(certificates.entries(people()).list), Values{serial_value(root_id, 42)});
