@@ -66,11 +66,22 @@ Outcome<Exit> sign_file(Client& client, const ceremony::EpochRecord& record,
                  artifact_of(record, statement, signature, ""), target, arguments.overwrite());
 }
 
+// A mistake in the files goes before nodes that don't answer: a script must not try that again.
+Outcome<ceremony::EpochRecord> root_to_sign_with(Client& client, const SignArguments& arguments) {
+  Outcome<ceremony::EpochRecord> record = client.root(arguments.root);
+  if (record || arguments.files.size() > 1 || !arguments.written.key_name.empty()) return record;
+  const Path file = arguments.files.front();
+  QUORATE_CHECK(check_target(arguments.save.value_or(signature_file(arguments, file)),
+                             arguments.overwrite()));
+  if (file != "-") QUORATE_CHECK(digest_file(file, {}));
+  return record;
+}
+
 Outcome<Exit> sign_files(const SignArguments& arguments, const Common& common,
                          const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_CHECK(life_of(arguments.life, Sent::now));
-  QUORATE_TRY(const ceremony::EpochRecord record, client.root(arguments.root));
+  QUORATE_TRY(const ceremony::EpochRecord record, root_to_sign_with(client, arguments));
   const statement::Kind kind =
       statement::release_kind(record.purpose).value_or(statement::Kind::file);
   QUORATE_CHECK(check_release_options(arguments.written, kind));
