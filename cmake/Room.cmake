@@ -27,7 +27,7 @@ set(QUORATE_CORES
 set(QUORATE_CORE_OPTIONS "" CACHE STRING "Further options that the cores are compiled with")
 
 # Where bytes of strangers are decoded: libFuzzer sees which lines an input reaches. The tests run with the same objects.
-set(QUORATE_DECODERS "^(proto/.*|node/(config|policy|recording)|client/(home|recording))$")
+set(QUORATE_DECODERS "^(crypto/vartime|proto/.*|node/(config|policy|recording)|client/(home|recording))$")
 
 # quorate_include_folder(VARIABLE node/core): an include folder that holds nothing but a link to this one.
 function(quorate_include_folder variable folder)

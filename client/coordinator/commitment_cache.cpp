@@ -1,7 +1,6 @@
 #include "client/coordinator/commitment_cache.h"
 
 #include <algorithm>
-#include <iterator>
 
 #include "crypto/base/probe.h"
 #include "proto/signing/limits.h"
@@ -14,7 +13,7 @@ void CommitmentCache::put(std::uint64_t now_ms, const RootId& root, std::uint64_
   if (found == nullptr) return;
   drop_old(now_ms, *found);
   for (const frost::Commitment& commitment : fresh.pairs) {
-    if (!found->seen.emplace(commitment.hiding, now_ms).second) continue;
+    if (!found->is_news(commitment, now_ms)) continue;
     // A node keeps as many, and makes room by forgetting its oldest: so do we, or before long we
     // hold none but those that it forgot.
     if (found->pairs.size() == signing::most_pairs) found->pairs.pop_front();
@@ -50,7 +49,7 @@ void CommitmentCache::give_back(const ceremony::EpochRecord& record,
     Shelf* found = shelf({record.root_id(), member->identity}, record.members.epoch,
                          leftover.pair.boot, leftover.pair.received_ms);
     if (found == nullptr) continue;
-    found->seen.emplace(leftover.pair.commitment.hiding, leftover.pair.received_ms);
+    found->is_news(leftover.pair.commitment, leftover.pair.received_ms);
     const auto place = std::lower_bound(
         found->pairs.begin(), found->pairs.end(), leftover.pair,
         [](const Pair& one, const Pair& other) { return one.received_ms < other.received_ms; });
@@ -86,10 +85,19 @@ void CommitmentCache::drop_old(std::uint64_t now_ms, Shelf& shelf) {
     shelf.pairs.pop_front();
   }
   // The node itself has dropped them by then, so a repeat would be refused anyway.
-  for (auto it = shelf.seen.begin(); it != shelf.seen.end();) {
-    it = now_ms - it->second > 2 * signing::commitment_life_ms ? shelf.seen.erase(it)
-                                                               : std::next(it);
+  constexpr std::size_t most_seen = 4096;  // four times what it holds for one client
+  for (auto& order = shelf.seen_at; !order.empty(); order.pop_front()) {
+    if (order.size() <= most_seen &&
+        now_ms - order.front().first <= 2 * signing::commitment_life_ms)
+      break;
+    shelf.seen.erase(order.front().second);
   }
+}
+
+bool CommitmentCache::Shelf::is_news(const frost::Commitment& commitment, std::uint64_t now_ms) {
+  if (!seen.insert(commitment.hiding.bytes()).second) return false;
+  seen_at.emplace_back(now_ms, commitment.hiding.bytes());
+  return true;
 }
 
 }  // namespace quorate::coordinator

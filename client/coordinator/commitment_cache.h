@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -42,9 +43,12 @@ class CommitmentCache {
   struct Shelf {
     std::uint64_t epoch = 0;
     Boot boot{};
-    std::uint64_t newest_ms = 0;                   // when its last pair came
-    std::deque<Pair> pairs;                        // oldest first
-    std::map<ed25519::Point, std::uint64_t> seen;  // hiding commitments, and when they came
+    std::uint64_t newest_ms = 0;                                    // when its last pair came
+    std::deque<Pair> pairs;                                         // oldest first
+    std::set<ByteArray<32>> seen{};                                 // hiding commitments
+    std::deque<std::pair<std::uint64_t, ByteArray<32>>> seen_at{};  // the same, as they came
+
+    bool is_news(const frost::Commitment& commitment, std::uint64_t now_ms);
   };
   using Key = std::pair<RootId, ed25519::Point>;
 

@@ -97,4 +97,7 @@ struct Report {
   std::string summary() const;
 };
 
+// As read_verdict(), of one that the caller has checked.
+ReportedVerdict report_of(const record::SignedVerdict& verdict);
+
 }  // namespace quorate::coordinator

@@ -21,21 +21,24 @@ std::string difference(const record::Verdict& decided, const SaidRefusal& said) 
 
 }  // namespace
 
+ReportedVerdict report_of(const record::SignedVerdict& verdict) {
+  ReportedVerdict out{record::encode(verdict), {}, {}, {}};
+  if (Result<record::Record> record = record::decode(verdict.record))
+    out.record = *std::move(record);
+  if (const auto receipt = record::decode_receipt(verdict.receipt))
+    out.in_ledger = LedgerPlace{receipt->index, receipt->size};
+  return out;
+}
+
 ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& asked,
                              record::Receipts receipts) {
-  ReportedVerdict out{Bytes(signed_verdict.begin(), signed_verdict.end()), {}, {}, {}};
   const Result<record::SignedVerdict> decoded = record::decode_signed_verdict(signed_verdict);
-  if (!decoded) {
-    out.trouble = fit_to_show(decoded.error().message);
-    return out;
-  }
-  if (Result<record::Record> record = record::decode(decoded->record)) {
-    out.record = *std::move(record);
-  }
-  if (!decoded->receipt.empty()) {
-    const Result<record::Receipt> receipt = record::decode_receipt(decoded->receipt);
-    if (receipt) out.in_ledger = LedgerPlace{receipt->index, receipt->size};
-  }
+  if (!decoded)
+    return {Bytes(signed_verdict.begin(), signed_verdict.end()),
+            {},
+            {},
+            fit_to_show(decoded.error().message)};
+  ReportedVerdict out = report_of(*decoded);
   const Result<record::Verdict> holds = record::check(*decoded, asked, receipts);
   if (!holds) out.trouble = fit_to_show(holds.error().message);
   return out;

@@ -189,7 +189,7 @@ void Coordinator::accept(Identifier who, Node& node, Answer answer) {
   Session& session = sessions_[node.session];
   if (!session.is_open) QUORATE_REACHED("coordinator: partial for a dead session");
   node.place = Place::answered;
-  node.verdict = read_verdict(record::encode(answer.verdict), asked_of(node), approval_receipts);
+  node.verdict = report_of(answer.verdict);
   session.answers.emplace(who, std::move(answer));
   // News, so wait a little longer; but not without end, or t - 1 liars answer one by one, each just
   // in time.

@@ -54,9 +54,9 @@ void Link::ask(wire::v1::Ask ask, Answered answered, std::size_t lane) {
   if (state_ == State::open) send(lane);
 }
 
-void Link::forget() {
-  open_.clear();
-  listener_ = {};
+void Link::forget(std::size_t user) {
+  open_.erase(open_.lower_bound(user * lanes), open_.lower_bound((user + 1) * lanes));
+  listeners_.erase(user);
 }
 
 void Link::on_opened(const Status& opened) {
@@ -68,7 +68,10 @@ void Link::on_opened(const Status& opened) {
   protocol_ = connection_->protocol();
   const bool was_lost = std::exchange(trouble_, std::nullopt).has_value();
   for (const auto& [lane, question] : open_) send(lane);
-  if (was_lost && listener_.back) listener_.back();
+  if (!was_lost) return;
+  for (const auto& [user, listener] : std::map(listeners_)) {  // one may end another
+    if (listeners_.contains(user) && listener.back) listener.back();
+  }
 }
 
 void Link::send(std::size_t lane) {
@@ -106,7 +109,9 @@ void Link::on_lost(const Error& why) {
   pause_timer_.async_wait(while_alive([](Link& link, boost::system::error_code cancelled) {
     if (!cancelled) link.connect();
   }));
-  if (listener_.lost) listener_.lost(why.message);
+  for (const auto& [user, listener] : std::map(listeners_)) {
+    if (listeners_.contains(user) && listener.lost) listener.lost(why.message);
+  }
 }
 
 }  // namespace quorate::driver

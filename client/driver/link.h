@@ -48,14 +48,17 @@ class Link {
 
   // Connects, and from then on whenever the connection is lost.
   void connect();
-  void listen(Listener listener) { listener_ = std::move(listener); }
+  // Several may use a link at once. Each has a number, and the lanes from that number times `lanes` on.
+  static constexpr std::size_t lanes = 1 << 16;
+  void listen(Listener listener, std::size_t user = 0) { listeners_[user] = std::move(listener); }
 
   // Replaces the question before it in its lane, whose answer is then dropped. While the first attempt to
   // connect is under way the question waits for it; after `lost` it is dropped until `back`.
   void ask(wire::v1::Ask ask, Answered answered, std::size_t lane = 0);
-  // Nothing is awaited any more, and nobody is told.
-  void forget();
+  // That user awaits nothing any more, and is told nothing.
+  void forget(std::size_t user = 0);
 
+  bool is_heard_by(std::size_t user) const { return listeners_.contains(user); }
   bool is_awaited() const { return !open_.empty(); }
   bool is_awaited(std::size_t lane) const { return open_.contains(lane); }
   // Why there is no connection, where there is none.
@@ -83,7 +86,7 @@ class Link {
   const channel::Context& context_;
   home::RosterNode node_;
   Pace pace_;
-  Listener listener_;
+  std::map<std::size_t, Listener> listeners_;  // by user
   boost::asio::steady_timer pause_timer_;
   std::chrono::milliseconds pause_;
   State state_ = State::idle;

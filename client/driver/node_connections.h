@@ -52,6 +52,8 @@ class NodeConnections {
   Link* find(const ed25519::Point& identity) const;
   // Begins to connect to one more, which find() does not have.
   Link& add(home::RosterNode node);
+  // A number under which to use the links beside others.
+  std::size_t new_user() { return ++users_; }
 
   // What signing learns from request to request, for as long as the connections live: who answers
   // quickly, and commitments that came ahead.
@@ -92,6 +94,7 @@ class NodeConnections {
   coordinator::CommitmentCache commitments_;
   std::map<ed25519::Point, ceremony::EpochRecord> followed_;  // by the root's key
   Pace pace_;
+  std::size_t users_ = 0;
 };
 
 }  // namespace quorate::driver

@@ -9,12 +9,13 @@ namespace quorate::driver {
 namespace {
 
 // Each attempt has the lane of its number.
-constexpr std::size_t catching_up_lane = std::numeric_limits<std::size_t>::max();
+constexpr std::size_t catching_up_lane = Link::lanes - 1;
 
 }  // namespace
 
 Signing::Signing(NodeConnections& quorum, const ceremony::EpochRecord& record)
     : quorum_(quorum),
+      user_(quorum.new_user()),
       record_(quorum.newest(record)),
       wake_(quorum.loop()),
       deadline_(quorum.loop()),
@@ -32,7 +33,7 @@ Signing::Signing(NodeConnections& quorum, const ceremony::EpochRecord& record)
 }
 
 Signing::~Signing() {
-  for (const auto& link : quorum_.links()) link->forget();
+  for (const auto& link : quorum_.links()) link->forget(user_);
 }
 
 void Signing::listen_to(Link& link) {
@@ -46,14 +47,17 @@ void Signing::listen_to(Link& link) {
                  } else if (const auto* member = record_.members.find(who)) {
                    ask_commitments(member->index);
                  }
-               }});
+               }},
+              user_);
 }
 
 Link& Signing::link_to(const ed25519::Point& node) {
-  if (Link* const link = quorum_.find(node)) return *link;
-  Link& added = quorum_.add(*std::ranges::find(others_, node, &home::RosterNode::identity));
-  listen_to(added);
-  return added;
+  Link* link = quorum_.find(node);
+  if (link == nullptr)
+    link = &quorum_.add(*std::ranges::find(others_, node, &home::RosterNode::identity));
+  // Also where another signing has added it.
+  if (!link->is_heard_by(user_)) listen_to(*link);
+  return *link;
 }
 
 epochs::Observer Signing::observer() {
@@ -77,9 +81,9 @@ void Signing::fetch_commitments() {
 }
 
 void Signing::ask_commitments(Identifier member) {
-  links_.at(member)->ask(commit_ask(record_), [this, member](const wire::v1::Answer& answer) {
-    on_answer(member, answer);
-  });
+  links_.at(member)->ask(
+      commit_ask(record_),
+      [this, member](const wire::v1::Answer& answer) { on_answer(member, answer); }, lane(0));
 }
 
 Status Signing::begin(coordinator::Task task, Bytes request, Milliseconds timeout,
@@ -143,7 +147,7 @@ void Signing::perform(const epochs::Ask& action) {
   const std::size_t attempt = action.attempt;
   const auto* sign = std::get_if<coordinator::AskToSign>(&action.what);
   // Asked already, before there was a coordinator? Then that answer serves.
-  if (sign == nullptr && link.is_awaited(attempt)) return;
+  if (sign == nullptr && link.is_awaited(lane(attempt))) return;
   const ceremony::EpochRecord& record = follower_->record_of(attempt);
   const Identifier member = record.members.find(action.node)->index;
   link.ask(
@@ -152,7 +156,7 @@ void Signing::perform(const epochs::Ask& action) {
         tell(epochs::Answered{attempt,
                               signing_event(follower_->record_of(attempt), member, answer)});
       },
-      attempt);
+      lane(attempt));
 }
 
 void Signing::perform(const epochs::Question& action) {
@@ -162,7 +166,7 @@ void Signing::perform(const epochs::Question& action) {
       [this, &link](const wire::v1::Answer& answer) {
         tell(epochs_reply(record_, link.node(), link.protocol(), answer));
       },
-      catching_up_lane);
+      lane(catching_up_lane));
 }
 
 void Signing::perform(const coordinator::WakeAt& action) {

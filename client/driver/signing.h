@@ -1,7 +1,7 @@
 // Performs the actions of epochs::Follower on connections and timers. Decides nothing. Commitments that a
 // request did not need serve the next one on the same NodeConnections, which is then one round trip; a
 // quorum that signs for the first time asks all nodes, and goes on with the first that answer.
-// An epoch that one request has followed is where the next on these connections begins.
+// An epoch that one request has followed is where the next on these connections begins. Many may be under way on them at once.
 //
 //   Signing signing(*quorum, record);
 //   signing.fetch_commitments();                   while the evidence is still being made
@@ -61,6 +61,7 @@ class Signing {
  private:
   using Identifier = frost::Identifier;
 
+  std::size_t lane(std::size_t number) const { return user_ * Link::lanes + number; }
   void listen_to(Link& link);
   Link& link_to(const ed25519::Point& node);
   epochs::Observer observer();
@@ -76,6 +77,7 @@ class Signing {
   void report_each_second(const Progress& progress);
 
   NodeConnections& quorum_;
+  std::size_t user_;  // of its links
   std::map<Identifier, std::string> names_;
   ceremony::EpochRecord record_;  // to begin with
   std::vector<home::RosterNode> others_;

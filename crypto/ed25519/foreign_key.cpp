@@ -1,8 +1,8 @@
 #include "crypto/ed25519/foreign_key.h"
 
-#include <sodium.h>
 #include <algorithm>
 
+#include "crypto/base/sha512.h"
 #include "crypto/ed25519/known_keys.h"
 #include "crypto/ed25519/scalar.h"
 
@@ -18,17 +18,11 @@ bool is_usable_key(ByteView encoded) {
 // S < L; S·B - k·A has the very bytes of R, without the cofactor; neither A nor R is of small order.
 bool verifies_for(ByteView encoded_key, ByteView message, ByteView signature) {
   vartime::Encoding key;
-  if (encoded_key.size() != key.size() || signature.size() != crypto_sign_BYTES) return false;
+  if (encoded_key.size() != key.size() || signature.size() != 64) return false;
   std::copy(encoded_key.begin(), encoded_key.end(), key.begin());
   const Result<Scalar> s = Scalar::parse(signature.last(32));
   if (!s) return false;
-  crypto_hash_sha512_state state;
-  crypto_hash_sha512_init(&state);
-  for (const ByteView part : {signature.first(32), encoded_key, message}) {
-    if (!part.empty()) crypto_hash_sha512_update(&state, part.data(), part.size());
-  }
-  ByteArray<64> k;
-  crypto_hash_sha512_final(&state, k.data());
+  const ByteArray<64> k = public_sha512({signature.first(32), encoded_key, message});
   const auto term = minus_key_term(Scalar::reduce(k).bytes(), key);
   if (!term) return false;
   const vartime::Curve& curve = vartime::fastest_curve();

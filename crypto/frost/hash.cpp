@@ -5,6 +5,7 @@
 #include <sodium.h>
 
 #include "crypto/base/invariant.h"
+#include "crypto/base/sha512.h"
 
 namespace quorate::frost {
 namespace {
@@ -22,6 +23,7 @@ constexpr std::string_view label(Domain domain) {
   QUORATE_INVARIANT(false);
 }
 
+// For what may be secret.
 class Sha512 {
  public:
   Sha512() : state_() { crypto_hash_sha512_init(&state_); }
@@ -44,6 +46,8 @@ class Sha512 {
 }  // namespace
 
 ByteArray<64> hash(Domain domain, std::initializer_list<ByteView> parts) {
+  if (domain == Domain::rho || domain == Domain::msg || domain == Domain::com)
+    return public_sha512(parts, bytes_of(std::string(context).append(label(domain))));
   Sha512 sha;
   sha.update(context);
   sha.update(label(domain));
@@ -51,10 +55,6 @@ ByteArray<64> hash(Domain domain, std::initializer_list<ByteView> parts) {
   return sha.finish();
 }
 
-ByteArray<64> hash_challenge(std::initializer_list<ByteView> parts) {
-  Sha512 sha;
-  for (ByteView part : parts) sha.update(part);
-  return sha.finish();
-}
+ByteArray<64> hash_challenge(std::initializer_list<ByteView> parts) { return public_sha512(parts); }
 
 }  // namespace quorate::frost

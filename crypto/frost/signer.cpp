@@ -79,21 +79,26 @@ Result<Partial> sign(const Share& share, NoncePair nonce, const Package& package
 bool are_faultless(std::span<const Response> own, const Point& verification_share) {
   ed25519::PublicSum anew;
   ed25519::PublicSum used;
-  Scalar weight;
+  Scalar of_share;
+  // 1, 3, 5, ...: the same bit flipped in two partials, once up and once down, must not cancel.
+  Scalar weight = Scalar::of(1);
   for (const auto& [partial, own_factor, commitment, package] : own) {
     const BindingFactors factors = binding_factors(*package);
     if (factors.at(partial.signer) != own_factor)
       return false;  // it would be wrong in z and R alike
+    const Commitment* ours = package->find(partial.signer);
     for (const Commitment& other : package->commitments()) {
-      if (other.signer != partial.signer)
-        anew.add(other.hiding).add_product(factors.at(other.signer), other.binding);
+      if (&other != ours)
+        anew.add_product(weight, other.hiding)
+            .add_product(weight * factors.at(other.signer), other.binding);
     }
-    anew.add_base_product(partial.value);
-    weight = weight - challenge(commitment, package->group_key(), package->message()) *
-                          lagrange_coefficient(*package, partial.signer);
-    used.add(commitment);
+    anew.add_base_product(weight * partial.value);
+    of_share = of_share - weight * challenge(commitment, package->group_key(), package->message()) *
+                              lagrange_coefficient(*package, partial.signer);
+    used.add_product(weight, commitment);
+    weight = weight + Scalar::of(2);
   }
-  const Result<Point> left = anew.add_product(weight, verification_share).value_vartime();
+  const Result<Point> left = anew.add_product(of_share, verification_share).value_vartime();
   const Result<Point> right = used.value_vartime();
   return left && right ? *left == *right : !left && !right;
 }

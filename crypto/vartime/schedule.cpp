@@ -31,19 +31,20 @@ void each_digit(const ByteArray<32>& scalar, std::size_t multiples, Take take) {
 
 }  // namespace
 
-void Schedule::add(const ByteArray<32>& scalar, std::span<const Addend> multiples) {
+[[gnu::flatten]] void Schedule::add(const ByteArray<32>& scalar,
+                                    std::span<const Addend> multiples) {
   each_digit(scalar, multiples.size(), [&](unsigned at, std::size_t which, bool is_negative) {
-    steps.push_back({&multiples[which], first[at], is_negative, false});
+    steps.emplace_back() = {&multiples[which], first[at], is_negative, false};
     first[at] = static_cast<std::uint32_t>(steps.size() - 1);
   });
 }
 
-void Schedule::add(const ByteArray<32>& scalar, const Table& table) {
+[[gnu::flatten]] void Schedule::add(const ByteArray<32>& scalar, const Table& table) {
   each_digit(scalar, Table::multiples, [&](unsigned at, std::size_t which, bool is_negative) {
     const Addend& addend = table.rows[at / Table::stride * Table::multiples + which];
     __builtin_prefetch(&addend.sum);
     __builtin_prefetch(&addend.t);
-    steps.push_back({&addend, first[at % Table::stride], is_negative, true});
+    steps.emplace_back() = {&addend, first[at % Table::stride], is_negative, true};
     first[at % Table::stride] = static_cast<std::uint32_t>(steps.size() - 1);
   });
 }

@@ -45,7 +45,7 @@ constexpr std::uint64_t mask_of(int limb) { return (std::uint64_t{1} << width_of
 
 // The product of two odd limbs counts twice, and what lies beyond 2^255 counts 19 times.
 template <bool is_square>
-[[gnu::target("avx2"), gnu::always_inline]] inline Four multiply(const Four& a, const Four& b) {
+[[gnu::target("avx2"), gnu::always_inline]] inline void multiply(Four& a, const Four& b) {
   Four beyond;
 #pragma GCC unroll 10
   for (int k = 0; k < 10; ++k) beyond.limb[k] = product(b.limb[k], Lanes{19, 19, 19, 19});
@@ -62,42 +62,57 @@ template <bool is_square>
     }
   }
   carry(out);
-  return out;
+#pragma GCC unroll 10
+  for (int i = 0; i < 10; ++i) a.limb[i] = out.limb[i];
 }
 
-[[gnu::target("avx2")]] Four squares_times_in_lanes(const Four& a, int squarings, const Four& b) {
-  Four raised = a;
-  for (int i = 0; i < squarings; ++i) raised = multiply<true>(raised, raised);
-  return multiply<false>(raised, b);
+// With several, the carries of one are done while the next multiplies.
+template <std::size_t n>
+[[gnu::target("avx2")]] std::array<Four, n> squares_times_in_lanes(const std::array<Four, n>& a,
+                                                                   int squarings,
+                                                                   const std::array<Four, n>& b) {
+  std::array<Four, n> raised = a;
+  for (int i = 0; i < squarings; ++i) {
+    for (Four& four : raised) multiply<true>(four, four);
+  }
+  for (std::size_t i = 0; i < n; ++i) multiply<false>(raised[i], b[i]);
+  return raised;
 }
 
-}  // namespace
-
-std::size_t root_powers_in_lanes(std::span<Element> elements) {
+template <std::size_t n>
+std::size_t raise(std::span<Element> elements) {
   __extension__ using Wide = unsigned __int128;
-  const std::size_t count = std::min<std::size_t>(elements.size(), 4);
-  Four all{};
+  const std::size_t count = std::min<std::size_t>(elements.size(), 4 * n);
+  std::array<Four, n> all{};
   for (std::size_t lane = 0; lane < count; ++lane) {
     const Element a = number_in(canonical(elements[lane]));
 #pragma GCC unroll 10
     for (int i = 0; i < 10; ++i) {
       const int word = start_of(i) / 64;
       const Wide both = Wide{word < 3 ? a.limb[word + 1] : 0} << 64 | a.limb[word];
-      all.limb[i][lane] = static_cast<std::uint64_t>(both >> start_of(i) % 64) & mask_of(i);
+      all[lane / 4].limb[i][lane % 4] =
+          static_cast<std::uint64_t>(both >> start_of(i) % 64) & mask_of(i);
     }
   }
-  all = root_power(all, squares_times_in_lanes);
+  all = root_power(all, squares_times_in_lanes<n>);
   for (std::size_t lane = 0; lane < count; ++lane) {
     Wide sum = 0;
 #pragma GCC unroll 10
     for (int i = 0; i < 10; ++i) {
       const int word = start_of(i) / 64;
-      sum += Wide{all.limb[i][lane]} << start_of(i) % 64;
+      sum += Wide{all[lane / 4].limb[i][lane % 4]} << start_of(i) % 64;
       elements[lane].limb[word] = static_cast<std::uint64_t>(sum);
       if (start_of(i + 1) / 64 > word) sum >>= 64;
     }
   }
   return count;
+}
+
+}  // namespace
+
+std::size_t root_powers_in_lanes(std::span<Element> elements) {
+  const std::size_t vectors = (elements.size() + 3) / 4;
+  return vectors == 1 ? raise<1>(elements) : vectors == 3 ? raise<3>(elements) : raise<2>(elements);
 }
 
 }  // namespace quorate::vartime

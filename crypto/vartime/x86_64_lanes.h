@@ -1,4 +1,4 @@
-// Four powers at once, by AVX2. Inside crypto/vartime only.
+// Several powers at once, by AVX2. Inside crypto/vartime only.
 
 #pragma once
 
@@ -6,7 +6,7 @@
 
 namespace quorate::vartime {
 
-// Replaces the first four, or all, by their root_power(); returns how many.
+// Replaces the first eight or more, or all, by their root_power(); returns how many.
 std::size_t root_powers_in_lanes(std::span<Element> elements);
 
 }  // namespace quorate::vartime

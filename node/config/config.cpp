@@ -110,6 +110,7 @@ Status read_client(Section& section, NodeConfig& config) {
       return section.expected("roles", "any of \"operator\", \"auditor\"");
     }
   }
+  config.client_places.emplace(client.identity, config.clients.size());
   config.clients.push_back(std::move(client));
   return section.finish();
 }
@@ -166,10 +167,8 @@ std::string quoted(std::string_view text) {
 }  // namespace
 
 const Client* NodeConfig::find_client(const Point& identity) const {
-  const auto found = std::find_if(clients.begin(), clients.end(), [&](const Client& client) {
-    return client.identity == identity;
-  });
-  return found == clients.end() ? nullptr : &*found;
+  const auto found = client_places.find(identity);
+  return found == client_places.end() ? nullptr : &clients[found->second];
 }
 
 Result<NodeConfig> parse(std::string_view text, const std::string& file) {
@@ -187,6 +186,10 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file) {
   config.administrators_needed = static_cast<std::size_t>(needed);
   QUORATE_TRY(config.refresh_every_s, section.duration_s_or("refresh_every", 0));
   QUORATE_TRY(config.retire_wait_s, section.duration_s_or("retire_wait", config.retire_wait_s));
+  if (section.has("threads")) {
+    QUORATE_TRY(const std::int64_t threads, section.integer("threads", 1, 64));
+    config.threads = static_cast<std::size_t>(threads);
+  }
   QUORATE_CHECK(read_custody(section, config.custody));
   QUORATE_CHECK(read_memory(section, config));
   QUORATE_TRY(const std::optional<WebSettings> web, read_web(section));

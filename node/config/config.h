@@ -46,10 +46,12 @@ struct NodeConfig {
   std::size_t administrators_needed = 1;
   std::uint64_t refresh_every_s = 0;  // shares of that age are refreshed without them; 0: never
   std::uint64_t retire_wait_s = 7ULL * 24 * 3600;  // from a retirement to the share's end, at least
+  std::size_t threads = 0;                         // that compute a batch; 0: by the machine
   CustodySettings custody;
   bool requires_memory_lock = false;  // [memory] require_lock: not to start without locked memory
   std::vector<Client> clients;
-  People people;  // administrators and operators
+  std::map<ed25519::Point, std::size_t> client_places;  // in `clients`
+  People people;                                        // administrators and operators
 
   const Client* find_client(const ed25519::Point& identity) const;
 };

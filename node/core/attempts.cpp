@@ -1,11 +1,11 @@
 #include "node/core/attempts.h"
 
-#include <algorithm>
-
 namespace quorate::node {
 
 bool Attempts::count(ByteView key, std::size_t limit, std::uint64_t now_ms, std::size_t amount) {
-  Recent& recent = recent_[Bytes(key.begin(), key.end())];
+  Bytes name(key.begin(), key.end());
+  Recent& recent = recent_[name];
+  by_latest_.erase({recent.latest_ms(), name});
   while (!recent.all.empty() && recent.all.front().time_ms + window_ms_ <= now_ms) {
     recent.sum -= recent.all.front().amount;
     recent.all.pop_front();
@@ -15,7 +15,11 @@ bool Attempts::count(ByteView key, std::size_t limit, std::uint64_t now_ms, std:
     recent.all.push_back({now_ms, amount});
     recent.sum += amount;
   }
-  if (recent_.size() > most_keys_) forget_quietest();
+  by_latest_.emplace(recent.latest_ms(), std::move(name));
+  if (recent_.size() > most_keys_) {
+    recent_.erase(by_latest_.begin()->second);
+    by_latest_.erase(by_latest_.begin());
+  }
   return may;
 }
 
@@ -27,15 +31,6 @@ bool Attempts::is_full(ByteView key, std::size_t limit, std::uint64_t now_ms) co
     if (one.time_ms + window_ms_ > now_ms) sum += one.amount;
   }
   return sum >= limit;
-}
-
-void Attempts::forget_quietest() {
-  const auto latest = [](const auto& entry) {
-    return entry.second.all.empty() ? 0 : entry.second.all.back().time_ms;
-  };
-  recent_.erase(std::min_element(recent_.begin(), recent_.end(), [&](const auto& a, const auto& b) {
-    return latest(a) < latest(b);
-  }));
 }
 
 }  // namespace quorate::node

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <set>
 
 #include "crypto/base/bytes.h"
 
@@ -34,12 +35,14 @@ class Attempts {
   struct Recent {
     std::deque<Counted> all;
     std::size_t sum = 0;
+
+    std::uint64_t latest_ms() const { return all.empty() ? 0 : all.back().time_ms; }
   };
-  void forget_quietest();
 
   std::uint64_t window_ms_;
   std::size_t most_keys_;
   std::map<Bytes, Recent> recent_;
+  std::set<std::pair<std::uint64_t, Bytes>> by_latest_;
 };
 
 }  // namespace quorate::node

@@ -61,6 +61,7 @@ struct Parts {
   store::Store& store;
   custody::Custody& custody;
   Entropy& entropy;
+  custody::Spread spread = custody::in_one_piece;
 };
 
 // The node's policy; its issuers, with paths that do not depend on where the process runs; and the
@@ -169,9 +170,10 @@ class Core {
   [[nodiscard]] Answered<Done> check_limits(const Entry& entry, const Now& now);
   void commit_batch(Batch& batch, const Now& now, Slots& slots);
   void refuse_batch(Batch& batch, const Refused& answer, Slots& slots);
-  Answer answer_durable(Entry& entry, const Now& now);
+  void answer_durable(Batch& batch, const Now& now, Slots& slots);
   Refused refused_by(const Judged& judged) const;
-  [[nodiscard]] Answered<PartialAnswer> sign_partial(const Entry& entry, const Now& now);
+  Refused refused_after_approval(const Entry& entry, const Error& error, const Now& now);
+  void sign_partials(std::span<const Entry* const> entries, const Now& now, Slots& slots);
 
   // judge.cpp
   struct Time {

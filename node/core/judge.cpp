@@ -10,7 +10,7 @@
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/statement/build_krl.h"
 #include "proto/statement/release.h"
-#include "proto/statement/root_id.h"
+
 #include "proto/statement/to_be_signed.h"
 
 namespace quorate::node {
@@ -108,8 +108,7 @@ Status Core::judge_requester(Judged& judged, const Root& root, const Time& time)
                   ? request::judge_evidence(judged.request, asked, parts_.config.people,
                                             request::NoTokens())
                   : request::judge_evidence(judged.request, asked, policy_, tokens));
-  QUORATE_TRY(const ssh::PublicKey key, statement::ed25519_root(root.record.root_id()));
-  QUORATE_CHECK(statement::check_fields(asked, key));
+  QUORATE_CHECK(statement::check_fields(asked, ssh::PublicKey::of(root.record.group_key())));
   for (const request::Requester& item : judged.requester->requesters) {
     QUORATE_TRY(const bool revoked, is_revoked(item.person, item.key));
     if (revoked) {
@@ -211,8 +210,8 @@ Result<Bytes> Core::to_be_signed(const Judged& judged) {
     QUORATE_TRY(const Bytes krl, held_trust_.krl(asked));
     return statement::krl_to_be_signed(krl);
   }
-  QUORATE_TRY(const ssh::PublicKey key, statement::ed25519_root(asked.root_id));
-  return statement::to_be_signed(asked, key);
+  return statement::to_be_signed(asked,
+                                 ssh::PublicKey::of(roots_.at(asked.root_id).record.group_key()));
 }
 
 }  // namespace quorate::node

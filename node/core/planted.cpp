@@ -13,11 +13,11 @@ void Core::Planted::commit_batch(Core& core, Batch& batch, const Now& now, Slots
     }
     durable = batch.transaction->commit();
   }
+  if (durable) {
+    core.answer_durable(batch, now, slots);
+    return batch.end();
+  }
   for (Entry& entry : batch.entries) {
-    if (durable) {
-      slots[entry.place] = core.answer_durable(entry, now);
-      continue;
-    }
     Refused answer = core.refused(refusal(durable.error()));
     if (!entry.judged.verdict->receipt.empty()) {
       answer.verdict = record::encode(*entry.judged.verdict);

@@ -162,7 +162,7 @@ void Core::commit_batch(Batch& batch, const Now& now, Slots& slots) {
     refuse_batch(batch, refused(refusal(durable.error())), slots);
     return;
   }
-  for (Entry& entry : batch.entries) slots[entry.place] = answer_durable(entry, now);
+  answer_durable(batch, now, slots);
   batch.end();
 }
 
@@ -176,40 +176,70 @@ Refused Core::refused_by(const Judged& judged) const {
   return answer;
 }
 
-Answer Core::answer_durable(Entry& entry, const Now& now) {
-  Judged& judged = entry.judged;
-  auto receipt = journal_.receipt(judged.leaf);
-  if (!receipt) return refused(refusal(receipt.error()));
-  judged.verdict->receipt = *std::move(receipt);
-  if (!judged.status) return refused_by(judged);
-
-  Answered<PartialAnswer> partial = sign_partial(entry, now);
-  if (partial) return *std::move(partial);
-  Refused answer = refused(std::move(partial).error());
-  answer.verdict = record::encode(*judged.verdict);
-  if (answer.refusal.error.code == Code::nonce_unknown) {
-    answer.fresh = fresh_commitments(entry.root, entry.client, now);
+void Core::answer_durable(Batch& batch, const Now& now, Slots& slots) {
+  std::map<RootId, std::vector<const Entry*>> approved;
+  ledger::Ledger::RangeRoots read;
+  for (Entry& entry : batch.entries) {
+    Judged& judged = entry.judged;
+    auto receipt = journal_.receipt(judged.leaf, &read);
+    if (!receipt) {
+      slots[entry.place] = refused(refusal(receipt.error()));
+      continue;
+    }
+    judged.verdict->receipt = *std::move(receipt);
+    if (!judged.status) {
+      slots[entry.place] = refused_by(judged);
+    } else if (entry.spends) {
+      approved[entry.ask.root].push_back(&entry);
+    } else {
+      QUORATE_REACHED("core: token away when the verdict was written");
+      slots[entry.place] = refused_after_approval(
+          entry, {Code::custody_unavailable, parts_.custody.health().advice}, now);
+    }
   }
+  for (const auto& [root, entries] : approved) sign_partials(entries, now, slots);
+}
+
+Refused Core::refused_after_approval(const Entry& entry, const Error& error, const Now& now) {
+  Refused answer = refused(refusal(error));
+  answer.verdict = record::encode(*entry.judged.verdict);
+  if (answer.refusal.error.code == Code::nonce_unknown)
+    answer.fresh = fresh_commitments(entry.root, entry.client, now);
   return answer;
 }
 
-Answered<PartialAnswer> Core::sign_partial(const Entry& entry, const Now& now) {
-  if (!entry.spends) {
-    QUORATE_REACHED("core: token away when the verdict was written");
-    return refuse(Code::custody_unavailable, parts_.custody.health().advice);
+// All of one root.
+void Core::sign_partials(std::span<const Entry* const> entries, const Now& now, Slots& slots) {
+  const Root& root = entries.front()->root;
+  std::vector<custody::PartialOrder> orders;
+  orders.reserve(entries.size());
+  for (const Entry* entry : entries) {
+    auto package =
+        frost::Package::make(root.quorum, entry->judged.to_be_signed, *entry->ask.commitments);
+    QUORATE_INVARIANT(package.has_value());  // check_session() made the same
+    orders.push_back({entry->client.bytes(), *std::move(package),
+                      QUORATE_SOMETIMES("core: no fresh pairs") ? 0 : fresh_pairs});
   }
-  const Root& root = entry.root;
-  const auto package =
-      frost::Package::make(root.quorum, entry.judged.to_be_signed, *entry.ask.commitments);
-  if (!package) return refuse(Code::commitments_malformed, package.error().message);
-  const Result<frost::Partial> partial =
-      parts_.custody.frost_partial(root.share_ref(), entry.client.bytes(), *package, now.clocks);
-  if (!partial) return refuse(partial.error());
-
-  const Bytes body = signing::encode({signing::session(root.record.root_id(), *package), *partial});
-  return PartialAnswer{{body, layout::sign(parts_.identity, signing::partial_label, body)},
-                       record::encode(*entry.judged.verdict),
-                       fresh_commitments(root, entry.client, now)};
+  auto made = parts_.custody.frost_partials(root.share_ref(), orders, now.clocks, parts_.spread);
+  const ByteArray<16> boot = parts_.custody.nonce_boot_id();
+  parts_.spread(entries.size(), [&](std::size_t begin, std::size_t end) {
+    for (std::size_t i = begin; i < end; ++i) {
+      if (!made[i]) continue;
+      const Bytes body = signing::encode(
+          {signing::session(root.record.root_id(), orders[i].package), made[i]->partial});
+      PartialAnswer answer{{body, layout::sign(parts_.identity, signing::partial_label, body)},
+                           record::encode(*entries[i]->judged.verdict),
+                           {}};
+      if (!made[i]->fresh.empty())
+        answer.fresh = {root.record.root_id(), root.record.members.epoch, boot,
+                        std::move(made[i]->fresh)};
+      slots[entries[i]->place] = std::move(answer);
+    }
+  });
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    if (!made[i])
+      slots[entries[i]->place] = refused_after_approval(*entries[i], made[i].error(), now);
+  }
 }
 
 }  // namespace quorate::node

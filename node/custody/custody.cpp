@@ -1,18 +1,16 @@
 #include "node/custody/custody.h"
 
 #include "crypto/base/hex.h"
-#include "crypto/base/invariant.h"
-#include "crypto/base/plant.h"
+
 #include "crypto/base/probe.h"
-#include "crypto/frost/aggregator.h"
+
 #include "node/custody/places.h"
 
 namespace quorate::custody {
 
 using frost::Commitment;
 using frost::NoncePair;
-using frost::Package;
-using frost::Partial;
+
 using frost::Share;
 
 namespace {
@@ -129,41 +127,6 @@ Status Custody::check_nonce(const RootId& root, frost::Epoch epoch, const PeerKe
                             const Commitment& commitment, const Clocks& clocks) {
   const std::lock_guard lock(pool_mutex_);
   return pool_.check({root, epoch, peer}, commitment, clocks);
-}
-
-Result<Partial> Custody::frost_partial(const ShareRef& share, const PeerKey& peer,
-                                       const Package& package, const Clocks& clocks) {
-  QUORATE_INVARIANT(package.group_key() == share.group_key);  // both from the node's own store
-  if (package.epoch() != share.epoch) {
-    return fail(Code::wrong_epoch, "the package is for another epoch of this root");
-  }
-  const Commitment* own = package.find(share.holder);
-  if (own == nullptr) {
-    return fail(Code::unknown_participant, "the package does not ask this member to sign");
-  }
-  const NonceOwner owner{share.root, share.epoch, peer};
-  {
-    const std::lock_guard lock(pool_mutex_);
-    QUORATE_CHECK(pool_.check(owner, *own, clocks));
-  }
-  QUORATE_TRY(const Share opened, open_share(share, clocks));
-  Result<NoncePair> pair = [&] {
-    const std::lock_guard lock(pool_mutex_);
-    return pool_.take(owner, *own, clocks);  // may be gone by now: another thread was quicker
-  }();
-  if (!pair) return tl::unexpected(std::move(pair).error());
-  QUORATE_TRY(Partial partial, frost::sign(opened, *std::move(pair), package));
-  if (QUORATE_PLANTED(unchecked_partial) || QUORATE_SOMETIMES("fault: custody computes wrongly")) {
-    partial.value = partial.value + ed25519::Scalar::of(1);
-  }
-  // Whoever gets a wrong partial holds proof against this node, whatever its memory suffered from.
-  if (!QUORATE_PLANTED(unchecked_partial) &&
-      !frost::check(partial, package, share.verification_share)) {
-    QUORATE_REACHED("custody: wrong partial caught");
-    return fail(Code::token_suspect, title(share) + " gave a wrong partial signature, which was" +
-                                         " thrown away; is this machine's memory sound?");
-  }
-  return partial;
 }
 
 void Custody::drop_nonces(const RootId& root) {

@@ -40,6 +40,7 @@
 #include "node/custody/blob.h"
 #include "node/custody/nonce_pool.h"
 #include "node/custody/open_shares.h"
+#include "node/custody/spread.h"
 
 namespace quorate::custody {
 
@@ -110,6 +111,16 @@ struct Accusation {
   ByteArray<32> receive_secret;
 };
 
+struct PartialOrder {
+  PeerKey peer;
+  frost::Package package;
+  std::size_t fresh = 0;  // pairs to go with the answer, as far as GivesWay::old leaves room
+};
+struct MadePartial {
+  frost::Partial partial;
+  std::vector<frost::Commitment> fresh;
+};
+
 class Custody {
  public:
   // Both outlive custody. While custody is in use, `entropy` is drawn from by its callers' threads,
@@ -172,6 +183,11 @@ class Custody {
                                                      const frost::Package& package,
                                                      const Clocks& clocks);
 
+  // The same for a batch, in its order. One unsealing serves it, and one equation checks a slice.
+  [[nodiscard]] std::vector<Result<MadePartial>> frost_partials(
+      const ShareRef& share, std::span<const PartialOrder> orders, const Clocks& clocks,
+      const Spread& spread = in_one_piece);
+
   // After this no copy of what was sealed under the key opens again. Idempotent.
   [[nodiscard]] Status destroy(const KeyId& key);
   [[nodiscard]] Result<bool> has_key(const KeyId& key) { return backend_.has_key(key); }
@@ -200,6 +216,14 @@ class Custody {
 
   [[nodiscard]] Result<frost::Share> open_share(const ShareRef& share, const Clocks& clocks);
   [[nodiscard]] Result<frost::Share> try_share(const ShareRef& share);
+  // signing.cpp
+  [[nodiscard]] Status check_order(const ShareRef& share, const PartialOrder& order,
+                                   const Clocks& clocks);
+  [[nodiscard]] Result<frost::Response> respond(const frost::Share& share, const NonceOwner& owner,
+                                                const frost::Package& package,
+                                                const Clocks& clocks);
+  [[nodiscard]] Result<frost::Commitment> replenish(const frost::Share& share,
+                                                    const NonceOwner& owner, const Clocks& clocks);
 
   Backend& backend_;
   LockedEntropy entropy_;

@@ -41,9 +41,8 @@ void NoncePool::watch(const Clocks& clocks) {
     drop_all();
     wall_minus_boot_ms_ = clocks.wall_minus_boot_ms;
   }
-  drop_where([&](const Entry& entry) {
-    return clocks.monotonic_ms - entry.made_ms >= limits_.lifetime_ms;
-  });
+  while (!by_age_.empty() && clocks.monotonic_ms - by_age_.begin()->first >= limits_.lifetime_ms)
+    erase(by_age_.begin()->second);
 }
 
 std::size_t NoncePool::held(const NonceOwner& owner) const {
@@ -56,20 +55,23 @@ std::size_t NoncePool::most_for(const NonceOwner& owner) const {
   return std::max(held(owner), std::min(share, limits_.per_peer));
 }
 
-std::size_t NoncePool::yielding(const NonceOwner& owner, GivesWay which,
+std::size_t NoncePool::yielding(const NonceOwner& owner, std::size_t most, GivesWay which,
                                 const Clocks& clocks) const {
   const auto own = by_owner_.find(owner);
   if (own == by_owner_.end() || which == GivesWay::oldest) return held(owner);
-  const auto is_old = [&](const Hiding& hiding) {
-    return clocks.monotonic_ms - by_hiding_.at(hiding).made_ms >= limits_.youth_ms;
-  };
-  return static_cast<std::size_t>(std::count_if(own->second.begin(), own->second.end(), is_old));
+  std::size_t old = 0;
+  for (const auto& [number, hiding] : own->second) {
+    if (old == most || clocks.monotonic_ms - by_hiding_.at(hiding).made_ms < limits_.youth_ms)
+      break;
+    ++old;
+  }
+  return old;
 }
 
 Result<std::size_t> NoncePool::room(const NonceOwner& owner, std::size_t wanted, GivesWay which,
                                     const Clocks& clocks) {
   watch(clocks);
-  const std::size_t yield = yielding(owner, which, clocks);
+  const std::size_t yield = yielding(owner, wanted, which, clocks);
   const std::size_t most =
       std::min({wanted, most_for(owner) - held(owner) + yield, free_slots_.size() + yield});
   if (most == 0) {
@@ -85,25 +87,19 @@ Result<std::vector<Commitment>> NoncePool::fill(const NonceOwner& owner, std::si
                                                 const Make& make) {
   QUORATE_TRY(const std::size_t most, room(owner, wanted, which, clocks));
   const std::size_t limit = most_for(owner);
-  if (yielding(owner, GivesWay::old, clocks) > 0 && QUORATE_SOMETIMES("pool: evicts early")) {
-    erase(Hiding(by_owner_.at(owner).front()));
+  if (yielding(owner, 1, GivesWay::old, clocks) > 0 && QUORATE_SOMETIMES("pool: evicts early")) {
+    erase(by_owner_.at(owner).begin()->second);
   }
   while (limit < held(owner) + most || free_slots_.size() < most) {
     QUORATE_REACHED("pool: pair evicted");
-    erase(Hiding(by_owner_.at(owner).front()));
+    erase(by_owner_.at(owner).begin()->second);
   }
 
   std::vector<Commitment> made;
   made.reserve(most);
   while (made.size() < most) {
-    const std::size_t slot = free_slots_.back();
-    // Made in its place: what generate() returns is never anywhere else.
-    const NoncePair* pair = new (place_of(slot)) NoncePair(make());
-    const Hiding& hiding = pair->commitment().hiding.bytes();
-    // Two equal ones mean a generator that repeats itself, and that would cost the key.
-    QUORATE_INVARIANT(by_hiding_.emplace(hiding, Entry{slot, owner, clocks.monotonic_ms}).second);
-    free_slots_.pop_back();
-    by_owner_[owner].push_back(hiding);
+    const NoncePair* pair = new (place_of(free_slots_.back())) NoncePair(make());
+    enter(owner, clocks.monotonic_ms);
     made.push_back(pair->commitment());
   }
   return made;
@@ -161,7 +157,17 @@ NoncePair& NoncePool::pair_in(std::size_t slot) {
   return *std::launder(reinterpret_cast<NoncePair*>(place_of(slot)));
 }
 
-void NoncePool::erase(const Hiding& hiding) {
+void NoncePool::enter(const NonceOwner& owner, std::int64_t made_ms) {
+  const std::size_t slot = free_slots_.back();
+  free_slots_.pop_back();
+  const Hiding& hiding = pair_in(slot).commitment().hiding.bytes();
+  // Two equal ones mean a generator that repeats itself, and that would cost the key.
+  QUORATE_INVARIANT(by_hiding_.emplace(hiding, Entry{slot, owner, made_ms, ++made_}).second);
+  by_owner_[owner].emplace(made_, hiding);
+  by_age_.emplace(made_ms, hiding);
+}
+
+void NoncePool::erase(Hiding hiding) {
   const auto found = by_hiding_.find(hiding);
   QUORATE_INVARIANT(found != by_hiding_.end());
   const std::size_t slot = found->second.slot;
@@ -170,7 +176,8 @@ void NoncePool::erase(const Hiding& hiding) {
   free_slots_.push_back(slot);
 
   const auto own = by_owner_.find(found->second.owner);
-  own->second.erase(std::find(own->second.begin(), own->second.end(), hiding));
+  own->second.erase(found->second.number);
+  by_age_.erase({found->second.made_ms, hiding});
   if (own->second.empty()) by_owner_.erase(own);
   by_hiding_.erase(found);
 }

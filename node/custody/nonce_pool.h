@@ -11,10 +11,10 @@
 
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "crypto/base/bytes.h"
@@ -113,15 +113,18 @@ class NoncePool {
     std::size_t slot;
     NonceOwner owner;
     std::int64_t made_ms;
+    std::uint64_t number;  // in the order of their making
   };
   using Hiding = ByteArray<32>;
 
   std::size_t held(const NonceOwner& owner) const;
   std::size_t most_for(const NonceOwner& owner) const;
-  std::size_t yielding(const NonceOwner& owner, GivesWay which, const Clocks& clocks) const;
+  std::size_t yielding(const NonceOwner& owner, std::size_t most, GivesWay which,
+                       const Clocks& clocks) const;
   std::uint8_t* place_of(std::size_t slot);
   frost::NoncePair& pair_in(std::size_t slot);
-  void erase(const Hiding& hiding);
+  void enter(const NonceOwner& owner, std::int64_t made_ms);  // the pair in the last free slot
+  void erase(Hiding hiding);
   void drop_where(const std::function<bool(const Entry&)>& condition);
   Result<const Entry*> find(const NonceOwner& owner, const frost::Commitment& commitment,
                             const Clocks& clocks);
@@ -133,7 +136,9 @@ class NoncePool {
   GuardedMemory slab_;
   std::vector<std::size_t> free_slots_;
   std::map<Hiding, Entry> by_hiding_;
-  std::map<NonceOwner, std::deque<Hiding>> by_owner_;  // oldest first
+  std::map<NonceOwner, std::map<std::uint64_t, Hiding>> by_owner_;  // by number
+  std::set<std::pair<std::int64_t, Hiding>> by_age_;
+  std::uint64_t made_ = 0;
 };
 
 }  // namespace quorate::custody

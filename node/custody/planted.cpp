@@ -17,7 +17,9 @@ using frost::NoncePair;
 NoncePair NoncePool::Planted::take_a_copy(NoncePool& pool, const frost::Commitment& commitment,
                                           const Clocks& clocks) {
   Entry& entry = pool.by_hiding_.at(commitment.hiding.bytes());
+  pool.by_age_.erase({entry.made_ms, commitment.hiding.bytes()});
   entry.made_ms = std::min(entry.made_ms, clocks.monotonic_ms + 1000 - pool.limits_.lifetime_ms);
+  pool.by_age_.emplace(entry.made_ms, commitment.hiding.bytes());
   std::uint8_t* place = pool.place_of(entry.slot);
   Bytes bytes(place, place + sizeof(NoncePair));
   NoncePair pair(std::move(pool.pair_in(entry.slot)));
@@ -49,12 +51,8 @@ void NoncePool::Planted::restore(NoncePool& pool, ByteView image) {
     owner.peer = in.array<32>("peer").value();
     const auto made_ms = static_cast<std::int64_t>(in.u64("time").value());
     const ByteView pair = in.raw(sizeof(NoncePair), "pair").value();
-    const std::size_t slot = pool.free_slots_.back();
-    pool.free_slots_.pop_back();
-    std::copy(pair.begin(), pair.end(), pool.place_of(slot));
-    const Hiding hiding = pool.pair_in(slot).commitment().hiding.bytes();
-    pool.by_hiding_.emplace(hiding, Entry{slot, owner, made_ms});
-    pool.by_owner_[owner].push_back(hiding);
+    std::copy(pair.begin(), pair.end(), pool.place_of(pool.free_slots_.back()));
+    pool.enter(owner, made_ms);
   }
 }
 

@@ -64,8 +64,8 @@ Result<Journal::Written> Journal::verdict(const record::Verdict& verdict, std::u
   return Written{std::move(signed_verdict), leaf};
 }
 
-Result<Bytes> Journal::receipt(std::uint64_t leaf) {
-  QUORATE_TRY(const record::Receipt receipt, ledger_.receipt(leaf));
+Result<Bytes> Journal::receipt(std::uint64_t leaf, ledger::Ledger::RangeRoots* read) {
+  QUORATE_TRY(const record::Receipt receipt, ledger_.receipt(leaf, read));
   return record::encode(receipt);
 }
 

@@ -55,7 +55,8 @@ class Journal {
   [[nodiscard]] Status seal() { return ledger_.seal(identity_); }
 
   // An encoded record::Receipt. After the commit only: what is not durable does not leave.
-  [[nodiscard]] Result<Bytes> receipt(std::uint64_t leaf);
+  [[nodiscard]] Result<Bytes> receipt(std::uint64_t leaf,
+                                      ledger::Ledger::RangeRoots* read = nullptr);
 
  private:
   [[nodiscard]] Result<std::uint64_t> append(ByteView record, std::uint64_t clock_ms);

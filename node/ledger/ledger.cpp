@@ -188,12 +188,12 @@ Result<std::string> Ledger::note() {
   return memory->note;
 }
 
-Result<record::Receipt> Ledger::receipt(std::uint64_t index) {
+Result<record::Receipt> Ledger::receipt(std::uint64_t index, RangeRoots* read) {
   QUORATE_INVARIANT(may_show());
   QUORATE_TRY(const Memory* memory, memory_now());
   QUORATE_INVARIANT(index < memory->sealed && memory->sealed == memory->edge.size);
   QUORATE_TRY(const Bytes bytes, leaf_bytes(index));
-  QUORATE_TRY(const std::vector<Hash> path, inclusion_path(index, memory->sealed));
+  QUORATE_TRY(const std::vector<Hash> path, inclusion_path(index, memory->sealed, read));
   const Tree tree{memory->sealed, memory->edge.root()};
   if (!record::includes(tree, index, record::leaf_hash(bytes), path)) {
     return rewritten(leaves_named(0, index) + " does not lead to the last checkpoint");

@@ -21,6 +21,7 @@
 
 #include <array>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -92,16 +93,19 @@ class Ledger {
 
   // The newest checkpoint; empty where nothing was ever sealed.
   [[nodiscard]] Result<std::string> note();
+  // What proofs have read, by first leaf and end: the receipts of a batch share nearly all of it.
+  using RangeRoots = std::map<std::pair<std::uint64_t, std::uint64_t>, Hash>;
   // That leaf `index` stands in the newest checkpoint. The leaf exists; otherwise that is our own
   // mistake. Fails with `ledger_rewritten` where what is stored does not lead to the checkpoint.
-  [[nodiscard]] Result<record::Receipt> receipt(std::uint64_t index);
+  [[nodiscard]] Result<record::Receipt> receipt(std::uint64_t index, RangeRoots* read = nullptr);
   // Leaves [from, from + count), as many as fit. No proof for a `consistent_with` of 0, nor for one
   // beyond the ledger's end: then the checkpoint itself tells the auditor that leaves are gone.
   [[nodiscard]] Result<History> history(std::uint64_t from, std::uint64_t count,
                                         std::uint64_t consistent_with);
 
   // index < size <= the tree's size; 0 < earlier <= size.
-  [[nodiscard]] Result<std::vector<Hash>> inclusion_path(std::uint64_t index, std::uint64_t size);
+  [[nodiscard]] Result<std::vector<Hash>> inclusion_path(std::uint64_t index, std::uint64_t size,
+                                                         RangeRoots* read = nullptr);
   [[nodiscard]] Result<std::vector<Hash>> consistency_path(std::uint64_t earlier,
                                                            std::uint64_t size);
 
@@ -145,6 +149,7 @@ class Ledger {
   [[nodiscard]] Result<Hash> subtree(unsigned level, std::uint64_t number);
   // Root over the leaves [from, to), where `from` is a multiple of the first split's size.
   [[nodiscard]] Result<Hash> range_root(std::uint64_t from, std::uint64_t to);
+  [[nodiscard]] Result<Hash> range_root(std::uint64_t from, std::uint64_t to, RangeRoots* read);
 
   store::Database& database_;
   std::string origin_;

@@ -59,7 +59,16 @@ Result<Hash> Ledger::range_root(std::uint64_t from, std::uint64_t to) {
   return record::node_hash(left, right);
 }
 
-Result<std::vector<Hash>> Ledger::inclusion_path(std::uint64_t index, std::uint64_t size) {
+Result<Hash> Ledger::range_root(std::uint64_t from, std::uint64_t to, RangeRoots* read) {
+  if (read == nullptr) return range_root(from, to);
+  if (const auto found = read->find({from, to}); found != read->end()) return found->second;
+  QUORATE_TRY(const Hash root, range_root(from, to));
+  read->emplace(std::pair(from, to), root);
+  return root;
+}
+
+Result<std::vector<Hash>> Ledger::inclusion_path(std::uint64_t index, std::uint64_t size,
+                                                 RangeRoots* read) {
   std::vector<Hash> path;  // from the root downwards, while we go there
   std::uint64_t from = 0;
   std::uint64_t to = size;
@@ -67,7 +76,8 @@ Result<std::vector<Hash>> Ledger::inclusion_path(std::uint64_t index, std::uint6
   while (to - from > 1) {
     const std::uint64_t middle = from + split(to - from);
     const bool is_left = index < middle;
-    QUORATE_TRY(const Hash sibling, is_left ? range_root(middle, to) : range_root(from, middle));
+    QUORATE_TRY(const Hash sibling,
+                is_left ? range_root(middle, to, read) : range_root(from, middle, read));
     path.push_back(sibling);
     (is_left ? to : from) = middle;
   }

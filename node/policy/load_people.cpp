@@ -239,6 +239,7 @@ Status read_person(Section& section, Contents& contents) {
     return section.expected("keys", "at least one key, or `oidc` with at least one subject");
   }
   QUORATE_CHECK(section.finish());
+  contents.person_places.emplace(person.name, contents.persons.size());
   contents.persons.push_back(std::move(person));
   return Done{};
 }
@@ -257,6 +258,7 @@ Status read_group(Section& section, Contents& contents) {
                                 "names of [[person]] sections, not `" + member.text + "`");
       }
       group.members.push_back(member.text);
+      group.member_set.insert(member.text);
     }
   }
   QUORATE_TRY(std::vector<Section> claims, section.sections("oidc"));
@@ -272,6 +274,7 @@ Status read_group(Section& section, Contents& contents) {
                          "` is empty: expected `members`, or `oidc` with a claim");
   }
   QUORATE_CHECK(section.finish());
+  contents.group_places.emplace(group.name, contents.groups.size());
   contents.groups.push_back(std::move(group));
   return Done{};
 }

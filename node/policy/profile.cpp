@@ -107,9 +107,7 @@ bool Person::has_fido_key() const {
                      [](const ssh::PublicKey& key) { return ssh::is_fido(key.kind()); });
 }
 
-bool Group::has_member(const std::string& person) const {
-  return std::find(members.begin(), members.end(), person) != members.end();
-}
+bool Group::has_member(const std::string& person) const { return member_set.contains(person); }
 
 std::string_view name(Evidence evidence) {
   switch (evidence) {
@@ -179,9 +177,13 @@ std::size_t Profile::line_of(const std::string& key) const {
 }
 
 const Person* Contents::person(const std::string& wanted) const {
-  return find_named(persons, wanted);
+  const auto found = person_places.find(wanted);
+  return found == person_places.end() ? nullptr : &persons[found->second];
 }
-const Group* Contents::group(const std::string& wanted) const { return find_named(groups, wanted); }
+const Group* Contents::group(const std::string& wanted) const {
+  const auto found = group_places.find(wanted);
+  return found == group_places.end() ? nullptr : &groups[found->second];
+}
 const oidc::Issuer* Contents::issuer(const std::string& wanted) const {
   return find_named(issuers, wanted);
 }

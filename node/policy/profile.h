@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -65,6 +66,7 @@ struct Group {
   std::string name;
   std::vector<std::string> members;
   std::vector<ClaimRule> claims;
+  std::set<std::string> member_set;  // the same as `members`
 
   bool has_member(const std::string& person) const;
   friend bool operator==(const Group&, const Group&) = default;
@@ -188,8 +190,9 @@ struct Contents {
   std::vector<Group> groups;
   std::vector<oidc::Issuer> issuers;
   std::vector<Profile> profiles;
-  std::map<ssh::PublicKey, std::string> keys;  // to their persons
-  std::map<Subject, std::string> subjects;     // to their persons
+  std::map<ssh::PublicKey, std::string> keys;                      // to their persons
+  std::map<Subject, std::string> subjects;                         // to their persons
+  std::map<std::string, std::size_t> person_places, group_places;  // by name
   std::string people_json;
   record::Hash file_hash{};
 

@@ -40,8 +40,9 @@ std::string whom(const ClaimRule& rule, const Contents& contents) {
 std::vector<std::string> people_of(const std::vector<std::string>& groups,
                                    const Contents& contents) {
   std::vector<std::string> out;
+  std::set<std::string> seen;
   const auto add = [&](const std::string& one) {
-    if (std::find(out.begin(), out.end(), one) == out.end()) out.push_back(one);
+    if (seen.insert(one).second) out.push_back(one);
   };
   for (const std::string& name : groups) {
     for (const std::string& member : contents.group(name)->members) add(member);

@@ -22,7 +22,9 @@
 #include "node/program/policy_files.h"
 #include "node/program/recorder.h"
 #include "node/program/system.h"
+#include "node/program/test_modes.h"
 #include "node/program/waiting_folder.h"
+#include "node/server/batch_threads.h"
 #include "node/server/refusal.h"
 #include "node/server/rude_service.h"
 #include "node/server/server.h"
@@ -61,8 +63,7 @@ class Node {
   Result<asio::ip::tcp::endpoint> address() {
     return address(config_.listen_host, config_.listen_port);
   }
-  Status plant_bug();
-  Status check_rudeness();
+
   void start_rudeness();
   server::Service& service();
   Answer ask_self(Ask what, const Now& now);
@@ -90,6 +91,7 @@ class Node {
   std::unique_ptr<custody::Backend> backend_;
   std::unique_ptr<custody::Custody> custody_;
   std::optional<Keys> keys_;
+  std::optional<server::BatchThreads> threads_;
   std::unique_ptr<Core> core_;
   Recorder recorder_;
   std::unique_ptr<server::Worker> worker_;
@@ -112,8 +114,11 @@ Status Node::run() {
   QUORATE_TRY(config_, config::parse(text, file));
   QUORATE_TRY(web_, config::parse_web(text, file));
   if (config_.requires_memory_lock) QUORATE_CHECK(custody::check_memory_lock());
-  QUORATE_CHECK(plant_bug());
-  QUORATE_CHECK(check_rudeness());
+  const auto is_loopback = [this]() -> Result<bool> {
+    QUORATE_TRY(const asio::ip::tcp::endpoint here, address());
+    return here.address().is_loopback();
+  };
+  QUORATE_CHECK(begin_test_modes(options_, config_.listen_host, is_loopback));
   custody::pkcs11::use_softhsm_configuration(directory);
   QUORATE_TRY(store_, store::Store::open(directory / "node.db"));
   const PidFile pid(directory / "pid");
@@ -171,7 +176,12 @@ Result<bool> Node::try_custody(Complaint& complaint) {
 }
 
 Status Node::start_core(const std::string& node_toml) {
-  const Parts parts{config_, keys_->identity, keys_->cosigner, *store_, *custody_, entropy_};
+  threads_.emplace(config_.threads);
+  const auto spread = [this](std::size_t count, const auto& work) {
+    threads_->spread(count, work);
+  };
+  const Parts parts{config_,   keys_->identity, keys_->cosigner, *store_,
+                    *custody_, entropy_,        spread};
   const ClockWord word =
       options_.accept_clock == AcceptClock::yes ? ClockWord::given : ClockWord::none;
   Result<PolicyFiles> policy = read_policy(options_.directory);
@@ -214,8 +224,12 @@ std::vector<std::optional<wire::v1::Answer>> Node::answer(
   std::vector<const server::Worker::Asked*> in_words;  // of the wire
   std::vector<std::size_t> places;
   bool has_ceremony = false;
+  std::vector<Result<Ask>> all(asks.size());
+  threads_->spread(asks.size(), [&](std::size_t begin, std::size_t end) {
+    for (std::size_t i = begin; i < end; ++i) all[i] = decode(asks[i].ask);
+  });
   for (std::size_t i = 0; i < asks.size(); ++i) {
-    Result<Ask> ask = decode(asks[i].ask);
+    Result<Ask>& ask = all[i];
     if (ask) {
       has_ceremony = has_ceremony || std::holds_alternative<CeremonyAsk>(*ask);
       decoded.push_back({asks[i].client, *std::move(ask), asks[i].protocol});
@@ -293,40 +307,6 @@ Result<asio::ip::tcp::endpoint> Node::address(const std::string& host, std::uint
                 "node.toml: `listen` names no address of this machine: " + host);
   }
   return found.begin()->endpoint();
-}
-
-// Before anything is read or written that a bug could spoil.
-Status Node::plant_bug() {
-#if QUORATE_PLANT
-  if (options_.planted == plant::Bug::none) return Done{};
-  QUORATE_TRY(const asio::ip::tcp::endpoint here, address());
-  if (!here.address().is_loopback()) {
-    return fail(Code::configuration,
-                "a node with a planted bug listens on a loopback address only, not on " +
-                    config_.listen_host);
-  }
-  plant::plant(options_.planted);
-  spdlog::critical("PLANTED BUG {}: this node is made to be broken; trust nothing that it signs",
-                   plant::name(options_.planted));
-#endif
-  return Done{};
-}
-
-// In its test quorum only: nobody far away may depend on this node.
-Status Node::check_rudeness() {
-  if (!options_.rude) return Done{};
-  const server::Rudeness& rude = *options_.rude;
-  if (rude.seat >= rude.nodes || rude.unwell >= rude.nodes) {
-    return fail(
-        Code::configuration,
-        "--rude takes SEED SEAT NODES UNWELL, and both SEAT and UNWELL are less than NODES");
-  }
-  QUORATE_TRY(const asio::ip::tcp::endpoint here, address());
-  if (!here.address().is_loopback()) {
-    return fail(Code::configuration,
-                "a rude node listens on a loopback address only, not on " + config_.listen_host);
-  }
-  return Done{};
 }
 
 server::Service& Node::service() {

@@ -40,7 +40,21 @@ Result<HeldTrust> HeldTrust::open(store::Database& database) {
   return HeldTrust(database);
 }
 
+Result<const HeldTrust::Summary*> HeldTrust::summary() {
+  if (summary_ && summary_->rolled_back == database_->rolled_back()) return &*summary_;
+  QUORATE_TRY(auto counting, read_counting_list());
+  QUORATE_TRY(auto roots, read_heeded_roots());
+  QUORATE_TRY(const Hash lists, read_heeded(roots));
+  summary_ = Summary{database_->rolled_back(), std::move(counting), std::move(roots), lists};
+  return &*summary_;
+}
+
 Result<std::optional<CountingList>> HeldTrust::counting_list() {
+  QUORATE_TRY(const Summary* const known, summary());
+  return known->counting;
+}
+
+Result<std::optional<CountingList>> HeldTrust::read_counting_list() {
   Rows rows(*database_);
   QUORATE_TRY(const std::optional<BundleRow> bundle, rows.newest_bundle());
   if (bundle) {
@@ -81,7 +95,7 @@ Result<bool> HeldTrust::list_is_stale(std::uint64_t now_s) {
   return list && now_s >= list->next_update;
 }
 
-Result<std::set<RootId>> HeldTrust::heeded_roots() {
+Result<std::set<RootId>> HeldTrust::read_heeded_roots() {
   QUORATE_TRY(const std::optional<BundleRow> bundle, Rows(*database_).newest_bundle());
   std::set<RootId> out;
   if (bundle) out.insert(bundle->list_root);
@@ -93,8 +107,8 @@ Result<std::set<RootId>> HeldTrust::heeded_roots() {
 
 Result<bool> HeldTrust::is_revoked(RevocationType type, std::string_view value) {
   Rows rows(*database_);
-  QUORATE_TRY(const std::set<RootId> heeded, heeded_roots());
-  for (const RootId& root_id : heeded) {
+  QUORATE_TRY(const Summary* const known, summary());
+  for (const RootId& root_id : known->heeded_roots) {
     QUORATE_TRY(const bool is_listed, rows.is_listed(root_id, type, value));
     if (is_listed) return true;
   }
@@ -102,8 +116,12 @@ Result<bool> HeldTrust::is_revoked(RevocationType type, std::string_view value) 
 }
 
 Result<Hash> HeldTrust::heeded() {
+  QUORATE_TRY(const Summary* const known, summary());
+  return known->heeded;
+}
+
+Result<Hash> HeldTrust::read_heeded(const std::set<RootId>& heeded) {
   Rows rows(*database_);
-  QUORATE_TRY(const std::set<RootId> heeded, heeded_roots());
   layout::Writer lists;
   for (const RootId& root_id : heeded) {
     QUORATE_TRY(const std::vector<ListRow> held, rows.lists(root_id));

@@ -94,7 +94,10 @@ class HeldTrust {
   // node can't have written; `io`.
   [[nodiscard]] static Result<HeldTrust> open(store::Database& database);
 
-  void know_roots(KnownRoots roots) { roots_ = std::move(roots); }
+  void know_roots(KnownRoots roots) {
+    roots_ = std::move(roots);
+    summary_.reset();
+  }
 
   // --- what is revoked
 
@@ -188,11 +191,22 @@ class HeldTrust {
   [[nodiscard]] Result<Held> held_bundles(std::uint64_t version);
   explicit HeldTrust(store::Database& database) : database_(&database) {}
 
-  // The roots whose newest lists is_revoked() heeds, ascending.
-  [[nodiscard]] Result<std::set<RootId>> heeded_roots();
+  // What every request asks, and what it would take reading whole lists and bundles to answer. Whatever changes those
+  // resets it.
+  struct Summary {
+    std::uint64_t rolled_back;  // the database's count when it was read
+    std::optional<CountingList> counting;
+    std::set<RootId> heeded_roots;  // whose newest lists is_revoked() heeds
+    statement::Hash heeded;
+  };
+  [[nodiscard]] Result<const Summary*> summary();
+  [[nodiscard]] Result<std::optional<CountingList>> read_counting_list();
+  [[nodiscard]] Result<std::set<RootId>> read_heeded_roots();
+  [[nodiscard]] Result<statement::Hash> read_heeded(const std::set<RootId>& heeded);
 
   store::Database* database_;
   KnownRoots roots_;
+  std::optional<Summary> summary_;
 };
 
 }  // namespace quorate::node::trust

@@ -243,6 +243,7 @@ class BundleTaker {
 }  // namespace
 
 Result<Taken> HeldTrust::take(const Envelope& envelope, std::uint64_t now_s) {
+  summary_.reset();
   QUORATE_CHECK(check_form(envelope));
   Rows rows(*database_);
   if (envelope.type == statement::bundle_type) return BundleTaker(rows, roots_).take(envelope);
@@ -250,6 +251,7 @@ Result<Taken> HeldTrust::take(const Envelope& envelope, std::uint64_t now_s) {
 }
 
 Result<bool> HeldTrust::free_bundle(std::uint64_t version) {
+  summary_.reset();
   Rows rows(*database_);
   QUORATE_TRY(const std::optional<std::uint64_t> split, rows.split());
   if (split == version) {
@@ -278,6 +280,7 @@ Status HeldTrust::trust_bundle(const Hash& sha256) {
 }
 
 Result<std::uint64_t> HeldTrust::free_list(const RootId& root_id) {
+  summary_.reset();
   Rows rows(*database_);
   QUORATE_CHECK(rows.drop_name_without_list(root_id));
   return rows.drop_approved_entries(root_id);

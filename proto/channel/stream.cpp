@@ -164,6 +164,18 @@ void Stream::write_next() {
   is_writing_ = true;
   Outgoing next = std::move(outgoing_.front());
   outgoing_.pop_front();
+  // What waits behind it goes into the same TLS record and system call.
+  std::vector<std::function<void()>> told = {std::move(next.written)};
+  for (; !outgoing_.empty() && next.frame.size() + outgoing_.front().frame.size() <= chunk_size;
+       outgoing_.pop_front()) {
+    append(next.frame, outgoing_.front().frame);
+    told.push_back(std::move(outgoing_.front().written));
+  }
+  next.written = [told = std::move(told)] {
+    for (const auto& written : told) {
+      if (written) written();
+    }
+  };
   arm(writing_, deadlines_.frame, [this] {
     end({Code::timed_out, "the peer did not take a frame in time"});
   });

@@ -1,11 +1,32 @@
 #include "proto/record/receipt.h"
 
+#include <map>
+
 #include "crypto/base/invariant.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
 #include "proto/record/record.h"
 
 namespace quorate::record {
+
+namespace {
+
+// All receipts of a batch have the same note: each node's last is not verified again.
+Result<Checkpoint> open_note_once(const std::string& note, std::string_view origin,
+                                  const ed25519::Point& identity) {
+  constexpr std::size_t most_nodes = 256;
+  thread_local std::map<ed25519::Point, std::pair<std::string, Checkpoint>> last;
+  if (const auto found = last.find(identity); found != last.end()) {
+    const auto& [its_note, checkpoint] = found->second;
+    if (its_note == note && checkpoint.origin == origin) return checkpoint;
+  }
+  QUORATE_TRY(Checkpoint checkpoint, open_note(note, origin, identity));
+  if (last.size() == most_nodes) last.clear();
+  last.insert_or_assign(identity, std::pair(note, checkpoint));
+  return checkpoint;
+}
+
+}  // namespace
 
 Bytes encode(const Receipt& receipt) {
   QUORATE_INVARIANT(receipt.index < receipt.size && receipt.path.size() <= path_limit &&
@@ -39,7 +60,7 @@ Result<Receipt> decode_receipt(ByteView receipt) {
 
 Result<Checkpoint> check(const Receipt& receipt, ByteView record, std::string_view origin,
                          const ed25519::Point& identity) {
-  QUORATE_TRY(Checkpoint checkpoint, open_note(receipt.note, origin, identity));
+  QUORATE_TRY(Checkpoint checkpoint, open_note_once(receipt.note, origin, identity));
   if (checkpoint.tree.size != receipt.size) {
     return fail(Code::receipt_invalid, "the receipt and its checkpoint differ in size");
   }

@@ -169,6 +169,8 @@ Status Database::configure() {
   // Deleted rows are overwritten: sealed blobs of ended epochs need not linger.
   QUORATE_CHECK(settle("PRAGMA secure_delete=ON", "1"));
   QUORATE_CHECK(run("PRAGMA foreign_keys=ON"));
+  // A verdict changes seven pages that lie anywhere. SQLite's 2 MiB do not hold those of one batch.
+  QUORATE_CHECK(run("PRAGMA cache_size=-32768"));
   int powersafe = -1;
   sqlite3_file_control(handle_, "main", SQLITE_FCNTL_POWERSAFE_OVERWRITE, &powersafe);
   if (powersafe != 0) return fail(Code::io, "SQLite did not take the setting psow=0");
@@ -196,10 +198,9 @@ Result<Query> Database::query(const char* sql) {
 }
 
 Result<Query> Database::prepare(const char* sql) {
-  if (const auto idle = idle_.find(std::string_view(sql)); idle != idle_.end()) {
-    sqlite3_stmt* statement = idle->second;
-    idle_.erase(idle);
-    return Query(*this, statement);
+  if (const auto idle = idle_.find(std::string_view(sql));
+      idle != idle_.end() && idle->second != nullptr) {
+    return Query(*this, std::exchange(idle->second, nullptr));  // its place waits for it
   }
   sqlite3_stmt* statement = nullptr;
   const int code =
@@ -217,9 +218,11 @@ void Database::give_back(sqlite3_stmt* statement) {
   }
   sqlite3_reset(statement);
   sqlite3_clear_bindings(statement);
-  const bool is_kept = !QUORATE_SOMETIMES("database: statement dropped") &&
-                       idle_.try_emplace(sqlite3_sql(statement), statement).second;
-  if (!is_kept) sqlite3_finalize(statement);  // the same text was in use twice
+  const std::string_view sql = sqlite3_sql(statement);
+  auto place = idle_.find(sql);
+  if (place == idle_.end()) place = idle_.emplace(sql, nullptr).first;
+  if (!QUORATE_SOMETIMES("database: statement dropped")) std::swap(place->second, statement);
+  sqlite3_finalize(statement);  // none, unless the same text was in use twice
 }
 
 Status Database::run(const char* sql) {

@@ -7,24 +7,29 @@
 namespace quorate::wire {
 namespace {
 
-template <typename Typed, typename Message>
-Result<std::vector<Typed>> decode_all(const google::protobuf::RepeatedPtrField<Message>& messages) {
-  std::vector<Typed> out;
-  out.reserve(static_cast<std::size_t>(messages.size()));
-  for (const Message& message : messages) {
-    QUORATE_TRY(Typed typed, decode(message));
-    out.push_back(std::move(typed));
+// All points together, which is quicker.
+template <typename Messages>
+Result<std::vector<frost::Commitment>> decode_commitments(const Messages& messages) {
+  std::vector<frost::Identifier> signers;
+  std::vector<ByteView> encoded;
+  for (const v1::Commitment& message : messages) {
+    QUORATE_TRY(const frost::Identifier signer, frost::Identifier::make(message.participant()));
+    signers.push_back(signer);
+    encoded.insert(encoded.end(), {view(message.hiding()), view(message.binding())});
   }
+  QUORATE_TRY(const std::vector<ed25519::Point> points, ed25519::Point::parse_all(encoded));
+  std::vector<frost::Commitment> out;
+  out.reserve(signers.size());
+  for (std::size_t i = 0; i < signers.size(); ++i)
+    out.push_back({signers[i], points[2 * i], points[2 * i + 1]});
   return out;
 }
 
 }  // namespace
 
 Result<frost::Commitment> decode(const v1::Commitment& message) {
-  QUORATE_TRY(const frost::Identifier signer, frost::Identifier::make(message.participant()));
-  QUORATE_TRY(const ed25519::Point hiding, ed25519::Point::parse(view(message.hiding())));
-  QUORATE_TRY(const ed25519::Point binding, ed25519::Point::parse(view(message.binding())));
-  return frost::Commitment{signer, hiding, binding};
+  QUORATE_TRY(const auto one, decode_commitments(std::span(&message, 1)));
+  return one.front();
 }
 
 Result<layout::Signed> decode(const v1::Signed& message) {
@@ -41,12 +46,16 @@ Result<layout::Signed> decode(const v1::Signed& message) {
 
 Result<std::vector<frost::Commitment>> decode(
     const google::protobuf::RepeatedPtrField<v1::Commitment>& messages) {
-  return decode_all<frost::Commitment>(messages);
+  return decode_commitments(messages);
 }
 
 Result<std::vector<layout::Signed>> decode(
     const google::protobuf::RepeatedPtrField<v1::Signed>& messages) {
-  return decode_all<layout::Signed>(messages);
+  std::vector<layout::Signed> out;
+  for (const v1::Signed& message : messages) {
+    QUORATE_TRY(out.emplace_back(), decode(message));
+  }
+  return out;
 }
 
 v1::Commitment message_of(const frost::Commitment& commitment) {

@@ -33,6 +33,7 @@ Result<std::vector<Point>> Point::parse_all(std::span<const ByteView> encoded) {
 }
 
 Point Point::base_times(const SecretScalar& scalar) {
+  static_cast<void>(&Point::x_);  // a number has no second coordinate
   QUORATE_INVARIANT(!scalar.is_zero());
   Point point;
   point.bytes_ = scalar.expose();

@@ -23,6 +23,7 @@ def prepare(quorum):
     group = f'[[group]]\nname = "load"\nmembers = {json.dumps(["requester"] + [f"load-{i}" for i in range(len(keys))])}\n'
     quorum.edit("policy.toml", lambda text: text + people + group)
     quorum.allow_files("moving", "load")
+    quorum.edit("node.toml", lambda text: "threads = 3\n" + text)
     client = quorum.run("mkdir q/load && cp q/client/roster.toml q/load && quorate introduce load --home q/load").stdout
     quorum.edit("node.toml", lambda text: text + client)  # without any role
     other_keys = quorum.keys_in_token("alpha")
@@ -120,5 +121,5 @@ with Quorum(arguments.programs) as nine:
         print(f"{victim}: {points} crash points", flush=True)
 waits = sorted(wait for run in runs for wait in run["waits_ms"])
 print(f"{len(runs)} reshares, {sum(run['kills'] for run in runs)} kills: {len(waits)} signatures, "
-      f"{1000 * len(waits) // sum(run['ms'] for run in runs)} asked a second, {sum(run['retried'] for run in runs)} asked again, "
-      f"none failed; waits: median {waits[len(waits) // 2]} ms, p99 {waits[len(waits) * 99 // 100]} ms, longest {waits[-1]} ms")
+      f"{1000 * len(waits) / sum(run['ms'] for run in runs):.0f} asked a second, {sum(run['retried'] for run in runs)} asked again, "
+      f"none failed; waits: median {waits[len(waits) // 2]:.0f} ms, p99 {waits[len(waits) * 99 // 100]:.0f} ms, longest {waits[-1]:.0f} ms")

@@ -45,4 +45,15 @@ inline DealtRoot deal(std::uint16_t threshold, std::uint16_t members, Entropy& e
   return deal(threshold, numbered, entropy);
 }
 
+// From their bytes, as proto/wire has them.
+inline std::vector<frost::Commitment> as_received(std::vector<frost::Commitment> list) {
+  std::vector<ByteView> sent;
+  for (const frost::Commitment& one : list)
+    sent.insert(sent.end(), {one.hiding.bytes(), one.binding.bytes()});
+  const auto points = ed25519::Point::parse_all(sent).value();
+  for (std::size_t i = 0; i < list.size(); ++i)
+    list[i] = {list[i].signer, points[2 * i], points[2 * i + 1]};
+  return list;
+}
+
 }  // namespace quorate::testing

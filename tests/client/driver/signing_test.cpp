@@ -81,6 +81,21 @@ TEST_F(DriverSigning, GathersASignatureThatTheOrdinaryAlgorithmAccepts) {
   expect_signature(sign());
 }
 
+TEST_F(DriverSigning, ManyShareTheConnectionsAndOneThatGoesLeavesTheOthers) {
+  std::deque<Signing> all;
+  std::vector<SigningEnd> ends;
+  for (int i = 0; i < 9; ++i) {
+    Signing& one = all.emplace_back(*quorum_, nodes_.record());
+    ASSERT_TRUE(one.begin({nodes_.record(), "test", one.names(),
+                           statement::request_id(wanted_.request.statement), wanted_.to_be_signed},
+                          request::encode(wanted_.request), patience,
+                          [&](SigningEnd end) { ends.push_back(std::move(end)); }));
+  }
+  all.pop_front();
+  quorum_->run_until([&] { return ends.size() == all.size(); });
+  for (const SigningEnd& end : ends) expect_signature(end);
+}
+
 TEST_F(DriverSigning, AsksNobodyTwiceForCommitmentsThatWereFetchedAhead) {
   Signing signing(*quorum_, nodes_.record());
   signing.fetch_commitments();

@@ -1,4 +1,5 @@
 #include <atomic>
+#include <bit>
 #include <thread>
 
 #include <gmock/gmock.h>
@@ -32,6 +33,30 @@ struct Session {
     return custody(node).frost_partial(quorum.share(node), peer, quorum.package(commitments), noon);
   }
 };
+
+TEST(CustodySigning, InABatchOnlyWhatIsWrongIsRefused) {
+  Session session;
+  const auto own =
+      session.custody(0).frost_nonces(session.quorum.share(0), gateway, 3, noon).value();
+  const frost::Commitment other = session.commitments[1];
+  // A bit of the decoded coordinate flips in memory; the bytes that everybody else sees stay.
+  auto memory = std::bit_cast<ByteArray<64>>(ed25519::Point::parse(other.binding.bytes()).value());
+  memory[40] ^= 1;
+  const frost::Commitment rotten{other.signer, other.hiding, std::bit_cast<ed25519::Point>(memory)};
+  const auto order = [&](std::size_t pair, const frost::Commitment& with) {
+    return PartialOrder{gateway, session.quorum.package({own[pair], with}), 1};
+  };
+  const std::vector orders = {order(0, other), order(0, other), order(1, rotten), order(2, other)};
+  const auto made = session.custody(0).frost_partials(session.quorum.share(0), orders, noon);
+  ASSERT_FALSE(made[1] || made[2]);
+  EXPECT_EQ(made[1].error().code, Code::nonce_spent);
+  EXPECT_EQ(made[2].error().code, Code::token_suspect);
+  for (const std::size_t i : {0U, 3U}) {
+    EXPECT_TRUE(frost::check(made[i].value().partial, orders[i].package,
+                             session.quorum.share(0).verification_share));
+    EXPECT_EQ(made[i]->fresh.size(), 1U);
+  }
+}
 
 RC_GTEST_PROP(CustodySigning, AnyThresholdOfNodesSigns, ()) {
   const auto threshold = *rc::gen::inRange<std::uint16_t>(2, 4);

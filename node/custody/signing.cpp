@@ -1,0 +1,117 @@
+// Partial signatures, a batch at a time.
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+#include "crypto/base/invariant.h"
+#include "crypto/base/plant.h"
+#include "crypto/base/probe.h"
+
+#include "node/custody/custody.h"
+
+namespace quorate::custody {
+
+Status Custody::check_order(const ShareRef& share, const PartialOrder& order,
+                            const Clocks& clocks) {
+  QUORATE_INVARIANT(order.package.group_key() ==
+                    share.group_key);  // both from the node's own store
+  if (order.package.epoch() != share.epoch)
+    return fail(Code::wrong_epoch, "the package is for another epoch of this root");
+  const frost::Commitment* own = order.package.find(share.holder);
+  if (own == nullptr)
+    return fail(Code::unknown_participant, "the package does not ask this member to sign");
+  return check_nonce(share.root, share.epoch, order.peer, *own, clocks);
+}
+
+Result<frost::Response> Custody::respond(const frost::Share& share, const NonceOwner& owner,
+                                         const frost::Package& package, const Clocks& clocks) {
+  std::unique_lock lock(pool_mutex_);
+  // It may be gone by now: another order, or thread, was quicker.
+  QUORATE_TRY(frost::NoncePair pair, pool_.take(owner, *package.find(share.holder), clocks));
+  lock.unlock();
+  QUORATE_TRY(frost::Response response, frost::respond(share, std::move(pair), package));
+  if (QUORATE_PLANTED(unchecked_partial) || QUORATE_SOMETIMES("fault: custody computes wrongly")) {
+    response.partial.value = response.partial.value + ed25519::Scalar::of(1);
+  }
+  return response;
+}
+
+Result<frost::Commitment> Custody::replenish(const frost::Share& share, const NonceOwner& owner,
+                                             const Clocks& clocks) {
+  std::unique_lock lock(pool_mutex_);
+  QUORATE_CHECK(pool_.room(owner, 1, GivesWay::old, clocks));
+  lock.unlock();  // the other slices need it
+  frost::NoncePair pair = frost::NoncePair::generate(share, entropy_);
+  lock.lock();
+  QUORATE_TRY(const auto made,
+              pool_.fill(owner, 1, GivesWay::old, clocks, [&] { return std::move(pair); }));
+  return made.front();
+}
+
+std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
+                                                         std::span<const PartialOrder> orders,
+                                                         const Clocks& clocks,
+                                                         const Spread& spread) {
+  std::vector<Result<MadePartial>> out(orders.size(), fail(Code::internal, ""));
+  std::vector<std::size_t> sound;
+  for (std::size_t i = 0; i < orders.size(); ++i) {
+    if (const Status checked = check_order(share, orders[i], clocks)) {
+      sound.push_back(i);
+    } else {
+      out[i].error() = checked.error();
+    }
+  }
+  if (sound.empty()) return out;
+  const Result<frost::Share> opened = open_share(share, clocks);
+  if (!opened) {
+    for (const std::size_t i : sound) out[i].error() = opened.error();
+    return out;
+  }
+  const auto owner_of = [&](std::size_t i) {
+    return NonceOwner{share.root, share.epoch, orders[i].peer};
+  };
+  spread(sound.size(), [&](std::size_t begin, std::size_t end) {
+    const auto slice = std::span(sound).subspan(begin, end - begin);
+    std::vector<frost::Response> responses;
+    for (const std::size_t i : slice) {
+      if (const auto response = respond(*opened, owner_of(i), orders[i].package, clocks)) {
+        out[i] = MadePartial{responses.emplace_back(*response).partial, {}};
+      } else {
+        out[i].error() = response.error();
+      }
+    }
+    // Whoever gets a wrong partial holds proof against this node, whatever its memory suffered from.
+    if (QUORATE_PLANTED(unchecked_partial) || are_faultless(responses, share.verification_share))
+      return;
+    auto response = responses.begin();
+    for (const std::size_t i : slice) {
+      if (!out[i] || frost::are_faultless({response++, 1}, share.verification_share)) continue;
+      QUORATE_REACHED("custody: wrong partial caught");
+      out[i] = fail(Code::token_suspect, "the share of root " + to_hex(share.root) +
+                                             " gave a wrong partial signature, which was thrown "
+                                             "away; is this machine's memory sound?");
+    }
+  });
+  // Only now: a new pair may take the place of an old one that this batch needs.
+  // In rounds, so that where room is short each answer has one.
+  for (std::size_t round = 0;
+       round < std::ranges::max_element(orders, {}, &PartialOrder::fresh)->fresh; ++round) {
+    spread(orders.size(), [&](std::size_t begin, std::size_t end) {
+      for (std::size_t i = begin; i < end; ++i) {
+        if (!out[i] || round >= orders[i].fresh) continue;
+        if (const auto pair = replenish(*opened, owner_of(i), clocks))
+          out[i]->fresh.push_back(*pair);
+      }
+    });
+  }
+  return out;
+}
+
+Result<frost::Partial> Custody::frost_partial(const ShareRef& share, const PeerKey& peer,
+                                              const frost::Package& package, const Clocks& clocks) {
+  const PartialOrder order{peer, package};
+  QUORATE_TRY(const MadePartial made, frost_partials(share, {&order, 1}, clocks).front());
+  return made.partial;
+}
+
+}  // namespace quorate::custody
