@@ -11,3 +11,18 @@ quorate_program(quorate-gateway-site
   SOURCES gateway_site.cpp
   LINK quorate::crypto_base quorate::proto_attestation quorate_test_gateway_fixture sodium)
 target_include_directories(quorate-gateway-site PRIVATE ${PROJECT_SOURCE_DIR})
+# bin/single-key/: node and load once more, with single_key.cpp in the place of FROST.
+file(STRINGS single_key.cpp replaced REGEX "__wrap_")
+string(REGEX MATCHALL "_ZN[A-Za-z0-9_]+" replaced "${replaced}")
+list(TRANSFORM replaced PREPEND -Wl,--wrap=)
+foreach(program quorate-node quorate-load)
+  add_executable(${program}-single-key EXCLUDE_FROM_ALL single_key.cpp $<TARGET_OBJECTS:${program}>)
+  get_target_property(rooms ${program} LINK_LIBRARIES)
+  target_link_libraries(${program}-single-key PRIVATE ${rooms} quorate::node_store)
+  target_link_options(${program}-single-key PRIVATE ${replaced})
+  set_target_properties(${program}-single-key PROPERTIES OUTPUT_NAME ${program} RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin/single-key)
+endforeach()
+
+# Keys and ledgers for `script/bench scale`.
+quorate_program(quorate-grow SOURCES grow.cpp LINK quorate::node_program quorate::node_custody_pkcs11 sodium)
+set_target_properties(quorate-grow PROPERTIES EXCLUDE_FROM_ALL ON)

@@ -16,19 +16,9 @@ using frost::Commitment;
 using frost::NoncePair;
 using frost::Package;
 using frost::Partial;
+using testing::as_received;
 using testing::DealtRoot;
 using testing::SeededEntropy;
-
-// From their bytes, as proto/wire has them.
-std::vector<Commitment> as_received(std::vector<Commitment> list) {
-  std::vector<ByteView> sent;
-  for (const Commitment& one : list)
-    sent.insert(sent.end(), {one.hiding.bytes(), one.binding.bytes()});
-  const auto points = ed25519::Point::parse_all(sent).value();
-  for (std::size_t i = 0; i < list.size(); ++i)
-    list[i] = {list[i].signer, points[2 * i], points[2 * i + 1]};
-  return list;
-}
 
 // A root and its first t members, who sign a message of a certificate's size again and again.
 class Signers {
@@ -108,6 +98,17 @@ void partial_from_bytes(benchmark::State& state, const Shape& shape) {
       });
 }
 
+// The same for all but the first of a batch, for which the share is open and checked.
+void partial_share_open(benchmark::State& state, const Shape& shape) {
+  Signers signers(shape);
+  measure(
+      state, [&] { return signers.turn(); },
+      [&](Signers::Turn& turn) {
+        const Package package = signers.package(as_received(turn.package.commitments()));
+        return frost::sign(signers.root().shares[0], std::move(turn.nonce), package).value();
+      });
+}
+
 void check(benchmark::State& state, const Shape& shape) {
   Signers signers(shape);
   const Package package = signers.package(signers.commitments());
@@ -135,6 +136,7 @@ void register_signing() {
   for (const Shape& shape : shapes) add("commit", shape, commit);
   for (const Shape& shape : shapes) add("partial", shape, partial);
   for (const Shape& shape : shapes) add("partial_from_bytes", shape, partial_from_bytes);
+  for (const Shape& shape : shapes) add("partial_share_open", shape, partial_share_open);
   for (const Shape& shape : shapes) add("check_of_a_partial", shape, check);
   for (const Shape& shape : shapes) add("aggregate_and_verify", shape, aggregate);
 }
