@@ -11,7 +11,7 @@ from loaded_quorum import LoadedQuorum
 
 
 def cost(quorum: LoadedQuorum, line: str, exit: int = 0) -> None:
-    said = quorum.run(f"/usr/bin/time -f '%e %M' {line} >/dev/null", exit).stderr
+    said = quorum.run(f"/usr/bin/time -f '%e %M' {line} >/dev/null", exit, timeout_s=None).stderr
     seconds, kib = said.splitlines()[-1].split()
     print(f"  {line}: {seconds} s, {int(kib) // 1024} MB" + (f"; {said.splitlines()[0]}" if exit else ""), flush=True)
 

@@ -35,10 +35,10 @@ class Quorum:
     def node(self, name):
         return self.folder / "q/nodes" / name
 
-    def run(self, line, exit=0):
+    def run(self, line, exit=0, timeout_s=300):
         """With sh, and without a terminal. `exit=None`: however it ends."""
         done = subprocess.run(line, shell=True, cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL,
-                              capture_output=True, text=True, timeout=300, start_new_session=True)
+                              capture_output=True, text=True, timeout=timeout_s, start_new_session=True)
         assert exit in (None, done.returncode), f"`{line}` ended with {done.returncode}:\n{done.stdout}{done.stderr}"
         return done
 
