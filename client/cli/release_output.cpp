@@ -2,7 +2,6 @@
 
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "client/cli/release_key.h"
@@ -41,10 +40,7 @@ Outcome<openpgp::Packets> sign_with_gpg(std::string_view text, const std::string
           child) != 0) {
     return trouble({Code::tool_failed, "--beside needs gpg, which does not start"});
   }
-  int ended = -1;
-  while (::waitpid(child, &ended, 0) < 0 && errno == EINTR) {
-  }
-  if (ended != 0)
+  if (ssh_keygen::wait_for(child) != 0)
     return trouble(
         {Code::tool_failed, "gpg did not sign with " + key + "; its own message is above"});
   QUORATE_TRY(const std::string made,

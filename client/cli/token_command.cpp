@@ -85,9 +85,7 @@ Outcome<std::string> run_token_command(const std::string& command, const std::st
     }
     output = read_all(source);
   }  // closed: a command that writes without end ends here
-  int status = 0;
-  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
+  const int status = ssh_keygen::wait_for(child).value_or(0);
   if (output.size() > token_source_limit) {
     return usage("the command of --token-command wrote more than any token has");
   }

@@ -57,9 +57,7 @@ Result<Key> run_reader(const Source& source, const Wiped* passphrase) {
   out.writing.close_now();
   Result<Key> answer = receive_answer(out.reading.number());
   out.reading.close_now();
-  int ended = -1;
-  while (::waitpid(child, &ended, 0) < 0 && errno == EINTR) {
-  }
+  const int ended = ssh_keygen::wait_for(child).value_or(-1);
   if (ended == 0) return answer;
   const std::string how = WIFSIGNALED(ended) ? "signal " + std::to_string(WTERMSIG(ended))
                                              : "exit code " + std::to_string(WEXITSTATUS(ended));

@@ -2,7 +2,10 @@
 
 #include <fcntl.h>
 #include <signal.h>
+#include <sys/wait.h>
 #include <unistd.h>
+
+#include <cerrno>
 
 namespace quorate::ssh_keygen {
 namespace {
@@ -53,6 +56,14 @@ int Spawning::run_shell(const std::string& command, std::vector<std::string> env
   std::vector<std::string> words = {"sh", "-c", command};
   return ::posix_spawn(&child, "/bin/sh", &actions_, &attributes_, pointers_to(words).data(),
                        pointers_to(environment).data());
+}
+
+std::optional<int> wait_for(pid_t child) {
+  int status = 0;
+  while (::waitpid(child, &status, 0) < 0) {
+    if (errno != EINTR) return std::nullopt;
+  }
+  return status;
 }
 
 }  // namespace quorate::ssh_keygen

@@ -9,6 +9,7 @@
 
 #include <spawn.h>
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -35,5 +36,8 @@ class Spawning {
   posix_spawn_file_actions_t actions_{};
   posix_spawnattr_t attributes_{};
 };
+
+// Until it has ended: its status as waitpid() has it, or none where that fails.
+std::optional<int> wait_for(pid_t child);
 
 }  // namespace quorate::ssh_keygen

@@ -138,13 +138,6 @@ std::string file_content(const std::filesystem::path& path) {
   return file.number() < 0 ? "" : content_of(file);
 }
 
-int wait_for(pid_t child) {
-  int status = 0;
-  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
-  return status;
-}
-
 }  // namespace
 
 Result<SshKeygen> SshKeygen::start(ToSign to_sign) {
@@ -187,7 +180,7 @@ SshKeygen::~SshKeygen() {
 
 Result<ssh::Sshsig> SshKeygen::wait() {
   if (child_ < 0) return fail(Code::internal, "the tool was waited for already");
-  const int status = wait_for(std::exchange(child_, -1));
+  const int status = wait_for(std::exchange(child_, -1)).value_or(0);
   if (!WIFEXITED(status) || WEXITSTATUS(status) != 0) {
     return did_not_sign(to_sign_.tool, to_sign_.key, complaints_);
   }
@@ -221,7 +214,7 @@ Result<std::vector<ssh::Sshsig>> sign_each(const std::string& name_space,
   QUORATE_TRY(const OpenFile complaints, listen_to(spawning));
   pid_t child = -1;
   if (const int error = spawning.run(words, child); error != 0) return does_not_start(tool, error);
-  const int status = wait_for(child);
+  const int status = wait_for(child).value_or(0);
   if (!WIFEXITED(status) || WEXITSTATUS(status) != 0) return did_not_sign(tool, key, complaints);
   std::vector<ssh::Sshsig> signatures;
   for (std::size_t i = 0; i < messages.size(); ++i) {
