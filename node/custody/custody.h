@@ -13,7 +13,7 @@
 // A signature:
 //
 //   frost_nonces(...)        ahead of time
-//   frost_partial(...)       after the verdict is durable
+//   frost_partials(...)      after the verdict is durable
 //
 // All calls may be made from several threads; each may block as long as the backend's deadline.
 // Outside `ready` a backend refuses at once with the code of its state (token_absent, pin_refused,
@@ -170,20 +170,16 @@ class Custody {
       GivesWay which = GivesWay::oldest);
 
   // Whether this peer's unused pairs hold exactly these halves: asked before costly work, and
-  // answered again by frost_partial(). Fails with nonce_spent, commitment_mismatch.
+  // answered again by frost_partials(). Fails with nonce_spent, commitment_mismatch.
   [[nodiscard]] Status check_nonce(const RootId& root, frost::Epoch epoch, const PeerKey& peer,
                                    const frost::Commitment& commitment, const Clocks& clocks);
 
-  // One partial signature, with the pair whose commitments the package carries for this holder.
+  // For each order a partial signature, with the pair that its package carries for this holder.
   // The share is opened first, and only then is the pair taken: when the token is away, the nonce
   // is not spent. Fails with nonce_spent, commitment_mismatch, wrong_epoch, unknown_participant
   // (the package does not carry this holder), identity_reached; and with `token_suspect` where what
   // was computed does not fit what everybody knows: no such partial leaves.
-  [[nodiscard]] Result<frost::Partial> frost_partial(const ShareRef& share, const PeerKey& peer,
-                                                     const frost::Package& package,
-                                                     const Clocks& clocks);
-
-  // The same for a batch, in its order. One unsealing serves it, and one equation checks a slice.
+  // One unsealing serves all, and one equation checks a slice.
   [[nodiscard]] std::vector<Result<MadePartial>> frost_partials(
       const ShareRef& share, std::span<const PartialOrder> orders, const Clocks& clocks,
       const Spread& spread = in_one_piece);

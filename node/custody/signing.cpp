@@ -107,11 +107,4 @@ std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
   return out;
 }
 
-Result<frost::Partial> Custody::frost_partial(const ShareRef& share, const PeerKey& peer,
-                                              const frost::Package& package, const Clocks& clocks) {
-  const PartialOrder order{peer, package};
-  QUORATE_TRY(const MadePartial made, frost_partials(share, {&order, 1}, clocks).front());
-  return made.partial;
-}
-
 }  // namespace quorate::custody

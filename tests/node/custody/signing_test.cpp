@@ -17,6 +17,13 @@ using quorate::testing::noon;
 using quorate::testing::Quorum;
 using ::testing::HasSubstr;
 
+Result<frost::Partial> one_partial(Custody& custody, const ShareRef& share, const PeerKey& peer,
+                                   const frost::Package& package, const Clocks& clocks) {
+  const PartialOrder order{peer, package};
+  QUORATE_TRY(const MadePartial made, custody.frost_partials(share, {&order, 1}, clocks).front());
+  return made.partial;
+}
+
 // Nodes 0 and 1 of a 2-of-3, each with one nonce given to the gateway.
 struct Session {
   Quorum quorum{2, 3};
@@ -30,7 +37,7 @@ struct Session {
   }
   Custody& custody(std::size_t node) { return quorum.nodes.at(node).custody; }
   Result<frost::Partial> sign(std::size_t node, const PeerKey& peer = gateway) {
-    return custody(node).frost_partial(quorum.share(node), peer, quorum.package(commitments), noon);
+    return one_partial(custody(node), quorum.share(node), peer, quorum.package(commitments), noon);
   }
 };
 
@@ -76,9 +83,9 @@ RC_GTEST_PROP(CustodySigning, AnyThresholdOfNodesSigns, ()) {
   std::vector<frost::Partial> partials;
   frost::VerificationShares shares;
   for (const std::size_t node : signers) {
-    partials.push_back(quorum.nodes[node]
-                           .custody.frost_partial(quorum.share(node), gateway, package, noon)
-                           .value());
+    partials.push_back(
+        one_partial(quorum.nodes[node].custody, quorum.share(node), gateway, package, noon)
+            .value());
     shares.emplace(quorum.nodes[node].self, quorum.share(node).verification_share);
   }
   const auto signature = frost::aggregate(partials, package, shares);
@@ -203,13 +210,11 @@ TEST(CustodySigning, RefusesAPackageOfAnotherEpochOrWithoutThisMember) {
   ShareRef later = session.quorum.share(0);
   later.epoch = frost::Epoch{2};
   const frost::Package package = session.quorum.package(session.commitments);
-  EXPECT_EQ(session.custody(0).frost_partial(later, gateway, package, noon).error().code,
+  EXPECT_EQ(one_partial(session.custody(0), later, gateway, package, noon).error().code,
             Code::wrong_epoch);
-  EXPECT_EQ(session.custody(2)
-                .frost_partial(session.quorum.share(2), gateway, package, noon)
-                .error()
-                .code,
-            Code::unknown_participant);
+  EXPECT_EQ(
+      one_partial(session.custody(2), session.quorum.share(2), gateway, package, noon).error().code,
+      Code::unknown_participant);
   EXPECT_TRUE(session.sign(0));  // and nothing of that cost the nonce
 }
 
@@ -287,7 +292,7 @@ TEST(CustodySigning, GivesEachNonceToOneOfManyThreads) {
   for (int i = 0; i < thread_count; ++i) {
     threads.emplace_back([&] {
       const auto partial =
-          session.custody(0).frost_partial(session.quorum.share(0), gateway, package, noon);
+          one_partial(session.custody(0), session.quorum.share(0), gateway, package, noon);
       if (partial) ++answers;
       if (!partial && partial.error().code == Code::nonce_spent) ++spent;
       EXPECT_TRUE(
