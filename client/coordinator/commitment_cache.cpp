@@ -13,7 +13,7 @@ void CommitmentCache::put(std::uint64_t now_ms, const RootId& root, std::uint64_
   if (found == nullptr) return;
   drop_old(now_ms, *found);
   for (const frost::Commitment& commitment : fresh.pairs) {
-    if (!found->is_news(commitment, now_ms)) continue;
+    if (!found->remember(commitment, now_ms)) continue;
     // A node keeps as many, and makes room by forgetting its oldest: so do we, or before long we
     // hold none but those that it forgot.
     if (found->pairs.size() == signing::most_pairs) found->pairs.pop_front();
@@ -49,7 +49,7 @@ void CommitmentCache::give_back(const ceremony::EpochRecord& record,
     Shelf* found = shelf({record.root_id(), member->identity}, record.members.epoch,
                          leftover.pair.boot, leftover.pair.received_ms);
     if (found == nullptr) continue;
-    found->is_news(leftover.pair.commitment, leftover.pair.received_ms);
+    found->remember(leftover.pair.commitment, leftover.pair.received_ms);
     const auto place = std::lower_bound(
         found->pairs.begin(), found->pairs.end(), leftover.pair,
         [](const Pair& one, const Pair& other) { return one.received_ms < other.received_ms; });
@@ -94,7 +94,7 @@ void CommitmentCache::drop_old(std::uint64_t now_ms, Shelf& shelf) {
   }
 }
 
-bool CommitmentCache::Shelf::is_news(const frost::Commitment& commitment, std::uint64_t now_ms) {
+bool CommitmentCache::Shelf::remember(const frost::Commitment& commitment, std::uint64_t now_ms) {
   if (!seen.insert(commitment.hiding.bytes()).second) return false;
   seen_at.emplace_back(now_ms, commitment.hiding.bytes());
   return true;

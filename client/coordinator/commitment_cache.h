@@ -48,7 +48,8 @@ class CommitmentCache {
     std::set<ByteArray<32>> seen{};                                 // hiding commitments
     std::deque<std::pair<std::uint64_t, ByteArray<32>>> seen_at{};  // the same, as they came
 
-    bool is_news(const frost::Commitment& commitment, std::uint64_t now_ms);
+    // False where it was seen before.
+    bool remember(const frost::Commitment& commitment, std::uint64_t now_ms);
   };
   using Key = std::pair<RootId, ed25519::Point>;
 
