@@ -1,7 +1,7 @@
 add_subdirectory(base)
 add_subdirectory(vartime)
 add_subdirectory(ed25519)
-foreach(room frost dkg)
+foreach(room frost dkg rsa)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
     add_subdirectory(${room})
   endif()

@@ -77,8 +77,7 @@ Result<std::unique_ptr<RootRequest>> RootRequest::begin(boost::asio::io_context&
                                                         const request::Request& request,
                                                         driver::Milliseconds timeout, Told told) {
   QUORATE_TRY(const statement::Statement statement, statement::parse(request.statement));
-  QUORATE_TRY(Bytes to_be_signed,
-              statement::to_be_signed(statement, ssh::PublicKey::of(source.record.group_key())));
+  QUORATE_TRY(Bytes to_be_signed, statement::to_be_signed(statement, source.record.public_key()));
   QUORATE_TRY(auto quorum,
               driver::NodeConnections::make(loop, source.home->identity, members_of(source)));
   std::unique_ptr<RootRequest> asking(

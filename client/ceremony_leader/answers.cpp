@@ -49,6 +49,7 @@ Leader::Member* Leader::dealer(Identifier index) {
 Leader::Slot Leader::slot_of(Step step) {
   switch (step) {
     case Step::hello: return &Member::hello;
+    case Step::opening: return &Member::opening;
     case Step::deal: return &Member::deal;
     case Step::confirm: return &Member::confirm;
     case Step::fetch:
@@ -67,8 +68,9 @@ void Leader::on(const MessageArrived& event) {
     return layout::verifies(member->identity, label, event.message.body, event.message.signature);
   };
   const bool is_what_we_asked_for =
-      (step == Step::hello && member->receives && is_signed_as(ceremony::hello_label)) ||
-      (step == Step::deal && is_signed_as(ceremony::deal_label)) ||
+      (step == Step::hello && member->receives && is_signed_as(hello_label_of(proposal_))) ||
+      (step == Step::opening && is_signed_as(ceremony::opening_label)) ||
+      (step == Step::deal && is_signed_as(deal_label_of(proposal_))) ||
       (step == Step::confirm && is_signed_as(ceremony::confirm_label));
   if (is_certified_ && step != Step::activate) return;
   if (is_what_we_asked_for) {
@@ -93,7 +95,8 @@ void Leader::take(Member& member, Step step, const Signed& message) {
   if (!slot) slot = message;
   if (slot->body == message.body) return;
 
-  const std::string_view label = step == Step::hello ? ceremony::hello_label : ceremony::deal_label;
+  const std::string_view label =
+      step == Step::hello ? hello_label_of(proposal_) : deal_label_of(proposal_);
   if (step != Step::confirm &&
       ceremony::judge_equivocation(proposal_, label, *slot, message).has_value()) {
     convict(member, step == Step::deal ? ceremony::Role::dealer : ceremony::Role::receiver,

@@ -109,6 +109,7 @@ bool Leader::is_missing(const Member& member) const {
   switch (step_) {
     case Step::fetch: return member.asked == Step::fetch;
     case Step::hello: return member.receives && !member.hello;
+    case Step::opening: return member.receives && !member.opening && !is_dealt();
     case Step::deal: return member.dealer && !member.deal && !member.is_left_out;
     case Step::check: return member.receives && member.checked != choices_;
     case Step::confirm: return member.receives && !member.confirm;
@@ -116,6 +117,11 @@ bool Leader::is_missing(const Member& member) const {
     case Step::evidence: break;
   }
   QUORATE_INVARIANT(false);
+}
+
+bool Leader::is_dealt() const {
+  return std::ranges::any_of(members_,
+                             [](const auto& entry) { return entry.second.deal.has_value(); });
 }
 
 bool Leader::is_complete() const {
@@ -262,7 +268,12 @@ Ask Leader::ask_for(Step step) const {
     case Step::fetch: return ceremony::ask::Fetch{id_};
     case Step::hello:
       return ceremony::ask::Open{plan_.proposal, plan_.administrators, plan_.operator_word};
-    case Step::deal: return ceremony::ask::Hellos{id_, all(Step::hello)};
+    case Step::opening: return ceremony::ask::Hellos{id_, all(Step::hello)};
+    case Step::deal: {
+      std::vector<Signed> messages = all(Step::hello);
+      std::ranges::move(all(Step::opening), std::back_inserter(messages));
+      return ceremony::ask::Hellos{id_, std::move(messages)};
+    }
     case Step::check: return ceremony::ask::Check{id_, deals()};
     case Step::confirm: return ceremony::ask::Deals{id_, deals()};
     case Step::activate: return ceremony::ask::Activate{certificate()};

@@ -14,6 +14,8 @@
 // A ceremony needs every receiver. It is done only when each has the new epoch active; before that
 // nobody should be told of a new root.
 //
+// Of an RSA root the members answer the hellos with openings, and its one dealer is sent both.
+//
 // A reshare needs only a threshold of the dealers: who is away, refuses or cheats is done without.
 // All receivers check the deals before any confirms. The certificate goes to newcomers first, then to
 // those who stay, then to those who leave: the other way round nobody could sign for a moment.
@@ -158,10 +160,11 @@ class Leader {
   bool is_finished() const { return finished_; }
 
  private:
-  enum class Step { fetch, hello, deal, check, confirm, activate, evidence };
+  enum class Step { fetch, hello, opening, deal, check, confirm, activate, evidence };
   struct Member : Party {
     std::string name;
     std::optional<Signed> hello = {};
+    std::optional<Signed> opening = {};
     std::optional<Signed> deal = {};
     std::optional<Signed> confirm = {};
     bool is_open = false;             // of who sends no hello
@@ -222,6 +225,8 @@ class Leader {
   bool is_complete() const;
   std::vector<Signed> all(Step step) const;
   void conclude_step();
+  void conclude_openings();
+  bool is_dealt() const;
   void choose_deals();
   std::optional<Step> question_for(const Member& member) const;
   bool is_its_turn(const Member& member) const;

@@ -24,8 +24,8 @@ std::vector<Party> parties(const ceremony::Proposal& proposal) {
     if (proposal.target.find(dealer.identity) != nullptr) continue;
     const frost::Identifier number = free_index(proposal.target, last);
     last = number.number();
-    all.push_back(
-        {number, dealer.identity, dealer.index, false, proposal.kind == ceremony::Kind::import});
+    all.push_back({number, dealer.identity, dealer.index, false,
+                   dealer.index.number() == ceremony::holder_index && proposal.base.epoch == 0});
   }
   return all;
 }

@@ -15,7 +15,7 @@ struct Party {
   ed25519::Point identity;
   std::optional<frost::Identifier> dealer;  // its index among the dealers
   bool receives;
-  // Of a key that is imported. No node: it is asked for its deal alone (holder.h).
+  // Of a key that is imported or dealt. No node: it is asked for its deal alone (holder.h).
   bool is_holder = false;
 };
 

@@ -33,6 +33,7 @@ Result<Proposal> draft(const NewRoot& root, const ceremony::Side& base, std::uin
   entropy.fill(proposal.nonce);
   proposal.root = root.name;
   proposal.purpose = root.purpose;
+  proposal.terms = root.terms;
   proposal.not_before = now_s - std::min(now_s, backdated_s);
   proposal.not_after = now_s + root.life_s;
   proposal.base = base;
@@ -49,22 +50,33 @@ Result<Proposal> draft(const NewRoot& root, const ceremony::Side& base, std::uin
   return proposal;
 }
 
+void choose_epoch(Proposal& proposal, const Beyond& beyond, std::uint64_t now_s) {
+  // What lies in the future is a liar's word, and no honest member would take it.
+  const std::uint64_t before = proposal.base.epoch;
+  proposal.not_before = std::max(proposal.not_before, std::min(beyond.not_before, now_s));
+  const bool is_base_ahead = before >= proposal.not_before;
+  const std::uint64_t most = is_base_ahead ? before + ceremony::largest_epoch_step : now_s;
+  proposal.target.epoch =
+      std::max({proposal.not_before, before + 2, std::min(beyond.epoch, most - 1) + 1});
+  if (!is_base_ahead) proposal.not_before = proposal.target.epoch;
+}
+
 Result<Proposal> follow(Kind kind, const Base& base, const NewRoot& root, std::uint64_t now_s,
                         Entropy& entropy) {
+  if (base.record.rsa) {
+    return fail(Code::limits,
+                root.name +
+                    " is an RSA root, which keeps its shares and members: deal a new root, and let "
+                    "both be trusted until the old certificates have ended");
+  }
   QUORATE_TRY(Proposal proposal, draft(root, base.record.members, now_s, entropy));
   proposal.kind = kind;
   proposal.follows_import = base.is_imported;
   proposal.base_commitments = base.record.commitments;
   proposal.base_transcript = base.record.transcript;
 
-  // What lies in the future is a liar's word, and no honest member would take it.
-  const std::uint64_t before = proposal.base.epoch;
-  proposal.not_before = std::max(proposal.not_before, std::min(base.beyond.not_before, now_s));
-  const bool is_base_ahead = before >= proposal.not_before;
-  const std::uint64_t most = is_base_ahead ? before + ceremony::largest_epoch_step : now_s;
-  proposal.target.epoch =
-      std::max({proposal.not_before, before + 2, std::min(base.beyond.epoch, most - 1) + 1});
-  if (!is_base_ahead) proposal.not_before = proposal.target.epoch;
+  proposal.terms = base.record.terms;
+  choose_epoch(proposal, base.beyond, now_s);
   QUORATE_CHECK(ceremony::check(proposal));
   return proposal;
 }
@@ -81,9 +93,25 @@ Result<Proposal> propose(const NewRoot& root, std::uint64_t now_s, Entropy& entr
 Result<Proposal> propose_import(const NewRoot& root, const ed25519::Point& key,
                                 const Beyond& beyond, std::uint64_t now_s, Entropy& entropy) {
   QUORATE_TRY(const frost::Identifier holder, frost::Identifier::make(ceremony::holder_index));
-  const ceremony::EpochRecord quorum_of_one{
-      root.name, root.purpose, {0, 1, {{holder, key}}}, {key}, {}};
+  const ceremony::EpochRecord quorum_of_one{root.name, root.purpose, {0, 1, {{holder, key}}},
+                                            {key},     {},           root.terms};
   return follow(Kind::import, {quorum_of_one, false, beyond}, root, now_s, entropy);
+}
+
+Result<Proposal> propose_rsa(const NewRoot& root, const RsaSource& source, const Beyond& beyond,
+                             std::uint64_t now_s, Entropy& entropy) {
+  QUORATE_TRY(const frost::Identifier index, frost::Identifier::make(ceremony::holder_index));
+  QUORATE_TRY(Proposal proposal, draft(root, {}, now_s, entropy));
+  proposal.kind = source.imported_id ? Kind::import : Kind::deal;
+  proposal.base = {0, 1, {{index, source.dealer}}};
+  proposal.modulus_bits = source.modulus_bits;
+  proposal.target.epoch = 1;
+  if (source.imported_id) {
+    proposal.imported_rsa_id = *source.imported_id;
+    choose_epoch(proposal, beyond, now_s);
+  }
+  QUORATE_CHECK(ceremony::check(proposal));
+  return proposal;
 }
 
 Result<Proposal> propose_refresh(const Base& base, std::uint64_t now_s, Entropy& entropy) {

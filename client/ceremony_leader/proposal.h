@@ -26,6 +26,7 @@ struct NewRoot {
   std::uint16_t threshold;
   std::vector<ed25519::Point> members;  // identity keys; the first becomes participant 1, and so on
   std::uint64_t life_s = usual_life_s;
+  Bytes terms{};  // of an X.509 root: x509::Terms, encoded
 };
 
 // A proposal of kind `create`, epoch 1, with a random nonce: encode() of it is what administrators
@@ -58,6 +59,16 @@ struct Base {
 [[nodiscard]] Result<ceremony::Proposal> propose_reshare(const Base& base, std::uint16_t threshold,
                                                          const std::vector<ed25519::Point>& members,
                                                          std::uint64_t now_s, Entropy& entropy);
+
+// Of an RSA root with terms: kind `deal`, or `import` where the key exists.
+struct RsaSource {
+  std::uint16_t modulus_bits;
+  ed25519::Point dealer;  // the key that he signs his deal with
+  std::optional<ByteArray<32>> imported_id{};
+};
+[[nodiscard]] Result<ceremony::Proposal> propose_rsa(const NewRoot& root, const RsaSource& source,
+                                                     const Beyond& beyond, std::uint64_t now_s,
+                                                     Entropy& entropy);
 
 // A refresh for no administrator to sign: of the next epoch, and good for a day.
 [[nodiscard]] Result<ceremony::Proposal> propose_timed_refresh(const Base& base,

@@ -48,6 +48,7 @@ void Leader::say_progress() {
   switch (step_) {
     case Step::fetch: text += " have said what they have"; break;
     case Step::hello: text += " take part"; break;
+    case Step::opening: text += " have given the dealer random bytes"; break;
     case Step::deal: text += " have dealt their shares"; break;
     case Step::check: text += " have checked their shares"; break;
     case Step::confirm: text += " have confirmed"; break;

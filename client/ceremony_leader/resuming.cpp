@@ -78,11 +78,11 @@ void Leader::take_known(Step step, const std::vector<Signed>& messages) {
     if (step == Step::hello) {
       const Result<ceremony::Hello> hello = ceremony::decode_hello(proposal_, message.body);
       if (hello && hello->ceremony == id_) sender = find(hello->sender);
-      label = ceremony::hello_label;
+      label = hello_label_of(proposal_);
     } else if (step == Step::deal) {
       const Result<ceremony::Deal> deal = ceremony::decode_deal(proposal_, message.body);
       if (deal && deal->ceremony == id_) sender = dealer(deal->sender);
-      label = ceremony::deal_label;
+      label = deal_label_of(proposal_);
     } else {
       // A confirm names no ceremony but a transcript: one of another root must not frame its honest
       // signer here.

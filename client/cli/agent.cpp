@@ -127,7 +127,7 @@ Outcome<std::vector<agent::Root>> set_up_roots(const AgentArguments& arguments, 
       return usage("the root " + root + " has the purpose " + record->purpose,
                    "--sign takes roots of the purposes file, ssh-user-ca and ssh-host-ca");
     }
-    roots.push_back({root, ssh::PublicKey::of(record->group_key())});
+    roots.push_back({root, record->public_key()});
   }
   return roots;
 }

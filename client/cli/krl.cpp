@@ -164,7 +164,7 @@ Outcome<ssh::PublicKey> signer_of(const InstallArguments& arguments) {
   }
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, home::KnownRoots(home).list());
   const auto root = std::ranges::find(roots, "revocation", &ceremony::EpochRecord::purpose);
-  if (root != roots.end()) return ssh::PublicKey::of(root->group_key());
+  if (root != roots.end()) return root->public_key();
   return usage("nothing here says whose KRL to believe",
                "--signer names a file with the key, as `quorate root show revocations --format "
                "ssh` prints it; or `quorate trust init` follows the trust bundles");

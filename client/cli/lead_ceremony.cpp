@@ -133,8 +133,9 @@ Outcome<ceremony::EpochRecord> create_root(Client& client, const RootWish& wish)
   QUORATE_TRY(const Identities members, identities_of(client.roster(), wish.members, "--members"));
   SystemEntropy entropy;
   QUORATE_TRY(const ceremony::Proposal proposal,
-              ceremony_leader::propose({wish.name, wish.purpose, wish.threshold, members}, now_s(),
-                                       entropy));
+              ceremony_leader::propose({wish.name, wish.purpose, wish.threshold, members,
+                                        ceremony_leader::usual_life_s, wish.terms},
+                                       now_s(), entropy));
   QUORATE_TRY(const Survey survey, take_survey(client));
   return lead_ceremony(client, survey, {proposal, wish.signers});
 }

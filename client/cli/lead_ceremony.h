@@ -39,11 +39,13 @@ struct RootWish {
   std::uint16_t threshold;
   std::vector<std::string> members;  // names of the roster, in the order of their numbers
   Signers signers;
+  Bytes terms{};  // of an X.509 root
 };
 
 [[nodiscard]] Outcome<ceremony::EpochRecord> create_root(Client& client, const RootWish& wish);
 
 // The commands of `quorate root` beside `create`.
+void add_root_deal(CLI::App& root, Chosen& chosen);
 void add_root_import(CLI::App& root, Chosen& chosen);
 void add_root_refresh(CLI::App& root, Chosen& chosen);
 void add_root_reshare(CLI::App& root, Chosen& chosen);

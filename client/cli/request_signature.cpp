@@ -32,7 +32,7 @@ Result<Bytes> bytes_to_sign(const Client& client, const ceremony::EpochRecord& r
     QUORATE_TRY(const Bytes krl, build_krl(client.home(), statement));
     return statement::krl_to_be_signed(krl);
   }
-  return statement::to_be_signed(statement, ssh::PublicKey::of(record.group_key()));
+  return statement::to_be_signed(statement, record.public_key());
 }
 
 // A statement that our own rules refuse never left this machine: the command line was wrong.
@@ -259,6 +259,7 @@ Outcome<Signature> gather_signature(Client& client, std::optional<driver::Signin
   const auto files = keep_evidence(client, record, finished.nodes, signers, certificate);
   Signature signature{finished.signature,           std::move(to_be_signed), id, {}, {},
                       record.members.members.size()};
+  signature.rsa_signature = finished.rsa_signature;
   for (const coordinator::NodeReport& node : finished.nodes) {
     const bool is_worth_a_word = node.conduct != coordinator::Conduct::answered &&
                                  node.conduct != coordinator::Conduct::not_asked &&

@@ -24,6 +24,11 @@ struct Signature {
   std::vector<NodeTrouble> other_nodes;           // what the rest did, where it is worth a word
   std::size_t members = 0;                        // of the epoch in which it was made
   std::optional<ed25519::Signature> second = {};  // minisign's, over `signature` and the comment
+  Bytes rsa_signature{};                          // of an RSA root, in the place of `signature`
+
+  ByteView bytes() const {
+    return rsa_signature.empty() ? ByteView(signature) : ByteView(rsa_signature);
+  }
 };
 
 // How long a request may be sent, in seconds.

@@ -63,7 +63,7 @@ Outcome<ceremony::EpochRecord> follow_revocation_root(Client& client, home::Held
   }
   statement::TrustRoot root;
   root.name = record.root;
-  root.key = ssh::PublicKey::of(record.group_key());
+  root.key = record.public_key();
   const statement::BundleContents* const bundle = newest_bundle(held);
   const bool is_named =
       bundle != nullptr && bundle->find(bundle->revocation_root)->root_id() == record.root_id();

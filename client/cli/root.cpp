@@ -64,12 +64,11 @@ Outcome<Exit> list(const Common& common, const Console& console) {
   std::size_t width = 0;
   for (const ceremony::EpochRecord& record : records) width = std::max(width, record.root.size());
   for (const ceremony::EpochRecord& record : records) {
-    words += padded(record.root, width) + "  " + padded(record.purpose, 11) + "  " +
-             std::to_string(record.members.threshold) + " of " +
-             std::to_string(record.members.members.size()) + "  " +
-             ssh::PublicKey::of(record.group_key()).fingerprint() +
-             (client.is_imported(record.root) ? "  " + std::string(status::imported_words) : "") +
-             "\n";
+    words +=
+        padded(record.root, width) + "  " + padded(record.purpose, 11) + "  " +
+        std::to_string(record.members.threshold) + " of " +
+        std::to_string(record.members.members.size()) + "  " + record.public_key().fingerprint() +
+        (client.is_imported(record.root) ? "  " + std::string(status::imported_words) : "") + "\n";
     roots.push_back(json_of(client, record));
   }
   if (records.empty()) words = "no roots yet: `quorate root create --help` shows how to make one\n";

@@ -56,7 +56,7 @@ Outcome<EpochRecord> deal_to_members(Client& client, const Survey& survey, const
                                      const Identities& members, const key_file::Key& key) {
   QUORATE_TRY(const std::vector<EpochRecord> known, client.known_roots().list());
   for (const EpochRecord& other : known) {
-    if (other.group_key() == key.public_key)
+    if (other.root_id() == key.public_key.bytes())
       return trouble({Code::root_exists, "this key is the root " + other.root + " already"});
   }
   SystemEntropy entropy;
@@ -177,7 +177,7 @@ Outcome<Exit> run_import(const ImportArguments& arguments, const Common& common,
   if (!known || !key_file::is_overwritten(file)) {
     QUORATE_TRY(const key_file::Key key, key_file::read(arguments.source));
     QUORATE_CHECK(introduce_key(console, arguments, key));
-    if (known && known->group_key() != key.public_key) {
+    if (known && known->root_id() != key.public_key.bytes()) {
       return usage("there is a root " + wish.name + " already, with another key",
                    "choose another name");
     }

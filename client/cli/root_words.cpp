@@ -30,7 +30,7 @@ std::string base64url(ByteView bytes) {
 }  // namespace
 
 std::string ssh_line(const ceremony::EpochRecord& record) {
-  return ssh::PublicKey::of(record.group_key()).line(record.root);
+  return record.public_key().line(record.root);
 }
 
 std::string pem(const ceremony::EpochRecord& record) {
@@ -75,7 +75,7 @@ std::string root_in_words(const Client& client, const ceremony::EpochRecord& rec
          ssh_line(record) +
          "\n"
          "fingerprint  " +
-         ssh::PublicKey::of(record.group_key()).fingerprint() +
+         record.public_key().fingerprint() +
          "\n"
          "transcript   " +
          to_hex(record.transcript) + "\n" +
@@ -99,7 +99,7 @@ Json json_of(const Client& client, const ceremony::EpochRecord& record) {
                {"imported", client.is_imported(record.root)},
                {"root_id", to_hex(record.root_id())},
                {"ssh", ssh_line(record)},
-               {"fingerprint", ssh::PublicKey::of(record.group_key()).fingerprint()},
+               {"fingerprint", record.public_key().fingerprint()},
                {"transcript", to_hex(record.transcript)}};
   if (const auto entry = openpgp_key(client, record))
     json["openpgp_fingerprint"] = entry->key().name();

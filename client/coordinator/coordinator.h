@@ -126,6 +126,7 @@ struct Finished {
   ed25519::Signature signature;                          // verified with the ordinary algorithm
   std::map<Identifier, record::SignedVerdict> verdicts;  // of the t members that made it, checked
   std::vector<NodeReport> nodes;  // what each did; a liar stands here with its evidence
+  Bytes rsa_signature{};          // of an RSA root, in the place of `signature`
 };
 struct Failed {
   Report report;

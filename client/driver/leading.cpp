@@ -31,7 +31,7 @@ class Leading {
         continue;
       }
       if (link->protocol() == layout::Protocol::v1 &&
-          leader_.proposal().kind != ceremony::Kind::create) {
+          !ceremony::is_of_first_protocol(encode(leader_.proposal()))) {
         absent_.emplace(who, "it is of an older release: upgrade it");
         continue;
       }

@@ -51,11 +51,11 @@ Link& NodeConnections::add(home::RosterNode node) {
 }
 
 void NodeConnections::follow(const ceremony::EpochRecord& proven) {
-  followed_.insert_or_assign(proven.group_key(), newest(proven));
+  followed_.insert_or_assign(proven.root_id(), newest(proven));
 }
 
 ceremony::EpochRecord NodeConnections::newest(ceremony::EpochRecord record) const {
-  const auto found = followed_.find(record.group_key());
+  const auto found = followed_.find(record.root_id());
   if (found == followed_.end() || !is_same_root(found->second, record)) return record;
   if (is_newer(found->second, record)) return found->second;
   return record;

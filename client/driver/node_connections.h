@@ -92,7 +92,7 @@ class NodeConnections {
   std::vector<std::unique_ptr<Link>> links_;
   coordinator::Latencies latencies_;
   coordinator::CommitmentCache commitments_;
-  std::map<ed25519::Point, ceremony::EpochRecord> followed_;  // by the root's key
+  std::map<ByteArray<32>, ceremony::EpochRecord> followed_;  // by root id
   Pace pace_;
   std::size_t users_ = 0;
 };

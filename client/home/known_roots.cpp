@@ -19,7 +19,7 @@ namespace quorate::home {
 namespace {
 
 constexpr std::size_t known_roots_limit =
-    std::size_t{64} * 1024;  // a record of 64 members has 9 KiB of hex
+    std::size_t{64} * 1024;  // the largest record has 58 KiB of hex
 
 constexpr std::size_t certificate_file_limit = 2 * ceremony::certificate_limit + 1;
 
@@ -28,6 +28,14 @@ constexpr std::size_t history_limit = std::size_t{128} * 1024 * 1024;
 // No root has a dot in its name.
 Path certificate_path(const Path& folder, const std::string& root) {
   return folder / (root + ".certificate");
+}
+
+// Older releases pass over names with a dot, and can't read records with terms.
+constexpr std::string_view version_2_ending = ".v2";
+
+Path pin_path(const Path& folder, std::string_view root) {
+  const Path of_version_2 = folder / std::string(root).append(version_2_ending);
+  return is_there(of_version_2) ? of_version_2 : folder / root;
 }
 
 // Held from reading a pin to writing it: else a slower process would put an older record back.
@@ -70,7 +78,7 @@ Result<ceremony::EpochRecord> KnownRoots::find(std::string_view name) const {
   if (!layout::is_name(name)) {
     return fail(Code::usage, "a root's name has 1 to 63 of a-z, 0-9 and -, and begins with no -");
   }
-  const Path path = folder_ / name;
+  const Path path = pin_path(folder_, name);
   std::error_code ignored;
   if (!std::filesystem::exists(path, ignored)) {
     return fail(Code::unknown_root, "no root called " + std::string(name) + " is known here");
@@ -84,7 +92,8 @@ Result<std::vector<ceremony::EpochRecord>> KnownRoots::list() const {
   std::set<std::string> names;
   for (auto it = std::filesystem::directory_iterator(folder_, error);
        !error && it != std::filesystem::directory_iterator(); it.increment(error)) {
-    const std::string name = it->path().filename().string();
+    std::string name = it->path().filename().string();
+    if (name.ends_with(version_2_ending)) name.resize(name.size() - version_2_ending.size());
     if (layout::is_name(name)) names.insert(name);  // not what a crash left half written
   }
   if (error && error != std::errc::no_such_file_or_directory) {
@@ -99,11 +108,11 @@ Result<std::vector<ceremony::EpochRecord>> KnownRoots::list() const {
 }
 
 Result<bool> KnownRoots::is_news(const ceremony::EpochRecord& record) const {
-  const Path path = folder_ / record.root;
+  const Path path = pin_path(folder_, record.root);
   if (!is_there(path)) {
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> others, list());
     for (const ceremony::EpochRecord& other : others) {
-      if (other.group_key() != record.group_key() || other.root == record.root) continue;
+      if (other.root_id() != record.root_id() || other.root == record.root) continue;
       return fail(
           Code::not_pinned,
           "WARNING: the root " + record.root + " has the key of the root " + other.root +
@@ -125,7 +134,8 @@ Status KnownRoots::write(const ceremony::EpochRecord& record) const {
   if (const auto before = find(record.root); before && before->members.epoch == 1) {
     QUORATE_CHECK(keep_history({{*before}, true}));
   }
-  return write_file(folder_ / record.root, to_hex(ceremony::encode(record)) + '\n', 0600,
+  const std::string ending(record.terms.empty() ? "" : version_2_ending);
+  return write_file(folder_ / (record.root + ending), to_hex(ceremony::encode(record)) + '\n', 0600,
                     Existing::replace);
 }
 
@@ -224,7 +234,7 @@ Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster&
     if (roster.find(described.identity) == nullptr) continue;
     for (const Bytes& bytes : described.records) {
       // Points are dear: only those of this root are decoded, and each record once.
-      if (layout::Reader(bytes).name("root").value_or("") != name) continue;
+      if (ceremony::root_name(bytes) != name) continue;
       if (!witnesses.contains(bytes) && !ceremony::decode_epoch_record(bytes)) continue;
       witnesses[bytes].insert(described.identity);
     }
@@ -234,7 +244,7 @@ Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster&
                 "no node that answered knows a root called " + std::string(name));
   }
   std::vector<ceremony::EpochRecord> agreed;
-  std::set<ed25519::Point> keys;
+  std::set<ByteArray<32>> keys;
   std::string counts;
   for (const auto& [bytes, who] : witnesses) {
     QUORATE_TRY(ceremony::EpochRecord record, ceremony::decode_epoch_record(bytes));
@@ -249,7 +259,7 @@ Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster&
     const std::size_t count = members < record.members.threshold ? members : who.size();
     counts += (counts.empty() ? "" : ", ") + std::to_string(count) + " of the " +
               std::to_string(needed) + " that are needed";
-    keys.insert(record.group_key());
+    keys.insert(record.root_id());
     if (count >= needed) agreed.push_back(std::move(record));
   }
   if (agreed.size() == 1) return std::move(agreed.front());

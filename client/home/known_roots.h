@@ -2,7 +2,7 @@
 // ceremony that this client led, or from what the nodes describe alike (agreed_record()). Epoch,
 // threshold and members follow what client/epochs has proven.
 //
-//   roots/NAME              the newest epoch record, in hex
+//   roots/NAME              the newest epoch record, in hex; NAME.v2 where it has terms
 //   roots/NAME.certificate  its certificate, where one was at hand
 //   roots/NAME.imported     the root's key, if somebody once held it whole
 //   roots/NAME.epochs       for audits: the records of earlier epochs, one a line; then `whole`

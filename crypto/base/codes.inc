@@ -87,6 +87,7 @@ QUORATE_CODE(rate_limited, 307)
 QUORATE_CODE(outside_hours, 308)
 QUORATE_CODE(key_id_not_allowed, 309)
 QUORATE_CODE(field_not_allowed, 310)
+QUORATE_CODE(name_not_allowed, 311)
 
 // 4xx: the node's state, not the request. Never in the ledger.
 QUORATE_CODE(nonce_unknown, 400)
@@ -116,5 +117,6 @@ QUORATE_CODE(root_exists, 508)
 QUORATE_CODE(guilty, 509)
 QUORATE_CODE(outside_window, 510)
 QUORATE_CODE(limits, 511)
+QUORATE_CODE(deal_invalid, 512)
 
 #undef QUORATE_CODE

@@ -57,11 +57,10 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Activate& ask) {
   if (certificate.confirms.empty()) return fail(Code::wrong_participants, "nobody has confirmed");
   QUORATE_TRY(const ceremony::Confirm first,
               ceremony::decode_confirm(certificate.confirms.front().body));
-  const Certified certified{certificate,
-                            proposal,
-                            ceremony::id(proposal),
-                            {proposal.root, proposal.purpose, proposal.target,
-                             proposal.base_commitments, first.transcript}};
+  Record claimed = base_of(proposal);
+  claimed.members = proposal.target;
+  claimed.transcript = first.transcript;
+  const Certified certified{certificate, proposal, ceremony::id(proposal), std::move(claimed)};
   const bool is_member = proposal.target.find(identity_.public_key()) != nullptr;
 
   const HeldRoot* own = held(proposal.root);
@@ -94,7 +93,7 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Activate& ask) {
 
 Status Ceremonies::check_is_for_own_root(const Certified& certified) {
   const Proposal& proposal = certified.proposal;
-  const bool has_key = proposal.kind != Kind::create;
+  const bool has_key = !proposal.makes_key();
   const auto other = fail(Code::root_exists, "this node has another root called " + proposal.root);
   if (const HeldRoot* own = held(proposal.root)) {
     if (!has_key || !is_same_root(certified.claimed, own->record)) return other;
@@ -128,9 +127,8 @@ Ceremonies::Reply Ceremonies::activate_member(const Certified& certified, Row ro
   // Who has nothing to lose believes a later epoch only where its token shows that it took part: a
   // made-up one would bar it from the true root.
   const custody::KeyId key = custody::key_of_ceremony(custody::KeyKind::share, certified.id);
-  if (!has_share &&
-      (own != nullptr || awaits_certificate ||
-       (certified.proposal.kind != Kind::create && !custody_.has_key(key).value_or(false)))) {
+  if (!has_share && (own != nullptr || awaits_certificate ||
+                     (!certified.proposal.makes_key() && !custody_.has_key(key).value_or(false)))) {
     QUORATE_REACHED("ceremonies: a confirm that is not remembered");
     const std::string what = "epoch " + std::to_string(epoch) + " of root " + record.root +
                              " was confirmed in this node's name, and it does not remember: its "
@@ -190,7 +188,7 @@ Ceremonies::Reply Ceremonies::give_share_up(const Certified& certified, Row row)
   const ceremony::Certificate& certificate = certified.certificate;
   const auto stranger =
       refuse(Code::not_a_member, "this node is not among the members of the proposal");
-  if (certified.proposal.kind == Kind::create) return stranger;
+  if (certified.proposal.makes_key()) return stranger;
   QUORATE_TRY(const std::vector<Side> quorums, who_may_evict(certified));
   if (quorums.empty()) return stranger;
   const Result<Consents> consents = consent_.administrators(
@@ -218,7 +216,8 @@ Ceremonies::Reply Ceremonies::give_share_up(const Certified& certified, Row row)
 
 Status Ceremonies::write_epoch(const Certified& certified, const Record& record, Row row) {
   const ceremony::Certificate& certificate = certified.certificate;
-  if (certified.proposal.kind != Kind::create) QUORATE_CHECK(store_.bar_older_releases());
+  if (!ceremony::is_of_first_protocol(certificate.proposal))
+    QUORATE_CHECK(store_.bar_older_releases());
   if (!row.receive_keys.empty()) {
     QUORATE_CHECK(store_.marks().put({Mark::receive_key_to_destroy, row.id, row.root}));
   }
@@ -260,7 +259,7 @@ Status Ceremonies::write_end_of_older(const std::string& root, const Record* kep
            (record == *kept || is_newer(record, *kept));
   };
   const auto has_living_base = [&](const Proposal& proposal) {
-    return proposal.kind != Kind::create && goes_on(base_of(proposal));
+    return !proposal.makes_key() && goes_on(base_of(proposal));
   };
 
   QUORATE_TRY(std::vector<Row> rows, store_.ceremonies().unfinished(root));

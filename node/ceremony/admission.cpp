@@ -19,8 +19,7 @@ tl::unexpected<Error> other_base(const HeldRoot& own) {
 
 Status check_follows_own(const HeldRoot& own, const Proposal& proposal) {
   if (own.state == HeldRoot::State::retired) return own.check_share();
-  if (proposal.kind == Kind::create || proposal.kind == Kind::import ||
-      proposal.base_commitments.front() != own.record.group_key()) {
+  if (proposal.kind == Kind::import || proposal.root_id() != own.record.root_id()) {
     return fail(Code::root_exists, "this node has a root called " + proposal.root + " already");
   }
   // A newer base is believed: a threshold of members must deal upon it, one of them honest.
@@ -38,9 +37,8 @@ Status check_not_barred(store::Store& store, const HeldRoot* own, const Proposal
                         const store::CeremonyRow& confirmed) {
   QUORATE_TRY(const EpochRecord record, stored_record(confirmed.record));
   const bool has_name = record.root == proposal.root;
-  const bool has_key =
-      proposal.kind != Kind::create && record.group_key() == proposal.base_commitments.front();
-  if (has_name && has_key && record.purpose == proposal.purpose) {
+  const bool has_key = record.root_id() == proposal.root_id();
+  if (has_key && is_same_root(record, base_of(proposal))) {
     if (record.members.epoch < proposal.target.epoch) return Done{};
     return fail(Code::epoch_used, "this node has confirmed epoch " +
                                       std::to_string(record.members.epoch) +
@@ -48,7 +46,7 @@ Status check_not_barred(store::Store& store, const HeldRoot* own, const Proposal
   }
   if (own != nullptr || (!has_name && !has_key)) return Done{};
   QUORATE_TRY(const bool is_spoiled, store.marks().has(store::Mark::spoiled, confirmed.id));
-  if (is_spoiled && ceremony::is_create(confirmed.proposal) && !has_key) return Done{};
+  if (is_spoiled && ceremony::makes_key(confirmed.proposal) && !has_key) return Done{};
   return fail(Code::root_exists, "another ceremony for a root called " + record.root +
                                      " is confirmed here and waits for its certificate;"
                                      " until it comes the name stays taken");
@@ -59,8 +57,8 @@ Status check_not_barred(store::Store& store, const HeldRoot* own, const Proposal
 Status check_may_receive(store::Store& store, const HeldRoot* own, const Proposal& proposal) {
   if (own != nullptr) {
     QUORATE_CHECK(check_follows_own(*own, proposal));
-  } else if (proposal.kind != Kind::create) {
-    QUORATE_TRY(const auto other, store.roots().name_of(proposal.base_commitments.front().bytes()));
+  } else if (const auto root_id = proposal.root_id()) {
+    QUORATE_TRY(const auto other, store.roots().name_of(*root_id));
     if (other)
       return fail(Code::root_exists, "this node has that key already, as the root " + *other);
   }

@@ -60,7 +60,7 @@ Status Ceremonies::read_roots() {
 }
 
 void Ceremonies::look_for_share_key(HeldRoot& root) {
-  const Result<bool> is_there = root.share ? custody_.has_key(root.share_ref().key) : true;
+  const Result<bool> is_there = root.share ? custody_.has_key(root.share->key()) : true;
   if (is_there.value_or(false)) {
     unverified_.erase(root.record.root);
   } else {

@@ -226,7 +226,7 @@ Ceremonies::Reply Ceremonies::confirm(Row row, const Received& received,
     // would have two roots of one name.
     QUORATE_TRY(std::vector<Row> others, store_.ceremonies().unfinished(row.root));
     for (Row& other : others) {
-      if (!other.candidate || !ceremony::is_create(other.proposal)) continue;
+      if (!other.candidate || !ceremony::makes_key(other.proposal)) continue;
       QUORATE_TRY(const Record created, stored_record(other.record));
       if (!is_same_root(created, record)) QUORATE_CHECK(write_share_given_up(other));
     }

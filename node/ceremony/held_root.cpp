@@ -53,6 +53,8 @@ Result<HeldRoot> read_held_root(store::Store& store, const store::RootRow& row,
     root.state = self == nullptr ? HeldRoot::State::removed : HeldRoot::State::share_missing;
   } else if (self == nullptr) {
     return fail(Code::io, "this node's identity is not a member of its own root " + row.name);
+  } else if (root.record.rsa) {
+    root.share = HeldRoot::Share{self->index, std::nullopt, *row.share};
   } else {
     QUORATE_TRY(const ed25519::Point own, dkg::evaluate(root.record.commitments, self->index));
     root.share = HeldRoot::Share{self->index, own, *row.share};
@@ -90,13 +92,9 @@ Status HeldRoot::check_share() const {
 }
 
 custody::ShareRef HeldRoot::share_ref() const {
-  QUORATE_INVARIANT(share.has_value());
-  return {record.root_id(),
-          frost::Epoch{record.members.epoch},
-          share->holder,
-          record.group_key(),
-          share->verification_share,
-          {custody::KeyKind::share, share->sealed.key_id},
+  QUORATE_INVARIANT(share && share->verification_share);
+  return {record.root_id(),   frost::Epoch{record.members.epoch}, share->holder,
+          record.group_key(), *share->verification_share,         share->key(),
           share->sealed.blob};
 }
 
@@ -120,7 +118,7 @@ const TakenRetirement* HeldRoot::retirement_due(std::uint64_t now_s) const {
 
 std::uint64_t HeldRoot::refresh_due(std::uint64_t every_s, std::uint64_t now_s) const {
   const bool are_the_holders = life.kind == static_cast<std::uint8_t>(ceremony::Kind::import);
-  if (state != State::active || (every_s == 0 && !are_the_holders)) return 0;
+  if (state != State::active || record.rsa || (every_s == 0 && !are_the_holders)) return 0;
   // Times far ahead come from a day on which the clocks were wrong, and hold nothing up.
   const std::uint64_t latest = now_s + statement::clock_skew_s;
   const std::uint64_t old_at =

@@ -28,14 +28,16 @@ struct HeldRoot {
   // Of a member that has a share.
   struct Share {
     frost::Identifier holder;
-    ed25519::Point verification_share;
+    std::optional<ed25519::Point> verification_share;  // RSA has its own in the record
     store::SealedShare sealed;
+
+    custody::KeyId key() const { return {custody::KeyKind::share, sealed.key_id}; }
   };
   std::optional<Share> share{};
 
   // Fails with `share_missing`, `rolled_back`, `not_a_member`, `root_retired`.
   [[nodiscard]] Status check_share() const;
-  // After check_share(). It refers to this object.
+  // After check_share(), of an Ed25519 root. It refers to this object.
   custody::ShareRef share_ref() const;
 
   // The retirement or drill by which it signs nothing at this time; the retirement by which its share

@@ -194,6 +194,7 @@ Ceremonies::Reply Ceremonies::begin(const Proposal& proposal, const Consents& co
     QUORATE_CHECK(store_.ceremonies().put(row));
     QUORATE_CHECK(journal_.ceremony({row.id, CeremonyEvent::opened, epoch, row.id}, now_ms_));
     if (proposal.kind != Kind::create) QUORATE_CHECK(write_consents(row.id, epoch, consents));
+    if (!proposal.terms.empty()) QUORATE_CHECK(store_.bar_older_releases());
     // Auditors want a hello before a deal: who sends none records the hash of nothing.
     return write_event(row.id, CeremonyEvent::hello, epoch, row.hello ? row.hello->body : Bytes());
   };

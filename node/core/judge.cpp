@@ -108,7 +108,7 @@ Status Core::judge_requester(Judged& judged, const Root& root, const Time& time)
                   ? request::judge_evidence(judged.request, asked, parts_.config.people,
                                             request::NoTokens())
                   : request::judge_evidence(judged.request, asked, policy_, tokens));
-  QUORATE_CHECK(statement::check_fields(asked, ssh::PublicKey::of(root.record.group_key())));
+  QUORATE_CHECK(statement::check_fields(asked, root.record.public_key()));
   for (const request::Requester& item : judged.requester->requesters) {
     QUORATE_TRY(const bool revoked, is_revoked(item.person, item.key));
     if (revoked) {
@@ -210,8 +210,7 @@ Result<Bytes> Core::to_be_signed(const Judged& judged) {
     QUORATE_TRY(const Bytes krl, held_trust_.krl(asked));
     return statement::krl_to_be_signed(krl);
   }
-  return statement::to_be_signed(asked,
-                                 ssh::PublicKey::of(roots_.at(asked.root_id).record.group_key()));
+  return statement::to_be_signed(asked, roots_.at(asked.root_id).record.public_key());
 }
 
 }  // namespace quorate::node

@@ -2,7 +2,7 @@
 # functions of signed bytes, the same for nodes, clients and auditors.
 quorate_room(proto/ceremony
   SOURCES blame.cpp certificate.cpp epoch_record.cpp known_points.cpp message.cpp proposal.cpp proposal_check.cpp
-          retirement.cpp waiting_file.cpp words.cpp transcript.cpp
+          retirement.cpp rsa_key.cpp waiting_file.cpp words.cpp transcript.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost quorate::crypto_dkg
-         quorate::proto_layout
-  PRIVATE quorate::proto_ssh)
+         quorate::crypto_rsa quorate::proto_layout quorate::proto_ssh
+  PRIVATE quorate::proto_statement)

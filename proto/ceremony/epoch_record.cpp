@@ -52,6 +52,10 @@ Status read_commitments(layout::Reader& reader, EpochRecord& record) {
 
 }  // namespace
 
+ssh::PublicKey EpochRecord::public_key() const {
+  return rsa ? ssh::PublicKey::of_rsa_root(rsa->sharing.modulus) : ssh::PublicKey::of(group_key());
+}
+
 frost::Quorum EpochRecord::quorum() const {
   frost::Quorum quorum{frost::Epoch{members.epoch}, members.threshold, group_key(), {}};
   for (const Member& member : members.members) quorum.members.push_back(member.index);
@@ -73,47 +77,77 @@ bool is_newer(const EpochRecord& record, const EpochRecord& than) {
 }
 
 bool is_same_root(const EpochRecord& one, const EpochRecord& other) {
-  return one.group_key() == other.group_key() && one.root == other.root &&
-         one.purpose == other.purpose;
+  return one.root_id() == other.root_id() && one.rsa.has_value() == other.rsa.has_value() &&
+         one.terms == other.terms && one.root == other.root && one.purpose == other.purpose;
 }
 
 EpochRecord base_of(const Proposal& proposal) {
-  return {proposal.root, proposal.purpose, proposal.base, proposal.base_commitments,
-          proposal.base_transcript};
+  EpochRecord base{proposal.root,
+                   proposal.purpose,
+                   proposal.base,
+                   proposal.base_commitments,
+                   proposal.base_transcript,
+                   proposal.terms};
+  if (proposal.is_rsa()) base.rsa = RsaKey{RsaKey::Origin::imported, {}, proposal.imported_rsa_id};
+  return base;
 }
 
 Bytes encode(const EpochRecord& record) {
   layout::Writer writer;
+  // No name is empty, so neither version is taken for the other.
+  if (!record.terms.empty()) writer.u8(0).u8(2);
   writer.str(record.root)
       .str(record.purpose)
-      .u8(ed25519_algorithm)
+      .u8(record.rsa ? rsa_algorithm : ed25519_algorithm)
       .u64(record.members.epoch)
       .u16(record.members.threshold)
       .count(record.members.members.size());
   for (const Member& member : record.members.members) {
     writer.u16(member.index.number()).raw(member.identity.bytes());
   }
-  writer.count(record.commitments.size());
-  for (const Point& commitment : record.commitments) writer.raw(commitment.bytes());
+  if (record.rsa) {
+    write_rsa_key(writer, *record.rsa);
+  } else {
+    writer.count(record.commitments.size());
+    for (const Point& commitment : record.commitments) writer.raw(commitment.bytes());
+  }
   writer.raw(record.transcript);
+  if (!record.terms.empty()) writer.blob(record.terms);
   return std::move(writer).bytes();
 }
 
 Result<EpochRecord> decode_epoch_record(ByteView bytes) {
-  layout::Reader reader(bytes);
+  layout::Reader reader(bytes.subspan(has_terms(bytes) ? 2 : 0));
   EpochRecord record;
   QUORATE_TRY(record.root, reader.name("root"));
   QUORATE_TRY(record.purpose, reader.name("purpose"));
   QUORATE_TRY(const std::uint8_t algorithm, reader.u8("algorithm"));
-  if (algorithm != ed25519_algorithm) return fail(Code::malformed, "not an Ed25519 root");
+  const bool is_rsa = algorithm == rsa_algorithm && has_terms(bytes);
+  if (algorithm != ed25519_algorithm && !is_rsa)
+    return fail(Code::malformed, "a root of an unknown algorithm");
   QUORATE_TRY(record.members.epoch, reader.u64("epoch"));
   QUORATE_TRY(record.members.threshold, reader.u16("threshold"));
   QUORATE_CHECK(read_members(reader, record));
   QUORATE_CHECK(frost::check_sizes(record.members.threshold, record.members.members.size()));
-  QUORATE_CHECK(read_commitments(reader, record));
+  if (is_rsa) {
+    QUORATE_TRY(record.rsa, read_rsa_key(reader, record.members));
+  } else {
+    QUORATE_CHECK(read_commitments(reader, record));
+  }
   QUORATE_TRY(record.transcript, reader.array<32>("transcript"));
+  if (has_terms(bytes)) {
+    QUORATE_TRY(const ByteView terms, reader.blob(largest_terms, "terms"));
+    if (terms.empty()) return fail(Code::malformed, "a record without terms is of version 1");
+    append(record.terms, terms);
+  }
   QUORATE_CHECK(reader.finish("the epoch record"));
   return record;
+}
+
+bool has_terms(ByteView record) { return record.size() > 1 && record[0] == 0 && record[1] == 2; }
+
+std::string root_name(ByteView record) {
+  return layout::Reader(record.subspan(has_terms(record) ? 2 : 0)).name("root").value_or("");
 }
 
 }  // namespace quorate::ceremony

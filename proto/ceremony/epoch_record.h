@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,8 @@
 #include "crypto/frost/aggregator.h"
 #include "crypto/frost/package.h"
 #include "proto/ceremony/proposal.h"
+#include "proto/ceremony/rsa_key.h"
+#include "proto/ssh/ssh_key.h"
 
 namespace quorate::ceremony {
 
@@ -22,8 +25,16 @@ struct EpochRecord {
   dkg::Commitments commitments;  // A'_0 .. A'_(t-1)
   layout::Hash transcript;
 
+  // Version 2, of X.509 roots alone.
+  Bytes terms{};                // x509::Terms, encoded; empty in version 1
+  std::optional<RsaKey> rsa{};  // in the place of `commitments`
+
+  // Ed25519: the key itself.
+  const ByteArray<32>& root_id() const { return rsa ? rsa->root_id : group_key().bytes(); }
+  ssh::PublicKey public_key() const;
+
+  // These three are not for RSA roots.
   const ed25519::Point& group_key() const { return commitments.front(); }
-  const ByteArray<32>& root_id() const { return group_key().bytes(); }  // Ed25519: the key itself
   frost::Quorum quorum() const;
   // Fails with `identity_reached`: such a record never came out of a ceremony.
   [[nodiscard]] Result<frost::VerificationShares> verification_shares() const;
@@ -34,14 +45,19 @@ struct EpochRecord {
 // Of two records of one root the one with the greater epoch; of one epoch, the greater transcript.
 [[nodiscard]] bool is_newer(const EpochRecord& record, const EpochRecord& than);
 
-// Key, name and purpose: what no ceremony changes.
+// Key, name, purpose and terms: what no ceremony changes.
 [[nodiscard]] bool is_same_root(const EpochRecord& one, const EpochRecord& other);
 
-// The record that a checked proposal of another kind than `create` begins from.
+// The record that a checked proposal of another kind than `create` begins from. Of an RSA key it
+// has the root id alone, and that only where it is imported.
 EpochRecord base_of(const Proposal& proposal);
 
 Bytes encode(const EpochRecord& record);
 // Strict, and only what a ceremony could have led to: sizes, points, one commitment per t.
 [[nodiscard]] Result<EpochRecord> decode_epoch_record(ByteView bytes);
+
+// Of an encoded record, without the cost of decoding it. The name is empty where it has none.
+[[nodiscard]] bool has_terms(ByteView record);
+std::string root_name(ByteView record);
 
 }  // namespace quorate::ceremony

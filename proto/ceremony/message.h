@@ -15,6 +15,7 @@
 #include "crypto/base/secret_bytes.h"
 #include "crypto/dkg/dealer.h"
 #include "crypto/dkg/envelope.h"
+#include "crypto/rsa/sharing.h"
 #include "proto/ceremony/proposal.h"
 #include "proto/layout/labelled.h"
 
@@ -25,12 +26,27 @@ inline constexpr std::string_view deal_label = "deal";
 inline constexpr std::string_view confirm_label = "confirm";
 inline constexpr std::string_view abort_label = "abort";
 inline constexpr std::string_view complaint_label = "complaint";
+inline constexpr std::string_view opening_label = "rsa-opening";
+
+// Hello and deal of an RSA root have other layouts, and so other labels.
+inline std::string_view hello_label_of(const Proposal& proposal) {
+  return proposal.is_rsa() ? "rsa-hello" : hello_label;
+}
+inline std::string_view deal_label_of(const Proposal& proposal) {
+  return proposal.is_rsa() ? "rsa-deal" : deal_label;
+}
 
 // A fresh receive key for each dealer, ascending.
 struct Hello {
   Id ceremony;
   frost::Identifier sender;
   std::vector<dkg::ReceivePublicKey> receive_keys;
+  std::optional<layout::Hash> random_hash{};  // of an RSA root: rsa_dealing.h
+};
+
+struct RsaDeal {
+  rsa::Sharing sharing;
+  std::vector<Bytes> envelopes;  // one for each receiver, ascending
 };
 
 struct Deal {
@@ -40,6 +56,7 @@ struct Deal {
   dkg::Commitments commitments;          // exactly t; in a refresh t-1
   std::optional<dkg::Proof> proof;       // where a root is created
   std::vector<dkg::Envelope> envelopes;  // one for each receiver, ascending
+  std::optional<RsaDeal> rsa{};          // in the place of those three
 };
 
 struct Confirm {

@@ -16,8 +16,6 @@ using frost::Identifier;
 
 namespace {
 
-constexpr std::uint8_t version = 1;
-
 void write(layout::Writer& writer, const Side& side) {
   writer.u64(side.epoch).u16(side.threshold).count(side.members.size());
   for (const Member& member : side.members) {
@@ -77,8 +75,27 @@ Status read_repair(layout::Reader& reader, Proposal& proposal) {
   return check_ascending(proposal.helpers, "helpers");
 }
 
+Status read_version_2(layout::Reader& reader, Proposal& proposal) {
+  QUORATE_TRY(proposal.modulus_bits, reader.u16("modulus bits"));
+  QUORATE_TRY(const auto dealer, reader.array<32>("dealer"));
+  QUORATE_TRY(proposal.imported_rsa_id, reader.array<32>("imported key"));
+  QUORATE_TRY(const ByteView terms, reader.blob(largest_terms, "terms"));
+  if (terms.empty()) return fail(Code::malformed, "a proposal without terms is of version 1");
+  append(proposal.terms, terms);
+  if (!proposal.is_rsa()) {
+    if (dealer == ByteArray<32>{} && proposal.imported_rsa_id == ByteArray<32>{}) return Done{};
+    return fail(Code::malformed, "only the proposal of an RSA root names a dealer and a root id");
+  }
+  if (proposal.base != Side{})
+    return fail(Code::malformed, "the proposal of an RSA root has no base");
+  QUORATE_TRY(const Identifier index, Identifier::make(holder_index));
+  QUORATE_TRY(const Point identity, parse_known_point_vartime(dealer));
+  proposal.base = {0, 1, {{index, identity}}};
+  return Done{};
+}
+
 Result<Kind> kind_of(std::uint8_t number) {
-  for (const Kind kind : {Kind::create, Kind::refresh, Kind::reshare, Kind::import}) {
+  for (const Kind kind : {Kind::create, Kind::refresh, Kind::reshare, Kind::import, Kind::deal}) {
     if (static_cast<std::uint8_t>(kind) == number) return kind;
   }
   return fail(Code::malformed, "no ceremony of kind " + std::to_string(number));
@@ -101,35 +118,41 @@ const Member* Side::find(const Point& identity) const {
 
 Bytes encode(const Proposal& proposal) {
   layout::Writer writer;
-  writer.u8(version)
+  writer.u8(proposal.terms.empty() ? 1 : 2)
       .u8(proposal.kind_byte())
-      .u8(ed25519_algorithm)
+      .u8(proposal.is_rsa() ? rsa_algorithm : ed25519_algorithm)
       .raw(proposal.nonce)
       .str(proposal.root)
       .str(proposal.purpose)
       .u64(proposal.not_before)
       .u64(proposal.not_after);
-  write(writer, proposal.base);
+  write(writer, proposal.is_rsa() ? Side{} : proposal.base);
   writer.count(proposal.base_commitments.size());
   for (const Point& commitment : proposal.base_commitments) writer.raw(commitment.bytes());
   writer.raw(proposal.base_transcript);
   write(writer, proposal.target);
   writer.u16(proposal.lost).count(proposal.helpers.size());
   for (const Identifier helper : proposal.helpers) writer.u16(helper.number());
+  if (!proposal.terms.empty()) {
+    writer.u16(proposal.modulus_bits)
+        .raw(proposal.is_rsa() ? proposal.base.members.front().identity.bytes() : ByteArray<32>{})
+        .raw(proposal.imported_rsa_id)
+        .blob(proposal.terms);
+  }
   return std::move(writer).bytes();
 }
 
 Result<Proposal> decode_proposal(ByteView bytes) {
   if (bytes.size() > largest_proposal) {
-    return fail(Code::too_large, "a proposal has at most 16 KiB");
+    return fail(Code::too_large, "a proposal has at most 20 KiB");
   }
   layout::Reader reader(bytes);
   Proposal proposal;
-  QUORATE_TRY(const std::uint8_t found_version, reader.u8("version"));
+  QUORATE_TRY(const std::uint8_t version, reader.u8("version"));
   QUORATE_TRY(const std::uint8_t kind, reader.u8("kind"));
   QUORATE_TRY(const std::uint8_t algorithm, reader.u8("algorithm"));
-  if (found_version != version || algorithm != ed25519_algorithm) {
-    return fail(Code::malformed, "this program knows proposals of version 1 for Ed25519 only");
+  if (version != 1 && version != 2) {
+    return fail(Code::malformed, "this program knows proposals of versions 1 and 2 only");
   }
   proposal.follows_import = (kind & imported_bit) != 0;
   QUORATE_TRY(proposal.kind, kind_of(kind & (imported_bit - 1)));
@@ -141,6 +164,11 @@ Result<Proposal> decode_proposal(ByteView bytes) {
   QUORATE_CHECK(read_base(reader, proposal));
   QUORATE_TRY(proposal.target, read_side(reader));
   QUORATE_CHECK(read_repair(reader, proposal));
+  if (version == 2) QUORATE_CHECK(read_version_2(reader, proposal));
+  if (algorithm != (proposal.is_rsa() ? rsa_algorithm : ed25519_algorithm) ||
+      (proposal.kind == Kind::deal && !proposal.is_rsa())) {
+    return fail(Code::malformed, "the algorithm is unknown, or does not go with the proposal");
+  }
   QUORATE_CHECK(reader.finish("the proposal"));
   return proposal;
 }
@@ -151,18 +179,31 @@ bool is_create(ByteView proposal) {
   return proposal.size() > 1 && proposal[1] == static_cast<std::uint8_t>(Kind::create);
 }
 
+bool makes_key(ByteView proposal) {
+  return is_create(proposal) ||
+         (proposal.size() > 1 && proposal[1] == static_cast<std::uint8_t>(Kind::deal));
+}
+
+bool is_of_first_protocol(ByteView proposal) { return is_create(proposal) && proposal[0] == 1; }
+
+std::optional<ByteArray<32>> Proposal::root_id() const {
+  if (makes_key()) return std::nullopt;
+  return is_rsa() ? imported_rsa_id : base_commitments.front().bytes();
+}
+
 std::string_view name(Kind kind) {
   switch (kind) {
     case Kind::create: return "create";
     case Kind::refresh: return "refresh";
     case Kind::reshare: return "reshare";
     case Kind::import: return "import";
+    case Kind::deal: return "deal";
   }
   QUORATE_INVARIANT(false);
 }
 
 dkg::Sharing Proposal::sharing() const {
-  if (kind == Kind::create) return dkg::Sharing::new_key;
+  if (kind == Kind::create || is_rsa()) return dkg::Sharing::new_key;
   return kind == Kind::refresh ? dkg::Sharing::refresh : dkg::Sharing::reshare;
 }
 

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,12 +18,13 @@ namespace quorate::ceremony {
 
 using Id = layout::Hash;
 
-enum class Kind : std::uint8_t { create = 1, refresh = 2, reshare = 3, import = 5 };
+enum class Kind : std::uint8_t { create = 1, refresh = 2, reshare = 3, import = 5, deal = 6 };
 std::string_view name(Kind kind);
 
 // Added to the kind's number in every proposal of a root after its import.
 inline constexpr std::uint8_t imported_bit = 0x80;
-// In an import the base is a quorum of one: the key itself, under this index.
+// In an import the base is a quorum of one: the key itself, under this index. The dealer of
+// an RSA key stands there, too, by the key that he signs with; in the bytes he has a field of his own.
 inline constexpr std::uint16_t holder_index = 65535;
 
 struct Member {
@@ -58,20 +60,31 @@ struct Proposal {
   std::vector<frost::Identifier> helpers{};
   bool follows_import = false;  // `imported_bit`
 
+  // Version 2, of X.509 roots alone.
+  Bytes terms{};                    // x509::Terms, encoded; empty in version 1
+  std::uint16_t modulus_bits = 0;   // of an RSA root
+  ByteArray<32> imported_rsa_id{};  // the root id of an RSA key that is imported; else zeros
+
+  bool is_rsa() const { return modulus_bits != 0; }
+  // Whether the key is not known before the ceremony.
+  bool makes_key() const { return kind == Kind::create || kind == Kind::deal; }
+  // Of a checked proposal; none where it makes the key.
+  std::optional<ByteArray<32>> root_id() const;
+
   // Who may deal. Of a reshare a threshold of them is enough; else all do.
   const Side& dealers() const { return kind == Kind::create ? target : base; }
   dkg::Sharing sharing() const;
   // Whether somebody held the root's whole key once.
   bool is_imported() const { return kind == Kind::import || follows_import; }
   // Whether the operator of each node that takes part must accept it.
-  bool needs_operators() const { return kind == Kind::reshare || kind == Kind::import; }
+  bool needs_operators() const { return kind != Kind::create && kind != Kind::refresh; }
   std::uint8_t kind_byte() const;
 
   friend bool operator==(const Proposal&, const Proposal&) = default;
 };
 
 inline constexpr std::size_t largest_proposal =
-    std::size_t{16} * 1024;  // 64 + 64 members, 64 commitments
+    std::size_t{20} * 1024;  // 64 + 64 members, 64 commitments, terms
 inline constexpr std::string_view proposal_namespace = "quorate-proposal";
 // Both are over the ceremony's id.
 inline constexpr std::string_view operator_namespace = "quorate-operator";
@@ -84,6 +97,9 @@ Id id(const Proposal& proposal);
 
 // Of an encoded proposal, without the cost of decoding it.
 [[nodiscard]] bool is_create(ByteView proposal);
+[[nodiscard]] bool makes_key(ByteView proposal);
+// A `create` of version 1: all that programs on `quorate/1` can read.
+[[nodiscard]] bool is_of_first_protocol(ByteView proposal);
 
 // Whether a proposal makes sense by itself: sizes, the base that its kind needs, epoch, window.
 // Fails with `limits`, `outside_window`, `epoch_used` (not above the base's). Time, administrators,

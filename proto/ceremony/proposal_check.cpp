@@ -2,6 +2,7 @@
 
 #include "proto/ceremony/limits.h"
 #include "proto/ceremony/proposal.h"
+#include "proto/ceremony/rsa_key.h"
 
 namespace quorate::ceremony {
 
@@ -40,7 +41,24 @@ Status check_quorum_of_one(const Proposal& proposal) {
   return Done{};
 }
 
+Status check_rsa(const Proposal& proposal) {
+  if (proposal.kind != Kind::deal && proposal.kind != Kind::import) {
+    return fail(Code::limits, "an RSA root is dealt or imported, and keeps its shares and members");
+  }
+  if (!proposal.base_commitments.empty() || proposal.base_transcript != layout::Hash{} ||
+      proposal.follows_import ||
+      proposal.makes_key() != (proposal.imported_rsa_id == ByteArray<32>{})) {
+    return fail(Code::limits,
+                "the proposal of an RSA root has no base, and names a key only to import it");
+  }
+  if (proposal.target.find(proposal.base.members.front().identity) != nullptr) {
+    return fail(Code::limits, "the dealer's key is the identity key of a member");
+  }
+  return check_rsa_members(proposal.target);
+}
+
 Status check_base(const Proposal& proposal) {
+  if (proposal.is_rsa()) return check_rsa(proposal);
   if (proposal.kind == Kind::create) return check_no_base(proposal);
   if (proposal.kind != Kind::refresh &&
       proposal.target.members.back().index.number() == holder_index) {

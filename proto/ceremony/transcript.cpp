@@ -199,8 +199,12 @@ Result<EpochRecord> conclude(const Proposal& proposal, const std::vector<Deal>& 
   for (const ed25519::Point& commitment : outcome.commitments) writer.raw(commitment.bytes());
   Bytes seen = std::move(writer).bytes();
   if (QUORATE_PLANTED(transcript_without_deals)) seen.resize(2 * sizeof(layout::Hash));
-  return EpochRecord{proposal.root, proposal.purpose, proposal.target, outcome.commitments,
-                     layout::hash("transcript", seen)};
+  return EpochRecord{proposal.root,
+                     proposal.purpose,
+                     proposal.target,
+                     outcome.commitments,
+                     layout::hash("transcript", seen),
+                     proposal.terms};
 }
 
 Checked<Deals> check_deals(const Proposal& proposal, const layout::Hash& hellos,

@@ -55,6 +55,7 @@ std::string title_of(Kind kind) {
     case Kind::refresh: return "refresh: new shares for the same members";
     case Kind::reshare: return "reshare: new shares of the same key";
     case Kind::import: return "import of a key that is in use";
+    case Kind::deal: return "dealing of a new RSA key";
   }
   QUORATE_INVARIANT(false);
 }

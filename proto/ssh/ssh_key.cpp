@@ -198,6 +198,12 @@ PublicKey PublicKey::of(const ed25519::Point& point) {
   return {KeyKind::ed25519, ed25519_blob(point.bytes()), {}};
 }
 
+PublicKey PublicKey::of_rsa_root(ByteView modulus) {
+  return {KeyKind::rsa,
+          Writer().text("ssh-rsa").mpint(ByteArray<3>{1, 0, 1}).mpint(modulus).bytes(),
+          {}};
+}
+
 std::string PublicKey::line(std::string_view comment) const { return to_line(blob_, comment); }
 
 std::string PublicKey::fingerprint() const {

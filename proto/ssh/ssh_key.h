@@ -47,6 +47,8 @@ class PublicKey {
   [[nodiscard]] static Result<PublicKey> parse_line(std::string_view line);
   // The key of a root or node. Every Point is good enough for parse().
   static PublicKey of(const ed25519::Point& point);
+  // The key of an RSA root, whose ceremony has checked the modulus. Its exponent is 65537.
+  static PublicKey of_rsa_root(ByteView modulus);
 
   KeyKind kind() const { return kind_; }
   const Bytes& blob() const { return blob_; }

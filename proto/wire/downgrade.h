@@ -6,7 +6,7 @@
 
 namespace quorate::wire {
 
-// Leaves out the fields of `quorate/2`, and proposals of other kinds than `create`.
+// Leaves out the fields of `quorate/2`, proposals of other kinds than `create`, and all of version 2.
 void downgrade(v1::Answer& answer);
 
 }  // namespace quorate::wire
