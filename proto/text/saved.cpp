@@ -1,4 +1,5 @@
 #include "proto/text/saved.h"
+#include "crypto/base/bytes.h"
 
 #include <algorithm>
 #include <array>
@@ -50,6 +51,18 @@ Status check_encoding(std::string_view text) {
   return fail(Code::malformed,
               "the text is saved as UTF-16, as PowerShell's > and some editors do: save it as "
               "UTF-8, or convert it with `iconv -f UTF-16 -t UTF-8`");
+}
+
+std::string narrowed(std::string_view text) {
+  if (!is_utf16(text)) return std::string(text);
+  const std::size_t low = text[0] == '\xfe' || text[0] == '\0' ? 1 : 0;
+  std::string out;
+  for (ByteView rest = bytes_of(text); rest.size() >= 2; rest = rest.subspan(2)) {
+    const int unit = rest[1 - low] << 8 | rest[low];
+    if (unit == 0xfeff) continue;
+    out += static_cast<char>(unit < 0x80 ? unit : unit == 0xa0 ? ' ' : '?');
+  }
+  return out;
 }
 
 std::string_view without_mark(std::string_view text) {

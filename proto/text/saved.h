@@ -13,6 +13,10 @@ namespace quorate::saved {
 // `malformed` where the text is UTF-16: the message says what it is, and the way out.
 [[nodiscard]] Status check_encoding(std::string_view text);
 
+// For armour, which is ASCII: of UTF-16 in either order one byte a character, with a blank for a no-break
+// space and ? for what else is not ASCII. Other text is left as it is.
+std::string narrowed(std::string_view text);
+
 // Without the byte-order mark of UTF-8, where the text begins with one.
 std::string_view without_mark(std::string_view text);
 
