@@ -111,6 +111,10 @@ std::string_view section_of(Kind kind) {
     case Kind::rpm:
     case Kind::minisign:
     case Kind::nix: return word(kind);
+    case Kind::x509:
+    case Kind::issuing_ca: return "x509";
+    case Kind::crl:
+    case Kind::x509_root:
     case Kind::openpgp_certificate:
     case Kind::bundle:
     case Kind::revocation:

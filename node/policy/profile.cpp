@@ -159,6 +159,10 @@ std::string_view word(Kind kind) {
     case Kind::rpm:
     case Kind::minisign:
     case Kind::nix: return statement::purpose(kind);
+    case Kind::x509: return "x509";
+    case Kind::crl: return "crl";
+    case Kind::issuing_ca: return "issuing-ca";
+    case Kind::x509_root:
     case Kind::openpgp_certificate: break;  // administrators ask for it, under no profile
   }
   return {};

@@ -214,6 +214,10 @@ Status HeldTrust::may_sign(const Statement& statement) {
     case Kind::rpm:
     case Kind::minisign:
     case Kind::nix:
+    case Kind::x509:
+    case Kind::crl:
+    case Kind::x509_root:
+    case Kind::issuing_ca:
     case Kind::openpgp_certificate: return Done{};
     case Kind::access: return check_access(*this, rows, statement);
     case Kind::bundle: return check_bundle(rows, roots_, statement);

@@ -11,8 +11,6 @@
 namespace quorate::ssh {
 namespace {
 
-constexpr std::size_t line_length = 70;
-
 constexpr std::size_t base64_length(std::size_t bytes) { return (bytes + 2) / 3 * 4; }
 constexpr std::size_t base64_bytes(std::size_t length) { return length / 4 * 3 + 1; }
 
@@ -73,7 +71,7 @@ Result<Bytes> from_base64(std::string_view text) {
   return bytes;
 }
 
-std::string armour(std::string_view label, ByteView bytes) {
+std::string armour(std::string_view label, ByteView bytes, std::size_t line_length) {
   const std::string encoded = to_base64(bytes);
   std::string text = begin_of(label) + "\n";
   for (std::size_t at = 0; at < encoded.size(); at += line_length) {

@@ -1,6 +1,8 @@
 #include "proto/ssh/network.h"
 
+#include <algorithm>
 #include <array>
+#include <bit>
 #include <charconv>
 
 #include <arpa/inet.h>
@@ -100,6 +102,28 @@ bool Network::contains(const Network& inner) const {
     if (bit_at(address_, bit) != bit_at(inner.address_, bit)) return false;
   }
   return true;
+}
+
+Bytes Network::masked() const {
+  Written mask{{}, size_, length_, true};
+  mask.address.fill(0xff);
+  clear_after_length(mask);
+  Bytes out;
+  append(out, ByteView(address_).first(size_));
+  append(out, ByteView(mask.address).first(size_));
+  return out;
+}
+
+std::optional<Network> Network::from_masked(ByteView bytes) {
+  if (bytes.size() != 8 && bytes.size() != 32) return std::nullopt;
+  Written written{{}, bytes.size() / 2, 0, true};
+  std::copy_n(bytes.begin(), written.size, written.address.begin());
+  for (const std::uint8_t byte : bytes.last(written.size))
+    written.length += static_cast<unsigned>(std::popcount(byte));
+  clear_after_length(written);
+  const Network network(written.address, written.size, written.length);
+  if (text_of(network.masked()) != text_of(bytes)) return std::nullopt;
+  return network;
 }
 
 }  // namespace quorate::ssh

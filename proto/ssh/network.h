@@ -28,6 +28,11 @@ class Network {
   // ADDRESS/LENGTH, which parse() reads.
   std::string text() const;
 
+  // Address ‖ mask, 8 or 32 bytes, as X.509's name constraints have it.
+  Bytes masked() const;
+  // None for what masked() would not have written.
+  static std::optional<Network> from_masked(ByteView bytes);
+
  private:
   Network(const ByteArray<16>& address, std::size_t size, unsigned length)
       : address_(address), size_(size), length_(length) {}

@@ -7,7 +7,6 @@
 #include "crypto/base/hex.h"
 #include "proto/ssh/krl.h"
 #include "proto/ssh/sshsig.h"
-#include "proto/statement/dsse.h"
 #include "proto/statement/revocation_list.h"
 
 namespace quorate::statement {
@@ -42,12 +41,8 @@ Result<Serials> collect(const RevocationContents& contents, ssh::Krl& krl) {
 
 Result<Bytes> krl_of(const Statement& statement, ByteView list_payload, const RootKeys& roots) {
   const Krl& asked = std::get<Krl>(statement.body);
-  QUORATE_TRY(const RevocationContents contents, parse_revocation(list_payload));
-  if (contents.number != asked.number ||
-      layout::document(pae(revocation_type, list_payload)) != asked.list_document) {
-    return fail(Code::field_not_allowed, "the revocation list " + std::to_string(contents.number) +
-                                             " is not the one that the statement names");
-  }
+  QUORATE_TRY(const RevocationContents contents,
+              parse_named_list(list_payload, asked.number, asked.list_document));
   ssh::Krl krl{contents.number, contents.issued, contents.list, {}, {}};
   QUORATE_TRY(const Serials serials, collect(contents, krl));
   for (const auto& [root_id, of_root] : serials) {

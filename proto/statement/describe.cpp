@@ -12,47 +12,20 @@ namespace {
 
 using Lines = std::vector<std::pair<std::string, std::string>>;
 
-struct Date {
-  std::uint64_t year;
-  std::uint64_t month;
-  std::uint64_t day;
-};
-
-// Days since 1970 in the Gregorian calendar, counted in years that begin in March, so that the leap
-// day is the last of its year.
-Date date_of(std::uint64_t days) {
-  constexpr std::uint64_t days_per_era = 146'097;  // 400 years
-  const std::uint64_t since_year_0 = days + 719'468;
-  const std::uint64_t era = since_year_0 / days_per_era;
-  const std::uint64_t day_of_era = since_year_0 % days_per_era;
-  const std::uint64_t year_of_era =
-      (day_of_era - day_of_era / 1'460 + day_of_era / 36'524 - day_of_era / 146'096) / 365;
-  const std::uint64_t day_of_year =
-      day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-  const std::uint64_t month_from_march = (5 * day_of_year + 2) / 153;
-  const std::uint64_t month = month_from_march < 10 ? month_from_march + 3 : month_from_march - 9;
-  return {era * 400 + year_of_era + (month <= 2 ? 1 : 0), month,
-          day_of_year - (153 * month_from_march + 2) / 5 + 1};
-}
-
-std::string two_digits(std::uint64_t number) {
-  return (number < 10 ? "0" : "") + std::to_string(number);
-}
-
 std::string joined(const std::vector<std::string>& texts) {
   std::string out;
   for (const std::string& text : texts) out += (out.empty() ? "" : ", ") + text;
   return out.empty() ? "none" : out;
 }
 
-std::string subject_of(const SshCertificate& certificate) {
-  const Result<ssh::PublicKey> key = ssh::PublicKey::parse(certificate.subject);
-  if (!key) return "a key that may not be certified: " + to_hex(certificate.subject);
+std::string key_in_words(ByteView blob) {
+  const Result<ssh::PublicKey> key = ssh::PublicKey::parse(blob);
+  if (!key) return "a key that may not be certified: " + to_hex(blob);
   return std::string(ssh::type_name(key->kind())) + " " + key->fingerprint();
 }
 
 void add(Lines& out, const SshCertificate& certificate) {
-  out.emplace_back("subject key", subject_of(certificate));
+  out.emplace_back("subject key", key_in_words(certificate.subject));
   out.emplace_back("key id", certificate.key_id);
   out.emplace_back("principals", joined(certificate.principals));
   out.emplace_back("valid after", utc(certificate.valid_after));
@@ -140,17 +113,39 @@ void add(Lines& out, const nix::PathInfo& info) {
   for (const std::string& reference : info.references) out.emplace_back("refers to", reference);
 }
 
-}  // namespace
-
-std::string utc(std::uint64_t seconds) {
-  if (seconds > last_second) return std::to_string(seconds);
-  constexpr std::uint64_t day = std::uint64_t{24} * 60 * 60;
-  const Date date = date_of(seconds / day);
-  const std::uint64_t of_day = seconds % day;
-  return std::to_string(date.year) + "-" + two_digits(date.month) + "-" + two_digits(date.day) +
-         " " + two_digits(of_day / 3600) + ":" + two_digits(of_day / 60 % 60) + ":" +
-         two_digits(of_day % 60) + " UTC";
+void add(Lines& out, const x509::Holder& holder) {
+  out.emplace_back("subject key", key_in_words(holder.key));
+  for (const std::string& organization : holder.organizations)
+    out.emplace_back("organization", organization);
+  if (!holder.common_name.empty()) out.emplace_back("common name", holder.common_name);
 }
+
+void add(Lines& out, const x509::Validity& validity) {
+  out.emplace_back("valid after", utc(validity.valid_after));
+  out.emplace_back("valid before", utc(validity.valid_before));
+}
+
+void add(Lines& out, const x509::Leaf& leaf) {
+  add(out, leaf.holder);
+  out.emplace_back("names", x509::text(leaf.names));
+  out.emplace_back("usages", x509::text(leaf.usages));
+  add(out, leaf.validity);
+}
+
+void add(Lines& out, const x509::IssuingCa& ca) {
+  add(out, ca.holder);
+  out.emplace_back("issues ALONE for", x509::text(ca.scope));
+  add(out, ca.validity);
+}
+
+void add(Lines& out, const x509::RootCertificate& root) { add(out, root.validity); }
+
+void add(Lines& out, const Crl& crl) {
+  out.emplace_back("of list root", to_hex(crl.list_root));
+  add(out, Krl{crl.number, crl.list_document});
+}
+
+}  // namespace
 
 std::vector<std::pair<std::string, std::string>> describe(const Statement& statement) {
   Lines out;

@@ -15,7 +15,6 @@ namespace quorate::statement {
 // For statements that parse() made.
 std::vector<std::pair<std::string, std::string>> describe(const Statement& statement);
 
-// `2026-01-01 00:00:00 UTC`, for seconds up to last_second; the bare number beyond.
-std::string utc(std::uint64_t seconds);
+using calendar::utc;
 
 }  // namespace quorate::statement

@@ -10,6 +10,7 @@
 #include "crypto/base/printable.h"
 #include "proto/ssh/armour.h"
 #include "proto/statement/canonical_json.h"
+#include "proto/statement/dsse.h"
 #include "proto/statement/json_fields.h"
 
 namespace quorate::statement {
@@ -139,6 +140,16 @@ Status check_times(const RevocationContents& list) {
     }
   }
   return Done{};
+}
+
+Hash list_document(ByteView payload) { return layout::document(pae(revocation_type, payload)); }
+
+Result<RevocationContents> parse_named_list(ByteView payload, std::uint64_t number,
+                                            const Hash& document) {
+  QUORATE_TRY(RevocationContents contents, parse_revocation(payload));
+  if (contents.number == number && list_document(payload) == document) return contents;
+  return fail(Code::field_not_allowed, "the revocation list " + std::to_string(contents.number) +
+                                           " is not the one that the statement names");
 }
 
 }  // namespace quorate::statement

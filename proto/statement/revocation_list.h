@@ -44,6 +44,12 @@ struct RevocationContents {
 // `malformed`. Whether the times fit the statement, check_fields() says.
 [[nodiscard]] Result<RevocationContents> parse_revocation(ByteView payload);
 
+// What statements of kinds 7 and 9 name a list by.
+Hash list_document(ByteView payload);
+// As parse_revocation(), and `field_not_allowed` unless it is the list of this number and document.
+[[nodiscard]] Result<RevocationContents> parse_named_list(ByteView payload, std::uint64_t number,
+                                                          const Hash& document);
+
 // next_update is after issued, at most seven days, and no entry stays for more than ten years: what
 // nobody may drop must not fill the list for ever. `field_not_allowed`.
 [[nodiscard]] Status check_times(const RevocationContents& list);

@@ -1,7 +1,9 @@
 #include "proto/statement/root_id.h"
 
+#include "crypto/base/invariant.h"
 #include "crypto/ed25519/point.h"
 #include "proto/layout/writer.h"
+#include "proto/ssh/key_fields.h"
 
 namespace quorate::statement {
 namespace {
@@ -17,6 +19,13 @@ RootId rsa_root_id(ByteView e, ByteView n) {
   layout::Writer key;
   key.blob(without_leading_zeros(e)).blob(without_leading_zeros(n));
   return layout::hash("rsa-root", key.bytes());
+}
+
+std::optional<RootId> root_id_of(const ssh::PublicKey& key) {
+  if (key.kind() != ssh::KeyKind::rsa) return key.ed25519_point();
+  const auto fields = ssh::read_key_fields(key.blob());
+  QUORATE_INVARIANT(fields.has_value());
+  return rsa_root_id(fields->exponent, fields->modulus);
 }
 
 Result<ssh::PublicKey> ed25519_root(const RootId& root_id) {

@@ -11,6 +11,9 @@ namespace quorate::statement {
 // hash("rsa-root", LP(e) ‖ LP(N)), both big-endian without leading zeros.
 RootId rsa_root_id(ByteView e, ByteView n);
 
+// Of an Ed25519 or RSA key; no root has another.
+std::optional<RootId> root_id_of(const ssh::PublicKey& key);
+
 // An Ed25519 root's id is its key. `unknown_root` where these bytes are not a key.
 [[nodiscard]] Result<ssh::PublicKey> ed25519_root(const RootId& root_id);
 

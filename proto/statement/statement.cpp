@@ -6,6 +6,7 @@
 #include "proto/layout/writer.h"
 #include "proto/statement/form.h"
 #include "proto/statement/release.h"
+#include "proto/x509/terms.h"
 
 namespace quorate::statement {
 namespace {
@@ -31,6 +32,10 @@ void write(Writer& out, const Access& access) { out.blob(access.payload); }
 void write(Writer& out, const Bundle& bundle) { out.blob(bundle.payload); }
 void write(Writer& out, const RevocationList& list) { out.blob(list.payload); }
 void write(Writer& out, const Krl& krl) { out.u64(krl.number).raw(krl.list_document); }
+
+void write(Writer& out, const Crl& crl) {
+  out.raw(crl.list_root).u64(crl.number).raw(crl.list_document);
+}
 
 void write(Writer& out, const ReleaseText& release) { out.blob(release.text); }
 
@@ -72,6 +77,10 @@ bool fits(Kind kind, const Body& body) {
     case Kind::openpgp_certificate: return std::holds_alternative<openpgp::SelfSignature>(body);
     case Kind::minisign: return std::holds_alternative<minisign::File>(body);
     case Kind::nix: return std::holds_alternative<nix::PathInfo>(body);
+    case Kind::x509: return std::holds_alternative<x509::Leaf>(body);
+    case Kind::crl: return std::holds_alternative<Crl>(body);
+    case Kind::x509_root: return std::holds_alternative<x509::RootCertificate>(body);
+    case Kind::issuing_ca: return std::holds_alternative<x509::IssuingCa>(body);
   }
   return false;
 }
@@ -106,6 +115,8 @@ Status check_texts(const Body& body) {
     return check_text(file->comment, minisign::comment_limit, "the comment");
   if (const auto* self = std::get_if<openpgp::SelfSignature>(&body)) return check_form(*self);
   if (const auto* info = std::get_if<nix::PathInfo>(&body)) return check_form(*info);
+  if (const auto* leaf = std::get_if<x509::Leaf>(&body)) return check_form(*leaf);
+  if (const auto* ca = std::get_if<x509::IssuingCa>(&body)) return check_form(*ca);
   return Done{};
 }
 
@@ -156,6 +167,10 @@ std::string_view purpose(Kind kind) {
     case Kind::openpgp_certificate: return "apt, git, sums or rpm";
     case Kind::minisign: return "minisign";
     case Kind::nix: return "nix";
+    case Kind::x509:
+    case Kind::crl:
+    case Kind::x509_root:
+    case Kind::issuing_ca: return x509::root_purpose;
   }
   QUORATE_INVARIANT(false);
 }
@@ -184,6 +199,10 @@ std::string_view title(Kind kind) {
     case Kind::openpgp_certificate: return "OpenPGP certificate";
     case Kind::minisign: return "minisign signature";
     case Kind::nix: return "Nix store path";
+    case Kind::x509: return "X.509 certificate";
+    case Kind::crl: return "X.509 CRL";
+    case Kind::x509_root: return "X.509 root certificate";
+    case Kind::issuing_ca: return "X.509 issuing CA";
   }
   return "statement of a newer kind";
 }

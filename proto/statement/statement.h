@@ -31,6 +31,8 @@
 #include "proto/release/nix.h"
 #include "proto/release/openpgp_certificate.h"
 #include "proto/ssh/ssh_certificate.h"
+#include "proto/text/calendar.h"
+#include "proto/x509/fields.h"
 
 namespace quorate::statement {
 
@@ -46,6 +48,9 @@ enum class Kind : std::uint8_t {
   bundle = 5,
   revocation = 6,
   krl = 7,
+  // With 20 and 21: x509.h
+  x509 = 8,
+  crl = 9,
   // Releases: release.h
   apt = 11,
   git = 12,
@@ -57,6 +62,8 @@ enum class Kind : std::uint8_t {
   // As 1 and 2, with a ChosenSerial
   ssh_user_chosen = 18,
   ssh_host_chosen = 19,
+  x509_root = 20,
+  issuing_ca = 21,
 };
 
 // The kind whose profiles judge it: 1 for 18, 2 for 19, else itself.
@@ -118,6 +125,14 @@ struct Krl {
   friend bool operator==(const Krl&, const Krl&) = default;
 };
 
+struct Crl {
+  RootId list_root;  // the root that signed the revocation list that it is built from
+  std::uint64_t number;
+  Hash list_document;
+
+  friend bool operator==(const Crl&, const Crl&) = default;
+};
+
 // Kinds 11 to 14: a Release, a tag, a list of hashes, a package's header. Never a hash in its place.
 struct ReleaseText {
   Bytes text;
@@ -126,7 +141,8 @@ struct ReleaseText {
 };
 
 using Body = std::variant<SshCertificate, File, Access, Bundle, RevocationList, Krl, ReleaseText,
-                          openpgp::SelfSignature, minisign::File, nix::PathInfo>;
+                          openpgp::SelfSignature, minisign::File, nix::PathInfo, x509::Leaf, Crl,
+                          x509::RootCertificate, x509::IssuingCa>;
 
 // The kind goes with the body.
 struct Statement {
@@ -149,7 +165,7 @@ inline constexpr std::size_t largest_statement = std::size_t{768} * 1024;
 // 64 KiB, or 768 KiB for kinds 5 to 7, 11 to 14 and 17. `kind` as it stands in the bytes, known or not.
 std::size_t size_limit(std::uint8_t kind);
 
-inline constexpr std::uint64_t last_second = 253'402'300'799;  // of the year 9999
+using calendar::last_second;
 inline constexpr std::uint64_t longest_life_s =
     std::uint64_t{7} * 24 * 60 * 60;  // not_after - not_before
 // How long before not_before a certificate may begin.
@@ -172,7 +188,7 @@ inline constexpr std::uint64_t clock_skew_s = 120;
 [[nodiscard]] Status check_fields(const Statement& statement, const ssh::PublicKey& root);
 
 // parse(), check_life(), check_fields() with the Ed25519 key that the root id is; `unknown_root`
-// where it is not one.
+// where it is not one. The kinds of X.509, whose root may be RSA, need no key.
 [[nodiscard]] Result<Statement> decode(ByteView statement);
 
 // For statements that parse() or compose() accepted, or that obey the same rules: a text that is

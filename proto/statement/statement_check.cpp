@@ -3,6 +3,7 @@
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/statement.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::statement {
 namespace {
@@ -43,6 +44,10 @@ Status check_access(const Access& access, std::uint64_t not_before) {
   if (payload.exp <= payload.iat || payload.exp - payload.iat > longest_access_s) {
     return fail(Code::validity_not_allowed, "exp must be after iat, and at most an hour after it");
   }
+  // Whoever may choose his name at a provider would have somebody's certificate revoked with him.
+  if (payload.sub_id.starts_with(revoked_certificate_prefix)) {
+    return fail(Code::field_not_allowed, "sub.id begins with `X509:`, as revoked certificates do");
+  }
   return Done{};
 }
 
@@ -82,12 +87,18 @@ Status check_fields(const Statement& statement, const ssh::PublicKey& root) {
   if (const auto* list = std::get_if<RevocationList>(&statement.body)) {
     return check_list(*list, statement.not_before);
   }
+  if (is_x509(statement.kind)) return check_x509_fields(statement);
   if (is_release(statement.kind)) return check_release_fields(statement);
   return Done{};  // bundles and KRLs: only a node that holds the one before can judge
 }
 
 Result<Statement> decode(ByteView statement) {
   QUORATE_TRY(Statement out, parse(statement));
+  if (is_x509(out.kind)) {
+    QUORATE_CHECK(check_life(out));
+    QUORATE_CHECK(check_x509_fields(out));
+    return out;
+  }
   QUORATE_TRY(const ssh::PublicKey root, ed25519_root(out.root_id));
   QUORATE_CHECK(check_life(out));
   QUORATE_CHECK(check_fields(out, root));

@@ -9,6 +9,7 @@
 #include "proto/statement/release.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/statement.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::statement {
 namespace {
@@ -25,7 +26,7 @@ Result<Kind> read_kind(Reader& in, std::size_t statement_size) {
   }
   const auto known = static_cast<Kind>(kind);
   if ((known < Kind::ssh_user || known > Kind::krl) && !is_release(known) &&
-      !has_chosen_serial(known)) {
+      !has_chosen_serial(known) && !is_x509(known)) {
     return fail(Code::unknown_kind, "there is no kind " + std::to_string(kind) + " of statement");
   }
   return known;
@@ -76,6 +77,12 @@ Result<Krl> read_krl(Reader& in) {
   QUORATE_TRY(out.number, in.u64("the list's number"));
   QUORATE_TRY(out.list_document, in.array<32>("the list's document"));
   return out;
+}
+
+Result<Crl> read_crl(Reader& in) {
+  QUORATE_TRY(const RootId list_root, in.array<32>("the list's root"));
+  QUORATE_TRY(const Krl list, read_krl(in));
+  return Crl{list_root, list.number, list.list_document};
 }
 
 Result<openpgp::SelfSignature> read_self_signature(Reader& in) {
@@ -139,6 +146,13 @@ Result<Body> read_body(Reader& in, Kind kind) {
     case Kind::openpgp_certificate: return read_self_signature(in);
     case Kind::minisign: return read_minisign(in);
     case Kind::nix: return read_store_path(in);
+    case Kind::x509: return x509::read_leaf(in);
+    case Kind::crl: return read_crl(in);
+    case Kind::x509_root: {
+      QUORATE_TRY(const x509::Validity validity, x509::read_validity(in));
+      return x509::RootCertificate{validity};
+    }
+    case Kind::issuing_ca: return x509::read_issuing_ca(in);
   }
   return fail(Code::unknown_kind, "there is no such kind of statement");
 }
@@ -198,6 +212,10 @@ Status form_of(const Krl& /*krl*/) { return Done{}; }
 Status form_of(const ReleaseText& /*release*/) { return Done{}; }  // only its kind says what it is
 Status form_of(const openpgp::SelfSignature& self) { return check_form(self); }
 Status form_of(const nix::PathInfo& info) { return check_form(info); }
+Status form_of(const x509::Leaf& leaf) { return check_form(leaf); }
+Status form_of(const Crl& /*crl*/) { return Done{}; }
+Status form_of(const x509::RootCertificate& /*root*/) { return Done{}; }
+Status form_of(const x509::IssuingCa& ca) { return check_form(ca); }
 
 Status form_of(const minisign::File& file) {
   if (file.comment.empty()) return fail(Code::malformed, "the comment is empty");

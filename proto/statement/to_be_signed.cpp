@@ -6,6 +6,7 @@
 #include "proto/statement/dsse.h"
 #include "proto/statement/release.h"
 #include "proto/statement/revocation_list.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::statement {
 namespace {
@@ -24,7 +25,7 @@ Bytes access_bytes(const Access& access) { return pae(access_type, with_req(acce
 
 }  // namespace
 
-Result<Bytes> to_be_signed(const Statement& statement, const ssh::PublicKey& root) {
+Result<Bytes> to_be_signed(const Statement& statement, const ssh::PublicKey& root, ByteView terms) {
   QUORATE_CHECK(check_fields(statement, root));
   switch (statement.kind) {
     case Kind::ssh_user:
@@ -47,10 +48,17 @@ Result<Bytes> to_be_signed(const Statement& statement, const ssh::PublicKey& roo
     case Kind::openpgp_certificate: return owned(openpgp_draft(statement).digest);
     case Kind::minisign: return owned(std::get<minisign::File>(statement.body).blake2b);
     case Kind::nix: return owned(bytes_of(fingerprint(std::get<nix::PathInfo>(statement.body))));
+    case Kind::x509:
+    case Kind::x509_root:
+    case Kind::issuing_ca: {
+      QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(root, terms));
+      return certificate_to_be_signed(statement, issuer);
+    }
+    case Kind::crl:
     case Kind::krl: break;
   }
   return fail(Code::field_not_allowed,
-              "a KRL is built from its revocation list, which is not here");
+              "a KRL or CRL is built from its revocation list, which is not here");
 }
 
 std::string token_nonce(const Statement& statement) {

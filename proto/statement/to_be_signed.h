@@ -4,7 +4,7 @@
 //   1, 2  SSH certificate up to its signature      3  SSHSIG over the file's hash
 //   4..6  DSSE PAE of the payload                  7  SSHSIG, namespace `krl`, over the KRL
 //   11..15  OpenPGP's SHA-512                      16  the file's BLAKE2b: minisign's first
-//   17    Nix's fingerprint of the store path
+//   17    Nix's fingerprint of the store path       8, 20, 21  TBSCertificate; 9  TBSCertList
 
 #pragma once
 
@@ -15,9 +15,10 @@
 
 namespace quorate::statement {
 
-// Every kind but 7, for a statement that parse() accepted and the key that its root id names. Fails
-// as check_fields() does, so that no bytes exist for what must not be signed.
-[[nodiscard]] Result<Bytes> to_be_signed(const Statement& statement, const ssh::PublicKey& root);
+// Every kind but 7 and 9, for a statement that parse() accepted and the key that its root id names. Fails
+// as check_fields() does, so that no bytes exist for what must not be signed. `terms`: of the root's epoch record, for kinds 8, 20 and 21.
+[[nodiscard]] Result<Bytes> to_be_signed(const Statement& statement, const ssh::PublicKey& root,
+                                         ByteView terms = {});
 
 // What a token's `nonce` claim must be to serve as evidence for this statement: base64url without
 // padding of the request id; for kind 4 of the document, since a gateway sees only the payload.

@@ -48,11 +48,7 @@ Result<ssh::PublicKey> TrustRoot::parse_key(Type type, std::string_view text) {
 }
 
 std::optional<RootId> TrustRoot::root_id() const {
-  if (type == Type::ed25519) return key->ed25519_point();
-  if (type != Type::rsa) return std::nullopt;
-  const auto fields = ssh::read_key_fields(key->blob());
-  QUORATE_INVARIANT(fields.has_value());
-  return rsa_root_id(fields->exponent, fields->modulus);
+  return type == Type::ed25519 || type == Type::rsa ? root_id_of(*key) : std::nullopt;
 }
 
 Status TrustRoot::check_signature(ByteView message, ByteView signature) const {

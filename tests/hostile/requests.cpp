@@ -120,7 +120,7 @@ Table statements() {  // NOLINT(readability-function-size): a table
   file(
       "kind 0", [](File& f) { f.kind = 0; }, Code::unknown_kind);
   file(
-      "kind 8, kept for X.509", [](File& f) { f.kind = 8; }, Code::unknown_kind);
+      "kind 10, kept for JWS", [](File& f) { f.kind = 10; }, Code::unknown_kind);
   file(
       "the body of another kind", [](File& f) { f.kind = 7; }, Code::malformed);
   file(

@@ -54,13 +54,17 @@ Body body_of(const json& fields) {
     case Kind::revocation:
       return RevocationList{text_bytes(fields.at("payload").get_ref<const std::string&>())};
     case Kind::krl: return Krl{fields.at("number"), array<32>(fields.at("list_document"))};
+    case Kind::x509:
+    case Kind::crl:
+    case Kind::x509_root:
+    case Kind::issuing_ca:
     case Kind::apt:
     case Kind::git:
     case Kind::sums:
     case Kind::rpm:
     case Kind::openpgp_certificate:
     case Kind::minisign:
-    case Kind::nix: break;  // release_test.cpp
+    case Kind::nix: break;  // x509_test.cpp, release_test.cpp
   }
   throw std::logic_error("unknown kind in the vectors");
 }

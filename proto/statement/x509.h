@@ -1,0 +1,54 @@
+// Kinds 8, 9, 20 and 21, which a root of purpose `x509-ca` signs: docs/protocol-x509.md. What takes a Statement here takes
+// one that parse() made.
+
+#pragma once
+
+#include <optional>
+
+#include "proto/statement/revocation_list.h"
+#include "proto/statement/statement.h"
+#include "proto/x509/build.h"
+
+namespace quorate::statement {
+
+constexpr bool is_x509(Kind kind) {
+  return kind == Kind::x509 || kind == Kind::crl || kind == Kind::x509_root ||
+         kind == Kind::issuing_ca;
+}
+
+// Of kinds 8 and 21; else null.
+const x509::Holder* holder_of(const Statement& statement);
+// Of a certificate, SSH's or X.509's; else none.
+std::optional<x509::Validity> validity_of(const Statement& statement);
+
+// Part of check_fields(): what can be said without the root's terms.
+[[nodiscard]] Status check_x509_fields(const Statement& statement);
+
+// Kinds 8, 20 and 21. Fails as check_fields() and x509::to_be_signed() do.
+[[nodiscard]] Result<Bytes> certificate_to_be_signed(const Statement& statement,
+                                                     const x509::Issuer& issuer);
+
+// Kind 9, with the payload of the list that it names. `field_not_allowed`: it names another, or the list was past its
+// next update when the statement began.
+[[nodiscard]] Result<Bytes> crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer,
+                                             ByteView list_payload);
+// `field_not_allowed`: a CRL of this list would be stale at once.
+[[nodiscard]] Status check_fresh(const RevocationContents& list, std::uint64_t now_s);
+// What the one CRL of this root and list says.
+x509::CrlFields crl_of(const RootId& root_id, const RevocationContents& list);
+
+// On a revocation list a certificate is an entry of type `person`, which releases that know no X.509 pass on:
+// `X509:<root id>:<serial>`, both in hex.
+struct RevokedCertificate {
+  RootId root_id;
+  x509::Serial serial;
+};
+inline constexpr std::string_view revoked_certificate_prefix = "X509:";
+// After its notAfter: it stands on a CRL that was issued after its end (RFC 5280 section 3.3).
+inline constexpr std::uint64_t revoked_certificate_stays_s = 8 * x509::day_s;
+
+std::string entry_value(const RevokedCertificate& certificate);
+// None for other entries: what has not exactly this form is somebody's name.
+std::optional<RevokedCertificate> certificate_in(const RevocationEntry& entry);
+
+}  // namespace quorate::statement

@@ -1,0 +1,34 @@
+// Between DER and OpenSSL's objects. Inside proto/x509 only.
+
+#pragma once
+
+#include <openssl/x509.h>
+
+#include "crypto/base/bytes.h"
+#include "crypto/base/owned.h"
+#include "proto/ssh/openssl_errors.h"
+
+namespace quorate::x509 {
+
+// Null unless the bytes are exactly one such value.
+template <typename T, auto d2i, auto release>
+Owned<T, release> decoded(ByteView der) {
+  if (der.empty()) return nullptr;
+  const ErrorQueueEmptied errors;
+  const std::uint8_t* at = der.data();
+  Owned<T, release> object(d2i(nullptr, &at, static_cast<long>(der.size())));
+  if (at != der.data() + der.size()) object.reset();
+  return object;
+}
+
+template <auto i2d, typename T>
+Bytes encoded(const T* object) {
+  const int size = i2d(object, nullptr);
+  if (size <= 0) return {};
+  Bytes out(static_cast<std::size_t>(size));
+  std::uint8_t* at = out.data();
+  i2d(object, &at);
+  return out;
+}
+
+}  // namespace quorate::x509

@@ -1,0 +1,68 @@
+// The names that a certificate is for (RFC 5280 section 4.2.1.6), and the scope that holds them in
+// (4.2.1.10). Each has one form: whoever takes names from people brings them into it first.
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "crypto/base/bytes.h"
+#include "crypto/base/result.h"
+#include "proto/layout/reader.h"
+#include "proto/layout/writer.h"
+
+namespace quorate::x509 {
+
+// The tags of GeneralName.
+enum class NameType : std::uint8_t { mailbox = 1, host = 2, address = 7 };
+
+struct Name {
+  NameType type;
+  Bytes value;  // text; of an address 4 or 16 bytes
+
+  friend bool operator==(const Name&, const Name&) = default;
+};
+
+struct Base {
+  NameType type;
+  Bytes value;  // a host, for it and all below it | the host of mailboxes | address ‖ mask
+
+  friend bool operator==(const Base&, const Base&) = default;
+};
+using Scope = std::vector<Base>;  // empty: any name
+
+inline constexpr std::size_t names_limit = 100;
+inline constexpr std::size_t scope_limit = 32;
+
+// Lower-case letters, digits and hyphens in labels of which the last is no number. No wildcard.
+bool is_host(std::string_view text);
+
+// By its form: an address in any spelling, a mailbox, else a host. `malformed` says what is wrong.
+[[nodiscard]] Result<Name> parse_name(std::string_view text);
+// `corp.example`, `@corp.example` for its mailboxes, `10.0.0.0/8`, one address. `malformed`.
+[[nodiscard]] Result<Base> parse_base(std::string_view text);
+
+// What those two read. Printable, whatever the value.
+std::string text(const Name& name);
+std::string text(const Base& base);
+// With commas between. Where there is nothing: `none`, and of a scope `any`.
+std::string text(const std::vector<Name>& names);
+std::string text(const Scope& scope);
+
+// Each well formed and there once; a scope that is not empty has a host. `malformed`, `too_large`.
+[[nodiscard]] Status check_form(const std::vector<Name>& names);
+[[nodiscard]] Status check_form(const Scope& scope);
+
+// Whether one of the bases holds all of it: never, where there are none. For well-formed values.
+bool covers(const std::vector<Base>& bases, const Name& name);
+bool covers(const std::vector<Base>& bases, const Base& inner);
+
+// list(u8 tag ‖ blob). The readers look at the layout alone.
+void write(layout::Writer& out, const std::vector<Name>& names);
+void write(layout::Writer& out, const Scope& scope);
+[[nodiscard]] Result<std::vector<Name>> read_names(layout::Reader& in);
+[[nodiscard]] Result<Scope> read_scope(layout::Reader& in);
+
+}  // namespace quorate::x509
