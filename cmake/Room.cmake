@@ -7,7 +7,7 @@ set(QUORATE_BY_THEMSELVES
   # a class of theirs holds one of the anonymous namespace, which g++ takes from the main file only
   proto/oidc/fetch/page.cpp proto/oidc/public_key.cpp
   # the simulator links others in place of these, symbol by symbol
-  crypto/dkg/envelope.cpp node/custody/guarded.cpp
+  crypto/dkg/envelope.cpp crypto/rsa/primes.cpp node/custody/guarded.cpp
   # no program of a release needs it, and so none is linked with the names of the planted bugs
   crypto/base/plant.cpp
   # the same functions as page.cpp has, for another reader
@@ -19,7 +19,7 @@ set(QUORATE_BY_THEMSELVES
 # the rest, and where tests run alone. Optimising all would take half as long again to compile, for programs that wait
 # for people, disks and networks.
 set(QUORATE_CORES
-  crypto/base crypto/dkg crypto/ed25519 crypto/frost
+  crypto/base crypto/dkg crypto/ed25519 crypto/frost crypto/rsa
   proto/ceremony proto/ssh proto/layout proto/record proto/request proto/statement proto/store proto/wire
   node/ceremony node/core node/custody node/journal node/ledger node/store
   client/ceremony_leader client/coordinator

@@ -5,6 +5,7 @@
 #include <sodium.h>
 
 #include "crypto/base/invariant.h"
+#include "crypto/dkg/box_key.h"
 
 namespace quorate::dkg {
 
@@ -62,6 +63,13 @@ Result<SecretScalar> open(const Envelope& envelope, const ReceiveKey& key) {
   if (!share)
     return fail(Code::share_invalid, "the dealt share is not smaller than the group order");
   return share;
+}
+
+std::optional<SecretBytes<32>> box_key(const ReceiveKey& own, const ReceivePublicKey& other) {
+  SecretBytes<32> key;
+  if (crypto_box_beforenm(key.writable().data(), other.data(), own.secret.expose().data()) != 0)
+    return std::nullopt;
+  return key;
 }
 
 }  // namespace quorate::dkg

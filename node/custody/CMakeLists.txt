@@ -1,7 +1,7 @@
 # Operations on a node's secrets, over whatever holds its keys. The rest of the node asks for these
 # and never sees a share.
 quorate_room(node/custody
-  SOURCES backend.cpp blob.cpp ceremony.cpp custody.cpp guarded.cpp memory.cpp nonce_pool.cpp open_shares.cpp pin.cpp planted.cpp signing.cpp
+  SOURCES backend.cpp blob.cpp ceremony.cpp custody.cpp guarded.cpp memory.cpp nonce_pool.cpp open_shares.cpp pin.cpp planted.cpp rsa.cpp signing.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost quorate::crypto_dkg
-         quorate::proto_signing
+         quorate::crypto_rsa quorate::proto_signing
   PRIVATE quorate::proto_layout quorate::proto_open_file quorate::proto_text sodium)

@@ -91,6 +91,20 @@ class DataKeyWrapper {
                                                ByteView aad) = 0;
 };
 
+// A token that holds RSA shares and raises numbers to them itself: resident custody. A share goes by
+// the id of its share key, and Backend::destroy_key() destroys it with that key.
+class ResidentShares {
+ public:
+  virtual ~ResidentShares() = default;
+
+  // Whether the operator wants new shares there. Those that are there stay, either way.
+  virtual bool is_chosen() const = 0;
+  // In the place of what is there under this id.
+  [[nodiscard]] virtual Status store(const KeyId& key, ByteView modulus, ByteView share) = 0;
+  // `base` and the result are as long as the modulus.
+  [[nodiscard]] virtual Result<Bytes> raise(const KeyId& key, ByteView base) = 0;
+};
+
 class Backend : public DataKeyWrapper {
  public:
   // Does nothing when the key is there already: a ceremony that is taken up again after a crash
@@ -103,6 +117,9 @@ class Backend : public DataKeyWrapper {
 
   // The node's own key, made at `init`: for the identity key, the cosigner key and the canary.
   virtual KeyId seal_key() const = 0;
+
+  // Null for all but PKCS#11 tokens.
+  virtual ResidentShares* resident_shares() { return nullptr; }
 
   virtual Health health() const = 0;
   // "pkcs11" or "file (not an HSM)".

@@ -56,6 +56,7 @@ std::string_view name(Purpose purpose) {
     case Purpose::identity: return "identity";
     case Purpose::cosigner: return "cosigner";
     case Purpose::canary: return "canary";
+    case Purpose::rsa_share: return "rsa-share";
   }
   QUORATE_INVARIANT(false);
 }

@@ -19,7 +19,7 @@
 
 namespace quorate::custody {
 
-enum class Purpose : std::uint8_t { frost_share, ceremony, identity, cosigner, canary };
+enum class Purpose : std::uint8_t { frost_share, ceremony, identity, cosigner, canary, rsa_share };
 
 std::string_view name(Purpose purpose);  // as it stands in the blob: "frost-share", ...
 

@@ -117,6 +117,13 @@ Result<ReceiveKeys> Custody::receive_keys(const CeremonyId& ceremony,
   return result;
 }
 
+Result<dkg::ReceiveKey> Custody::only_receive_key(const CeremonyId& ceremony, ByteView sealed) {
+  QUORATE_TRY(GuardedMemory secrets, open_blob(backend_, receive_keys_place(ceremony), sealed));
+  QUORATE_TRY(auto keys, read_receive_keys(std::move(secrets)));
+  if (keys.size() != 1) return fail(Code::wrong_participants, "an RSA key has one dealer");
+  return std::move(keys.begin()->second);
+}
+
 Result<Deal> Custody::frost_deal(const DealOrder& order) {
   QUORATE_CHECK(frost::check_sizes(order.threshold, order.receivers.size()));
   const auto draw = [&]() -> Result<Polynomial> {

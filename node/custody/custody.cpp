@@ -54,13 +54,17 @@ Result<Share> Custody::open_share(const ShareRef& share, const Clocks& clocks) {
   }
   Result<Share> opened = try_share(share);
   if (opened) open_shares_.keep(name, *opened, clocks.monotonic_ms);
-  const std::lock_guard lock(troubles_mutex_);
-  if (opened) {
-    troubles_.erase(share.root);
-  } else if (will_last(opened.error().code)) {
-    troubles_[share.root] = opened.error().message;
-  }
+  note_trouble(share.root, opened ? nullptr : &opened.error());
   return opened;
+}
+
+void Custody::note_trouble(const RootId& root, const Error* error) {
+  const std::lock_guard lock(troubles_mutex_);
+  if (error == nullptr) {
+    troubles_.erase(root);
+  } else if (will_last(error->code)) {
+    troubles_[root] = error->message;
+  }
 }
 
 void Custody::close_shares(const Clocks& clocks) {
@@ -74,12 +78,20 @@ void Custody::close_shares(const Clocks& clocks) {
 
 Status Custody::destroy(const KeyId& key) {
   open_shares_.forget(key);
+  {
+    const std::lock_guard lock(troubles_mutex_);
+    resident_.erase(key);
+  }
   return backend_.destroy_key(key);
 }
 
 std::string Custody::description() const {
   const std::string note = backend_.health().note;
-  return backend_.description() + (note.empty() ? "" : " (" + note + ")");
+  const ResidentShares* token = backend_.resident_shares();
+  const std::lock_guard lock(troubles_mutex_);
+  const bool is_resident = !resident_.empty() || (token != nullptr && token->is_chosen());
+  return backend_.description() + (is_resident ? ", RSA shares resident: no proofs" : "") +
+         (note.empty() ? "" : " (" + note + ")");
 }
 
 std::string Custody::share_trouble(const RootId& root) const {

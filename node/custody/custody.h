@@ -15,6 +15,9 @@
 //   frost_nonces(...)        ahead of time
 //   frost_partials(...)      after the verdict is durable
 //
+// An RSA root (docs/protocol-rsa.md): receive_keys() for one dealer, rsa_random(), rsa_accept(); and
+// rsa_partial() after the verdict is durable.
+//
 // All calls may be made from several threads; each may block as long as the backend's deadline.
 // Outside `ready` a backend refuses at once with the code of its state (token_absent, pin_refused,
 // ...); blob_damaged means that one blob will not open again.
@@ -24,6 +27,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <variant>
 #include <vector>
 
@@ -36,6 +40,7 @@
 #include "crypto/frost/identifier.h"
 #include "crypto/frost/package.h"
 #include "crypto/frost/signer.h"
+#include "crypto/rsa/sharing.h"
 #include "node/custody/backend.h"
 #include "node/custody/blob.h"
 #include "node/custody/nonce_pool.h"
@@ -121,6 +126,33 @@ struct MadePartial {
   std::vector<frost::Commitment> fresh;
 };
 
+// As ShareRef. It owns its bytes, since partials are computed on other threads than the store's.
+struct RsaShareRef {
+  RootId root;
+  frost::Epoch epoch;
+  frost::Identifier holder;
+  rsa::Sharing sharing;
+  KeyId key;
+  Bytes sealed;
+};
+
+struct RsaDeal {
+  CeremonyId ceremony;
+  RootId root;
+  frost::Epoch epoch;
+  frost::Identifier holder;  // this node
+  const rsa::Sharing& sharing;
+  ByteView envelope;  // this node's
+  ByteView sealed_receive_keys;
+};
+
+struct RsaCandidate {
+  KeyId key;
+  Bytes sealed;
+};
+
+struct ProvenPartial;  // rsa.h
+
 class Custody {
  public:
   // Both outlive custody. While custody is in use, `entropy` is drawn from by its callers' threads,
@@ -184,6 +216,26 @@ class Custody {
       const ShareRef& share, std::span<const PartialOrder> orders, const Clocks& clocks,
       const Spread& spread = in_one_piece);
 
+  // This member's part of the dealer's seed: the same each time, and it tells nothing of the receive
+  // key from which it is derived.
+  [[nodiscard]] Result<ByteArray<32>> rsa_random(const CeremonyId& ceremony,
+                                                 ByteView sealed_receive_keys);
+
+  // Opens the envelope, checks the share against its verification key, keeps it under a new share key,
+  // and checks what was kept. rsa::check_sharing() is the caller's. Fails with `deal_invalid`.
+  [[nodiscard]] Result<RsaCandidate> rsa_accept(const RsaDeal& deal);
+
+  // That the share opens and gives its verification key. What is wrong shows in share_trouble().
+  [[nodiscard]] Status rsa_check(const RsaShareRef& share);
+
+  // The partial signature of these bytes, by PKCS#1 v1.5 with SHA-256. Takes milliseconds. Fails with
+  // `token_suspect` where the result does not pass its check.
+  [[nodiscard]] Result<Bytes> rsa_partial(const RsaShareRef& share, ByteView to_be_signed);
+
+  // The same with its proof, which was verified here. A resident share gives none.
+  [[nodiscard]] Result<ProvenPartial> rsa_prove(const RsaShareRef& share, ByteView to_be_signed,
+                                                ByteView context);
+
   // After this no copy of what was sealed under the key opens again. Idempotent.
   [[nodiscard]] Status destroy(const KeyId& key);
   [[nodiscard]] Result<bool> has_key(const KeyId& key) { return backend_.has_key(key); }
@@ -212,6 +264,14 @@ class Custody {
 
   [[nodiscard]] Result<frost::Share> open_share(const ShareRef& share, const Clocks& clocks);
   [[nodiscard]] Result<frost::Share> try_share(const ShareRef& share);
+  // Null: it went well.
+  void note_trouble(const RootId& root, const Error* error);
+  // ceremony.cpp
+  [[nodiscard]] Result<dkg::ReceiveKey> only_receive_key(const CeremonyId& ceremony,
+                                                         ByteView sealed);
+  // rsa.cpp
+  [[nodiscard]] Result<GuardedMemory> open_rsa_share(const RsaShareRef& share);
+  [[nodiscard]] Result<Bytes> raise_in_token(const RsaShareRef& share, ByteView base);
   // signing.cpp
   [[nodiscard]] Status check_order(const ShareRef& share, const PartialOrder& order,
                                    const Clocks& clocks);
@@ -228,6 +288,7 @@ class Custody {
   OpenShares open_shares_;
   mutable std::mutex troubles_mutex_;
   std::map<RootId, std::string> troubles_;  // of shares that did not open
+  std::set<KeyId> resident_;  // shares that gave their known answer; under the same mutex
 };
 
 }  // namespace quorate::custody

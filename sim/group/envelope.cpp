@@ -7,6 +7,7 @@
 
 #include <sodium.h>
 
+#include "crypto/dkg/box_key.h"
 #include "sim/field/residue.h"
 
 namespace quorate::dkg {
@@ -97,6 +98,12 @@ Result<SecretScalar> open(const Envelope& envelope, const ReceiveKey& key) {
     return fail(Code::share_invalid, "the dealt share is not smaller than the group order");
   }
   return share;
+}
+
+std::optional<SecretBytes<32>> box_key(const ReceiveKey& own, const ReceivePublicKey& other) {
+  if (!is_usable(other)) return std::nullopt;
+  ByteArray<32> key = (number_of(own.secret) * *Residue::parse(other)).bytes();
+  return SecretBytes<32>(key);
 }
 
 }  // namespace quorate::dkg

@@ -1,0 +1,112 @@
+#include "crypto/rsa/partial.h"
+
+#include <algorithm>
+#include <bit>
+
+#include "crypto/base/probe.h"
+#include "crypto/rsa/interpolation.h"
+#include "crypto/rsa/scratch.h"
+
+namespace quorate::rsa {
+
+namespace {
+
+Integer twice_delta(const Sharing& sharing) {
+  return Integer(2) * factorial(sharing.verification_keys.size());
+}
+
+// Fermat's test to base 2, which one composite in 10^9 of this size passes, after trial division.
+// BN_check_prime() would take a tenth of a partial's time.
+bool is_likely_prime(std::uint64_t odd) {
+  for (const std::uint64_t small : {3U, 5U, 7U, 11U, 13U}) {
+    if (odd % small == 0) return false;
+  }
+  __uint128_t power = 1;
+  for (int bit = 63; bit >= 0; --bit) power = (power * power % odd << (odd >> bit & 1)) % odd;
+  return power == 2;
+}
+
+Integer draw_check_prime(Entropy& entropy) {
+  ByteArray<8> drawn;
+  entropy.fill(drawn);
+  // 10...1 in binary, which leaves room above it.
+  std::uint64_t prime = std::bit_cast<std::uint64_t>(drawn) >> 2 | std::uint64_t{1} << 63 | 1;
+  while (!is_likely_prime(prime)) prime += 2;
+  return Integer(static_cast<std::int64_t>(prime / 2)) * Integer(2) + Integer(1);
+}
+
+Powers as_powers(const Partials& partials) {
+  Powers powers;
+  for (const auto& [holder, partial] : partials) powers.emplace(holder, Integer(partial));
+  return powers;
+}
+
+}  // namespace
+
+std::optional<Bytes> sign_partial(const Sharing& sharing, const Share& share, const Padded& message,
+                                  Entropy& entropy) {
+  const Integer exponent = twice_delta(sharing);
+  const Modulus small(draw_check_prime(entropy));
+  // First, so that a bit of the share that flips later shows too.
+  SecretInteger reduced;
+  QUORATE_INVARIANT(BN_nnmod(reduced.writable(), share.secret.expose(),
+                             (small.value() - Integer(1)).get(), scratch().get()) == 1);
+  const Integer expected = small.power(small.power(message.number(), exponent), reduced);
+
+  // r^8: OpenSSL's fast code is for multiples of eight words, and N r would take a third longer.
+  Integer multiple = small.value();
+  for (int i = 0; i < 3; ++i) multiple = multiple * multiple;
+  const Integer modulus(sharing.modulus);
+  const Modulus wide(modulus * multiple);
+  Integer power = wide.power(wide.power(message.number(), exponent), share.secret);
+  if (QUORATE_SOMETIMES("fault: custody computes wrongly")) power = power + Integer(1);
+  Bytes partial = (power % modulus).bytes(sharing.modulus.size());
+  // From the bytes that will leave, so that the last reduction is covered.
+  if ((power / modulus * modulus + Integer(partial)) % small.value() != expected)
+    return std::nullopt;
+  return partial;
+}
+
+Bytes partial_base(const Sharing& sharing, const Padded& message) {
+  const Modulus modulus{Integer(sharing.modulus)};
+  return modulus.power(message.number(), twice_delta(sharing)).bytes(modulus.size());
+}
+
+bool can_be_partial(const Sharing& sharing, ByteView partial) {
+  return partial.size() == sharing.modulus.size() &&
+         Modulus(Integer(sharing.modulus)).is_unit(Integer(partial));
+}
+
+Result<Bytes> combine(const Sharing& sharing, const Padded& message, const Partials& partials) {
+  const std::size_t members = sharing.verification_keys.size();
+  if (partials.size() != sharing.threshold || partials.begin()->first == 0 ||
+      partials.rbegin()->first > members)
+    return fail(Code::wrong_participants, "a signature takes the partials of exactly t members");
+  const auto wrong = [] { return fail(Code::partial_invalid, "these partials give no signature"); };
+  const Modulus modulus{Integer(sharing.modulus)};
+  const Integer delta = factorial(members);
+  const Integer& x = message.number();
+
+  // With w the square of this fraction, w^e = x^E. Then y = w^a / x^b, where a E - b e = 1.
+  const Fraction root = interpolate(modulus, as_powers(partials), 0, delta);
+  const Integer scaled = Integer(4) * delta * delta * Integer(sharing.scale);
+  if (!has_power(modulus, root, 2 * public_exponent, modulus.power(x, scaled))) return wrong();
+  const Integer e(public_exponent);
+  const Integer a = Modulus(e).power(scaled, Integer(-1));
+  const std::optional<Integer> below = modulus.inverse(
+      modulus.product(modulus.power(root.denominator, a + a), modulus.power(x, a * scaled / e)));
+  if (!below) return wrong();
+  const Integer signature = modulus.product(modulus.power(root.numerator, a + a), *below);
+  if (modulus.power(signature, e) != x) return wrong();
+  return signature.bytes(modulus.size());
+}
+
+bool follows_from(const Sharing& sharing, const Partials& partials, std::uint16_t holder,
+                  ByteView partial) {
+  const Modulus modulus{Integer(sharing.modulus)};
+  const Fraction expected = interpolate(modulus, as_powers(partials), holder,
+                                        factorial(sharing.verification_keys.size()));
+  return has_power(modulus, expected, 2, modulus.power(Integer(partial), twice_delta(sharing)));
+}
+
+}  // namespace quorate::rsa

@@ -1,0 +1,123 @@
+#include "crypto/rsa/proof.h"
+
+#include <openssl/evp.h>
+#include <algorithm>
+
+#include "crypto/base/secret_bytes.h"
+#include "crypto/rsa/interpolation.h"
+#include "crypto/rsa/partial.h"
+#include "crypto/rsa/scratch.h"
+
+namespace quorate::rsa {
+
+namespace {
+
+// The challenge's 256, and as many again that hide its product with the share.
+constexpr std::size_t nonce_extra_bits = 512;
+
+Bytes u32_of(std::size_t number) { return Integer(static_cast<std::int64_t>(number)).bytes(4); }
+
+// The logarithm of `square` to the base `lifted` is that of `key` to `base`.
+struct EqualLogarithms {
+  explicit EqualLogarithms(const Claim& claim)
+      : modulus(Integer(claim.sharing.modulus)),
+        base(claim.sharing.base),
+        lifted(modulus.power(claim.message.number(),
+                             Integer(4) * factorial(claim.sharing.verification_keys.size()))),
+        key(claim.sharing.verification_keys[claim.holder - 1U]),
+        square(modulus.product(Integer(claim.partial), Integer(claim.partial))) {}
+
+  Modulus modulus;
+  Integer base;    // v
+  Integer lifted;  // X
+  Integer key;     // v_i
+  Integer square;  // of x_i
+};
+
+struct NonceCommitments {
+  Integer of_base;    // v'
+  Integer of_lifted;  // X'
+};
+
+ByteArray<32> challenge_of(const Claim& claim, const EqualLogarithms& said,
+                           const NonceCommitments& commitments) {
+  Bytes transcript;
+  const auto add = [&](ByteView field) {
+    append(transcript, u32_of(field.size()));
+    append(transcript, field);
+  };
+  add(claim.context);
+  append(transcript, u32_of(claim.sharing.verification_keys.size()));
+  append(transcript, u32_of(claim.sharing.threshold));
+  append(transcript, u32_of(claim.holder));
+  add(claim.sharing.scale);
+  add(claim.sharing.modulus);
+  add(Integer(public_exponent).bytes());
+  for (const Integer* number : {&said.base, &said.lifted, &said.key, &said.square,
+                                &commitments.of_base, &commitments.of_lifted})
+    add(number->bytes(said.modulus.size()));
+  ByteArray<32> challenge;
+  std::ranges::copy(digest_of(Digest::sha256, {bytes_of("quorate/rsa-partial-proof/v1"),
+                                               ByteArray<1>{}, transcript}),
+                    challenge.begin());
+  return challenge;
+}
+
+SecretInteger draw_nonce(const Claim& claim, const Share& share, Entropy& entropy) {
+  SecretBytes<64> fresh;
+  entropy.fill(fresh.writable());
+  ScratchBytes secret(std::max<std::size_t>((share.secret.bits() + 7) / 8, 1));
+  share.secret.write(secret.expose());
+  const Bytes message = claim.message.number().bytes(claim.sharing.modulus.size());
+
+  const Owned<EVP_MD_CTX, EVP_MD_CTX_free> state(EVP_MD_CTX_new());
+  QUORATE_INVARIANT(state && EVP_DigestInit(state.get(), EVP_shake256()) == 1);
+  const auto absorb = [&](ByteView part) {
+    QUORATE_INVARIANT(EVP_DigestUpdate(state.get(), part.data(), part.size()) == 1);
+  };
+  absorb(bytes_of("quorate/rsa-partial-nonce/v1"));
+  absorb(ByteArray<1>{});
+  absorb(fresh.expose());
+  for (const ByteView field : {ByteView(message), ByteView(secret.expose()), claim.context}) {
+    absorb(u32_of(field.size()));
+    absorb(field);
+  }
+  const std::size_t bits = claim.sharing.share_bits + nonce_extra_bits;
+  const std::size_t size = (bits + 7) / 8;
+  ScratchBytes squeezed(size);
+  QUORATE_INVARIANT(EVP_DigestFinalXOF(state.get(), squeezed.expose().data(), size) == 1);
+  SecretInteger nonce(squeezed.expose());
+  QUORATE_INVARIANT(
+      BN_rshift(nonce.writable(), nonce.expose(), static_cast<int>(8 * size - bits)) == 1);
+  return nonce;
+}
+
+}  // namespace
+
+Proof prove(const Claim& claim, const Share& share, Entropy& entropy) {
+  QUORATE_INVARIANT(claim.holder == share.holder);
+  const EqualLogarithms said(claim);
+  const SecretInteger nonce = draw_nonce(claim, share, entropy);
+  const ByteArray<32> challenge = challenge_of(
+      claim, said, {said.modulus.power(said.base, nonce), said.modulus.power(said.lifted, nonce)});
+  return {challenge, share.secret.times_plus(Integer(challenge), nonce).publish().bytes()};
+}
+
+bool verifies(const Claim& claim, const Proof& proof) {
+  const Integer response(proof.response);
+  if (claim.holder == 0 || claim.holder > claim.sharing.verification_keys.size() ||
+      !can_be_partial(claim.sharing, claim.partial) ||
+      response.bits() > claim.sharing.share_bits + nonce_extra_bits + 1)
+    return false;
+  const EqualLogarithms said(claim);
+  if (!said.modulus.is_unit(said.key)) return false;
+  const auto commitment = [&](const Integer& base, const Integer& power) {
+    return said.modulus.product(said.modulus.power(base, response),
+                                said.modulus.power(power, -Integer(proof.challenge)));
+  };
+  return proof.challenge ==
+         challenge_of(claim, said,
+                      {commitment(said.base, said.key), commitment(said.lifted, said.square)});
+}
+
+}  // namespace quorate::rsa

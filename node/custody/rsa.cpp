@@ -1,0 +1,177 @@
+#include "node/custody/rsa.h"
+
+#include <sodium.h>
+
+#include "crypto/base/hex.h"
+#include "crypto/base/invariant.h"
+#include "crypto/base/probe.h"
+#include "crypto/rsa/envelope.h"
+#include "crypto/rsa/partial.h"
+#include "proto/layout/writer.h"
+
+namespace quorate::custody {
+
+namespace {
+
+// What is sealed in the place of a share that the token holds.
+constexpr ByteArray<1> resident_mark{};
+
+bool is_resident_mark(const GuardedMemory& opened) { return opened.size() == resident_mark.size(); }
+
+const Bytes& verification_key(const RsaShareRef& share) {
+  return share.sharing.verification_keys[share.holder.number() - 1U];
+}
+
+rsa::Share read_share(const RsaShareRef& share, const GuardedMemory& opened) {
+  return {share.holder.number(), rsa::SecretInteger(opened.expose())};
+}
+
+tl::unexpected<Error> rsa_trouble(const RsaShareRef& share, Code code, const std::string& what) {
+  return fail(code, "the RSA share of root " + to_hex(share.root) + ": " + what);
+}
+
+tl::unexpected<Error> miscomputed(const RsaShareRef& share) {
+  QUORATE_REACHED("custody: wrong partial caught");
+  return rsa_trouble(
+      share, Code::token_suspect,
+      "a wrong result was thrown away; are this machine's memory and its token sound?");
+}
+
+// CKR_OK does not say that a number is right. The known answer is v^j to v_i^j, for a j with which
+// the result begins with a zero byte: some libraries cut those off.
+Status check_known_answer(ResidentShares& token, const RsaShareRef& share) {
+  constexpr std::int64_t most_tries = 8192;  // one in 256 fits, unless the dealer saw to it
+  const rsa::Modulus modulus{rsa::Integer(share.sharing.modulus)};
+  const rsa::Integer key(verification_key(share));
+  rsa::Integer expected = key;
+  std::int64_t exponent = 1;
+  for (; expected.bits() + 8 > modulus.value().bits() && exponent < most_tries; ++exponent)
+    expected = modulus.product(expected, key);
+  const rsa::Integer base = modulus.power(rsa::Integer(share.sharing.base), rsa::Integer(exponent));
+  QUORATE_TRY(const Bytes answer, token.raise(share.key, base.bytes(modulus.size())));
+  if (answer == expected.bytes(modulus.size())) return Done{};
+  return rsa_trouble(share, Code::blob_damaged,
+                     "the token computes wrong numbers with it; this token needs rsa_shares = "
+                     "\"sealed\" in node.toml, and a new root");
+}
+
+}  // namespace
+
+Place rsa_share_place(const RsaShareRef& share) {
+  layout::Writer context;
+  context.raw(share.root)
+      .u64(static_cast<std::uint64_t>(share.epoch))
+      .u16(share.holder.number())
+      .raw(verification_key(share));
+  return {share.key, Purpose::rsa_share, std::move(context).bytes()};
+}
+
+Result<ByteArray<32>> Custody::rsa_random(const CeremonyId& ceremony,
+                                          ByteView sealed_receive_keys) {
+  QUORATE_TRY(const dkg::ReceiveKey key, only_receive_key(ceremony, sealed_receive_keys));
+  const Bytes input =
+      layout::Writer().raw(bytes_of("quorate/rsa-random/v1")).u8(0).raw(ceremony).bytes();
+  ByteArray<32> random;
+  QUORATE_INVARIANT(crypto_generichash(random.data(), random.size(), input.data(), input.size(),
+                                       key.secret.expose().data(),
+                                       key.secret.expose().size()) == 0);
+  return random;
+}
+
+Result<RsaCandidate> Custody::rsa_accept(const RsaDeal& deal) {
+  QUORATE_CHECK(rsa::check_form(deal.sharing));
+  QUORATE_TRY(const dkg::ReceiveKey key, only_receive_key(deal.ceremony, deal.sealed_receive_keys));
+  QUORATE_TRY(const rsa::Share share,
+              rsa::open(deal.envelope, {deal.ceremony, rsa::shape_of(deal.sharing)},
+                        deal.holder.number(), key));
+  QUORATE_CHECK(rsa::check_share(deal.sharing, share));
+  GuardedMemory secret((deal.sharing.share_bits + 7) / 8);
+  share.secret.write(secret.writable());
+
+  RsaShareRef kept{deal.root,
+                   deal.epoch,
+                   deal.holder,
+                   deal.sharing,
+                   key_of_ceremony(KeyKind::share, deal.ceremony),
+                   {}};
+  QUORATE_CHECK(backend_.create_key(kept.key, entropy_));
+  ByteView to_seal = secret.expose();
+  if (ResidentShares* token = backend_.resident_shares(); token != nullptr && token->is_chosen()) {
+    QUORATE_CHECK(
+        token->store(kept.key, deal.sharing.modulus, to_seal.last((share.secret.bits() + 7) / 8)));
+    to_seal = resident_mark;
+  }
+  QUORATE_TRY(kept.sealed, seal_blob(backend_, rsa_share_place(kept), to_seal, entropy_));
+  // Whoever confirms says "I have my share": so look, and from what will be stored.
+  QUORATE_CHECK(rsa_check(kept));
+  return RsaCandidate{kept.key, std::move(kept.sealed)};
+}
+
+// The blob's tag binds the share to its verification key. Raising v to it at each use would cost as
+// much as the partial.
+Result<GuardedMemory> Custody::open_rsa_share(const RsaShareRef& share) {
+  const auto open = [&]() -> Result<GuardedMemory> {
+    Result<GuardedMemory> opened = open_blob(backend_, rsa_share_place(share), share.sealed);
+    if (!opened) return rsa_trouble(share, opened.error().code, opened.error().message);
+    if (!is_resident_mark(*opened)) return opened;
+    ResidentShares* token = backend_.resident_shares();
+    QUORATE_INVARIANT(token != nullptr);  // it sealed the mark
+    std::unique_lock lock(troubles_mutex_);
+    if (resident_.contains(share.key)) return opened;
+    lock.unlock();
+    QUORATE_CHECK(check_known_answer(*token, share));
+    lock.lock();
+    resident_.insert(share.key);
+    return opened;
+  };
+  Result<GuardedMemory> opened = open();
+  note_trouble(share.root, opened ? nullptr : &opened.error());
+  return opened;
+}
+
+Status Custody::rsa_check(const RsaShareRef& share) {
+  QUORATE_TRY(const GuardedMemory opened, open_rsa_share(share));
+  if (is_resident_mark(opened) || rsa::check_share(share.sharing, read_share(share, opened)))
+    return Done{};
+  return miscomputed(share);
+}
+
+// Twice: a token's result can't be checked otherwise, and two partials for one document convict.
+Result<Bytes> Custody::raise_in_token(const RsaShareRef& share, ByteView base) {
+  ResidentShares& token = *backend_.resident_shares();
+  Result<Bytes> power = token.raise(share.key, base);
+  if (!power) {
+    note_trouble(share.root, &power.error());
+    return power;
+  }
+  QUORATE_TRY(const Bytes again, token.raise(share.key, base));
+  if (again != *power || !rsa::can_be_partial(share.sharing, again)) return miscomputed(share);
+  return power;
+}
+
+Result<Bytes> Custody::rsa_partial(const RsaShareRef& share, ByteView to_be_signed) {
+  const rsa::Padded message = rsa::Padded::pkcs1(share.sharing, to_be_signed);
+  QUORATE_TRY(const GuardedMemory opened, open_rsa_share(share));
+  if (is_resident_mark(opened))
+    return raise_in_token(share, rsa::partial_base(share.sharing, message));
+  std::optional<Bytes> partial =
+      rsa::sign_partial(share.sharing, read_share(share, opened), message, entropy_);
+  if (!partial) return miscomputed(share);
+  return *std::move(partial);
+}
+
+Result<ProvenPartial> Custody::rsa_prove(const RsaShareRef& share, ByteView to_be_signed,
+                                         ByteView context) {
+  ProvenPartial made;
+  QUORATE_TRY(made.partial, rsa_partial(share, to_be_signed));
+  QUORATE_TRY(const GuardedMemory opened, open_rsa_share(share));
+  if (is_resident_mark(opened)) return made;
+  const rsa::Padded message = rsa::Padded::pkcs1(share.sharing, to_be_signed);
+  const rsa::Claim claim{share.sharing, message, share.holder.number(), made.partial, context};
+  made.proof = rsa::prove(claim, read_share(share, opened), entropy_);
+  // A proof that fails is evidence against this node.
+  if (!rsa::verifies(claim, *made.proof)) return miscomputed(share);
+  return made;
+}
+
+}  // namespace quorate::custody
