@@ -11,6 +11,7 @@
 #include "proto/record/checkpoint.h"
 #include "proto/signing/limits.h"
 #include "proto/statement/release.h"
+#include "proto/x509/read.h"
 #include "version.h"
 
 namespace quorate::node {
@@ -171,6 +172,7 @@ Answer Core::answer(const Point& client, const Publish& ask, const Now& now) {
     return refused(std::move(busy));
   }
   if (ask.type == openpgp::certificate_type) return or_refused(take_certificate(ask));
+  if (ask.type == x509::certificate_type) return or_refused(take_x509_root(ask, time_s(now)));
   const Result<std::uint64_t> time_ms = journal_.judging_time_ms(now.wall_ms);
   if (!time_ms) return refused(refusal(time_ms.error()));
   auto transaction = parts_.store.begin();
@@ -185,7 +187,8 @@ Answer Core::answer(const Point& client, const Publish& ask, const Now& now) {
 }
 
 Answer Core::answer(const Point& client, const Held& ask, const Now& /*now*/) {
-  if (ask.type == openpgp::certificate_type) return or_refused(held_certificate(ask));
+  if (ask.type == openpgp::certificate_type || ask.type == x509::certificate_type)
+    return or_refused(held_certificate(ask));
   if (ask.type == statement::kept_statement_type) return or_refused(held_statement(client, ask));
   auto held = held_trust_.held({ask.type, ask.root, ask.number});
   if (!held) return refused(refusal(held.error()));

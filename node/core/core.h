@@ -190,7 +190,7 @@ class Core {
   [[nodiscard]] Status judge_policy(Judged& judged, std::uint64_t time_ms);
   [[nodiscard]] Result<bool> is_revoked(const std::string& person,
                                         const std::optional<ssh::PublicKey>& key);
-  [[nodiscard]] Result<Bytes> to_be_signed(const Judged& judged);
+  [[nodiscard]] Result<Bytes> to_be_signed(const Judged& judged, std::uint64_t time_ms);
   [[nodiscard]] Result<bool> was_charged(const Judged& judged);
 
   // release.cpp
@@ -201,11 +201,17 @@ class Core {
   // root_certificate.cpp
   [[nodiscard]] Status judge_self_signature(Judged& judged, const Root& root,
                                             std::uint64_t time_ms);
-  [[nodiscard]] Status count_administrators(Judged& judged, std::uint64_t time_ms);
+  [[nodiscard]] Status count_administrators(Judged& judged, std::size_t needed,
+                                            std::uint64_t time_ms);
   [[nodiscard]] Result<openpgp::Certificate> certificate_of(const Root& root,
                                                             std::uint64_t created);
   [[nodiscard]] Result<Published> take_certificate(const Publish& ask);
   [[nodiscard]] Result<Holding> held_certificate(const Held& ask);
+
+  // x509.cpp
+  [[nodiscard]] Result<Published> take_x509_root(const Publish& ask, std::uint64_t now_s);
+  [[nodiscard]] Status remember_server(const Judged& judged, std::uint64_t now_s);
+  [[nodiscard]] Status add_certificates(RootLine& line, const RootId& id, std::uint64_t now_s);
 
   // audit.cpp
   [[nodiscard]] Status check_auditor(const ed25519::Point& client) const;

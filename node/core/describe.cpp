@@ -13,7 +13,7 @@ constexpr std::size_t ceremonies_described = 16;
 
 }  // namespace
 
-Answer Core::answer(const Point& /*client*/, const Describe& /*ask*/, const Now& now) {
+Answer Core::answer(const Point& /*client*/, const Describe& ask, const Now& now) {
   Description answer{parts_.identity.public_key().bytes(),
                      parts_.cosigner.public_key().bytes(),
                      parts_.config.name,
@@ -26,7 +26,12 @@ Answer Core::answer(const Point& /*client*/, const Describe& /*ask*/, const Now&
                      policy_trouble_,
                      {},
                      {}};
-  for (const auto& [id, root] : roots_) answer.roots.push_back(line_of(root, time_s(now)));
+  for (const auto& [id, root] : roots_) {
+    answer.roots.push_back(line_of(root, time_s(now)));
+    if (!ask.with_certificates || root.record.terms.empty()) continue;
+    if (const Status read = add_certificates(answer.roots.back(), id, time_s(now)); !read)
+      return refused(refusal(read.error()));
+  }
   if (ceremonies_.are_keys_left()) answer.custody += " (keys of old shares are not destroyed yet)";
   answer.refresh_every_s = parts_.config.refresh_every_s;
   auto note = ledger_->note();

@@ -12,6 +12,7 @@
 #include "proto/statement/release.h"
 
 #include "proto/statement/to_be_signed.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::node {
 
@@ -104,11 +105,13 @@ Status Core::judge_requester(Judged& judged, const Root& root, const Time& time)
                is_vouched(parts_.identity.public_key(), {found->first, found->second});
       });
   QUORATE_TRY(judged.requester,
-              asked.kind == Kind::openpgp_certificate
+              is_root_certificate(asked.kind)
                   ? request::judge_evidence(judged.request, asked, parts_.config.people,
                                             request::NoTokens())
                   : request::judge_evidence(judged.request, asked, policy_, tokens));
   QUORATE_CHECK(statement::check_fields(asked, root.record.public_key()));
+  // The root's terms, too, are nothing that a policy could change.
+  if (holder_of(asked) != nullptr) QUORATE_CHECK(to_be_signed(judged, time.wall_ms));
   for (const request::Requester& item : judged.requester->requesters) {
     QUORATE_TRY(const bool revoked, is_revoked(item.person, item.key));
     if (revoked) {
@@ -122,13 +125,12 @@ Status Core::judge_into(Judged& judged, const Root& root, const SignAsk& ask, co
   QUORATE_CHECK(judge_form(judged, root, ask, time.wall_ms));
   QUORATE_CHECK(judge_requester(judged, root, time));
   const Statement& asked = *judged.statement;
-  if (asked.kind == Kind::openpgp_certificate)
-    return judge_self_signature(judged, root, time.wall_ms);
+  if (is_root_certificate(asked.kind)) return judge_self_signature(judged, root, time.wall_ms);
   QUORATE_CHECK(find_stored_approval(judged, time.wall_ms));
   if (judged.stored_approval) {
     judged.decision.profile = judged.stored_approval->profile;
     QUORATE_CHECK(held_trust_.may_sign(asked));
-    QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
+    QUORATE_TRY(judged.to_be_signed, to_be_signed(judged, time.wall_ms));
     if (QUORATE_PLANTED(extra_byte)) judged.to_be_signed.push_back(0);
     QUORATE_REACHED("core: standing verdict used again");
     return Done{};
@@ -137,7 +139,7 @@ Status Core::judge_into(Judged& judged, const Root& root, const SignAsk& ask, co
   QUORATE_CHECK(judge_policy(judged, time.wall_ms));
   if (judged.decision.status || is_about_approvals(judged.decision.status)) {
     QUORATE_CHECK(held_trust_.may_sign(asked));
-    QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
+    QUORATE_TRY(judged.to_be_signed, to_be_signed(judged, time.wall_ms));
   }
   if (is_about_approvals(judged.decision.status)) QUORATE_REACHED("core: approval pending");
   return judged.decision.status;
@@ -202,7 +204,7 @@ Result<bool> Core::was_charged(const Judged& judged) {
   return parts_.store.verdicts().was_approved(judged.statement_id, person);
 }
 
-Result<Bytes> Core::to_be_signed(const Judged& judged) {
+Result<Bytes> Core::to_be_signed(const Judged& judged, std::uint64_t time_ms) {
   const Statement& asked = *judged.statement;
   if (!judged.first.empty())
     return minisign::commented(judged.first, std::get<minisign::File>(asked.body).comment);
@@ -210,7 +212,13 @@ Result<Bytes> Core::to_be_signed(const Judged& judged) {
     QUORATE_TRY(const Bytes krl, held_trust_.krl(asked));
     return statement::krl_to_be_signed(krl);
   }
-  return statement::to_be_signed(asked, roots_.at(asked.root_id).record.public_key());
+  const ceremony::EpochRecord& root = roots_.at(asked.root_id).record;
+  if (asked.kind == Kind::crl) {
+    QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(root.public_key(), root.terms));
+    QUORATE_TRY(const Bytes list, held_trust_.list_for_crl(asked, time_ms / 1000));
+    return crl_to_be_signed(asked, issuer, list);
+  }
+  return statement::to_be_signed(asked, root.public_key(), root.terms);
 }
 
 }  // namespace quorate::node

@@ -26,7 +26,9 @@ using RootId = ByteArray<32>;
 
 // --- asks
 
-struct Describe {};
+struct Describe {
+  bool with_certificates = false;  // for the node's own status page: no message has it
+};
 
 struct Commit {
   RootId root;
@@ -79,10 +81,18 @@ using Ask = std::variant<Describe, Commit, SignAsk, CeremonyAsk, History, Publis
 
 // --- answers
 
+struct CertificateLine {
+  std::string name;  // a server's first name, an issuing CA's common name
+  x509::Validity validity;
+};
 struct RootLine {
   Bytes record;
   std::string state;  // a HeldRoot::State; or retiring, or why the share does not open
   ceremony::RootLife life{};
+  // Of an X.509 root, with Describe::with_certificates.
+  std::uint64_t certificate_until_s = 0;  // of its own; 0: the node holds none
+  // For each name the newest that this node approved, unless it is revoked. What ends first comes first.
+  std::vector<CertificateLine> certificates{};
 };
 struct CeremonyLine {
   Bytes proposal;

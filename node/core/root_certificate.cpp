@@ -1,7 +1,10 @@
-// A root's OpenPGP certificate: administrators have it signed, anybody brings and fetches it.
+// A root's own certificate: administrators have it signed, anybody brings and fetches it.
 
 #include "node/core/judge.h"
 #include "proto/layout/reader.h"
+#include "proto/ssh/der.h"
+#include "proto/statement/x509.h"
+#include "proto/x509/read.h"
 
 namespace quorate::node {
 
@@ -20,15 +23,21 @@ Status Core::judge_self_signature(Judged& judged, const Root& root, std::uint64_
     return fail(Code::requester_not_allowed, person + " is no administrator of this node");
   if (!judged.statement->profile.empty())
     return fail(Code::profile_unknown, "a root's own certificate is signed under no profile");
-  const auto& self = std::get<openpgp::SelfSignature>(judged.statement->body);
-  QUORATE_TRY(const openpgp::Certificate held, certificate_of(root, self.created));
-  // Whatever the former holder of a key brought here, it does not keep the key from being revoked.
-  if (self.revoked == openpgp::Revoked::no) QUORATE_CHECK(held.check_fits(self));
-  QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
-  return count_administrators(judged, time_ms);
+  QUORATE_TRY(judged.to_be_signed, to_be_signed(judged, time_ms));
+  std::size_t needed = parts_.config.administrators_needed;
+  if (const auto* self = std::get_if<openpgp::SelfSignature>(&judged.statement->body)) {
+    QUORATE_TRY(const openpgp::Certificate held, certificate_of(root, self->created));
+    // Whatever the former holder of a key brought here, it does not keep the key from being revoked.
+    if (self->revoked == openpgp::Revoked::no) QUORATE_CHECK(held.check_fits(*self));
+  } else {
+    QUORATE_TRY(const x509::Terms terms, x509::decode_terms(root.record.terms));
+    // Enough of them signed these times with the proposal.
+    if (validity_of(*judged.statement) == terms.validity) needed = 1;
+  }
+  return count_administrators(judged, needed, time_ms);
 }
 
-Status Core::count_administrators(Judged& judged, std::uint64_t time_ms) {
+Status Core::count_administrators(Judged& judged, std::size_t needed, std::uint64_t time_ms) {
   std::set<std::string> counted = {judged.requester->person};
   for (const request::Approver& approver : judged.requester->approvers) {
     QUORATE_TRY(const bool revoked, is_revoked(approver.person, approver.key));
@@ -37,7 +46,6 @@ Status Core::count_administrators(Judged& judged, std::uint64_t time_ms) {
       counted.insert(approver.person);
     }
   }
-  const std::size_t needed = parts_.config.administrators_needed;
   if (counted.size() >= needed) return Done{};
   return fail(Code::approval_missing, "this node needs the approval of " +
                                           std::to_string(needed - counted.size()) +
@@ -75,7 +83,9 @@ Result<Holding> Core::held_certificate(const Held& ask) {
   QUORATE_TRY(const RootId id, in.array<32>("the root id"));
   QUORATE_CHECK(in.finish("the root id"));
   QUORATE_TRY(Bytes held, parts_.store.releases().certificate(id));
-  if (held.empty()) return Holding{};
+  // One table has both types; no OpenPGP packet begins as DER does.
+  const bool is_x509 = der::Reader(held).is_at(der::Tag::sequence);
+  if (held.empty() || is_x509 != (ask.type == x509::certificate_type)) return Holding{};
   return Holding{1, 1, Publish{ask.type, std::move(held), {}}};
 }
 

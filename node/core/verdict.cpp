@@ -7,6 +7,7 @@
 #include "node/core/limits.h"
 #include "node/core/veiler.h"
 #include "proto/signing/session.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::node {
 
@@ -151,7 +152,7 @@ Status Core::write_new_verdict(Entry& entry, store::VerdictRow row, const Now& n
   if (judged.status) row.vouched = vouch(parts_.identity, row);
   std::vector<store::VeiledText> texts = veiler.texts();
   // Whoever revokes its holder has to know how long it lasts, and for which key it is.
-  if (judged.status && judged.serial) {
+  if (judged.status && validity_of(*judged.statement)) {
     texts.push_back({judged.request_id, {}, judged.request.statement});
   }
   QUORATE_CHECK(parts_.store.verdicts().put(row, texts));
@@ -189,6 +190,7 @@ Status Core::apply_approval(const Entry& entry, std::uint64_t time_ms) {
   QUORATE_CHECK(held_trust_.remember(*judged.statement));
   QUORATE_CHECK(remember_release(judged, time_ms));
   if (judged.stored_approval || judged.was_approved) return Done{};
+  QUORATE_CHECK(remember_server(judged, time_ms / 1000));
   for (const policy::Charge& charge : judged.decision.charges) {
     QUORATE_CHECK(parts_.store.buckets().take(charge.bucket, charge.rate, time_ms));
   }

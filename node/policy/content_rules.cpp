@@ -61,7 +61,7 @@ Check field(const Case& asked, const std::string& key, const std::string& reason
   return breach(asked, key, Code::field_not_allowed, reason);
 }
 
-Check check_subject(const Case& asked, const AccessPayload& payload) {
+Check check_holder(const Case& asked, const AccessPayload& payload) {
   const Result<std::string> filled =
       asked.profile.access->subject.fill(identity_of(asked.facts.judgement, asked.contents));
   if (!filled) return field(asked, "access.subject", "sub.id: " + filled.error().message);
@@ -158,7 +158,7 @@ Check check_access(const Case& asked) {
                  "action " + shown(payload->act) + " is not in profile " + asked.profile.name +
                      "; allowed: " + listed(rules.actions));
   }
-  if (Check wrong = check_subject(asked, *payload)) return wrong;
+  if (Check wrong = check_holder(asked, *payload)) return wrong;
   return check_derived(asked, *payload);
 }
 

@@ -4,7 +4,7 @@
 #include "proto/oidc/token.h"
 #include "proto/oidc/verifier.h"
 #include "proto/statement/release.h"
-#include "proto/statement/root_id.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::policy {
 namespace {
@@ -51,13 +51,16 @@ Status explain_into(Explanation& out, const Policy& policy,
   out.request_id = to_hex(statement::request_id(request.statement));
   QUORATE_CHECK(statement::check_time(asked, now_s));
   QUORATE_CHECK(statement::check_life(asked));
-  if (asked.kind == statement::Kind::openpgp_certificate) {
+  if (is_root_certificate(asked.kind)) {
     return fail(
         Code::profile_unknown,
         "no profile decides this: the running node signs it for the administrators of node.toml");
   }
   if (has_names(asked.kind))
     out.not_looked_at.emplace_back("which names were released before (final_after)");
+  if (holder_of(asked) != nullptr)
+    out.not_looked_at.emplace_back(
+        "the root's terms: its scope, its subject, whether it has issuing CAs");
   oidc::Providers providers;
   QUORATE_CHECK(providers.configure(policy.issuers(), pinned));
   const BelievingTokens tokens(policy, providers, now_s);
@@ -69,8 +72,7 @@ Status explain_into(Explanation& out, const Policy& policy,
   }
   if (!judgement) return tl::unexpected(judgement.error());
   out.requester = judgement->person;
-  QUORATE_TRY(const ssh::PublicKey root, statement::ed25519_root(asked.root_id));
-  QUORATE_CHECK(statement::check_fields(asked, root));
+  QUORATE_CHECK(statement::decode(request.statement));
 
   out.decision = policy.judge(Facts{asked, *judgement, now_s}, NoLimits());
   for (const std::size_t place : out.decision.approvals) {

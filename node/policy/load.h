@@ -19,6 +19,16 @@ namespace quorate::policy {
 [[nodiscard]] Status read_access(settings::Section& section, Profile& profile);
 [[nodiscard]] Status read_limits(settings::Section& section, Profile& profile);
 
+[[nodiscard]] Result<Template> parse_template(settings::Section& section, std::string_view key,
+                                              const settings::Item& item);
+[[nodiscard]] Result<std::optional<Template>> read_template(settings::Section& section,
+                                                            std::string_view key);
+[[nodiscard]] Result<std::vector<SubjectKey>> read_subject_keys(settings::Section& section,
+                                                                std::vector<SubjectKey> usual);
+
+// load_x509.cpp
+[[nodiscard]] Status read_x509(settings::Section& section, Profile& profile);
+
 // load_release.cpp
 [[nodiscard]] Status read_release(settings::Section& section, Profile& profile);
 
@@ -42,6 +52,7 @@ struct Longest {
   std::uint64_t seconds;
   std::string_view words;
 };
+inline constexpr Longest longest_validity{x509::longest_validity_s, "366d"};
 [[nodiscard]] Result<std::uint64_t> read_duration(settings::Section& section, std::string_view key,
                                                   const Longest& longest);
 

@@ -14,7 +14,7 @@ namespace {
 
 constexpr Longest longest_life{statement::longest_life_s, "7d"};
 constexpr Longest longest_approval{request::longest_approval_s, "7d"};
-// A node keeps each, and one may have 768 KiB.
+// A node keeps each, or builds a CRL of each, and one may have 768 KiB.
 constexpr Rate usual_rate_of_texts{100, 86'400};
 // One place of a request's evidence is the requester's.
 constexpr std::int64_t most_approvals = request::evidence_limit - 1;
@@ -80,12 +80,16 @@ struct Rules {
   Status (*read)(Section&, Profile&);
   std::vector<std::string_view> keys;
 };
-const std::array<Rules, 9>& all_rules() {
-  static const std::array<Rules, 9> rules = {
+const std::array<Rules, 10>& all_rules() {
+  static const std::array<Rules, 10> rules = {
       {{"ssh",
         read_ssh,
         {"principals", "max_validity", "subject_keys", "key_id", "extensions", "source_address",
          "force_command", "chosen_serials"}},
+       {"x509",
+        read_x509,
+        {"usages", "dns", "wildcards", "ip", "email", "common_name", "organizations",
+         "max_validity", "subject_keys"}},
        {"file", read_file, {"namespaces", "max_size"}},
        {"access", read_access, {"audiences", "resources", "actions", "subject", "max_life"}},
        {"apt", read_release, {"suites", "origins", "max_age", "max_validity"}},
@@ -181,9 +185,10 @@ Status read_head(Section& section, Profile& profile, const Contents& contents) {
   QUORATE_TRY(const std::string kind, section.text("statement"));
   const std::optional<Kind> known = kind_of(kind);
   if (!known) {
-    return section.expected_word("statement", kind,
-                                 {"ssh-user", "ssh-host", "file", "access", "bundle", "revocation",
-                                  "krl", "apt", "git", "sums", "rpm", "minisign", "nix"});
+    return section.expected_word(
+        "statement", kind,
+        {"ssh-user", "ssh-host", "file", "access", "bundle", "revocation", "krl", "apt", "git",
+         "sums", "rpm", "minisign", "nix", "x509", "crl", "issuing-ca"});
   }
   profile.kind = *known;
   QUORATE_CHECK(check_root(section, profile, contents));
@@ -213,9 +218,15 @@ Status read_profile(Section& section, Contents& contents) {
     note_lines(limits, "limits.", {"per_requester", "per_profile", "hours"}, profile);
     QUORATE_CHECK(read_limits(limits, profile));
   }
-  const bool keeps_texts = profile.kind >= Kind::apt && profile.kind <= Kind::sums;
-  if (keeps_texts && !profile.per_requester) profile.per_requester = usual_rate_of_texts;
+  const bool is_bulky =
+      (profile.kind >= Kind::apt && profile.kind <= Kind::sums) || profile.kind == Kind::crl;
+  if (is_bulky && !profile.per_requester) profile.per_requester = usual_rate_of_texts;
   QUORATE_CHECK(section.finish());
+  if (profile.kind == Kind::issuing_ca && profile.approvals.empty()) {
+    return section.wrong(
+        "a profile of the statement `issuing-ca` needs a [[profile.approval]]: such a CA issues "
+        "without the quorum");
+  }
   QUORATE_CHECK(check_sound(section, profile, contents));
   profile.hash = record::profile_hash(bytes_of(canonical_json(profile)));
   contents.profiles.push_back(std::move(profile));

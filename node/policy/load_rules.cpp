@@ -12,7 +12,6 @@ using settings::Section;
 
 namespace {
 
-constexpr Longest longest_validity{std::uint64_t{366} * 86'400, "366d"};
 constexpr Longest longest_access{statement::longest_access_s, "1h"};
 constexpr std::uint64_t usual_access_s = 300;
 constexpr std::uint32_t least_rsa_bits = 2048;
@@ -49,46 +48,6 @@ std::optional<SubjectKey> parse_subject_key(std::string_view text) {
   const bool is_number = error == std::errc() && stopped == text.data() + text.size();
   if (!is_number || bits < least_rsa_bits || bits > most_rsa_bits) return std::nullopt;
   return SubjectKey{ssh::KeyKind::rsa, bits};
-}
-
-Result<Template> parse_template(Section& section, std::string_view key, const Item& item) {
-  if (item.text == "*") {
-    return section.expected(key, item, "an exact text; `*` stands for no others here");
-  }
-  const std::optional<Template> parsed = Template::parse(item.text);
-  if (item.text.empty() || !is_printable(item.text) || !parsed) {
-    return section.expected(key, item,
-                            "a printable text, with no places but {person}, {oidc.sub}, "
-                            "{oidc.email} and {oidc.email.local}" +
-                                (is_printable(item.text) ? ", not `" + item.text + "`" : ""));
-  }
-  return *parsed;
-}
-
-Result<std::optional<Template>> read_template(Section& section, std::string_view key) {
-  QUORATE_TRY(const std::optional<std::string> text, section.text_if_present(key));
-  if (!text) return std::optional<Template>();
-  QUORATE_TRY(Template parsed, parse_template(section, key, {*text, section.line_of(key)}));
-  return std::optional<Template>(std::move(parsed));
-}
-
-Status read_subject_keys(Section& section, SshRules& rules) {
-  rules.subject_keys = usual_subject_keys();
-  if (!section.has("subject_keys")) return Done{};
-  QUORATE_TRY(const std::vector<Item> items, read_list(section, "subject_keys", "one kind of key"));
-  rules.subject_keys.clear();
-  for (const Item& item : items) {
-    const auto key = parse_subject_key(item.text);
-    if (!key) {
-      return section.expected(
-          "subject_keys", item,
-          "ed25519, sk-ed25519, sk-ecdsa, ecdsa-p256, ecdsa-p384, ecdsa-p521 or rsa-N with N from "
-          "2048 to 8192, not `" +
-              item.text + "`");
-    }
-    rules.subject_keys.push_back(*key);
-  }
-  return Done{};
 }
 
 // NAME, or NAME=VALUE where the name is of others: `permit-pty`, `login@github.com={person}`.
@@ -216,6 +175,45 @@ Status refuse_user_options(const Section& section) {
 
 }  // namespace
 
+Result<Template> parse_template(Section& section, std::string_view key, const Item& item) {
+  if (item.text == "*") {
+    return section.expected(key, item, "an exact text; `*` stands for no others here");
+  }
+  const std::optional<Template> parsed = Template::parse(item.text);
+  if (item.text.empty() || !is_printable(item.text) || !parsed) {
+    return section.expected(key, item,
+                            "a printable text, with no places but {person}, {oidc.sub}, "
+                            "{oidc.email} and {oidc.email.local}" +
+                                (is_printable(item.text) ? ", not `" + item.text + "`" : ""));
+  }
+  return *parsed;
+}
+
+Result<std::optional<Template>> read_template(Section& section, std::string_view key) {
+  QUORATE_TRY(const std::optional<std::string> text, section.text_if_present(key));
+  if (!text) return std::optional<Template>();
+  QUORATE_TRY(Template parsed, parse_template(section, key, {*text, section.line_of(key)}));
+  return std::optional<Template>(std::move(parsed));
+}
+
+Result<std::vector<SubjectKey>> read_subject_keys(Section& section, std::vector<SubjectKey> usual) {
+  if (!section.has("subject_keys")) return usual;
+  QUORATE_TRY(const std::vector<Item> items, read_list(section, "subject_keys", "one kind of key"));
+  std::vector<SubjectKey> keys;
+  for (const Item& item : items) {
+    const auto key = parse_subject_key(item.text);
+    if (!key) {
+      return section.expected(
+          "subject_keys", item,
+          "ed25519, sk-ed25519, sk-ecdsa, ecdsa-p256, ecdsa-p384, ecdsa-p521 or rsa-N with N from "
+          "2048 to 8192, not `" +
+              item.text + "`");
+    }
+    keys.push_back(*key);
+  }
+  return keys;
+}
+
 Status read_ssh(Section& section, Profile& profile) {
   SshRules rules{};
   QUORATE_TRY(const std::vector<Item> items, read_list(section, "principals", "one principal"));
@@ -224,7 +222,7 @@ Status read_ssh(Section& section, Profile& profile) {
     rules.principals.push_back(std::move(principal));
   }
   QUORATE_TRY(rules.max_validity_s, read_duration(section, "max_validity", longest_validity));
-  QUORATE_CHECK(read_subject_keys(section, rules));
+  QUORATE_TRY(rules.subject_keys, read_subject_keys(section, usual_subject_keys()));
   QUORATE_TRY(rules.key_id, read_template(section, "key_id"));
   if (profile.kind == statement::Kind::ssh_host) QUORATE_CHECK(refuse_user_options(section));
   QUORATE_TRY(rules.extensions,

@@ -25,10 +25,11 @@ Status read_each(Section& file, std::string_view key, ReadSection read, Contents
 // In the order of docs/protocol.md: the first that fails is the answer, so that two nodes with one
 // policy refuse alike.
 constexpr std::array checks = {
-    check_life,        check_evidence,  check_principals, check_ssh_validity, check_access_life,
-    check_subject_key, check_options,   check_namespace,  check_limits,       check_hours,
-    check_key_id,      check_serial,    check_size,       check_access,       check_release,
-    check_final,       check_fresh_list};
+    check_life,        check_evidence, check_principals, check_max_validity, check_access_life,
+    check_subject_key, check_options,  check_usages,     check_namespace,    check_limits,
+    check_hours,       check_key_id,   check_serial,     check_size,         check_access,
+    check_release,     check_final,    check_fresh_list, check_names,        check_ca_scope,
+    check_x509_subject};
 
 std::string place(const Contents& contents, std::size_t line, const std::string& key) {
   if (line == 0) return contents.file + ": no profile";
@@ -127,7 +128,7 @@ std::vector<AccessProfile> Policy::access_profiles() const {
 std::vector<std::string> Policy::certificate_profiles() const {
   std::vector<std::string> out;
   for (const Profile& profile : contents_->profiles) {
-    if (profile.ssh) out.push_back(canonical_json(profile));
+    if (profile.ssh || profile.x509) out.push_back(canonical_json(profile));
   }
   return out;
 }

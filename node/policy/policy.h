@@ -56,7 +56,7 @@ struct Decision {
   //                               the kind of evidence the profile asks for
   //   requester_not_allowed, principal_not_allowed, validity_not_allowed, key_not_allowed,
   //   option_not_allowed, namespace_not_allowed, rate_limited, outside_hours, key_id_not_allowed,
-  //   field_not_allowed; `life` and `io` besides
+  //   field_not_allowed, name_not_allowed; `life` and `io` besides
   //   approval_missing            pending: only approvals are lacking
   //   approval_expired, approval_by_requester, revoked
   //                               the first approval that did not count

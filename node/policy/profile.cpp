@@ -18,7 +18,7 @@ namespace {
 constexpr std::array kinds = {Kind::ssh_user, Kind::ssh_host,   Kind::file, Kind::access,
                               Kind::bundle,   Kind::revocation, Kind::krl,  Kind::apt,
                               Kind::git,      Kind::sums,       Kind::rpm,  Kind::minisign,
-                              Kind::nix};
+                              Kind::nix,      Kind::x509,       Kind::crl,  Kind::issuing_ca};
 
 template <typename Named>
 const Named* find_named(const std::vector<Named>& all, const std::string& name) {
@@ -33,10 +33,6 @@ json json_of(const std::optional<Rate>& rate) {
 }
 
 json json_of(const SshRules& rules) {
-  json principals = json::array();
-  for (const Template& principal : rules.principals) principals.push_back(principal.text());
-  json subject_keys = json::array();
-  for (const SubjectKey& key : rules.subject_keys) subject_keys.push_back(text(key));
   json within = json::array();
   for (const NamedNetwork& network : rules.source_within) within.push_back(network.text);
   std::string command = rules.force_command.command;
@@ -47,13 +43,30 @@ json json_of(const SshRules& rules) {
               {"force_command", command},
               {"key_id", rules.key_id ? json(rules.key_id->text()) : json(nullptr)},
               {"max_validity", rules.max_validity_s},
-              {"principals", principals},
+              {"principals", texts_of(rules.principals)},
               {"source_address", {{"required", rules.source_address_required}, {"within", within}}},
-              {"subject_keys", subject_keys}};
+              {"subject_keys", texts_of(rules.subject_keys)}};
   // Only where it is there: nodes that do not know the key have the same hash for the same profile.
   if (!rules.critical_options.empty()) out["critical_options"] = texts_of(rules.critical_options);
   if (rules.allows_chosen_serials) out["chosen_serials"] = true;
   return out;
+}
+
+json json_of(const X509Rules& rules) {
+  json usages = json::array();
+  if (has_server(rules.usages)) usages.push_back("server");
+  if (has_client(rules.usages)) usages.push_back("client");
+  json networks = json::array();
+  for (const x509::Base& network : rules.ip) networks.push_back(x509::text(network));
+  return {{"common_name", rules.common_name ? json(rules.common_name->text()) : json(nullptr)},
+          {"dns", texts_of(rules.dns)},
+          {"email", texts_of(rules.email)},
+          {"ip", networks},
+          {"max_validity", rules.max_validity_s},
+          {"organizations", texts_of(rules.organizations)},
+          {"subject_keys", texts_of(rules.subject_keys)},
+          {"usages", usages},
+          {"wildcards", rules.allows_wildcards}};
 }
 
 json json_of(const FileRules& rules) {
@@ -213,6 +226,7 @@ std::string canonical_json(const Profile& profile) {
               {"requester", {{"evidence", name(profile.evidence)}, {"groups", profile.groups}}},
               {"statement", word(profile.kind)}};
   if (profile.ssh) out["ssh"] = json_of(*profile.ssh);
+  if (profile.x509) out["x509"] = json_of(*profile.x509);
   if (profile.file) out["file"] = json_of(*profile.file);
   if (profile.access) out["access"] = json_of(*profile.access);
   if (profile.release) out[std::string(word(profile.kind))] = json_of(*profile.release);

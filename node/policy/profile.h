@@ -123,6 +123,19 @@ struct SshRules {
   bool allows_chosen_serials = false;
 };
 
+// Of `x509` and `issuing-ca`. In the second, `dns` and `ip` are the widest scope.
+struct X509Rules {
+  x509::Usages usages = x509::Usages::server;
+  std::vector<Template> dns;
+  bool allows_wildcards = false;
+  std::vector<x509::Base> ip;
+  std::vector<Template> email;
+  std::optional<Template> common_name;  // none: empty, or of a server alone one of its hosts
+  std::vector<Template> organizations;
+  std::uint64_t max_validity_s = 0;
+  std::vector<SubjectKey> subject_keys;
+};
+
 struct FileRules {
   std::vector<std::string> namespaces;
   std::optional<std::uint64_t> max_size;
@@ -171,6 +184,7 @@ struct Profile {
   std::optional<FileRules> file;
   std::optional<AccessRules> access;
   std::optional<ReleaseRules> release;
+  std::optional<X509Rules> x509;
   std::vector<ApprovalRule> approvals;
   std::optional<Rate> per_requester;
   std::optional<Rate> per_profile;

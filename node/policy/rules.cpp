@@ -216,4 +216,18 @@ Check check_fresh_list(const Case& asked) {
                     "past its next update; bring it a newer one");
 }
 
+std::vector<std::string> texts_of(const std::vector<Template>& templates) {
+  std::vector<std::string> texts;
+  texts.reserve(templates.size());
+  for (const Template& one : templates) texts.push_back(one.text());
+  return texts;
+}
+
+std::vector<std::string> texts_of(const std::vector<SubjectKey>& keys) {
+  std::vector<std::string> texts;
+  texts.reserve(keys.size());
+  for (const SubjectKey& key : keys) texts.push_back(text(key));
+  return texts;
+}
+
 }  // namespace quorate::policy

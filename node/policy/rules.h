@@ -31,6 +31,8 @@ Breach breach(const Case& asked, const std::string& key, Code code, std::string 
 // "alice, deploy"; "none" where there is nothing.
 std::string listed(const std::vector<std::string>& texts);
 std::vector<std::string> texts_of(const std::vector<OptionRule>& options);
+std::vector<std::string> texts_of(const std::vector<Template>& templates);
+std::vector<std::string> texts_of(const std::vector<SubjectKey>& keys);
 // What the name of a principal is made of.
 bool is_in_principals(char c);
 // "8 h", "90 s": as a person says it.
@@ -51,13 +53,19 @@ Check check_evidence(const Case& asked);    // 200, 205
 Check check_limits(const Case& asked);      // 307
 Check check_hours(const Case& asked);       // 308
 Check check_fresh_list(const Case& asked);  // 310
-// ssh_rules.cpp
-Check check_principals(const Case& asked);    // 302
-Check check_ssh_validity(const Case& asked);  // 303
+// certificate_rules.cpp
+Check check_max_validity(const Case& asked);  // 303
 Check check_subject_key(const Case& asked);   // 304
-Check check_options(const Case& asked);       // 305
-Check check_key_id(const Case& asked);        // 309
-Check check_serial(const Case& asked);        // 310
+// x509_rules.cpp
+Check check_usages(const Case& asked);        // 305
+Check check_names(const Case& asked);         // 311
+Check check_ca_scope(const Case& asked);      // 311
+Check check_x509_subject(const Case& asked);  // 311
+// ssh_rules.cpp
+Check check_principals(const Case& asked);  // 302
+Check check_options(const Case& asked);     // 305
+Check check_key_id(const Case& asked);      // 309
+Check check_serial(const Case& asked);      // 310
 // content_rules.cpp
 Check check_access_life(const Case& asked);  // 303
 Check check_namespace(const Case& asked);    // 306

@@ -122,6 +122,17 @@ Status check_templates(const Section& section, const Profile& profile, const Con
                                    "ssh.key_id"));
     }
   }
+  if (const std::optional<X509Rules>& rules = profile.x509) {
+    std::map<std::string, std::vector<Template>> keys = {
+        {"x509.dns", rules->dns},
+        {"x509.email", rules->email},
+        {"x509.organizations", rules->organizations}};
+    if (rules->common_name) keys["x509.common_name"] = {*rules->common_name};
+    for (const auto& [key, texts] : keys) {
+      for (const Template& text : texts)
+        QUORATE_CHECK(check_template(section, profile, contents, requesters, text, key));
+    }
+  }
   if (profile.access) {
     QUORATE_CHECK(check_template(section, profile, contents, requesters, profile.access->subject,
                                  "access.subject"));

@@ -4,7 +4,6 @@
 
 #include "crypto/base/printable.h"
 #include "node/policy/rules.h"
-#include "proto/ssh/key_fields.h"
 
 namespace quorate::policy {
 
@@ -42,22 +41,6 @@ std::optional<AllowedPrincipal> allowed_principal(const Template& rule, const st
   const std::string_view plain = std::string_view(filled).substr(is_pattern ? 2 : 0);
   if (!ssh::is_principal(plain, ssh::CertificateType::user)) return std::nullopt;
   return AllowedPrincipal{filled, is_pattern};
-}
-
-std::size_t bits_of(ByteView modulus) {
-  std::size_t bits = modulus.size() * 8;
-  for (std::uint8_t top = 0x80; !modulus.empty() && top != 0 && (modulus[0] & top) == 0;
-       top = static_cast<std::uint8_t>(top >> 1)) {
-    --bits;
-  }
-  return bits;
-}
-
-bool allows(const SubjectKey& rule, const ssh::PublicKey& key) {
-  if (rule.kind != key.kind()) return false;
-  if (rule.kind != ssh::KeyKind::rsa) return true;
-  const Result<ssh::KeyFields> fields = ssh::read_key_fields(key.blob());
-  return fields && bits_of(fields->modulus) >= rule.least_bits;
 }
 
 Check option_not_allowed(const Case& asked, const std::string& key, const std::string& reason) {
@@ -167,38 +150,6 @@ Check check_principals(const Case& asked) {
                       "; allowed: " + listed(texts) + unfilled);
   }
   return std::nullopt;
-}
-
-Check check_ssh_validity(const Case& asked) {
-  const auto ssh = certificate_of(asked);
-  if (!ssh) return std::nullopt;
-  // Counted from the statement's not_before, so that a backdated start does not turn "24 h" into a
-  // refusal.
-  const std::uint64_t begin = asked.facts.statement.not_before;
-  const std::uint64_t end = ssh->certificate.valid_before;
-  if (end <= begin || end - begin <= ssh->rules.max_validity_s) return std::nullopt;
-  return breach(asked, "ssh.max_validity", Code::validity_not_allowed,
-                "profile " + asked.profile.name + " allows at most " +
-                    duration_in_words(ssh->rules.max_validity_s) + "; this asks for " +
-                    duration_in_words(end - begin));
-}
-
-Check check_subject_key(const Case& asked) {
-  const auto ssh = certificate_of(asked);
-  if (!ssh) return std::nullopt;
-  const Result<ssh::PublicKey> key = ssh::PublicKey::parse(ssh->certificate.subject);
-  const auto& kinds = ssh->rules.subject_keys;
-  if (key && std::any_of(kinds.begin(), kinds.end(),
-                         [&](const SubjectKey& rule) { return allows(rule, *key); })) {
-    return std::nullopt;
-  }
-  std::vector<std::string> allowed;
-  for (const SubjectKey& rule : kinds) allowed.push_back(text(rule));
-  return breach(asked, "ssh.subject_keys", Code::key_not_allowed,
-                "the subject's key" +
-                    (key ? " (" + std::string(ssh::type_name(key->kind())) + ")" : std::string()) +
-                    " is not of a kind that profile " + asked.profile.name +
-                    " allows: " + listed(allowed));
 }
 
 Check check_options(const Case& asked) {

@@ -84,13 +84,9 @@ std::string takes(const Profile& profile, const Contents& contents) {
 }
 
 std::string ssh_rules_in_words(const SshRules& rules, Kind kind) {
-  std::vector<std::string> principals;
-  for (const Template& one : rules.principals) principals.push_back(one.text());
-  std::vector<std::string> keys;
-  for (const SubjectKey& key : rules.subject_keys) keys.push_back(text(key));
-  std::string out = entry("principals", listed(principals)) +
+  std::string out = entry("principals", listed(texts_of(rules.principals))) +
                     entry("validity", "at most " + duration_in_words(rules.max_validity_s)) +
-                    entry("subject keys", listed(keys)) +
+                    entry("subject keys", listed(texts_of(rules.subject_keys))) +
                     entry("key id", rules.key_id ? rules.key_id->text() : "anything printable");
   if (rules.allows_chosen_serials) out += entry("serial", "the requester may choose it");
   if (kind == Kind::ssh_host) return out;
@@ -105,6 +101,33 @@ std::string ssh_rules_in_words(const SshRules& rules, Kind kind) {
          entry("command", command);
   if (rules.critical_options.empty()) return out;
   return out + entry("critical", listed(texts_of(rules.critical_options)));
+}
+
+std::string x509_rules_in_words(const X509Rules& rules, Kind kind) {
+  std::string out = entry("usages", std::string(x509::text(rules.usages)));
+  std::string hosts = rules.allows_wildcards ? "; also as wildcards" : "; no wildcards";
+  if (kind == Kind::issuing_ca) hosts = " and all below, for which the CA issues alone";
+  if (!rules.dns.empty()) out += entry("hosts", listed(texts_of(rules.dns)) + hosts);
+  if (!rules.ip.empty()) out += entry("addresses", x509::text(rules.ip));
+  if (!rules.email.empty()) out += entry("mailboxes", listed(texts_of(rules.email)));
+  return out +
+         entry("common name", rules.common_name ? rules.common_name->text()
+                                                : "none, or of a server alone one of its hosts") +
+         entry("organizations", listed(texts_of(rules.organizations))) +
+         entry("validity", "at most " + duration_in_words(rules.max_validity_s)) +
+         entry("subject keys", listed(texts_of(rules.subject_keys)));
+}
+
+// How many X.509 certificates one requester can have at a time. None: the profile sets no rate.
+std::optional<std::uint64_t> most_at_once(const Profile& profile) {
+  std::optional<std::uint64_t> most;
+  for (const std::optional<Rate>& rate : {profile.per_requester, profile.per_profile}) {
+    if (!rate) continue;
+    const std::uint64_t count =
+        rate->count * std::max(profile.x509->max_validity_s, rate->seconds) / rate->seconds;
+    most = std::min(most.value_or(count), count);
+  }
+  return most;
 }
 
 std::string file_rules_in_words(const FileRules& rules) {
@@ -156,6 +179,13 @@ std::string profile_in_words(const Profile& profile, const Contents& contents) {
   std::string out = profile.name + ": " + std::string(word(profile.kind)) + " under the root " +
                     profile.root + "\n" + entry("takes", takes(profile, contents));
   if (profile.ssh) out += ssh_rules_in_words(*profile.ssh, profile.kind);
+  if (profile.x509) {
+    const std::optional<std::uint64_t> most = most_at_once(profile);
+    out += x509_rules_in_words(*profile.x509, profile.kind) +
+           entry("one person",
+                 most ? "can hold " + std::to_string(*most) + " of them"
+                      : "can hold more than can be revoked: there is no `per_requester`");
+  }
   if (profile.file) out += file_rules_in_words(*profile.file);
   if (profile.access) out += access_rules_in_words(*profile.access);
   if (profile.release) out += release_rules_in_words(*profile.release, profile.kind);
@@ -199,6 +229,18 @@ std::string in_words(const Policy& policy) {
   return out.empty() ? "No profile: this node signs nothing.\n" : out;
 }
 
-std::vector<std::string> warnings(const Policy& policy) { return must_be_named(policy.contents()); }
+std::vector<std::string> warnings(const Policy& policy) {
+  // A list has room for some 5,200, and SSH's certificates need it, too.
+  constexpr std::uint64_t most_revocable = 2000;
+  std::vector<std::string> out = must_be_named(policy.contents());
+  for (const Profile& profile : policy.contents().profiles) {
+    const std::uint64_t most = profile.x509 ? most_at_once(profile).value_or(0) : 0;
+    if (most <= most_revocable) continue;
+    out.push_back("profile " + profile.name + " lets one requester have " + std::to_string(most) +
+                  " certificates at once, and more than 2,000 may not fit the revocation list: "
+                  "lower per_requester or max_validity");
+  }
+  return out;
+}
 
 }  // namespace quorate::policy

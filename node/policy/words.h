@@ -14,7 +14,8 @@ namespace quorate::policy {
 std::string in_words(const Policy& policy);
 
 // What the file allows, and its author may not have meant: a sentence each. So far: who can never
-// leave the name of the profile out, because several could take him.
+// leave the name of the profile out, because several could take him; and who could get more certificates
+// than can be revoked.
 std::vector<std::string> warnings(const Policy& policy);
 
 // What must change in `before` so that it means what `after` means: a line each, empty where they

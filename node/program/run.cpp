@@ -385,7 +385,8 @@ Status Node::open_window() {
     worker_->post([this, started_ms, tell = std::move(tell)] {
       const Now now = read_clocks();
       status::Overview seen =
-          status_page_.overview(ask_self(Describe{}, now), config_.quorum, started_ms, now.wall_ms);
+          status_page_.overview(ask_self(Describe{.with_certificates = true}, now), config_.quorum,
+                                started_ms, now.wall_ms);
       // A core whose disk fails can't describe itself.
       seen.disk_trouble = store_->database().trouble();
       tell(std::move(seen));

@@ -1,5 +1,5 @@
 // What a node keeps of releases: which name has which content, the statements that it approved, and its
-// roots' OpenPGP certificates. Writes are inside a transaction of the caller's.
+// roots' own certificates, OpenPGP's or X.509's. Writes are inside a transaction of the caller's.
 
 #pragma once
 
@@ -31,7 +31,7 @@ class Releases {
   [[nodiscard]] Status put_name(const Id& root, const std::string& name,
                                 const ReleasedName& released);
 
-  // Also those of SSH certificates, which stand among the veiled texts.
+  // Also those of certificates, which stand among the veiled texts.
   [[nodiscard]] Result<std::optional<KeptStatement>> find_statement(const Id& request);
   [[nodiscard]] Status put_statement(const Id& request, const KeptStatement& kept);
   // Whether there was one.

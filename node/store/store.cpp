@@ -105,6 +105,13 @@ CREATE TABLE root_certificate (root_id BLOB PRIMARY KEY, certificate BLOB NOT NU
   STRICT, WITHOUT ROWID;
 )";
 
+constexpr const char* tables_of_x509 = R"(
+CREATE TABLE server_certificate (
+  root_id BLOB, name TEXT, request_id BLOB NOT NULL, valid_after INTEGER NOT NULL,
+  valid_before INTEGER NOT NULL, PRIMARY KEY (root_id, name)) STRICT, WITHOUT ROWID;
+CREATE INDEX server_certificate_by_end ON server_certificate (root_id, valid_before);
+)";
+
 // A release without marks left the keys of ended ceremonies to its next start.
 constexpr const char* mark_keys_left =
     "INSERT INTO mark SELECT 1, id, root, 0 FROM ceremony WHERE state >= 3"
@@ -166,7 +173,8 @@ Status Store::create_tables() {
     QUORATE_CHECK(check_tables(tables));
     if (version == layout_version) QUORATE_CHECK(add_tables_of_epochs());
     QUORATE_CHECK(check_tables(tables_of_epochs));
-    QUORATE_CHECK(add_tables_of_releases());
+    QUORATE_CHECK(add_tables(tables_of_releases));
+    QUORATE_CHECK(add_tables(tables_of_x509));
     return transaction.commit();
   }
   if (version != 0) {
@@ -178,7 +186,8 @@ Status Store::create_tables() {
   }
   QUORATE_CHECK(Buckets::create(*database_));
   QUORATE_CHECK(add_tables_of_epochs());
-  QUORATE_CHECK(add_tables_of_releases());
+  QUORATE_CHECK(add_tables(tables_of_releases));
+  QUORATE_CHECK(add_tables(tables_of_x509));
   QUORATE_CHECK(database_->run("PRAGMA user_version = 2"));
   return transaction.commit();
 }
@@ -198,15 +207,15 @@ Status Store::add_tables_of_epochs() {
   return database_->run(mark_keys_left);
 }
 
-Status Store::add_tables_of_releases() {
+Status Store::add_tables(std::string_view sql) {
   {
-    QUORATE_TRY(Query query,
-                database_->query("SELECT 1 FROM sqlite_master WHERE name IN ('released', "
-                                 "'kept_statement', 'root_certificate')"));
-    QUORATE_TRY(const bool are_there, query.step());
-    if (are_there) return check_tables(tables_of_releases);
+    QUORATE_TRY(Query query, database_->query("SELECT 1 FROM sqlite_master WHERE instr(?1, 'CREATE "
+                                              "' || upper(type) || ' ' || name || ' ')"));
+    const std::string text(sql);
+    QUORATE_TRY(const bool is_one_there, query.bind(1, text).step());
+    if (is_one_there) return check_tables(sql);
   }
-  for (const std::string& statement : statements(tables_of_releases))
+  for (const std::string& statement : statements(sql))
     QUORATE_CHECK(database_->run(statement.c_str()));
   return Done{};
 }

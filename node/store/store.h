@@ -76,7 +76,7 @@ class Store {
   explicit Store(std::unique_ptr<Database> database);
   [[nodiscard]] Status create_tables();
   [[nodiscard]] Status add_tables_of_epochs();
-  [[nodiscard]] Status add_tables_of_releases();
+  [[nodiscard]] Status add_tables(std::string_view sql);  // or checks them, where one is there
   [[nodiscard]] Status check_tables(std::string_view sql);
 
   std::unique_ptr<Database> database_;

@@ -13,6 +13,7 @@
 #include "proto/ssh/ssh_key.h"
 #include "proto/statement/access_payload.h"
 #include "proto/statement/dsse.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::node::trust {
 
@@ -151,6 +152,15 @@ Status HeldTrust::check_revoked(const Statement& statement,
         {RevocationType::serial,
          to_hex(statement.root_id) + ":" + std::to_string(serial_of(statement, request_id)),
          "the certificate's serial"});
+  }
+  if (const x509::Holder* holder = holder_of(statement)) {
+    QUORATE_TRY(const ssh::PublicKey subject, ssh::PublicKey::parse(holder->key));
+    mentioned.push_back({RevocationType::key, subject.fingerprint(), "the subject key"});
+  }
+  if (is_x509(statement.kind)) {
+    mentioned.push_back({RevocationType::person,
+                         statement::entry_value(statement.root_id, request_id),
+                         "the certificate's serial"});
   }
   if (const auto* access = std::get_if<Access>(&statement.body)) {
     QUORATE_TRY(const AccessPayload payload, statement::parse_access(access->payload));

@@ -40,7 +40,7 @@ using statement::RevocationType;
 using statement::RootId;
 using statement::Statement;
 
-// An Ed25519 root that this node is a member of.
+// A root that this node is a member of.
 struct KnownRoot {
   std::string name;
   std::string purpose;  // of `revocation` roots it takes lists, of `bundle` roots a first bundle
@@ -138,6 +138,10 @@ class HeldTrust {
   // Kind 7: the KRL, built from the list that the statement names and this node holds; what is
   // signed is statement::krl_to_be_signed() of it. Fails as may_sign() does.
   [[nodiscard]] Result<Bytes> krl(const Statement& statement);
+
+  // Kind 9: the payload of the list that the CRL is built from. `field_not_allowed` unless it is the one newest list of its root, not past its
+  // next update, and has every certificate of the statement's root that stands on any other held list.
+  [[nodiscard]] Result<Bytes> list_for_crl(const Statement& statement, std::uint64_t now_s);
 
   // Kinds 5 and 6, when approved: in the transaction that writes the verdict, and after may_sign()
   // said yes. Nothing to remember of the others.

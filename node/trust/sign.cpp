@@ -9,8 +9,8 @@
 #include "node/trust/rows.h"
 #include "proto/statement/access_payload.h"
 #include "proto/statement/build_krl.h"
-#include "proto/statement/dsse.h"
 #include "proto/statement/root_id.h"
+#include "proto/x509/terms.h"
 
 namespace quorate::node::trust {
 
@@ -22,10 +22,6 @@ namespace {
 
 tl::unexpected<Error> not_allowed(std::string why) {
   return fail(Code::field_not_allowed, std::move(why));
-}
-
-Hash document_of(ByteView list_payload) {
-  return layout::document(statement::pae(statement::revocation_type, list_payload));
 }
 
 // A chain of which two bundles claim one place proves nothing any more.
@@ -188,7 +184,7 @@ Status check_list(Rows& rows, const Statement& statement) {
   if (list && *list != asked.list) {
     return not_allowed("list: this root's list is called " + *list);
   }
-  const Hash document = document_of(payload);
+  const Hash document = statement::list_document(payload);
   QUORATE_TRY(const std::vector<ListRow> held, rows.lists(statement.root_id));
   const bool is_held = std::any_of(held.begin(), held.end(),
                                    [&](const ListRow& row) { return row.document == document; });
@@ -243,6 +239,7 @@ Result<Bytes> HeldTrust::krl(const Statement& statement) {
   }
   statement::RootKeys keys;
   for (const auto& [root_id, root] : roots_) {
+    if (root.purpose == x509::root_purpose) continue;  // it may be RSA, and signs nothing for sshd
     QUORATE_TRY(ssh::PublicKey key, statement::ed25519_root(root_id));
     keys.emplace(root_id, std::move(key));
   }
@@ -269,8 +266,9 @@ Status HeldTrust::remember(const Statement& statement) {
   if (const auto* list = std::get_if<statement::RevocationList>(&statement.body)) {
     QUORATE_TRY(const RevocationContents contents, statement::parse_revocation(list->payload));
     QUORATE_CHECK(rows.put_list_name(statement.root_id, contents.list));
-    QUORATE_CHECK(rows.put_approved_list(statement.root_id, contents.number,
-                                         {document_of(list->payload), contents.issued}));
+    QUORATE_CHECK(
+        rows.put_approved_list(statement.root_id, contents.number,
+                               {statement::list_document(list->payload), contents.issued}));
     QUORATE_CHECK(rows.put_entries(statement.root_id, contents.entries, 0));
   }
   return Done{};

@@ -96,6 +96,10 @@ std::string entry_value(const RevokedCertificate& certificate) {
          to_hex(certificate.serial);
 }
 
+std::string entry_value(const RootId& root_id, const RequestId& request) {
+  return entry_value({root_id, x509::derived_serial(root_id, request)});
+}
+
 std::optional<RevokedCertificate> certificate_in(const RevocationEntry& entry) {
   std::string_view value = entry.value;
   if (entry.type != RevocationType::person || !value.starts_with(revoked_certificate_prefix))

@@ -16,6 +16,11 @@ constexpr bool is_x509(Kind kind) {
          kind == Kind::issuing_ca;
 }
 
+// What a root says of itself, in X.509 or OpenPGP: administrators decide it, and no profile.
+constexpr bool is_root_certificate(Kind kind) {
+  return kind == Kind::x509_root || kind == Kind::openpgp_certificate;
+}
+
 // Of kinds 8 and 21; else null.
 const x509::Holder* holder_of(const Statement& statement);
 // Of a certificate, SSH's or X.509's; else none.
@@ -48,6 +53,8 @@ inline constexpr std::string_view revoked_certificate_prefix = "X509:";
 inline constexpr std::uint64_t revoked_certificate_stays_s = 8 * x509::day_s;
 
 std::string entry_value(const RevokedCertificate& certificate);
+// Of the certificate that this request asks for.
+std::string entry_value(const RootId& root_id, const RequestId& request);
 // None for other entries: what has not exactly this form is somebody's name.
 std::optional<RevokedCertificate> certificate_in(const RevocationEntry& entry);
 
