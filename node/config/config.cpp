@@ -83,6 +83,10 @@ Status read_custody(Section& file, CustodySettings& custody) {
   } else {
     return section.expected("kind", "\"pkcs11\" or \"file\"");
   }
+  QUORATE_TRY(const std::string rsa_shares, section.text_or("rsa_shares", "sealed"));
+  custody.has_resident_rsa = rsa_shares == "resident" && kind == "pkcs11";
+  if (rsa_shares != "sealed" && !custody.has_resident_rsa)
+    return section.expected("rsa_shares", "\"sealed\", or \"resident\" where `kind` is \"pkcs11\"");
   QUORATE_TRY(custody.share_idle_ms, read_share_exposure(section));
   return section.finish();
 }

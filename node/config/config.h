@@ -26,6 +26,7 @@ struct CustodySettings {
   // `share_exposure`: how long a share stays open after each use. 0: not at all, "each-use".
   std::uint64_t share_idle_ms = 0;
   static constexpr std::uint64_t while_running = UINT64_MAX;
+  bool has_resident_rsa = false;  // `rsa_shares = "resident"`
 };
 
 // Who may connect. A client's key is no authority to ask for anything: evidence is.

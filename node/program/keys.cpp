@@ -47,6 +47,7 @@ Result<std::unique_ptr<custody::Backend>> open_token(const std::filesystem::path
   QUORATE_TRY(const std::optional<Bytes> is_plain, store.fact(plain_pin_fact));
   config.pin_text = is_plain ? custody::PinText::plain : custody::PinText::as_written;
   if (!config.pin.file) config.pin.file = config.token.pin_file;
+  config.keeps_rsa_shares = settings.has_resident_rsa;
   config.refusal_marker = directory / "refused-pin";
   if (std::filesystem::is_directory(directory / "token")) {
     config.token_folder = directory / "token";

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
+#include "node/custody/guarded.h"
 #include "node/custody/pkcs11/engine.h"
 #include "node/custody/pkcs11/softhsm.h"
 
@@ -36,7 +37,7 @@ class JobFor final : public Job {
   std::optional<T> result_;
 };
 
-class TokenBackend final : public Backend {
+class TokenBackend final : public Backend, private ResidentShares {
  public:
   explicit TokenBackend(std::shared_ptr<Engine> engine) : engine_(std::move(engine)) {}
   TokenBackend(const TokenBackend&) = delete;
@@ -47,6 +48,7 @@ class TokenBackend final : public Backend {
   KeyId seal_key() const override { return engine_->connection().seal_key(); }
   Health health() const override { return engine_->health(); }
   std::string description() const override { return "pkcs11"; }
+  ResidentShares* resident_shares() override { return this; }
   void retry_now() override { engine_->retry_now(); }
 
   Result<Bytes> wrap(const KeyId& key, const DataKey& data_key, ByteView aad,
@@ -101,6 +103,7 @@ class TokenBackend final : public Backend {
 
   Status destroy_key(const KeyId& key) override {
     QUORATE_INVARIANT(key.kind != KeyKind::seal);
+    if (key.kind == KeyKind::share) QUORATE_CHECK(destroy_resident(key));
     if (sealing().shares == Sealing::Shares::seal_key) return is_well();
     QUORATE_CHECK(run<Done>([this_engine = engine_.get(), key](Session& session) -> Answer<Done> {
       const auto found = find_surely(*this_engine, session, key);
@@ -133,6 +136,57 @@ class TokenBackend final : public Backend {
  private:
   const Sealing& sealing() const { return engine_->connection().sealing(); }
 
+  bool is_chosen() const override { return engine_->connection().config().keeps_rsa_shares; }
+
+  Status store(const KeyId& key, ByteView modulus, ByteView share) override {
+    const auto secret = std::make_shared<GuardedMemory>(share.size());  // as in wrap()
+    std::ranges::copy(share, secret->writable().begin());
+    const Status stored = run<Done>([key, modulus = Bytes(modulus.begin(), modulus.end()), secret,
+                                     one_at_a_time = creating_](Session& session) -> Answer<Done> {
+      const std::lock_guard lock(*one_at_a_time);
+      QUORATE_CHECK(remove_resident(session, key));
+      return session.create_resident(key, modulus, secret->expose());
+    });
+    if (!stored)
+      return fail(
+          stored.error().code,
+          "the token did not take the RSA share (" + stored.error().message +
+              "); without Diffie-Hellman keys it needs rsa_shares = \"sealed\" in node.toml");
+    return sync_token(engine_->connection().config().token_folder);
+  }
+
+  Result<Bytes> raise(const KeyId& key, ByteView base) override {
+    return run<Bytes>(
+        [key, base = Bytes(base.begin(), base.end())](Session& session) -> Answer<Bytes> {
+          QUORATE_TRY(const auto found, session.find_resident(key));
+          if (found.empty())
+            return trouble(Remedy::missing, "the token has lost this root's RSA share");
+          return session.raise(found.front(), base);
+        });
+  }
+
+  // Whether there was one.
+  static Answer<bool> remove_resident(Session& session, const KeyId& key) {
+    QUORATE_TRY(const auto found, session.find_resident(key));
+    for (const ObjectHandle handle : found) QUORATE_CHECK(session.destroy(handle));
+    QUORATE_TRY(const auto left, session.find_resident(key));
+    if (!left.empty())
+      return trouble(Remedy::report, "a destroyed RSA share is still in the token");
+    return !found.empty();
+  }
+
+  // Whatever the operator chooses today: the choice may have been another at the deal.
+  Status destroy_resident(const KeyId& key) {
+    const Result<bool> was_there =
+        run<bool>([this_engine = engine_.get(), key](Session& session) -> Answer<bool> {
+          QUORATE_TRY(const bool is_removed, remove_resident(session, key));
+          if (!is_removed) QUORATE_CHECK(check_presence(*this_engine, session));
+          return is_removed;
+        });
+    if (!was_there) return tl::unexpected(was_there.error());
+    return *was_there ? sync_token(engine_->connection().config().token_folder) : Done{};
+  }
+
   // What is left to ask where all is sealed under one key, which is there.
   Status is_well() {
     const Health now = health();
@@ -142,14 +196,16 @@ class TokenBackend final : public Backend {
 
   // That a token finds nothing may also mean that it is away: SoftHSM without its folder says so,
   // and so does a process without file descriptors. Only a token that opens the canary is believed.
+  static Answer<Done> check_presence(Engine& engine, Session& session) {
+    const auto well = engine.connection().check_canary(session);
+    if (!well) return trouble(Remedy::suspect, well.error().text);
+    return Done{};
+  }
+
   static Answer<std::vector<ObjectHandle>> find_surely(Engine& engine, Session& session,
                                                        const KeyId& key) {
     auto found = session.find_all(key);
-    if (found && found->empty()) {
-      if (const auto well = engine.connection().check_canary(session); !well) {
-        return trouble(Remedy::suspect, well.error().text);
-      }
-    }
+    if (found && found->empty()) QUORATE_CHECK(check_presence(engine, session));
     return found;
   }
 

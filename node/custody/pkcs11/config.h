@@ -20,6 +20,8 @@ using Shim = std::function<void*(void* function_list)>;
 
 enum class LastTry : std::uint8_t { refuse, allow };
 
+inline constexpr std::size_t usual_sessions = 4;
+
 struct Config {
   TokenUri token;
   PinSource pin;
@@ -36,7 +38,9 @@ struct Config {
   // known, and every disk is.
   std::optional<std::filesystem::path> token_folder;
 
-  std::size_t sessions = 4;
+  bool keeps_rsa_shares = false;  // resident custody, of those that are dealt from now on
+
+  std::size_t sessions = usual_sessions;
   std::chrono::milliseconds deadline{5000};
   // After which a token that has not answered is not called ready. Shorter than the deadline: who
   // asks for the state need not wait for it.

@@ -35,6 +35,8 @@ std::string label_with_id(const KeyId& key) {
   return std::string(label_of(key.kind)) + "-" + to_hex(key.id);
 }
 
+std::string resident_label(const KeyId& key) { return "quorate-rsa-" + to_hex(key.id); }
+
 template <typename Value>
 CK_ATTRIBUTE attribute(CK_ATTRIBUTE_TYPE type, Value& value) {
   return {type, &value, sizeof(value)};
@@ -298,6 +300,62 @@ Answer<RsaPublicKey> Session::public_key_of(ObjectHandle key) const {
     tellers.insert(tellers.end(), halves->begin(), halves->end());
   }
   return trouble(Remedy::report, "the token does not tell the public half of the key pair");
+}
+
+Answer<std::vector<ObjectHandle>> Session::find_resident(const KeyId& key) const {
+  CK_OBJECT_CLASS object_class = CKO_PRIVATE_KEY;
+  const std::string label = resident_label(key);
+  return find_objects(table(functions_), handle_,
+                      {attribute(CKA_CLASS, object_class), attribute(CKA_LABEL, bytes_of(label))});
+}
+
+Answer<Done> Session::create_resident(const KeyId& key, ByteView modulus, ByteView share) const {
+  CK_OBJECT_CLASS object_class = CKO_PRIVATE_KEY;
+  CK_KEY_TYPE type = CKK_DH;
+  CK_BBOOL yes = CK_TRUE;
+  CK_BBOOL no = CK_FALSE;
+  CK_BYTE generator = 4;  // never used
+  const std::string label = resident_label(key);
+  // No CKA_ID: destroy() would take the share key's public half for this key's.
+  std::vector wanted = {attribute(CKA_CLASS, object_class),
+                        attribute(CKA_KEY_TYPE, type),
+                        attribute(CKA_LABEL, bytes_of(label)),
+                        attribute(CKA_TOKEN, yes),
+                        attribute(CKA_PRIVATE, yes),
+                        attribute(CKA_SENSITIVE, yes),
+                        attribute(CKA_EXTRACTABLE, no),
+                        attribute(CKA_DERIVE, yes),
+                        attribute(CKA_PRIME, modulus),
+                        attribute(CKA_BASE, generator),
+                        attribute(CKA_VALUE, share)};
+  ObjectHandle made = 0;
+  const CK_RV code = table(functions_).C_CreateObject(handle_, wanted.data(), wanted.size(), &made);
+  if (code != CKR_OK) return trouble("C_CreateObject", code);
+  return Done{};
+}
+
+Answer<Bytes> Session::raise(ObjectHandle share, ByteView base) const {
+  CK_FUNCTION_LIST& token = table(functions_);
+  CK_OBJECT_CLASS object_class = CKO_SECRET_KEY;
+  CK_KEY_TYPE type = CKK_GENERIC_SECRET;
+  CK_BBOOL yes = CK_TRUE;
+  CK_BBOOL no = CK_FALSE;
+  CK_ULONG size = base.size();
+  std::vector wanted = {attribute(CKA_CLASS, object_class), attribute(CKA_KEY_TYPE, type),
+                        attribute(CKA_TOKEN, no),           attribute(CKA_PRIVATE, yes),
+                        attribute(CKA_SENSITIVE, no),       attribute(CKA_EXTRACTABLE, yes),
+                        attribute(CKA_VALUE_LEN, size)};
+  CK_MECHANISM derivation{CKM_DH_PKCS_DERIVE, unconst(base.data()), size};
+  ObjectHandle derived = 0;
+  CK_RV code =
+      token.C_DeriveKey(handle_, &derivation, share, wanted.data(), wanted.size(), &derived);
+  if (code != CKR_OK) return trouble("C_DeriveKey", code);
+  Answer<Bytes> power = value_of(token, handle_, derived, CKA_VALUE);
+  code = token.C_DestroyObject(handle_, derived);
+  if (code != CKR_OK) return trouble("C_DestroyObject", code);
+  if (power && power->size() < base.size())
+    power->insert(power->begin(), base.size() - power->size(), 0);
+  return power;
 }
 
 }  // namespace quorate::custody::pkcs11

@@ -83,6 +83,13 @@ class Session {
   Answer<Bytes> wrap(ObjectHandle key, ByteView iv, const DataKey& data_key, ByteView aad) const;
   Answer<DataKey> unwrap(ObjectHandle key, ByteView wrapped, ByteView aad) const;
 
+  // A resident RSA share is a Diffie-Hellman private key whose "prime" is the modulus. As an RSA key it
+  // would give wrong numbers: tokens blind, which needs the public exponent that fits.
+  Answer<std::vector<ObjectHandle>> find_resident(const KeyId& key) const;
+  Answer<Done> create_resident(const KeyId& key, ByteView modulus, ByteView share) const;
+  // As long as `base`.
+  Answer<Bytes> raise(ObjectHandle share, ByteView base) const;
+
  private:
   Session(void* functions, SlotId slot, unsigned long handle, std::uint64_t generation,
           std::shared_ptr<const Sealing> sealing)
