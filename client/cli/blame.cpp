@@ -84,7 +84,7 @@ std::string guilt_in_words(const blame::WrongPartial& evidence, const blame::Gui
   out += "  root     " + evidence.record.root + ", key " + to_hex(evidence.record.root_id()) +
          ", epoch " + std::to_string(evidence.record.members.epoch) + ", participant " +
          std::to_string(guilt.liar.index.number()) + "\n";
-  out += "  session  " + to_hex(guilt.session) + "\n";
+  out += (evidence.record.rsa ? "  request  " : "  session  ") + to_hex(guilt.session) + "\n";
   out += "  document " + to_hex(guilt.document) + "\n";
   out +=
       "  every member of the root's ceremony signed the record that this was judged by, the guilty "

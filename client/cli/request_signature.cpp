@@ -217,6 +217,7 @@ Outcome<Signature> gather_signature(Client& client, std::optional<driver::Signin
                          to_be_signed};
   append(task.first, underway.first);
   task.blamed = blamed_members(client, task.record);
+  task.asks_everybody = statement.kind == statement::Kind::x509_root;
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::optional<recording::ClientRecorder> recorder;
   if (const std::optional<Path>& file = client.common().record; file && underway.first.empty()) {
@@ -261,14 +262,14 @@ Outcome<Signature> gather_signature(Client& client, std::optional<driver::Signin
                       record.members.members.size()};
   signature.rsa_signature = finished.rsa_signature;
   for (const coordinator::NodeReport& node : finished.nodes) {
-    const bool is_worth_a_word = node.conduct != coordinator::Conduct::answered &&
-                                 node.conduct != coordinator::Conduct::not_asked &&
-                                 node.conduct != coordinator::Conduct::silent;
-    if (finished.verdicts.contains(node.node)) {
-      signature.signers.push_back(node_trouble(node));
-    } else if (is_worth_a_word) {
+    const bool is_worth_a_word =
+        node.conduct != coordinator::Conduct::answered &&
+        node.conduct != coordinator::Conduct::not_asked &&
+        (node.conduct != coordinator::Conduct::silent || task.asks_everybody);
+    const bool has_signed = finished.verdicts.contains(node.node);
+    if (has_signed) signature.signers.push_back(node_trouble(node));
+    if (node.evidence || (is_worth_a_word && !has_signed))
       signature.other_nodes.push_back(node_trouble(node));
-    }
   }
   add_evidence_files(files, signature.other_nodes);
   return signature;

@@ -3,11 +3,9 @@
 #include <algorithm>
 
 #include "client/coordinator/reason.h"
-#include "client/coordinator/waits.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
-#include "proto/record/checkpoint.h"
 #include "proto/signing/limits.h"
 #include "proto/signing/session.h"
 
@@ -20,22 +18,15 @@ bool is_code(std::uint32_t found, Code code) { return found == number(code); }
 }  // namespace
 
 Result<Coordinator> Coordinator::make(Task task, Latencies& latencies) {
+  QUORATE_INVARIANT(!task.record.rsa);
   QUORATE_TRY(frost::VerificationShares shares, task.record.verification_shares());
   return Coordinator(std::move(task), latencies, std::move(shares));
 }
 
 Coordinator::Coordinator(Task task, Latencies& latencies, frost::VerificationShares shares)
-    : task_(std::move(task)),
-      latencies_(&latencies),
+    : Panel(std::move(task), latencies),
       quorum_(task_.record.quorum()),
-      shares_(std::move(shares)),
-      document_(layout::document(task_.to_be_signed)) {
-  for (const ceremony::Member& member : task_.record.members.members) {
-    const auto name = task_.names.find(member.index);
-    if (name != task_.names.end())
-      nodes_.emplace(member.index, Node{name->second, member.identity});
-  }
-}
+      shares_(std::move(shares)) {}
 
 std::vector<Action> Coordinator::handle(std::uint64_t now_ms, const Event& event) {
   if (finished_) return {};
@@ -127,10 +118,7 @@ void Coordinator::on(const Refused& event) {
     return;
   }
   if (!is_asked) return;  // late
-  if (!event.verdict.empty()) {
-    const SaidRefusal said{event.code, event.reason, event.salt};
-    node->verdict = read_verdict(event.verdict, asked_of(*node), said);
-  }
+  keep_verdict(*node, event);
   exclude(event.node, Conduct::refused, fit_to_show(event.reason), event.code);
 }
 
@@ -163,12 +151,6 @@ void Coordinator::on(const Tick& /*event*/) {}  // handle() looks at the time af
 void Coordinator::on(const Deadline& /*event*/) {
   QUORATE_REACHED("coordinator: deadline");
   finish(Failed{report(Outcome::too_few_nodes, Conduct::silent)});
-}
-
-Coordinator::Node* Coordinator::find(Identifier who) {
-  const auto found = nodes_.find(who);
-  if (found == nodes_.end() || found->second.place == Place::excluded) return nullptr;
-  return &found->second;
 }
 
 void Coordinator::ask_commitments(Identifier who, Node& node) {
@@ -213,23 +195,7 @@ void Coordinator::come_again_later(Identifier who, Node& node, const Refused& ev
       return;
     }
   }
-  node.place = Place::idle;
-  node.ask_at = now_ + pause_ms(node, event.wait_s);
-  QUORATE_REACHED("coordinator: node was busy");
-  ++node.busy_answers;
-  node.code = event.code;
-  node.reason = fit_to_show(event.reason);
-}
-
-std::uint64_t Coordinator::pause_ms(const Node& node, std::uint32_t wait_s) const {
-  if (QUORATE_PLANTED(no_backoff)) return 0;
-  const std::uint64_t pause = growing_wait_ms(wait_s, node.busy_answers);
-  // The id is a hash that nobody steers without a cost, and differs from request to request.
-  std::uint64_t mixed = node.busy_answers;
-  for (std::size_t i = 0; i < 8; ++i) {
-    mixed = mixed << 8 ^ mixed >> 56 ^ task_.request_id[i] ^ node.identity.bytes()[i];
-  }
-  return pause + mixed % (pause / 2 + 1);
+  let_rest(node, event);
 }
 
 void Coordinator::free(Identifier who, Node& node) {
@@ -240,11 +206,6 @@ void Coordinator::free(Identifier who, Node& node) {
   }
 }
 
-record::Asked Coordinator::asked_of(const Node& node) const {
-  return {node.identity, record::origin_of(task_.quorum, node.name), task_.request_id,
-          task_.record.root_id()};
-}
-
 void Coordinator::leave_session(const Node& node) {
   if (node.place == Place::pending || node.place == Place::answered) {
     sessions_[node.session].is_open = false;
@@ -252,34 +213,9 @@ void Coordinator::leave_session(const Node& node) {
 }
 
 void Coordinator::exclude(Identifier who, Conduct conduct, std::string reason, std::uint32_t code) {
-  Node& node = nodes_.at(who);
-  leave_session(node);
-  node.place = Place::excluded;
-  node.conduct = conduct;
-  node.reason = std::move(reason);
-  node.code = code;
+  leave_session(nodes_.at(who));
+  leave_out(who, conduct, std::move(reason), code);
   fail_if_hopeless();
-}
-
-void Coordinator::fail_if_hopeless() {
-  const auto left = std::count_if(nodes_.begin(), nodes_.end(), [](const auto& entry) {
-    return entry.second.place != Place::excluded;
-  });
-  if (left < static_cast<std::ptrdiff_t>(quorum_.threshold)) {
-    finish(Failed{report(outcome(), Conduct::answered)});
-  }
-}
-
-void Coordinator::finish(Action last) {
-  if (finished_) return;
-  for (const auto& [who, node] : nodes_) {
-    if (node.place == Place::asking || node.place == Place::pending) {
-      latencies_->record_silence(node.identity, now_ - node.asked_at);
-    }
-  }
-  finished_ = true;
-  actions_.clear();  // nothing is asked any more
-  actions_.push_back(std::move(last));
 }
 
 std::vector<Leftover> Coordinator::leftovers() const {
@@ -291,73 +227,16 @@ std::vector<Leftover> Coordinator::leftovers() const {
   return left;
 }
 
-// `of_the_silent`: what to call those who were asked and had not answered.
-std::vector<NodeReport> Coordinator::node_reports(Conduct of_the_silent) const {
-  std::vector<NodeReport> reports;
-  for (const ceremony::Member& member : task_.record.members.members) {
-    const auto found = nodes_.find(member.index);
-    if (found == nodes_.end()) {
-      reports.push_back({member.index,
-                         "participant " + std::to_string(member.index.number()),
-                         Conduct::not_asked,
-                         0,
-                         "",
-                         {}});
-      continue;
-    }
-    const Node& node = found->second;
-    NodeReport report{member.index, node.name,     Conduct::answered, 0,
-                      "",           node.evidence, node.verdict};
-    if (node.place == Place::excluded) {
-      report.conduct = node.conduct;
-      report.code = node.code;
-      report.reason = node.reason;
-    } else if (node.lost) {
-      report.conduct = Conduct::unreachable;
-      report.reason = *node.lost;
-    } else if (node.place == Place::idle && of_the_silent == Conduct::silent) {
-      report.conduct = Conduct::refused;  // it was busy to the end
-      report.code = node.code;
-      report.reason = node.reason;
-    } else if (node.place == Place::asking || node.place == Place::pending) {
-      report.conduct = of_the_silent;
-    }
-    reports.push_back(std::move(report));
-  }
-  return reports;
-}
-
-Outcome Coordinator::outcome() const {
-  const auto unwilling = std::count_if(nodes_.begin(), nodes_.end(), [](const auto& entry) {
-    const Node& node = entry.second;
-    return node.place == Place::excluded &&
-           (node.conduct == Conduct::refused || node.conduct == Conduct::lied);
-  });
-  const auto others = static_cast<std::ptrdiff_t>(nodes_.size()) - unwilling;
-  return unwilling == 0 || others >= quorum_.threshold ? Outcome::too_few_nodes : Outcome::refused;
-}
-
-Report Coordinator::report(Outcome outcome, Conduct of_the_silent) const {
-  return {outcome, quorum_.threshold, node_reports(of_the_silent), sessions_.size()};
-}
-
 void Coordinator::plan_wake() {
   if (finished_) return;
-  std::optional<std::uint64_t> soonest;
-  const auto consider = [&](std::uint64_t time_ms) {
-    soonest = soonest ? std::min(*soonest, time_ms) : time_ms;
-  };
+  std::vector<std::uint64_t> times_ms;
   std::uint64_t all_stalled = 0;
   for (const Session& session : sessions_) {
     if (is_unstalled(session)) all_stalled = std::max(all_stalled, session.stalls_at);
   }
-  if (all_stalled > 0) consider(all_stalled);
-  if (waits_for_the_unblamed()) consider(started_at_ + task_.hedge.least_ms);
-  for (const auto& [who, node] : nodes_) {
-    if (node.place == Place::idle && node.ask_at) consider(*node.ask_at);
-  }
-  if (soonest && soonest != wake_at_) actions_.emplace_back(WakeAt{*soonest});
-  wake_at_ = soonest;
+  if (all_stalled > 0) times_ms.push_back(all_stalled);
+  if (waits_for_the_unblamed()) times_ms.push_back(started_at_ + task_.hedge.least_ms);
+  wake_at_soonest(std::move(times_ms));
 }
 
 }  // namespace quorate::coordinator

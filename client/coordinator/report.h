@@ -26,7 +26,7 @@ enum class Conduct {
   silent,    // connected, and it did not answer in time
   unreachable,
   refused,    // with a code and a reason
-  unstable,   // it lost its nonces again and again; nobody's guilt
+  unstable,   // it lost its nonces again and again, or did not prove an RSA partial; no guilt
   malformed,  // an answer that no honest node sends, but that convinces nobody else
   lied,       // a wrong partial signature, with evidence
   not_asked,  // the caller left it out

@@ -1,8 +1,6 @@
 // The sessions of one request, and what their answers lead to.
 
 #include <algorithm>
-#include <functional>
-#include <tuple>
 
 #include "client/coordinator/coordinator.h"
 #include "crypto/base/invariant.h"
@@ -11,12 +9,6 @@
 #include "proto/signing/session.h"
 
 namespace quorate::coordinator {
-
-namespace {
-
-constexpr std::uint64_t unknown_latency_ms = 250;
-
-}  // namespace
 
 // Opens a session where none is in hope of ending soon. Partials are verified one by one only when
 // their senders are needed again; before that a session that goes well verifies them all at once.
@@ -65,14 +57,6 @@ bool Coordinator::is_unstalled_session_open() const {
                      [this](const Session& session) { return is_unstalled(session); });
 }
 
-std::vector<Identifier> Coordinator::ready() const {
-  std::vector<Identifier> found;
-  for (const auto& [who, node] : nodes_) {
-    if (node.place == Place::ready && !node.lost) found.push_back(who);
-  }
-  return found;
-}
-
 std::optional<Identifier> Coordinator::any_answered() const {
   for (const auto& [who, node] : nodes_) {
     if (node.place == Place::answered) return who;
@@ -80,34 +64,12 @@ std::optional<Identifier> Coordinator::any_answered() const {
   return std::nullopt;
 }
 
-// The quickest first, and behind them those who forgot their commitments before, were silent last
-// time, or lied once. Ties go by a hash, so that not always the same nodes do the work.
-std::vector<Identifier> Coordinator::choose() const {
-  using Rank = std::tuple<bool, bool, unsigned, std::uint64_t, ByteArray<32>, Identifier>;
-  std::vector<Rank> ranks;
-  const bool is_other_order = QUORATE_SOMETIMES("coordinator: other order of equals");
-  for (const Identifier who : ready()) {
-    const Node& node = nodes_.at(who);
-    // Whom nobody knows yet is tried first: it may be quick, and behind a slow node that is known
-    // it would stay unknown.
-    const std::uint64_t latency = latencies_->median_ms(node.identity).value_or(0);
-    ByteArray<32> distance = task_.request_id;
-    for (std::size_t i = 0; i < 32; ++i) distance[i] ^= node.identity.bytes()[i];
-    if (is_other_order) std::reverse(distance.begin(), distance.end());
-    if (QUORATE_PLANTED(order_by_address)) distance[0] = std::hash<const Node*>()(&node) >> 6 & 255;
-    ranks.emplace_back(is_blamed(who), latencies_->is_silent(node.identity), node.stale_answers,
-                       latency, distance, who);
-  }
-  QUORATE_INVARIANT(ranks.size() >= quorum_.threshold);
-  std::sort(ranks.begin(), ranks.end());
-  std::vector<Identifier> chosen;
-  for (std::size_t i = 0; i < quorum_.threshold; ++i) chosen.push_back(std::get<5>(ranks[i]));
-  std::sort(chosen.begin(), chosen.end());
-  return chosen;
-}
-
 void Coordinator::open_session() {
-  const std::vector<Identifier> members = choose();
+  std::vector<Identifier> members = ranked();
+  QUORATE_INVARIANT(members.size() >= threshold());
+  members.erase(members.begin() + threshold(), members.end());
+  std::sort(members.begin(), members.end());
+  ++opened_;
   std::vector<frost::Commitment> commitments;
   for (const Identifier who : members) {
     std::vector<Pair>& pairs = nodes_.at(who).pairs;
@@ -146,20 +108,6 @@ void Coordinator::open_session() {
   }
 }
 
-std::uint64_t Coordinator::hedge_for(const std::vector<Identifier>& members) const {
-  if (QUORATE_SOMETIMES("coordinator: shortest hedge")) return task_.hedge.least_ms;
-  std::uint64_t slowest = 0;
-  bool is_any_unknown = false;
-  for (const Identifier who : members) {
-    const auto median = latencies_->median_ms(nodes_.at(who).identity);
-    slowest = std::max(slowest, median.value_or(0));
-    is_any_unknown = is_any_unknown || !median;
-  }
-  // Of an unknown node too much patience costs a person's time, too little a message or two.
-  if (is_any_unknown && slowest == 0) slowest = unknown_latency_ms;
-  return std::clamp(2 * slowest, task_.hedge.least_ms, task_.hedge.most_ms);
-}
-
 void Coordinator::ask_to_sign(Identifier who, const Session& session) {
   actions_.emplace_back(AskToSign{who, session.package.commitments()});
 }
@@ -176,12 +124,7 @@ Result<Coordinator::Answer> Coordinator::check(Identifier who, const Node& node,
                         event.partial.signature)) {
     return fail(Code::signature_invalid, "did not sign its partial signature");
   }
-  QUORATE_TRY(record::SignedVerdict verdict, record::decode_signed_verdict(event.verdict));
-  QUORATE_TRY(const record::Verdict decided,
-              record::check(verdict, asked_of(node), approval_receipts));
-  if (decided.decision != record::Decision::approve || decided.document != document_) {
-    return fail(Code::message_differs, "signed, without a verdict that approves this document");
-  }
+  QUORATE_TRY(record::SignedVerdict verdict, check_approval(node, event.verdict));
   return Answer{event.partial, partial, std::move(verdict)};
 }
 

@@ -49,6 +49,9 @@ Result<coordinator::Event> decode_partial(const ceremony::EpochRecord& record,
                                           const wire::v1::Partial& message) {
   coordinator::PartialArrived event{node, {}, {}, {}};
   QUORATE_TRY(event.partial, wire::decode(message.partial()));
+  if (message.has_proof()) {
+    QUORATE_TRY(event.proof, wire::decode(message.proof()));
+  }
   const ByteView verdict = wire::view(message.verdict());
   event.verdict.assign(verdict.begin(), verdict.end());
   if (message.has_fresh()) {
@@ -245,6 +248,13 @@ Result<audit::CosignAnswer> decode_cosigned(const Answer& answer) {
   }
   const wire::v1::Cosigned& cosigned = answer.cosigned();
   return audit::CosignAnswer{cosigned.size(), cosigned.cosignature(), cosigned.contradicted()};
+}
+
+wire::v1::Ask signing_ask(const ceremony::EpochRecord& record, ByteView request,
+                          const coordinator::AskToSign& action, ByteView first) {
+  wire::v1::Ask ask = sign_ask(record, request, action.commitments, first);
+  ask.mutable_sign()->set_proof(action.wants_proof ? 1 : 0);
+  return ask;
 }
 
 wire::v1::Ask ceremony_ask(const ceremony::Ask& ask) {

@@ -32,6 +32,8 @@ Error refusal(const wire::v1::Refused& refused);
 wire::v1::Ask commit_ask(const ceremony::EpochRecord& record);
 wire::v1::Ask sign_ask(const ceremony::EpochRecord& record, ByteView request,
                        const std::vector<frost::Commitment>& commitments, ByteView first = {});
+wire::v1::Ask signing_ask(const ceremony::EpochRecord& record, ByteView request,
+                          const coordinator::AskToSign& action, ByteView first = {});
 wire::v1::Ask ceremony_ask(const ceremony::Ask& ask);
 wire::v1::Ask history_ask(const audit::HistoryAsk& ask);
 wire::v1::Ask cosign_ask(const audit::CosignAsk& ask);

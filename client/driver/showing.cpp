@@ -64,6 +64,10 @@ coordinator::NodeReport report_of(const coordinator::Task& task, const ceremony:
 Showing::Showing(NodeConnections& quorum, Request request, Milliseconds timeout,
                  std::function<void(Reports)> shown)
     : quorum_(quorum), request_(std::move(request)), timeout_(timeout), shown_(std::move(shown)) {
+  if (request_.task.record.rsa) {
+    on_commitments({});
+    return;
+  }
   std::vector<Question> questions;
   for (const ceremony::Member& member : request_.task.record.members.members) {
     Link* const link = quorum_.find(member.identity);
@@ -93,11 +97,14 @@ void Showing::on_commitments(const Answers& answers) {
   for (const ceremony::Member& member : record.members.members) {
     const bool is_meant =
         request_.members.contains(member.index) && request_.task.names.contains(member.index);
-    if (!is_meant || !found.contains(member.index) || found.size() < threshold) continue;
-    questions.push_back(
-        {quorum_.find(member.identity),
-         sign_ask(record, request_.bytes, session_with(found, member.index, threshold),
-                  request_.task.first)});
+    Link* const link = quorum_.find(member.identity);
+    if (!is_meant || link == nullptr) continue;
+    std::vector<frost::Commitment> session;
+    if (!record.rsa) {
+      if (!found.contains(member.index) || found.size() < threshold) continue;
+      session = session_with(found, member.index, threshold);
+    }
+    questions.push_back({link, sign_ask(record, request_.bytes, session, request_.task.first)});
     asked_.push_back(member.index);
   }
   round_.emplace(quorum_, std::move(questions), Round::Terms{timeout_, Patience::first_failure},

@@ -81,6 +81,7 @@ void Signing::fetch_commitments() {
 }
 
 void Signing::ask_commitments(Identifier member) {
+  if (record_.rsa) return;
   links_.at(member)->ask(
       commit_ask(record_),
       [this, member](const wire::v1::Answer& answer) { on_answer(member, answer); }, lane(0));
@@ -151,7 +152,7 @@ void Signing::perform(const epochs::Ask& action) {
   const ceremony::EpochRecord& record = follower_->record_of(attempt);
   const Identifier member = record.members.find(action.node)->index;
   link.ask(
-      sign != nullptr ? sign_ask(record, request_, sign->commitments, first_) : commit_ask(record),
+      sign != nullptr ? signing_ask(record, request_, *sign, first_) : commit_ask(record),
       [this, attempt, member](const wire::v1::Answer& answer) {
         tell(epochs::Answered{attempt,
                               signing_event(follower_->record_of(attempt), member, answer)});

@@ -5,8 +5,8 @@
 
 namespace quorate::epochs {
 
+using coordinator::AnyCoordinator;
 using coordinator::Conduct;
-using coordinator::Coordinator;
 
 namespace {
 
@@ -43,7 +43,7 @@ Follower::Follower(Names names, coordinator::Latencies& latencies, Observer obse
 
 Result<Follower> Follower::make(coordinator::Task task, Names names,
                                 coordinator::Latencies& latencies, Observer observer) {
-  QUORATE_TRY(Coordinator first, Coordinator::make(task, latencies));
+  QUORATE_TRY(AnyCoordinator first, AnyCoordinator::make(task, latencies));
   Follower follower(std::move(names), latencies, std::move(observer));
   follower.attempts_.push_back({std::move(task), std::move(first)});
   return follower;
@@ -192,7 +192,7 @@ void Follower::attempt(const EpochRecord& record) {
     return;
   }
   coordinator::Task next = in_epoch(attempts_.front().task, record, names_);
-  Result<Coordinator> made = Coordinator::make(next, *latencies_);
+  Result<AnyCoordinator> made = AnyCoordinator::make(next, *latencies_);
   if (!made) return;
   if (observer_.began) observer_.began(now_, next);
   const std::size_t index = attempts_.size();

@@ -16,7 +16,7 @@
 #include <deque>
 #include <functional>
 
-#include "client/coordinator/coordinator.h"
+#include "client/coordinator/any_coordinator.h"
 #include "client/epochs/catch_up.h"
 
 namespace quorate::epochs {
@@ -59,7 +59,7 @@ struct Observer {
 
 class Follower {
  public:
-  // `names` has every node of the task. Fails as Coordinator::make() does.
+  // `names` has every node of the task. Fails as AnyCoordinator::make() does.
   [[nodiscard]] static Result<Follower> make(coordinator::Task task, Names names,
                                              coordinator::Latencies& latencies,
                                              Observer observer = {});
@@ -81,7 +81,7 @@ class Follower {
  private:
   struct Attempt {
     coordinator::Task task;
-    coordinator::Coordinator coordinator;
+    coordinator::AnyCoordinator coordinator;
     std::optional<std::uint64_t> wake_at{};
     // Refusals of members that are behind. To the coordinator these are out of reach meanwhile.
     std::map<Point, coordinator::Refused> held{};

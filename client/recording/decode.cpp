@@ -89,6 +89,14 @@ Result<Event> read_partial(Reader& in) {
   return Event(std::move(event));
 }
 
+Result<Event> read_proof(Reader& in) {
+  QUORATE_TRY(Event event, read_partial(in));
+  layout::Signed& proof = std::get<coordinator::PartialArrived>(event).proof.emplace();
+  QUORATE_TRY(proof.body, read_bytes(in, "proof"));
+  QUORATE_TRY(proof.signature, in.array<64>("signature"));
+  return event;
+}
+
 Result<Event> read_refused(Reader& in) {
   QUORATE_TRY(const Identifier node, read_node(in));
   coordinator::Refused event{node, 0, {}, 0, {}, {}, {}};
@@ -119,6 +127,7 @@ Result<Event> read_event(Reader& in) {
     case EventTag::start: return read_start(in);
     case EventTag::commitments: return read_commitments(in);
     case EventTag::partial: return read_partial(in);
+    case EventTag::proof: return read_proof(in);
     case EventTag::refused: return read_refused(in);
     case EventTag::malformed: return read_malformed(in);
     case EventTag::lost: return read_lost(in);
@@ -201,6 +210,11 @@ Result<RecordedTask> decode_task(ByteView bytes) {
   QUORATE_CHECK(read_blamed(in, task));
   coordinator::Latencies latencies;
   QUORATE_CHECK(read_latencies(in, task, latencies));
+  if (task.record.rsa) {
+    QUORATE_TRY(const std::uint8_t everybody, in.u8("everybody"));
+    if (everybody > 1) return fail(Code::malformed, "everybody: expected 0 or 1");
+    task.asks_everybody = everybody == 1;
+  }
   QUORATE_CHECK(in.finish("the task"));
   return RecordedTask{std::move(task), std::move(latencies)};
 }

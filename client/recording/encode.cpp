@@ -46,11 +46,12 @@ void put(Writer& out, const coordinator::CommitmentsArrived& event) {
 }
 
 void put(Writer& out, const coordinator::PartialArrived& event) {
-  begin(out, EventTag::partial, event.node)
+  begin(out, event.proof ? EventTag::proof : EventTag::partial, event.node)
       .blob(event.partial.body)
       .raw(event.partial.signature)
       .blob(event.verdict);
   put(out, event.fresh);
+  if (event.proof) out.blob(event.proof->body).raw(event.proof->signature);
 }
 
 void put(Writer& out, const coordinator::Refused& event) {
@@ -98,7 +99,8 @@ void put(Writer& out, const coordinator::AskCommitments& action) {
 }
 
 void put(Writer& out, const coordinator::AskToSign& action) {
-  begin(out, ActionTag::ask_to_sign).u16(action.node.number());
+  begin(out, action.wants_proof ? ActionTag::ask_to_prove : ActionTag::ask_to_sign)
+      .u16(action.node.number());
   put(out, action.commitments);
 }
 
@@ -112,6 +114,7 @@ void put(Writer& out, const coordinator::Finished& action) {
     out.u16(who.number()).blob(record::encode(verdict));
   }
   put(out, action.nodes);
+  if (!action.rsa_signature.empty()) out.blob(action.rsa_signature);
 }
 
 void put(Writer& out, const coordinator::Failed& action) {
@@ -140,6 +143,7 @@ Bytes encode(const coordinator::Task& task, const coordinator::Latencies& latenc
     out.u8(latencies.is_silent(member.identity) ? 1 : 0).count(recent.size());
     for (const std::uint64_t latency_ms : recent) out.u64(latency_ms);
   }
+  if (task.record.rsa) out.u8(task.asks_everybody ? 1 : 0);
   return std::move(out).bytes();
 }
 

@@ -16,6 +16,7 @@ enum class EventTag : std::uint8_t {
   reconnected = 7,
   tick = 8,
   deadline = 9,
+  proof = 10,  // a partial with its proof
 };
 
 enum class ActionTag : std::uint8_t {
@@ -24,6 +25,7 @@ enum class ActionTag : std::uint8_t {
   wake_at = 3,
   finished = 4,
   failed = 5,
+  ask_to_prove = 6,
 };
 
 }  // namespace quorate::recording

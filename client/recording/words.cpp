@@ -23,7 +23,8 @@ std::string said(const coordinator::Task& task, const coordinator::CommitmentsAr
   return who(task, event.node) + " sent " + pairs(event.fresh.pairs.size());
 }
 std::string said(const coordinator::Task& task, const coordinator::PartialArrived& event) {
-  return who(task, event.node) + " sent a partial signature";
+  return who(task, event.node) + " sent a partial signature" +
+         (event.proof ? " and its proof" : "");
 }
 std::string said(const coordinator::Task& task, const coordinator::Refused& event) {
   std::string text = who(task, event.node) + " refused: " + coordinator::code_name(event.code) +
@@ -52,6 +53,8 @@ std::string done(const coordinator::Task& task, const coordinator::AskCommitment
   return "asks " + who(task, action.node) + " for commitments";
 }
 std::string done(const coordinator::Task& task, const coordinator::AskToSign& action) {
+  if (task.record.rsa)
+    return "asks " + who(task, action.node) + (action.wants_proof ? " for its proof" : " to sign");
   std::string text = "asks " + who(task, action.node) + " to sign in the session of";
   for (const frost::Commitment& member : action.commitments) {
     text += " " + who(task, member.signer);

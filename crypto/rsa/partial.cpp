@@ -77,6 +77,12 @@ bool can_be_partial(const Sharing& sharing, ByteView partial) {
          Modulus(Integer(sharing.modulus)).is_unit(Integer(partial));
 }
 
+bool is_same_partial(const Sharing& sharing, ByteView one, ByteView other) {
+  return (Integer(one) - Integer(other)) * (Integer(one) + Integer(other)) %
+             Integer(sharing.modulus) ==
+         Integer();
+}
+
 Result<Bytes> combine(const Sharing& sharing, const Padded& message, const Partials& partials) {
   const std::size_t members = sharing.verification_keys.size();
   if (partials.size() != sharing.threshold || partials.begin()->first == 0 ||

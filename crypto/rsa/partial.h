@@ -21,6 +21,9 @@ Bytes partial_base(const Sharing& sharing, const Padded& message);
 // As long as the modulus, in (0, N), and coprime to N.
 bool can_be_partial(const Sharing& sharing, ByteView partial);
 
+// Whether their squares are equal.
+bool is_same_partial(const Sharing& sharing, ByteView one, ByteView other);
+
 using Partials = std::map<std::uint16_t, Bytes>;  // by holder
 
 // The signature, verified. Fails with `wrong_participants` unless they are of exactly t members, and

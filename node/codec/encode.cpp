@@ -77,6 +77,7 @@ void put(v1::Answer& answer, const PartialAnswer& partial) {
   *message.mutable_partial() = wire::message_of(partial.partial);
   message.set_verdict(wire::field(partial.verdict));
   if (partial.fresh) *message.mutable_fresh() = message_of(*partial.fresh);
+  if (partial.proof) *message.mutable_proof() = wire::message_of(*partial.proof);
 }
 
 void put(v1::Answer& answer, const CeremonyAnswer& result) {

@@ -90,7 +90,8 @@ Status Core::stop(const Now& now) {
   return transaction.commit();
 }
 
-std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, const Now& now) {
+std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, const Now& now,
+                                                std::vector<RsaWork>* deferred) {
   Slots slots(asks.size());
   ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
   // A file that failed once refuses to be read, too: without this the first ask after the disk is
@@ -107,6 +108,7 @@ std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, con
   expire_ceremonies(now);
   (void)load_roots(now);  // find_root() refuses while it fails
   Batch batch;
+  batch.deferred = deferred;
   for (std::size_t place = 0; place < asks.size(); ++place) {
     const Point& client = asks[place].client;
     std::visit(
@@ -136,7 +138,7 @@ void Core::expire_ceremonies(const Now& now) {
 
 std::optional<Commitments> Core::fresh_commitments(const Root& root, const Point& client,
                                                    const Now& now) {
-  if (QUORATE_SOMETIMES("core: no fresh pairs")) return std::nullopt;
+  if (root.record.rsa || QUORATE_SOMETIMES("core: no fresh pairs")) return std::nullopt;
   auto pairs = parts_.custody.frost_nonces(root.share_ref(), client.bytes(), fresh_pairs,
                                            now.clocks, custody::GivesWay::old);
   // Without them the client asks again; an answer that is ready must not be lost for their sake.
@@ -148,6 +150,8 @@ std::optional<Commitments> Core::fresh_commitments(const Root& root, const Point
 Answer Core::answer(const Point& client, const Commit& ask, const Now& now) {
   const Answered<const Root*> root = find_root(ask.root, ask.epoch, now);
   if (!root) return refused(root.error());
+  if ((*root)->record.rsa)
+    return refused(Refusal{{Code::commitments_malformed, "an RSA root signs without commitments"}});
   if (ask.count < 1 || ask.count > signing::most_pairs) {
     return refused(Refusal{{Code::malformed, "a client may ask for 1 to 64 pairs at a time"}});
   }

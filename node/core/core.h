@@ -12,6 +12,7 @@
 
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -78,6 +79,13 @@ struct Asked {
   layout::Protocol protocol = layout::Protocol::v2;  // of its channel
 };
 
+// An RSA partial whose verdict is durable. compute() takes milliseconds, may run on any thread, and
+// needs only the custody and the identity of the core's Parts.
+struct RsaWork {
+  std::size_t place;  // among the asks
+  std::function<Answer()> compute;
+};
+
 // Whether the operator vouches for a clock that is behind the last record.
 enum class ClockWord { none, given };
 
@@ -97,7 +105,14 @@ class Core {
   // One answer for each ask, in their order. Nothing in an answer's place: a provider's keys are
   // being fetched; ask again once fetched() was told what came of it. Without any ask it does what
   // time alone brings: ceremonies expire, roots retire.
-  std::vector<std::optional<Answer>> handle(std::span<const Asked> asks, const Now& now);
+  //
+  // With `deferred`, RSA partials are left to the caller, and a PartialAnswer with the verdict alone
+  // stands in the place of each.
+  std::vector<std::optional<Answer>> handle(std::span<const Asked> asks, const Now& now,
+                                            std::vector<RsaWork>* deferred = nullptr);
+
+  // Of the roots that are active here, for Custody::rsa_check().
+  std::vector<custody::RsaShareRef> rsa_shares() const;
 
   // Which providers' keys are to be fetched, over the node's own connections; and what came of it.
   // The error says what is wrong with a provider, for the log.
@@ -117,7 +132,7 @@ class Core {
 
  private:
   struct Root : HeldRoot {
-    frost::Quorum quorum;
+    std::optional<frost::Quorum> quorum;  // none: RSA
     std::map<std::pair<store::SeenClient::Why, ByteArray<32>>, store::SeenClient> seen{};
   };
   struct Judged;  // judge.h
@@ -174,6 +189,9 @@ class Core {
   Refused refused_by(const Judged& judged) const;
   Refused refused_after_approval(const Entry& entry, const Error& error, const Now& now);
   void sign_partials(std::span<const Entry* const> entries, const Now& now, Slots& slots);
+
+  // sign_rsa.cpp
+  void sign_rsa(const Batch& batch, const Entry& entry, Slots& slots) const;
 
   // judge.cpp
   struct Time {

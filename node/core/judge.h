@@ -67,6 +67,7 @@ struct Core::Entry {
 struct Core::Batch {
   std::optional<store::Transaction> transaction;
   std::vector<Entry> entries;
+  std::vector<RsaWork>* deferred = nullptr;
 
   void end() {
     entries.clear();

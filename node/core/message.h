@@ -42,7 +42,8 @@ struct SignAsk {
   std::uint64_t epoch;
   // What does not decode is answered in its turn, after the epoch: docs/protocol.md, "Verdict".
   Result<std::vector<frost::Commitment>> commitments;
-  Bytes first{};  // minisign's first signature, where the second is asked for
+  Bytes first{};             // minisign's first signature, where the second is asked for
+  bool wants_proof = false;  // of an RSA partial
 };
 
 // The steps of a ceremony.
@@ -132,6 +133,7 @@ struct PartialAnswer {
   layout::Signed partial;
   Bytes verdict;  // signed verdict
   std::optional<Commitments> fresh;
+  std::optional<layout::Signed> proof{};  // of an RSA partial
 };
 
 struct Refused {

@@ -39,14 +39,18 @@ Status Core::check_session(const Root& root, const Point& client, const SignAsk&
   if (!ask.commitments) {
     return fail(Code::commitments_malformed, ask.commitments.error().message);
   }
+  if (root.record.rsa) {
+    if (ask.commitments->empty()) return Done{};
+    return fail(Code::commitments_malformed, "an RSA root signs without commitments");
+  }
   // Exactly t, ascending, members only: before the pool or anything costly is touched.
-  const auto package = frost::Package::make(root.quorum, {}, *ask.commitments);
+  const auto package = frost::Package::make(*root.quorum, {}, *ask.commitments);
   if (!package) return fail(Code::commitments_malformed, package.error().message);
   const frost::Commitment* own = package->find(root.share->holder);
   if (own == nullptr) {
     return fail(Code::commitments_malformed, "this session is not for this node");
   }
-  const Status known = parts_.custody.check_nonce(root.record.root_id(), root.quorum.epoch,
+  const Status known = parts_.custody.check_nonce(root.record.root_id(), root.quorum->epoch,
                                                   client.bytes(), *own, now.clocks);
   if (!known) {
     return fail(Code::nonce_unknown,
@@ -95,7 +99,7 @@ void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, c
       return;
     }
     // A token that is away costs no nonce: nothing is spent, in the pool or on disk.
-    entry.spends = parts_.custody.health().state == custody::State::ready;
+    entry.spends = !root.record.rsa && parts_.custody.health().state == custody::State::ready;
   } else {
     const bool is_stranger = !judged.requester && number(judged.status.error().code) >= 200 &&
                              number(judged.status.error().code) < 300;
@@ -128,7 +132,7 @@ void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, c
 Answered<Done> Core::check_limits(const Entry& entry, const Now& now) {
   Bytes session_key(entry.judged.request_id.begin(), entry.judged.request_id.end());
   append(session_key, entry.client.bytes());
-  const frost::Quorum& quorum = entry.root.quorum;
+  const ceremony::Side& quorum = entry.root.record.members;
   const std::size_t most_sessions = 5 * quorum.members.size() - quorum.threshold + 1;
   if (!sessions_.count(session_key, most_sessions, ticks(now))) {
     QUORATE_REACHED("core: too many sessions");
@@ -189,6 +193,8 @@ void Core::answer_durable(Batch& batch, const Now& now, Slots& slots) {
     judged.verdict->receipt = *std::move(receipt);
     if (!judged.status) {
       slots[entry.place] = refused_by(judged);
+    } else if (entry.root.record.rsa) {
+      sign_rsa(batch, entry, slots);
     } else if (entry.spends) {
       approved[entry.ask.root].push_back(&entry);
     } else {
@@ -215,7 +221,7 @@ void Core::sign_partials(std::span<const Entry* const> entries, const Now& now, 
   orders.reserve(entries.size());
   for (const Entry* entry : entries) {
     auto package =
-        frost::Package::make(root.quorum, entry->judged.to_be_signed, *entry->ask.commitments);
+        frost::Package::make(*root.quorum, entry->judged.to_be_signed, *entry->ask.commitments);
     QUORATE_INVARIANT(package.has_value());  // check_session() made the same
     orders.push_back({entry->client.bytes(), *std::move(package),
                       QUORATE_SOMETIMES("core: no fresh pairs") ? 0 : fresh_pairs});

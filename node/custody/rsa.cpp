@@ -4,6 +4,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
+#include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 #include "crypto/rsa/envelope.h"
 #include "crypto/rsa/partial.h"
@@ -157,6 +158,7 @@ Result<Bytes> Custody::rsa_partial(const RsaShareRef& share, ByteView to_be_sign
   std::optional<Bytes> partial =
       rsa::sign_partial(share.sharing, read_share(share, opened), message, entropy_);
   if (!partial) return miscomputed(share);
+  if (QUORATE_PLANTED(unchecked_partial)) partial->back() ^= 1;
   return *std::move(partial);
 }
 
@@ -170,7 +172,8 @@ Result<ProvenPartial> Custody::rsa_prove(const RsaShareRef& share, ByteView to_b
   const rsa::Claim claim{share.sharing, message, share.holder.number(), made.partial, context};
   made.proof = rsa::prove(claim, read_share(share, opened), entropy_);
   // A proof that fails is evidence against this node.
-  if (!rsa::verifies(claim, *made.proof)) return miscomputed(share);
+  if (!QUORATE_PLANTED(unchecked_partial) && !rsa::verifies(claim, *made.proof))
+    return miscomputed(share);
   return made;
 }
 

@@ -10,6 +10,7 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/system_entropy.h"
+#include "crypto/rsa/integer.h"
 #include "node/codec/codec.h"
 #include "node/config/web.h"
 #include "node/core/core.h"
@@ -21,6 +22,7 @@
 #include "node/program/pid_file.h"
 #include "node/program/policy_files.h"
 #include "node/program/recorder.h"
+#include "node/program/rsa_signer.h"
 #include "node/program/system.h"
 #include "node/program/test_modes.h"
 #include "node/program/waiting_folder.h"
@@ -94,6 +96,7 @@ class Node {
   std::optional<server::BatchThreads> threads_;
   std::unique_ptr<Core> core_;
   Recorder recorder_;
+  std::optional<server::RsaQueue> rsa_;  // outlives the worker, whose replies come through it
   std::unique_ptr<server::Worker> worker_;
   std::unique_ptr<oidc::Fetcher> fetcher_;
   asio::steady_timer closing_{io_};  // of shares
@@ -132,6 +135,7 @@ Status Node::run() {
   io_.run();
   fetcher_.reset();  // it calls the worker
   worker_->stop();
+  rsa_->stop();
   Status stopped = core_->stop(read_clocks());
   say_alarms();
   if (stopped) spdlog::info("stopped");
@@ -199,6 +203,8 @@ Status Node::start_core(const std::string& node_toml) {
   worker_ = std::make_unique<server::Worker>(
       [this](std::span<const server::Worker::Asked> asks) { return answer(asks); },
       server::Worker::Limits{});
+  rsa_.emplace(*worker_, rsa_limits(config_, threads_->count()));
+  check_rsa_shares(*rsa_, *core_, *custody_);
   fetcher_ = std::make_unique<oidc::Fetcher>(
       [this](std::uint64_t ticket, const Result<oidc::Documents>& answer) {
         worker_->post([this, ticket, answer] { on_fetched(ticket, answer); });
@@ -242,7 +248,10 @@ std::vector<std::optional<wire::v1::Answer>> Node::answer(
   const Now now = read_clocks();
   recorder_.asks(in_words, now);
   const std::int64_t began_us = read_clock_us(CLOCK_MONOTONIC);
-  const auto said = core_->handle(decoded, now);
+  std::vector<RsaWork> deferred;
+  const auto said = core_->handle(decoded, now, &deferred);
+  for (const RsaWork& work : deferred)
+    answer_later(*rsa_, work, worker_->take_reply(places[work.place]));
   recorder_.answers(said, now);
   if (has_ceremony) {
     show_waiting();
@@ -310,7 +319,7 @@ Result<asio::ip::tcp::endpoint> Node::address(const std::string& host, std::uint
 }
 
 server::Service& Node::service() {
-  stand_in_ = std::make_unique<server::StandIn>(io_, *worker_, [this] {
+  stand_in_ = std::make_unique<server::StandIn>(io_, *rsa_, [this] {
     const custody::Health health = custody_->health();
     const bool are_well = health.state == custody::State::ready && health.note.empty();
     return server::StandIn::Keys{custody_->description(), custody::in_words(health), are_well};
@@ -473,6 +482,7 @@ Status run(const RunOptions& options) {
   if (const Status locked = custody::check_memory_lock(); !locked) {
     spdlog::warn("{}", locked.error().message);
   }
+  (void)rsa::lock_secrets();  // that memory is not locked was just said
   Node node(options);
   return node.run();
 }

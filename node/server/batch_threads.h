@@ -16,6 +16,8 @@ class BatchThreads {
   // Calls work(begin, end) for slices that make up [0, count), and returns when all have.
   void spread(std::size_t count, const std::function<void(std::size_t, std::size_t)>& work);
 
+  std::size_t count() const { return threads_; }
+
  private:
   std::size_t threads_;
   std::optional<boost::asio::thread_pool> pool_;

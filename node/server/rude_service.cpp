@@ -47,7 +47,10 @@ RudeService::~RudeService() = default;
 void RudeService::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
   const AskKind kind = kind_of(ask);
   is_in_use_ = is_in_use_ || kind != AskKind::other;
-  const Deed what = deed(rudeness_, now_ms(), kind, counts_[kind]++);
+  Deed what = deed(rudeness_, now_ms(), kind, counts_[kind]++);
+  // An RSA root has no nonce to forget.
+  if (what.what == Deed::What::nonce_unknown && ask.sign().commitments().empty())
+    what.what = Deed::What::pass;
   ++deeds_[what.what];
   switch (what.what) {
     case Deed::What::nonce_unknown:

@@ -133,9 +133,12 @@ void Worker::serve(std::vector<Waiting> batch) {
   std::vector<Asked> asks;
   asks.reserve(batch.size());
   for (Waiting& one : batch) asks.push_back(std::move(one.asked));
+  in_hand_ = batch;
   auto answers = handle_(asks);
+  in_hand_ = {};
   QUORATE_INVARIANT(answers.size() == asks.size());
   for (std::size_t i = 0; i < asks.size(); ++i) {
+    if (!batch[i].reply) continue;
     if (answers[i]) {
       batch[i].reply(*std::move(answers[i]));
       continue;

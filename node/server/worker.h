@@ -28,6 +28,7 @@
 #include <span>
 #include <string>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "node/refusal/refusal.h"
@@ -74,6 +75,10 @@ class Worker : public Service {
   // queue is full. From a task.
   void retry_parked();
 
+  // From within Handle: the caller answers the ask at this place itself, later and from any thread.
+  // What Handle returns there is dropped.
+  Reply take_reply(std::size_t place) { return std::exchange(in_hand_[place].reply, {}); }
+
   // Lets the asks in hand end, refuses those that wait, and all later ones, with `stopping`;
   // returns when the thread has ended. Not from within Handle.
   void stop();
@@ -93,7 +98,8 @@ class Worker : public Service {
 
   const Handle handle_;
   const Limits limits_;
-  std::mutex mutex_;  // guards what follows
+  std::span<Waiting> in_hand_;  // while Handle runs
+  std::mutex mutex_;            // guards what follows
   std::condition_variable changed_;
   std::deque<Task> tasks_;
   std::map<ed25519::Point, std::deque<Waiting>> queues_;  // per client, none of them empty

@@ -1,11 +1,64 @@
 #include "proto/blame/blame.h"
 
 #include "crypto/frost/aggregator.h"
+#include "crypto/rsa/partial.h"
+#include "proto/signing/rsa.h"
 #include "proto/signing/session.h"
 
 namespace quorate::blame {
 
+namespace {
+
+// Of this record and document, and signed by the member that it names.
+Result<signing::RsaBody> read_rsa_body(const WrongPartial& evidence,
+                                       const layout::Signed& message) {
+  QUORATE_TRY(signing::RsaBody body, signing::decode_rsa_body(message.body));
+  if (body.context.root_id != evidence.record.root_id() ||
+      body.context.epoch != evidence.record.members.epoch ||
+      body.document != layout::document(evidence.to_be_signed)) {
+    return fail(Code::message_differs,
+                "the partial signature is of another root, epoch or document");
+  }
+  const ceremony::Member* sender = evidence.record.members.find(body.sender);
+  if (sender == nullptr)
+    return fail(Code::wrong_participants, "the partial signature is by no member");
+  if (!layout::verifies(sender->identity, body.label(), message.body, message.signature)) {
+    return fail(Code::signature_invalid,
+                "the partial signature or its proof is not signed by its sender");
+  }
+  return body;
+}
+
+Result<frost::Identifier> judge_rsa(const WrongPartial& evidence) {
+  const rsa::Sharing& sharing = evidence.record.rsa->sharing;
+  QUORATE_TRY(const signing::RsaBody first, read_rsa_body(evidence, evidence.partial));
+  const rsa::Padded message = rsa::Padded::pkcs1(sharing, evidence.to_be_signed);
+  // A dealer who chose a small prime can find such a document, and every honest partial of it would look wrong.
+  if (!rsa::Modulus(rsa::Integer(sharing.modulus)).is_unit(message.number())) {
+    return fail(Code::deal_invalid, "this document reveals a factor of the root's key");
+  }
+  if (!rsa::can_be_partial(sharing, first.partial)) return first.sender;
+  if (evidence.proof) {
+    QUORATE_TRY(const signing::RsaBody second, read_rsa_body(evidence, *evidence.proof));
+    if (second.sender != first.sender || second.context != first.context)
+      return fail(Code::message_differs, "the proof is of another member or request");
+    if (!rsa::is_same_partial(sharing, first.partial, second.partial)) return first.sender;
+    if (second.proof) {
+      const Bytes context = signing::proof_context(first.context);
+      if (!rsa::verifies({sharing, message, first.sender.number(), first.partial, context},
+                         *second.proof))
+        return first.sender;
+      return fail(Code::partial_invalid, "the proof verifies: nobody lied");
+    }
+  }
+  return fail(Code::evidence_missing,
+              "without its proof nobody can tell whether an RSA partial is wrong");
+}
+
+}  // namespace
+
 Result<frost::Identifier> judge(const WrongPartial& evidence) {
+  if (evidence.record.rsa) return judge_rsa(evidence);
   QUORATE_TRY(
       const frost::Package package,
       frost::Package::make(evidence.record.quorum(), evidence.to_be_signed, evidence.commitments));
@@ -45,8 +98,11 @@ Result<Guilt> prove(const WrongPartial& evidence) {
     return fail(Code::message_differs, "the certificate is that of another root or epoch");
   }
   // judge() has decoded it, and found its sender.
-  QUORATE_TRY(const signing::PartialBody body, signing::decode_partial(evidence.partial.body));
-  return Guilt{*evidence.record.members.find(liar), body.session,
+  const Bytes& body = evidence.partial.body;
+  const layout::Hash session = evidence.record.rsa
+                                   ? signing::decode_rsa_body(body)->context.request_id
+                                   : signing::decode_partial(body)->session;
+  return Guilt{*evidence.record.members.find(liar), session,
                layout::document(evidence.to_be_signed)};
 }
 

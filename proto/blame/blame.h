@@ -31,6 +31,9 @@ struct WrongPartial {
   std::vector<frost::Commitment> commitments;  // of the session: exactly t, ascending
   layout::Signed partial;
   std::optional<ceremony::Certificate> certificate = {};  // of the record's ceremony
+  // Of an RSA root, which has no commitments: the proof that fails, or a second, different partial.
+  // None where `partial` holds a number that can't be one.
+  std::optional<layout::Signed> proof = {};
 
   friend bool operator==(const WrongPartial&, const WrongPartial&) = default;
 };
@@ -38,12 +41,13 @@ struct WrongPartial {
 // Who sent the wrong partial: computed from the evidence alone. Fails where it proves nothing:
 // `wrong_participants` (no session of this record), `malformed`, `unknown_participant`,
 // `message_differs` (a partial of another session), `signature_invalid` (not signed by that
-// member), and `partial_invalid` where the partial is a right one.
+// member), and `partial_invalid` where the partial is a right one. Of an RSA root also
+// `too_large`, `evidence_missing` (no proof) and `deal_invalid`.
 [[nodiscard]] Result<frost::Identifier> judge(const WrongPartial& evidence);
 
 struct Guilt {
   ceremony::Member liar;
-  layout::Hash session;
+  layout::Hash session;   // of an RSA root: the request id
   layout::Hash document;  // hash("tbs", to-be-signed bytes), as verdicts have it
 };
 

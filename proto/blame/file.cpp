@@ -3,6 +3,7 @@
 #include "proto/blame/blame.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
+#include "proto/signing/rsa.h"
 #include "proto/ssh/armour.h"
 
 namespace quorate::blame {
@@ -10,9 +11,11 @@ namespace {
 
 constexpr std::string_view armour_label = "QUORATE BLAME";
 constexpr std::uint8_t version = 1;
-constexpr std::uint8_t wrong_partial = 1;  // the only kind there is
+constexpr std::uint8_t wrong_partial = 1;
+constexpr std::uint8_t wrong_rsa_partial = 2;
 constexpr std::size_t most_members = 64;
 constexpr std::size_t record_limit = std::size_t{16} * 1024;
+constexpr std::size_t rsa_record_limit = std::size_t{32} * 1024;
 constexpr std::size_t body_limit = 256;
 
 void put(layout::Writer& out, const frost::Commitment& commitment) {
@@ -31,8 +34,8 @@ Result<frost::Commitment> read_commitment(layout::Reader& in) {
   return frost::Commitment{signer, hiding_point, binding_point};
 }
 
-Result<layout::Signed> read_signed(layout::Reader& in) {
-  QUORATE_TRY(const ByteView body, in.blob(body_limit, "partial body"));
+Result<layout::Signed> read_signed(layout::Reader& in, std::size_t limit) {
+  QUORATE_TRY(const ByteView body, in.blob(limit, "partial body"));
   QUORATE_TRY(const ed25519::Signature signature, in.array<64>("signature"));
   return layout::Signed{Bytes(body.begin(), body.end()), signature};
 }
@@ -41,11 +44,15 @@ Result<layout::Signed> read_signed(layout::Reader& in) {
 
 Bytes encode(const WrongPartial& evidence) {
   layout::Writer out;
-  out.u8(version).u8(wrong_partial);
+  out.u8(version).u8(evidence.record.rsa ? wrong_rsa_partial : wrong_partial);
   out.blob(ceremony::encode(evidence.record)).blob(evidence.to_be_signed);
-  out.count(evidence.commitments.size());
+  if (!evidence.record.rsa) out.count(evidence.commitments.size());
   for (const frost::Commitment& commitment : evidence.commitments) put(out, commitment);
   out.blob(evidence.partial.body).raw(evidence.partial.signature);
+  if (evidence.record.rsa) {
+    const layout::Signed proof = evidence.proof.value_or(layout::Signed{});
+    out.blob(proof.body).raw(proof.signature);
+  }
   out.u8(evidence.certificate ? 1 : 0);
   if (evidence.certificate) out.blob(ceremony::encode(*evidence.certificate));
   return std::move(out).bytes();
@@ -55,19 +62,30 @@ Result<WrongPartial> decode(ByteView bytes) {
   layout::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t found_version, in.u8("version"));
   QUORATE_TRY(const std::uint8_t kind, in.u8("kind"));
-  if (found_version != version || kind != wrong_partial) {
+  const bool is_rsa = kind == wrong_rsa_partial;
+  if (found_version != version || (kind != wrong_partial && !is_rsa)) {
     return fail(Code::malformed, "this evidence is of a version or kind that is not known here");
   }
-  QUORATE_TRY(const ByteView record_bytes, in.blob(record_limit, "epoch record"));
+  QUORATE_TRY(const ByteView record_bytes,
+              in.blob(is_rsa ? rsa_record_limit : record_limit, "epoch record"));
   QUORATE_TRY(ceremony::EpochRecord record, ceremony::decode_epoch_record(record_bytes));
+  if (record.rsa.has_value() != is_rsa)
+    return fail(Code::malformed, "the kind of this evidence does not fit its root's algorithm");
   QUORATE_TRY(const ByteView to_be_signed, in.blob(to_be_signed_limit, "signed bytes"));
-  QUORATE_TRY(const std::uint16_t count, in.count(most_members, "commitments"));
+  QUORATE_TRY(const std::uint16_t count, is_rsa ? Result<std::uint16_t>(std::uint16_t{0})
+                                                : in.count(most_members, "commitments"));
   std::vector<frost::Commitment> commitments;
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(frost::Commitment commitment, read_commitment(in));
     commitments.push_back(std::move(commitment));
   }
-  QUORATE_TRY(layout::Signed partial, read_signed(in));
+  QUORATE_TRY(layout::Signed partial,
+              read_signed(in, is_rsa ? signing::rsa_body_limit : body_limit));
+  std::optional<layout::Signed> proof;
+  if (is_rsa) {
+    QUORATE_TRY(proof, read_signed(in, signing::rsa_body_limit));
+    if (proof == layout::Signed{}) proof.reset();
+  }
   QUORATE_TRY(const std::uint8_t has_certificate, in.u8("certificate"));
   if (has_certificate > 1) {
     return fail(Code::malformed, "certificate: expected 0 or 1 in front of it");
@@ -78,8 +96,9 @@ Result<WrongPartial> decode(ByteView bytes) {
     QUORATE_TRY(certificate, ceremony::decode_certificate(inside));
   }
   QUORATE_CHECK(in.finish("the evidence"));
-  return WrongPartial{std::move(record), Bytes(to_be_signed.begin(), to_be_signed.end()),
-                      std::move(commitments), std::move(partial), std::move(certificate)};
+  return WrongPartial{std::move(record),      Bytes(to_be_signed.begin(), to_be_signed.end()),
+                      std::move(commitments), std::move(partial),
+                      std::move(certificate), std::move(proof)};
 }
 
 std::string armour(const WrongPartial& evidence) {

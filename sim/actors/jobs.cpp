@@ -71,7 +71,7 @@ class SigningJob final : public ClientHost::Job {
               attempt, driver::signing_event(follower_->record_of(attempt), member, answer)});
         };
     host_.ask(place, id_,
-              sign != nullptr ? driver::sign_ask(record, request_.bytes, sign->commitments)
+              sign != nullptr ? driver::signing_ask(record, request_.bytes, *sign)
                               : driver::commit_ask(record),
               answered, action.attempt);
   }

@@ -1,3 +1,4 @@
+#include "client/coordinator/any_coordinator.h"
 #include "client/recording/recording.h"
 #include "sim/replay/kinds.h"
 
@@ -42,8 +43,8 @@ Result<std::optional<Entry>> replay_task(const Entry& first, recording::Reader& 
                                          const Teller& tell, Report& report) {
   QUORATE_TRY(recording::RecordedTask recorded, recording::decode_task(first.body));
   const coordinator::Task& task = recorded.task;
-  QUORATE_TRY(coordinator::Coordinator coordinator,
-              coordinator::Coordinator::make(task, recorded.latencies));
+  QUORATE_TRY(coordinator::AnyCoordinator coordinator,
+              coordinator::AnyCoordinator::make(task, recorded.latencies));
   tell("a request to root " + task.record.root + ", any " +
        std::to_string(task.record.members.threshold) + " of " +
        std::to_string(task.record.members.members.size()));

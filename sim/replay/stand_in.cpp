@@ -4,6 +4,7 @@
 
 #include "crypto/ed25519/public_arithmetic.h"
 #include "node/custody/places.h"
+#include "node/custody/rsa.h"
 
 namespace quorate::sim::replay {
 
@@ -52,6 +53,24 @@ Result<Point> fitting_coefficient(const EpochRecord& record, frost::Identifier p
   return sum.value_vartime();
 }
 
+// Its partials and proofs are well formed, and combine with nobody's.
+Result<store::RootRow> stand_in_rsa_root(EpochRecord record, frost::Identifier holder,
+                                         StandInToken& token, Entropy& entropy) {
+  rsa::Sharing& sharing = record.rsa->sharing;
+  ByteArray<32> share;
+  entropy.fill(share);
+  sharing.verification_keys[holder.number() - 1U] =
+      rsa::Modulus(rsa::Integer(sharing.modulus))
+          .power(rsa::Integer(sharing.base), rsa::Integer(share))
+          .bytes();
+  const custody::KeyId key = custody::key_of_ceremony(custody::KeyKind::share, record.transcript);
+  const custody::Place place = custody::rsa_share_place(
+      {record.root_id(), frost::Epoch{record.members.epoch}, holder, sharing, key, {}});
+  QUORATE_TRY(Bytes sealed, custody::seal_blob(token, place, share, entropy));
+  return store::RootRow{record.root, record.root_id(), record.transcript, ceremony::encode(record),
+                        store::SealedShare{key.id, std::move(sealed)}};
+}
+
 }  // namespace
 
 Result<store::RootRow> stand_in_root(ByteView record, const Point& recorded, const Point& own,
@@ -59,13 +78,14 @@ Result<store::RootRow> stand_in_root(ByteView record, const Point& recorded, con
   QUORATE_TRY(EpochRecord changed, ceremony::decode_epoch_record(record));
   const auto self =
       std::ranges::find(changed.members.members, recorded, &ceremony::Member::identity);
-  if (changed.commitments.size() < 2)
+  if (!changed.rsa && changed.commitments.size() < 2)
     return fail(Code::malformed, "root " + changed.root + " has no threshold");
   if (self == changed.members.members.end()) {
     return store::RootRow{
         changed.root, changed.root_id(), changed.transcript, ceremony::encode(changed), {}};
   }
   self->identity = own;
+  if (changed.rsa) return stand_in_rsa_root(changed, self->index, token, entropy);
   const SecretScalar share = SecretScalar::draw(entropy);
   const Point public_share = Point::base_times(share);
   QUORATE_TRY(changed.commitments[1], fitting_coefficient(changed, self->index, public_share));

@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "client/coordinator/any_coordinator.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/to_be_signed.h"
 #include "sim/node/events.h"
@@ -25,7 +26,7 @@ inline coordinator::Action gather(QuorumFixture& world, const ceremony::EpochRec
     task.names.emplace(frost::Identifier::make(i + 1u).value(), world.hosts[i]->name);
   }
   coordinator::Latencies latencies;
-  auto coordinator = coordinator::Coordinator::make(std::move(task), latencies).value();
+  auto coordinator = coordinator::AnyCoordinator::make(std::move(task), latencies).value();
   std::vector<coordinator::Action> todo = coordinator.handle(world.clock_ms, coordinator::Start{});
   const auto carry = [&](frost::Identifier node, const node::Ask& ask) -> coordinator::Event {
     Host& host = *world.hosts[node.number() - 1u];
@@ -40,8 +41,12 @@ inline coordinator::Action gather(QuorumFixture& world, const ceremony::EpochRec
     if (const auto* commit = std::get_if<coordinator::AskCommitments>(&action)) {
       event = carry(commit->node, node::Commit{root.root_id(), root.members.epoch, 1});
     } else if (const auto* sign = std::get_if<coordinator::AskToSign>(&action)) {
-      event = carry(sign->node,
-                    node::SignAsk{request, root.root_id(), root.members.epoch, sign->commitments});
+      event = carry(sign->node, node::SignAsk{request,
+                                              root.root_id(),
+                                              root.members.epoch,
+                                              sign->commitments,
+                                              {},
+                                              sign->wants_proof});
     } else if (const auto* wake = std::get_if<coordinator::WakeAt>(&action)) {
       if (!todo.empty()) continue;
       world.clock_ms = std::max(world.clock_ms, wake->time_ms);

@@ -13,6 +13,7 @@ namespace {
 wire::v1::Ask sign_ask() {
   wire::v1::Ask ask;
   ask.mutable_sign()->set_epoch(1);
+  ask.mutable_sign()->add_commitments();
   return ask;
 }
 

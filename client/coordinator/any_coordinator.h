@@ -1,0 +1,36 @@
+// A Coordinator or a Gathering, by the algorithm of the task's root. Its calls are Coordinator's.
+
+#pragma once
+
+#include <variant>
+
+#include "client/coordinator/coordinator.h"
+#include "client/coordinator/gathering.h"
+
+namespace quorate::coordinator {
+
+class AnyCoordinator {
+ public:
+  [[nodiscard]] static Result<AnyCoordinator> make(Task task, Latencies& latencies) {
+    if (task.record.rsa) return AnyCoordinator(Gathering(std::move(task), latencies));
+    QUORATE_TRY(Coordinator made, Coordinator::make(std::move(task), latencies));
+    return AnyCoordinator(std::move(made));
+  }
+
+  [[nodiscard]] std::vector<Action> handle(std::uint64_t now_ms, const Event& event) {
+    return std::visit([&](auto& one) { return one.handle(now_ms, event); }, either_);
+  }
+
+  std::vector<Leftover> leftovers() const {
+    const auto* frost = std::get_if<Coordinator>(&either_);
+    return frost != nullptr ? frost->leftovers() : std::vector<Leftover>{};
+  }
+
+ private:
+  using Either = std::variant<Coordinator, Gathering>;
+  explicit AnyCoordinator(Either either) : either_(std::move(either)) {}
+
+  Either either_;
+};
+
+}  // namespace quorate::coordinator

@@ -1,0 +1,45 @@
+#include "node/server/rsa_queue.h"
+
+#include <boost/asio/post.hpp>
+
+#include "node/refusal/refusal.h"
+#include "node/server/refusal.h"
+
+namespace quorate::server {
+
+void RsaQueue::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
+  if (!ask.has_sign() || ask.sign().commitments_size() > 0) {
+    behind_.ask(caller, std::move(ask), std::move(reply));
+  } else if (admit(caller.identity)) {
+    behind_.ask(
+        caller, std::move(ask),
+        [this, client = caller.identity, reply = std::move(reply)](wire::v1::Answer answer) {
+          release(client);
+          reply(std::move(answer));
+        });
+  } else {
+    wire::v1::Answer answer = refusal({Code::busy, "too many RSA signatures wait here"});
+    answer.mutable_refused()->set_wait_s(node::busy_wait_s);
+    reply(std::move(answer));
+  }
+}
+
+void RsaQueue::post(std::function<void()> work) {
+  if (!pool_) pool_.emplace(limits_.threads);
+  boost::asio::post(*pool_, std::move(work));
+}
+
+bool RsaQueue::admit(const ed25519::Point& client) {
+  const std::lock_guard lock(mutex_);
+  if (admitted_.size() >= limits_.asks || admitted_.count(client) >= limits_.per_client)
+    return false;
+  admitted_.insert(client);
+  return true;
+}
+
+void RsaQueue::release(const ed25519::Point& client) {
+  const std::lock_guard lock(mutex_);
+  admitted_.erase(admitted_.find(client));
+}
+
+}  // namespace quorate::server

@@ -1,0 +1,52 @@
+// Keeps RSA out of the way of everything else. A partial takes as long as a hundred of Ed25519's, so
+// it is computed on threads of its own, and only so many asks for one are in the node at a time. The
+// rest is refused here with `busy`, before it costs the core a judgement or a place in its queue.
+//
+//   RsaQueue rsa(worker, {threads});
+//   server = Server::open(…, rsa);
+//   rsa.post([reply = worker.take_reply(place)] { reply(…); });     from the worker's Handle
+//   worker.stop();  rsa.stop();
+
+#pragma once
+
+#include <boost/asio/thread_pool.hpp>
+#include <mutex>
+#include <optional>
+#include <set>
+
+#include "node/server/service.h"
+
+namespace quorate::server {
+
+class RsaQueue : public Service {
+ public:
+  struct Limits {
+    std::size_t threads = 1;
+    std::size_t asks = 128;  // that have no answer yet, of all clients together
+    std::size_t per_client = 32;
+  };
+
+  // `behind` gives no answer after this has gone.
+  RsaQueue(Service& behind, Limits limits) : behind_(behind), limits_(limits) {}
+
+  // An RSA root is asked to sign without commitments. Everything else passes uncounted.
+  void ask(const Caller& caller, wire::v1::Ask ask, Reply reply) override;
+
+  // From one thread at a time. A node without an RSA root starts no thread for it.
+  void post(std::function<void()> work);
+
+  // Lets the work in hand end, and drops the rest.
+  void stop() { pool_.reset(); }
+
+ private:
+  bool admit(const ed25519::Point& client);
+  void release(const ed25519::Point& client);
+
+  Service& behind_;
+  const Limits limits_;
+  std::mutex mutex_;
+  std::multiset<ed25519::Point> admitted_;  // a client once for each of its asks
+  std::optional<boost::asio::thread_pool> pool_;
+};
+
+}  // namespace quorate::server
