@@ -1,4 +1,4 @@
-// Between DER and OpenSSL's objects. Inside proto/x509 only.
+// Between DER and OpenSSL's objects. For rooms that link OpenSSL.
 
 #pragma once
 

@@ -1,0 +1,140 @@
+#include "client/x509/existing_ca.h"
+
+#include <algorithm>
+#include <ctime>
+#include <set>
+
+#include "client/x509/openssl_values.h"
+#include "proto/x509/read.h"
+#include "proto/x509/subject.h"
+
+namespace quorate::x509 {
+
+namespace {
+
+Result<Bytes> only_document(std::string_view label, ByteView file) {
+  const Result<std::vector<Bytes>> all = documents_in(label, file);
+  if (!all) return fail(Code::usage, all.error().message);
+  if (all->size() == 1) return all->front();
+  if (all->empty())
+    return fail(Code::usage, "it holds no " + std::string(label) + " in PEM or DER");
+  return fail(Code::usage, "it holds " + std::to_string(all->size()) + " times " +
+                               std::string(label) + ": give a file with this CA's alone");
+}
+
+void shorten_to_limit(ExistingCa& ca, std::uint64_t now_s) {
+  auto& [after, before] = ca.issuer.terms.validity;
+  if (before - after <= longest_root_validity_s) return;
+  after = std::max(after, now_s - now_s % day_s - day_s);
+  before = std::min(before, after + longest_root_validity_s);
+  ca.notes.emplace_back(
+      "the certificate holds for more than 25 years; the quorum's own will hold for 25 at most");
+}
+
+Status check_is_whole(X509_CRL* crl) {
+  if (X509_CRL_get_ext_by_NID(crl, NID_delta_crl, -1) >= 0)
+    return fail(Code::usage,
+                "it is a delta CRL, with a part of the revocations: give the full one");
+  int at = X509_CRL_get_ext_by_critical(crl, 1, -1);
+  if (at < 0) at = X509_CRL_get_ext_by_NID(crl, NID_issuing_distribution_point, -1);
+  if (at < 0) return Done{};
+  return fail(Code::usage,
+              "with its extension " +
+                  object_name(X509_EXTENSION_get_object(X509_CRL_get_ext(crl, at))) +
+                  " it may hold only a part of the revocations: have the CA make a CRL without");
+}
+
+Status check_is_current(X509_CRL* crl, std::uint64_t now_s) {
+  const ASN1_TIME* const next = X509_CRL_get0_nextUpdate(crl);
+  if (next == nullptr || ASN1_TIME_cmp_time_t(next, static_cast<std::time_t>(now_s)) != 1)
+    return fail(Code::usage,
+                "it is past its nextUpdate, or has none, and may lack revocations: stop the CA, "
+                "then have it make a last CRL");
+  if (X509_CRL_get_ext_by_NID(crl, NID_crl_number, -1) < 0) return Done{};
+  const Owned<ASN1_INTEGER, ASN1_INTEGER_free> number(
+      static_cast<ASN1_INTEGER*>(X509_CRL_get_ext_d2i(crl, NID_crl_number, nullptr, nullptr)));
+  std::uint64_t value = 0;
+  if (number && ASN1_INTEGER_get_uint64(&value, number.get()) == 1 && value >> 32 < now_s)
+    return Done{};
+  return fail(Code::usage,
+              "its crlNumber is not below the quorum's (unix time times 2^32), whose CRLs would "
+              "pass for older ones: make a new root");
+}
+
+}  // namespace
+
+Result<ExistingCa> read_existing_ca(ByteView file, std::uint64_t now_s) {
+  const ErrorQueueEmptied emptied;
+  QUORATE_TRY(const Bytes der, only_document(certificate_label, file));
+  const Result<Certificate> read = read_certificate(der);
+  if (!read) return fail(Code::usage, read.error().message);
+  const auto owned = decoded<X509, d2i_X509, X509_free>(der);
+  X509* const certificate = owned.get();
+  if (certificate == nullptr || X509_check_ca(certificate) == 0)
+    return fail(Code::usage,
+                "it is no CA's certificate: give that of " + subject_text(read->issuer));
+  if (now_s < read->validity.valid_after || now_s >= read->validity.valid_before)
+    return fail(
+        Code::usage,
+        "the certificate has expired, or is not valid yet: renew it first, or make a new root");
+  if (!read->key ||
+      (read->key->kind() != ssh::KeyKind::rsa && read->key->kind() != ssh::KeyKind::ed25519))
+    return fail(Code::usage,
+                "its key is neither RSA of 2048 bits or more with the exponent 65537, nor Ed25519, "
+                "so no quorum can sign with it: make a new root");
+  QUORATE_TRY(Constraints constraints, constraints_of(certificate));
+  const ASN1_OCTET_STRING* const key_id = X509_get0_subject_key_id(certificate);
+  ExistingCa ca{{*read->key,
+                 {read->subject, key_id == nullptr ? Bytes() : content_of(key_id), read->validity,
+                  false, std::move(constraints.scope), ""}},
+                X509_get_pathlen(certificate) != 0,
+                std::move(constraints.notes)};
+  shorten_to_limit(ca, now_s);
+  if (!is_same_subject(read->subject, read->issuer))
+    ca.notes.push_back("it stands under " + subject_text(read->issuer) +
+                       ": servers go on sending this certificate behind their own");
+  if ((X509_get_key_usage(certificate) & KU_CRL_SIGN) == 0)
+    ca.notes.emplace_back(
+        "the certificate lacks cRLSign: whoever checks CRLs needs the quorum's own in its place");
+  if (X509_get_ext_by_NID(certificate, NID_ext_key_usage, -1) >= 0)
+    ca.notes.emplace_back("the quorum's own certificate will not have this one's extendedKeyUsage");
+  if (const Status form = check_form(ca.issuer.terms); !form)
+    return fail(Code::usage, form.error().message);
+  return ca;
+}
+
+Result<std::vector<Serial>> read_old_crl(ByteView file, const Issuer& issuer, std::uint64_t now_s) {
+  const ErrorQueueEmptied emptied;
+  QUORATE_TRY(const Bytes der, only_document(crl_label, file));
+  const auto crl = decoded<X509_CRL, d2i_X509_CRL, X509_CRL_free>(der);
+  if (!crl) return fail(Code::usage, "the CRL is damaged");
+  const Bytes by = encoded<i2d_X509_NAME>(X509_CRL_get_issuer(crl.get()));
+  if (!is_same_subject(by, issuer.terms.subject))
+    return fail(Code::usage, "it is the CRL of another CA: " + subject_text(by));
+  if (!is_signed_by(der, issuer.key))
+    return fail(Code::usage, "it is not signed by the key of the CA's certificate");
+  QUORATE_CHECK(check_is_whole(crl.get()));
+  QUORATE_CHECK(check_is_current(crl.get(), now_s));
+  const auto* const entries = X509_CRL_get_REVOKED(crl.get());
+  std::set<Serial> serials;
+  for (int i = 0; i < sk_X509_REVOKED_num(entries); ++i) {
+    const X509_REVOKED* const entry = sk_X509_REVOKED_value(entries, i);
+    const ASN1_INTEGER* const number = X509_REVOKED_get0_serialNumber(entry);
+    const std::string which = "its entry " + std::to_string(i + 1);
+    if (X509_REVOKED_get_ext_by_critical(entry, 1, -1) >= 0)
+      return fail(Code::usage, which + " has a critical extension: have the CA make a CRL without");
+    Serial serial = content_of(number);
+    if (ASN1_STRING_type(number) != V_ASN1_INTEGER || serial.size() > serial_limit)
+      return fail(
+          Code::usage,
+          which + " has a serial that is negative or longer than 20 bytes: make a new root");
+    serials.insert(std::move(serial));
+  }
+  if (serials.size() > old_revocations_limit)
+    return fail(Code::usage, "it has " + std::to_string(serials.size()) +
+                                 " entries, and the revocation list has room for " +
+                                 std::to_string(old_revocations_limit) + ": make a new root");
+  return std::vector<Serial>(serials.begin(), serials.end());
+}
+
+}  // namespace quorate::x509

@@ -1,0 +1,30 @@
+// A CA that another program ran, for `root import`: its certificate as terms, its last CRL as serials.
+// Files are PEM or DER, however an editor saved them. Every error is `usage`, and says cause and way out.
+
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "proto/x509/build.h"
+
+namespace quorate::x509 {
+
+struct ExistingCa {
+  Issuer issuer;                // `issuing` and `crl` of its terms are for the importer to choose
+  bool allows_issuing = false;  // its path length lets a CA stand below it
+  std::vector<std::string> notes;  // where the terms say something else than the certificate
+};
+
+// One CA certificate with an RSA or Ed25519 key, valid now. Name constraints that a scope can't
+// say are refused: dropping them would widen the CA.
+[[nodiscard]] Result<ExistingCa> read_existing_ca(ByteView file, std::uint64_t now_s);
+
+inline constexpr std::size_t old_revocations_limit = 4'000;
+
+// The serials on a complete and current CRL of this CA, each once. Refuses also a crlNumber that
+// a CRL of the quorum, made now, would not exceed.
+[[nodiscard]] Result<std::vector<Serial>> read_old_crl(ByteView file, const Issuer& issuer,
+                                                       std::uint64_t now_s);
+
+}  // namespace quorate::x509

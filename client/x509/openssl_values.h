@@ -1,0 +1,30 @@
+// For this room alone: between OpenSSL's structures and our values.
+
+#pragma once
+
+#include <openssl/x509v3.h>
+
+#include "crypto/base/owned.h"
+#include "proto/ssh/openssl_errors.h"
+#include "proto/ssh/ssh_key.h"
+#include "proto/x509/decoded.h"
+#include "proto/x509/name.h"
+
+namespace quorate::x509 {
+
+Bytes content_of(const ASN1_STRING* string);
+// `CN`, `keyUsage`, or its numbers.
+std::string object_name(const ASN1_OBJECT* object);
+// None for other types than our three. The value is as it stands there.
+std::optional<Name> name_in(const GENERAL_NAME& name);
+// `usage`, with the key's type and size, where no quorum would certify it.
+[[nodiscard]] Result<ssh::PublicKey> key_in(const X509_PUBKEY* key);
+
+struct Constraints {
+  Scope scope;
+  std::vector<std::string> notes;  // where it differs from the extension
+};
+// `usage` where no scope says what the certificate's name constraints do.
+[[nodiscard]] Result<Constraints> constraints_of(const X509* certificate);
+
+}  // namespace quorate::x509
