@@ -11,12 +11,13 @@ quorate_room(client/cli
     refusal_advice.cpp root_history.cpp verdict_words.cpp verify.cpp voucher.cpp
     root_accept.cpp root_import.cpp root_refresh.cpp root_reshare.cpp root_retire.cpp signers.cpp survey.cpp
     unfinished_ceremony.cpp audit_statement.cpp release_input.cpp release_key.cpp release_output.cpp release_signatures.cpp
+    x509_cert.cpp x509_renewal.cpp x509_root.cpp x509_terms.cpp
     root_certify.cpp sign_cache.cpp sign_release.cpp agent.cpp agent_jobs.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony
          quorate::proto_ssh quorate::proto_request quorate::proto_statement
          quorate::proto_blame quorate::proto_record quorate::proto_attestation
          quorate::proto_attestation_possession quorate::client_attest quorate::client_audit quorate::client_home
-         quorate::client_coordinator quorate::client_driver quorate::client_status quorate::client_trust
+         quorate::client_coordinator quorate::client_driver quorate::client_status quorate::client_trust quorate::client_x509
          nlohmann_json::nlohmann_json
   PRIVATE quorate::proto_command_line quorate::proto_settings quorate::proto_text quorate::proto_open_file quorate::client_ceremony_leader quorate::client_dev quorate::client_key_file quorate::proto_ssh_keygen quorate_version CLI11::CLI11 sodium
           quorate::client_agent_driver OpenSSL::Crypto)

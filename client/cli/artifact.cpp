@@ -7,6 +7,8 @@
 #include "proto/ssh/armour.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"
+#include "proto/statement/describe.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::cli {
 namespace {
@@ -27,6 +29,33 @@ void add_certificate(Json& json, const statement::Statement& statement,
   json["valid_before"] = fields.valid_before;
 }
 
+// Returns for whom it is and until when, in words.
+std::string add_x509(Json& json, const statement::Statement& statement,
+                     const statement::RequestId& request_id) {
+  const x509::Holder& holder = *holder_of(statement);
+  const x509::Validity validity = validity_of(statement).value_or(x509::Validity());
+  json.update({{"serial", to_hex(x509::derived_serial(statement.root_id, request_id))},
+               {"common_name", holder.common_name},
+               {"organizations", holder.organizations},
+               {"valid_after", validity.valid_after},
+               {"valid_before", validity.valid_before}});
+  const auto list = [&](const char* key, const auto& all) {
+    json[key] = Json::array();
+    for (const auto& one : all) json[key].push_back(text(one));
+    return text(all);
+  };
+  std::string whom;
+  if (const auto* leaf = std::get_if<x509::Leaf>(&statement.body)) {
+    json["usage"] = text(leaf->usages);
+    const std::string names = list("names", leaf->names);
+    whom = std::string(text(leaf->usages)) + " " +
+           (has_server(leaf->usages) ? names : holder.common_name);
+  } else {
+    whom = list("scope", std::get<x509::IssuingCa>(statement.body).scope);
+  }
+  return " for " + whom + " until " + statement::utc(validity.valid_before);
+}
+
 void add_file(Json& json, const statement::File& file) {
   json["namespace"] = file.name_space;
   json["sha512"] = to_hex(file.sha512);
@@ -40,6 +69,11 @@ Artifact artifact_of(const ceremony::EpochRecord& record, const statement::State
   if (const auto* file = std::get_if<statement::File>(&statement.body)) {
     return {
         ssh::file_signature(file->name_space, record.group_key(), signature.signature).armour()};
+  }
+  if (is_x509(statement.kind)) {
+    return {x509::pem(
+        statement.kind == statement::Kind::crl ? x509::crl_label : x509::certificate_label,
+        x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes()))};
   }
   const Bytes blob =
       ssh::certificate(signature.to_be_signed, ssh::ed25519_signature_blob(signature.signature));
@@ -93,13 +127,14 @@ Outcome<Delivered> write_out(const Client& client, const ceremony::EpochRecord& 
 
 Delivered written_to(const Path& target, const ceremony::EpochRecord& record,
                      const statement::Statement& statement, const Signature& signature) {
-  const std::string kind(statement::title(statement.kind));
+  std::string kind(statement::title(statement.kind));
   Json json = json_of(record, signature);
   json["kind"] = kind;
   if (const auto* file = std::get_if<statement::File>(&statement.body)) add_file(json, *file);
   if (const auto* fields = std::get_if<statement::SshCertificate>(&statement.body)) {
     add_certificate(json, statement, *fields, signature.request_id);
   }
+  if (holder_of(statement) != nullptr) kind += add_x509(json, statement, signature.request_id);
   if (target == "-") return {"", std::move(json)};
   json["written"] = target.string();
   return {target.string() + ": " + kind + ", " + signers_in_words(signature) + "\n",
@@ -109,9 +144,13 @@ Delivered written_to(const Path& target, const ceremony::EpochRecord& record,
 Outcome<Exit> deliver(const Client& client, const ceremony::EpochRecord& record,
                       const statement::Statement& statement, const Signature& signature,
                       const Artifact& artifact, const Path& target, Overwrite overwrite) {
-  QUORATE_TRY(const Delivered delivered,
+  return tell(client.console(),
               write_out(client, record, statement, signature, artifact, target, overwrite));
-  client.console().result(delivered.words, delivered.json);
+}
+
+Outcome<Exit> tell(const Console& console, const Outcome<Delivered>& delivered) {
+  if (!delivered) return tl::unexpected(delivered.error());
+  console.result(delivered->words, delivered->json);
   return Exit::done;
 }
 

@@ -46,6 +46,8 @@ struct Delivered {
 // The same, for one that the caller has written.
 Delivered written_to(const Path& target, const ceremony::EpochRecord& record,
                      const statement::Statement& statement, const Signature& signature);
+// As the result of the command.
+[[nodiscard]] Outcome<Exit> tell(const Console& console, const Outcome<Delivered>& delivered);
 // write_out(), and says it.
 [[nodiscard]] Outcome<Exit> deliver(const Client& client, const ceremony::EpochRecord& record,
                                     const statement::Statement& statement,

@@ -8,10 +8,12 @@
 #include "client/cli/request_words.h"
 #include "client/cli/revocation_root.h"
 #include "client/cli/root_certify.h"
+#include "client/cli/x509_root.h"
 #include "client/home/request_file.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/release.h"
 #include "proto/statement/to_be_signed.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::cli {
 namespace {
@@ -66,6 +68,8 @@ Path target_of(const Path& file, const statement::Statement& statement) {
   if (statement.kind == statement::Kind::apt) return stem.replace_filename("Release");
   if (statement.kind == statement::Kind::sums) return stem.replace_filename(sums_name);
   if (is_release(statement.kind)) return stem;
+  if (is_x509(statement.kind))
+    return stem.string() + (statement.kind == statement::Kind::crl ? ".crl" : ".pem");
   const bool is_certificate = std::holds_alternative<statement::SshCertificate>(statement.body);
   if (is_certificate) return stem.string() + "-cert.pub";
   return stem.string() + (statement.kind == statement::Kind::file ? ".sig" : ".json");
@@ -141,12 +145,13 @@ Outcome<Exit> send(const SendArguments& arguments, const Common& common, const C
   QUORATE_TRY(Client client, Client::open(common, console));
   const Path target = arguments.written.output.value_or(target_of(arguments.file, statement));
   const Overwrite overwrite = arguments.overwrite();
+  const bool is_x509_root = statement.kind == statement::Kind::x509_root;
   const bool is_self_signature = statement.kind == statement::Kind::openpgp_certificate;
   const bool is_signed_release = is_release(statement.kind) && !is_self_signature;
   QUORATE_CHECK(check_release_options(arguments.written, statement.kind));
   if (arguments.signed_file && !is_signed_release)
     return usage("--file is for releases", "-o names the output");
-  if (is_self_signature ? arguments.written.output.has_value() : !is_signed_release)
+  if (is_self_signature || is_x509_root ? arguments.written.output.has_value() : !is_signed_release)
     QUORATE_CHECK(check_target(target, overwrite));
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(statement.root));
   if (record.root_id() != statement.root_id) {
@@ -158,6 +163,8 @@ Outcome<Exit> send(const SendArguments& arguments, const Common& common, const C
   }
   if (is_signed_release) return send_release(client, record, arguments, loaded);
   QUORATE_TRY(const Signature signature, complete_and_sign(client, record, arguments, loaded));
+  if (is_x509_root && !arguments.written.output)
+    return tell(console, publish_x509_root(client, record, loaded, signature));
   if (is_self_signature)
     return deliver_certificate(client, record, statement, signature, arguments.written.output,
                                overwrite);
@@ -220,7 +227,8 @@ void add_send(CLI::App& request, Chosen& chosen) {
   const auto arguments = std::make_shared<SendArguments>();
   add_path(command,
            {"-o,--output",
-            "instead of FILE-cert.pub or FILE.sig (less .request); - is standard output", "OUT"},
+            "instead of FILE-cert.pub, FILE.pem or FILE.sig (less .request); - is standard output",
+            "OUT"},
            arguments->written.output);
   add_path(command,
            {"--file", "of a release: what is signed, so that the signature goes there", "SIGNED"},

@@ -7,8 +7,10 @@
 #include "client/cli/release_key.h"
 #include "client/cli/root_certify.h"
 #include "client/cli/root_words.h"
+#include "client/cli/x509_root.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/status/life.h"
+#include "proto/x509/build.h"
 
 namespace quorate::cli {
 namespace {
@@ -28,6 +30,12 @@ std::string formatted(const std::string& format, const Client& client,
   return root_in_words(client, record);
 }
 
+Outcome<std::string> x509_text(Client& client, const ceremony::EpochRecord& record) {
+  QUORATE_TRY(const HeldCertificate held,
+              fetch_x509_root(client, record, client.common().timeout()));
+  return x509::pem(x509::certificate_label, held.der);
+}
+
 Outcome<Exit> show(const RootShown& arguments, const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   // The key alone is the same in every epoch.
@@ -40,9 +48,11 @@ Outcome<Exit> show(const RootShown& arguments, const Common& common, const Conso
   const std::string& format = arguments.format;
   if (!arguments.key_name.empty() && format != "nix")
     return usage("--key-name is for --format nix");
-  if (format == "openpgp" || format == "minisign" || format == "tauri" || format == "nix") {
+  if (format == "x509" || format == "openpgp" || format == "minisign" || format == "tauri" ||
+      format == "nix") {
     QUORATE_TRY(const std::string text,
-                release_key_text(client, record, format, arguments.key_name));
+                format == "x509" ? x509_text(client, record)
+                                 : release_key_text(client, record, format, arguments.key_name));
     Json json = json_of(client, record);
     json[format] = text;
     console.result(text, json);
@@ -91,10 +101,11 @@ void add_root_show(CLI::App& root, Chosen& chosen) {
   add_text(command, {"NAME", "the root"}, Need::required, arguments->name);
   add_text(command,
            {"--format",
-            "words; ssh: one line as in authorized_keys; pem; jwk; json; for releases: openpgp, "
+            "words; ssh: one line as in authorized_keys; pem: the key; x509: its certificate; jwk; "
+            "json; for releases: openpgp, "
             "minisign, tauri, nix"},
            Need::optional, arguments->format,
-           {"words", "ssh", "pem", "jwk", "json", "openpgp", "minisign", "tauri", "nix"});
+           {"words", "ssh", "pem", "x509", "jwk", "json", "openpgp", "minisign", "tauri", "nix"});
   add_text(command, {"--key-name", "nix: as in trusted-public-keys; else the root's name", "NAME"},
            Need::optional, arguments->key_name);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {

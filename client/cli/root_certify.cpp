@@ -3,9 +3,11 @@
 #include "client/cli/confirm.h"
 #include "client/cli/release_key.h"
 #include "client/cli/validity.h"
+#include "client/cli/x509_root.h"
 #include "client/driver/holdings.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/release.h"
+#include "proto/x509/read.h"
 
 namespace quorate::cli {
 
@@ -20,30 +22,6 @@ struct CertifyArguments {
   std::optional<Path> output;
   bool is_confirmed = false;
 };
-
-Outcome<Done> publish_certificate(Client& client, const ceremony::EpochRecord& record,
-                                  const openpgp::Certificate& certificate) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  std::vector<home::RosterNode> members;
-  for (const auto& link : quorum->links()) {
-    if (record.members.find(link->node().identity) != nullptr) members.push_back(link->node());
-  }
-  std::size_t taken = 0;
-  for (const auto& [node, newest] :
-       driver::publish(*quorum, members,
-                       {std::string(openpgp::certificate_type), encode(certificate.packets()), {}},
-                       client.common().timeout())) {
-    if (newest) {
-      ++taken;
-    } else {
-      client.console().note("quorate: " + node.name +
-                            " did not take the certificate: " + newest.error().message);
-    }
-  }
-  if (taken >= record.members.threshold) return Done{};
-  return trouble({Code::too_few_nodes, "too few members took the certificate of " + record.root},
-                 "give the command again, or with -o FILE");
-}
 
 Outcome<openpgp::SelfSignature> wish_revocation(const CertifyArguments& arguments,
                                                 openpgp::SelfSignature self) {
@@ -92,6 +70,13 @@ Outcome<Exit> certify_root(const CertifyArguments& arguments, const Common& comm
   QUORATE_TRY(Client client, Client::open(common, console));
   client.follow_pinned(arguments.name);
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(arguments.name));
+  if (record.purpose == x509::root_purpose) {
+    if (!arguments.user_id.empty() || !arguments.reason.empty())
+      return usage("a user id and --revoke are for OpenPGP",
+                   "an X.509 root keeps its subject, and ends where its clients remove it");
+    return tell(console, certify_x509_root(client, record,
+                                           {arguments.validity, arguments.key, arguments.output}));
+  }
   QUORATE_TRY(openpgp::KeyringEntry entry, openpgp_key(client, record));
   if (entry.is_subkey())
     return usage(record.root + " is a subkey, which only its primary key renews or revokes",
@@ -108,15 +93,52 @@ Outcome<Exit> certify_root(const CertifyArguments& arguments, const Common& comm
   Outcome<Signature> signature = sign(client, record, asked, credentials);
   if (signature)
     return deliver_certificate(client, record, asked, *signature, arguments.output, Overwrite::no);
-  Trouble why = std::move(signature).error();
-  if (why.code == "refused")
-    why.next = "--admin-key names the key of an administrator in the members' node.toml";
-  if (why.code == "pending" && arguments.output)
-    why.next += " with -o FILE: without that it is published";
-  return tl::unexpected(std::move(why));
+  return tl::unexpected(for_administrators(std::move(signature).error(), arguments.output));
+}
+
+Outcome<Done> publish_again(Client& client, const ceremony::EpochRecord& record) {
+  if (!record.terms.empty()) {
+    QUORATE_TRY(const HeldCertificate held,
+                fetch_x509_root(client, record, client.common().timeout()));
+    return publish_certificate(client, record, x509::certificate_type, held.der);
+  }
+  if (!fits_purpose(statement::Kind::openpgp_certificate, record.purpose)) return Done{};
+  QUORATE_TRY(const openpgp::Certificate held,
+              fetch_self_signatures(client, record, client.common().timeout()));
+  if (held.signatures.empty()) return Done{};
+  return publish_certificate(client, record, openpgp::certificate_type, encode(held.packets()));
 }
 
 }  // namespace
+
+Trouble for_administrators(Trouble why, const std::optional<Path>& output) {
+  if (why.code == "refused")
+    why.next = "--admin-key names the key of an administrator in the members' node.toml";
+  if (why.code == "pending" && output) why.next += " with -o FILE: without that it is published";
+  return why;
+}
+
+Outcome<Done> publish_certificate(Client& client, const ceremony::EpochRecord& record,
+                                  std::string_view type, const Bytes& certificate) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  std::vector<home::RosterNode> members;
+  for (const auto& link : quorum->links()) {
+    if (record.members.find(link->node().identity) != nullptr) members.push_back(link->node());
+  }
+  std::size_t taken = 0;
+  for (const auto& [node, newest] : driver::publish(
+           *quorum, members, {std::string(type), certificate, {}}, client.common().timeout())) {
+    if (newest) {
+      ++taken;
+    } else {
+      client.console().note("quorate: " + node.name +
+                            " did not take the certificate: " + newest.error().message);
+    }
+  }
+  if (taken >= record.members.threshold) return Done{};
+  return trouble({Code::too_few_nodes, "too few members took the certificate of " + record.root},
+                 "give the command again, or with -o FILE");
+}
 
 Outcome<Exit> deliver_certificate(Client& client, const ceremony::EpochRecord& record,
                                   const statement::Statement& statement, const Signature& signature,
@@ -130,7 +152,8 @@ Outcome<Exit> deliver_certificate(Client& client, const ceremony::EpochRecord& r
   entry.add(all);
   if (output)
     return deliver(client, record, statement, signature, {entry.text()}, *output, overwrite);
-  QUORATE_CHECK(publish_certificate(client, record, all));
+  QUORATE_CHECK(
+      publish_certificate(client, record, openpgp::certificate_type, encode(all.packets())));
   note_others(client.console(), signature);
   Json json = json_of(record, signature);
   json.update({{"openpgp_fingerprint", all.key.name()},
@@ -150,14 +173,10 @@ Outcome<Exit> deliver_certificate(Client& client, const ceremony::EpochRecord& r
 }
 
 void hand_certificate_on(Client& client, const ceremony::EpochRecord& record) {
-  if (!fits_purpose(statement::Kind::openpgp_certificate, record.purpose)) return;
-  const auto held = fetch_self_signatures(client, record, client.common().timeout());
-  if (held && held->signatures.empty()) return;
-  const Outcome<Done> published =
-      held ? publish_certificate(client, record, *held) : tl::unexpected(held.error());
+  const Outcome<Done> published = publish_again(client, record);
   if (!published)
     client.console().note(
-        "quorate: newcomers lack the OpenPGP certificate until the next `quorate root certify`: " +
+        "quorate: newcomers lack the root's certificate until the next `quorate root certify`: " +
         published.error().what);
 }
 
@@ -180,15 +199,18 @@ std::vector<std::string> expiring_keys(Client& client) {
 
 void add_root_certify(CLI::App& root, Chosen& chosen) {
   CLI::App& command =
-      add_command(root, "certify", "Make, renew or revoke a root's OpenPGP certificate",
+      add_command(root, "certify", "Make or renew a root's own certificate, X.509 or OpenPGP",
+                  "  quorate root certify tls -V +10y\n"
                   "  quorate root certify archive \"Example Archive <archive@example.org>\"\n"
                   "  quorate root certify archive --revoke compromised -o revoked.asc");
   const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<CertifyArguments>();
-  add_text(command, {"NAME", "a root of purpose apt, git, sums or rpm"}, Need::required,
+  add_text(command, {"NAME", "a root of purpose x509-ca, apt, git, sums or rpm"}, Need::required,
            arguments->name);
   add_text(command, {"USER-ID", "the first time; it stays"}, Need::optional, arguments->user_id);
-  add_text(command, {"-V,--valid", "when it expires: +3y, 2030-12-31; else never", "END"},
+  add_text(command,
+           {"-V,--valid",
+            "when it expires: +3y, 2030-12-31; else never (X.509: as when it was made)", "END"},
            Need::optional, arguments->validity);
   add_text(command, {"--revoke", "superseded, compromised or retired", "WHY"}, Need::optional,
            arguments->reason, {"superseded", "compromised", "retired"});

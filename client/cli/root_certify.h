@@ -1,4 +1,4 @@
-// quorate root certify: a root's OpenPGP certificate is made, renewed or revoked.
+// quorate root certify: a root's OpenPGP certificate is made, renewed or revoked. X.509's: x509_root.h.
 
 #pragma once
 
@@ -7,6 +7,13 @@
 namespace quorate::cli {
 
 void add_root_certify(CLI::App& root, Chosen& chosen);
+
+// Why a root's own certificate was not signed, with the next step.
+Trouble for_administrators(Trouble why, const std::optional<Path>& output);
+
+// To the members. `too_few_nodes` unless a threshold of them take it.
+[[nodiscard]] Outcome<Done> publish_certificate(Client& client, const ceremony::EpochRecord& record,
+                                                std::string_view type, const Bytes& certificate);
 
 // Adds the self-signature to those that the members hold, and publishes all; with `output` it only writes that file.
 [[nodiscard]] Outcome<Exit> deliver_certificate(Client& client, const ceremony::EpochRecord& record,

@@ -1,30 +1,50 @@
 #include "client/cli/root_words.h"
 
-#include <algorithm>
-#include <array>
-
 #include "client/cli/client.h"
 #include "client/cli/release_key.h"
+#include "crypto/base/base64url.h"
 #include "crypto/base/hex.h"
-#include "proto/ssh/armour.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/status/life.h"
+#include "proto/x509/build.h"
+#include "proto/x509/key.h"
+#include "proto/x509/subject.h"
 
 namespace quorate::cli {
 namespace {
 
-constexpr std::size_t pem_line = 64;
+std::string algorithm_in_words(const ceremony::EpochRecord& record) {
+  return record.rsa ? "rsa-" + std::to_string(8 * record.rsa->sharing.modulus.size()) : "ed25519";
+}
 
-// SEQUENCE { SEQUENCE { OID 1.3.101.112 } BIT STRING of 32 bytes, which follow }
-constexpr std::array<std::uint8_t, 12> spki_prefix = {0x30, 0x2a, 0x30, 0x05, 0x06, 0x03,
-                                                      0x2b, 0x65, 0x70, 0x03, 0x21, 0x00};
+bool has_origin(const ceremony::EpochRecord& record, ceremony::RsaKey::Origin origin) {
+  return record.rsa && record.rsa->origin == origin;
+}
 
-// base64url, RFC 4648 section 5, without padding.
-std::string base64url(ByteView bytes) {
-  std::string text = ssh::to_base64_unpadded(bytes);
-  std::ranges::replace(text, '+', '-');
-  std::ranges::replace(text, '/', '_');
-  return text;
+bool was_imported(const Client& client, const ceremony::EpochRecord& record) {
+  return client.is_imported(record.root) || has_origin(record, ceremony::RsaKey::Origin::imported);
+}
+
+std::string terms_in_words(const ceremony::EpochRecord& record) {
+  std::string words;
+  if (const auto terms = x509::decode_terms(record.terms)) {
+    for (const auto& [field, value] : x509::describe(*terms))
+      words += padded(field, 12) + " " + value + "\n";
+  }
+  if (has_origin(record, ceremony::RsaKey::Origin::dealt))
+    words += std::string(status::dealt_words) + "\n";
+  return words;
+}
+
+Json terms_json(const x509::Terms& terms) {
+  Json scope = Json::array();
+  for (const x509::Base& base : terms.scope) scope.push_back(text(base));
+  return {{"subject", x509::subject_text(terms.subject)},
+          {"scope", scope},
+          {"valid_after", terms.validity.valid_after},
+          {"valid_before", terms.validity.valid_before},
+          {"issuing", terms.issuing},
+          {"crl", terms.crl}};
 }
 
 }  // namespace
@@ -34,19 +54,19 @@ std::string ssh_line(const ceremony::EpochRecord& record) {
 }
 
 std::string pem(const ceremony::EpochRecord& record) {
-  Bytes spki(spki_prefix.begin(), spki_prefix.end());
-  append(spki, record.root_id());
-  const std::string text = ssh::to_base64(spki);
-  std::string out = "-----BEGIN PUBLIC KEY-----\n";
-  for (std::size_t at = 0; at < text.size(); at += pem_line) {
-    out += text.substr(at, pem_line) + "\n";
-  }
-  return out + "-----END PUBLIC KEY-----\n";
+  return x509::pem("PUBLIC KEY", x509::spki_of(record.public_key()));
 }
 
 Json jwk(const ceremony::EpochRecord& record) {
-  return {
-      {"kty", "OKP"}, {"crv", "Ed25519"}, {"x", base64url(record.root_id())}, {"kid", record.root}};
+  if (record.rsa)
+    return {{"kty", "RSA"},
+            {"n", to_base64url(record.rsa->sharing.modulus)},
+            {"e", "AQAB"},
+            {"kid", record.root}};
+  return {{"kty", "OKP"},
+          {"crv", "Ed25519"},
+          {"x", to_base64url(record.root_id())},
+          {"kid", record.root}};
 }
 
 std::string root_in_words(const Client& client, const ceremony::EpochRecord& record) {
@@ -60,7 +80,9 @@ std::string root_in_words(const Client& client, const ceremony::EpochRecord& rec
          "purpose      " +
          record.purpose +
          "\n"
-         "algorithm    ed25519\n"
+         "algorithm    " +
+         algorithm_in_words(record) +
+         "\n"
          "threshold    " +
          std::to_string(record.members.threshold) + " of " +
          std::to_string(record.members.members.size()) +
@@ -79,8 +101,8 @@ std::string root_in_words(const Client& client, const ceremony::EpochRecord& rec
          "\n"
          "transcript   " +
          to_hex(record.transcript) + "\n" +
-         (entry ? "openpgp      " + entry->key().name() + "\n" : "") +
-         (client.is_imported(record.root) ? std::string(status::imported_words) + "\n" : "");
+         (entry ? "openpgp      " + entry->key().name() + "\n" : "") + terms_in_words(record) +
+         (was_imported(client, record) ? std::string(status::imported_words) + "\n" : "");
 }
 
 Json json_of(const Client& client, const ceremony::EpochRecord& record) {
@@ -92,17 +114,19 @@ Json json_of(const Client& client, const ceremony::EpochRecord& record) {
   }
   Json json = {{"name", record.root},
                {"purpose", record.purpose},
-               {"algorithm", "ed25519"},
+               {"algorithm", algorithm_in_words(record)},
                {"threshold", record.members.threshold},
                {"members", members},
                {"epoch", record.members.epoch},
-               {"imported", client.is_imported(record.root)},
+               {"imported", was_imported(client, record)},
+               {"dealt", has_origin(record, ceremony::RsaKey::Origin::dealt)},
                {"root_id", to_hex(record.root_id())},
                {"ssh", ssh_line(record)},
                {"fingerprint", record.public_key().fingerprint()},
                {"transcript", to_hex(record.transcript)}};
   if (const auto entry = openpgp_key(client, record))
     json["openpgp_fingerprint"] = entry->key().name();
+  if (const auto terms = x509::decode_terms(record.terms)) json["terms"] = terms_json(*terms);
   return json;
 }
 

@@ -14,9 +14,9 @@ Json json_of(const Client& client, const ceremony::EpochRecord& record);
 
 // `ssh-ed25519 AAAA... NAME`: a line of authorized_keys, and of TrustedUserCAKeys.
 std::string ssh_line(const ceremony::EpochRecord& record);
-// RFC 8410: SubjectPublicKeyInfo of an Ed25519 key.
+// SubjectPublicKeyInfo.
 std::string pem(const ceremony::EpochRecord& record);
-// RFC 8037: an octet key pair's public half.
+// RFC 8037; of RSA, RFC 7518.
 Json jwk(const ceremony::EpochRecord& record);
 
 }  // namespace quorate::cli

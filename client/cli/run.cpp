@@ -10,6 +10,7 @@
 
 #include "client/cli/arguments.h"
 #include "client/cli/introduce.h"
+#include "client/cli/x509_cert.h"
 #include "proto/command_line/parse.h"
 #include "version.h"
 
@@ -30,6 +31,7 @@ void add_commands(CLI::App& program, Chosen& chosen) {
   add_root(program, chosen);
   add_sign(program, chosen);
   add_ssh_cert(program, chosen);
+  add_x509_cert(program, chosen);
   add_agent(program, chosen);
   add_request(program, chosen);
   add_approve(program, chosen);

@@ -5,8 +5,10 @@
 #include "client/cli/client.h"
 #include "client/cli/root_certify.h"
 #include "client/cli/status_words.h"
+#include "client/cli/x509_root.h"
 #include "client/home/file.h"
 #include "client/status/shown.h"
+#include "proto/status/life.h"
 #include "proto/status/page.h"
 #include "version.h"
 
@@ -26,15 +28,27 @@ Status write_page(const Client& client, const status::StatusReport& report, cons
   return home::write_file(file, status::page(overview), 0644, home::Existing::replace);
 }
 
+void add_certificate_ends(Client& client, status::StatusReport& report) {
+  for (status::RootStatus& root : report.roots) {
+    if (root.record.terms.empty()) continue;
+    const auto held = fetch_x509_root(
+        client, root.record, std::min(client.common().timeout(), driver::Milliseconds(2000)));
+    if (!held && held.error().code != name(Code::evidence_missing)) continue;
+    status::add_certificate_end(root.life, root.record.root, held ? held->validity.valid_before : 0,
+                                report.now_s);
+  }
+}
+
 Outcome<Exit> look(Client& client, const std::optional<Path>& page) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_CHECK(client.known_roots().list());  // a damaged pin is not passed over in silence
   const driver::UpdatedRoots seen =
       status::look_at(*quorum, client.home(), client.roster(), client.common().timeout());
   QUORATE_TRY(const BlameFiles blames, blame_files(client));
-  const status::StatusReport report =
+  status::StatusReport report =
       status::judge(quorum->identity(), client.roster(), seen, now_s(),
                     status::see_heads(client.home(), client.roster(), seen.answers), blames);
+  add_certificate_ends(client, report);
   if (page) QUORATE_CHECK(write_page(client, report, *page));
   std::string words = in_words(report);
   Json json = json_of(client.roster(), report);

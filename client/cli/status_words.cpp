@@ -129,6 +129,7 @@ Json life_json(const status::Life& life) {
           {"imported", life.is_imported},
           {"shares_since", or_null(life.shares_since_s)},
           {"refresh_every_s", or_null(life.refresh_every_s)},
+          {"certificate_until", or_null(life.certificate_until_s)},
           {"missing_from_refresh", missing},
           {"notices", notices}};
 }

@@ -204,4 +204,15 @@ Result<std::uint64_t> parse_end(std::string_view text, std::uint64_t most, std::
   return fail(Code::usage, "\"" + std::string(text) + "\" is over already");
 }
 
+Result<x509::Validity> x509_validity(std::string_view text, std::uint64_t now_s) {
+  const std::string_view end = text.substr(text.find(':') + 1);
+  std::uint64_t before = 0;
+  if (!parse_date(end)) {
+    QUORATE_TRY(before, parse_end(end, 36'600, now_s));
+  }
+  if (end == text && before != 0) return x509::Validity{now_s - backdate_s, before};
+  QUORATE_TRY(const Validity validity, parse_certificate_validity(text, now_s));
+  return x509::Validity{validity.after, validity.before};
+}
+
 }  // namespace quorate::cli

@@ -14,6 +14,7 @@
 #include <string_view>
 
 #include "crypto/base/result.h"
+#include "proto/x509/validity.h"
 
 namespace quorate::cli {
 
@@ -48,5 +49,9 @@ inline constexpr std::uint64_t backdate_s = 60;
 // `usage` what is over.
 [[nodiscard]] Result<std::uint64_t> parse_end(std::string_view text, std::uint64_t most,
                                               std::uint64_t now_s);
+
+// -V of an X.509 certificate: FROM:TO, or an end as parse_end() reads it, or ssh-keygen's date. Nobody knows this flag
+// from ssh-keygen there, so `+6M` and `+90` are refused.
+[[nodiscard]] Result<x509::Validity> x509_validity(std::string_view text, std::uint64_t now_s);
 
 }  // namespace quorate::cli

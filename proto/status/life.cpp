@@ -49,6 +49,8 @@ class LifeJudge {
     life_.is_imported = is_imported;
     life_.state = state();
     if (is_imported) say(Weight::note, "imported", "", std::string(imported_words));
+    if (record_.rsa && record_.rsa->origin == ceremony::RsaKey::Origin::dealt)
+      say(Weight::note, "dealt", "", std::string(dealt_words));
     for (const Holder& holder : holders_) look_at(holder);
     if (life_.state != Life::State::removed) look_at_retirements();
     if (life_.state != Life::State::removed && life_.state != Life::State::retired) {
@@ -268,6 +270,26 @@ std::vector<Unaccepted> unaccepted_at(const std::string& node,
     out.push_back({ceremony::short_id(one.id), one.what, one.root, node, one.not_after});
   }
   return out;
+}
+
+void add_certificate_end(Life& life, const std::string& root, std::uint64_t until_s,
+                         std::uint64_t now_s) {
+  constexpr std::uint64_t year_s = std::uint64_t{365} * 86'400;
+  life.certificate_until_s = until_s;
+  if (!life.is_in_use() || until_s > now_s + year_s) return;
+  const std::string command = "`quorate root certify " + root;
+  if (until_s == 0) {
+    life.notices.push_back({Weight::worn, "uncertified", "",
+                            "its own certificate is missing: " + command + "` makes it"});
+  } else {
+    const bool has_ended = until_s <= now_s;
+    life.notices.push_back(
+        {has_ended ? Weight::broken : Weight::worn, "certificate_ends", "",
+         (has_ended ? "its own certificate ENDED on " : "its own certificate ends on ") +
+             minute_in_words(until_s) + ": " + command +
+             " -V +10y` renews it, and every client needs the new one"});
+  }
+  std::ranges::stable_sort(life.notices, {}, &Notice::weight);
 }
 
 }  // namespace quorate::status

@@ -16,6 +16,8 @@ namespace quorate::status {
 // Said wherever such a root is shown.
 inline constexpr std::string_view imported_words =
     "imported: whoever held this key before can still sign alone";
+inline constexpr std::string_view dealt_words =
+    "dealt: this key was whole on one machine once, and nothing proves that it was wiped";
 
 // One node's word on one root.
 struct Holder {
@@ -37,6 +39,10 @@ Life life_of(const ceremony::EpochRecord& record, bool is_imported,
              const std::vector<Holder>& holders, std::uint64_t now_s);
 // As one node sees it. `self.record` is there.
 Life life_of(const Holder& self, std::uint64_t now_s);
+
+// For a root with terms: when its own certificate ends, or 0 where there is none. Adds a notice from a year before.
+void add_certificate_end(Life& life, const std::string& root, std::uint64_t until_s,
+                         std::uint64_t now_s);
 
 // Without those whose time is over.
 std::vector<Unaccepted> unaccepted_at(const std::string& node,

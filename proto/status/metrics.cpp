@@ -101,6 +101,9 @@ void add_lives(Families& families, const std::vector<Root>& roots) {
   families.begin("quorate_root_refresh_interval_seconds", MetricType::Gauge,
                  "How often the shares are to be refreshed");
   where_known(&Life::refresh_every_s);
+  families.begin("quorate_root_expiry_timestamp_seconds", MetricType::Gauge,
+                 "When the own certificate of an X.509 root ends");
+  where_known(&Life::certificate_until_s);
   families.begin("quorate_root_missing_from_refresh", MetricType::Gauge,
                  "1 for each member that would hold a refresh up");
   for (const Root& root : roots) {
@@ -117,6 +120,21 @@ void add_lives(Families& families, const std::vector<Root>& roots) {
       families.gauge({{"root", root.name}, {"code", code}, {"node", node}}, 1);
     }
   }
+}
+
+void add_issued(Families& families, const std::vector<Root>& roots) {
+  const auto each = [&](std::uint64_t Issued::*time) {
+    for (const Root& root : roots) {
+      for (const Issued& one : root.issued)
+        families.gauge({{"root", root.name}, {"name", one.name}}, static_cast<double>(one.*time));
+    }
+  };
+  families.begin("quorate_certificate_start_timestamp_seconds", MetricType::Gauge,
+                 "When the newest certificate begins that this node signed for the name");
+  each(&Issued::from_s);
+  families.begin("quorate_certificate_expiry_timestamp_seconds", MetricType::Gauge,
+                 "When it ends; other nodes may have signed a newer one");
+  each(&Issued::until_s);
 }
 
 void add_nodes(Families& families, const std::vector<Node>& nodes) {
@@ -180,6 +198,7 @@ std::string metrics(const Overview& overview) {
   families.gauge({}, static_cast<double>(overview.waiting.size()));
   add_roots(families, overview.roots);
   add_lives(families, overview.roots);
+  add_issued(families, overview.roots);
   add_nodes(families, overview.nodes);
   add_documents(families, overview.documents);
   return families.text();

@@ -1,7 +1,7 @@
 // What a node or a gateway knows of itself and its quorums, as plain data. Whoever has a status
 // page fills this in; page.h shows it to people, metrics.h to Prometheus.
 //
-// Nothing in it is secret or a person's: names of nodes, clients, operators and roots, hashes,
+// Nothing in it is secret or a person's: names of nodes, clients, operators, roots and servers, hashes,
 // numbers and stable codes.
 
 #pragma once
@@ -34,6 +34,13 @@ struct Notice {
   std::string words;
 };
 
+// The newest certificate that a node signed for a server or an issuing CA.
+struct Issued {
+  std::string name;
+  std::uint64_t from_s;  // unix time
+  std::uint64_t until_s;
+};
+
 // Where a root stands between its first ceremony and its retirement: life.h.
 struct Life {
   // All but the first are what people decided, and no failure. `removed`: of a node's own share.
@@ -44,7 +51,8 @@ struct Life {
   std::uint64_t shares_since_s = 0;   // unix time; 0: nobody says, or there are none
   std::uint64_t refresh_every_s = 0;  // 0: no timer
   std::vector<Missing> missing_from_refresh{};
-  std::vector<Notice> notices{};  // the worst first
+  std::vector<Notice> notices{};          // the worst first
+  std::uint64_t certificate_until_s = 0;  // of an X.509 root; 0: none is known
 
   bool is_in_use() const { return state == State::active; }
 };
@@ -74,6 +82,7 @@ struct Root {
   std::optional<std::uint32_t> usable;
   std::vector<Missing> missing;  // the others
   Life life{};
+  std::vector<Issued> issued{};  // what ends first stands first
 
   // How many more failures it survives. Below 0: that many members are missing.
   std::int64_t spare() const {

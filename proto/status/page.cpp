@@ -73,6 +73,25 @@ Markup mood_of(const Root& root) {
   return root.spare() == 0 ? Markup("worn") : Markup("good");
 }
 
+Html certificates_of(const Root& root, std::uint64_t now_s) {
+  constexpr std::size_t most_shown = 5;
+  Html out;
+  if (root.life.certificate_until_s > now_s)
+    out.add("<p class=\"quiet\">its certificate is good for ")
+        .say(span_in_words(root.life.certificate_until_s - now_s))
+        .add("</p>");
+  if (root.issued.empty()) return out;
+  out.add("<p class=\"quiet\">next to end, unless other nodes renewed them:</p>");
+  for (std::size_t i = 0; i < std::min(root.issued.size(), most_shown); ++i) {
+    const Issued& one = root.issued[i];
+    out.add("<p>")
+        .say(one.name)
+        .say(one.until_s > now_s ? " in " + span_in_words(one.until_s - now_s) : " has ended")
+        .add("</p>");
+  }
+  return out;
+}
+
 Html roots_of(const Overview& overview) {
   Html out;
   out.add("<h2>Roots</h2>");
@@ -93,6 +112,7 @@ Html roots_of(const Overview& overview) {
           .say(shares_in_words(root.life, overview.now_ms / 1000))
           .add("</p>");
     }
+    out.add(certificates_of(root, overview.now_ms / 1000));
     for (const Notice& notice : root.life.notices) {
       if (notice.weight != Weight::note) continue;
       out.add("<p class=\"note\">").say(notice.words).add("</p>");

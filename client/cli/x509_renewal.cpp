@@ -1,0 +1,218 @@
+#include "client/cli/x509_renewal.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <algorithm>
+
+#include "client/cli/validity.h"
+#include "client/driver/holdings.h"
+#include "proto/attestation/held_lists.h"
+#include "proto/attestation/revocations.h"
+#include "proto/ssh_keygen/spawning.h"
+#include "proto/statement/describe.h"
+#include "proto/statement/x509.h"
+#include "proto/x509/read.h"
+#include "proto/x509/subject.h"
+
+namespace quorate::cli {
+
+namespace {
+
+constexpr std::size_t chain_file_limit = std::size_t{1024} * 1024;
+
+struct Installed {
+  Path file;
+  std::string content;
+  Bytes der;
+  x509::Certificate certificate;
+  std::size_t begin = 0;  // of its armour in `content`
+  std::size_t end = 0;    // 0: the file is DER
+};
+
+Path then_marker(const Path& file) { return file.string() + ".then-due"; }
+
+tl::unexpected<Error> system_failure(const std::string& what, const Path& file) {
+  return fail(Code::io, "can't " + what + " " + file.string() + ": " +
+                            std::generic_category().message(errno));
+}
+
+Outcome<Installed> read_installed(const Path& file) {
+  QUORATE_TRY(std::string content, home::read_file(file, chain_file_limit));
+  const auto all = x509::documents_in(x509::certificate_label, bytes_of(content));
+  if (!all || all->empty())
+    return usage(file.string() + ": " +
+                 (all ? "there is no certificate in it" : all.error().message));
+  Result<x509::Certificate> first = x509::read_certificate(all->front());
+  if (!first) return usage(file.string() + ": " + first.error().message);
+  Installed out{file, std::move(content), all->front(), *std::move(first)};
+  if (text_of(out.der) == out.content) return out;
+  constexpr std::string_view last_line = "-----END CERTIFICATE-----";
+  out.begin = out.content.find("-----BEGIN CERTIFICATE-----");
+  out.end = out.content.find(last_line, out.begin);
+  if (out.end == std::string::npos)
+    return usage(file.string() + " is saved in a way that no server reads", "save it as ASCII");
+  out.end += last_line.size();
+  return out;
+}
+
+Outcome<ceremony::EpochRecord> root_that_signed(Client& client, const Installed& old,
+                                                const std::string& wanted) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_CHECK(client.learn_roots(
+      driver::describe(*quorum, client.common().timeout(), driver::Patience::first_failure)));
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
+  for (const ceremony::EpochRecord& record : roots) {
+    if (record.terms.empty() || (!wanted.empty() && record.root != wanted) ||
+        !x509::is_signed_by(old.der, record.public_key()))
+      continue;
+    if (old.certificate.key != record.public_key()) return record;
+    return usage(old.file.string() + " begins with the root's own certificate",
+                 "`quorate root certify " + record.root + " -V +10y` renews that");
+  }
+  return usage(old.file.string() + " is signed by " + x509::subject_text(old.certificate.issuer) +
+                   ", which is " +
+                   (wanted.empty() ? "no root that is known here" : "not the root " + wanted),
+               "`quorate status` shows the roots; --name or --csr asks for a first certificate");
+}
+
+// Nodes see a request for a new certificate: without this a timer would undo a revocation.
+Outcome<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& issuer,
+                             const Installed& old) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
+  const std::string entry = statement::entry_value({issuer.root_id(), old.certificate.serial});
+  for (const ceremony::EpochRecord& record : roots) {
+    if (!fits_purpose(statement::Kind::revocation, record.purpose)) continue;
+    statement::TrustRoot signer;
+    signer.key = record.public_key();
+    attestation::HeldLists lists(signer, "");
+    std::size_t answered = 0;
+    for (const auto& [node, holding] :
+         ask_what_is_held(*quorum,
+                          {std::string(statement::revocation_type),
+                           Bytes(record.root_id().begin(), record.root_id().end())},
+                          client.common().timeout())) {
+      if (holding && (!holding->envelope || lists.take(*holding->envelope))) ++answered;
+    }
+    const auto revoked = attestation::Revocations::of(lists.contents());
+    if (revoked && revoked->names(statement::RevocationType::person, entry, now_s()))
+      return trouble({Code::revoked, old.file.string() + " is revoked, and is not renewed"},
+                     "ask for a new one, with a new key");
+    if (answered < issuer.members.threshold)
+      return trouble(
+          {Code::too_few_nodes, "too few nodes say whether " + old.file.string() + " is revoked"},
+          "`quorate status` shows them");
+  }
+  if (now_s() <
+      old.certificate.validity.valid_before + statement::revoked_certificate_stays_s - x509::day_s)
+    return Done{};
+  return trouble({Code::expired,
+                  old.file.string() +
+                      " ended more than a week ago: no list tells any more whether it was revoked"},
+                 "ask for a new one, with --name or --csr");
+}
+
+// Keeps what else the file holds, its owner and its mode.
+Status replace_certificate(const Installed& old, const Bytes& der) {
+  std::string content(text_of(der));
+  if (old.end != 0) {
+    content = x509::pem(x509::certificate_label, der);
+    content.pop_back();
+    content = old.content.substr(0, old.begin) + content + old.content.substr(old.end);
+  }
+  struct stat before {};
+  if (::stat(old.file.c_str(), &before) != 0) return system_failure("read", old.file);
+  const Path staged = old.file.string() + ".renewed";
+  QUORATE_CHECK(home::write_file(staged, content, 0600, home::Existing::replace));
+  const OpenFile file(::open(staged.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+  if (::fchown(file.number(), before.st_uid, before.st_gid) != 0 ||
+      ::fchmod(file.number(), before.st_mode & 0777) != 0 || ::fsync(file.number()) != 0)
+    return system_failure("keep the owner and mode of", old.file);
+  if (::rename(staged.c_str(), old.file.c_str()) != 0) return system_failure("write", old.file);
+  return Done{};
+}
+
+Outcome<Done> run_then(const std::string& command, const Path& file) {
+  const OpenFile errors(::fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0));
+  ssh_keygen::Spawning spawning;
+  spawning.give_no_input();
+  spawning.give(errors, STDOUT_FILENO);  // ours is for the result
+  pid_t child = -1;
+  const std::optional<int> ended = spawning.run({"/bin/sh", "-c", command}, child) == 0
+                                       ? ssh_keygen::wait_for(child)
+                                       : std::nullopt;
+  if (ended != 0) {
+    const std::string how = ended && WIFEXITED(*ended)
+                                ? "ended with " + std::to_string(WEXITSTATUS(*ended))
+                                : "did not come to its end";
+    return trouble(
+        {Code::tool_failed, file.string() + " is renewed, but the command of --then " + how},
+        "mend that; each run gives it again until it succeeds");
+  }
+  if (::unlink(then_marker(file).c_str()) != 0 && errno != ENOENT)
+    return system_failure("remove", then_marker(file));
+  return Done{};
+}
+
+Outcome<std::uint64_t> renewal_time(const Console& console, const x509::Validity& validity,
+                                    const std::string& before) {
+  const std::uint64_t life_s =
+      validity.valid_before - std::min(validity.valid_after, validity.valid_before);
+  if (before.empty()) return validity.valid_before - life_s / 3;
+  QUORATE_TRY(const std::uint64_t ahead_s, parse_days(before, 366));
+  if (ahead_s + statement::longest_backdating_s >= life_s)
+    console.note("quorate: warning: --before " + before +
+                 " is all of this certificate's life, so every run renews it");
+  return validity.valid_before - std::min(ahead_s, life_s);
+}
+
+}  // namespace
+
+Outcome<Exit> renew_x509(Client& client, const X509Asking& asking, const X509Renewal& renewal) {
+  std::error_code missing;
+  const Path file = std::filesystem::canonical(*renewal.file, missing);
+  if (missing)
+    return usage("can't read " + renewal.file->string() + ": " + missing.message(),
+                 "--name or --csr asks for a first certificate");
+  // Of two runs at once, the second finds nothing due.
+  OpenFile folder(::open(file.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (folder.number() < 0) return system_failure("read", file.parent_path());
+  ::flock(folder.number(), LOCK_EX);  // where a file system can't, both renew, which does no harm
+  QUORATE_TRY(const Installed old, read_installed(file));
+  const x509::Validity& validity = old.certificate.validity;
+  QUORATE_TRY(const std::uint64_t due_s, renewal_time(client.console(), validity, renewal.before));
+  const bool is_due = now_s() >= due_s;
+  Delivered said{renewal.file->string() + ": valid until " + statement::utc(validity.valid_before) +
+                     ", not due before " + statement::utc(due_s) + "\n",
+                 {{"valid_before", validity.valid_before}, {"due", due_s}}};
+  if (is_due) {
+    if (!asking.save && ::access(file.parent_path().c_str(), W_OK) != 0)
+      return system_failure("write in", file.parent_path());
+    QUORATE_TRY(const ceremony::EpochRecord record, root_that_signed(client, old, asking.root));
+    QUORATE_CHECK(refuse_revoked(client, record, old));
+    QUORATE_TRY(x509::Applicant applicant, x509::applicant_of(old.der));
+    QUORATE_TRY(const statement::Statement asked,
+                x509_statement(client, record, asking, std::move(applicant), validity));
+    if (asking.save) return save_x509_request(client, asked, asking);
+    if (validity_of(asked)->valid_after > now_s())
+      return usage("a renewed certificate holds from now on", "give -V its end alone");
+    QUORATE_TRY(const Signature signature, sign(client, record, asked, asking.credentials));
+    note_others(client.console(), signature);
+    if (!renewal.then.empty())
+      QUORATE_CHECK(home::write_file(then_marker(file), "", 0644, home::Existing::replace));
+    QUORATE_CHECK(replace_certificate(
+        old, x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes())));
+    if (::fsync(folder.number()) != 0) return system_failure("sync", file.parent_path());
+    said = written_to(*renewal.file, record, asked, signature);
+  }
+  folder.close_now();  // the command may renew a file beside this one
+  const bool runs_then = !renewal.then.empty() && home::is_there(then_marker(file));
+  if (runs_then) QUORATE_CHECK(run_then(renewal.then, file));
+  said.json.update({{"renewed", is_due}, {"then_ran", runs_then}});
+  return tell(client.console(), said);
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,154 @@
+#include "client/cli/x509_root.h"
+
+#include <algorithm>
+
+#include "client/cli/root_certify.h"
+#include "client/cli/validity.h"
+#include "client/driver/holdings.h"
+#include "proto/statement/describe.h"
+#include "proto/x509/read.h"
+
+namespace quorate::cli {
+
+namespace {
+
+// With these nodes alone, a threshold of them: so the last one's share is in the signature.
+Outcome<Signature> sign_with(const Client& client, const ceremony::EpochRecord& record,
+                             const LoadedRequest& asked, std::vector<std::string> nodes) {
+  Common common = client.common();
+  common.nodes = std::move(nodes);
+  common.record.reset();
+  common.timeout_s = std::min(common.timeout_s, Common().timeout_s);
+  QUORATE_TRY(Client few, Client::open(common, client.console()));
+  return sign(few, record, asked.statement, asked.request, std::nullopt);
+}
+
+// Those whose share did not sign.
+std::vector<NodeTrouble> try_other_shares(const Client& client, const ceremony::EpochRecord& record,
+                                          const LoadedRequest& asked, const Signature& first) {
+  std::vector<std::string> good;
+  good.reserve(record.members.members.size());
+  for (const NodeTrouble& signer : first.signers) good.push_back(signer.node);
+  std::vector<NodeTrouble> failed;
+  for (const ceremony::Member& member : record.members.members) {
+    const std::string node = node_name(client.roster(), member.identity);
+    if (std::ranges::count(good, node) > 0) continue;
+    // The newest help: a node signs one request only so many times.
+    std::vector<std::string> nodes(
+        good.end() - std::min<std::ptrdiff_t>(std::ssize(good), record.members.threshold - 1),
+        good.end());
+    nodes.push_back(node);
+    const Outcome<Signature> made = sign_with(client, record, asked, std::move(nodes));
+    if (made) {
+      good.push_back(node);
+      continue;
+    }
+    const Trouble& why = made.error();
+    const auto own = std::ranges::find(why.nodes, node, &NodeTrouble::node);
+    failed.push_back(own == why.nodes.end() ? NodeTrouble{node, why.code, why.what} : *own);
+  }
+  return failed;
+}
+
+}  // namespace
+
+Outcome<x509::Issuer> x509_issuer(const ceremony::EpochRecord& record) {
+  if (record.purpose != x509::root_purpose)
+    return usage("the root " + record.root + " has the purpose " + record.purpose +
+                     ", and X.509 needs one of the purpose x509-ca",
+                 "`quorate root list` shows the roots and their purposes");
+  if (record.terms.empty())
+    return usage(
+        "the root " + record.root + " was made without --subject and --scope, and signs nothing",
+        "make another: `quorate root deal --help`");
+  QUORATE_TRY(x509::Issuer issuer, x509::Issuer::of(record.public_key(), record.terms));
+  return issuer;
+}
+
+Outcome<HeldCertificate> fetch_x509_root(Client& client, const ceremony::EpochRecord& record,
+                                         driver::Milliseconds timeout) {
+  QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  HeldCertificate best;
+  std::size_t answered = 0;
+  for (const auto& [node, holding] :
+       ask_what_is_held(*quorum,
+                        {std::string(x509::certificate_type),
+                         Bytes(record.root_id().begin(), record.root_id().end())},
+                        timeout)) {
+    if (holding && record.members.find(node.identity) != nullptr) ++answered;
+    if (!holding || !holding->envelope) continue;
+    const auto held = x509::verify_root_certificate(holding->envelope->payload, issuer);
+    if (!held) {
+      client.console().note("quorate: what " + node.name + " gives is no certificate of " +
+                            record.root + ": " + held.error().message);
+    } else if (held->validity.valid_before > best.validity.valid_before) {
+      best = {holding->envelope->payload, held->validity};
+    }
+  }
+  if (!best.der.empty()) return best;
+  if (answered < record.members.threshold)
+    return trouble({Code::too_few_nodes, "too few members of " + record.root + " answer"},
+                   "`quorate status` shows them");
+  return trouble({Code::evidence_missing, "the root " + record.root + " has no certificate yet"},
+                 "`quorate root certify " + record.root + "` makes it");
+}
+
+Outcome<Delivered> certify_x509_root(Client& client, const ceremony::EpochRecord& record,
+                                     const X509RootWish& wish) {
+  QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
+  const std::uint64_t now = now_s();
+  x509::RootCertificate body{issuer.terms.validity};
+  if (!wish.validity.empty()) {
+    QUORATE_TRY(body.validity, x509_validity(wish.validity, now));
+  }
+  if (body.validity.valid_before <= now)
+    return usage("the times that " + record.root + " was made with are over",
+                 "-V +10y gives new ones");
+  // It would take the place of the one that holds today.
+  if (body.validity.valid_after > now + statement::clock_skew_s && !wish.output)
+    return usage("a certificate that is published holds from now on", "give -V its end alone");
+  QUORATE_TRY(const statement::Statement asked,
+              new_statement(record, {statement::Kind::x509_root, "", saved_life_s, body, now}));
+  Credentials credentials;
+  QUORATE_TRY(credentials.key, client.home().administrator_key(wish.administrator_key));
+  QUORATE_TRY(const request::Request request, make_request(client, asked, credentials));
+  const Outcome<Signature> signature = sign(client, record, asked, request, std::nullopt);
+  if (!signature) return tl::unexpected(for_administrators(signature.error(), wish.output));
+  if (!wish.output) return publish_x509_root(client, record, {request, asked}, *signature);
+  return write_out(client, record, asked, *signature, artifact_of(record, asked, *signature, ""),
+                   *wish.output, Overwrite::no);
+}
+
+Outcome<Delivered> publish_x509_root(Client& client, const ceremony::EpochRecord& record,
+                                     const LoadedRequest& asked, const Signature& signature) {
+  note_others(client.console(), signature);
+  Json json = json_of(record, signature);
+  Json unproven = Json::array();
+  for (const NodeTrouble& node : try_other_shares(client, record, asked, signature)) {
+    client.console().note("quorate: warning: the share of " + node.node + " has not signed (" +
+                          in_words(node) + "): when that is mended, `quorate root certify " +
+                          record.root + "` tries again");
+    unproven.push_back(json_of(node));
+  }
+  HeldCertificate newest{
+      x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes()),
+      std::get<x509::RootCertificate>(asked.statement.body).validity};
+  const auto held = fetch_x509_root(client, record, client.common().timeout());
+  const bool is_kept = held && held->validity.valid_before >= newest.validity.valid_before;
+  if (is_kept) newest = *held;
+  QUORATE_CHECK(publish_certificate(client, record, x509::certificate_type, newest.der));
+  json.update({{"valid_after", newest.validity.valid_after},
+               {"valid_before", newest.validity.valid_before},
+               {"shares_not_signed", unproven}});
+  const std::size_t members = record.members.members.size();
+  return Delivered{
+      record.root + (is_kept ? ": keeps its certificate, valid until " : ": certified until ") +
+          statement::utc(newest.validity.valid_before) + "; " +
+          std::to_string(members - unproven.size()) + " of " + std::to_string(members) +
+          " shares have signed\n  next: give clients what `quorate root show " + record.root +
+          " --format x509` writes\n",
+      std::move(json)};
+}
+
+}  // namespace quorate::cli
