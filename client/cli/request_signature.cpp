@@ -32,7 +32,7 @@ Result<Bytes> bytes_to_sign(const Client& client, const ceremony::EpochRecord& r
     QUORATE_TRY(const Bytes krl, build_krl(client.home(), statement));
     return statement::krl_to_be_signed(krl);
   }
-  return statement::to_be_signed(statement, record.public_key());
+  return statement::to_be_signed(statement, record.public_key(), record.terms);
 }
 
 // A statement that our own rules refuse never left this machine: the command line was wrong.
