@@ -4,6 +4,7 @@ quorate_room(client/cli
     audit_verify.cpp audit_words.cpp blame.cpp certificate_options.cpp client.cpp confirm.cpp console.cpp dev.cpp
     exit.cpp file_digest.cpp introduce.cpp krl.cpp krl_from_home.cpp lead_ceremony.cpp ledgers.cpp policy_lint.cpp pull_ledgers.cpp
     request.cpp request_words.cpp revocable_things.cpp revocation_entries.cpp revocation_root.cpp
+    carried_revocations.cpp crl_files.cpp make_lists.cpp renew_crls.cpp
     revoke.cpp revoked_in_ledgers.cpp root.cpp root_create.cpp root_words.cpp run.cpp
     several_files.cpp sign.cpp request_signature.cpp
     ssh_cert.cpp status.cpp status_words.cpp token.cpp token_command.cpp read_artifact.cpp trust.cpp

@@ -101,6 +101,7 @@ std::string trace_in_words(const Traced& traced, const History& history, const s
                            const std::string& conclusion) {
   std::string out = "what         " + traced.what + "\nroot         " + root + "\ndocument     " +
                     to_hex(traced.document) + "\n";
+  if (!traced.names.empty()) out += "for          " + traced.names + "\n";
   for (const Hash& request : history.requests) out += "request      " + to_hex(request) + "\n";
   out += "asked by     " + joined_or(history.asked, "nobody") + "\n";
   out += "approved by  " + joined_or(history.approved, "nobody; no approval was needed, or given") +
@@ -231,6 +232,7 @@ Outcome<Exit> trace(const TraceArguments& arguments, const Common& common, const
   std::string root = root_name(meaning, traced.root_id);
   const bool is_imported = roots.contains(traced.root_id) && client.is_imported(root);
   if (is_imported) root += "\n             " + std::string(status::imported_words);
+  if (!traced.names.empty()) json["names"] = traced.names;
   json["imported"] = is_imported;
   json["conclusion"] = conclusion.text;
   json["findings"] = json_of(findings);

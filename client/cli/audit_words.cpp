@@ -7,6 +7,7 @@
 #include "proto/request/request.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/statement.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::cli {
 namespace {
@@ -57,6 +58,14 @@ std::string reason_of(const record::Verdict& verdict, const audit::Texts& texts)
   return verdict.reason == record::Hash{} ? "" : audit::name_behind(texts, verdict.reason);
 }
 
+// Of an X.509 certificate whose statement the node kept; else empty.
+std::string names_certified_by(const record::Verdict& verdict, const audit::Texts& texts) {
+  const Bytes* const kept = texts.find(verdict.request_id);
+  if (kept == nullptr || !is_x509(statement::Kind{verdict.kind})) return "";
+  const Result<statement::Statement> asked = statement::parse(*kept);
+  return asked ? certified_names(*asked) : "";
+}
+
 // Each kind of record in words.
 struct InWords {
   const Meaning& meaning;
@@ -65,6 +74,8 @@ struct InWords {
     const Persons persons = persons_of(verdict, meaning.texts);
     std::string out = std::string(name(verdict.decision)) + "  " +
                       root_name(meaning, verdict.root_id) + "  " + title(verdict.kind);
+    if (const std::string names = names_certified_by(verdict, meaning.texts); !names.empty())
+      out += " for " + names;
     if (!persons.asked.empty()) out += ", asked by " + joined(persons.asked, ", ");
     if (!persons.approved.empty()) out += ", approved by " + joined(persons.approved, ", ");
     out += ", request " + shortened(verdict.request_id);
@@ -98,22 +109,27 @@ struct ToJson {
 
   Json operator()(const record::Verdict& verdict) const {
     const Persons persons = persons_of(verdict, meaning.texts);
-    return {{"type", "verdict"},
-            {"decision", name(verdict.decision)},
-            {"code", verdict.code},
-            {"name", code_name(verdict.code)},
-            {"reason", reason_of(verdict, meaning.texts)},
-            {"request", to_hex(verdict.request_id)},
-            {"root", root_name(meaning, verdict.root_id)},
-            {"root_id", to_hex(verdict.root_id)},
-            {"epoch", verdict.epoch},
-            {"kind", title(verdict.kind)},
-            {"document", to_hex(verdict.document)},
-            {"profile", to_hex(verdict.profile)},
-            {"revocation", verdict.revocation},
-            {"not_after", verdict.not_after},
-            {"asked_by", persons.asked},
-            {"approved_by", persons.approved}};
+    Json json = {{"type", "verdict"},
+                 {"decision", name(verdict.decision)},
+                 {"code", verdict.code},
+                 {"name", code_name(verdict.code)},
+                 {"reason", reason_of(verdict, meaning.texts)},
+                 {"request", to_hex(verdict.request_id)},
+                 {"root", root_name(meaning, verdict.root_id)},
+                 {"root_id", to_hex(verdict.root_id)},
+                 {"epoch", verdict.epoch},
+                 {"kind", title(verdict.kind)},
+                 {"document", to_hex(verdict.document)},
+                 {"profile", to_hex(verdict.profile)},
+                 {"revocation", verdict.revocation},
+                 {"not_after", verdict.not_after},
+                 {"asked_by", persons.asked},
+                 {"approved_by", persons.approved}};
+    if (const std::string names = names_certified_by(verdict, meaning.texts); !names.empty()) {
+      json["names"] = names;
+      json["serial"] = to_hex(x509::derived_serial(verdict.root_id, verdict.request_id));
+    }
+    return json;
   }
   Json operator()(const record::Ceremony& ceremony) const {
     return {{"type", "ceremony"},

@@ -11,7 +11,6 @@
 #include "proto/ssh/sshd_word.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/describe.h"
-#include "proto/statement/dsse.h"
 #include "proto/statement/to_be_signed.h"
 
 namespace quorate::cli {
@@ -68,8 +67,7 @@ Outcome<Exit> make(const MakeArguments& arguments, const Common& common, const C
                    {{"number", number}, {"renewed", false}});
     return Exit::done;
   }
-  const statement::Hash document =
-      layout::document(statement::pae(statement::revocation_type, list->payload));
+  const statement::Hash document = statement::list_document(list->payload);
   QUORATE_TRY(const statement::Statement statement,
               new_statement(record, {statement::Kind::krl, arguments.profile, usual_life_s,
                                      statement::Krl{held.lists()->number(), document}}));

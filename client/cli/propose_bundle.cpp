@@ -234,7 +234,7 @@ Outcome<std::vector<ceremony::EpochRecord>> roots_for_bundle(Client& client) {
   client.follow_pinned();
   QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, client.roots());
   for (ceremony::EpochRecord& root : roots) {
-    if (client.is_imported(root.root)) root = trust::quorum_of_one(root);
+    if (!root.rsa && client.is_imported(root.root)) root = trust::quorum_of_one(root);
   }
   return roots;
 }

@@ -7,7 +7,11 @@
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/release.h"
+#include "proto/statement/root_id.h"
 #include "proto/statement/to_be_signed.h"
+#include "proto/statement/x509.h"
+#include "proto/x509/read.h"
+#include "proto/x509/subject.h"
 
 namespace quorate::cli {
 namespace {
@@ -59,14 +63,58 @@ Outcome<Traced> trace_signature(std::string_view text, const Path& file,
 
 Outcome<Traced> trace_request(const Path& file) {
   QUORATE_TRY(const LoadedRequest loaded, load_request(file));
-  const Result<ed25519::Point> root = ed25519::Point::parse(loaded.statement.root_id);
+  const statement::Statement& asked = loaded.statement;
+  Traced traced{"request for " + std::string(title(asked.kind)),
+                asked.root_id,
+                {},
+                statement::request_id(loaded.request.statement),
+                ""};
+  if (is_x509(asked.kind)) {
+    traced.x509_statement = asked;
+    traced.names = certified_names(asked);
+    return traced;
+  }
+  const Result<ssh::PublicKey> root = statement::ed25519_root(asked.root_id);
   if (!root) return usage("the request names no root that could be");
-  const Result<Bytes> signed_bytes =
-      statement::to_be_signed(loaded.statement, ssh::PublicKey::of(*root));
-  return Traced{"request for " + std::string(statement::title(loaded.statement.kind)),
-                loaded.statement.root_id,
-                signed_bytes ? layout::document(*signed_bytes) : record::Hash{},
-                statement::request_id(loaded.request.statement), ""};
+  if (const auto bytes = statement::to_be_signed(asked, *root))
+    traced.document = layout::document(*bytes);
+  return traced;
+}
+
+// The file's first certificate, else its first CRL.
+Result<std::optional<Traced>> trace_x509(std::string_view text) {
+  QUORATE_TRY(auto documents, x509::documents_in(x509::certificate_label, bytes_of(text)));
+  Traced traced{};
+  traced.what = title(documents.empty() ? statement::Kind::crl : statement::Kind::x509);
+  if (documents.empty()) {
+    QUORATE_TRY(documents, x509::documents_in(x509::crl_label, bytes_of(text)));
+    if (documents.empty()) return std::nullopt;
+  } else {
+    QUORATE_TRY(const x509::Certificate read, x509::read_certificate(documents.front()));
+    traced.names = read.names.empty() ? x509::subject_text(read.subject) : x509::text(read.names);
+  }
+  traced.x509_document = std::move(documents.front());
+  QUORATE_TRY(const Bytes signed_bytes, x509::signed_part(traced.x509_document));
+  traced.document = layout::document(signed_bytes);
+  return traced;
+}
+
+Outcome<Traced> attribute_x509(Traced traced, const std::vector<ceremony::EpochRecord>& roots) {
+  for (const ceremony::EpochRecord& root : roots) {
+    if (root.terms.empty()) continue;
+    if (x509::is_signed_by(traced.x509_document, root.public_key())) {
+      traced.root_id = root.root_id();
+      return traced;
+    }
+    if (!traced.x509_statement || root.root_id() != traced.root_id) continue;
+    const auto bytes =
+        statement::to_be_signed(*traced.x509_statement, root.public_key(), root.terms);
+    if (bytes) traced.document = layout::document(*bytes);
+  }
+  if (traced.x509_statement) return traced;
+  return trouble(
+      {Code::signature_invalid, "NOT ACCOUNTED FOR: no root that is pinned here signed this"},
+      "what an issuing CA signs stands in no ledger: trace that CA's certificate");
 }
 
 }  // namespace
@@ -81,10 +129,15 @@ Outcome<Traced> read_traced(const Path& file, const std::optional<Path>& of) {
   if (released.unattributed) return released;
   if (request::is_armour(text)) return trace_request(file);
   if (ssh::Sshsig::is_armour(text)) return trace_signature(text, file, of);
+  const Result<std::optional<Traced>> of_x509 = trace_x509(text);
+  if (!of_x509) return usage(file.string() + ": " + of_x509.error().message);
+  if (*of_x509) return **of_x509;
   return trace_certificate(text, file);
 }
 
 Outcome<Traced> attribute(Traced traced, const std::vector<ceremony::EpochRecord>& roots) {
+  if (traced.x509_statement || !traced.x509_document.empty())
+    return attribute_x509(std::move(traced), roots);
   if (!traced.unattributed) return traced;
   for (const ceremony::EpochRecord& root : roots) {
     const auto kind = statement::release_kind(root.purpose);

@@ -169,6 +169,7 @@ Outcome<Exit> send(const SendArguments& arguments, const Common& common, const C
     return deliver_certificate(client, record, statement, signature, arguments.written.output,
                                overwrite);
   if (statement::purpose(statement.kind) == "revocation" ||
+      (statement.kind == statement::Kind::crl && !arguments.written.output) ||
       statement.kind == statement::Kind::bundle) {
     return deliver_trust(client, record, statement, signature, target);
   }

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "client/cli/blame.h"
+#include "client/cli/crl_files.h"
 #include "client/cli/krl_from_home.h"
 #include "client/cli/refusal_advice.h"
 #include "client/cli/request_words.h"
@@ -28,6 +29,7 @@ namespace {
 
 Result<Bytes> bytes_to_sign(const Client& client, const ceremony::EpochRecord& record,
                             const statement::Statement& statement) {
+  if (statement.kind == statement::Kind::crl) return build_crl(client.home(), record, statement);
   if (statement.kind == statement::Kind::krl) {
     QUORATE_TRY(const Bytes krl, build_krl(client.home(), statement));
     return statement::krl_to_be_signed(krl);

@@ -7,6 +7,7 @@
 #include "crypto/base/printable.h"
 #include "proto/command_line/nearest.h"
 #include "proto/request/request.h"
+#include "proto/x509/read.h"
 
 namespace quorate::cli {
 
@@ -18,6 +19,7 @@ using Form = trust::Reading::Form;
 namespace {
 
 constexpr std::string_view public_suffix = ".pub";
+constexpr std::size_t revocable_file_limit = std::size_t{1024} * 1024;
 
 bool is_file(const std::string& path) {
   std::error_code ignored;
@@ -26,8 +28,7 @@ bool is_file(const std::string& path) {
 
 // Fails as read_public_text() does, where it holds no request either.
 Result<Reading> read_thing_in(const std::string& file, const trust::RootIds& roots) {
-  constexpr std::size_t file_limit = std::size_t{1024} * 1024;
-  QUORATE_TRY(const std::string text, home::read_file(file, file_limit));
+  QUORATE_TRY(const std::string text, home::read_file(file, revocable_file_limit));
   if (!request::is_armour(text)) return trust::read_public_text(text, roots);
   QUORATE_TRY(const request::Request request, request::decode_armour(text));
   return Reading{{RevocationType::request, to_hex(statement::request_id(request.statement))}};
@@ -65,6 +66,35 @@ Outcome<Reading> look_into_files(const std::string& typed, Reading doubtful,
     doubtful.doubt = "is no name: " + printable(file) + " is a file, and " + read.error().message;
   }
   return doubtful;
+}
+
+// `alice@example.com.pem` is nobody's address.
+bool has_certificate_suffix(const std::string& typed) {
+  const Path suffix = Path(typed).extension();
+  return (suffix == ".pem" || suffix == ".crt" || suffix == ".cer" || suffix == ".der") &&
+         !typed.starts_with("person:");
+}
+
+// None: it is something else. A file that is called as a person may be does not stand in for them.
+Result<std::optional<Reading>> read_x509_thing(const std::string& typed,
+                                               const trust::X509Roots& roots) {
+  if (has_certificate_suffix(typed)) {
+    if (!is_file(typed)) return fail(Code::usage, "there is no file " + printable(typed));
+  } else {
+    const Result<Reading> as_word = trust::read_revocable(typed, {});
+    if (!is_file(typed) || (as_word && as_word->form != Form::doubtful))
+      return trust::read_x509_serial(typed, roots, now_s());
+  }
+  const auto in_file = [&](const Error& error) {
+    return fail(Code::usage, printable(typed) + ": " + error.message);
+  };
+  const std::string text = home::read_file(typed, revocable_file_limit).value_or("");
+  const auto certificates = x509::documents_in(x509::certificate_label, bytes_of(text));
+  if (!certificates) return in_file(certificates.error());
+  if (certificates->empty()) return std::nullopt;
+  const Result<Reading> read = trust::read_x509_file(*certificates, roots);
+  if (!read) return in_file(read.error());
+  return *read;
 }
 
 std::string quoted_name(const std::string& text) { return "\"" + printable(text) + "\""; }
@@ -105,7 +135,9 @@ void note_what_is_odd(const std::string& name, const KnownPeople& people, const 
 }  // namespace
 
 Outcome<std::vector<Thing>> read_things(const std::vector<std::string>& typed,
-                                        const trust::RootIds& roots, const Console& console) {
+                                        const trust::RootIds& roots,
+                                        const trust::X509Roots& x509_roots,
+                                        const Console& console) {
   std::vector<Thing> things;
   for (const std::string& one : typed) {
     if (one.ends_with(public_suffix) && !one.starts_with("person:")) {
@@ -113,7 +145,13 @@ Outcome<std::vector<Thing>> read_things(const std::vector<std::string>& typed,
       things.push_back({one, std::move(read)});
       continue;
     }
+    QUORATE_TRY(std::optional<Reading> certificate, read_x509_thing(one, x509_roots));
+    if (certificate) {
+      things.push_back({one, *std::move(certificate)});
+      continue;
+    }
     QUORATE_TRY(Reading read, trust::read_revocable(one, roots));
+    if (read.form == Form::name && has_certificate_suffix(one)) read.form = Form::doubtful;
     if (read.form == Form::doubtful) {
       QUORATE_TRY(read, look_into_files(one, std::move(read), roots, console));
     }

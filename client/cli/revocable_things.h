@@ -8,7 +8,7 @@
 
 #include "client/cli/client.h"
 #include "client/trust/known_people.h"
-#include "client/trust/revocable.h"
+#include "client/trust/revocable_x509.h"
 
 namespace quorate::cli {
 
@@ -21,6 +21,7 @@ struct Thing {
 // left out. `usage` where it can be nothing of all that.
 [[nodiscard]] Outcome<std::vector<Thing>> read_things(const std::vector<std::string>& typed,
                                                       const trust::RootIds& roots,
+                                                      const trust::X509Roots& x509_roots,
                                                       const Console& console);
 
 // Whether the names among them are anybody's, and notes it where nobody can tell. `usage` says what

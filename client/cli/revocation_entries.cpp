@@ -5,7 +5,10 @@
 #include "client/cli/revocable_things.h"
 #include "client/cli/revoked_in_ledgers.h"
 #include "client/cli/validity.h"
+#include "client/cli/x509_root.h"
+#include "crypto/base/printable.h"
 #include "proto/statement/root_id.h"
+#include "proto/x509/read.h"
 
 namespace quorate::cli {
 
@@ -28,6 +31,8 @@ Outcome<std::uint64_t> parse_until(const ToRevoke& wanted, const trust::Reading&
     return usage("--until: " + until.error().message,
                  "write 90d for a period from now on, or 20271231Z for a day");
   }
+  if (read.is_x509)
+    return std::min(trust::x509_entry_end(std::max(*read.valid_before, now)), now + usual_until_s);
   if (read.valid_before) {
     const std::uint64_t end = std::min(*read.valid_before, now + trust::longest_certificate_s);
     return std::max(end, now) + trust::clock_tolerance_s;
@@ -56,15 +61,8 @@ Outcome<trust::RootIds> certificate_roots(const Client& client, const home::Held
   return roots;
 }
 
-// What nodes say of themselves: roots that this client has not met yet, and what gateways call
-// people. An answer that is wrong must not keep anybody from being revoked.
-Outcome<std::vector<std::string>> ask_nodes(Client& client) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  const std::vector<driver::NodeDescription> answers =
-      driver::describe(*quorum, client.common().timeout(), driver::Patience::first_failure);
-  if (const Outcome<Done> learned = client.learn_roots(answers); !learned) {
-    client.console().note("quorate: " + learned.error().what);
-  }
+// What gateways call people.
+std::vector<std::string> access_subjects(const std::vector<driver::NodeDescription>& answers) {
   std::vector<std::string> subjects;
   for (const driver::NodeDescription& answer : answers) {
     if (!answer.description || !answer.description->access) continue;
@@ -88,14 +86,46 @@ void warn_of_root_keys(const std::vector<Thing>& things, const trust::RootIds& r
   }
 }
 
+Outcome<trust::X509Roots> revoking_x509_roots(Client& client) {
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client.roots());
+  trust::X509Roots roots;
+  for (const ceremony::EpochRecord& record : known) {
+    if (record.terms.empty()) continue;
+    roots.push_back(
+        {record.root, record.root_id(), record.public_key(), client.is_imported(record.root)});
+    const auto own = fetch_x509_root(client, record, client.common().timeout());
+    if (!own) continue;
+    QUORATE_TRY(x509::Certificate read, x509::read_certificate(own->der));
+    roots.back().own_serial = std::move(read.serial);
+  }
+  return roots;
+}
+
+Outcome<Done> add_stolen_keys(std::vector<Thing>& things) {
+  std::vector<Thing> keys;
+  for (const Thing& thing : things) {
+    if (thing.reading.what.type == RevocationType::key) continue;
+    if (thing.reading.key.empty())
+      return usage("--stolen revokes the key of a certificate, and " + printable(thing.typed) +
+                       " shows none that nodes would certify",
+                   "name the certificate's file, or leave out --stolen");
+    keys.push_back({thing.typed, {{RevocationType::key, thing.reading.key}}});
+  }
+  things.insert(things.end(), keys.begin(), keys.end());
+  return Done{};
+}
+
 }  // namespace
 
-Outcome<std::vector<RevocationEntry>> entries_of(Client& client, const home::HeldTrust& held,
-                                                 const ToRevoke& wanted) {
+Outcome<std::vector<RevocationEntry>> entries_of(
+    Client& client, const home::HeldTrust& held, const ToRevoke& wanted,
+    const std::vector<driver::NodeDescription>& answers) {
   if (wanted.things.empty()) return std::vector<RevocationEntry>();
-  QUORATE_TRY(const std::vector<std::string> subjects, ask_nodes(client));
   QUORATE_TRY(const trust::RootIds roots, certificate_roots(client, held));
-  QUORATE_TRY(const std::vector<Thing> things, read_things(wanted.things, roots, client.console()));
+  QUORATE_TRY(const trust::X509Roots x509_roots, revoking_x509_roots(client));
+  QUORATE_TRY(std::vector<Thing> things,
+              read_things(wanted.things, roots, x509_roots, client.console()));
+  if (wanted.is_stolen) QUORATE_CHECK(add_stolen_keys(things));
   warn_of_root_keys(things, roots, client.console());
   const std::uint64_t now = now_s();
   std::vector<Revocable> revoked;
@@ -104,18 +134,25 @@ Outcome<std::vector<RevocationEntry>> entries_of(Client& client, const home::Hel
     const Revocable& what = thing.reading.what;
     QUORATE_TRY(const std::uint64_t until, parse_until(wanted, thing.reading, now));
     entries.push_back({what.type, until, what.value});
-    revoked.push_back(what);
+    if (!thing.reading.is_x509) revoked.push_back(what);
   }
-  const bool has_certificates = std::ranges::any_of(revoked, [](const Revocable& what) {
+  const bool has_certificates = std::ranges::any_of(revoked, [&](const Revocable& what) {
+    // A KRL can name a key; a CRL only its certificates.
+    if (what.type == RevocationType::key) return !x509_roots.empty();
     return what.type == RevocationType::person || what.type == RevocationType::request;
   });
   InLedgers found;
   if (has_certificates && !wanted.leaves_ledgers) {
-    QUORATE_TRY(found, look_up_in_ledgers(client, revoked, roots));
+    QUORATE_TRY(found, look_up_in_ledgers(client, revoked, roots, x509_roots));
   }
-  for (const std::string& subject : subjects) found.people.see_subject(subject);
+  for (const std::string& subject : access_subjects(answers)) found.people.see_subject(subject);
   QUORATE_CHECK(check_names(things, found.people, client.console()));
-  entries.insert(entries.end(), found.certificates.begin(), found.certificates.end());
+  for (RevocationEntry& entry : found.certificates) {
+    const bool was_typed = std::ranges::any_of(things, [&](const Thing& thing) {
+      return thing.reading.is_x509 && thing.reading.what.value == entry.value;
+    });
+    if (!was_typed) entries.push_back(std::move(entry));
+  }
   return entries;
 }
 

@@ -15,11 +15,13 @@ struct ToRevoke {
   std::vector<std::string> things;
   std::string until;            // empty: as long as each may matter
   bool leaves_ledgers = false;  // then only what was typed is entered
+  bool is_stolen = false;       // the keys of certificates go with them
 };
 
 // What was typed, in its order, and then the certificates that go with it. `usage` where something
 // may not be what it was meant for: entries can't be taken back.
 [[nodiscard]] Outcome<std::vector<statement::RevocationEntry>> entries_of(
-    Client& client, const home::HeldTrust& held, const ToRevoke& wanted);
+    Client& client, const home::HeldTrust& held, const ToRevoke& wanted,
+    const std::vector<driver::NodeDescription>& answers);
 
 }  // namespace quorate::cli

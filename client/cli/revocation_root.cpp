@@ -2,10 +2,13 @@
 
 #include <algorithm>
 
+#include "client/cli/crl_files.h"
 #include "client/cli/krl_from_home.h"
+#include "client/cli/renew_crls.h"
 #include "client/cli/trust_sync.h"
 #include "crypto/base/hex.h"
 #include "proto/ssh/sshsig.h"
+#include "proto/x509/build.h"
 
 namespace quorate::cli {
 namespace {
@@ -110,10 +113,18 @@ Outcome<Exit> deliver_trust(Client& client, const ceremony::EpochRecord& record,
   std::string next;
   if (statement.kind == statement::Kind::krl) {
     QUORATE_CHECK(finish_krl(client, held, record, statement, signature));
+  } else if (statement.kind == statement::Kind::crl) {
+    QUORATE_CHECK(
+        write_crl(held.folder(), record,
+                  x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes())));
+    written = held.folder().crl(record.root);
+    next = "`quorate revoke --renew --to DIR` writes it where servers read it\n";
   } else if (statement.kind == statement::Kind::revocation) {
     QUORATE_CHECK(follow_revocation_root(client, held, record.root));
     QUORATE_CHECK(finish_list(client, held, envelope_of(record, statement, signature)));
     written = held.list_of(record.root_id());
+    QUORATE_TRY(const auto with_crls, x509_roots(client, {}));
+    if (!with_crls.empty()) next = "`quorate revoke --renew` makes the CRLs of it\n";
   } else {
     QUORATE_CHECK(home::write_envelope(target, envelope_of(record, statement, signature)));
     written = target;

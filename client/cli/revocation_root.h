@@ -35,7 +35,7 @@ attestation::Envelope envelope_of(const ceremony::EpochRecord& record,
                                        const statement::Statement& statement,
                                        const Signature& signature);
 
-// Of a request that waited for approvals: a list or KRL ends as if it had been signed at once; a
+// Of a request that waited for approvals: a list, KRL or CRL ends as if it had been signed at once; a
 // bundle is written to `target`, where other roots may still have to sign it.
 [[nodiscard]] Outcome<Exit> deliver_trust(Client& client, const ceremony::EpochRecord& record,
                                           const statement::Statement& statement,

@@ -2,13 +2,16 @@
 
 #include <algorithm>
 
+#include "client/cli/carried_revocations.h"
 #include "client/cli/confirm.h"
+#include "client/cli/make_lists.h"
+#include "client/cli/renew_crls.h"
 #include "client/cli/revocation_entries.h"
 #include "client/cli/revocation_root.h"
 #include "client/cli/trust_sync.h"
 #include "client/cli/validity.h"
-#include "client/trust/next_list.h"
 #include "proto/statement/describe.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::cli {
 namespace {
@@ -21,6 +24,7 @@ struct RevokeArguments {
   std::string valid = "7d";
   std::string root;
   std::string profile;
+  std::string crl_profile;
   Credentials credentials;
   std::optional<Path> to;
   bool is_to_renew = false;
@@ -29,8 +33,8 @@ struct RevokeArguments {
 };
 
 std::string entry_in_words(const RevocationEntry& entry) {
-  return "  " + padded(statement::name(entry.type), 8) + entry.value + ", until " +
-         statement::utc(entry.until) + "\n";
+  return "  " + padded(certificate_in(entry) ? "x509" : statement::name(entry.type), 8) +
+         entry.value + ", until " + statement::utc(entry.until) + "\n";
 }
 
 // A person at a terminal reads this before it is too late. Scripts are not asked.
@@ -73,98 +77,6 @@ Json json_of_list(const RevocationContents& list) {
           {"next_update", list.next_update}};
 }
 
-// Of the newest number; several where somebody signed two.
-std::vector<RevocationContents> newest_lists(const home::HeldTrust& held) {
-  std::vector<RevocationContents> out = held.lists()->contents();
-  std::erase_if(out, [&](const auto& list) { return list.number != held.lists()->number(); });
-  return out;
-}
-
-// What was asked before, and did not come about: nodes that approved it will miss its entries in
-// every list without them.
-class Attempt {
- public:
-  explicit Attempt(const home::HeldTrust& held)
-      : file_(held.folder().folder() / "attempted.json") {}
-
-  void add_to(std::vector<RevocationEntry>& waiting, std::uint64_t now, const Console& console) {
-    const auto text = home::read_file(file_, statement::largest_statement);
-    if (!text) return;
-    const auto list = statement::parse_revocation(bytes_of(*text));
-    if (!list) return;
-    for (const RevocationEntry& entry : list->entries) {
-      if (entry.until > now) waiting.push_back(entry);
-    }
-    console.note("quorate: the list that did not come about last time is taken up again");
-  }
-  Status begin(ByteView payload) const {
-    return home::write_file(file_, text_of(payload), 0600, home::Existing::replace);
-  }
-  // Where every node that answered said no, none remembers anything.
-  void end(const std::vector<NodeTrouble>& nodes) const {
-    const bool may_be_remembered = std::ranges::any_of(nodes, [](const NodeTrouble& node) {
-      return node.code == "answered" || node.code == "silent" || node.code == "unstable" ||
-             node.code == "lied";
-    });
-    std::error_code ignored;
-    if (!may_be_remembered) std::filesystem::remove(file_, ignored);
-  }
-
- private:
-  Path file_;
-};
-
-struct Made {
-  Signature signature;
-  std::size_t holders;
-};
-
-class Revoking {
- public:
-  Revoking(Client& client, home::HeldTrust& held, const ceremony::EpochRecord& record,
-           const RevokeArguments& arguments, std::uint64_t valid_s)
-      : client_(client), held_(held), record_(record), arguments_(arguments), valid_s_(valid_s) {}
-
-  // One list after the other, where one can't take all that is new.
-  Outcome<Made> run(std::vector<RevocationEntry> waiting) {
-    const Attempt attempt(held_);
-    while (true) {
-      const std::uint64_t issued = now_s();
-      QUORATE_TRY(const Bytes payload,
-                  trust::next_list(newest_lists(held_), waiting,
-                                   {std::string(usual_list_name), issued, issued + valid_s_}));
-      QUORATE_CHECK(attempt.begin(payload));
-      Outcome<Made> made = make(payload, issued);
-      if (!made) {
-        attempt.end(made.error().nodes);
-        return made;
-      }
-      attempt.end({});
-      if (waiting.empty()) return made;
-    }
-  }
-
- private:
-  Outcome<Made> make(const Bytes& payload, std::uint64_t issued) {
-    QUORATE_TRY(statement::Statement statement,
-                new_statement(record_, {statement::Kind::revocation, arguments_.profile,
-                                        usual_life_s, statement::RevocationList{payload}}));
-    statement.not_before = issued;  // a list says when it was asked for, and nodes compare
-    statement.not_after = issued + usual_life_s;
-    QUORATE_TRY(Signature signature, sign(client_, record_, statement, arguments_.credentials));
-    note_others(client_.console(), signature);
-    QUORATE_TRY(const std::size_t holders,
-                finish_list(client_, held_, envelope_of(record_, statement, signature)));
-    return Made{std::move(signature), holders};
-  }
-
-  Client& client_;
-  home::HeldTrust& held_;
-  const ceremony::EpochRecord& record_;
-  const RevokeArguments& arguments_;
-  std::uint64_t valid_s_;
-};
-
 Outcome<Exit> show_list(const home::HeldTrust& held, const Console& console) {
   const std::vector<RevocationContents> lists = newest_lists(held);
   if (lists.empty()) {
@@ -205,6 +117,94 @@ Outcome<Done> check(const RevokeArguments& arguments) {
                "`quorate revoke --help` ends with examples");
 }
 
+// Also learns the roots that this client has not met yet. An answer that is wrong must not keep anybody from being revoked.
+Outcome<std::vector<driver::NodeDescription>> ask_nodes(Client& client) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  std::vector<driver::NodeDescription> answers =
+      driver::describe(*quorum, client.common().timeout(), driver::Patience::first_failure);
+  if (const Outcome<Done> learned = client.learn_roots(answers); !learned) {
+    client.console().note("quorate: " + learned.error().what);
+  }
+  return answers;
+}
+
+std::string what_follows(const std::vector<RevocationEntry>& added) {
+  if (added.empty()) return "";
+  const auto certificates = std::ranges::count_if(
+      added, [](const RevocationEntry& entry) { return certificate_in(entry).has_value(); });
+  std::string words;
+  if (certificates > 0)
+    words +=
+        "Servers need the new CRL, and a reload: `quorate revoke --renew --to DIR` writes it\n";
+  if (certificates < std::ssize(added)) words += "`quorate krl make` makes of it what sshd reads\n";
+  return words +
+         "Was it a mistake? It stays on the list until then, and another name or key is the way "
+         "out: docs/lists-and-bundles.md\n";
+}
+
+Outcome<Exit> keep_list(Client& client, const home::HeldTrust& held, const CrlWish& wish) {
+  QUORATE_CHECK(write_copy(held, wish.to));
+  QUORATE_TRY(const RenewedCrls crls, renew_crls(client, held, wish));
+  const RevocationContents list = newest_lists(held).front();
+  Json json = json_of_list(list);
+  json["renewed"] = false;
+  json["crls"] = crls.json;
+  client.console().result(
+      stands(list) + (crls.has_new ? "\n" : ": nothing to do yet\n") + crls.words, json);
+  return Exit::done;
+}
+
+// Whoever may not renew the list, or can't now, still needs the CRLs of the one that there is.
+void keep_crls_current(Client& client, const home::HeldTrust& held, const CrlWish& wish) {
+  const std::vector<RevocationContents> lists = newest_lists(held);
+  if (lists.size() != 1 || !check_fresh(lists.front(), now_s())) return;
+  if (const auto crls = renew_crls(client, held, wish); !crls)
+    client.console().explain(crls.error());
+}
+
+Outcome<Exit> revoke_or_renew(Client& client, home::HeldTrust& held,
+                              const ceremony::EpochRecord& record, const RevokeArguments& arguments,
+                              std::uint64_t valid_s) {
+  QUORATE_TRY(const auto answers, ask_nodes(client));
+  QUORATE_TRY(const auto roots, x509_roots(client, answers));
+  QUORATE_TRY(const auto added, entries_of(client, held, arguments.what, answers));
+  QUORATE_TRY(auto entries, entries_of_other_lists(client, held, record.root_id(), roots));
+  const CrlWish wish{
+      roots, record.root_id(), added, arguments.credentials, arguments.crl_profile, arguments.to};
+  if (arguments.is_to_renew && entries.empty() && is_fresh(held))
+    return keep_list(client, held, wish);
+  if (!entries.empty())
+    client.console().note(
+        "quorate: certificates that are copied from the lists of other revocation roots: " +
+        std::to_string(entries.size()));
+  if (!added.empty()) QUORATE_CHECK(let_confirm(added, arguments, client.console()));
+  entries.insert(entries.begin(), added.begin(), added.end());
+  const Outcome<MadeList> made =
+      make_lists(client, held, record,
+                 {std::move(entries), arguments.credentials, arguments.profile, valid_s});
+  if (!made) {
+    if (arguments.is_to_renew) keep_crls_current(client, held, wish);
+    return tl::unexpected(made.error());
+  }
+  QUORATE_CHECK(write_copy(held, arguments.to));
+  QUORATE_TRY(const RenewedCrls crls, renew_crls(client, held, wish));
+
+  const RevocationContents list = newest_lists(held).front();
+  std::string words;
+  for (const RevocationEntry& entry : added) words += entry_in_words(entry);
+  words += stands(list) + ", " + signers_in_words(made->signature) + ", held by " +
+           std::to_string(made->holders) + " nodes\n" + crls.words + what_follows(added);
+  Json json = json_of(record, made->signature);
+  json.update(json_of_list(list));
+  json["renewed"] = true;
+  json["added"] = json_of_list(added);
+  json["holders"] = made->holders;
+  json["written"] = held.list_of(record.root_id()).string();
+  json["crls"] = crls.json;
+  client.console().result(words, json);
+  return Exit::done;
+}
+
 Outcome<Exit> revoke(const RevokeArguments& arguments, const Common& common,
                      const Console& console) {
   QUORATE_CHECK(check(arguments));
@@ -219,41 +219,7 @@ Outcome<Exit> revoke(const RevokeArguments& arguments, const Common& common,
               follow_revocation_root(client, held, arguments.root));
   QUORATE_CHECK(sync_lists(client, held, record.root_id()));
   if (arguments.is_to_list) return show_list(held, console);
-  if (arguments.is_to_renew && is_fresh(held)) {
-    QUORATE_CHECK(write_copy(held, arguments.to));
-    const RevocationContents list = newest_lists(held).front();
-    Json json = json_of_list(list);
-    json["renewed"] = false;
-    console.result(stands(list) + ": nothing to do yet\n", json);
-    return Exit::done;
-  }
-  QUORATE_TRY(std::vector<RevocationEntry> entries, entries_of(client, held, arguments.what));
-  const std::vector<RevocationEntry> added = entries;
-  Attempt(held).add_to(entries, now_s(), console);
-  if (!added.empty()) QUORATE_CHECK(let_confirm(added, arguments, console));
-  QUORATE_TRY(const Made made,
-              Revoking(client, held, record, arguments, valid_s).run(std::move(entries)));
-  QUORATE_CHECK(write_copy(held, arguments.to));
-
-  const RevocationContents list = newest_lists(held).front();
-  std::string words;
-  for (const RevocationEntry& entry : added) words += entry_in_words(entry);
-  words += stands(list) + ", " + signers_in_words(made.signature) + ", held by " +
-           std::to_string(made.holders) + " nodes\n";
-  if (!added.empty()) {
-    words +=
-        "`quorate krl make` makes of it what sshd reads\n"
-        "Was it a mistake? It stays on the list until then, and another name or key is the way "
-        "out: docs/lists-and-bundles.md\n";
-  }
-  Json json = json_of(record, made.signature);
-  json.update(json_of_list(list));
-  json["renewed"] = true;
-  json["added"] = json_of_list(added);
-  json["holders"] = made.holders;
-  json["written"] = held.list_of(record.root_id()).string();
-  console.result(words, json);
-  return Exit::done;
+  return revoke_or_renew(client, held, record, arguments, valid_s);
 }
 
 }  // namespace
@@ -265,23 +231,25 @@ void add_revoke(CLI::App& program, Chosen& chosen) {
       "gateways use\n"
       "  quorate revoke old-laptop.pub               a key; or its fingerprint\n"
       "  quorate revoke alice-cert.pub               a certificate; or ssh-users:SERIAL\n"
+      "  quorate revoke web.pem --stolen             one of X.509, with its key; or tls:SERIAL\n"
       "  quorate revoke --renew                      for a timer: before the list is overdue");
   const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<RevokeArguments>();
-  add_places(command,
-             {"WHAT",
-              "a person, a key's fingerprint, a request's id, ROOT:SERIAL, or a .pub file; with "
-              "person:, key:, request: or serial: before it where it could be another, or where no "
-              "node knows the person",
-              "WHAT"},
-             arguments->what.things);
+  add_places(
+      command,
+      {"WHAT",
+       "a person, a key's fingerprint, a request's id, ROOT:SERIAL, or a .pub or .pem file; with "
+       "person:, key:, request: or serial: before it where it could be another, or where no "
+       "node knows the person",
+       "WHAT"},
+      arguments->what.things);
   add_text(
       command,
       {"--until",
        "when it may be forgotten: 90d, 20271231Z; else ten years, or a certificate's own end", "T"},
       Need::optional, arguments->what.until);
   add_flag(command, {"--list", "who and what is revoked now"}, arguments->is_to_list);
-  add_flag(command, {"--renew", "the same list again, when half of its time is over"},
+  add_flag(command, {"--renew", "the same list again, when half of its time is over; and its CRLs"},
            arguments->is_to_renew);
   add_text(command, {"--valid", "when the next list is due; at most 7d", "P"}, Need::optional,
            arguments->valid);
@@ -289,8 +257,12 @@ void add_revoke(CLI::App& program, Chosen& chosen) {
            Need::optional, arguments->root);
   add_text(command, {"--profile", "the nodes' profile, where there are several", "NAME"},
            Need::optional, arguments->profile);
+  add_text(command, {"--crl-profile", "the same for CRLs", "NAME"}, Need::optional,
+           arguments->crl_profile);
   add_flag(command,
-           {"--no-ledgers", "don't look up the certificates of people and requests for sshd"},
+           {"--stolen", "with a certificate's file: its key too, and all certificates for it"},
+           arguments->what.is_stolen);
+  add_flag(command, {"--no-ledgers", "don't look up the certificates of people, keys and requests"},
            arguments->what.leaves_ledgers);
   add_flag(command, {"--yes", "without asking at a terminal"}, arguments->is_confirmed);
   add_credentials(command, arguments->credentials);

@@ -77,11 +77,12 @@ void warn_of(std::size_t nameless, const Console& console) {
 }  // namespace
 
 Outcome<InLedgers> look_up_in_ledgers(Client& client, const std::vector<Revocable>& revoked,
-                                      const trust::RootIds& roots) {
+                                      const trust::RootIds& roots,
+                                      const trust::X509Roots& x509_roots) {
   QUORATE_CHECK(fetch_ledgers(client));
   QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client));
   InLedgers found;
-  Certificates certificates(revoked, now_s(), roots);
+  Certificates certificates(revoked, now_s(), roots, x509_roots);
   for (const audit::Replica& replica : replicas) {
     QUORATE_TRY(const audit::Texts texts, texts_of(replica));
     const Bytes* newest_policy = nullptr;
@@ -101,6 +102,8 @@ Outcome<InLedgers> look_up_in_ledgers(Client& client, const std::vector<Revocabl
   }
   Certificates::Entries entries = certificates.entries(found.people);
   note_what_is_left_out(certificates, entries, client.console());
+  for (const std::string& names : entries.servers)
+    client.console().note("quorate: this revokes a certificate that servers may use: " + names);
   found.certificates = std::move(entries.list);
   const bool is_of_people = std::ranges::any_of(
       revoked, [](const Revocable& one) { return one.type == statement::RevocationType::person; });

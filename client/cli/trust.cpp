@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/cli/crl_files.h"
 #include "client/cli/trust_sync.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/describe.h"
@@ -117,6 +118,22 @@ Outcome<Done> fetch(const TrustArguments& arguments, const Common& common, const
   return Done{};
 }
 
+// CRLs come from --from alone: nodes keep none.
+Outcome<Done> copy_folders(const TrustArguments& arguments, const Common& common,
+                           const Console& console, const HeldTrust& held) {
+  QUORATE_CHECK(write_copy(held, arguments.to));
+  QUORATE_TRY(const home::Home home,
+              home::Home::locate(common.home, home::Environment::of_process()));
+  QUORATE_TRY(const auto roots, home::KnownRoots(home).list());
+  if (arguments.from)
+    QUORATE_CHECK(
+        copy_crls({home::TrustFolder(*arguments.from), held.folder()}, roots, held, console));
+  if (arguments.to)
+    QUORATE_CHECK(
+        copy_crls({held.folder(), home::TrustFolder(*arguments.to)}, roots, held, console));
+  return Done{};
+}
+
 Outcome<Exit> init(const TrustArguments& arguments, const Common& common, const Console& console) {
   const auto hash = from_hex_exactly<32>(arguments.sha256);
   if (!hash) {
@@ -133,7 +150,7 @@ Outcome<Exit> init(const TrustArguments& arguments, const Common& common, const 
     if (is_new && is_empty) std::filesystem::remove(held.folder().folder() / "first", ignored);
     return tl::unexpected<Trouble>(fetched.error());
   }
-  QUORATE_CHECK(write_copy(held, arguments.to));
+  QUORATE_CHECK(copy_folders(arguments, common, console, held));
   return report(held, console);
 }
 
@@ -142,7 +159,7 @@ Outcome<Exit> update(const TrustArguments& arguments, const Common& common,
   QUORATE_TRY(HeldTrust held, open_held(common));
   QUORATE_CHECK(check_has_chain(held));
   QUORATE_CHECK(fetch(arguments, common, console, held));
-  QUORATE_CHECK(write_copy(held, arguments.to));
+  QUORATE_CHECK(copy_folders(arguments, common, console, held));
   return report(held, console);
 }
 

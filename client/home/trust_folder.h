@@ -4,6 +4,7 @@
 //   bundle.json, bundle-1.json, bundle-2.json, …     the newest bundle, and each of its chain
 //   revocation.json                                  the newest revocation list
 //   revocation.krl, revocation.krl.sig               what sshd reads, signed from outside
+//   NAME.pem, NAME.crl                               of each X.509 root: its certificate and CRL
 //
 // Each file is replaced as a whole. Nothing that is read here has been verified.
 
@@ -30,6 +31,8 @@ class TrustFolder {
   Path list() const { return folder_ / "revocation.json"; }
   Path krl() const { return folder_ / "revocation.krl"; }
   Path krl_signature() const { return folder_ / "revocation.krl.sig"; }
+  Path root_certificate(const std::string& root) const { return folder_ / (root + ".pem"); }
+  Path crl(const std::string& root) const { return folder_ / (root + ".crl"); }
 
   // All that lie there, ascending by the version in their names, and then bundle.json: a folder
   // that somebody filled by hand may have only that. `io`, or as read_envelope() does.

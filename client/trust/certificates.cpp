@@ -24,7 +24,8 @@ bool is_one_of(const std::string& text, const std::vector<std::string>& texts) {
 bool is_certificate(const record::Verdict& verdict) {
   const auto kind = plain_kind(static_cast<statement::Kind>(verdict.kind));
   return verdict.decision == record::Decision::approve &&
-         (kind == statement::Kind::ssh_user || kind == statement::Kind::ssh_host);
+         (kind == statement::Kind::ssh_user || kind == statement::Kind::ssh_host ||
+          (is_x509(kind) && kind != statement::Kind::crl));
 }
 
 // When it ends, as its request says: no policy allows a later end, and the request's id covers both
@@ -63,11 +64,12 @@ std::map<std::string, std::size_t> bound(AllFound& found) {
 }  // namespace
 
 Certificates::Certificates(const std::vector<Revocable>& revoked, std::uint64_t now_s,
-                           const RootIds& roots)
-    : now_s_(now_s) {
+                           const RootIds& roots, X509Roots x509_roots)
+    : now_s_(now_s), x509_roots_(std::move(x509_roots)) {
   for (const Revocable& one : revoked) {
     if (one.type == RevocationType::person) people_.push_back(one.value);
     if (one.type == RevocationType::request) requests_.push_back(one.value);
+    if (one.type == RevocationType::key) keys_.push_back(one.value);
   }
   for (const auto& [name, id] : roots) roots_.insert(id);
 }
@@ -75,7 +77,8 @@ Certificates::Certificates(const std::vector<Revocable>& revoked, std::uint64_t 
 void Certificates::learn_profile(const record::Hash& hash, const Bytes& json) {
   if (longest_.contains(hash)) return;
   const auto profile = nlohmann::json::parse(text_of(json), nullptr, false);
-  const nlohmann::json::json_pointer place("/ssh/max_validity");
+  const nlohmann::json::json_pointer place(profile.contains("x509") ? "/x509/max_validity"
+                                                                    : "/ssh/max_validity");
   if (!profile.is_object() || !profile.contains(place)) return;
   const nlohmann::json& longest = profile.at(place);
   if (!longest.is_number_unsigned()) return;
@@ -92,6 +95,17 @@ std::uint64_t Certificates::until(const Certificate& one) const {
     longest = std::max(longest, known == longest_.end() ? longest_certificate_s : known->second);
   }
   return std::min(one.approved + longest, latest) + clock_tolerance_s;
+}
+
+void Certificates::learn_x509(Certificate& one, const statement::Statement& asked) const {
+  const x509::Holder* holder = holder_of(asked);
+  one.is_roots_own |= asked.kind == statement::Kind::x509_root;
+  if (holder == nullptr) return;
+  one.valid_before = validity_of(asked)->valid_before;
+  const auto key = ssh::PublicKey::parse(holder->key);
+  one.is_of_key = key && is_one_of(key->fingerprint(), keys_);
+  const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
+  if (leaf == nullptr || has_server(leaf->usages)) one.servers = certified_names(asked);
 }
 
 void Certificates::see(const record::Record& record, const Known& known) {
@@ -111,7 +125,10 @@ void Certificates::see(const record::Record& record, const Known& known) {
   const bool is_of_request =
       !requests_.empty() && is_one_of(to_hex(verdict->request_id), requests_);
   const Id id{verdict->root_id, verdict->request_id};
-  if (!roots_.contains(id.root_id)) {
+  // Without the statement nothing proves that kind, and one ledger must not hide what others say.
+  if (!asked && statement::Kind{verdict->kind} == statement::Kind::x509_root) return;
+  const auto x509_root = std::ranges::find(x509_roots_, id.root_id, &X509Root::id);
+  if (!roots_.contains(id.root_id) && x509_root == x509_roots_.end()) {
     if (is_of_person || is_of_request) of_unknown_roots_.insert(id);
     return;
   }
@@ -123,6 +140,12 @@ void Certificates::see(const record::Record& record, const Known& known) {
   one.is_of_request |= is_of_request;
   one.profiles.insert(verdict->profile);
   if (known.profile != nullptr) learn_profile(verdict->profile, *known.profile);
+  if (x509_root != x509_roots_.end()) {
+    one.is_x509 = true;
+    one.is_roots_own |= x509::derived_serial(id.root_id, id.request_id) == x509_root->own_serial;
+    if (asked) learn_x509(one, *asked);
+    return;
+  }
   const auto* fields = asked ? std::get_if<statement::SshCertificate>(&asked->body) : nullptr;
   one.is_serial_chosen |= has_chosen_serial(static_cast<statement::Kind>(verdict->kind));
   // The statement has the last word: its hash is the request's id, whatever kind a ledger claims.
@@ -158,8 +181,16 @@ Certificates::Entries Certificates::entries(const KnownPeople& people) const {
   };
   AllFound found;
   std::size_t without_serial = 0;
+  std::set<std::string> servers;
   for (const auto& [id, one] : certificates_) {
-    if (until(one) <= now_s_ || (!one.is_of_person && !one.is_of_request)) continue;
+    if (until(one) <= now_s_ || one.is_roots_own) continue;
+    if (!one.is_of_person && !one.is_of_request && !one.is_of_key) continue;
+    if (one.is_x509) {
+      found[{RevocationType::person, statement::entry_value(id.root_id, id.request_id)}] = {
+          x509_entry_end(until(one) - clock_tolerance_s), one.nodes};
+      if (!one.servers.empty()) servers.insert(one.servers);
+      continue;
+    }
     const auto key = keys.find(one.key);
     const bool is_by_key = key != keys.end() && stands_for_many(key->first, key->second);
     if (one.is_serial_chosen && !one.valid_before) ++without_serial;
@@ -170,7 +201,7 @@ Certificates::Entries Certificates::entries(const KnownPeople& people) const {
     entry.until = std::max(entry.until, is_by_key ? key->second.until : until(one));
     entry.nodes.insert(one.nodes.begin(), one.nodes.end());
   }
-  Entries out{{}, bound(found), without_serial};
+  Entries out{{}, bound(found), without_serial, std::move(servers)};
   out.list.reserve(found.size());
   for (const auto& [what, entry] : found) {
     out.list.push_back({what.first, entry.until, what.second});

@@ -1,5 +1,6 @@
 // The certificates that stand in the nodes' ledgers, and what has to be on a revocation list so that
-// sshd refuses those of people and requests that are revoked: it knows neither.
+// sshd refuses those of people and requests that are revoked: it knows neither. The same for
+// X.509, whose CRLs know no keys either.
 //
 //   Certificates certificates(revoked, now_s, roots);
 //   certificates.see(…)                every record of every ledger
@@ -21,7 +22,7 @@
 #include <vector>
 
 #include "client/trust/known_people.h"
-#include "client/trust/revocable.h"
+#include "client/trust/revocable_x509.h"
 #include "crypto/base/bytes.h"
 #include "proto/record/record.h"
 
@@ -37,8 +38,9 @@ inline constexpr std::size_t entries_of_one_ledger = 100;
 
 class Certificates {
  public:
-  // `roots`: those that sign certificates. Nodes make no KRL of a list that names others.
-  Certificates(const std::vector<Revocable>& revoked, std::uint64_t now_s, const RootIds& roots);
+  // `roots`: those that sign SSH certificates. Nodes make no KRL of a list that names others.
+  Certificates(const std::vector<Revocable>& revoked, std::uint64_t now_s, const RootIds& roots,
+               X509Roots x509_roots = {});
 
   // What one ledger says of a record.
   struct Known {
@@ -59,6 +61,8 @@ class Certificates {
     std::map<std::string, std::size_t> left_out = {};
     // How many were left out because their serial was chosen, and no node kept the statement.
     std::size_t without_serial = 0;
+    // The names in the X.509 certificates of servers and issuing CAs that were found.
+    std::set<std::string> servers = {};
   };
   // A key is never entered that is somebody else's, too.
   Entries entries(const KnownPeople& people) const;
@@ -88,15 +92,23 @@ class Certificates {
     bool is_of_request = false;     // that is revoked
     bool is_of_person = false;
     bool has_names = false;
+
+    bool is_x509 = false;
+    bool is_of_key = false;     // that is revoked
+    bool is_roots_own = false;  // never entered: servers would refuse everybody
+    std::string servers = {};
   };
+  void learn_x509(Certificate& one, const statement::Statement& asked) const;
   void learn_profile(const record::Hash& hash, const Bytes& json);
   // When it has expired everywhere.
   std::uint64_t until(const Certificate& one) const;
 
   std::vector<std::string> people_;
   std::vector<std::string> requests_;
+  std::vector<std::string> keys_;
   std::uint64_t now_s_;
   std::set<statement::RootId> roots_;
+  X509Roots x509_roots_;
   std::map<Id, Certificate> certificates_;
   std::set<Id> of_unknown_roots_;
   std::map<record::Hash, std::uint64_t> longest_;  // that a profile lets one last

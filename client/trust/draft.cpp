@@ -6,6 +6,7 @@
 
 #include "crypto/base/hex.h"
 #include "proto/statement/canonical_json.h"
+#include "proto/x509/terms.h"
 
 namespace quorate::trust {
 
@@ -52,7 +53,7 @@ std::string first_draft(const std::vector<ceremony::EpochRecord>& known,
   std::string out =
       head_of("1 of (" + root_for(known, "bundle") + ")", root_for(known, "revocation"), "revoked");
   for (const ceremony::EpochRecord& record : known) {
-    out += "\n" + known_root(record.root, operator_name);
+    if (record.purpose != x509::root_purpose) out += "\n" + known_root(record.root, operator_name);
   }
   return out;
 }
@@ -90,7 +91,8 @@ std::string draft(const attestation::TrustChain::Link* before,
     }
   }
   for (const ceremony::EpochRecord& record : known) {
-    if (before->contents.find(record.root) != nullptr) continue;
+    if (record.purpose == x509::root_purpose || before->contents.find(record.root) != nullptr)
+      continue;
     out += "\n" + commented(known_root(record.root, operator_name));
   }
   return out;

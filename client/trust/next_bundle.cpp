@@ -58,6 +58,8 @@ Result<json> read_root(Section& section, const Surroundings& surroundings) {
       return section.wrong("this client knows no root called " + name +
                            ": give its `type` and `key`");
     }
+    if (!record->terms.empty() || record->rsa)
+      return section.wrong(name + " signs X.509, which no bundle vouches for: leave it out");
     fill_in(root, *record);
     QUORATE_CHECK(section.finish());
     return root;

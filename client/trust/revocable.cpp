@@ -240,8 +240,11 @@ Result<Reading> read_public_text(std::string_view text, const RootIds& roots) {
                   "could not name it: name its key instead, by the SHA256:... that `ssh-keygen -l` "
                   "shows");
     }
-    return Reading{{RevocationType::serial, serial_value(*root_id, certificate->serial)},
-                   certificate->fields.valid_before};
+    Reading read{{RevocationType::serial, serial_value(*root_id, certificate->serial)},
+                 certificate->fields.valid_before};
+    if (const auto subject = ssh::PublicKey::parse(certificate->fields.subject))
+      read.key = subject->fingerprint();
+    return read;
   }
   QUORATE_TRY(const ssh::PublicKey key, ssh::read_key(text));
   return Reading{{RevocationType::key, key.fingerprint()}};

@@ -46,6 +46,9 @@ struct Reading {
   };
   Form form = Form::certain;
   std::string doubt = {};
+
+  std::string key = {};  // of a certificate that was shown whole: its subject's fingerprint
+  bool is_x509 = false;  // then `valid_before` is there, if only as the latest that it can be
 };
 
 // `roots`: those that sign certificates. `usage` says what is wrong, and what to write instead.

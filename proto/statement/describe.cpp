@@ -6,6 +6,7 @@
 #include "proto/layout/sha256.h"
 #include "proto/statement/release_words.h"
 #include "proto/statement/revocation_list.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::statement {
 namespace {
@@ -159,6 +160,9 @@ std::vector<std::pair<std::string, std::string>> describe(const Statement& state
   out.emplace_back("nonce", to_hex(statement.nonce));
   if (std::holds_alternative<ReleaseText>(statement.body)) describe_text(statement, out);
   std::visit([&out](const auto& body) { add(out, body); }, statement.body);
+  if (is_x509(statement.kind) && statement.kind != Kind::crl)
+    out.emplace_back(
+        "serial", to_hex(x509::derived_serial(statement.root_id, request_id(encode(statement)))));
   if (statement.chosen) {
     out.emplace_back("chosen serial", std::to_string(statement.chosen->serial));
     out.emplace_back("chosen nonce", to_hex(statement.chosen->nonce));

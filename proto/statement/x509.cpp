@@ -23,6 +23,16 @@ const x509::Holder* holder_of(const Statement& statement) {
   return ca != nullptr ? &ca->holder : nullptr;
 }
 
+std::string certified_names(const Statement& statement) {
+  if (const auto* ca = std::get_if<x509::IssuingCa>(&statement.body))
+    return ca->holder.common_name + " (CA of " + x509::text(ca->scope) + ")";
+  const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
+  if (leaf == nullptr) return "";
+  if (has_server(leaf->usages)) return x509::text(leaf->names);
+  return leaf->holder.common_name +
+         (leaf->names.empty() ? "" : " (" + x509::text(leaf->names) + ")");
+}
+
 std::optional<x509::Validity> validity_of(const Statement& statement) {
   const Body* body = &statement.body;
   if (const auto* leaf = std::get_if<x509::Leaf>(body)) return leaf->validity;

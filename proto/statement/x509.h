@@ -23,6 +23,8 @@ constexpr bool is_root_certificate(Kind kind) {
 
 // Of kinds 8 and 21; else null.
 const x509::Holder* holder_of(const Statement& statement);
+// For people: `db.corp.example, 10.1.2.3`, `alice`, `Issuing 1 (CA of k8s.corp.example)`. Empty for other kinds.
+std::string certified_names(const Statement& statement);
 // Of a certificate, SSH's or X.509's; else none.
 std::optional<x509::Validity> validity_of(const Statement& statement);
 

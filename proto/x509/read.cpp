@@ -66,7 +66,7 @@ Result<std::vector<Bytes>> documents_in(std::string_view label, ByteView file) {
     if (is_one) documents.emplace_back(file.begin(), file.end());
     return documents;
   }
-  QUORATE_TRY(const std::string tidied, saved::tidied(text_of(file)));
+  QUORATE_TRY(const std::string tidied, saved::tidied(saved::narrowed(text_of(file))));
   const std::string begin = "-----BEGIN " + std::string(label) + "-----";
   for (std::size_t at = tidied.find(begin); at != std::string::npos;) {
     const std::size_t next = tidied.find(begin, at + begin.size());
@@ -93,6 +93,18 @@ bool is_signed_by(ByteView der, const ssh::PublicKey& key) {
     return X509_verify(certificate.get(), signer.get()) == 1;
   const auto crl = decoded_crl(der);
   return crl && X509_CRL_verify(crl.get(), signer.get()) == 1;
+}
+
+Status verify_document(ByteView der, ByteView to_be_signed, const ssh::PublicKey& root) {
+  QUORATE_TRY(const ByteView signature, signature_in(der));
+  if (text_of(assemble(to_be_signed, root, signature)) != text_of(der))
+    return fail(Code::field_not_allowed, "it is not what the root's terms give");
+  const Bytes blob =
+      root.kind() == ssh::KeyKind::rsa
+          ? ssh::rsa_signature_blob(signature)
+          : ssh::Writer().text(ssh::type_name(root.kind())).string(signature).bytes();
+  if (ssh::verify(root, blob, to_be_signed)) return Done{};
+  return fail(Code::signature_invalid, "the root did not sign it");
 }
 
 Result<Certificate> read_certificate(ByteView der) {
@@ -122,16 +134,8 @@ Result<Certificate> read_certificate(ByteView der) {
 Result<Certificate> verify_root_certificate(ByteView der, const Issuer& issuer) {
   QUORATE_TRY(Certificate read, read_certificate(der));
   QUORATE_CHECK(check_validity(read.validity, longest_root_validity_s));
-  QUORATE_TRY(const ByteView signature, signature_in(der));
-  const Bytes expected = to_be_signed(RootCertificate{read.validity}, issuer, read.serial);
-  if (text_of(assemble(expected, issuer.key, signature)) != text_of(der))
-    return fail(Code::field_not_allowed, "it is not the certificate that the root's terms give");
-  const Bytes blob =
-      issuer.key.kind() == ssh::KeyKind::rsa
-          ? ssh::rsa_signature_blob(signature)
-          : ssh::Writer().text(ssh::type_name(issuer.key.kind())).string(signature).bytes();
-  if (!ssh::verify(issuer.key, blob, expected))
-    return fail(Code::signature_invalid, "the root did not sign this certificate");
+  QUORATE_CHECK(verify_document(
+      der, to_be_signed(RootCertificate{read.validity}, issuer, read.serial), issuer.key));
   return read;
 }
 

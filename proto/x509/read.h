@@ -23,6 +23,10 @@ inline constexpr std::size_t certificate_limit = std::size_t{64} * 1024;
 // Whether this key signed the certificate or CRL, by whatever algorithm it names.
 bool is_signed_by(ByteView der, const ssh::PublicKey& key);
 
+// That it is exactly assemble() of these bytes (`field_not_allowed`, `malformed`), with a signature of the root (`signature_invalid`).
+[[nodiscard]] Status verify_document(ByteView der, ByteView to_be_signed,
+                                     const ssh::PublicKey& root);
+
 struct Certificate {
   Serial serial;
   Bytes issuer;  // subject.h

@@ -1,0 +1,33 @@
+// Revocations of X.509 certificates that were made elsewhere, and must stand on our list before a CRL is made of it.
+
+#pragma once
+
+#include <vector>
+
+#include "client/cli/request_signature.h"
+#include "client/home/held_trust.h"
+#include "proto/x509/build.h"
+
+namespace quorate::cli {
+
+// Certificates of `x509_roots` that stand on the lists of other revocation roots, pinned or named by a bundle, and not on
+// that of `list_root`, which `held` follows.
+[[nodiscard]] Outcome<std::vector<statement::RevocationEntry>> entries_of_other_lists(
+    Client& client, const home::HeldTrust& held, const statement::RootId& list_root,
+    const std::vector<ceremony::EpochRecord>& x509_roots);
+
+// What a CA had revoked before it is imported.
+struct OldRevocations {
+  statement::RootId root_id;  // need not exist yet
+  std::vector<x509::Serial> serials;
+  std::uint64_t until;  // of the entries; cut to the ten years that a list allows
+  std::vector<ed25519::Point> members;
+  Credentials credentials = {};  // of somebody who may ask for revocation lists
+  std::string list_root = {};    // where there are several
+  std::string profile = {};
+};
+// Enters those that are not on the list yet, and brings the list to every member: fails where one does not hold it then. May
+// be called again.
+[[nodiscard]] Outcome<Done> enter_old_revocations(Client& client, const OldRevocations& old);
+
+}  // namespace quorate::cli

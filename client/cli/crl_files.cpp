@@ -1,0 +1,89 @@
+#include "client/cli/crl_files.h"
+
+#include "proto/statement/x509.h"
+#include "proto/x509/read.h"
+
+namespace quorate::cli {
+
+namespace {
+
+// Empty unless the file holds exactly one.
+Bytes only_document_in(const home::Path& file, std::string_view label) {
+  const Result<std::string> text = home::read_file(file, statement::largest_statement);
+  if (!text) return {};
+  const auto documents = x509::documents_in(label, bytes_of(*text));
+  return documents && documents->size() == 1 ? documents->front() : Bytes();
+}
+
+Result<x509::Certificate> as_certificate_of(const ceremony::EpochRecord& record, ByteView der) {
+  QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(record.public_key(), record.terms));
+  return x509::verify_root_certificate(der, issuer);
+}
+
+}  // namespace
+
+Result<Bytes> build_crl(const home::Home& home, const ceremony::EpochRecord& record,
+                        const statement::Statement& statement) {
+  QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(record.public_key(), record.terms));
+  QUORATE_TRY(const home::HeldTrust held, home::HeldTrust::open(home));
+  QUORATE_TRY(const auto list,
+              home::read_list(held.list_of(std::get<statement::Crl>(statement.body).list_root)));
+  if (!list)
+    return fail(Code::field_not_allowed, "there is no revocation list here to make a CRL of");
+  return crl_to_be_signed(statement, issuer, list->payload);
+}
+
+std::optional<Bytes> current_crl(const home::TrustFolder& folder,
+                                 const ceremony::EpochRecord& record, const home::HeldTrust& held) {
+  const auto issuer = x509::Issuer::of(record.public_key(), record.terms);
+  if (!issuer || !held.lists() || held.lists()->envelopes().size() != 1) return std::nullopt;
+  Bytes der = only_document_in(folder.crl(record.root), x509::crl_label);
+  const Bytes expected =
+      x509::to_be_signed(crl_of(record.root_id(), held.lists()->contents().back()), *issuer);
+  if (!x509::verify_document(der, expected, issuer->key)) return std::nullopt;
+  return der;
+}
+
+Status write_crl(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
+                 ByteView der) {
+  return home::write_file(folder.crl(record.root), x509::pem(x509::crl_label, der), 0644,
+                          home::Existing::replace);
+}
+
+Status write_root_certificate(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
+                              ByteView der, const Console& console) {
+  QUORATE_TRY(const x509::Certificate brought, as_certificate_of(record, der));
+  const home::Path file = folder.root_certificate(record.root);
+  if (home::is_there(file)) {
+    const auto there = as_certificate_of(record, only_document_in(file, x509::certificate_label));
+    if (!there)
+      console.note("quorate: WARNING: " + file.string() +
+                   " holds something else than the certificate of the root " + record.root +
+                   ", and is left as it is");
+    if (!there || there->validity.valid_before >= brought.validity.valid_before) return Done{};
+  }
+  return home::write_file(file, x509::pem(x509::certificate_label, der), 0644,
+                          home::Existing::replace);
+}
+
+Status copy_crls(const FolderCopy& copy, const std::vector<ceremony::EpochRecord>& roots,
+                 const home::HeldTrust& held, const Console& console) {
+  for (const ceremony::EpochRecord& record : roots) {
+    if (record.terms.empty()) continue;
+    const Bytes own =
+        only_document_in(copy.from.root_certificate(record.root), x509::certificate_label);
+    if (as_certificate_of(record, own))
+      QUORATE_CHECK(write_root_certificate(copy.to, record, own, console));
+    if (current_crl(copy.to, record, held)) continue;
+    if (const std::optional<Bytes> crl = current_crl(copy.from, record, held)) {
+      QUORATE_CHECK(write_crl(copy.to, record, *crl));
+    } else if (home::is_there(copy.from.crl(record.root))) {
+      console.note("quorate: " + copy.from.crl(record.root).string() +
+                   " is not the CRL of the newest list, and is not copied: `quorate revoke "
+                   "--renew` makes that");
+    }
+  }
+  return Done{};
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,90 @@
+#include "client/cli/make_lists.h"
+
+#include <algorithm>
+
+#include "client/cli/revocation_root.h"
+#include "client/trust/next_list.h"
+
+namespace quorate::cli {
+
+using statement::RevocationContents;
+using statement::RevocationEntry;
+
+namespace {
+
+// What was asked before, and did not come about: nodes that approved it will miss its entries in
+// every list without them.
+class Attempt {
+ public:
+  explicit Attempt(const home::HeldTrust& held)
+      : file_(held.folder().folder() / "attempted.json") {}
+
+  void add_to(std::vector<RevocationEntry>& waiting, std::uint64_t now, const Console& console) {
+    const auto text = home::read_file(file_, statement::largest_statement);
+    if (!text) return;
+    const auto list = statement::parse_revocation(bytes_of(*text));
+    if (!list) return;
+    for (const RevocationEntry& entry : list->entries) {
+      if (entry.until > now) waiting.push_back(entry);
+    }
+    console.note("quorate: the list that did not come about last time is taken up again");
+  }
+  Status begin(ByteView payload) const {
+    return home::write_file(file_, text_of(payload), 0600, home::Existing::replace);
+  }
+  // Where every node that answered said no, none remembers anything.
+  void end(const std::vector<NodeTrouble>& nodes) const {
+    const bool may_be_remembered = std::ranges::any_of(nodes, [](const NodeTrouble& node) {
+      return node.code == "answered" || node.code == "silent" || node.code == "unstable" ||
+             node.code == "lied";
+    });
+    std::error_code ignored;
+    if (!may_be_remembered) std::filesystem::remove(file_, ignored);
+  }
+
+ private:
+  Path file_;
+};
+
+Outcome<MadeList> make_list(Client& client, home::HeldTrust& held,
+                            const ceremony::EpochRecord& record, StatementWish wish,
+                            const Credentials& credentials) {
+  const std::uint64_t issued = wish.begin_s;
+  QUORATE_TRY(statement::Statement statement, new_statement(record, std::move(wish)));
+  statement.not_before = issued;  // a list says when it was asked for, and nodes compare
+  statement.not_after = issued + usual_life_s;
+  QUORATE_TRY(Signature signature, sign(client, record, statement, credentials));
+  note_others(client.console(), signature);
+  QUORATE_TRY(const std::size_t holders,
+              finish_list(client, held, envelope_of(record, statement, signature)));
+  return MadeList{std::move(signature), holders};
+}
+
+}  // namespace
+
+std::vector<RevocationContents> newest_lists(const home::HeldTrust& held) {
+  std::vector<RevocationContents> out = held.lists()->contents();
+  std::erase_if(out, [&](const auto& list) { return list.number != held.lists()->number(); });
+  return out;
+}
+
+Outcome<MadeList> make_lists(Client& client, home::HeldTrust& held,
+                             const ceremony::EpochRecord& record, ListWish wish) {
+  Attempt attempt(held);
+  attempt.add_to(wish.entries, now_s(), client.console());
+  while (true) {
+    const std::uint64_t issued = now_s();
+    QUORATE_TRY(const Bytes payload,
+                trust::next_list(newest_lists(held), wish.entries,
+                                 {std::string(usual_list_name), issued, issued + wish.valid_s}));
+    QUORATE_CHECK(attempt.begin(payload));
+    Outcome<MadeList> made = make_list(client, held, record,
+                                       {statement::Kind::revocation, wish.profile, usual_life_s,
+                                        statement::RevocationList{payload}, issued},
+                                       wish.credentials);
+    attempt.end(made ? std::vector<NodeTrouble>() : made.error().nodes);
+    if (!made || wish.entries.empty()) return made;
+  }
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,115 @@
+#include "client/cli/renew_crls.h"
+
+#include <algorithm>
+
+#include "client/cli/crl_files.h"
+#include "client/cli/x509_root.h"
+#include "proto/statement/x509.h"
+
+namespace quorate::cli {
+
+namespace {
+
+bool is_called_retired(const ceremony::EpochRecord& record,
+                       const std::vector<driver::NodeDescription>& answers) {
+  const auto says_so = [&](const driver::NodeDescription& answer) {
+    if (!answer.description || record.members.find(answer.node.identity) == nullptr) return false;
+    return std::ranges::any_of(answer.description->roots, [&](const driver::DescribedRoot& root) {
+      return root.record.root_id() == record.root_id() && root.state == "retired";
+    });
+  };
+  return std::ranges::count_if(answers, says_so) >= record.members.threshold;
+}
+
+// Whether one had to be signed.
+Outcome<bool> renew_crl(Client& client, const home::HeldTrust& held,
+                        const ceremony::EpochRecord& record, const CrlWish& wish) {
+  if (const auto own = fetch_x509_root(client, record, client.common().timeout())) {
+    QUORATE_CHECK(write_root_certificate(held.folder(), record, own->der, client.console()));
+  } else if (!home::is_there(held.folder().root_certificate(record.root))) {
+    client.console().explain(own.error());
+  }
+  if (current_crl(held.folder(), record, held)) return false;
+  const statement::Crl body{wish.list_root, held.lists()->number(),
+                            statement::list_document(held.lists()->envelopes().front().payload)};
+  QUORATE_TRY(const statement::Statement asked,
+              new_statement(record, {statement::Kind::crl, wish.profile, usual_life_s, body}));
+  QUORATE_TRY(const Signature signature, sign(client, record, asked, wish.credentials));
+  note_others(client.console(), signature);
+  QUORATE_CHECK(
+      write_crl(held.folder(), record,
+                x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes())));
+  return true;
+}
+
+bool is_refused_with(Code code, const Trouble& trouble) {
+  return trouble.exit == Exit::refused &&
+         std::ranges::count(trouble.nodes, name(code), &NodeTrouble::code) > 0;
+}
+
+bool is_crl_relied_on(const home::HeldTrust& held, const ceremony::EpochRecord& record,
+                      const CrlWish& wish) {
+  if (home::is_there(held.folder().crl(record.root))) return true;
+  return std::ranges::any_of(wish.added, [&](const statement::RevocationEntry& entry) {
+    const auto revoked = certificate_in(entry);
+    return revoked && revoked->root_id == record.root_id();
+  });
+}
+
+Trouble without_crl(Trouble trouble, const std::string& root) {
+  trouble.what =
+      "the revocation list stands, but the root " + root + " has NO CRL of it: " + trouble.what;
+  if (is_refused_with(Code::requester_not_allowed, trouble)) {
+    trouble.next =
+        "`quorate revoke --renew`, by somebody whom a profile with statement = \"crl\" allows it "
+        "(docs/policy.md)";
+  } else if (is_refused_with(Code::profile_unknown, trouble)) {
+    trouble.next = "`quorate revoke --renew --crl-profile NAME`";
+  }
+  return trouble;
+}
+
+}  // namespace
+
+Outcome<std::vector<ceremony::EpochRecord>> x509_roots(
+    const Client& client, const std::vector<driver::NodeDescription>& answers) {
+  QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, client.roots());
+  std::erase_if(roots, [&](const ceremony::EpochRecord& record) {
+    return record.terms.empty() || is_called_retired(record, answers);
+  });
+  return roots;
+}
+
+Outcome<RenewedCrls> renew_crls(Client& client, const home::HeldTrust& held, const CrlWish& wish) {
+  const home::TrustFolder target = wish.to ? home::TrustFolder(*wish.to) : held.folder();
+  RenewedCrls out;
+  std::optional<Trouble> failed;
+  for (const ceremony::EpochRecord& record : wish.roots) {
+    const Outcome<bool> is_new = renew_crl(client, held, record, wish);
+    if (!is_new) {
+      Trouble why = without_crl(is_new.error(), record.root);
+      const bool counts = !is_refused_with(Code::requester_not_allowed, why) ||
+                          is_crl_relied_on(held, record, wish);
+      if (counts && !failed) {
+        failed = std::move(why);
+      } else {
+        client.console().explain(why);
+      }
+      continue;
+    }
+    const std::size_t count =
+        crl_of(record.root_id(), held.lists()->contents().back()).serials.size();
+    const std::string file = target.crl(record.root).string();
+    out.words +=
+        file + (*is_new ? ": new CRL, " : ": CRL, ") + std::to_string(count) + " revoked\n";
+    out.json.push_back(
+        {{"root", record.root}, {"entries", count}, {"renewed", *is_new}, {"written", file}});
+    out.has_new |= *is_new;
+  }
+  if (wish.to)
+    QUORATE_CHECK(copy_crls({held.folder(), target}, wish.roots, held, client.console()));
+  if (failed) return tl::unexpected(*std::move(failed));
+  return out;
+}
+
+}  // namespace quorate::cli

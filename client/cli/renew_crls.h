@@ -1,0 +1,37 @@
+// The CRLs that follow from the newest revocation list: one for each X.509 root.
+
+#pragma once
+
+#include <vector>
+
+#include "client/cli/request_signature.h"
+#include "client/home/held_trust.h"
+
+namespace quorate::cli {
+
+// Those that are pinned here and have terms, unless a threshold of members call them retired.
+[[nodiscard]] Outcome<std::vector<ceremony::EpochRecord>> x509_roots(
+    const Client& client, const std::vector<driver::NodeDescription>& answers);
+
+struct CrlWish {
+  std::vector<ceremony::EpochRecord> roots;
+  statement::RootId list_root;                    // that `held` follows
+  std::vector<statement::RevocationEntry> added;  // to its list, by this command
+  Credentials credentials;
+  std::string profile;
+  std::optional<Path> to;
+};
+
+struct RenewedCrls {
+  std::string words;
+  Json json = Json::array();
+  bool has_new = false;
+};
+
+// Asks for each CRL that the home lacks, and writes it with the root's certificate into the home's trust folder and `to`. One that
+// fails keeps no other from being written. Whom no profile lets ask, in a home that never had that CRL and added nothing to it,
+// is only warned: a timer for SSH goes on when somebody makes a root for TLS.
+[[nodiscard]] Outcome<RenewedCrls> renew_crls(Client& client, const home::HeldTrust& held,
+                                              const CrlWish& wish);
+
+}  // namespace quorate::cli

@@ -1,0 +1,40 @@
+// How people name an X.509 certificate that is to be revoked: by its file, or by root and serial.
+//
+//   tls:42A5CAAD…  tls:42:a5:ca:…  tls:0x42a5…    in hex, as OpenSSL, browsers and logs show it
+//   X509:<root id>:42a5caad…                      as a list has it
+
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "client/trust/revocable.h"
+#include "proto/statement/x509.h"
+
+namespace quorate::trust {
+
+struct X509Root {
+  std::string name;
+  statement::RootId id;
+  ssh::PublicKey key;
+  bool is_imported = false;
+  x509::Serial own_serial = {};  // of its certificate, where a node gave it
+};
+using X509Roots = std::vector<X509Root>;
+
+// The `until` of a certificate's entry.
+constexpr std::uint64_t x509_entry_end(std::uint64_t valid_before) {
+  return valid_before - 1 + statement::revoked_certificate_stays_s;
+}
+
+// From the certificates of one file, in DER: exactly one that a root issued, with or without the root's own beside it. Else `usage`
+// says why not.
+[[nodiscard]] Result<Reading> read_x509_file(const std::vector<Bytes>& certificates,
+                                             const X509Roots& roots);
+
+// None where the text has another form. `usage` where it can be no certificate of that root, or is its own.
+[[nodiscard]] Result<std::optional<Reading>> read_x509_serial(std::string_view text,
+                                                              const X509Roots& roots,
+                                                              std::uint64_t now_s);
+
+}  // namespace quorate::trust
