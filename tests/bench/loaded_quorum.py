@@ -1,11 +1,13 @@
 """A quorum of real processes with SoftHSM tokens, and quorate-load against it."""
 
+import contextlib
 import dataclasses
 import json
 import os
 import pathlib
 import subprocess
 import time
+from collections.abc import Iterator
 
 from local_quorum import Quorum
 
@@ -42,11 +44,20 @@ class LoadedQuorum(Quorum):
         people = "".join(f'\n[[person]]\nname = "{name}"\nkeys = ["{key}"]' for name, key in keys.items())
         self.edit("policy.toml", lambda text: text.replace('members = [', f"members = [{json.dumps(list(keys))[1:-1]}, ", 1) + people)
 
-    def measure(self, root: str, seconds: float, rate: int = 0, programs: pathlib.Path | None = None) -> Figures:
-        """At that rate, or as fast as it goes."""
+    @contextlib.contextmanager
+    def flood(self, root: str) -> Iterator[None]:
+        with subprocess.Popen([self.programs / "quorate-load", self.home, root, "0"], stdin=subprocess.PIPE,
+                              stdout=subprocess.PIPE, text=True) as load:
+            assert load.stdout and load.stdout.readline() == "ready\n"
+            yield
+            assert json.loads(load.communicate()[0])["failed"] == 0
+
+    def measure(self, root: str, seconds: float, rate: int = 0, programs: pathlib.Path | None = None, flooded: str = "") -> Figures:
+        """At that rate, or as fast as it goes; perhaps while another root is flooded."""
         self.start(*self.names(), programs=programs)
         words = [(programs or self.programs) / "quorate-load", self.home, root, str(rate)]
-        with subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as load:
+        beside = self.flood(flooded) if flooded else contextlib.nullcontext()
+        with beside, subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as load:
             assert load.stdin and load.stdout and load.stdout.readline() == "ready\n"
             pids = {name: process.pid for name, process in self.running.items()} | {"client": load.pid}
             time.sleep(WARM_UP_S)

@@ -16,6 +16,7 @@ int main(int argc, char** argv) {
   quorate::bench::register_yardsticks();
   quorate::bench::register_signing();
   quorate::bench::register_dkg();
+  quorate::bench::register_rsa();
   quorate::bench::register_ledger();
   quorate::bench::register_attestation();
   benchmark::Initialize(&argc, argv);

@@ -56,6 +56,7 @@ double measure(benchmark::State& state, const Prepare& prepare, const Work& work
 void register_yardsticks();
 void register_signing();
 void register_dkg();
+void register_rsa();
 void register_ledger();
 void register_attestation();
 

@@ -34,6 +34,7 @@ using Clock = std::chrono::steady_clock;
 
 // Nodes allow a connection 64 asks at once, a client 128, and a person 100 a second.
 constexpr std::size_t lanes = 120;
+constexpr std::size_t rsa_lanes = 32;  // all that they allow a client of an RSA root
 constexpr std::size_t connections = 2;
 constexpr std::size_t people = 100;
 constexpr int most_attempts = 3;
@@ -53,8 +54,9 @@ class Load {
     for (auto& quorum : quorums_)
       quorum = NodeConnections::make(loop_, identity, roster_.nodes).value();
     for (std::size_t i = 0; i < people; ++i) people_.push_back(person(i));
-    for (std::size_t i = 0; i < lanes; ++i)
-      free_.push_back(&lanes_.emplace_back(Lane{quorums_[i * connections / lanes].get()}));
+    const std::size_t count = root_.rsa ? rsa_lanes : lanes;
+    for (std::size_t i = 0; i < count; ++i)
+      free_.push_back(&lanes_.emplace_back(Lane{quorums_[i * connections / count].get()}));
   }
 
   void run() {
@@ -62,7 +64,7 @@ class Load {
     Clock::time_point due = Clock::now();
     figures_.began = due;
     std::optional<Clock::time_point> end;
-    while (!end || free_.size() < lanes || (rate_ != 0 && due < *end)) {
+    while (!end || free_.size() < lanes_.size() || (rate_ != 0 && due < *end)) {
       const Clock::time_point now = Clock::now();
       if (!end && has_input_ended()) end = now;
       if (rate_ == 0) due = Clock::now();
@@ -146,9 +148,14 @@ class Load {
       fields.valid_after = now - 60;
       fields.valid_before = now + 3600;
       asked.body = fields;
+    } else if (root_.purpose == "x509-ca") {
+      asked.kind = statement::Kind::x509;
+      asked.body = x509::Leaf{{ssh::PublicKey::of(lane.who->key.public_key()).blob(), {}, ""},
+                              {x509::parse_name("load.corp.example").value()},
+                              {now - 60, now + 3600}};
     }
     lane.statement = statement::encode(asked);
-    lane.message = statement::to_be_signed(asked, ssh::PublicKey::of(root_.group_key())).value();
+    lane.message = statement::to_be_signed(asked, root_.public_key(), root_.terms).value();
     lane.due = due;
     lane.attempts = 0;
 
@@ -173,8 +180,9 @@ class Load {
   void conclude(Lane& lane, const driver::SigningEnd& end) {
     lane.signing.reset();
     if (const auto* finished = std::get_if<coordinator::Finished>(&end)) {
-      QUORATE_INVARIANT(rate_ == 0 || ed25519::verifies(root_.group_key(), lane.message,
-                                                        finished->signature));  // a second time
+      QUORATE_INVARIANT(rate_ == 0 || root_.rsa ||
+                        ed25519::verifies(root_.group_key(), lane.message,
+                                          finished->signature));  // a second time
       if (!std::exchange(is_ready_, true)) std::cout << "ready" << std::endl;
       figures_.waits_ms.push_back(ms_between(lane.due, Clock::now()));
       for (const coordinator::NodeReport& node : finished->nodes) {

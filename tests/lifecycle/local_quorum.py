@@ -45,9 +45,9 @@ class Quorum:
     def json(self, command, exit=0):
         return json.loads(self.run(f"quorate {command} --json", exit).stdout)
 
-    def start(self, *names, programs=None, environment=None):
+    def start(self, *names, programs=None, environment=None, options=()):
         """Returns when they listen."""
-        started = [subprocess.Popen([(programs or self.programs) / "quorate-node", "run", self.node(name)], text=True,
+        started = [subprocess.Popen([(programs or self.programs) / "quorate-node", "run", self.node(name), *options], text=True,
                                     env=self.environment | (environment or {}), stderr=subprocess.PIPE) for name in names]
         self.running.update(zip(names, started))
         for process in started:
@@ -79,6 +79,21 @@ requester = {{ groups = ["{group}"] }}
 [profile.file]
 namespaces = ["file"]
 """)
+
+    def allow_servers(self, root):
+        self.edit("policy.toml", lambda text: text + f"""
+[[profile]]
+name = "{root}"
+root = "{root}"
+statement = "x509"
+requester = {{ groups = ["requesters"] }}
+x509 = {{ usages = ["server"], dns = ["*.corp.example"], max_validity = "1d" }}
+""")
+
+    def create_ca(self, root, algorithm):
+        """Any two of all nodes."""
+        self.run(f"quorate root {'create' if algorithm == 'ed25519' else 'deal'} {root} --purpose x509-ca --algorithm {algorithm}"
+                 f" --threshold 2 --members {','.join(self.names())} --subject CN={root} --scope corp.example")
 
     def create(self, root, threshold, members):
         return self.json(f"root create {root} --purpose file --algorithm ed25519 --threshold {threshold} --members {members}")
