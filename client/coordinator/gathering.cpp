@@ -222,6 +222,7 @@ bool Gathering::is_awaited(Identifier who) const {
 
 // A suspicion: the errors of two liars can cancel, and then it is an honest partial that does not fit.
 void Gathering::name_the_unproven() {
+  if (!combined_ && answered().size() < threshold()) return;
   for (const Identifier who : answered()) {
     const Proof proof = answers_.at(who).proof;
     if (combined_ ? proof == Proof::verified || fits(who) : proof != Proof::withheld) continue;

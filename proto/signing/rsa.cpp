@@ -17,14 +17,19 @@ Bytes proof_context(const RsaContext& context) {
   return layout::Writer().raw(context.root_id).u64(context.epoch).raw(context.request_id).bytes();
 }
 
-layout::Signed sign(const ed25519::SigningKey& identity, const RsaBody& body) {
+Bytes body_bytes(const RsaBody& body) {
   layout::Writer out;
   out.raw(proof_context(body.context))
       .raw(body.document)
       .u16(body.sender.number())
       .blob(body.partial);
   if (body.proof) out.raw(body.proof->challenge).blob(body.proof->response);
-  return {out.bytes(), layout::sign(identity, body.label(), out.bytes())};
+  return std::move(out).bytes();
+}
+
+layout::Signed sign(const ed25519::SigningKey& identity, const RsaBody& body) {
+  const Bytes bytes = body_bytes(body);
+  return {bytes, layout::sign(identity, body.label(), bytes)};
 }
 
 Result<RsaBody> decode_rsa_body(ByteView bytes) {

@@ -36,6 +36,7 @@ struct RsaBody {
 };
 
 Bytes proof_context(const RsaContext& context);
+Bytes body_bytes(const RsaBody& body);
 layout::Signed sign(const ed25519::SigningKey& identity, const RsaBody& body);
 
 // Judges neither signature nor numbers. Fails with `malformed`, `too_large`, `unknown_participant`.

@@ -9,3 +9,8 @@ quorate_test(cores_test
 quorate_test(cores_epochs_test
   SOURCES certificates_test.cpp consent_test.cpp epochs_fixture.cpp quorum_fixture.cpp resharing_test.cpp retirement_test.cpp
   LINK quorate::node_core quorate::client_ceremony_leader quorate::sim_node quorate::proto_ssh quorate::proto_signing)
+
+quorate_test(cores_rsa_signing_test
+  SOURCES quorum_fixture.cpp rsa_signing_test.cpp
+  LINK quorate::node_core quorate::client_ceremony_leader quorate::client_recording quorate::sim_node quorate::proto_ssh
+       quorate::proto_signing)

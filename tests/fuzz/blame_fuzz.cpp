@@ -2,6 +2,7 @@
 // that is written of it, and is judged without a stumble.
 
 #include "proto/blame/blame.h"
+#include "proto/signing/rsa.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {
@@ -13,6 +14,7 @@ void blame(ByteView input) {
   } else {
     QUORATE_INVARIANT(!file.error().message.empty());
   }
+  if (const auto body = signing::decode_rsa_body(input)) same(signing::body_bytes(*body), input);
   const auto evidence = quorate::blame::decode(input);
   if (!evidence) {
     QUORATE_INVARIANT(!evidence.error().message.empty());

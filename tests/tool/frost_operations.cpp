@@ -6,6 +6,7 @@
 #include "crypto/frost/aggregator.h"
 #include "crypto/frost/signer.h"
 #include "tests/tool/fields.h"
+#include "tests/tool/given_bytes.h"
 #include "tests/tool/operation.h"
 
 namespace quorate::primitives {
@@ -25,22 +26,6 @@ namespace {
 
 // No epoch appears in the table: everything here happens in this one.
 constexpr frost::Epoch the_epoch{1};
-
-// The 64 bytes that the caller gave, in order. generate() takes exactly those, unless H3 of them is
-// zero, which nobody can find.
-class GivenBytes final : public Entropy {
- public:
-  explicit GivenBytes(const ByteArray<64>& bytes) : bytes_(bytes) {}
-  void fill(std::span<std::uint8_t> out) override {
-    QUORATE_INVARIANT(out.size() <= bytes_.size() - used_);
-    std::copy_n(bytes_.begin() + static_cast<std::ptrdiff_t>(used_), out.size(), out.begin());
-    used_ += out.size();
-  }
-
- private:
-  ByteArray<64> bytes_;
-  std::size_t used_ = 0;
-};
 
 Result<std::vector<Commitment>> read_commitments(const Fields& fields) {
   QUORATE_TRY(const json* const entries, fields.list("commitments"));

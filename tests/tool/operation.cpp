@@ -11,7 +11,7 @@ namespace {
 const std::vector<Operation>& all_operations() {
   static const std::vector<Operation> operations = [] {
     std::vector<Operation> all = frost_operations();
-    for (const auto& family : {dkg_operations(), document_operations()}) {
+    for (const auto& family : {dkg_operations(), rsa_operations(), document_operations()}) {
       all.insert(all.end(), family.begin(), family.end());
     }
     return all;

@@ -32,6 +32,7 @@ struct Operation {
 
 std::vector<Operation> frost_operations();
 std::vector<Operation> dkg_operations();
+std::vector<Operation> rsa_operations();
 std::vector<Operation> document_operations();
 
 // The answer to one line, itself one line without its end.

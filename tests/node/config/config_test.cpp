@@ -123,6 +123,12 @@ TEST(NodeConfig, WrongValuesSayWhatWasExpected) {
             "node.toml:12: `identity`: expected 64 hex digits: the client's Ed25519 identity key");
 }
 
+TEST(NodeConfig, OnlyATokenHoldsRsaShares) {
+  EXPECT_FALSE(parse(valid(), "node.toml")->custody.has_resident_rsa);
+  EXPECT_TRUE(parse(with("\"file\"", "'file'\nrsa_shares = 'sealed'"), "node.toml"));
+  EXPECT_FALSE(parse(with("\"file\"", "'file'\nrsa_shares = 'resident'"), "node.toml"));
+}
+
 TEST(NodeConfig, SaysHowLongAShareStaysOpen) {
   const auto idle_ms = [](const std::string& value) {
     const auto config =

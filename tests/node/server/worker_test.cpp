@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "crypto/base/code.h"
+#include "node/server/rsa_queue.h"
 #include "tests/proto/channel/loopback.h"
 
 namespace quorate::server {
@@ -356,6 +357,46 @@ TEST(Worker, LetsTheAskInHandEndWhenItStopsAndRefusesTheRest) {
   opener.join();
   EXPECT_FALSE(in_hand.await(1).at(0).has_refused());
   EXPECT_EQ(waiting.await(1).at(0).refused().code(), number(Code::stopping));
+}
+
+TEST(RsaQueue, OthersAreAnsweredWhileItIsStuckAndFull) {
+  Gate gate;
+  std::optional<RsaQueue> rsa;
+  Worker worker(
+      [&](std::span<const Worker::Asked> asks) {
+        for (std::size_t i = 0; i < asks.size(); ++i) {
+          if (asks[i].ask.sign().commitments_size() > 0) continue;
+          rsa->post([&gate, reply = worker.take_reply(i)] {
+            gate.pass();
+            reply({});
+          });
+        }
+        return std::vector<std::optional<wire::v1::Answer>>(asks.size(), wire::v1::Answer());
+      },
+      {});
+  rsa.emplace(worker, RsaQueue::Limits{.threads = 1, .asks = 3, .per_client = 2});
+  wire::v1::Ask certificate;
+  certificate.mutable_sign();
+  wire::v1::Ask login;
+  login.mutable_sign()->add_commitments();
+  const auto send = [&](std::uint8_t client, const wire::v1::Ask& what) {
+    const auto code = std::make_shared<std::promise<std::uint32_t>>();
+    auto answered = code->get_future();
+    rsa->ask({key(client).public_key()}, what,
+             [code](const wire::v1::Answer& answer) { code->set_value(answer.refused().code()); });
+    return answered;
+  };
+
+  auto first = send(1, certificate);
+  auto second = send(1, certificate);
+  EXPECT_EQ(send(1, certificate).get(), number(Code::busy));
+  auto third = send(2, certificate);
+  EXPECT_EQ(send(3, certificate).get(), number(Code::busy));
+  gate.await_arrival();
+  EXPECT_EQ(send(1, login).get(), 0U);
+  gate.open();
+  EXPECT_EQ(first.get() + second.get() + third.get(), 0U);
+  EXPECT_EQ(send(1, certificate).get(), 0U);
 }
 
 }  // namespace
