@@ -116,8 +116,12 @@ bool Leader::take_abort(Member& member, const Signed& message) {
     return false;
   }
   if (member.receives && ending_.empty()) ending_ = {message};
+  const bool refuses_deal = proposal_.is_rsa() && abort->reason == ceremony::AbortReason::complaint;
   fail_in(member, Step::hello, Conduct::aborted,
-          {Code::ceremony_ended, std::string(words(abort->reason))});
+          refuses_deal
+              ? Error{Code::deal_invalid,
+                      "a member says that its share does not fit, or that the key is not new"}
+              : Error{Code::ceremony_ended, std::string(words(abort->reason))});
   return true;
 }
 
@@ -243,8 +247,9 @@ void Leader::fail_in(Member& member, Step step, Conduct conduct, const Error& er
     member.code = code;
     member.reason = error.message;
   }
-  constexpr std::array for_good = {Code::guilty,     Code::ceremony_ended, Code::ceremony_unknown,
-                                   Code::epoch_used, Code::base_differs,   Code::rolled_back};
+  constexpr std::array for_good = {Code::guilty,      Code::ceremony_ended, Code::ceremony_unknown,
+                                   Code::epoch_used,  Code::base_differs,   Code::rolled_back,
+                                   Code::deal_invalid};
   member.has_ended = std::ranges::find(for_good, error.code) != for_good.end();
   if (is_reshare() && (!member.receives || step == Step::deal)) {
     member.is_left_out = true;

@@ -4,6 +4,7 @@
 
 #include "client/coordinator/reason.h"
 #include "crypto/base/invariant.h"
+#include "proto/ceremony/rsa_dealing.h"
 
 namespace quorate::ceremony_leader {
 
@@ -156,13 +157,15 @@ void Leader::conclude_step() {
     auto hellos = ceremony::check_hellos(proposal_, all(Step::hello));
     if (hellos) {
       hellos_ = *std::move(hellos);
-      enter(Step::deal);
+      enter(proposal_.is_rsa() ? Step::opening : Step::deal);
     } else if (const auto& guilty = hellos.error().guilty) {
       Member& member = members_.at(*guilty);
       convict(member, ceremony::Role::receiver, hellos.error().error.message, {*member.hello});
     } else {
       spoil_with(hellos.error().error);
     }
+  } else if (step_ == Step::opening) {
+    conclude_openings();
   } else if (step_ == Step::deal) {
     choose_deals();
   } else if (!record_) {
@@ -174,6 +177,20 @@ void Leader::conclude_step() {
   } else {
     spoil_with(confirms.error().error);
   }
+}
+
+void Leader::conclude_openings() {
+  for (const ceremony::Member& one : proposal_.target.members) {
+    Member& member = members_.at(one.index);
+    if (!member.opening) continue;  // it was dealt before
+    const auto opening = ceremony::check_opening(*hellos_, one, *member.opening);
+    if (opening) continue;
+    if (!opening.error().guilty) return spoil_with(opening.error().error);
+    std::ranges::move(all(Step::hello), std::back_inserter(evidence_));
+    return convict(member, ceremony::Role::receiver, opening.error().error.message,
+                   {*member.opening});
+  }
+  enter(Step::deal);
 }
 
 // All deals that hold. Where one does not it returns before the choice, to be called again.

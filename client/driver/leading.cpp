@@ -50,7 +50,8 @@ class Leading {
   }
 
   CeremonyEnd run(ceremony_leader::Begin begin, Milliseconds timeout) {
-    deadline_.after(timeout, [this] { tell(ceremony_leader::Deadline{}); });
+    timeout_ = timeout;
+    set_deadline();
     tell(ceremony_leader::Start{begin});
     for (const auto& [who, why] : absent_) tell(ceremony_leader::Lost{who, why});
     quorum_.run_until([this] { return end_.has_value(); });
@@ -58,6 +59,10 @@ class Leading {
   }
 
  private:
+  void set_deadline() {
+    deadline_.after(timeout_, [this] { tell(ceremony_leader::Deadline{}); });
+  }
+
   void tell(const ceremony_leader::Event& event) {
     if (end_) return;
     for (const ceremony_leader::Action& action : leader_.handle(NodeConnections::now_ms(), event)) {
@@ -69,6 +74,7 @@ class Leading {
     if (action.member == holders_number_) {
       const Result<layout::Signed> deal =
           holder_(leader_.proposal(), std::get<ceremony::ask::Hellos>(action.ask).messages);
+      set_deadline();  // anew: finding primes may take minutes, and is no member's delay
       dealt_.after(Milliseconds(0), [this, who = action.member, deal] {
         if (deal) {
           tell(ceremony_leader::MessageArrived{who, *deal});
@@ -106,6 +112,7 @@ class Leading {
   std::map<frost::Identifier, std::string> absent_;  // at the beginning, and why
   std::map<frost::Identifier, Link*> links_;
   std::optional<CeremonyEnd> end_;
+  Milliseconds timeout_{};
   Timer wake_;
   Timer deadline_;
   Timer dealt_;

@@ -11,7 +11,7 @@ namespace quorate::driver {
 
 using CeremonyEnd = std::variant<ceremony_leader::Finished, ceremony_leader::Failed>;
 
-// The deal of the holder in an import, upon these hellos.
+// The deal of the holder in an import, upon these hellos; of an RSA dealer, upon hellos and openings.
 using Holder = std::function<Result<layout::Signed>(const ceremony::Proposal&,
                                                     const std::vector<layout::Signed>&)>;
 

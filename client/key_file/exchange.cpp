@@ -14,6 +14,20 @@ namespace {
 constexpr std::size_t words_limit = 16'384;
 constexpr std::uint32_t no_error = 0;
 
+Status send_error(int pipe, const Error& error) {
+  return write_whole(pipe, ssh::Writer()
+                               .u32(static_cast<std::uint32_t>(error.code))
+                               .text(error.message.substr(0, words_limit))
+                               .bytes());
+}
+
+Status receive_error(ssh::Reader& in) {
+  QUORATE_TRY(const std::uint32_t code, in.u32("the reader's answer"));
+  if (code == no_error) return Done{};
+  QUORATE_TRY(const ByteView message, in.string(words_limit, "the reader's message"));
+  return fail(static_cast<Code>(code), std::string(text_of(message)));
+}
+
 }  // namespace
 
 std::string system_words() { return std::generic_category().message(errno); }
@@ -41,11 +55,8 @@ Status write_whole(int file, ByteView bytes) {
 }
 
 Status send_answer(int pipe, const Result<Key>& answer) {
+  if (!answer) return send_error(pipe, answer.error());
   ssh::Writer out;
-  if (!answer) {
-    out.u32(static_cast<std::uint32_t>(answer.error().code));
-    return write_whole(pipe, out.text(answer.error().message.substr(0, words_limit)).bytes());
-  }
   out.u32(no_error).text(answer->format).text(answer->name).u8(answer->holds_other_keys ? 1 : 0);
   out.string(bytes_of(answer->public_file));
   QUORATE_CHECK(write_whole(pipe, out.bytes()));
@@ -55,11 +66,7 @@ Status send_answer(int pipe, const Result<Key>& answer) {
 Result<Key> receive_answer(int pipe) {
   QUORATE_TRY(const Wiped bytes, read_up_to(pipe, 2 * words_limit + 2 * size_limit));
   ssh::Reader in(bytes.expose());
-  QUORATE_TRY(const std::uint32_t code, in.u32("the reader's answer"));
-  if (code != no_error) {
-    QUORATE_TRY(const ByteView message, in.string(words_limit, "the reader's message"));
-    return fail(static_cast<Code>(code), std::string(text_of(message)));
-  }
+  QUORATE_CHECK(receive_error(in));
   QUORATE_TRY(std::string format, in.text(words_limit, "the key's format"));
   QUORATE_TRY(std::string name, in.text(words_limit, "the key's name"));
   QUORATE_TRY(const std::uint8_t others, in.u8("whether there are other keys"));
@@ -71,6 +78,25 @@ Result<Key> receive_answer(int pipe) {
   const ed25519::Point public_key = ed25519::SigningKey(seed).public_key();
   return Key{std::move(seed), public_key,  std::move(format),
              std::move(name), others != 0, std::string(text_of(public_file))};
+}
+
+Status send_rsa_answer(int pipe, const Result<Wiped>& numbers) {
+  if (!numbers) return send_error(pipe, numbers.error());
+  QUORATE_CHECK(write_whole(pipe, ssh::Writer().u32(no_error).bytes()));
+  return write_whole(pipe, numbers->expose());
+}
+
+Result<std::optional<rsa::PrivateKey>> receive_rsa_answer(int pipe) {
+  QUORATE_TRY(const Wiped bytes, read_up_to(pipe, 2 * words_limit));
+  ssh::Reader in(bytes.expose());
+  QUORATE_CHECK(receive_error(in));
+  if (in.finish("the reader's answer")) return std::nullopt;
+  rsa::PrivateKey::Numbers numbers;
+  for (ByteView* number : {&numbers.modulus, &numbers.exponent, &numbers.p, &numbers.q}) {
+    QUORATE_TRY(*number, in.raw(rsa_number_size, "the RSA key"));
+  }
+  QUORATE_TRY(rsa::PrivateKey key, rsa::PrivateKey::from(numbers));
+  return std::optional(std::move(key));
 }
 
 }  // namespace quorate::key_file

@@ -1,4 +1,4 @@
-// What passes between `quorate` and `quorate-read-key FILE CHOICE`, which are of one release.
+// What passes between `quorate` and `quorate-read-key FILE CHOICE [rsa]`, which are of one release.
 //
 // In: nothing, or a passphrase and a line feed. Out: a key or an error, which is `pin_missing` where
 // the key is locked and no passphrase came, and `pin_refused` where the wrong one did.
@@ -19,6 +19,11 @@ inline constexpr std::size_t passphrase_limit = 2048;
 
 [[nodiscard]] Status send_answer(int pipe, const Result<Key>& answer);
 [[nodiscard]] Result<Key> receive_answer(int pipe);
+
+// With `rsa`: N, e, p and q, in so many bytes each; nothing for an Ed25519 key.
+inline constexpr std::size_t rsa_number_size = 2048;
+[[nodiscard]] Status send_rsa_answer(int pipe, const Result<Wiped>& numbers);
+[[nodiscard]] Result<std::optional<rsa::PrivateKey>> receive_rsa_answer(int pipe);
 
 // What errno says.
 std::string system_words();

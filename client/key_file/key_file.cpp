@@ -35,8 +35,15 @@ Result<std::string> reader_program() {
   return (self.parent_path().parent_path() / "libexec/quorate/quorate-read-key").string();
 }
 
+template <typename T>
+struct Reading {
+  std::vector<std::string> last_words;  // of the reader's command line
+  Result<T> (*receive)(int pipe);
+};
+
 // A process for each try: none holds the file while a person thinks.
-Result<Key> run_reader(const Source& source, const Wiped* passphrase) {
+template <typename T>
+Result<T> run_reader(const Reading<T>& reading, const Source& source, const Wiped* passphrase) {
   QUORATE_TRY(const std::string program, reader_program());
   QUORATE_TRY(Pipe in, open_pipe());
   QUORATE_TRY(Pipe out, open_pipe());
@@ -48,14 +55,16 @@ Result<Key> run_reader(const Source& source, const Wiped* passphrase) {
   ssh_keygen::Spawning spawning;
   spawning.give(in.reading, STDIN_FILENO);
   spawning.give(out.writing, STDOUT_FILENO);
+  std::vector<std::string> words = {program, source.file, source.choice};
+  words.insert(words.end(), reading.last_words.begin(), reading.last_words.end());
   pid_t child = 0;
-  if (const int error = spawning.run({program, source.file, source.choice}, child); error != 0) {
+  if (const int error = spawning.run(words, child); error != 0) {
     return fail(Code::tool_failed, program + ", which reads key files, does not start (" +
                                        std::generic_category().message(error) +
                                        "): install all of quorate, not the one program alone");
   }
   out.writing.close_now();
-  Result<Key> answer = receive_answer(out.reading.number());
+  Result<T> answer = reading.receive(out.reading.number());
   out.reading.close_now();
   const int ended = ssh_keygen::wait_for(child).value_or(-1);
   if (ended == 0) return answer;
@@ -66,15 +75,17 @@ Result<Key> run_reader(const Source& source, const Wiped* passphrase) {
                                      "whether memory is short (minisign's keys take 1 GiB)");
 }
 
-bool is_locked(const Result<Key>& key) {
+template <typename T>
+bool is_locked(const Result<T>& key) {
   return !key && (key.error().code == Code::pin_missing || key.error().code == Code::pin_refused);
 }
 
-Result<Key> unlock(const Source& source) {
-  if (Result<Key> key = run_reader(source, nullptr); !is_locked(key)) return key;
+template <typename T>
+Result<T> unlock(const Reading<T>& reading, const Source& source) {
+  if (Result<T> key = run_reader(reading, source, nullptr); !is_locked(key)) return key;
   if (source.passphrase_file) {
     QUORATE_TRY(const Wiped passphrase, passphrase_in(*source.passphrase_file));
-    if (Result<Key> key = run_reader(source, &passphrase); !is_locked(key)) return key;
+    if (Result<T> key = run_reader(reading, source, &passphrase); !is_locked(key)) return key;
     return fail(Code::usage, "wrong passphrase, or a damaged key: the first line of " +
                                  source.passphrase_file->string() +
                                  " must be the passphrase, and blanks count");
@@ -83,18 +94,25 @@ Result<Key> unlock(const Source& source) {
     const std::string prompt = tried == 0 ? "Passphrase of " + source.file.string() + ": "
                                           : "Wrong passphrase. Try again: ";
     QUORATE_TRY(const Wiped passphrase, ask_passphrase(prompt));
-    if (Result<Key> key = run_reader(source, &passphrase); !is_locked(key)) return key;
+    if (Result<T> key = run_reader(reading, source, &passphrase); !is_locked(key)) return key;
   }
   return fail(Code::usage,
               "a wrong passphrase three times, or a damaged key: try it with the key's own tool");
 }
 
-}  // namespace
-
-Result<Key> read(const Source& source) {
-  Result<Key> key = unlock(source);
+template <typename T>
+Result<T> read_as(const Reading<T>& reading, const Source& source) {
+  Result<T> key = unlock(reading, source);
   if (!key) key.error().message.insert(0, source.file.string() + ": ");
   return key;
+}
+
+}  // namespace
+
+Result<Key> read(const Source& source) { return read_as<Key>({{}, receive_answer}, source); }
+
+Result<std::optional<rsa::PrivateKey>> read_rsa(const Source& source) {
+  return read_as<std::optional<rsa::PrivateKey>>({{"rsa"}, receive_rsa_answer}, source);
 }
 
 }  // namespace quorate::key_file

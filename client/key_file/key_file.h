@@ -1,4 +1,5 @@
-// The Ed25519 private key in a file of OpenSSH, PKCS#8, OpenPGP, minisign (or Tauri) or Nix.
+// The Ed25519 private key in a file of OpenSSH, PKCS#8, OpenPGP, minisign (or Tauri) or Nix, and
+// the RSA key of a CA.
 //
 //   QUORATE_TRY(const key_file::Key key, key_file::read({.file = "release_key"}));
 //
@@ -14,6 +15,7 @@
 #include "crypto/base/result.h"
 #include "crypto/base/secret_bytes.h"
 #include "crypto/ed25519/point.h"
+#include "crypto/rsa/private_key.h"
 
 namespace quorate::key_file {
 
@@ -49,5 +51,9 @@ struct Source {
 //   `io`           no regular file that can be read
 //   `tool_failed`  quorate-read-key is missing, or died
 [[nodiscard]] Result<Key> read(const Source& source);
+
+// The same for PKCS#1 or PKCS#8, as PEM or DER, encrypted or not. Nothing where the file holds a key that read()
+// takes. Fails also as rsa::PrivateKey::from() does.
+[[nodiscard]] Result<std::optional<rsa::PrivateKey>> read_rsa(const Source& source);
 
 }  // namespace quorate::key_file

@@ -69,6 +69,18 @@ Status check_may_receive(store::Store& store, const HeldRoot* own, const Proposa
   return Done{};
 }
 
+Status check_key_is_new(store::Store& store, const EpochRecord& dealt) {
+  QUORATE_TRY(std::optional<std::string> other, store.roots().name_of(dealt.root_id()));
+  QUORATE_TRY(const auto confirmed, store.ceremonies().of_state(store::CeremonyState::confirmed));
+  for (const store::CeremonyRow& row : confirmed) {
+    QUORATE_TRY(const EpochRecord record, stored_record(row.record));
+    if (record.root_id() == dealt.root_id()) other = record.root;
+  }
+  if (other)
+    return fail(Code::deal_invalid, "the key is not new: it was dealt for the root " + *other);
+  return Done{};
+}
+
 Status check_has_base(const HeldRoot* own, const Proposal& proposal) {
   if (own == nullptr)
     return fail(Code::base_differs, "this node has no root called " + proposal.root);

@@ -14,6 +14,9 @@ namespace quorate::node {
 [[nodiscard]] Status check_may_receive(store::Store& store, const HeldRoot* own,
                                        const ceremony::Proposal& proposal);
 
+// A dealer may bring a key that he has dealt before. Fails with `deal_invalid`, `io`.
+[[nodiscard]] Status check_key_is_new(store::Store& store, const ceremony::EpochRecord& dealt);
+
 // Of who deals, or adds to, the share that it has: the base is its record, byte for byte. Fails
 // with `base_differs`, and as HeldRoot::check_share() does.
 [[nodiscard]] Status check_has_base(const HeldRoot* own, const ceremony::Proposal& proposal);

@@ -3,6 +3,7 @@
 #include "node/ceremony/ceremonies.h"
 
 #include "crypto/base/probe.h"
+#include "node/ceremony/admission.h"
 #include "proto/layout/sha256.h"
 
 namespace quorate::node {
@@ -98,7 +99,10 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Fetch& ask) {
   QUORATE_TRY(known.administrators, store_.consents().administrators(row->id));
   // Before all hellos are known here, at least the own one is.
   if (known.hellos.empty() && row->hello) known.hellos = {*row->hello};
-  if (known.deals.empty() && row->deal) known.deals = {*row->deal};
+  if (known.deals.empty() && row->deal) {
+    QUORATE_TRY(const Proposal proposal, stored_proposal(known.proposal));
+    if (!proposal.is_rsa()) known.deals = {*row->deal};  // else it is the opening
+  }
   if (known.confirms.empty() && row->answer && row->state == CeremonyState::confirmed) {
     known.confirms = {*row->answer};
   }

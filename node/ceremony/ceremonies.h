@@ -6,7 +6,8 @@
 //   (waiting) -> hello_sent -> dealt -> confirmed -> active
 //                     \____________\____ aborted
 //
-// Who only deals sends no hello and confirms nothing; who only receives skips `dealt`.
+// Who only deals sends no hello and confirms nothing; who only receives skips `dealt`. A member of an
+// RSA root deals nothing: its opening stands in the place of its deal.
 //
 // Every message is durable before it is first sent, and a repeat gets the same bytes; a repeat with
 // other inputs is refused. A node signs at most one hello, one deal, and one of confirm and abort in
@@ -128,8 +129,17 @@ class Ceremonies {
   Answered<ceremony::Hellos> hear(const Row& row, const Proposal& proposal,
                                   const std::vector<Signed>& hellos);
   Answered<Received> receive(const Row& row, const std::vector<Signed>& messages);
-  Reply confirm(Row row, const Received& received, const custody::Candidate& candidate);
+  // `message`: its deal, or its opening.
+  Reply answer_hellos(Row row, std::uint64_t epoch, const std::vector<Signed>& hellos,
+                      Signed message);
+  // The row holds hellos and deals.
+  Reply confirm(Row row, const Record& record, store::SealedShare share);
   Reply complain(Row row, const Received& received, const custody::Accusation& accusation);
+
+  // rsa_receiving.cpp
+  Reply open_random(Row row, const Proposal& proposal, const std::vector<Signed>& hellos);
+  Reply receive_rsa(Row row, const Proposal& proposal, const std::vector<Signed>& deals);
+  Reply refuse_deal(Row row, const Error& why);
 
   // activation.cpp
   struct Certified;

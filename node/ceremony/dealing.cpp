@@ -100,6 +100,7 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Hellos& ask) {
     return refuse(Code::message_differs, "the ceremony has gone on without this node's deal");
   }
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
+  if (proposal.is_rsa()) return open_random(std::move(row), proposal, ask.messages);
   const Member* self = proposal.dealers().find(identity_.public_key());
   if (self == nullptr) return refuse(Code::not_a_member, "this node has no share to deal");
   QUORATE_CHECK(check_window(proposal));
@@ -115,12 +116,18 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Hellos& ask) {
   ceremony::Deal body{row.id, hellos.hash, self->index, dealt.commitments, dealt.proof, {}};
   for (const auto& [receiver, envelope] : dealt.envelopes) body.envelopes.push_back(envelope);
 
-  row.hellos = ask.messages;
-  row.deal = sign(ceremony::deal_label, ceremony::encode(body));
+  return answer_hellos(std::move(row), proposal.target.epoch, ask.messages,
+                       sign(ceremony::deal_label, ceremony::encode(body)));
+}
+
+Ceremonies::Reply Ceremonies::answer_hellos(Row row, std::uint64_t epoch,
+                                            const std::vector<Signed>& hellos, Signed message) {
+  row.hellos = hellos;
+  row.deal = std::move(message);
   row.state = CeremonyState::dealt;
   const auto writes = [&]() -> Status {
     QUORATE_CHECK(store_.ceremonies().put(row));
-    return write_event(row.id, CeremonyEvent::deal, proposal.target.epoch, row.deal->body);
+    return write_event(row.id, CeremonyEvent::deal, epoch, row.deal->body);
   };
   QUORATE_CHECK(durably(writes));
   return *row.deal;
@@ -131,6 +138,8 @@ Answered<Ceremonies::Received> Ceremonies::receive(const Row& row,
   if (row.state != CeremonyState::hello_sent && row.state != CeremonyState::dealt)
     return ended(row);
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
+  if (proposal.is_rsa())
+    return refuse(Code::malformed, "the one deal of an RSA root is not checked ahead");
   const Member* self = proposal.target.find(identity_.public_key());
   if (self == nullptr) return refuse(Code::not_a_member, "this node receives no share");
   std::vector<Signed> hellos = row.hellos;
@@ -195,30 +204,35 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Check& ask) {
 }
 
 Ceremonies::Reply Ceremonies::on(const ceremony::ask::Deals& ask) {
-  QUORATE_TRY(const Row row, find(ask.ceremony));
+  QUORATE_TRY(Row row, find(ask.ceremony));
   if (has_answered_deals(row)) return answer_again(row, ask.messages);
+  QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
+  if (proposal.is_rsa()) return receive_rsa(std::move(row), proposal, ask.messages);
   QUORATE_TRY(const Received received, receive(row, ask.messages));
   QUORATE_TRY(const auto combined, custody_.frost_combine(received.order));
   if (const auto* accusation = std::get_if<custody::Accusation>(&combined)) {
     return complain(row, received, *accusation);
   }
-  return confirm(row, received, std::get<custody::Candidate>(combined));
-}
-
-Ceremonies::Reply Ceremonies::confirm(Row row, const Received& received,
-                                      const custody::Candidate& candidate) {
+  const auto& candidate = std::get<custody::Candidate>(combined);
   QUORATE_TRY(const Record record, ceremony::conclude(received.proposal, received.decoded));
   // Said twice on purpose: custody summed what it opened, the transcript what everybody saw.
   QUORATE_INVARIANT(candidate.group_key == record.group_key());
 
   row.hellos = received.hellos;
   row.deals = received.deals;
+  return confirm(std::move(row), record, {candidate.key.id, candidate.sealed});
+}
+
+Ceremonies::Reply Ceremonies::confirm(Row row, const Record& record, store::SealedShare share) {
+  const Member* self = record.members.find(identity_.public_key());
   row.record = ceremony::encode(record);
-  row.candidate = store::SealedShare{candidate.key.id, candidate.sealed};
+  row.candidate = std::move(share);
   row.receive_keys.clear();
   row.answer = sign(ceremony::confirm_label,
-                    ceremony::encode(ceremony::Confirm{record.transcript, received.order.holder}));
+                    ceremony::encode(ceremony::Confirm{record.transcript, self->index}));
   row.state = CeremonyState::confirmed;
+  const bool has_dealt = row.deal.has_value();
+  if (record.rsa) row.deal.reset();  // the opening: nobody is told it any more
   if (QUORATE_PLANTED(unstored_share)) unwritten_[row.id] = *std::exchange(row.candidate, {});
   const std::uint64_t epoch = record.members.epoch;
   const auto writes = [&]() -> Status {
@@ -238,7 +252,7 @@ Ceremonies::Reply Ceremonies::confirm(Row row, const Received& received,
           store_.marks().put({store::Mark::share_key_to_destroy, own->life.ceremony, row.root}));
     }
     // Auditors want a deal before a confirm.
-    if (!row.deal) QUORATE_CHECK(write_event(row.id, CeremonyEvent::deal, epoch, {}));
+    if (!has_dealt) QUORATE_CHECK(write_event(row.id, CeremonyEvent::deal, epoch, {}));
     return journal_.ceremony({row.id, CeremonyEvent::confirm, epoch, record.transcript}, now_ms_);
   };
   QUORATE_CHECK(durably(writes));

@@ -6,6 +6,7 @@
 #include "crypto/base/probe.h"
 #include "node/ceremony/admission.h"
 #include "node/ceremony/ceremonies.h"
+#include "proto/ceremony/rsa_dealing.h"
 #include "proto/ceremony/words.h"
 #include "proto/statement/release.h"
 
@@ -177,7 +178,11 @@ Ceremonies::Reply Ceremonies::begin(const Proposal& proposal, const Consents& co
     QUORATE_TRY(custody::ReceiveKeys keys, custody_.receive_keys(row.id, dealers));
     ceremony::Hello hello{row.id, receiver->index, {}};
     for (const auto& [dealer, key] : keys.public_keys) hello.receive_keys.push_back(key);
-    row.hello = sign(ceremony::hello_label, ceremony::encode(hello));
+    if (proposal.is_rsa()) {
+      QUORATE_TRY(const ByteArray<32> random, custody_.rsa_random(row.id, keys.sealed));
+      hello.random_hash = ceremony::random_hash(row.id, receiver->index, random);
+    }
+    row.hello = sign(hello_label_of(proposal), ceremony::encode(hello));
     row.receive_keys = std::move(keys.sealed);
   }
 

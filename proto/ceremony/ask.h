@@ -1,7 +1,7 @@
 // What whoever leads a ceremony asks of a member, step by step. Clients write these to the wire
 // (client/driver/answer.h), and nodes read them from it (node/codec/codec.h).
 //
-//   Open -> hello;  Hellos -> deal;  Deals -> confirm or complaint;  Activate -> state
+//   Open -> hello;  Hellos -> deal, or opening;  Deals -> confirm or complaint;  Activate -> state
 //   Fetch -> all that the member has;  Evidence, Reject -> abort;  Retire -> state
 //   Check -> state or complaint
 

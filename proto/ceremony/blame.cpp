@@ -1,6 +1,9 @@
 #include "proto/ceremony/blame.h"
 
+#include <algorithm>
+
 #include "crypto/dkg/receiver.h"
+#include "proto/ceremony/rsa_dealing.h"
 
 namespace quorate::ceremony {
 
@@ -39,15 +42,23 @@ Result<std::optional<AbortReason>> judge_alone(const Proposal& proposal,
       QUORATE_TRY(const Abort abort, decode_abort(message.body));
       return std::optional(abort.reason);
     }
-    if (layout::verifies(member.identity, hello_label, message.body, message.signature)) {
+    if (layout::verifies(member.identity, hello_label_of(proposal), message.body,
+                         message.signature)) {
       const Result<Hello> hello = decode_hello(proposal, message.body);
       if (hello && hello->sender == member.index) return nothing;
       return std::optional(AbortReason::guilty_message);
     }
   }
+  const Checked<Hellos> heard = check_hellos(proposal, hellos);
+  const auto has_opened_falsely = [&](const Member& member) {
+    const Checked<Opening> opening = check_opening(*heard, member, message);
+    return !opening && opening.error().guilty;
+  };
+  if (proposal.is_rsa() && heard &&
+      std::ranges::any_of(proposal.target.members, has_opened_falsely))
+    return std::optional(AbortReason::guilty_message);
   const Member* dealer = signer_of_deal(proposal, message);
   if (dealer == nullptr) return nothing;
-  const Checked<Hellos> heard = check_hellos(proposal, hellos);
   const auto deal = check_deal(proposal, heard ? heard->hash : layout::Hash{}, *dealer, message);
   if (deal || !deal.error().guilty) return nothing;
   return if_needed(proposal, Role::dealer, AbortReason::guilty_message);
@@ -66,6 +77,8 @@ bool is_needed(const Proposal& proposal, Role role) {
 
 Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hellos,
                       const Signed& deal, const Signed& complaint) {
+  if (proposal.is_rsa())
+    return fail(Code::malformed, "who is dealt a wrong RSA share aborts, and does not complain");
   QUORATE_TRY(const Complaint accusation, decode_complaint(complaint.body));
   const Id ceremony = id(proposal);
   QUORATE_CHECK(check_is_of(ceremony, complaint.body));
@@ -76,7 +89,7 @@ Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hello
   }
   if (!layout::verifies(complainant->identity, complaint_label, complaint.body,
                         complaint.signature) ||
-      !layout::verifies(accused->identity, deal_label, deal.body, deal.signature)) {
+      !layout::verifies(accused->identity, deal_label_of(proposal), deal.body, deal.signature)) {
     return fail(Code::signature_invalid, "the evidence is not signed by those whom it names");
   }
   if (deal_body_hash(deal.body) != accusation.deal_body) {
@@ -113,7 +126,7 @@ Result<Identifier> judge_equivocation(const Proposal& proposal, std::string_view
   // Complaints may be several, one for each dealer. A confirm names a transcript, which says
   // nothing of the ceremony by itself; two of them are told apart by auditors who hold both
   // transcripts.
-  if (label != hello_label && label != deal_label) {
+  if (label != hello_label_of(proposal) && label != deal_label_of(proposal)) {
     return fail(Code::malformed, "only a hello or a deal is said once and names its ceremony");
   }
   const Id ceremony = id(proposal);
@@ -121,7 +134,7 @@ Result<Identifier> judge_equivocation(const Proposal& proposal, std::string_view
     return fail(Code::malformed, "the messages are not of this ceremony");
   }
   for (const Member& member :
-       (label == deal_label ? proposal.dealers() : proposal.target).members) {
+       (label == deal_label_of(proposal) ? proposal.dealers() : proposal.target).members) {
     if (layout::verifies(member.identity, label, one.body, one.signature) &&
         layout::verifies(member.identity, label, other.body, other.signature)) {
       return member.index;
@@ -148,10 +161,10 @@ Result<std::optional<AbortReason>> judge_evidence(const Proposal& proposal,
                 "evidence is a complaint with the deal that it is about, or one or"
                 " two messages of one member");
   }
-  if (judge_equivocation(proposal, hello_label, evidence[0], evidence[1])) {
+  if (judge_equivocation(proposal, hello_label_of(proposal), evidence[0], evidence[1])) {
     return std::optional(AbortReason::guilty_message);
   }
-  QUORATE_CHECK(judge_equivocation(proposal, deal_label, evidence[0], evidence[1]));
+  QUORATE_CHECK(judge_equivocation(proposal, deal_label_of(proposal), evidence[0], evidence[1]));
   return if_needed(proposal, Role::dealer, AbortReason::guilty_message);
 }
 

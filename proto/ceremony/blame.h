@@ -28,7 +28,7 @@ struct Culprit {
                                     const Signed& deal, const Signed& complaint);
 
 // One member, one ceremony, one step, two different bodies: the member is guilty. `label` is the
-// step's: hello_label or deal_label. Fails with `malformed` (another label, the bodies are equal,
+// step's: hello_label_of() or deal_label_of(). Fails with `malformed` (another label, the bodies are equal,
 // or not of this ceremony), `signature_invalid` (no member signed both).
 [[nodiscard]] Result<frost::Identifier> judge_equivocation(const Proposal& proposal,
                                                            std::string_view label,
@@ -38,7 +38,7 @@ struct Culprit {
 //
 //   a deal, a complaint about it, and all hellos unless the member has them (`hellos`)
 //   two hellos or two deals of one signer
-//   a hello or deal that is guilty by itself; the abort of a receiver
+//   a hello, opening or deal that is guilty by itself; the abort of a receiver
 //
 // Nothing where it holds against a dealer who is not needed. Fails as judge() does.
 [[nodiscard]] Result<std::optional<AbortReason>> judge_evidence(

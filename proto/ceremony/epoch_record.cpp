@@ -10,6 +10,7 @@
 #include "proto/ceremony/limits.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
+#include "proto/x509/terms.h"
 
 namespace quorate::ceremony {
 
@@ -137,7 +138,9 @@ Result<EpochRecord> decode_epoch_record(ByteView bytes) {
   QUORATE_TRY(record.transcript, reader.array<32>("transcript"));
   if (has_terms(bytes)) {
     QUORATE_TRY(const ByteView terms, reader.blob(largest_terms, "terms"));
-    if (terms.empty()) return fail(Code::malformed, "a record without terms is of version 1");
+    // Callers rely on it: a root of any other purpose has an Ed25519 key.
+    if (record.purpose != x509::root_purpose || !x509::decode_terms(terms))
+      return fail(Code::malformed, "a record of version 2 is of purpose x509-ca, with valid terms");
     append(record.terms, terms);
   }
   QUORATE_CHECK(reader.finish("the epoch record"));

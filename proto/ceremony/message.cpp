@@ -2,6 +2,7 @@
 
 #include "crypto/base/plant.h"
 #include "proto/ceremony/known_points.h"
+#include "proto/ceremony/rsa_dealing.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
 
@@ -23,12 +24,18 @@ Bytes encode(const Hello& hello) {
   layout::Writer writer;
   writer.raw(hello.ceremony).u16(hello.sender.number());
   for (const dkg::ReceivePublicKey& key : hello.receive_keys) writer.raw(key);
+  if (hello.random_hash) writer.raw(*hello.random_hash);
   return std::move(writer).bytes();
 }
 
 Bytes encode(const Deal& deal) {
   layout::Writer writer;
-  writer.raw(deal.ceremony).raw(deal.hellos).u16(deal.sender.number());
+  writer.raw(deal.ceremony).raw(deal.hellos);
+  if (deal.rsa) {
+    write_rsa_deal(writer, *deal.rsa);
+    return std::move(writer).bytes();
+  }
+  writer.u16(deal.sender.number());
   for (const Point& commitment : deal.commitments) writer.raw(commitment.bytes());
   if (deal.proof) writer.raw(deal.proof->bytes());
   for (const dkg::Envelope& envelope : deal.envelopes) writer.raw(envelope);
@@ -67,6 +74,9 @@ Result<Hello> decode_hello(const Proposal& proposal, ByteView body) {
     if (!dkg::is_usable(key)) return fail(Code::malformed, "a receive key of low order");
     hello.receive_keys.push_back(key);
   }
+  if (proposal.is_rsa()) {
+    QUORATE_TRY(hello.random_hash, reader.array<32>("hash of the random bytes"));
+  }
   QUORATE_CHECK(reader.finish("the hello"));
   return hello;
 }
@@ -75,6 +85,11 @@ Result<Deal> decode_deal(const Proposal& proposal, ByteView body) {
   layout::Reader reader(body);
   QUORATE_TRY(const Id ceremony, reader.array<32>("ceremony"));
   QUORATE_TRY(const layout::Hash hellos, reader.array<32>("hellos"));
+  if (proposal.is_rsa()) {
+    QUORATE_TRY(RsaDeal dealt, read_rsa_deal(reader, proposal));
+    return Deal{ceremony, hellos,          proposal.dealers().members.front().index, {}, {},
+                {},       std::move(dealt)};
+  }
   QUORATE_TRY(const Identifier sender, read_identifier(reader, "sender"));
   const std::size_t members = proposal.target.members.size();
   const bool has_proof = proposal.kind == Kind::create;

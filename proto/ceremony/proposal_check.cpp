@@ -1,8 +1,10 @@
 // What a proposal of each kind may say.
 
+#include "crypto/rsa/primes.h"
 #include "proto/ceremony/limits.h"
 #include "proto/ceremony/proposal.h"
 #include "proto/ceremony/rsa_key.h"
+#include "proto/x509/terms.h"
 
 namespace quorate::ceremony {
 
@@ -54,6 +56,10 @@ Status check_rsa(const Proposal& proposal) {
   if (proposal.target.find(proposal.base.members.front().identity) != nullptr) {
     return fail(Code::limits, "the dealer's key is the identity key of a member");
   }
+  if (!rsa::is_modulus_bits(proposal.modulus_bits)) {
+    return fail(Code::limits, "an RSA root has 2048, 3072 or 4096 bits, not " +
+                                  std::to_string(proposal.modulus_bits));
+  }
   return check_rsa_members(proposal.target);
 }
 
@@ -78,6 +84,15 @@ Status check_base(const Proposal& proposal) {
   return Done{};
 }
 
+Status check_terms(const Proposal& proposal) {
+  if (proposal.terms.empty() && !proposal.is_rsa()) return Done{};
+  if (proposal.purpose != x509::root_purpose)
+    return fail(Code::limits, "only a root of purpose x509-ca has terms, or is RSA");
+  const Result<x509::Terms> terms = x509::decode_terms(proposal.terms);
+  if (!terms) return fail(Code::limits, terms.error().message);
+  return Done{};
+}
+
 // Bounded, so that no signed proposal for epoch 2^64-1 can freeze a root for ever.
 Status check_epoch(const Proposal& proposal) {
   const std::uint64_t base = proposal.base.epoch;
@@ -99,6 +114,7 @@ Status check(const Proposal& proposal) {
   }
   QUORATE_CHECK(check_quorum(proposal.target));
   QUORATE_CHECK(check_base(proposal));
+  QUORATE_CHECK(check_terms(proposal));
   QUORATE_CHECK(check_epoch(proposal));
   if (proposal.not_after <= proposal.not_before ||
       proposal.not_after - proposal.not_before > longest_window_s) {

@@ -1,12 +1,12 @@
 #include "proto/ceremony/rsa_key.h"
 
+#include "crypto/rsa/dealing.h"
 #include "proto/statement/root_id.h"
 
 namespace quorate::ceremony {
 
 namespace {
 
-constexpr std::size_t most_rsa_members = 32;
 constexpr std::size_t largest_modulus = 512;  // bytes
 
 Result<Bytes> read_number(layout::Reader& reader, std::string_view field) {
@@ -29,7 +29,7 @@ RsaKey RsaKey::of(Origin origin, rsa::Sharing sharing) {
 
 Status check_rsa_members(const Side& side) {
   const std::size_t count = side.members.size();
-  if (count > 0 && count <= most_rsa_members && side.members.back().index.number() == count)
+  if (count > 0 && count <= rsa::most_members && side.members.back().index.number() == count)
     return Done{};
   return fail(Code::limits, "an RSA root has at most 32 members, numbered from 1 without a gap");
 }
@@ -52,7 +52,7 @@ Result<RsaKey> read_rsa_key(layout::Reader& reader, const Side& members) {
   QUORATE_TRY(sharing.share_bits, reader.u32("share bits"));
   QUORATE_TRY(sharing.refreshes, reader.u32("refreshes"));
   QUORATE_TRY(sharing.base, read_number(reader, "the base"));
-  QUORATE_TRY(const std::uint16_t count, reader.count(most_rsa_members, "verification keys"));
+  QUORATE_TRY(const std::uint16_t count, reader.count(rsa::most_members, "verification keys"));
   if (count != members.members.size() || !check_rsa_members(members)) {
     return fail(Code::malformed, "an RSA root has one verification key for each of members 1 to n");
   }
@@ -60,6 +60,8 @@ Result<RsaKey> read_rsa_key(layout::Reader& reader, const Side& members) {
     QUORATE_TRY(sharing.verification_keys.emplace_back(),
                 read_number(reader, "a verification key"));
   }
+  if (const Status form = rsa::check_form(sharing); !form)
+    return fail(Code::malformed, form.error().message);
   return RsaKey::of(static_cast<RsaKey::Origin>(origin), std::move(sharing));
 }
 

@@ -6,6 +6,7 @@
 #include "crypto/base/plant.h"
 #include "crypto/dkg/receiver.h"
 #include "proto/ceremony/planted.h"
+#include "proto/ceremony/rsa_dealing.h"
 #include "proto/layout/writer.h"
 
 namespace quorate::ceremony {
@@ -59,7 +60,7 @@ Checked<std::vector<Member>> dealers_of(const Proposal& proposal,
                                         const std::vector<Signed>& messages) {
   const Side& all = proposal.dealers();
   if (proposal.kind != Kind::reshare) {
-    QUORATE_CHECK(check_signatures(all, deal_label, messages));
+    QUORATE_CHECK(check_signatures(all, deal_label_of(proposal), messages));
     return all.members;
   }
   if (messages.size() < all.threshold) {
@@ -81,6 +82,7 @@ Checked<std::vector<Member>> dealers_of(const Proposal& proposal,
 
 // That the dealer knows what it deals, or deals what it has.
 Status check_constant(const Proposal& proposal, const Deal& deal) {
+  if (deal.rsa) return check_rsa_deal(proposal, *deal.rsa);
   if (proposal.sharing() == dkg::Sharing::reshare) {
     return dkg::check_dealt_constant(proposal.base_commitments, deal.sender, deal.commitments);
   }
@@ -118,7 +120,8 @@ std::map<Identifier, dkg::ReceivePublicKey> Hellos::receive_keys(const Proposal&
 }
 
 Checked<Hellos> check_hellos(const Proposal& proposal, const std::vector<Signed>& messages) {
-  if (auto signatures = check_signatures(proposal.target, hello_label, messages); !signatures) {
+  if (auto signatures = check_signatures(proposal.target, hello_label_of(proposal), messages);
+      !signatures) {
     return tl::unexpected(signatures.error());
   }
   const Id ceremony = id(proposal);
@@ -140,7 +143,8 @@ Checked<Hellos> check_hellos(const Proposal& proposal, const std::vector<Signed>
 
 const Member* signer_of_deal(const Proposal& proposal, const Signed& message) {
   const auto has_signed = [&](const Member& dealer) {
-    return layout::verifies(dealer.identity, deal_label, message.body, message.signature);
+    return layout::verifies(dealer.identity, deal_label_of(proposal), message.body,
+                            message.signature);
   };
   // First whom it names, behind its two hashes: all but a guilty dealer cost one verification.
   const Bytes& body = message.body;
@@ -183,6 +187,7 @@ Checked<std::vector<Deal>> check_each_deal(const Proposal& proposal, const layou
 }
 
 Result<EpochRecord> conclude(const Proposal& proposal, const std::vector<Deal>& deals) {
+  if (proposal.is_rsa()) return conclude_rsa(proposal, deals.front());
   std::map<Identifier, dkg::Commitments> commitments;
   Bytes bodies;
   for (const Deal& deal : deals) {

@@ -8,13 +8,14 @@
 #include "crypto/base/invariant.h"
 #include "proto/ceremony/retirement.h"
 #include "proto/ssh/sshsig.h"
+#include "proto/x509/terms.h"
 
 namespace quorate::ceremony {
 
 namespace {
 
 std::string line(std::string label, const std::string& text) {
-  label.resize(9, ' ');
+  label.resize(std::max<std::size_t>(9, label.size() + 1), ' ');
   return text.empty() ? "" : "  " + label + text + "\n";
 }
 
@@ -65,7 +66,17 @@ std::string in_words(const Proposal& proposal, const Names& names) {
       title_of(proposal.kind) + "; good until " + minute_in_words(proposal.not_after) + "\n";
   text += line("root", proposal.root + ", purpose " + proposal.purpose +
                            (proposal.follows_import ? ", imported" : ""));
-  if (proposal.kind != Kind::create) {
+  if (const auto terms = x509::decode_terms(proposal.terms)) {
+    for (const auto& [field, value] : describe(*terms)) text += line(field, value);
+  }
+  if (proposal.is_rsa()) {
+    text += line("key",
+                 "RSA of " + std::to_string(proposal.modulus_bits) + " bits" +
+                     (proposal.makes_key() ? "" : ", root id " + to_hex(proposal.imported_rsa_id)));
+    text += line("dealer", in_groups(proposal.base.members.front().identity.bytes()));
+    text +=
+        line("", "whoever deals can keep the key: compare 40 digits with the dealer's own screen");
+  } else if (proposal.kind != Kind::create) {
     text += line("key", ssh::PublicKey::of(proposal.base_commitments.front()).fingerprint() +
                             "   compare it with the one that is in use");
     text += line("before", proposal.kind == Kind::import
@@ -120,6 +131,13 @@ Result<Shown> show(ByteView body, const std::vector<Bytes>& administrators, cons
   QUORATE_TRY(const Proposal proposal, decode_proposal(body));
   QUORATE_CHECK(check(proposal));
   return shown(proposal, proposal_namespace);
+}
+
+std::string in_groups(const ByteArray<32>& bytes) {
+  std::string text;
+  for (std::size_t i = 0; i < bytes.size(); i += 2)
+    text += (i == 0 ? "" : " ") + to_hex(ByteView(bytes).subspan(i, 2));
+  return text;
 }
 
 std::string short_id(const Id& id) { return to_hex(ByteView(id).first(4)); }

@@ -27,6 +27,9 @@ struct Shown {
 [[nodiscard]] Result<Shown> show(ByteView body, const std::vector<Bytes>& administrators,
                                  const Names& names);
 
+// `3f9a 12c4 ...`: for digits that people compare.
+std::string in_groups(const ByteArray<32>& bytes);
+
 // `6966e5d1`: how people name a ceremony.
 std::string short_id(const Id& id);
 

@@ -42,8 +42,10 @@ tl::unexpected<Error> damaged(std::string_view how) {
 }
 
 tl::unexpected<Error> not_ed25519(std::string_view algorithm) {
-  return fail(Code::malformed, "the key is " + printable(algorithm) +
-                                   ", and only Ed25519 can be imported: " + new_root);
+  return fail(
+      Code::malformed,
+      "the key is " + printable(algorithm) +
+          ", and only Ed25519 can be imported, and with --certificate a CA's RSA key: " + new_root);
 }
 
 tl::unexpected<Error> not_private(std::string_view what) {

@@ -21,6 +21,10 @@ using Passphrase = std::optional<Wiped>;
 [[nodiscard]] Result<Key> read_openpgp(ByteView bytes, const Passphrase& passphrase,
                                        std::string_view choice);
 
+// PKCS#1 or PKCS#8, as the numbers of exchange.h. `dek_info`: that line of a PEM file, or empty.
+[[nodiscard]] Result<Wiped> read_rsa_der(ByteView bytes, const std::string& dek_info,
+                                         const Passphrase& passphrase);
+
 struct Halves {
   ByteView seed;
   std::optional<ByteView> public_key;  // none where the format has none

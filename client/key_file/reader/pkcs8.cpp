@@ -1,10 +1,14 @@
 // RFC 5958 and RFC 8410, by OpenSSL's ASN.1 and ciphers. Not by its decoder of keys: that of 3.0
 // refuses version 2, which has the public key in it, and pays whatever the passphrase is said to cost.
+// RSA keys come in PKCS#1, too.
 
+#include <openssl/core_names.h>
 #include <openssl/evp.h>
+#include <openssl/pem.h>
 #include <openssl/pkcs12.h>
 #include <openssl/x509.h>
 
+#include "client/key_file/exchange.h"
 #include "client/key_file/reader/formats.h"
 #include "crypto/base/owned.h"
 
@@ -71,6 +75,11 @@ bool is_affordable(const X509_ALGOR& scheme) {
   return pbkdf2 && number_of(pbkdf2->iter) <= iterations_limit;
 }
 
+tl::unexpected<Error> unknown_cipher() {
+  return fail(Code::malformed, std::string("its cipher can't be read here: change it with `") +
+                                   encrypt_anew + " -provider legacy -provider default`");
+}
+
 Result<Wiped> decrypted(const X509_SIG& encrypted, const Passphrase& passphrase) {
   const X509_ALGOR* scheme = nullptr;
   const ASN1_OCTET_STRING* data = nullptr;
@@ -81,8 +90,7 @@ Result<Wiped> decrypted(const X509_SIG& encrypted, const Passphrase& passphrase)
   if (!cipher || EVP_PBE_CipherInit(scheme->algorithm, passphrase->expose_text().data(),
                                     static_cast<int>(passphrase->size()), scheme->parameter,
                                     cipher.get(), 0) != 1) {
-    return fail(Code::malformed, std::string("its cipher can't be read here: change it with `") +
-                                     encrypt_anew + " -provider legacy -provider default`");
+    return unknown_cipher();
   }
   Wiped open(content_of(data).size() + EVP_MAX_BLOCK_LENGTH);
   int size = 0;
@@ -139,6 +147,46 @@ Result<Key> key_in_der(ByteView bytes) {
   return key_of(halves, "PKCS#8");
 }
 
+// RFC 1421, as `openssl genrsa -des3` wrote it until 3.0.
+Result<Wiped> decrypted_pem(ByteView bytes, const std::string& dek_info,
+                            const Passphrase& passphrase) {
+  std::string headers = "Proc-Type: 4,ENCRYPTED\n" + dek_info + "\n";
+  EVP_CIPHER_INFO cipher{};
+  if (PEM_get_EVP_CIPHER_INFO(headers.data(), &cipher) != 1 ||
+      !Owned<EVP_CIPHER, EVP_CIPHER_free>(
+          EVP_CIPHER_fetch(nullptr, EVP_CIPHER_get0_name(cipher.cipher), nullptr)))
+    return unknown_cipher();
+  if (!passphrase) return locked(passphrase);
+  Wiped open(text_of(bytes));
+  Wiped phrase(passphrase->expose_text());
+  long size = std::ssize(bytes);
+  if (PEM_do_header(&cipher, open.writable().data(), &size, nullptr, phrase.writable().data()) != 1)
+    return locked(passphrase);
+  open.shorten(static_cast<std::size_t>(size));
+  if (!decoded<EVP_PKEY_free>(d2i_AutoPrivateKey, open.expose())) return locked(passphrase);
+  return open;
+}
+
+Result<Wiped> rsa_numbers_in(ByteView der) {
+  const auto key = decoded<EVP_PKEY_free>(d2i_AutoPrivateKey, der);
+  if (!key || EVP_PKEY_get_base_id(key.get()) != EVP_PKEY_RSA) {
+    QUORATE_CHECK(key_in_der(der));
+    return Wiped(std::size_t{0});
+  }
+  Wiped numbers(4 * rsa_number_size);
+  std::uint8_t* out = numbers.writable().data();
+  for (const char* name : {OSSL_PKEY_PARAM_RSA_N, OSSL_PKEY_PARAM_RSA_E,
+                           OSSL_PKEY_PARAM_RSA_FACTOR1, OSSL_PKEY_PARAM_RSA_FACTOR2}) {
+    BIGNUM* found = nullptr;
+    EVP_PKEY_get_bn_param(key.get(), name, &found);
+    const Owned<BIGNUM, BN_clear_free> number(found);
+    if (!number || BN_bn2binpad(number.get(), out, rsa_number_size) < 0)
+      return damaged("a number is missing, or far too long");
+    out += rsa_number_size;
+  }
+  return numbers;
+}
+
 }  // namespace
 
 Result<Key> read_pkcs8(ByteView bytes, const Passphrase& passphrase) {
@@ -146,6 +194,15 @@ Result<Key> read_pkcs8(ByteView bytes, const Passphrase& passphrase) {
   if (!encrypted) return key_in_der(bytes);
   QUORATE_TRY(const Wiped open, decrypted(*encrypted, passphrase));
   return key_in_der(open.expose());
+}
+
+Result<Wiped> read_rsa_der(ByteView bytes, const std::string& dek_info,
+                           const Passphrase& passphrase) {
+  const auto encrypted = decoded<X509_SIG_free>(d2i_X509_SIG, bytes);
+  if (!encrypted && dek_info.empty()) return rsa_numbers_in(bytes);
+  QUORATE_TRY(const Wiped open, encrypted ? decrypted(*encrypted, passphrase)
+                                          : decrypted_pem(bytes, dek_info, passphrase));
+  return rsa_numbers_in(open.expose());
 }
 
 }  // namespace quorate::key_file

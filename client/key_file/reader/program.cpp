@@ -1,4 +1,4 @@
-// quorate-read-key FILE CHOICE: started by key_file::read(), and speaks as exchange.h says.
+// quorate-read-key FILE CHOICE [rsa]: started by key_file::read(), and speaks as exchange.h says.
 
 #include <fcntl.h>
 #include <sys/prctl.h>
@@ -46,7 +46,9 @@ Result<Wiped> key_file_content(const char* path) {
   return read_up_to(file.number(), size);
 }
 
-Result<Key> answer_for(const char* path, std::string_view choice) {
+template <typename T>
+Result<T> answer_for(const char* path, std::string_view choice,
+                     Result<T> (*find)(ByteView, const Passphrase&, std::string_view)) {
   const rlimit none{0, 0};
   if (::setrlimit(RLIMIT_CORE, &none) != 0 || ::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) != 0) {
     return fail(Code::tool_failed, "core dumps can't be switched off: " + system_words());
@@ -56,7 +58,7 @@ Result<Key> answer_for(const char* path, std::string_view choice) {
   Passphrase passphrase;
   if (line.size() > 0) passphrase.emplace(line.expose_text().substr(0, line.size() - 1));
   QUORATE_TRY(const Wiped content, key_file_content(path));
-  return key_in_file(content.expose(), passphrase, choice);
+  return find(content.expose(), passphrase, choice);
 }
 
 }  // namespace
@@ -64,7 +66,8 @@ Result<Key> answer_for(const char* path, std::string_view choice) {
 
 int main(int count, char** words) {
   using namespace quorate::key_file;
-  if (count != 3 || !is_pipe(STDIN_FILENO) || !is_pipe(STDOUT_FILENO)) {
+  const bool is_rsa = count == 4 && words[3] == std::string_view("rsa");
+  if ((count != 3 && !is_rsa) || !is_pipe(STDIN_FILENO) || !is_pipe(STDOUT_FILENO)) {
     std::cerr << "quorate-read-key is a part of `quorate root import`: use that. It writes a "
                  "secret, and so only into a pipe, never to a terminal or a file.\n";
     return 2;
@@ -72,7 +75,9 @@ int main(int count, char** words) {
   // Debian's librnp logs places in its source, and has no switch for that. Our words go by the pipe.
   const quorate::OpenFile silence(::open("/dev/null", O_WRONLY));
   ::dup2(silence.number(), STDERR_FILENO);
-  const bool is_sent = send_answer(STDOUT_FILENO, answer_for(words[1], words[2])).has_value();
+  const quorate::Status is_sent =
+      is_rsa ? send_rsa_answer(STDOUT_FILENO, answer_for(words[1], words[2], rsa_key_in_file))
+             : send_answer(STDOUT_FILENO, answer_for(words[1], words[2], key_in_file));
   // Without handlers at exit: LeakSanitizer's can't look into a process that is not dumpable.
   ::_exit(is_sent ? 0 : 1);
 }

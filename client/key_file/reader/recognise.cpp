@@ -13,12 +13,12 @@ namespace {
 constexpr std::size_t nowhere = std::string_view::npos;
 constexpr std::size_t name_limit = 255;
 
-enum class Format { openssh, pkcs8, openpgp, minisign, nix };
+enum class Format { openssh, pkcs8, openpgp, minisign, nix, pkcs1 };
 
 struct Found {
   Format format;
   Wiped bytes;
-  std::string name = {};  // of Nix
+  std::string name = {};  // of Nix; of PKCS#1 its header DEK-Info
 };
 // Every private key of a text, also those that can't be read.
 using Finds = std::vector<Result<Found>>;
@@ -45,13 +45,13 @@ std::string_view base64_of_armour(std::string_view inside) {
 
 // Not by ssh::from_armour, which leaves copies behind. `rest` follows the label.
 Result<Found> armoured(std::string_view label, std::string_view rest) {
-  if (label == "RSA PRIVATE KEY" || label == "DSA PRIVATE KEY") {
-    return not_ed25519(label.substr(0, 3));
-  }
+  if (label == "DSA PRIVATE KEY") return not_ed25519("DSA");
   if (label == "EC PRIVATE KEY") return not_ed25519("ECDSA");
   Format format = Format::pkcs8;
   if (label == "OPENSSH PRIVATE KEY") {
     format = Format::openssh;
+  } else if (label == "RSA PRIVATE KEY") {
+    format = Format::pkcs1;
   } else if (label == "PGP PRIVATE KEY BLOCK") {
     format = Format::openpgp;
   } else if (label != "PRIVATE KEY" && label != "ENCRYPTED PRIVATE KEY") {
@@ -64,7 +64,8 @@ Result<Found> armoured(std::string_view label, std::string_view rest) {
   if (end == nowhere) return damaged("its line END is missing");
   std::optional<Wiped> bytes = secret_from_base64(base64_of_armour(rest.substr(0, end)));
   if (!bytes) return damaged("what stands between BEGIN and END is not whole base64");
-  return Found{format, *std::move(bytes)};
+  std::string_view cipher = rest.substr(0, end).substr(std::min(rest.find("DEK-Info: "), end));
+  return Found{format, *std::move(bytes), std::string(next_part(cipher, "\n"))};
 }
 
 void find_armours(std::string_view text, Finds& finds) {
@@ -151,7 +152,7 @@ tl::unexpected<Error> other_text(std::string_view text) {
   if (has(text, tauri_start)) return not_private("a public key of Tauri, or a part of a key");
   return fail(Code::malformed,
               "no private key is in it: give an Ed25519 key file of OpenSSH, PKCS#8, OpenPGP, "
-              "minisign, Tauri or Nix");
+              "minisign, Tauri or Nix, or the RSA key of a CA");
 }
 
 Result<Found> found_in_text(std::string_view saved_text) {
@@ -213,11 +214,20 @@ Result<Key> key_in_file(ByteView content, const Passphrase& passphrase, std::str
     case Format::pkcs8: return read_pkcs8(bytes, passphrase);
     case Format::openpgp: return read_openpgp(bytes, passphrase, choice);
     case Format::minisign: return read_minisign(bytes, passphrase);
+    case Format::pkcs1: return not_ed25519("RSA");
     case Format::nix: break;
   }
   QUORATE_TRY(Key key, key_of({bytes.first(32), bytes.last(32)}, "Nix", found.name));
   key.public_file = nix::named_text(found.name, key.public_key.bytes()) + "\n";
   return key;
+}
+
+Result<Wiped> rsa_key_in_file(ByteView content, const Passphrase& passphrase,
+                              std::string_view choice) {
+  QUORATE_TRY(const Found found, found_in(text_of(content)));
+  if (!choice.empty() || (found.format != Format::pkcs1 && found.format != Format::pkcs8))
+    return Wiped(std::size_t{0});
+  return read_rsa_der(found.bytes.expose(), found.name, passphrase);
 }
 
 }  // namespace quorate::key_file

@@ -11,4 +11,8 @@ namespace quorate::key_file {
 [[nodiscard]] Result<Key> key_in_file(ByteView content, const Passphrase& passphrase,
                                       std::string_view choice);
 
+// The same for an RSA key, whose numbers are as exchange.h says.
+[[nodiscard]] Result<Wiped> rsa_key_in_file(ByteView content, const Passphrase& passphrase,
+                                            std::string_view choice);
+
 }  // namespace quorate::key_file

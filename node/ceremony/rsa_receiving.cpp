@@ -1,0 +1,58 @@
+// A member of an RSA root: it gives the dealer random bytes, and checks what it is dealt.
+
+#include "node/ceremony/admission.h"
+#include "node/ceremony/ceremonies.h"
+#include "proto/ceremony/rsa_dealing.h"
+
+namespace quorate::node {
+
+Ceremonies::Reply Ceremonies::open_random(Row row, const Proposal& proposal,
+                                          const std::vector<Signed>& hellos) {
+  QUORATE_CHECK(check_window(proposal));
+  QUORATE_CHECK(check_fits(proposal));
+  QUORATE_TRY(const ceremony::Hellos heard, hear(row, proposal, hellos));
+  QUORATE_TRY(const ByteArray<32> random, custody_.rsa_random(row.id, row.receive_keys));
+  const ceremony::Opening opening{row.id, heard.hash,
+                                  proposal.target.find(identity_.public_key())->index, random};
+  return answer_hellos(std::move(row), proposal.target.epoch, hellos,
+                       sign(ceremony::opening_label, encode(opening)));
+}
+
+Ceremonies::Reply Ceremonies::receive_rsa(Row row, const Proposal& proposal,
+                                          const std::vector<Signed>& deals) {
+  if (row.state == store::CeremonyState::hello_sent)
+    return refuse(Code::message_differs, "the hellos come before the deal");
+  if (row.state != store::CeremonyState::dealt) return ended(row);
+  QUORATE_CHECK(check_window(proposal));
+  QUORATE_CHECK(check_fits(proposal));
+  QUORATE_TRY(const ceremony::Hellos heard, hear(row, proposal, row.hellos));
+  const auto dealt = ceremony::check_deals(proposal, heard.hash, deals);
+  if (!dealt && !dealt.error().guilty) return refuse(dealt.error().error);
+  if (!dealt) return refuse_deal(std::move(row), {Code::deal_invalid, dealt.error().error.message});
+  const Record& record = dealt->record;
+  if (proposal.makes_key()) {
+    if (const Status is_new = check_key_is_new(store_, record); !is_new)
+      return refuse_deal(std::move(row), is_new.error());
+  }
+
+  const frost::Identifier self = proposal.target.find(identity_.public_key())->index;
+  const Bytes& envelope = dealt->messages.front().rsa->envelopes[position(proposal.target, self)];
+  const auto share =
+      custody_.rsa_accept({row.id, record.root_id(), frost::Epoch{record.members.epoch}, self,
+                           record.rsa->sharing, envelope, row.receive_keys});
+  if (!share) return refuse_deal(std::move(row), share.error());
+  row.deals = deals;
+  return confirm(std::move(row), record, {share->key.id, share->sealed});
+}
+
+// What the dealer has signed he can't take back. A token or disk that failed ends nothing.
+Ceremonies::Reply Ceremonies::refuse_deal(Row row, const Error& why) {
+  if (why.code != Code::deal_invalid) return refuse(why);
+  QUORATE_TRY(const CeremonyAnswer aborted,
+              abort(std::move(row), ceremony::AbortReason::complaint));
+  Refusal refusal{why};
+  refusal.evidence = {std::get<Signed>(aborted)};
+  return tl::unexpected(std::move(refusal));
+}
+
+}  // namespace quorate::node
