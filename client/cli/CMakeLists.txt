@@ -14,6 +14,7 @@ quorate_room(client/cli
     unfinished_ceremony.cpp audit_statement.cpp release_input.cpp release_key.cpp release_output.cpp release_signatures.cpp
     x509_cert.cpp x509_renewal.cpp x509_root.cpp x509_terms.cpp
     root_certify.cpp sign_cache.cpp sign_release.cpp agent.cpp agent_jobs.cpp
+    dealer.cpp dealing.cpp old_ca.cpp root_deal.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony
          quorate::proto_ssh quorate::proto_request quorate::proto_statement
          quorate::proto_blame quorate::proto_record quorate::proto_attestation

@@ -52,7 +52,7 @@ Outcome<driver::CeremonyEnd> lead_once(Client& client, const CeremonyWish& wish,
   const ceremony::Proposal& proposal = led.proposal;
   ceremony_leader::Plan plan{encode(proposal), led.administrators, {}, {}, wish.without_share};
   const home::Proposals proposals(client.home());
-  if (proposal.needs_operators()) {
+  if (wish.signers && proposal.needs_operators()) {
     QUORATE_TRY(const ceremony::Shown shown,
                 ceremony::show(plan.proposal, {}, known_names(client)));
     client.console().note(shown.text + "  each node's operator agrees with: quorate root accept " +
@@ -67,9 +67,10 @@ Outcome<driver::CeremonyEnd> lead_once(Client& client, const CeremonyWish& wish,
     QUORATE_TRY(plan.operator_word, sign_as_operator(client, *wish.signers, id(proposal)));
     QUORATE_CHECK(proposals.keep(id(proposal), plan.proposal));
   }
+  const std::string holder = proposal.is_rsa() ? "the dealer" : "the holder";
   for (const ceremony_leader::Party& party : ceremony_leader::parties(proposal)) {
     plan.names.emplace(party.number,
-                       party.is_holder ? "the holder" : node_name(client.roster(), party.identity));
+                       party.is_holder ? holder : node_name(client.roster(), party.identity));
   }
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(ceremony_leader::Leader leader, ceremony_leader::Leader::make(std::move(plan)));
@@ -112,7 +113,7 @@ Outcome<ceremony::EpochRecord> lead_ceremony(Client& client, const Survey& surve
   QUORATE_TRY(driver::CeremonyEnd end,
               lead_once(client, wish, led, unfinished ? Begin::resume : Begin::anew));
   const auto* failed = std::get_if<ceremony_leader::Failed>(&end);
-  if (unfinished && failed != nullptr && failed->report.is_spoiled) {
+  if (led.proposal != wish.proposal && failed != nullptr && failed->report.is_spoiled) {
     client.console().note("quorate: proposing anew, since the ceremony before is over: " +
                           failed->report.error.message);
     led = {wish.proposal};

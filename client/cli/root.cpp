@@ -119,6 +119,7 @@ void add_root(CLI::App& program, Chosen& chosen) {
   CLI::App& root =
       add_group(program, "root", "Roots: keys that no machine holds", "  quorate root list");
   add_root_create(root, chosen);
+  add_root_deal(root, chosen);
   add_list_command(root, chosen);
   add_root_show(root, chosen);
   add_root_certify(root, chosen);

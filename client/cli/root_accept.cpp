@@ -181,9 +181,9 @@ Outcome<Exit> run_reject(const AcceptArguments& arguments, const Common& common,
 void add_root_accept(CLI::App& root, Chosen& chosen) {
   const auto arguments = std::make_shared<AcceptArguments>();
   const Named id{"CEREMONY", "its id, or the first 8 digits"};
-  CLI::App& accept =
-      add_command(root, "accept", "As a node's operator, agree to a reshare, import or retirement",
-                  "  quorate root accept 6966e5d1 --nodes alpha --key ~/.ssh/id_ed25519");
+  CLI::App& accept = add_command(
+      root, "accept", "As a node's operator, agree to a reshare, deal, import or retirement",
+      "  quorate root accept 6966e5d1 --nodes alpha --key ~/.ssh/id_ed25519");
   choose(accept, chosen, add_common(accept, Nodes::asked, usual_timeout_s),
          [arguments](const Common& all, const Console& console) {
            return run_accept(*arguments, all, console);

@@ -1,10 +1,10 @@
 // quorate root import: a key that is in use becomes a root, and its file goes last.
 
-#include <sys/prctl.h>
 #include <algorithm>
 
 #include "client/ceremony_leader/holder.h"
 #include "client/cli/confirm.h"
+#include "client/cli/old_ca.h"
 #include "client/cli/release_key.h"
 #include "client/cli/root_refresh.h"
 #include "client/cli/root_words.h"
@@ -22,8 +22,10 @@ using ceremony::EpochRecord;
 
 namespace {
 
-struct ImportArguments {
-  RootWish wish;
+constexpr const char* not_its_key = "the key is not the one that --certificate is for";
+
+struct ImportArguments : DealingOptions {
+  OldCaOptions old_ca;
   key_file::Source source;
   bool destroys_key = false;
   bool keeps_key = false;
@@ -33,7 +35,7 @@ struct ImportArguments {
 Outcome<Done> check_earlier_imports(Client& client, const ceremony::Proposal& proposal) {
   QUORATE_TRY(const auto earlier, home::Proposals(client.home()).dealt());
   for (const home::Proposals::Dealt& first : earlier) {
-    if (first.proposal.base != proposal.base ||
+    if (first.proposal.root_id() != proposal.root_id() ||
         ceremony_leader::may_import_again(first.proposal, {}, proposal))
       continue;
     const Identities members = identities_of(first.proposal.target);
@@ -52,30 +54,71 @@ Outcome<Done> check_earlier_imports(Client& client, const ceremony::Proposal& pr
   return Done{};
 }
 
-Outcome<EpochRecord> deal_to_members(Client& client, const Survey& survey, const RootWish& wish,
-                                     const Identities& members, const key_file::Key& key) {
-  QUORATE_TRY(const std::vector<EpochRecord> known, client.known_roots().list());
-  for (const EpochRecord& other : known) {
-    if (other.root_id() == key.public_key.bytes())
+// What is asked for, and what the nodes said before anything was done.
+struct Import {
+  RootWish wish;
+  Identities members;
+  std::optional<OldCa> ca;
+  Survey survey;
+  std::optional<EpochRecord> known;  // the root of that name: an earlier run has come so far
+
+  bool is_rsa() const { return ca && ca->modulus_bits != 0; }
+};
+
+// `dealer` is the key itself, unless that is RSA. Old revocations come first: from the root's first
+// second on, whoever may ask for a CRL gets one.
+Outcome<ceremony::Proposal> prepare_import(Client& client, const Import& job,
+                                           const ed25519::Point& dealer) {
+  const RootWish& wish = job.wish;
+  const ceremony_leader::NewRoot root{
+      wish.name, wish.purpose, wish.threshold, job.members, ceremony_leader::operators_life_s,
+      wish.terms};
+  const ceremony_leader::Beyond beyond = job.survey.beyond(wish.name, job.members);
+  SystemEntropy entropy;
+  QUORATE_TRY(ceremony::Proposal proposal,
+              job.is_rsa() ? propose_rsa(root, {job.ca->modulus_bits, dealer, job.ca->root_id},
+                                         beyond, now_s(), entropy)
+                           : propose_import(root, dealer, beyond, now_s(), entropy));
+  if (job.ca && job.ca->root_id != proposal.root_id()) return usage(not_its_key);
+  if (job.known && (job.known->root_id() != proposal.root_id() || job.known->terms != wish.terms)) {
+    return usage("there is a root " + wish.name + " already, with another key" +
+                     (job.ca ? " or other terms" : ""),
+                 "choose another name");
+  }
+  QUORATE_TRY(const std::vector<EpochRecord> all, client.known_roots().list());
+  for (const EpochRecord& other : all) {
+    if (!job.known && other.root_id() == proposal.root_id())
       return trouble({Code::root_exists, "this key is the root " + other.root + " already"});
   }
-  SystemEntropy entropy;
-  QUORATE_TRY(
-      const ceremony::Proposal proposal,
-      ceremony_leader::propose_import(
-          {wish.name, wish.purpose, wish.threshold, members, ceremony_leader::operators_life_s},
-          key.public_key, survey.beyond(wish.name, members), now_s(), entropy));
-  QUORATE_CHECK(check_earlier_imports(client, proposal));
-  const auto holder = [&](const ceremony::Proposal& led,
-                          const std::vector<layout::Signed>& hellos) -> Result<layout::Signed> {
-    QUORATE_TRY(layout::Signed deal,
-                ceremony_leader::deal_key(led, hellos, ed25519::SigningKey(key.seed), entropy));
-    return home::Proposals(client.home()).keep({led, std::move(deal)});
-  };
-  return lead_ceremony(client, survey, {proposal, wish.signers, {}, holder});
+  if (!job.known) QUORATE_CHECK(check_earlier_imports(client, proposal));
+  announce_terms(client.console(), wish.terms);
+  if (job.is_rsa()) client.console().note(rsa_keeps_its_shares);
+  if (job.ca && !job.ca->revoked.serials.empty()) {
+    OldRevocations revoked = job.ca->revoked;
+    revoked.members = job.members;
+    QUORATE_CHECK(enter_old_revocations(client, revoked));
+  }
+  return proposal;
 }
 
-// The members' randomness takes the place of the importer's, and each shows that it can open its share.
+Outcome<Done> import_rsa_file(Client& client, const Import& job, const key_file::Source& source) {
+  QUORATE_TRY(const std::optional<rsa::PrivateKey> key, key_file::read_rsa(source));
+  if (!key || ceremony::rsa_root_id(key->modulus()) != job.ca->root_id) return usage(not_its_key);
+  SystemEntropy entropy;
+  QUORATE_TRY(const ed25519::SigningKey dealer,
+              job.known ? ed25519::SigningKey::draw(entropy) : local_dealer(client, job.wish.name));
+  QUORATE_TRY(const ceremony::Proposal proposal, prepare_import(client, job, dealer.public_key()));
+  const auto deal = [&](const ceremony::Proposal& led,
+                        const std::vector<layout::Signed>& messages) {
+    return ceremony_leader::deal_rsa({led, messages}, {dealer, &*key}, entropy);
+  };
+  if (!job.known)
+    QUORATE_CHECK(lead_and_deal(client, job.survey, proposal, job.wish.signers, deal));
+  return Done{};
+}
+
+// The members' randomness takes the place of the importer's, and each shows that it can open its share;
+// an RSA root has no refresh, and shows it by signing its certificate.
 // Returns only when every member that was asked for has said, on its own channel, that it has one.
 Outcome<EpochRecord> settle_import(Client& client, const RootWish& wish,
                                    const Identities& members) {
@@ -86,6 +129,13 @@ Outcome<EpochRecord> settle_import(Client& client, const RootWish& wish,
     return usage(
         "there is a root " + wish.name + " already, of another purpose, threshold or members",
         "`quorate root show " + wish.name + "` shows it");
+  }
+  if (base.record.rsa) {
+    if (std::ranges::all_of(members,
+                            [&](const auto& node) { return survey.has_share(node, base.record); }))
+      return base.record;
+    return trouble({Code::share_missing, "not every member says that it has its share"},
+                   "keep the key: `quorate status` shows who lacks it");
   }
   const bool is_refreshed = std::ranges::all_of(members, [&](const auto& node) {
     return survey.has_share(node, base.record) &&
@@ -101,19 +151,6 @@ Outcome<EpochRecord> settle_import(Client& client, const RootWish& wish,
   return refreshed;
 }
 
-// Whoever trusts the key takes what it signs for what it signed before. And a root for minisign signs any 64
-// bytes, which to OpenPGP are any document.
-Outcome<Done> check_past(const std::string& purpose, const std::string& format) {
-  if ((purpose == "minisign") != (format == "minisign"))
-    return usage("the purpose minisign is for keys of minisign, and they are for no other",
-                 "for anything else `quorate root create` makes a new root");
-  if (format == "Nix" && purpose != "nix") return usage("a key of Nix gets the purpose nix");
-  if (format == "OpenPGP" && !fits_purpose(statement::Kind::openpgp_certificate, purpose))
-    return usage("a key of OpenPGP gets the purpose apt, git, sums or rpm",
-                 "apt, if any apt trusts it");
-  return Done{};
-}
-
 Outcome<Done> introduce_key(const Console& console, const ImportArguments& arguments,
                             const key_file::Key& key) {
   const std::string file = arguments.source.file.string();
@@ -127,6 +164,22 @@ Outcome<Done> introduce_key(const Console& console, const ImportArguments& argum
   return check_past(arguments.wish.purpose, key.format);
 }
 
+Outcome<Done> import_ed25519_file(Client& client, const Import& job,
+                                  const ImportArguments& arguments) {
+  QUORATE_TRY(const key_file::Key key, key_file::read(arguments.source));
+  QUORATE_CHECK(introduce_key(client.console(), arguments, key));
+  QUORATE_TRY(const ceremony::Proposal proposal, prepare_import(client, job, key.public_key));
+  const auto deal = [&](const ceremony::Proposal& led, const std::vector<layout::Signed>& hellos) {
+    SystemEntropy entropy;
+    return ceremony_leader::deal_key(led, hellos, ed25519::SigningKey(key.seed), entropy);
+  };
+  QUORATE_TRY(
+      const EpochRecord dealt,
+      job.known ? *job.known : lead_and_deal(client, job.survey, proposal, job.wish.signers, deal));
+  QUORATE_CHECK(keep_public_file(client, dealt, key.public_file));
+  return Done{};
+}
+
 std::filesystem::file_time_type written_at(const Path& file) {
   std::error_code ignored;  // then it is the earliest time
   return std::filesystem::last_write_time(file, ignored);
@@ -135,6 +188,12 @@ std::filesystem::file_time_type written_at(const Path& file) {
 Outcome<bool> end_key_file(const Console& console, const ImportArguments& arguments,
                            std::filesystem::file_time_type read_at) {
   const std::string file = arguments.source.file.string();
+  if (file.empty()) {
+    console.note(
+        "quorate: the key at the dealer's still signs alone: destroy it, and switch the old signer "
+        "off");
+    return false;
+  }
   if (arguments.keeps_key ||
       !confirm({"Every member has its share: " + file + " is not needed any more.\n", "destroy",
                 arguments.destroys_key})) {
@@ -155,37 +214,72 @@ Outcome<bool> end_key_file(const Console& console, const ImportArguments& argume
   return true;
 }
 
-Outcome<Exit> run_import(const ImportArguments& arguments, const Common& common,
-                         const Console& console) {
-  const RootWish& wish = arguments.wish;
-  const Path& file = arguments.source.file;
-  if (arguments.destroys_key == arguments.keeps_key && (arguments.keeps_key || !has_terminal())) {
+Outcome<Done> check_key_source(const ImportArguments& arguments) {
+  const bool is_here = !arguments.source.file.empty();
+  if (is_here == (arguments.dealt || !arguments.dealer.empty()))
+    return usage("say where the key is",
+                 "either --from FILE, or --dealer KEY for a machine without a network");
+  if (!is_here && arguments.destroys_key) return usage("--destroy-key is for the file of --from");
+  if (is_here && arguments.destroys_key == arguments.keeps_key &&
+      (arguments.keeps_key || !has_terminal())) {
     return usage("say what becomes of the key file",
                  "either --destroy-key or --keep-key; at a terminal you are asked");
   }
-  if (::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) != 0)
-    return trouble({Code::internal, "can't keep the key out of core dumps"});
-  QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(const Identities members, identities_of(client.roster(), wish.members, "--members"));
-  QUORATE_TRY(const Survey survey, take_survey(client));
-  QUORATE_CHECK(check_present(client, survey, members,
-                              "an import needs every member; the key file is untouched"));
-  QUORATE_CHECK(client.learn_roots(survey.answers));
-  const Result<EpochRecord> known = client.known_roots().find(wish.name);
+  return Done{};
+}
 
-  const auto read_at = written_at(file);
-  if (!known || !key_file::is_overwritten(file)) {
-    QUORATE_TRY(const key_file::Key key, key_file::read(arguments.source));
-    QUORATE_CHECK(introduce_key(console, arguments, key));
-    if (known && known->root_id() != key.public_key.bytes()) {
-      return usage("there is a root " + wish.name + " already, with another key",
-                   "choose another name");
-    }
+Outcome<Import> plan_import(Client& client, const ImportArguments& arguments) {
+  Import job{};
+  QUORATE_TRY(job.wish, root_wish(arguments));
+  QUORATE_TRY(job.members, identities_of(client.roster(), job.wish.members, "--members"));
+  QUORATE_TRY(job.ca, read_old_ca(client.console(), arguments.old_ca, arguments));
+  if (job.ca) job.wish.terms = job.ca->terms;
+  QUORATE_TRY(job.survey, take_survey(client));
+  QUORATE_CHECK(check_present(client, job.survey, job.members,
+                              "an import needs every member; the key file is untouched"));
+  QUORATE_CHECK(client.learn_roots(job.survey.answers));
+  if (auto known = client.known_roots().find(job.wish.name)) job.known = *std::move(known);
+  return job;
+}
+
+// Until the members have their shares. Nothing: it waits for a dealer without a network.
+Outcome<std::optional<Import>> share_key(Client& client, const ImportArguments& arguments) {
+  if (arguments.dealt) {
     QUORATE_TRY(const EpochRecord dealt,
-                known ? *known : deal_to_members(client, survey, wish, members, key));
-    QUORATE_CHECK(keep_public_file(client, dealt, key.public_file));
+                lead_dealt(client, arguments.wish.name, ceremony::Kind::import, *arguments.dealt));
+    return std::optional(
+        Import{{dealt.root, dealt.purpose, dealt.members.threshold, {}, arguments.wish.signers},
+               identities_of(dealt.members),
+               {},
+               {},
+               dealt});
   }
-  QUORATE_TRY(const EpochRecord record, settle_import(client, wish, members));
+  QUORATE_TRY(Import job, plan_import(client, arguments));
+  if (!arguments.dealer.empty()) {
+    QUORATE_TRY(const ed25519::Point dealer, typed_dealer(arguments.dealer));
+    QUORATE_TRY(const ceremony::Proposal proposal, prepare_import(client, job, dealer));
+    if (!job.known) {
+      QUORATE_TRY(job.known, lead_to_dealer(client, job.survey, proposal, job.wish.signers));
+    }
+    if (!job.known) return std::optional<Import>();
+  } else if (!job.known || !key_file::is_overwritten(arguments.source.file)) {
+    QUORATE_CHECK(job.is_rsa() ? import_rsa_file(client, job, arguments.source)
+                               : import_ed25519_file(client, job, arguments));
+  }
+  return std::optional(std::move(job));
+}
+
+Outcome<Exit> run_import(const ImportArguments& arguments, const Common& common,
+                         const Console& console) {
+  QUORATE_CHECK(check_key_source(arguments));
+  if (!arguments.source.file.empty()) QUORATE_CHECK(protect_secrets(console));
+  QUORATE_TRY(Client client, Client::open(common, console));
+  const auto read_at = written_at(arguments.source.file);
+  QUORATE_TRY(const std::optional<Import> job, share_key(client, arguments));
+  if (!job) return Exit::done;
+  const RootWish& wish = job->wish;
+  QUORATE_TRY(const EpochRecord record, settle_import(client, wish, job->members));
+  QUORATE_CHECK(certify_new_root(client, record, wish.signers));
   console.note("quorate: each member signs once its policy.toml has a profile for " + wish.name);
   QUORATE_TRY(const bool is_destroyed, end_key_file(console, arguments, read_at));
   Json json = json_of(client, record);
@@ -197,25 +291,22 @@ Outcome<Exit> run_import(const ImportArguments& arguments, const Common& common,
 }  // namespace
 
 void add_root_import(CLI::App& root, Chosen& chosen) {
-  CLI::App& command =
-      add_command(root, "import", "Share an Ed25519 key that is in use: its public key stays",
-                  "  quorate root import releases --purpose file --threshold 2 --members "
-                  "alpha,bravo,charlie \\\n"
-                  "      --from ~/.ssh/release_key");
+  CLI::App& command = add_command(
+      root, "import", "Share a key or a CA that is in use: its public key stays",
+      "  quorate root import releases --purpose file --threshold 2 --members "
+      "alpha,bravo,charlie \\\n"
+      "      --from ~/.ssh/release_key\n"
+      "  quorate root import tls --purpose x509-ca --threshold 2 --members alpha,bravo,charlie \\\n"
+      "      --certificate ca.pem --old-crl ca.crl --from ca.key");
   const auto common = add_common(command, Nodes::asked, usual_timeout_s);
   const auto arguments = std::make_shared<ImportArguments>();
-  RootWish& wish = arguments->wish;
-  add_text(command, {"NAME", "what to call it"}, Need::required, wish.name);
-  add_text(command,
-           {"--purpose",
-            "ssh-user-ca, ssh-host-ca, file, access, apt, git, sums, rpm, minisign or nix: it "
-            "signs nothing else",
-            "P"},
-           Need::required, wish.purpose);
-  add_quorum(command, wish.threshold, wish.members);
+  add_dealing_options(
+      command, *arguments,
+      "ssh-user-ca, ssh-host-ca, file, access, apt, git, sums, rpm, minisign, nix or x509-ca");
+  add_old_ca_options(command, arguments->old_ca);
   add_path(command,
-           {"--from", "the private key: OpenSSH, PKCS#8, OpenPGP, minisign or Nix", "FILE"},
-           Need::required, arguments->source.file);
+           {"--from", "the private key: OpenSSH, PKCS#1, PKCS#8, OpenPGP, minisign or Nix", "FILE"},
+           Need::optional, arguments->source.file);
   add_path(command, {"--passphrase-file", "holds its passphrase; else you are asked", "FILE"},
            arguments->source.passphrase_file);
   add_text(command, {"--subkey", "which key of an OpenPGP file", "FINGERPRINT"}, Need::optional,
@@ -224,8 +315,7 @@ void add_root_import(CLI::App& root, Chosen& chosen) {
            {"--destroy-key", "overwrite and remove the file when every member has its share"},
            arguments->destroys_key);
   add_flag(command, {"--keep-key", "leave the file as it is"}, arguments->keeps_key);
-  add_administrators(command, wish.signers);
-  add_operator_key(command, wish.signers);
+
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
     return run_import(*arguments, all, console);
   });

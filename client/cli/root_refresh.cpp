@@ -86,6 +86,7 @@ TimersRun run_timer(Client& client, Survey& survey, const std::string& name,
   const Outcome<ceremony_leader::Base> base = find_base(client, survey, name);
   if (!base) return {"overdue", base.error().what};
   const EpochRecord& record = base->record;
+  if (record.rsa) return {"no_timer", "an RSA root keeps its shares"};
   const Identities members = identities_of(record.members);
   if (std::ranges::none_of(members, [&](const auto& node) { return survey.of(node) != nullptr; })) {
     return {"overdue", "none of its members answers"};

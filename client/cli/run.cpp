@@ -9,6 +9,7 @@
 #include <CLI/CLI.hpp>
 
 #include "client/cli/arguments.h"
+#include "client/cli/dealing.h"
 #include "client/cli/introduce.h"
 #include "client/cli/x509_cert.h"
 #include "proto/command_line/parse.h"
@@ -29,6 +30,7 @@ void add_commands(CLI::App& program, Chosen& chosen) {
       "3 too few nodes; 70 internal error.");
   add_status(program, chosen);
   add_root(program, chosen);
+  add_dealer(program, chosen);
   add_sign(program, chosen);
   add_ssh_cert(program, chosen);
   add_x509_cert(program, chosen);

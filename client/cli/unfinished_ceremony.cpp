@@ -5,6 +5,7 @@
 
 #include "client/home/proposals.h"
 #include "proto/ceremony/limits.h"
+#include "proto/x509/terms.h"
 
 namespace quorate::cli {
 
@@ -29,10 +30,30 @@ bool has_same_target(const Proposal& one, const Proposal& wished) {
          has_members(one.target, wished.target.threshold, identities_of(wished.target));
 }
 
+// The terms of a new root begin when it is proposed, so the same command gives other times an hour later.
+bool has_same_terms(const Proposal& one, const Proposal& wished) {
+  if (one.terms == wished.terms) return true;
+  Result<x509::Terms> found = x509::decode_terms(one.terms);
+  const Result<x509::Terms> wanted = x509::decode_terms(wished.terms);
+  if (!found || !wanted || !one.makes_key()) return false;
+  constexpr std::uint64_t slack_s = 600;
+  const auto [after, before] = std::exchange(found->validity, wanted->validity);
+  const x509::Validity& now = wanted->validity;
+  return *found == *wanted && after <= now.valid_after && after + slack_s >= one.not_before &&
+         after + ceremony::longest_window_s >= now.valid_after &&
+         (before == now.valid_before || before - after == now.valid_before - now.valid_after);
+}
+
+bool has_same_base(const Proposal& one, const Proposal& wished) {
+  ceremony::EpochRecord base = base_of(one);
+  base.terms = wished.terms;
+  return base == base_of(wished) && one.modulus_bits == wished.modulus_bits &&
+         has_same_terms(one, wished);
+}
+
 bool may_go_on_with(const Proposal& one, const CeremonyWish& wish, Reached reached) {
   const Proposal& wished = wish.proposal;
-  if (reached == Reached::nothing || !has_same_target(one, wished) ||
-      base_of(one) != base_of(wished))
+  if (reached == Reached::nothing || !has_same_target(one, wished) || !has_same_base(one, wished))
     return false;
   // Administrators who want new shares now get them: not a timer's, nor those of long ago.
   const bool wants_fresh = wish.signers && (one.kind == Kind::refresh || one.kind == Kind::reshare);

@@ -140,6 +140,15 @@ std::string in_groups(const ByteArray<32>& bytes) {
   return text;
 }
 
+std::string without_groups(std::string_view typed) {
+  std::string digits;
+  for (const char c : typed) {
+    if (std::string_view(" \t\r\n:-").find(c) == std::string_view::npos)
+      digits += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  }
+  return digits;
+}
+
 std::string short_id(const Id& id) { return to_hex(ByteView(id).first(4)); }
 
 std::string minute_in_words(std::uint64_t time_s) {

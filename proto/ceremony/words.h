@@ -29,6 +29,8 @@ struct Shown {
 
 // `3f9a 12c4 ...`: for digits that people compare.
 std::string in_groups(const ByteArray<32>& bytes);
+// Such digits as people type them, in lower case and with nothing between.
+std::string without_groups(std::string_view typed);
 
 // `6966e5d1`: how people name a ceremony.
 std::string short_id(const Id& id);
