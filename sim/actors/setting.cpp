@@ -29,8 +29,11 @@ node::PolicyFiles loaded(const std::string& toml) {
 }  // namespace
 
 Setting::Setting(Seed seed, std::vector<std::string> node_names,
-                 std::vector<ed25519::Point> clients)
-    : entropy_(seed, "setting"), nodes_(std::move(node_names)), clients_(std::move(clients)) {
+                 std::vector<ed25519::Point> clients, std::string more_profiles)
+    : entropy_(seed, "setting"),
+      nodes_(std::move(node_names)),
+      clients_(std::move(clients)),
+      more_profiles_(std::move(more_profiles)) {
   for (const char* name : {"requester", "other", "carol", "dave", "admin", "stranger"}) {
     people_.push_back({name, ed25519::SigningKey::draw(entropy_)});
   }
@@ -59,7 +62,7 @@ std::string Setting::policy_toml() const {
   for (std::size_t i = 0; i < 5; ++i) {  // not the stranger
     file.people.push_back({people_[i].name, {people_[i].line()}});
   }
-  return text(file);
+  return text(file) + more_profiles_;
 }
 
 ceremony_leader::Plan Setting::propose(const std::string& root, const std::string& purpose,
@@ -126,9 +129,8 @@ Request Setting::request(std::uint64_t number, const ceremony::EpochRecord& root
     append(data, approver(i).sshsig(request::approval_namespace, approval));
     QUORATE_INVARIANT(request::add(request, {request::approval, data}));
   }
-  const Result<ssh::PublicKey> key = statement::ed25519_root(root.root_id());
-  QUORATE_INVARIANT(key.has_value());
-  const auto to_be_signed = statement::to_be_signed(asked, *key);
+
+  const auto to_be_signed = statement::to_be_signed(asked, root.public_key(), root.terms);
   QUORATE_INVARIANT(to_be_signed.has_value());
   return {number, root, statement, request::encode(request), *to_be_signed};
 }

@@ -19,7 +19,8 @@ namespace quorate::sim {
 
 class Setting {
  public:
-  Setting(Seed seed, std::vector<std::string> node_names, std::vector<ed25519::Point> clients);
+  Setting(Seed seed, std::vector<std::string> node_names, std::vector<ed25519::Point> clients,
+          std::string more_profiles = "");
 
   const std::vector<std::string>& nodes() const { return nodes_; }
   std::string node_toml(const std::string& name) const;
@@ -66,6 +67,7 @@ class Setting {
   StreamEntropy entropy_;
   std::vector<std::string> nodes_;
   std::vector<ed25519::Point> clients_;
+  std::string more_profiles_;   // at the end of policy.toml
   std::vector<Person> people_;  // requester, other, two approvers, administrator, stranger
   node::PolicyFiles policy_;
   std::optional<node::PolicyFiles> reworded_;

@@ -13,6 +13,8 @@ quorate_room(sim/adversary
     records.cpp
     request_attacks.cpp
     rogue_client.cpp
+    rsa_attacks.cpp
+    rsa_lies.cpp
     signing.cpp
     signing_attacks.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::client_ceremony_leader quorate::proto_ceremony

@@ -24,6 +24,8 @@ std::string_view name(Stage stage) {
     case Stage::leader: return "leader";
     case Stage::epoch_member: return "epoch member";
     case Stage::epoch_client: return "epoch client";
+    case Stage::rsa_member: return "RSA member";
+    case Stage::rsa_client: return "RSA client";
   }
   return "unknown";
 }
@@ -31,7 +33,8 @@ std::string_view name(Stage stage) {
 std::vector<Strategy> strategies() {
   std::vector<Strategy> all = node_strategies();
   for (const auto& more :
-       {client_strategies(), epoch_member_strategies(), epoch_client_strategies()}) {
+       {client_strategies(), epoch_member_strategies(), epoch_client_strategies(),
+        rsa_member_strategies(), rsa_client_strategies()}) {
     all.insert(all.end(), more.begin(), more.end());
   }
   return all;

@@ -30,8 +30,18 @@
 namespace quorate::sim {
 
 // What a strategy attacks: an answer of a node, a ceremony, the records that answers show; or, for
-// clients, what is asked. The last two need a root whose epochs change.
-enum class Stage { signing, ceremony, records, client, leader, epoch_member, epoch_client };
+// clients, what is asked. The last four need a root whose epochs change, or an RSA root.
+enum class Stage {
+  signing,
+  ceremony,
+  records,
+  client,
+  leader,
+  epoch_member,
+  epoch_client,
+  rsa_member,
+  rsa_client
+};
 std::string_view name(Stage stage);
 
 // How a strategy is called, and what it does, in a line.

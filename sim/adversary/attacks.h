@@ -21,6 +21,7 @@ std::span<const AttackLine> signing_attacks();  // signing_attacks.cpp: sessions
 std::span<const AttackLine> request_attacks();  // request_attacks.cpp: what is asked for
 std::span<const AttackLine> leader_attacks();   // leader_attacks.cpp
 std::span<const AttackLine> epoch_attacks();    // epoch_attacks.cpp
+std::span<const AttackLine> rsa_attacks();      // rsa_attacks.cpp
 
 // Of each member that answered, in wire form: a rogue keeps no rule.
 using Pairs = std::map<frost::Identifier, std::vector<wire::v1::Commitment>>;

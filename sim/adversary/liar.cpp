@@ -47,8 +47,8 @@ class ManyLiars final : public Behaviour {
 
 std::vector<StrategyLine> all_lines() {
   std::vector<StrategyLine> all;
-  for (const auto& lines :
-       {signing_lines(), pair_lines(), ceremony_lines(), record_lines(), epoch_lines()}) {
+  for (const auto& lines : {signing_lines(), pair_lines(), ceremony_lines(), record_lines(),
+                            epoch_lines(), rsa_lines()}) {
     all.insert(all.end(), lines.begin(), lines.end());
   }
   return all;
@@ -59,7 +59,7 @@ std::vector<StrategyLine> all_lines() {
 std::vector<Strategy> node_strategies() {
   std::vector<Strategy> all;
   for (const StrategyLine& line : all_lines()) {
-    if (line.strategy.stage != Stage::epoch_member) all.push_back(line.strategy);
+    if (line.strategy.stage < Stage::epoch_member) all.push_back(line.strategy);
   }
   return all;
 }
@@ -67,6 +67,12 @@ std::vector<Strategy> node_strategies() {
 std::vector<Strategy> epoch_member_strategies() {
   std::vector<Strategy> all;
   for (const StrategyLine& line : epoch_lines()) all.push_back(line.strategy);
+  return all;
+}
+
+std::vector<Strategy> rsa_member_strategies() {
+  std::vector<Strategy> all;
+  for (const StrategyLine& line : rsa_lines()) all.push_back(line.strategy);
   return all;
 }
 

@@ -11,7 +11,7 @@
 
 namespace quorate::sim {
 
-// nullptr for a name that is in neither list below.
+// nullptr for a name that is in no list below.
 std::unique_ptr<Behaviour> make_behaviour(std::string_view strategy, World& world,
                                           Adversary& adversary);
 // One after the other, each on what the one before left. An answer that one of them keeps back is
@@ -21,7 +21,8 @@ std::unique_ptr<Behaviour> make_combined(const std::vector<std::string_view>& st
 
 // Those for nodes: of the stages signing, ceremony and records.
 std::vector<Strategy> node_strategies();
-// And those that are played only where epochs change.
+// And those that are played only where epochs change, or with RSA roots.
 std::vector<Strategy> epoch_member_strategies();
+std::vector<Strategy> rsa_member_strategies();
 
 }  // namespace quorate::sim

@@ -60,6 +60,7 @@ std::span<const StrategyLine> pair_lines();      // pairs.cpp
 std::span<const StrategyLine> ceremony_lines();  // ceremony.cpp
 std::span<const StrategyLine> record_lines();    // records.cpp
 std::span<const StrategyLine> epoch_lines();     // epoch_lies.cpp
+std::span<const StrategyLine> rsa_lines();       // rsa_lies.cpp
 
 // --- a member's messages, made by hand: member.cpp
 

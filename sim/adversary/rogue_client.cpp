@@ -14,7 +14,7 @@ namespace {
 std::vector<AttackLine> all_attacks() {
   std::vector<AttackLine> all;
   for (const auto& lines :
-       {signing_attacks(), request_attacks(), leader_attacks(), epoch_attacks()}) {
+       {signing_attacks(), request_attacks(), leader_attacks(), epoch_attacks(), rsa_attacks()}) {
     all.insert(all.end(), lines.begin(), lines.end());
   }
   return all;
@@ -25,7 +25,7 @@ std::vector<AttackLine> all_attacks() {
 std::vector<Strategy> client_strategies() {
   std::vector<Strategy> all;
   for (const AttackLine& line : all_attacks()) {
-    if (line.strategy.stage != Stage::epoch_client) all.push_back(line.strategy);
+    if (line.strategy.stage < Stage::epoch_client) all.push_back(line.strategy);
   }
   return all;
 }
@@ -33,6 +33,12 @@ std::vector<Strategy> client_strategies() {
 std::vector<Strategy> epoch_client_strategies() {
   std::vector<Strategy> all;
   for (const AttackLine& line : epoch_attacks()) all.push_back(line.strategy);
+  return all;
+}
+
+std::vector<Strategy> rsa_client_strategies() {
+  std::vector<Strategy> all;
+  for (const AttackLine& line : rsa_attacks()) all.push_back(line.strategy);
   return all;
 }
 

@@ -109,7 +109,8 @@ void sign_often(RogueClient& client, const ed25519::Point& node, const Request& 
 
 // Those for clients, and those for whoever leads a ceremony.
 std::vector<Strategy> client_strategies();
-// And those that are played only where epochs change.
+// And those that are played only where epochs change, or with RSA roots.
 std::vector<Strategy> epoch_client_strategies();
+std::vector<Strategy> rsa_client_strategies();
 
 }  // namespace quorate::sim

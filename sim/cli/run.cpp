@@ -92,6 +92,7 @@ struct SwarmCommand {
     }
     if (const auto epochs = options.overrides.epochs)
       words += *epochs ? " --epochs" : " --no-epochs";
+    if (options.overrides.rsa) words += " --rsa";
     if (!bug.empty()) words += " --plant " + bug;
     return "what happened there: " + words + "\n";
   }
@@ -158,6 +159,8 @@ void add_run(CLI::App& app, Action& action) {
   command->add_flag_function(
       "--epochs,!--no-epochs",
       [arguments](std::int64_t count) { arguments->overrides.epochs = count > 0; }, "as for swarm");
+  command->add_flag_callback(
+      "--rsa", [arguments] { arguments->overrides.rsa = true; }, "as for swarm");
   command->add_flag("--twice", arguments->twice,
                     "run it twice, and name the first event that differs");
   command->add_option("--plant", arguments->bug, "with this planted bug");
@@ -179,6 +182,9 @@ void add_swarm(CLI::App& app, Action& action) {
       "--epochs,!--no-epochs",
       [arguments](std::int64_t count) { arguments->options.overrides.epochs = count > 0; },
       "refresh, reshare, repair, import and retire in every seed, or in none; else in a third");
+  command->add_flag_callback(
+      "--rsa", [arguments] { arguments->options.overrides.rsa = true; },
+      "deal RSA roots and ask them for certificates, in every seed");
   command->add_flag("--stop", arguments->options.stops_at_first, "stop at the first failure");
   command->add_option("--plant", arguments->bug, "with this planted bug");
   arguments->progress.add_to(*command);

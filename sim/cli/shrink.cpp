@@ -94,6 +94,8 @@ void add_shrink(CLI::App& app, Action& action) {
       "--epochs,!--no-epochs",
       [arguments](std::int64_t count) { arguments->options.overrides.epochs = count > 0; },
       "as for swarm");
+  command->add_flag_callback(
+      "--rsa", [arguments] { arguments->options.overrides.rsa = true; }, "as for swarm");
   command->add_option("--requests", arguments->options.overrides.requests, "as for swarm");
   command->add_option("--property", arguments->options.property,
                       "that is to fail still; where none is said, what fails first");

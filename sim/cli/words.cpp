@@ -59,6 +59,8 @@ const char* played_by(Stage stage) {
     case Stage::leader: return "who leads a ceremony";
     case Stage::epoch_member: return "a member, where epochs change";
     case Stage::epoch_client: return "a client, where epochs change";
+    case Stage::rsa_member: return "a member of an RSA root";
+    case Stage::rsa_client: return "a client of an RSA root";
   }
   return "";
 }

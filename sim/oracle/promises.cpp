@@ -10,6 +10,7 @@
 #include "proto/record/signed_verdict.h"
 #include "proto/request/request.h"
 #include "proto/signing/session.h"
+#include "proto/ssh/ssh_buffer.h"
 #include "sim/oracle/blame.h"
 #include "sim/oracle/bounds.h"
 #include "sim/oracle/expiry.h"
@@ -221,8 +222,15 @@ void Promises::signed_by_quorum(ClientHost& client, const Request& request,
   ++signatures_;
   if (sessions > 1) ++second_sessions_;
   const Time now = client.world().queue.now();
-  const ed25519::Point& root = request.root.group_key();
-  if (!ed25519::verifies(root, request.to_be_signed, end.signature)) {
+  // RSA by OpenSSL's verifier, which shares nothing with crypto/rsa.
+  const bool verifies =
+      request.root.rsa
+          ? ssh::verify(request.root.public_key(),
+                        ssh::Writer().text("rsa-sha2-256").string(end.rsa_signature).bytes(),
+                        request.to_be_signed)
+                .has_value()
+          : ed25519::verifies(request.root.group_key(), request.to_be_signed, end.signature);
+  if (!verifies) {
     violate("P1", now, client.name() + " was given a signature that does not verify");
   }
   Bytes what;
@@ -277,6 +285,7 @@ void Promises::pressed(ClientHost& client, const Request& request, std::size_t a
 
 void Promises::know_epoch(const ceremony::Certificate& certificate,
                           const ceremony::EpochRecord& record) {
+  if (record.rsa) return;  // it has no sessions, and its shares are no scalars
   for (const ceremony::Member& member : record.members.members) {
     quorums_.emplace(std::tuple(record.root_id(), record.members.epoch, member.identity),
                      record.quorum());
@@ -386,7 +395,7 @@ void Promises::check_roots(const std::vector<NodeHost*>& nodes, Time now) {
   for (const auto& [name, first] : roots) {
     const auto record = ceremony::decode_epoch_record(first.second);
     if (!record) continue;
-    if (record->commitments.size() != record->members.threshold) {
+    if (!record->rsa && record->commitments.size() != record->members.threshold) {
       violate("P8", now,
               "root " + name + " is made for " + std::to_string(record->members.threshold) +
                   " signers, and it takes " + std::to_string(record->commitments.size()));

@@ -10,6 +10,7 @@ quorate_room(sim/run
     fault_kinds.cpp
     mutants.cpp
     plan.cpp
+    rsa_roots.cpp
     shrink.cpp
     simulation.cpp
     swarm.cpp

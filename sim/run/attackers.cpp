@@ -65,7 +65,7 @@ std::vector<ceremony::EpochRecord> roots_of_honest(const std::vector<NodeHost*>&
     if (!rows) continue;
     for (const store::RootRow& row : *rows) {
       const auto record = ceremony::decode_epoch_record(row.record);
-      if (record) roots.emplace(row.name, *record);
+      if (record && !record->rsa) roots.emplace(row.name, *record);
     }
   }
   std::vector<ceremony::EpochRecord> all;

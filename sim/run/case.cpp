@@ -41,6 +41,7 @@ bool is_id(std::string_view id, const std::function<bool(std::string_view)>& is_
 bool is_strategy(std::string_view name) {
   std::vector<Strategy> all = node_strategies();
   for (const Strategy& more : epoch_member_strategies()) all.push_back(more);
+  for (const Strategy& more : rsa_member_strategies()) all.push_back(more);
   return std::any_of(all.begin(), all.end(),
                      [&](const Strategy& strategy) { return strategy.name == name; });
 }
@@ -96,6 +97,7 @@ Result<Overrides> read_overrides(Section& from) {
   QUORATE_TRY(out.ceremonies, from.truth_if_present("ceremonies"));
   QUORATE_TRY(out.interior_chaos, from.truth_if_present("interior_chaos"));
   QUORATE_TRY(out.epochs, from.truth_if_present("epochs"));
+  QUORATE_TRY(out.rsa, from.truth_if_present("rsa"));
   QUORATE_TRY(out.strategies, read_names(from, "strategies", is_strategy,
                                          "a strategy of quorate-sim list strategies"));
   QUORATE_TRY(const std::optional<Names> kinds, read_names(from, "without_kinds", is_fault_kind,
@@ -205,6 +207,7 @@ std::string write_case(const Case& found) {
   write_truth(out, "ceremonies", overrides.ceremonies);
   write_truth(out, "interior_chaos", overrides.interior_chaos);
   write_truth(out, "epochs", overrides.epochs);
+  write_truth(out, "rsa", overrides.rsa);
   if (overrides.strategies) write_list(out, "strategies", *overrides.strategies);
   if (!overrides.without_kinds.empty()) write_list(out, "without_kinds", overrides.without_kinds);
   if (overrides.keep_faults) write_list(out, "keep_faults", *overrides.keep_faults);

@@ -79,7 +79,7 @@ void add_asks(RunPlan& plan, const Overrides& overrides) {
 
 void add_attacks(RunPlan& plan, const Overrides& overrides) {
   Stream stream(plan.seed, "plan/attacks");
-  const std::vector<Strategy> ways = client_strategies();
+  const std::vector<Strategy> ways = plan.has_rsa ? rsa_client_strategies() : client_strategies();
   const std::uint64_t count = stream.chance(half) ? stream.between(1, 8) : 0;
   for (std::uint64_t k = 0; k < count; ++k) {
     Attack attack;
@@ -103,6 +103,31 @@ std::size_t draw_liars(const RunPlan& plan, std::uint64_t drawn) {
   return drawn % (std::min(most, spare) + 1);
 }
 
+// Its own twice as often as each of those that know no algorithm.
+std::vector<Strategy> lies_about_rsa() {
+  std::vector<Strategy> all = rsa_member_strategies();
+  std::ranges::copy(rsa_member_strategies(), std::back_inserter(all));
+  for (const char* name : {"silent", "selectively-silent", "just-before-timeout", "refuse",
+                           "busy-for-ever", "another-kind-of-answer", "signed-by-wrong-identity",
+                           "omit", "late-record", "verdict-not-signed"})
+    all.push_back(strategy_named(name).value());
+  return all;
+}
+
+// A ceremony is over in a moment, and chance alone would hardly hit it. Mere load on other roots is left out.
+void aim_at_dealing(RunPlan& plan) {
+  std::erase_if(plan.faults, [](const Fault& fault) {
+    return fault.kind == "left-ceremonies" || fault.kind == "strangers" ||
+           fault.kind == "load-spike";
+  });
+  for (Fault& fault : plan.faults) {
+    Stream stream(plan.seed, "plan/aim/" + fault.id);
+    if (plan.ceremonies.empty() || !stream.chance(percent(20))) continue;
+    fault.at = plan.ceremonies[stream.below(plan.ceremonies.size())];
+    fault.at += stream.below(160 * millisecond);
+  }
+}
+
 // One run of eight is of weeks: what grows, drifts or expires slowly shows there, and quiet time
 // costs next to nothing.
 Time draw_length(Seed seed, Time usual) {
@@ -117,7 +142,7 @@ Time draw_length(Seed seed, Time usual) {
 bool Overrides::is_empty() const {
   return !nodes && !threshold && !clients && !liars && !requests && !length && !keep_faults &&
          !keep_asks && without_kinds.empty() && !strategies && !keep_attacks && !ceremonies &&
-         !interior_chaos && !epochs && !keep_changes;
+         !interior_chaos && !epochs && !keep_changes && !rsa;
 }
 
 RunPlan draw_plan(Seed seed, const Overrides& overrides) {
@@ -140,7 +165,8 @@ RunPlan draw_plan(Seed seed, const Overrides& overrides) {
   plan.is_interior_chaos = overrides.interior_chaos.value_or(is_interior_chaos);
 
   const bool has_epochs = Stream(seed, "plan/epochs").chance(one_in(3));
-  if (overrides.epochs.value_or(has_epochs && !overrides.keep_faults)) {
+  plan.has_rsa = overrides.rsa.value_or(false);
+  if (!plan.has_rsa && overrides.epochs.value_or(has_epochs && !overrides.keep_faults)) {
     draw_quorum_with_epochs(plan, overrides);
     add_asks(plan, overrides);
     for (const FaultKind& kind : fault_kinds()) add_faults(plan, kind, overrides);
@@ -152,7 +178,7 @@ RunPlan draw_plan(Seed seed, const Overrides& overrides) {
   Stream adversary(seed, "plan/adversary");
   const std::uint64_t drawn = adversary.below(1U << 16);
   plan.liars = std::min(overrides.liars.value_or(draw_liars(plan, drawn)), plan.threshold - 1);
-  const std::vector<Strategy> lies = node_strategies();
+  const std::vector<Strategy> lies = plan.has_rsa ? lies_about_rsa() : node_strategies();
   for (std::size_t i = 0; i < 4; ++i) {
     plan.strategies.emplace_back(lies[adversary.below(lies.size())].name);
   }
@@ -168,6 +194,7 @@ RunPlan draw_plan(Seed seed, const Overrides& overrides) {
     if (overrides.ceremonies.value_or(true)) plan.ceremonies.push_back(at);
   }
   for (const FaultKind& kind : fault_kinds()) add_faults(plan, kind, overrides);
+  if (plan.has_rsa) aim_at_dealing(plan);
   return plan;
 }
 

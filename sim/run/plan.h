@@ -71,6 +71,8 @@ struct RunPlan {
   // It has one root that is made, and one that may be imported; and their epochs change.
   bool has_epochs = false;
   std::vector<Change> changes;
+  // Its `ceremonies` deal RSA roots, and most requests are for those: rsa_roots.h.
+  bool has_rsa = false;
 
   // With those that are no members at first.
   std::size_t machines() const { return nodes + (has_epochs ? 2 : 0); }
@@ -93,6 +95,7 @@ struct Overrides {
   // Without: as the seed draws; but a plan that lists its faults has none that it does not name.
   std::optional<bool> epochs;
   std::optional<std::set<std::string>> keep_changes;
+  std::optional<bool> rsa;  // no seed draws it; it goes before `epochs`
 
   bool is_empty() const;
   friend bool operator==(const Overrides&, const Overrides&) = default;

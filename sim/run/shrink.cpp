@@ -39,6 +39,7 @@ Overrides spelled_out(const RunPlan& plan) {
   out.keep_asks = as_set(ids_of(plan.asks));
   out.keep_attacks = as_set(ids_of(plan.attacks));
   out.epochs = plan.has_epochs;
+  if (plan.has_rsa) out.rsa = true;
   if (plan.has_epochs) out.keep_changes = as_set(ids_of(plan.changes));
   return out;
 }

@@ -13,6 +13,7 @@
 #include "sim/run/doorstep.h"
 #include "sim/run/interior.h"
 #include "sim/run/observer.h"
+#include "sim/run/rsa_roots.h"
 #include "sim/run/visits.h"
 
 namespace quorate::sim {
@@ -44,7 +45,8 @@ class Run {
       : plan_(plan),
         interior_(plan.seed, plan.is_interior_chaos),
         world_(plan.seed, options.reader, observer_, options.watcher),
-        setting_(plan.seed, names("node", plan.machines()), identities(plan)) {
+        setting_(plan.seed, names("node", plan.machines()), identities(plan),
+                 plan.has_rsa ? RsaRoots::profiles() : "") {
     world_.network.set_default_path({4 * millisecond, 2 * millisecond, one_in(2000)});
     for (const std::string& name : setting_.nodes()) {
       const std::string toml =
@@ -60,6 +62,7 @@ class Run {
       clients_.push_back(std::make_unique<ClientHost>(world_, name, roster));
     }
     attackers_ = std::make_unique<Attackers>(plan_, world_, node_pointers(), roster);
+    if (plan.has_rsa) rsa_.emplace(plan_, setting_, observer_, *clients_.front());
     if (plan.has_epochs) observer_.watch_epochs(node_pointers());
     if (is_group_transparent()) observer_.watch_secrecy(attackers_->identities());
   }
@@ -71,7 +74,7 @@ class Run {
     }
     make_first_roots();
     run_until(peace);
-    if (observer_.roots.empty()) {
+    if (observer_.roots.size() < (rsa_ ? 2U : 1U)) {
       observer_.violate("P5", world_.queue.now(), "no root was made in peace");
       return result();
     }
@@ -88,12 +91,13 @@ class Run {
     chaos.on_visit = [this, &visits](const Fault& fault) { visit(visits, fault); };
     chaos.on_busy_moment = [this](std::size_t node) { attackers_->publish_often(node); };
     for (std::size_t k = 0; k < plan_.ceremonies.size(); ++k) {
-      world_.queue.at(peace + plan_.ceremonies[k],
-                      [this, k] { lead("extra" + std::to_string(k), "file"); });
+      world_.queue.at(peace + plan_.ceremonies[k], [this, k] {
+        rsa_ ? rsa_->deal() : lead("extra" + std::to_string(k), "file");
+      });
     }
     if (plan_.has_epochs) {
       plan_changes();
-    } else {
+    } else if (!rsa_) {
       doorstep_.plan(peace, plan_.length);
     }
     if (QUORATE_PLANTED(canary)) {
@@ -113,6 +117,7 @@ class Run {
     }
     std::vector<NodeHost*> all = node_pointers();
     observer_.at_end(all, world_.queue.now());
+    if (rsa_) rsa_->check_dealers(all);
     attackers_->conclude(all, observer_);
     return result();
   }
@@ -145,7 +150,9 @@ class Run {
 
   void make_first_roots() {
     Stream shape(plan_.seed, "plan/roots");
-    const std::uint64_t how_many = plan_.has_epochs ? 1 : 1 + shape.below(first_roots.size());
+    if (rsa_) world_.queue.at(2 * second, [this] { rsa_->deal(); });
+    const std::uint64_t how_many =
+        plan_.has_epochs || rsa_ ? 1 : 1 + shape.below(first_roots.size());
     for (std::uint64_t k = 0; k < how_many; ++k) {
       const RootWanted wanted = first_roots.at(k);
       world_.queue.at(second * (1 + k), [this, wanted] { lead(wanted.name, wanted.purpose); });
@@ -189,7 +196,7 @@ class Run {
 
   void visit(Visits& visits, const Fault& fault) {
     if (fault.kind == "memory-back") {
-      visits.sign_across_a_resume(fault.node, fault.lasts, approved_);
+      if (!rsa_) visits.sign_across_a_resume(fault.node, fault.lasts, approved_);
     } else if (fault.kind == "cosigning") {
       visits.carry_checkpoints(fault.value);
     } else if (fault.kind == "policy-change") {
@@ -216,6 +223,7 @@ class Run {
   }
   // What the adversary's client attacks with.
   Orders orders() {
+    if (rsa_) return {approved_, unapproved_, {}, {}};
     if (operators_) {
       return {approved_,
               unapproved_,
@@ -284,8 +292,23 @@ class Run {
     client.sign(std::move(other), patience, false);
   }
 
+  void ask_for_certificate(const Ask& ask) {
+    const ceremony::EpochRecord& root = *rsa_->any();
+    const bool is_stranger = ask.wanted == Wanted::of_a_stranger;
+    const bool is_forbidden = ask.wanted == Wanted::forbidden_principal;
+    Request sent = send(
+        ask, {root, rsa_->certificate(root, is_forbidden ? "a.b.corp.example" : "db.corp.example"),
+              is_stranger ? setting_.stranger() : setting_.requester(), 0,
+              !is_stranger && !is_forbidden});
+    if (ask.wanted != Wanted::ask_twice) return;
+    sent.number = next_request_++;
+    clients_[(ask.client + 1) % clients_.size()]->sign(std::move(sent), patience, false);
+  }
+
   // Where the root that it takes does not exist, a plain file.
   void make(const Ask& ask) {
+    if (rsa_ && ask.wanted != Wanted::release && ask.wanted != Wanted::again)
+      return ask_for_certificate(ask);
     const ceremony::EpochRecord* const named =
         root_called(plan_.has_epochs && ask.wanted == Wanted::certificate ? "extra0" : "files");
     const ceremony::EpochRecord& files =
@@ -344,6 +367,10 @@ class Run {
   // What became active anywhere must become active everywhere, and what was broken off is taken up
   // once more. Of the adversary's ceremonies only the first is anybody's business.
   void finish_ceremonies() {
+    if (rsa_) {
+      rsa_->resume();
+      run_until(world_.queue.now() + patience + second);
+    }
     for (const Proposed& proposed : proposed_) {
       std::size_t active = 0;
       std::size_t honest = 0;
@@ -365,9 +392,11 @@ class Run {
     std::vector<std::pair<std::uint64_t, std::string>> probes;
     const Time begun = world_.queue.now();
     for (const auto& [name, root] : observer_.roots) {
-      if (!Setting::has_files(name) || observer_.is_retiring(name)) continue;
-      Request request = setting_.request(next_request_++, root, setting_.file(root, now_s()),
-                                         setting_.requester(), name == "releases" ? 1 : 0, now_s());
+      if ((!root.rsa && !Setting::has_files(name)) || observer_.is_retiring(name)) continue;
+      Request request = setting_.request(
+          next_request_++, root,
+          root.rsa ? rsa_->certificate(root, "db.corp.example") : setting_.file(root, now_s()),
+          setting_.requester(), name == "releases" ? 1 : 0, now_s());
       observer_.may_be_signed(request.statement);
       probes.emplace_back(request.number, name);
       clients_.back()->sign(std::move(request), patience, false);
@@ -402,6 +431,7 @@ class Run {
     for (const auto& node : nodes_) out.crashes += node->crashes();
     out.roots = observer_.roots.size();
     if (operators_) out.changes = operators_->finished();
+    if (rsa_) out.changes = rsa_->ended();
     out.probes = interior_.reached_names();
     out.violations = observer_.violations();
     out.hash = world_.trace.hash();
@@ -422,6 +452,7 @@ class Run {
   std::vector<std::unique_ptr<ClientHost>> clients_;
   std::unique_ptr<Attackers> attackers_;
   std::optional<Operators> operators_;
+  std::optional<RsaRoots> rsa_;
   Doorstep doorstep_{world_, observer_};
   std::vector<Proposed> proposed_;
   std::vector<Request> approved_;

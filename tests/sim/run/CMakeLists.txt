@@ -2,8 +2,8 @@ quorate_test(sim_run_test
   SOURCES sweep_test.cpp
   LINK quorate::sim_run)
 quorate_test(sim_shrink_test
-  SOURCES epochs_test.cpp shrink_test.cpp
-  LINK quorate_sim_group quorate_sim_memory quorate::sim_run
+  SOURCES epochs_test.cpp rsa_test.cpp shrink_test.cpp
+  LINK quorate_sim_group quorate_sim_memory quorate_sim_primes quorate::sim_run
   LABELS sim)
 # That a swarm says aloud what it found: exit code 1, and a file that fails again.
 if(QUORATE_PLANT)
