@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "proto/ceremony/dealer_file.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/message.h"
 #include "proto/ceremony/proposal.h"
@@ -37,6 +38,8 @@ void ceremony(ByteView input) {
   const auto record = ceremony::decode_epoch_record(input);
   if (record) {
     same(ceremony::encode(*record), input);
+  }
+  if (record && !record->rsa) {
     if (const auto shares = record->verification_shares()) {
       QUORATE_INVARIANT(shares->size() == record->members.members.size());
     }
@@ -51,6 +54,10 @@ void ceremony(ByteView input) {
   }
   if (const auto file = ceremony::decode_waiting_file(ssh::armour("QUORATE CEREMONY", input))) {
     QUORATE_INVARIANT(armour(*file) == ssh::armour("QUORATE CEREMONY", input));
+  }
+  if (const auto file = ceremony::decode_to_dealer(ssh::armour("QUORATE TO DEALER", input))) {
+    QUORATE_INVARIANT(ceremony::check(file->proposal) &&
+                      file->proposal.dealers().members.size() == 1);
   }
   if (input.size() < 2) return;
   const std::size_t size = std::size_t{256} * input[0] + input[1];

@@ -44,6 +44,35 @@ TEST_F(KeyFormats, ReadsWhatOpensslMakes) {
   EXPECT_EQ(outcome(sh("openssl req -x509 -key k -subj /CN=a; openssl pkey -in k -text")), wanted);
 }
 
+TEST_F(KeyFormats, ReadsTheRsaKeyOfACaInEveryFormOfOpenssl) {
+  sh("openssl genrsa -out k 2048");
+  const std::string modulus =
+      sh("openssl rsa -in k -noout -modulus | cut -d= -f2 | tr A-F a-f | tr -d '\\n'");
+  const auto read_from = [&](const std::string& command) {
+    return testing::meaning(
+        read_rsa({folder.write("given", sh(command)), passphrase}),
+        [](const auto& key) { return key ? to_hex(key->modulus()) : "not RSA"; });
+  };
+  for (const char* command :
+       {"openssl req -x509 -key k -subj /CN=a; openssl rsa -in k -text",
+        "openssl rsa -in k -traditional -outform DER",
+        "openssl rsa -in k -traditional -des3 -passout pass:pw | sed 's/$/\\r/'",
+        "openssl pkcs8 -topk8 -in k -passout pass:pw -outform DER"}) {
+    EXPECT_EQ(read_from(command), modulus) << command;
+  }
+  const std::map<std::string, std::string> others = {
+      {"openssl rsa -in k -traditional -aes128 -passout pass:other", "wrong passphrase"},
+      {"openssl rsa -in k -pubout", "a public key"},
+      {"cat k k", "more than one"},
+      {"openssl pkcs12 -export -nocerts -inkey k -passout pass:pw", "openssl pkcs12"},
+      {"openssl genrsa 1024", "not 1024"},
+      {"openssl genrsa -3 2048", "65537"},
+      {"openssl ecparam -genkey -name prime256v1", "is ECDSA"},
+      {"openssl genpkey -algorithm ed25519", "not RSA"}};
+  for (const auto& [command, words] : others)
+    EXPECT_THAT(read_from(command), HasSubstr(words)) << command;
+}
+
 TEST_F(KeyFormats, ReadsWhatMinisignMakesAndNamesItAlike) {
   sh("minisign -G -W -s k -p k.pub");
   const std::string wanted = public_key_by("tail -1 k.pub | base64 -d");

@@ -1,0 +1,142 @@
+// What members of an RSA root make of a dealer and a relay who lie. No leader stands between, who would
+// find most of it first.
+
+#include <gtest/gtest.h>
+
+#include "client/ceremony_leader/proposal.h"
+#include "client/ceremony_leader/rsa_dealer.h"
+#include "crypto/rsa/envelope.h"
+#include "proto/ceremony/rsa_dealing.h"
+#include "tests/cores/quorum_fixture.h"
+#include "tests/support/rsa_vectors.h"
+
+namespace quorate::testing {
+
+namespace {
+
+class RsaDealing : public ::testing::Test, public QuorumFixture {
+ protected:
+  void propose_root(const std::string& root, std::optional<ByteArray<32>> imported = {}) {
+    ceremony_leader::NewRoot wanted{root, "x509-ca", 2, {}};
+    wanted.terms = bytes(known_answers("x509.json", "terms").at("rsa"));
+    for (const auto& host : hosts) wanted.members.push_back(host->identity());
+    proposal =
+        propose_rsa(wanted, {2048, dealer.public_key(), imported}, {}, now_s(), entropy).value();
+  }
+  ceremony::ask::Open opening() const {
+    return {encode(proposal),
+            {administrator.sshsig(ceremony::proposal_namespace, encode(proposal))},
+            administrator.sshsig(ceremony::operator_namespace, id(proposal))};
+  }
+  std::vector<layout::Signed> of_all(const ceremony::Ask& step) {
+    std::vector<layout::Signed> messages;
+    for (std::size_t i = 0; i < hosts.size(); ++i)
+      messages.push_back(std::get<layout::Signed>(std::get<node::CeremonyAnswer>(ask(i, step))));
+    return messages;
+  }
+  void begin(const std::string& root, std::optional<ByteArray<32>> imported = {}) {
+    propose_root(root, imported);
+    hellos = of_all(opening());
+    openings = of_all(ceremony::ask::Hellos{id(proposal), hellos});
+  }
+  ceremony::Deal deal_of(const rsa::Dealt& dealt) {
+    const ceremony::Hellos heard = check_hellos(proposal, hellos).value();
+    ceremony::RsaDeal deal{dealt.sharing, {}};
+    for (const rsa::Share& share : dealt.shares) {
+      deal.envelopes.push_back(seal(share, {id(proposal), {2048, 2, 3}},
+                                    heard.messages[share.holder - 1U].receive_keys[0], entropy)
+                                   .value());
+    }
+    return {id(proposal), heard.hash, proposal.base.members[0].index, {}, {}, {}, deal};
+  }
+  rsa::Dealt shares() { return rsa::deal(key, 2, 3, entropy).value(); }
+  ceremony::ask::Deals signed_by(const ed25519::SigningKey& signer,
+                                 const ceremony::Deal& deal) const {
+    return {id(proposal), {{encode(deal), layout::sign(signer, "rsa-deal", encode(deal))}}};
+  }
+
+  rsa::PrivateKey key = rsa_key();
+  ed25519::SigningKey dealer = ed25519::SigningKey::draw(entropy);
+  ceremony::Proposal proposal;
+  std::vector<layout::Signed> hellos;
+  std::vector<layout::Signed> openings;
+};
+
+TEST_F(RsaDealing, EachLieOfTheDealerEndsTheCeremony) {
+  const std::map<std::string, std::function<void(rsa::Dealt&)>> lies = {
+      {"share", [&](rsa::Dealt& dealt) { dealt.shares[0] = std::move(shares().shares[0]); }},
+      {"polynomial", [](rsa::Dealt& dealt) { dealt.sharing.verification_keys[2].back() ^= 1U; }},
+      {"threshold", [&](rsa::Dealt& dealt) { dealt = rsa::deal(key, 3, 3, entropy).value(); }},
+      {"modulus", [](rsa::Dealt& dealt) { dealt.sharing.modulus.back() ^= 1U; }},
+      {"key",
+       [&](rsa::Dealt& dealt) { dealt = rsa::deal(rsa_key("imported"), 2, 3, entropy).value(); }}};
+  for (const auto& [what, lie] : lies) {
+    begin(what, ceremony::rsa_root_id(key.modulus()));
+    rsa::Dealt dealt = shares();
+    lie(dealt);
+    EXPECT_EQ(code_of(ask(0, signed_by(dealer, deal_of(dealt)))), Code::deal_invalid) << what;
+    EXPECT_EQ(code_of(ask(0, signed_by(dealer, deal_of(shares())))), Code::ceremony_ended) << what;
+  }
+}
+
+TEST_F(RsaDealing, TheRelayCanNeitherDealNorEndIt) {
+  begin("tls");
+  const ceremony::Deal deal = deal_of(shares());
+  EXPECT_EQ(code_of(ask(0, signed_by(desk, deal))), Code::signature_invalid);
+  EXPECT_EQ(code_of(ask(0, ceremony::ask::Evidence{id(proposal), {openings[1]}})), Code::malformed);
+  const ceremony::ask::Deals deals = signed_by(dealer, deal);
+  EXPECT_EQ(code_of(ask(0, ceremony::ask::Evidence{id(proposal), deals.messages})),
+            Code::malformed);
+  const ceremony::Certificate whole{encode(proposal), hellos, deals.messages, of_all(deals)};
+  EXPECT_EQ(verify(whole).value().rsa->sharing.modulus, key.modulus());
+  EXPECT_EQ(
+      std::get<std::string>(std::get<node::CeremonyAnswer>(ask(0, ceremony::ask::Activate{whole}))),
+      "active");
+}
+
+TEST_F(RsaDealing, TwoDealsGiveNoCertificateAndAKeyIsDealtOnce) {
+  begin("tls");
+  (void)of_all(signed_by(dealer, deal_of(shares())));
+  EXPECT_EQ(code_of(ask(0, signed_by(dealer, deal_of(shares())))), Code::message_differs);
+  begin("again");
+  EXPECT_EQ(code_of(ask(0, signed_by(dealer, deal_of(shares())))), Code::deal_invalid);
+}
+
+TEST_F(RsaDealing, NeedsTheOperatorsWord) {
+  propose_root("tls");
+  ceremony::ask::Open open = opening();
+  open.operator_word.clear();
+  EXPECT_EQ(code_of(ask(0, open)), Code::operator_missing);
+}
+
+TEST_F(RsaDealing, RandomBytesAreFixedByTheHelloAndShownToNoReader) {
+  begin("tls", ceremony::rsa_root_id(key.modulus()));
+  const auto known = std::get<node::CeremonyAnswer>(ask(0, ceremony::ask::Fetch{id(proposal)}));
+  EXPECT_TRUE(std::get<ceremony::Certificate>(known).deals.empty());
+
+  layout::Signed& late = openings[1];
+  late.body.back() ^= 1U;
+  late.signature = layout::sign(hosts[1]->signing_key(), ceremony::opening_label, late.body);
+  ceremony::ToDealer asked{proposal, hellos};
+  asked.messages.insert(asked.messages.end(), openings.begin(), openings.end());
+  EXPECT_EQ(ceremony_leader::deal_rsa(asked, {dealer, &key}, entropy).error().code, Code::guilty);
+  for (const layout::Signed& answer : of_all(ceremony::ask::Evidence{id(proposal), {late}}))
+    EXPECT_TRUE(ceremony::decode_abort(answer.body));
+}
+
+TEST_F(RsaDealing, ADealerWhoseGeneratorRepeatsItselfDealsOtherSharesEachTime) {
+  std::set<Bytes> bases;
+  for (const char* root : {"one", "two"}) {
+    begin(root, ceremony::rsa_root_id(key.modulus()));
+    hellos.insert(hellos.end(), openings.begin(), openings.end());
+    SeededEntropy stuck(7);
+    const layout::Signed deal =
+        ceremony_leader::deal_rsa({proposal, hellos}, {dealer, &key}, stuck).value();
+    bases.insert(decode_deal(proposal, deal.body).value().rsa->sharing.base);
+  }
+  EXPECT_EQ(bases.size(), 2U);
+}
+
+}  // namespace
+
+}  // namespace quorate::testing
