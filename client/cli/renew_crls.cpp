@@ -24,9 +24,11 @@ bool is_called_retired(const ceremony::EpochRecord& record,
 // Whether one had to be signed.
 Outcome<bool> renew_crl(Client& client, const home::HeldTrust& held,
                         const ceremony::EpochRecord& record, const CrlWish& wish) {
-  if (const auto own = fetch_x509_root(client, record, client.common().timeout())) {
+  const bool has_own = home::is_there(held.folder().root_certificate(record.root));
+  if (const auto own = fetch_x509_root(
+          client, record, has_own ? root_certificate_wait : client.common().timeout())) {
     QUORATE_CHECK(write_root_certificate(held.folder(), record, own->der, client.console()));
-  } else if (!home::is_there(held.folder().root_certificate(record.root))) {
+  } else if (!has_own) {
     client.console().explain(own.error());
   }
   if (current_crl(held.folder(), record, held)) return false;

@@ -13,6 +13,9 @@ namespace quorate::cli {
 [[nodiscard]] Outcome<std::vector<ceremony::EpochRecord>> x509_roots(
     const Client& client, const std::vector<driver::NodeDescription>& answers);
 
+// For a root's own certificate, which revoking can do without: a node that hangs must not hold that up for each root.
+inline constexpr driver::Milliseconds root_certificate_wait{2000};
+
 struct CrlWish {
   std::vector<ceremony::EpochRecord> roots;
   statement::RootId list_root;                    // that `held` follows

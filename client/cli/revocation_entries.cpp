@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/cli/renew_crls.h"
 #include "client/cli/revocable_things.h"
 #include "client/cli/revoked_in_ledgers.h"
 #include "client/cli/validity.h"
@@ -93,7 +94,7 @@ Outcome<trust::X509Roots> revoking_x509_roots(Client& client) {
     if (record.terms.empty()) continue;
     roots.push_back(
         {record.root, record.root_id(), record.public_key(), client.is_imported(record.root)});
-    const auto own = fetch_x509_root(client, record, client.common().timeout());
+    const auto own = fetch_x509_root(client, record, root_certificate_wait);
     if (!own) continue;
     QUORATE_TRY(x509::Certificate read, x509::read_certificate(own->der));
     roots.back().own_serial = std::move(read.serial);
