@@ -14,14 +14,14 @@ namespace quorate::testing {
 
 // Carries the coordinator's asks to the cores. Hosts that are down are unreachable.
 inline coordinator::Action gather(QuorumFixture& world, const ceremony::EpochRecord& root,
-                                  const statement::Statement& asked) {
-  const Bytes request = world.request_for(asked, world.requester);
+                                  const statement::Statement& asked, const Person* who = nullptr) {
+  const Bytes request = world.request_for(asked, who != nullptr ? *who : world.requester);
   const ssh::PublicKey key = statement::ed25519_root(root.root_id()).value();
   coordinator::Task task{root,
                          "test",
                          {},
                          statement::request_id(statement::encode(asked)),
-                         statement::to_be_signed(asked, key).value()};
+                         statement::to_be_signed(asked, key, root.terms).value()};
   for (std::uint16_t i = 0; i < world.hosts.size(); ++i) {
     task.names.emplace(frost::Identifier::make(i + 1u).value(), world.hosts[i]->name);
   }

@@ -35,6 +35,7 @@ requester = { groups = ["users"], evidence = "key" }
 Bytes QuorumFixture::propose(const std::string& name, const std::string& purpose,
                              std::uint16_t threshold) {
   ceremony_leader::NewRoot root{name, purpose, threshold, {}};
+  root.terms = terms;
   for (const auto& host : hosts) root.members.push_back(host->identity());
   return ceremony::encode(ceremony_leader::propose(root, now_s(), entropy).value());
 }

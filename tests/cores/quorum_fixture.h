@@ -149,6 +149,7 @@ class QuorumFixture {
   Person requester;
   Person carol, dave, second_key_of_carol;  // approvers
   Person second_key_of_requester;           // who is an approver as well
+  Bytes terms;                              // of the roots that are proposed
   std::uint64_t clock_ms = begin_of_time_s * 1000;
   std::vector<std::unique_ptr<Host>> hosts;
 

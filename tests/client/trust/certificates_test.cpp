@@ -84,6 +84,48 @@ std::vector<std::string> values(const std::vector<RevocationEntry>& entries) {
 }
 using Values = std::vector<std::string>;
 
+// As a ledger has it that calls it a leaf's, whatever it is.
+Approved approve_x509(Kind kind, statement::Body body) {
+  Approved out = approve(today - one_day, hour);
+  statement::Statement asked = statement::parse(out.statement).value();
+  asked.kind = kind;
+  asked.body = std::move(body);
+  out.statement = encode(asked);
+  auto& verdict = std::get<record::Verdict>(out.record.body);
+  verdict.kind = static_cast<std::uint8_t>(Kind::x509);
+  verdict.request_id = statement::request_id(out.statement);
+  return out;
+}
+
+TEST(X509Certificates, EachThatLivesIsEnteredWithItsOwnEndAndNoKeyInTheirPlace) {
+  Certificates certificates(alice, today, {}, {{"tls", root_id, laptop(1)}});
+  for (std::size_t i = 0; i <= certificates_of_a_key; ++i) {
+    for (const std::uint64_t end : {today - 2 * hour, today + hour}) {
+      const Approved one = approve_x509(
+          Kind::x509,
+          x509::Leaf{
+              {laptop().blob(), {}, "alice"}, {}, {today - one_day, end}, x509::Usages::client});
+      certificates.see(one.record, {{"alice"}, true, &one.statement});
+    }
+  }
+  const std::vector<RevocationEntry> list = certificates.entries(people()).list;
+  ASSERT_EQ(list.size(), certificates_of_a_key + 1);
+  EXPECT_TRUE(certificate_in(list.front()));
+  EXPECT_EQ(list.front().until, today + hour - 1 + 8 * one_day);
+}
+
+TEST(X509Certificates, NoLedgerGetsTheRootsOwnOntoTheList) {
+  const x509::RootCertificate body{{today - one_day, today + one_day}};
+  const Approved former = approve_x509(Kind::x509_root, body);
+  const Approved held = approve_x509(Kind::x509_root, body);
+  const x509::Serial serial = x509::derived_serial(root_id, statement::request_id(held.statement));
+  Certificates certificates(alice, today, {}, {{"tls", root_id, laptop(1), false, serial}});
+  certificates.see(held.record, {{"alice"}, true, nullptr});
+  certificates.see(former.record, {{"alice"}, true, nullptr});
+  certificates.see(former.record, {{"admin"}, true, &former.statement});
+  EXPECT_EQ(values(certificates.entries(people()).list), Values());
+}
+
 TEST(Certificates, GoWithThePersonWhoAskedForThem) {
   const Approved hers = approve(today - hour, 8 * hour);
   const Approved his = approve(today - hour, 8 * hour);

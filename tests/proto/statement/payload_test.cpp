@@ -148,6 +148,10 @@ TEST(AccessPayload, HasTheTimesOfItsStatement) {
   EXPECT_EQ(times(0, iat + 1), Code::validity_not_allowed);
 }
 
+TEST(AccessPayload, NobodyIsCalledAsARevokedCertificateIs) {
+  EXPECT_EQ(spoilt_access([](json& p) { p["sub"]["id"] = "X509:a"; }), Code::field_not_allowed);
+}
+
 TEST(RevocationList, IsReadFieldByField) {
   const auto list =
       parse_revocation(std::get<RevocationList>(statement_of("revocation").body).payload).value();
