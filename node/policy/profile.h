@@ -134,6 +134,8 @@ struct X509Rules {
   std::vector<Template> organizations;
   std::uint64_t max_validity_s = 0;
   std::vector<SubjectKey> subject_keys;
+
+  bool allows(x509::Usages asked) const { return usages == x509::Usages::both || usages == asked; }
 };
 
 struct FileRules {

@@ -58,6 +58,13 @@ Selection select_named(const Facts& facts, const std::string& what, const Profil
   return none_of(Code::profile_unknown, "this node has no profile " + name + " for the " + what, 0);
 }
 
+Profiles with_usages(Profiles profiles, x509::Usages asked) {
+  std::erase_if(profiles, [&](const Profile* profile) {
+    return profile->x509 && !profile->x509->allows(asked);
+  });
+  return profiles;
+}
+
 // Everybody whom select() may meet, with what people call them: the file's persons, and for each
 // issuer those who are not in it.
 std::vector<std::pair<std::string, std::string>> everybody(const Contents& contents) {
@@ -97,6 +104,12 @@ Selection select(const Contents& contents, const Facts& facts) {
   }
   if (fitting.empty()) return nobody_lets(facts, what, candidates, contents);
   if (!asked.profile.empty()) return select_named(facts, what, profiles, fitting, contents);
+  // The statement says this, and no evidence: all nodes narrow alike.
+  const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
+  if (leaf != nullptr && !with_usages(fitting, leaf->usages).empty()) {
+    candidates = with_usages(candidates, leaf->usages);
+    fitting = with_usages(fitting, leaf->usages);
+  }
   if (candidates.size() == 1) return {fitting.front()};
   return none_of(Code::profile_unknown,
                  "several profiles of this node could take " + person +
@@ -118,7 +131,9 @@ std::vector<std::string> must_be_named(const Contents& contents) {
       for (const Profile* profile : profiles) {
         if (could_take(*profile, person, contents)) candidates.push_back(profile);
       }
-      if (candidates.size() > 1) who[names_of(candidates)].push_back(called);
+      const bool are_told_apart = with_usages(candidates, x509::Usages::server).size() <= 1 &&
+                                  with_usages(candidates, x509::Usages::client).size() <= 1;
+      if (!are_told_apart) who[names_of(candidates)].push_back(called);
     }
     for (const auto& [names, people] : who) {
       out.push_back(either(people) + " must always name the profile for " +

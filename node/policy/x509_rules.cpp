@@ -73,7 +73,7 @@ Check check_usages(const Case& asked) {
   const auto* leaf = std::get_if<x509::Leaf>(&asked.facts.statement.body);
   if (leaf == nullptr) return std::nullopt;
   const x509::Usages allowed = asked.profile.x509->usages;
-  if (allowed == x509::Usages::both || allowed == leaf->usages) return std::nullopt;
+  if (asked.profile.x509->allows(leaf->usages)) return std::nullopt;
   return breach(asked, "x509.usages", Code::option_not_allowed,
                 "profile " + asked.profile.name + " allows the usage " +
                     std::string(x509::text(allowed)) + "; this asks for " +

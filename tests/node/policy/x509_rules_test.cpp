@@ -98,6 +98,20 @@ TEST(X509Rules, AHostDoesNotBecomeTheUserOfItsName) {
               "name_not_allowed x509.common_name");
 }
 
+TEST(X509Rules, TheUsageChoosesBetweenProfilesWhereOnlyOneHasIt) {
+  const std::string text =
+      tls_profile("x509", "usages = ['server']\ndns = ['db']\n") +
+      "[[profile]]\nname = 'people'\nroot = 'tls'\nstatement = 'x509'\nrequester = { groups = "
+      "['engineers'] }\n[profile.x509]\nmax_validity = '90d'\ncommon_name = '{person}'\n";
+  const Policy apart = load(text + "usages = ['client']");
+  EXPECT_EQ(tls_verdict(apart, leaf_for({"db"})), "signed");
+  EXPECT_EQ(tls_verdict(apart, leaf_for({}, Usages::client, "alice")), "signed");
+  EXPECT_EQ(warnings(apart), warnings(load(example())));
+  const Policy overlapping = load(text + "usages = ['client', 'server']\ndns = ['web']");
+  EXPECT_EQ(tls_verdict(overlapping, leaf_for({"db"})), "profile_unknown requester");
+  EXPECT_NE(warnings(overlapping), warnings(apart));
+}
+
 TEST(X509Rules, ValidityAndKeyComeBeforeNames) {
   const Policy policy =
       load(tls_profile("x509", "usages = ['server']\ndns = ['db']\nsubject_keys = ['ecdsa-p256']"));
