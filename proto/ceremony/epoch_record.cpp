@@ -112,8 +112,8 @@ Bytes encode(const EpochRecord& record) {
     writer.count(record.commitments.size());
     for (const Point& commitment : record.commitments) writer.raw(commitment.bytes());
   }
-  writer.raw(record.transcript);
   if (!record.terms.empty()) writer.blob(record.terms);
+  writer.raw(record.transcript);  // last in every version: a node's database has an index on it
   return std::move(writer).bytes();
 }
 
@@ -135,7 +135,7 @@ Result<EpochRecord> decode_epoch_record(ByteView bytes) {
   } else {
     QUORATE_CHECK(read_commitments(reader, record));
   }
-  QUORATE_TRY(record.transcript, reader.array<32>("transcript"));
+
   if (has_terms(bytes)) {
     QUORATE_TRY(const ByteView terms, reader.blob(largest_terms, "terms"));
     // Callers rely on it: a root of any other purpose has an Ed25519 key.
@@ -143,6 +143,7 @@ Result<EpochRecord> decode_epoch_record(ByteView bytes) {
       return fail(Code::malformed, "a record of version 2 is of purpose x509-ca, with valid terms");
     append(record.terms, terms);
   }
+  QUORATE_TRY(record.transcript, reader.array<32>("transcript"));
   QUORATE_CHECK(reader.finish("the epoch record"));
   return record;
 }

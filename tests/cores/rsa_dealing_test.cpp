@@ -92,6 +92,9 @@ TEST_F(RsaDealing, TheRelayCanNeitherDealNorEndIt) {
   EXPECT_EQ(
       std::get<std::string>(std::get<node::CeremonyAnswer>(ask(0, ceremony::ask::Activate{whole}))),
       "active");
+  const auto found = ask(0, ceremony::ask::Fetch{verify(whole).value().transcript});
+  EXPECT_EQ(std::get<ceremony::Certificate>(std::get<node::CeremonyAnswer>(found)).confirms,
+            whole.confirms);
 }
 
 TEST_F(RsaDealing, TwoDealsGiveNoCertificateAndAKeyIsDealtOnce) {
