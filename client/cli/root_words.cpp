@@ -119,14 +119,17 @@ Json json_of(const Client& client, const ceremony::EpochRecord& record) {
                {"members", members},
                {"epoch", record.members.epoch},
                {"imported", was_imported(client, record)},
-               {"dealt", has_origin(record, ceremony::RsaKey::Origin::dealt)},
+
                {"root_id", to_hex(record.root_id())},
                {"ssh", ssh_line(record)},
                {"fingerprint", record.public_key().fingerprint()},
                {"transcript", to_hex(record.transcript)}};
   if (const auto entry = openpgp_key(client, record))
     json["openpgp_fingerprint"] = entry->key().name();
-  if (const auto terms = x509::decode_terms(record.terms)) json["terms"] = terms_json(*terms);
+  if (const auto terms = x509::decode_terms(record.terms)) {
+    json["terms"] = terms_json(*terms);
+    json["dealt"] = has_origin(record, ceremony::RsaKey::Origin::dealt);
+  }
   return json;
 }
 
