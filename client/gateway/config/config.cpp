@@ -133,10 +133,8 @@ Status read_routes(Section& file, Config& config) {
   return Done{};
 }
 
-Status read_ssh(Section& file, Config& config) {
-  if (!file.has("ssh")) return Done{};
-  QUORATE_TRY(Section section, file.section("ssh"));
-  SshSettings settings;
+Result<std::vector<ssh::PublicKey>> read_root_keys(Section& section) {
+  std::vector<ssh::PublicKey> keys;
   QUORATE_TRY(const std::vector<settings::Item> roots, section.items("roots"));
   for (const settings::Item& item : roots) {
     const auto key = ssh::read_key(item.text);
@@ -145,9 +143,28 @@ Status read_ssh(Section& file, Config& config) {
           "roots", item,
           "what `quorate root show NAME --format ssh` prints (" + key.error().message + ")");
     }
-    settings.roots.push_back(*key);
+    keys.push_back(*key);
   }
-  if (settings.roots.empty()) return section.expected("roots", "at least one root's public key");
+  if (keys.empty()) return section.expected("roots", "at least one root's public key");
+  return keys;
+}
+
+Status read_tls(Section& file, Config& config) {
+  if (!file.has("tls")) return Done{};
+  QUORATE_TRY(Section section, file.section("tls"));
+  QUORATE_TRY(config.tls_roots, read_root_keys(section));
+  if (config.certificate_header.empty())
+    config.notes.push_back(
+        note(section, "roots",
+             "`certificate_header` beside [tls]: without it no proxy can show a certificate"));
+  return section.finish();
+}
+
+Status read_ssh(Section& file, Config& config) {
+  if (!file.has("ssh")) return Done{};
+  QUORATE_TRY(Section section, file.section("ssh"));
+  SshSettings settings;
+  QUORATE_TRY(settings.roots, read_root_keys(section));
   QUORATE_TRY(settings.resource, some_text(section, "resource"));
   if (settings.resource.ends_with('/')) {
     config.notes.push_back(note(section, "resource",
@@ -207,6 +224,7 @@ Result<Config> parse(std::string_view text, const std::string& file_name) {
     config.notes.push_back(std::move(one));
   }
   QUORATE_CHECK(read_ssh(file, config));
+  QUORATE_CHECK(read_tls(file, config));
   QUORATE_CHECK(leave(file, "login", config.login));
   QUORATE_CHECK(leave(file, "status", config.status));
   QUORATE_CHECK(file.finish());

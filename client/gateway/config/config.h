@@ -24,6 +24,9 @@
 //   resource = "ssh/bastion"             and after it the account: ssh/bastion/root
 //   action = "login"
 //
+//   [tls]                                see core/tls_clients.h
+//   roots = ["ssh-rsa AAAA…"]            whose client certificates count; left out: anybody's
+//
 //   [login]  [status]                    sections of those rooms, which read them
 
 #pragma once
@@ -72,6 +75,7 @@ struct Config {
   std::optional<TrustSettings> trust;
   std::vector<Route> routes;
   std::optional<SshSettings> ssh;
+  std::vector<ssh::PublicKey> tls_roots;
   // What may mean something else than it seems to, each with file and line: for whoever starts or
   // checks the gateway.
   std::vector<std::string> notes;

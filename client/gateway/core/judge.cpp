@@ -77,7 +77,11 @@ Verdict refused(const Question& question, std::uint64_t now_s, Reason reason, st
 }  // namespace
 
 Judge::Judge(const Config& config, Memory& memory, Entropy& entropy)
-    : config_(config), memory_(memory), entropy_(entropy), challenges_(draw_key(entropy)) {}
+    : config_(config),
+      memory_(memory),
+      entropy_(entropy),
+      challenges_(draw_key(entropy)),
+      tls_clients_(config.tls_roots) {}
 
 Verdict Judge::judge(const Question& question, const Knowledge& knowledge, std::uint64_t now_s) {
   if (question.endpoint == Endpoint::challenge) return give_challenge(now_s);
@@ -177,6 +181,8 @@ Verdict Judge::decide(const Question& question, const Case& shown, const Moment&
   }
 
   Decision decision = attestation::verify(bytes_of(shown.envelope), knowledge.policy, context);
+  tls_clients_.restrict_to_holder(decision, question.shown.certificate, moment.revocations(),
+                                  moment.now_s);
   if (decision.is_allowed()) use_up(proofs, decision);
   if (decision.is_allowed() && !moment.challenge.empty()) {
     challenges_.use(moment.challenge, moment.now_s);

@@ -19,6 +19,7 @@
 #include "client/gateway/core/knowledge.h"
 #include "client/gateway/core/proofs.h"
 #include "client/gateway/core/question.h"
+#include "client/gateway/core/tls_clients.h"
 #include "client/gateway/memory/memory.h"
 #include "crypto/base/entropy.h"
 #include "proto/attestation/missing_lists.h"
@@ -68,6 +69,7 @@ class Judge {
   Memory& memory_;
   Entropy& entropy_;
   Challenges challenges_;
+  TlsClients tls_clients_;
   attestation::MissingLists missing_lists_;
 };
 

@@ -39,6 +39,8 @@ std::string in_words(const Config& config, const Knowledge& knowledge,
            " beside the certificate\n";
     if (config.socket_file.empty()) out += "  but sshd can't ask: that takes a `socket`\n";
   }
+  for (const ssh::PublicKey& root : config.tls_roots)
+    out += "  tls   takes the person's own client certificate by " + root.fingerprint() + "\n";
   for (const std::string& note : config.notes) out += "warning: " + note + "\n";
   out += "\n" + attestation::in_words(attestation::lint(knowledge.policy), knowledge.policy) + "\n";
   if (!config.needs_bundle) out += "Trust bundles are not looked at.\n";

@@ -139,7 +139,7 @@ bool is_certificate(const Bytes& der) {
 
 }  // namespace
 
-Result<HeldKey> key_of_certificate(std::string_view forwarded) {
+Result<Bytes> forwarded_certificate(std::string_view forwarded) {
   if (forwarded.size() > forwarded_certificate_limit) {
     return fail(Code::too_large, "the forwarded client certificate is too long");
   }
@@ -156,7 +156,12 @@ Result<HeldKey> key_of_certificate(std::string_view forwarded) {
   std::erase_if(*text, is_blank);
   const Result<Bytes> der = ssh::from_base64(*text);
   if (!der || !is_certificate(*der)) return no_certificate("is not a certificate");
-  return HeldKey{statement::AccessPayload::Confirmation::x5t_s256, thumbprint(*der)};
+  return *der;
+}
+
+Result<HeldKey> key_of_certificate(std::string_view forwarded) {
+  QUORATE_TRY(const Bytes der, forwarded_certificate(forwarded));
+  return HeldKey{statement::AccessPayload::Confirmation::x5t_s256, thumbprint(der)};
 }
 
 }  // namespace quorate::attestation

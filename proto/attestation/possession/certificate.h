@@ -23,6 +23,9 @@ namespace quorate::attestation {
 
 inline constexpr std::size_t forwarded_certificate_limit = std::size_t{32} * 1024;
 
+// The certificate in DER. `malformed`, `too_large`.
+[[nodiscard]] Result<Bytes> forwarded_certificate(std::string_view forwarded);
+
 // `cnf.x5t#S256` (RFC 8705) of the client's certificate in any of these forms. Nothing else in it
 // counts: no name, no date, no issuer. `malformed`, `too_large`.
 [[nodiscard]] Result<HeldKey> key_of_certificate(std::string_view forwarded);
