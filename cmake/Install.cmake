@@ -26,7 +26,7 @@ endfunction()
 
 quorate_install(quorate
   UNITS quorate-krl.service quorate-krl.timer quorate-refresh.service quorate-refresh.timer quorate-renew.service quorate-renew.timer
-        user/quorate-agent.service
+        quorate-tls@.service quorate-tls@.timer user/quorate-agent.service
   EXAMPLES prometheus)
 quorate_install(quorate-node
   UNITS quorate-node@.service

@@ -70,3 +70,16 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "A ceremony or a retirement waits for the operator of {{ $labels.node }}"
+      - alert: QuorateCertificateEndsSoon
+        # A sixth of its life is left. Each node knows only what it signed itself, so the latest counts.
+        expr: max by (root, name) (5 * quorate_certificate_expiry_timestamp_seconds + quorate_certificate_start_timestamp_seconds) / 6 < time()
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The certificate of {{ $labels.name }} under root {{ $labels.root }} was not renewed in time"
+      - alert: QuorateRootEndsSoon
+        expr: max by (root) (quorate_root_expiry_timestamp_seconds) - time() < 365 * 86400
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The own certificate of root {{ $labels.root }} ends within a year"

@@ -129,3 +129,25 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, node: echo}
             exp_annotations: {summary: "A ceremony or a retirement waits for the operator of echo"}
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_certificate_start_timestamp_seconds{instance="a",root="tls",name="forgotten"}', values: '0x120'}
+      - {series: 'quorate_certificate_expiry_timestamp_seconds{instance="a",root="tls",name="forgotten"}', values: '6000x120'}
+      - {series: 'quorate_certificate_start_timestamp_seconds{instance="a",root="tls",name="renewed"}', values: '0x120'}
+      - {series: 'quorate_certificate_expiry_timestamp_seconds{instance="a",root="tls",name="renewed"}', values: '6000x120'}
+      - {series: 'quorate_certificate_start_timestamp_seconds{instance="b",root="tls",name="renewed"}', values: '4000x120'}
+      - {series: 'quorate_certificate_expiry_timestamp_seconds{instance="b",root="tls",name="renewed"}', values: '10000x120'}
+      - {series: 'quorate_root_expiry_timestamp_seconds{root="old"}', values: '31000000x120'}
+      - {series: 'quorate_root_expiry_timestamp_seconds{root="tls"}', values: '32000000x120'}
+    alert_rule_test:
+      - {eval_time: 90m, alertname: QuorateCertificateEndsSoon}
+      - eval_time: 110m
+        alertname: QuorateCertificateEndsSoon
+        exp_alerts:
+          - exp_labels: {severity: ticket, root: tls, name: forgotten}
+            exp_annotations: {summary: "The certificate of forgotten under root tls was not renewed in time"}
+      - eval_time: 20m
+        alertname: QuorateRootEndsSoon
+        exp_alerts:
+          - exp_labels: {severity: ticket, root: old}
+            exp_annotations: {summary: "The own certificate of root old ends within a year"}
