@@ -1,4 +1,4 @@
-// Names as people type them. Every error is `usage`, and quotes what was typed.
+// Names as people type them. Errors quote what was typed.
 
 #pragma once
 

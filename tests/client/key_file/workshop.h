@@ -2,8 +2,6 @@
 
 #pragma once
 
-#include <sstream>
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -12,7 +10,7 @@
 #include "tests/support/known_answers.h"
 #include "tests/support/result.h"
 #include "tests/support/saved_as.h"
-#include "tests/support/temporary_folder.h"
+#include "tests/support/shell_test.h"
 
 namespace quorate::key_file {
 
@@ -20,21 +18,8 @@ using ::testing::AllOf;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-class Workshop : public ::testing::Test {
+class Workshop : public testing::ShellTest {
  protected:
-  std::string content(const std::string& name) const {
-    std::ostringstream text;
-    text << std::ifstream(folder / name).rdbuf();
-    return text.str();
-  }
-  // What it prints.
-  std::string sh(const std::string& command) const {
-    const std::string line =
-        "cd '" + folder.path().string() + "' && (" + command + ") </dev/null >out 2>err";
-    // NOLINTNEXTLINE(concurrency-mt-unsafe): these tests have one thread
-    EXPECT_EQ(std::system(line.c_str()), 0) << command << ": " << content("err");
-    return content("out");
-  }
   // Every form of a public key ends with its 32 bytes.
   std::string public_key_by(const std::string& command) const {
     return to_hex(bytes_of(sh(command + " | tail -c 32")));
@@ -52,7 +37,6 @@ class Workshop : public ::testing::Test {
   }
   std::string known_file(const std::string& format) const { return known.at("files").at(format); }
 
-  testing::TemporaryFolder folder;
   std::filesystem::path passphrase = folder.write("pw", "pw\n");
   nlohmann::json known = testing::known_answers("release.json", "imports");
   std::string known_public = known.at("public");

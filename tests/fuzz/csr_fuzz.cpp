@@ -1,0 +1,25 @@
+// CSRs and typed names: what is read is read the same from its own text, and what is refused is `usage`.
+
+#include "client/x509/applicant.h"
+#include "client/x509/typed.h"
+#include "crypto/base/printable.h"
+#include "proto/x509/subject.h"
+#include "tests/fuzz/promise.h"
+
+namespace quorate::fuzz {
+
+void csr(ByteView input) {
+  if (const auto applicant = x509::read_csr(input)) {
+    for (const std::string& one : applicant->left_out) QUORATE_INVARIANT(is_printable(one));
+  } else {
+    refused(applicant.error(), {Code::usage});
+  }
+  if (const auto name = x509::typed_name(text_of(input))) {
+    QUORATE_INVARIANT(x509::parse_name(x509::text(*name)) == *name);
+  }
+  if (const auto subject = x509::typed_subject(text_of(input))) {
+    QUORATE_INVARIANT(subject->size() > x509::subject_limit || x509::check_subject(*subject));
+  }
+}
+
+}  // namespace quorate::fuzz
