@@ -1,0 +1,78 @@
+"""Certificates and roots that come to their end."""
+
+import re
+
+from private_ca import REPOSITORY, THREE, Case, root
+
+RENEW = "quorate x509-cert --renew-in a.pem"
+
+
+class Renewal(Case):
+    def test_only_serial_and_times_change(self) -> None:
+        self.issue("real", "--name b.corp.example,a.corp.example,10.0.0.1 -V -5m:+90d", "rsa")
+        self.sh(f"cat real.key real.pem {root('rsa')} >all; chmod 640 all; chown 1:1 all || :; ln -s all a.pem")
+        same = ("openssl x509 -in a.pem -noout -text -certopt no_serial,no_validity,no_sigdump; stat -c '%a %u %g %F' all a.pem;"
+                "openssl pkey -in a.pem; tail -n 15 a.pem; ls")
+        before = self.sh(same)
+        renewed = self.json("x509-cert --renew-in a.pem --before 91d --then 'echo reloaded'")
+        self.assertEqual(self.sh(same), before)
+        self.assertIn(renewed["serial"].upper(), self.sh("openssl x509 -in a.pem -noout -serial"))
+        self.assertEqual(renewed["valid_before"] - renewed["valid_after"], 90 * 86400 + 300)
+        self.sh(f"openssl verify -x509_strict -trusted {root('rsa')} a.pem")
+
+    def test_a_reload_is_owed_until_it_succeeds(self) -> None:
+        self.issue("a", "--common-name requester --organization staff")
+        self.sh(f"{RENEW} --then false; cp a.pem old")
+        self.sh(f"{RENEW} --before 8d --then 'kill -9 $PPID' || test $? = 137")
+        self.sh("cmp a.pem old", 1)
+        self.assertIn("ended with 3", self.sh(f"cp a.pem new; ! {RENEW} --then 'exit 3'"))
+        self.sh(f"{RENEW} --then 'echo once >>log'; {RENEW} --then 'echo twice >>log'; cmp a.pem new")
+        self.assertEqual(self.sh("cat log"), "once\n")
+
+    def test_what_is_revoked_or_refused_stays_as_it_is(self) -> None:
+        self.issue("a", "--name a.corp.example")
+        self.sh("cp a.pem old")
+        self.refused(f"{RENEW} --before 8d -V +91d --then 'touch ran'", "refused", 1)
+        self.refused(f"{RENEW} --before 8d --nodes alpha", "too few", 3)
+        self.refused(f"quorate revoke a.pem; {RENEW} --before 8d --then 'touch ran'", "is revoked, and is not renewed", 1)
+        self.assertEqual(self.sh("cmp a.pem old; ls").split(), ["a.key", "a.pem", "old"])
+        self.refused(f"cp {root('ed')} a.pem; {RENEW} --before 11y", "root certify ed")
+
+    def test_the_command_of_the_timer_renews_in_the_last_third(self) -> None:
+        self.issue("nginx", "--name a.corp.example -V -5m:+2m")
+        unit = (REPOSITORY / "deploy/systemd/quorate-tls@.service").read_text()
+        line = re.findall("ExecStart=/usr/bin/(.*)", unit)[0].replace("%i", "nginx").replace("/etc/quorate/tls/", "")
+        self.assertIn("try-reload-or-restart nginx.service", self.sh(line.replace("systemctl", "echo")))
+        self.assertIn("not due", self.sh(line.replace("systemctl", "false")))
+
+    def test_a_root_speaks_up_before_its_end_and_is_renewed(self) -> None:
+        said = self.sh(f"quorate root create short --purpose x509-ca {THREE} --subject /CN=Short --scope any -V +30d")
+        self.assertIn("3 of 3 shares have signed", said)
+        self.assertIn("ends first", self.sh("quorate x509-cert --root short --name a.corp.example -V +90d -o a.pem"))
+        for line in ("quorate status --page page", "cat page", "curl -sS http://$PAGE/"):
+            self.assertIn("quorate root certify short -V", self.sh(line))
+        self.q.kill("charlie")
+        try:
+            renewed = self.json("root certify short -V +10y")
+        finally:
+            self.q.start("charlie")
+        self.assertEqual([one["name"] for one in renewed["shares_not_signed"]], ["charlie"])
+        self.assertEqual(self.json("root certify short")["valid_before"], renewed["valid_before"])
+        self.assertNotIn("root certify", self.sh("quorate status"))
+        self.sh("quorate root show short --format x509 --nodes charlie >root.pem\n"
+                f"openssl verify -x509_strict -attime {renewed['valid_after'] + 60 * 86400} -trusted root.pem a.pem")
+
+    def test_a_node_tells_what_ends_next(self) -> None:
+        issued = self.issue("a", "--name next.corp.example --nodes alpha,bravo -V +1h")
+        self.issue("b", "--common-name requester --nodes alpha,bravo")
+        metrics = self.sh("curl -sS http://$PAGE/metrics")
+        ends = re.findall(r'quorate_certificate_expiry_timestamp_seconds\{root="ed",name="next.corp.example"\} (.*)', metrics)
+        self.assertEqual([float(end) for end in ends], [issued["valid_before"]])
+        self.assertIn('quorate_root_expiry_timestamp_seconds{root="ed"}', metrics)
+        self.assertNotIn('"requester"', metrics)
+        self.assertIn("next.corp.example in ", self.sh("curl -sS http://$PAGE/"))
+
+    def test_root_show_knows_an_rsa_key(self) -> None:
+        self.assertEqual(self.sh(f"openssl x509 -in {root('rsa')} -noout -pubkey"), self.sh("quorate root show rsa --format pem"))
+        shown = self.json("root show rsa")
+        self.assertEqual((shown["algorithm"], shown["dealt"], shown["terms"]["scope"][0]), ("rsa-2048", True, "corp.example"))
