@@ -179,6 +179,15 @@ void warn_if_root_ends_first(Client& client, const ceremony::EpochRecord& record
                         record.root + " -V +10y` renews it");
 }
 
+Trouble forbidden_by_terms(const Error& error, const statement::Statement& asked) {
+  Trouble why{Exit::usage, std::string(name(error.code)), error.message, ""};
+  if (error.code == Code::name_not_allowed && asked.kind == statement::Kind::x509)
+    why.next =
+        "name a server in full; a person has --common-name, without a dot or as a mailbox: "
+        "verifiers take alice.smith for a host";
+  return why;
+}
+
 void add_x509_subject(CLI::App& command, X509Subject& subject) {
   add_path(command,
            {"--csr", "key and names from this PKCS#10 file; else a P-256 key is made", "FILE"},
@@ -225,9 +234,7 @@ Outcome<statement::Statement> x509_statement(Client& client, const ceremony::Epo
   // Also of a request that is saved: nobody is to approve what can't be signed.
   Result<Bytes> checked = statement::compose(asked);
   if (checked) checked = statement::certificate_to_be_signed(asked, issuer);
-  if (!checked)
-    return tl::unexpected(
-        Trouble{Exit::usage, std::string(name(checked.error().code)), checked.error().message, ""});
+  if (!checked) return tl::unexpected(forbidden_by_terms(checked.error(), asked));
   std::string left_out;
   for (const std::string& one : applicant.left_out)
     left_out += (left_out.empty() ? "" : ", ") + one;
