@@ -120,6 +120,12 @@ class Judges(Case):
         # It can't compare a mailbox with a constraint, and refuses.
         self.ask("rustls-judge", [one._replace(answer="constraint") if one.chain.endswith("mailbox.pem") else one for one in questions()])
 
+    def test_pythons_cryptography_takes_rsa_alone(self) -> None:
+        self.need("lint_pkix_cert")  # which brings a release that verifies
+        self.ask(f"{REPOSITORY}/build/judges/bin/python {HERE}/judges/judge.py",
+                 [one if one.root.endswith("/rsa/root.pem") else one._replace(answer="algorithm")
+                  for one in questions() if one.host == "web.corp.example" and one.answer == OK])
+
     def test_zlint(self) -> None:
         self.need("zlint")
         for file in self.documents("root.pem", "top.pem", "cluster.pem", "web.pem", "star.pem", "address.pem", "mailbox.pem", "after.crl"):
