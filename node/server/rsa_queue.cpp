@@ -1,11 +1,28 @@
 #include "node/server/rsa_queue.h"
 
+#include <sys/resource.h>
 #include <boost/asio/post.hpp>
+#include <utility>
 
 #include "node/refusal/refusal.h"
 #include "node/server/refusal.h"
 
 namespace quorate::server {
+
+namespace {
+
+// Where processors are short, a tenth of another thread's share: logins go first, and certificates
+// still come.
+constexpr int rsa_niceness = 10;
+
+// On Linux, of the calling thread alone. Where it is forbidden, the thread works as any other.
+void give_way() {
+  thread_local bool has_given_way = false;
+  if (!std::exchange(has_given_way, true))
+    (void)::setpriority(PRIO_PROCESS, 0, ::getpriority(PRIO_PROCESS, 0) + rsa_niceness);
+}
+
+}  // namespace
 
 void RsaQueue::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
   if (!ask.has_sign() || ask.sign().commitments_size() > 0) {
@@ -26,7 +43,10 @@ void RsaQueue::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
 
 void RsaQueue::post(std::function<void()> work) {
   if (!pool_) pool_.emplace(limits_.threads);
-  boost::asio::post(*pool_, std::move(work));
+  boost::asio::post(*pool_, [work = std::move(work)] {
+    give_way();
+    work();
+  });
 }
 
 bool RsaQueue::admit(const ed25519::Point& client) {

@@ -1,5 +1,5 @@
 // Keeps RSA out of the way of everything else. A partial takes as long as a hundred of Ed25519's, so
-// it is computed on threads of its own, and only so many asks for one are in the node at a time. The
+// it is computed on threads of low priority, and only so many asks for one are in the node at a time. The
 // rest is refused here with `busy`, before it costs the core a judgement or a place in its queue.
 //
 //   RsaQueue rsa(worker, {threads});

@@ -1,6 +1,7 @@
 #include "node/server/worker.h"
 
 #include <gtest/gtest.h>
+#include <sys/resource.h>
 
 #include <atomic>
 #include <condition_variable>
@@ -357,6 +358,17 @@ TEST(Worker, LetsTheAskInHandEndWhenItStopsAndRefusesTheRest) {
   opener.join();
   EXPECT_FALSE(in_hand.await(1).at(0).has_refused());
   EXPECT_EQ(waiting.await(1).at(0).refused().code(), number(Code::stopping));
+}
+
+TEST(RsaQueue, ItsThreadsAloneGiveWay) {
+  const int usual = ::getpriority(PRIO_PROCESS, 0);
+  std::promise<int> niceness;
+  Worker worker({}, {});
+  RsaQueue rsa(worker, {});
+  rsa.post([] {});
+  rsa.post([&] { niceness.set_value(::getpriority(PRIO_PROCESS, 0)); });
+  EXPECT_EQ(niceness.get_future().get(), std::min(usual + 10, 19));
+  EXPECT_EQ(::getpriority(PRIO_PROCESS, 0), usual);
 }
 
 TEST(RsaQueue, OthersAreAnsweredWhileItIsStuckAndFull) {
