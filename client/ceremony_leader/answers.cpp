@@ -116,7 +116,8 @@ bool Leader::take_abort(Member& member, const Signed& message) {
     return false;
   }
   if (member.receives && ending_.empty()) ending_ = {message};
-  const bool refuses_deal = proposal_.is_rsa() && abort->reason == ceremony::AbortReason::complaint;
+  const bool refuses_deal =
+      proposal_.has_rsa_dealer() && abort->reason == ceremony::AbortReason::complaint;
   fail_in(member, Step::hello, Conduct::aborted,
           refuses_deal
               ? Error{Code::deal_invalid,

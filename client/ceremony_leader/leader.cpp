@@ -157,7 +157,7 @@ void Leader::conclude_step() {
     auto hellos = ceremony::check_hellos(proposal_, all(Step::hello));
     if (hellos) {
       hellos_ = *std::move(hellos);
-      enter(proposal_.is_rsa() ? Step::opening : Step::deal);
+      enter(proposal_.has_rsa_dealer() ? Step::opening : Step::deal);
     } else if (const auto& guilty = hellos.error().guilty) {
       Member& member = members_.at(*guilty);
       convict(member, ceremony::Role::receiver, hellos.error().error.message, {*member.hello});

@@ -14,7 +14,7 @@
 // A ceremony needs every receiver. It is done only when each has the new epoch active; before that
 // nobody should be told of a new root.
 //
-// Of an RSA root the members answer the hellos with openings, and its one dealer is sent both.
+// Where an RSA key is dealt, members answer the hellos with openings, and the dealer is sent both.
 //
 // A reshare needs only a threshold of the dealers: who is away, refuses or cheats is done without.
 // All receivers check the deals before any confirms. The certificate goes to newcomers first, then to

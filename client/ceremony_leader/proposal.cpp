@@ -63,13 +63,15 @@ void choose_epoch(Proposal& proposal, const Beyond& beyond, std::uint64_t now_s)
 
 Result<Proposal> follow(Kind kind, const Base& base, const NewRoot& root, std::uint64_t now_s,
                         Entropy& entropy) {
-  if (base.record.rsa) {
-    return fail(Code::limits,
-                root.name +
-                    " is an RSA root, which keeps its shares and members: deal a new root, and let "
-                    "both be trusted until the old certificates have ended");
+  // The members of an RSA root are numbered from 1 again: its shares grow with the greatest index.
+  const std::optional<ceremony::RsaKey>& key = base.record.rsa;
+  QUORATE_TRY(Proposal proposal,
+              draft(root, key ? ceremony::Side{} : base.record.members, now_s, entropy));
+  if (key) {
+    proposal.base = base.record.members;
+    proposal.base_sharing = key->sharing;
+    proposal.modulus_bits = static_cast<std::uint16_t>(8 * key->sharing.modulus.size());
   }
-  QUORATE_TRY(Proposal proposal, draft(root, base.record.members, now_s, entropy));
   proposal.kind = kind;
   proposal.follows_import = base.is_imported;
   proposal.base_commitments = base.record.commitments;

@@ -55,7 +55,7 @@ struct Base {
                                                         Entropy& entropy);
 [[nodiscard]] Result<ceremony::Proposal> propose_refresh(const Base& base, std::uint64_t now_s,
                                                          Entropy& entropy);
-// Who stays keeps its index.
+// Who stays keeps its index, unless the root is RSA.
 [[nodiscard]] Result<ceremony::Proposal> propose_reshare(const Base& base, std::uint16_t threshold,
                                                          const std::vector<ed25519::Point>& members,
                                                          std::uint64_t now_s, Entropy& entropy);

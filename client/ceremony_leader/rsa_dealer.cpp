@@ -57,7 +57,7 @@ Result<layout::Signed> deal_rsa(const ceremony::ToDealer& asked, const RsaDealer
                                 Entropy& own) {
   const ceremony::Proposal& proposal = asked.proposal;
   const ceremony::Member* self = proposal.dealers().find(dealer.identity.public_key());
-  if (!proposal.is_rsa() || self == nullptr)
+  if (!proposal.has_rsa_dealer() || self == nullptr)
     return fail(Code::base_differs, "the proposal names another dealer");
   if (proposal.makes_key() != (dealer.imported == nullptr)) {
     return fail(Code::base_differs,

@@ -9,10 +9,6 @@
 
 namespace quorate::cli {
 
-inline constexpr std::string_view rsa_keeps_its_shares =
-    "quorate: an RSA root has no refresh, reshare or repair: a share that is lost stays lost, so "
-    "take members to spare";
-
 struct DealingOptions {
   RootWish wish;
   std::optional<std::uint16_t> threshold;

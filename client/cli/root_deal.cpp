@@ -41,7 +41,7 @@ Outcome<std::optional<EpochRecord>> deal_new_root(Client& client, const DealArgu
                                             ceremony_leader::operators_life_s, wish.terms},
                                            {bits, dealer}, {}, now_s(), entropy));
   announce_terms(console, wish.terms);
-  console.note(rsa_keeps_its_shares);
+
   QUORATE_TRY(const Survey survey, take_survey(client));
   QUORATE_CHECK(check_present(client, survey, members, "dealing needs every member"));
   if (!own) return lead_to_dealer(client, survey, proposal, wish.signers);

@@ -92,7 +92,7 @@ Outcome<ceremony::Proposal> prepare_import(Client& client, const Import& job,
   }
   if (!job.known) QUORATE_CHECK(check_earlier_imports(client, proposal));
   announce_terms(client.console(), wish.terms);
-  if (job.is_rsa()) client.console().note(rsa_keeps_its_shares);
+
   if (job.ca && !job.ca->revoked.serials.empty()) {
     OldRevocations revoked = job.ca->revoked;
     revoked.members = job.members;
@@ -117,8 +117,7 @@ Outcome<Done> import_rsa_file(Client& client, const Import& job, const key_file:
   return Done{};
 }
 
-// The members' randomness takes the place of the importer's, and each shows that it can open its share;
-// an RSA root has no refresh, and shows it by signing its certificate.
+// The members' randomness takes the place of the importer's, and each shows that it can open its share.
 // Returns only when every member that was asked for has said, on its own channel, that it has one.
 Outcome<EpochRecord> settle_import(Client& client, const RootWish& wish,
                                    const Identities& members) {
@@ -130,19 +129,17 @@ Outcome<EpochRecord> settle_import(Client& client, const RootWish& wish,
         "there is a root " + wish.name + " already, of another purpose, threshold or members",
         "`quorate root show " + wish.name + "` shows it");
   }
-  if (base.record.rsa) {
-    if (std::ranges::all_of(members,
-                            [&](const auto& node) { return survey.has_share(node, base.record); }))
-      return base.record;
-    return trouble({Code::share_missing, "not every member says that it has its share"},
-                   "keep the key: `quorate status` shows who lacks it");
-  }
   const bool is_refreshed = std::ranges::all_of(members, [&](const auto& node) {
     return survey.has_share(node, base.record) &&
            (survey.root_at(node, base.record)->life.kind & ceremony::imported_bit) != 0;
   });
   if (is_refreshed) return base.record;
   Outcome<EpochRecord> refreshed = refresh_root(client, survey, base, std::nullopt);
+  if (!refreshed && is_resident(base.record, refreshed.error())) {
+    client.console().note("quorate: warning: the shares stay those that the importer dealt: " +
+                          refreshed.error().what);
+    return base.record;
+  }
   if (!refreshed) {
     refreshed.error().next =
         "the root signs, and the key file is untouched: `quorate root refresh " + wish.name +

@@ -86,7 +86,7 @@ TimersRun run_timer(Client& client, Survey& survey, const std::string& name,
   const Outcome<ceremony_leader::Base> base = find_base(client, survey, name);
   if (!base) return {"overdue", base.error().what};
   const EpochRecord& record = base->record;
-  if (record.rsa) return {"no_timer", "an RSA root keeps its shares"};
+
   const Identities members = identities_of(record.members);
   if (std::ranges::none_of(members, [&](const auto& node) { return survey.of(node) != nullptr; })) {
     return {"overdue", "none of its members answers"};
@@ -107,6 +107,7 @@ TimersRun run_timer(Client& client, Survey& survey, const std::string& name,
   const Outcome<Done> clients = check_old_clients(survey, record, arguments.left_behind);
   if (!clients && !schedule.is_overdue_at_all) return {late, clients.error().what};
   const Outcome<EpochRecord> next = refresh_root(client, survey, *base, std::nullopt);
+  if (!next && is_resident(record, next.error())) return {"no_timer", next.error().what};
   if (!next) return {late, next.error().what};
   if (!clients)
     client.console().note("quorate: warning: waited no longer, though " + clients.error().what);
@@ -154,6 +155,10 @@ Outcome<Exit> run_refresh(const RefreshArguments& arguments, const Common& commo
 }
 
 }  // namespace
+
+bool is_resident(const EpochRecord& record, const Trouble& why) {
+  return record.rsa && why.code == name(Code::key_not_allowed);
+}
 
 Outcome<EpochRecord> refresh_root(Client& client, const Survey& survey, ceremony_leader::Base base,
                                   const std::optional<Signers>& signers) {

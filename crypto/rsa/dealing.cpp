@@ -62,12 +62,24 @@ Shape shape_of(const Sharing& sharing) {
   return {Integer(sharing.modulus).bits(), sharing.threshold, sharing.verification_keys.size()};
 }
 
-Bounds fresh_bounds(const Shape& shape) {
-  const std::size_t coefficient =
-      shape.modulus_bits + factorial(shape.members).bits() + hiding_bits;
+Bounds bounds_of(const Shape& shape, const Integer& scale) {
+  const std::size_t coefficient = shape.modulus_bits + scale.bits() + hiding_bits;
   const auto index = static_cast<std::size_t>(std::bit_width(shape.members));
   return {coefficient, coefficient + (shape.threshold - 1) * index + 1,
           coefficient + shape.threshold * index + refresh_bits};
+}
+
+Bounds fresh_bounds(const Shape& shape) { return bounds_of(shape, factorial(shape.members)); }
+
+std::vector<Share> evaluate(const std::vector<SecretInteger>& coefficients, std::size_t members) {
+  std::vector<Share> shares(members);
+  std::uint16_t holder = 0;
+  for (Share& share : shares) {
+    share.holder = ++holder;
+    for (const SecretInteger& coefficient : coefficients)
+      share.secret = share.secret.times_plus(Integer(holder), coefficient);
+  }
+  return shares;
 }
 
 Result<Dealt> deal(const PrivateKey& key, std::uint16_t threshold, std::size_t members,
@@ -83,12 +95,10 @@ Result<Dealt> deal(const PrivateKey& key, std::uint16_t threshold, std::size_t m
   coefficients.back() = key.private_exponent().times_plus(factorial(members), {});
 
   const Integer base = draw_square(modulus, entropy);
-  std::vector<Share> shares(members);
+  std::vector<Share> shares = evaluate(coefficients, members);
   std::vector<Bytes> verification_keys;
-  for (Share& share : shares) {
-    share.holder = static_cast<std::uint16_t>(verification_keys.size() + 1);
-    for (const SecretInteger& coefficient : coefficients)
-      share.secret = share.secret.times_plus(Integer(share.holder), coefficient);
+  verification_keys.reserve(members);
+  for (const Share& share : shares) {
     verification_keys.push_back(modulus.power(base, share.secret).bytes());
   }
   return Dealt{fresh_sharing(key.modulus(), threshold, base.bytes(), verification_keys),
@@ -126,7 +136,7 @@ Status check_form(const Sharing& sharing) {
   if (!is_in_range(sharing.scale) || scale % factorial(shape.members) != Integer() ||
       scale.remainder(public_exponent) == 0)
     return invalid_deal("the scale does not fit the number of members");
-  if (sharing.share_bits < fresh_bounds(shape).share_bits ||
+  if (sharing.share_bits < bounds_of(shape, scale).share_bits ||
       sharing.share_bits > 2 * shape.modulus_bits)
     return invalid_deal("the size of shares is out of range");
   return Done{};
@@ -150,10 +160,16 @@ Status check_sharing(const Sharing& sharing) {
 }
 
 Status check_share(const Sharing& sharing, const Share& share) {
+  if (share.secret.bits() > fresh_bounds(shape_of(sharing)).dealt_bits)
+    return invalid_deal("this member's share is out of range");
+  return check_kept_share(sharing, share);
+}
+
+Status check_kept_share(const Sharing& sharing, const Share& share) {
   const Shape shape = shape_of(sharing);
   if (share.holder == 0 || share.holder > shape.members)
     return invalid_deal("it has no such member");
-  if (share.secret.bits() == 0 || share.secret.bits() > fresh_bounds(shape).dealt_bits)
+  if (share.secret.bits() == 0 || share.secret.bits() > sharing.share_bits)
     return invalid_deal("this member's share is out of range");
   const Integer key = Modulus(Integer(sharing.modulus)).power(Integer(sharing.base), share.secret);
   if (key.bytes() != sharing.verification_keys[share.holder - 1U])

@@ -35,7 +35,11 @@ struct Bounds {
   std::size_t dealt_bits;        // W: of what a dealer hands to a member
   std::size_t share_bits;        // B: of a share, however often it is refreshed
 };
-Bounds fresh_bounds(const Shape& shape);
+Bounds bounds_of(const Shape& shape, const Integer& scale);
+Bounds fresh_bounds(const Shape& shape);  // with the scale of a new deal
+
+// Of members 1..n. `coefficients`: the highest first.
+std::vector<Share> evaluate(const std::vector<SecretInteger>& coefficients, std::size_t members);
 
 struct Dealt {
   Sharing sharing;
@@ -59,5 +63,8 @@ Sharing fresh_sharing(ByteView modulus, std::uint16_t threshold, ByteView base,
 
 // A share that was just dealt: its size, and v^s = v_i. Fails with `deal_invalid`.
 [[nodiscard]] Status check_share(const Sharing& sharing, const Share& share);
+
+// The same of a share of any epoch.
+[[nodiscard]] Status check_kept_share(const Sharing& sharing, const Share& share);
 
 }  // namespace quorate::rsa

@@ -24,8 +24,12 @@ ByteArray<crypto_box_NONCEBYTES> envelope_nonce(ByteView ephemeral,
 
 }  // namespace
 
+std::size_t envelope_size(std::size_t dealt_bits) {
+  return (dealt_bits + 7) / 8 + crypto_box_SEALBYTES;
+}
+
 std::size_t envelope_size(const Shape& shape) {
-  return (fresh_bounds(shape).dealt_bits + 7) / 8 + crypto_box_SEALBYTES;
+  return envelope_size(fresh_bounds(shape).dealt_bits);
 }
 
 Result<Bytes> seal(const Share& share, const DealContext& context,
@@ -33,7 +37,7 @@ Result<Bytes> seal(const Share& share, const DealContext& context,
   const dkg::ReceiveKey ephemeral = dkg::ReceiveKey::generate(entropy);
   const auto shared = dkg::box_key(ephemeral, receiver);
   if (!shared) return fail(Code::malformed, "a receive key of low order");
-  Bytes envelope(envelope_size(context.shape));
+  Bytes envelope(envelope_size(context.dealt_bits));
   std::ranges::copy(ephemeral.public_key, envelope.begin());
   ScratchBytes plain(envelope.size() - crypto_box_SEALBYTES);
   share.secret.write(plain.expose());
@@ -46,7 +50,7 @@ Result<Bytes> seal(const Share& share, const DealContext& context,
 
 Result<Share> open(ByteView envelope, const DealContext& context, std::uint16_t holder,
                    const dkg::ReceiveKey& key) {
-  if (envelope.size() != envelope_size(context.shape))
+  if (envelope.size() != envelope_size(context.dealt_bits))
     return fail(Code::deal_invalid, "this member's sealed share has a wrong size");
   dkg::ReceivePublicKey ephemeral;
   std::copy_n(envelope.begin(), ephemeral.size(), ephemeral.begin());

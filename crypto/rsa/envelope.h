@@ -10,12 +10,14 @@
 
 namespace quorate::rsa {
 
-std::size_t envelope_size(const Shape& shape);
+std::size_t envelope_size(std::size_t dealt_bits);
+std::size_t envelope_size(const Shape& shape);  // of a new deal
 
 // The deal that an envelope belongs to.
 struct DealContext {
   ByteArray<32> ceremony;
   Shape shape;
+  std::size_t dealt_bits = fresh_bounds(shape).dealt_bits;
 };
 
 // Fails with `malformed` where the key is of low order.

@@ -22,4 +22,10 @@ struct Sharing {
   friend bool operator==(const Sharing& one, const Sharing& other);
 };
 
+// What one member deals in a refresh or a reshare: resharing.h.
+struct SubDeal {
+  std::vector<Bytes> commitments;  // v to each coefficient but the constant, as long as the modulus
+  std::vector<Bytes> envelopes;    // for receivers 1..n
+};
+
 }  // namespace quorate::rsa

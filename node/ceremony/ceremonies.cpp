@@ -101,7 +101,7 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Fetch& ask) {
   if (known.hellos.empty() && row->hello) known.hellos = {*row->hello};
   if (known.deals.empty() && row->deal) {
     QUORATE_TRY(const Proposal proposal, stored_proposal(known.proposal));
-    if (!proposal.is_rsa()) known.deals = {*row->deal};  // else it is the opening
+    if (!proposal.has_rsa_dealer()) known.deals = {*row->deal};  // else it is the opening
   }
   if (known.confirms.empty() && row->answer && row->state == CeremonyState::confirmed) {
     known.confirms = {*row->answer};

@@ -6,8 +6,8 @@
 //   (waiting) -> hello_sent -> dealt -> confirmed -> active
 //                     \____________\____ aborted
 //
-// Who only deals sends no hello and confirms nothing; who only receives skips `dealt`. A member of an
-// RSA root deals nothing: its opening stands in the place of its deal.
+// Who only deals sends no hello and confirms nothing; who only receives skips `dealt`. Where an RSA
+// key is dealt or imported, a member's opening stands in the place of its deal.
 //
 // Every message is durable before it is first sent, and a repeat gets the same bytes; a repeat with
 // other inputs is refused. A node signs at most one hello, one deal, and one of confirm and abort in

@@ -7,7 +7,9 @@
 #include "crypto/base/probe.h"
 #include "node/ceremony/admission.h"
 #include "node/ceremony/ceremonies.h"
+#include "node/custody/rsa.h"
 #include "proto/ceremony/blame.h"
+#include "proto/ceremony/rsa_dealing.h"
 
 namespace quorate::node {
 
@@ -24,6 +26,23 @@ struct Ceremonies::Received {
   std::vector<Signed> deals;
   std::vector<ceremony::Deal> decoded;
   custody::CombineOrder order;
+  std::optional<custody::RsaCombineOrder> rsa_order{};  // in the place of its deals and its share
+
+  // `refreshed`: the root whose share is added to, or null.
+  void fill_order(const HeldRoot* refreshed) {
+    if (proposal.is_rsa()) {
+      rsa_order = {order.ceremony,       *proposal.root_id(),       order.epoch,
+                   order.holder,         order.sealed_receive_keys, rsa_change(proposal),
+                   sub_deals_of(decoded)};
+      if (refreshed != nullptr) rsa_order->share = refreshed->rsa_share();
+      return;
+    }
+    if (refreshed != nullptr) order.share = refreshed->share_ref();
+    const std::size_t place = ceremony::position(proposal.target, order.holder);
+    for (const ceremony::Deal& deal : decoded)
+      order.deals.emplace(deal.sender,
+                          custody::ReceivedDeal{deal.commitments, deal.envelopes[place]});
+  }
 };
 
 namespace {
@@ -100,7 +119,7 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Hellos& ask) {
     return refuse(Code::message_differs, "the ceremony has gone on without this node's deal");
   }
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
-  if (proposal.is_rsa()) return open_random(std::move(row), proposal, ask.messages);
+  if (proposal.has_rsa_dealer()) return open_random(std::move(row), proposal, ask.messages);
   const Member* self = proposal.dealers().find(identity_.public_key());
   if (self == nullptr) return refuse(Code::not_a_member, "this node has no share to deal");
   QUORATE_CHECK(check_window(proposal));
@@ -111,13 +130,19 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Hellos& ask) {
 
   custody::DealOrder order{row.id, self->index, proposal.target.threshold,
                            hellos.receive_keys(proposal, self->index), proposal.sharing()};
-  if (proposal.kind == Kind::reshare) order.share = own->share_ref();
-  QUORATE_TRY(const custody::Deal dealt, custody_.frost_deal(order));
-  ceremony::Deal body{row.id, hellos.hash, self->index, dealt.commitments, dealt.proof, {}};
-  for (const auto& [receiver, envelope] : dealt.envelopes) body.envelopes.push_back(envelope);
+  ceremony::Deal body{row.id, hellos.hash, self->index, {}, {}, {}};
+  if (proposal.is_rsa()) {
+    QUORATE_TRY(body.sub_deal, custody_.rsa_deal(order, own->rsa_share()));
+  } else {
+    if (proposal.kind == Kind::reshare) order.share = own->share_ref();
+    QUORATE_TRY(const custody::Deal dealt, custody_.frost_deal(order));
+    body.commitments = dealt.commitments;
+    body.proof = dealt.proof;
+    for (const auto& [receiver, envelope] : dealt.envelopes) body.envelopes.push_back(envelope);
+  }
 
   return answer_hellos(std::move(row), proposal.target.epoch, ask.messages,
-                       sign(ceremony::deal_label, ceremony::encode(body)));
+                       sign(deal_label_of(proposal), ceremony::encode(body)));
 }
 
 Ceremonies::Reply Ceremonies::answer_hellos(Row row, std::uint64_t epoch,
@@ -138,7 +163,7 @@ Answered<Ceremonies::Received> Ceremonies::receive(const Row& row,
   if (row.state != CeremonyState::hello_sent && row.state != CeremonyState::dealt)
     return ended(row);
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
-  if (proposal.is_rsa())
+  if (proposal.has_rsa_dealer())
     return refuse(Code::malformed, "the one deal of an RSA root is not checked ahead");
   const Member* self = proposal.target.find(identity_.public_key());
   if (self == nullptr) return refuse(Code::not_a_member, "this node receives no share");
@@ -173,9 +198,9 @@ Answered<Ceremonies::Received> Ceremonies::receive(const Row& row,
                               {},
                               proposal.sharing(),
                               proposal.base_commitments};
-  if (proposal.kind == Kind::refresh) order.share = roots_.at(proposal.root).share_ref();
+
   const Member* as_dealer = proposal.dealers().find(identity_.public_key());
-  const std::size_t place = ceremony::position(proposal.target, self->index);
+
   for (std::size_t i = 0; i < deals.size(); ++i) {
     const ceremony::Deal& deal = (*decoded)[i];
     const bool is_own = as_dealer != nullptr && as_dealer->index == deal.sender;
@@ -183,11 +208,11 @@ Answered<Ceremonies::Received> Ceremonies::receive(const Row& row,
       return refuse(Code::message_differs,
                     "the deal under this node's name is not the one that it sent");
     }
-    order.deals.emplace(deal.sender,
-                        custody::ReceivedDeal{deal.commitments, deal.envelopes[place]});
   }
-  return Received{proposal, std::move(hellos), std::move(deals), *std::move(decoded),
-                  std::move(order)};
+  Received received{proposal, std::move(hellos), std::move(deals), *std::move(decoded),
+                    std::move(order)};
+  received.fill_order(proposal.kind == Kind::refresh ? held(proposal.root) : nullptr);
+  return received;
 }
 
 Ceremonies::Reply Ceremonies::on(const ceremony::ask::Check& ask) {
@@ -197,7 +222,9 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Check& ask) {
     if (row.state == CeremonyState::aborted) return before;
   } else {
     QUORATE_TRY(const Received received, receive(row, ask.messages));
-    QUORATE_TRY(const auto accusation, custody_.frost_check(received.order));
+    QUORATE_TRY(const auto accusation, received.rsa_order
+                                           ? custody_.rsa_check_deals(*received.rsa_order)
+                                           : custody_.frost_check(received.order));
     if (accusation) return complain(row, received, *accusation);
   }
   return std::string("checked");
@@ -207,8 +234,17 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Deals& ask) {
   QUORATE_TRY(Row row, find(ask.ceremony));
   if (has_answered_deals(row)) return answer_again(row, ask.messages);
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
-  if (proposal.is_rsa()) return receive_rsa(std::move(row), proposal, ask.messages);
+  if (proposal.has_rsa_dealer()) return receive_rsa(std::move(row), proposal, ask.messages);
   QUORATE_TRY(const Received received, receive(row, ask.messages));
+  row.hellos = received.hellos;
+  row.deals = received.deals;
+  if (received.rsa_order) {
+    QUORATE_TRY(const auto accusation, custody_.rsa_check_deals(*received.rsa_order));
+    if (accusation) return complain(row, received, *accusation);
+    QUORATE_TRY(const Record record, ceremony::conclude(proposal, received.decoded));
+    QUORATE_TRY(const auto share, custody_.rsa_combine(*received.rsa_order, record.rsa->sharing));
+    return confirm(std::move(row), record, {share.key.id, share.sealed});
+  }
   QUORATE_TRY(const auto combined, custody_.frost_combine(received.order));
   if (const auto* accusation = std::get_if<custody::Accusation>(&combined)) {
     return complain(row, received, *accusation);
@@ -218,8 +254,6 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Deals& ask) {
   // Said twice on purpose: custody summed what it opened, the transcript what everybody saw.
   QUORATE_INVARIANT(candidate.group_key == record.group_key());
 
-  row.hellos = received.hellos;
-  row.deals = received.deals;
   return confirm(std::move(row), record, {candidate.key.id, candidate.sealed});
 }
 
@@ -232,7 +266,8 @@ Ceremonies::Reply Ceremonies::confirm(Row row, const Record& record, store::Seal
                     ceremony::encode(ceremony::Confirm{record.transcript, self->index}));
   row.state = CeremonyState::confirmed;
   const bool has_dealt = row.deal.has_value();
-  if (record.rsa) row.deal.reset();  // the opening: nobody is told it any more
+  QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
+  if (proposal.has_rsa_dealer()) row.deal.reset();  // the opening: nobody is told it any more
   if (QUORATE_PLANTED(unstored_share)) unwritten_[row.id] = *std::exchange(row.candidate, {});
   const std::uint64_t epoch = record.members.epoch;
   const auto writes = [&]() -> Status {

@@ -98,6 +98,12 @@ custody::ShareRef HeldRoot::share_ref() const {
           share->sealed.blob};
 }
 
+custody::RsaShareRef HeldRoot::rsa_share() const {
+  return {record.root_id(), frost::Epoch{record.members.epoch},
+          share->holder,    record.rsa->sharing,
+          share->key(),     share->sealed.blob};
+}
+
 const TakenRetirement* HeldRoot::turned_off_by(std::uint64_t now_s) const {
   const TakenRetirement* last = nullptr;
   for (const TakenRetirement& taken : life.retirements) {
@@ -118,7 +124,7 @@ const TakenRetirement* HeldRoot::retirement_due(std::uint64_t now_s) const {
 
 std::uint64_t HeldRoot::refresh_due(std::uint64_t every_s, std::uint64_t now_s) const {
   const bool are_the_holders = life.kind == static_cast<std::uint8_t>(ceremony::Kind::import);
-  if (state != State::active || record.rsa || (every_s == 0 && !are_the_holders)) return 0;
+  if (state != State::active || (every_s == 0 && !are_the_holders)) return 0;
   // Times far ahead come from a day on which the clocks were wrong, and hold nothing up.
   const std::uint64_t latest = now_s + statement::clock_skew_s;
   const std::uint64_t old_at =

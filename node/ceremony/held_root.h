@@ -39,6 +39,7 @@ struct HeldRoot {
   [[nodiscard]] Status check_share() const;
   // After check_share(), of an Ed25519 root. It refers to this object.
   custody::ShareRef share_ref() const;
+  custody::RsaShareRef rsa_share() const;  // of an RSA root
 
   // The retirement or drill by which it signs nothing at this time; the retirement by which its share
   // is to be destroyed. Or none.

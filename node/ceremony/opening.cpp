@@ -178,7 +178,7 @@ Ceremonies::Reply Ceremonies::begin(const Proposal& proposal, const Consents& co
     QUORATE_TRY(custody::ReceiveKeys keys, custody_.receive_keys(row.id, dealers));
     ceremony::Hello hello{row.id, receiver->index, {}};
     for (const auto& [dealer, key] : keys.public_keys) hello.receive_keys.push_back(key);
-    if (proposal.is_rsa()) {
+    if (proposal.has_rsa_dealer()) {
       QUORATE_TRY(const ByteArray<32> random, custody_.rsa_random(row.id, keys.sealed));
       hello.random_hash = ceremony::random_hash(row.id, receiver->index, random);
     }

@@ -16,12 +16,6 @@ struct RsaOrder {
   bool wants_proof;
 };
 
-custody::RsaShareRef rsa_share_of(const HeldRoot& root) {
-  return {root.record.root_id(), frost::Epoch{root.record.members.epoch},
-          root.share->holder,    root.record.rsa->sharing,
-          root.share->key(),     root.share->sealed.blob};
-}
-
 Result<PartialAnswer> fulfil(const RsaOrder& order, custody::Custody& custody,
                              const ed25519::SigningKey& identity) {
   custody::ProvenPartial made;
@@ -43,7 +37,7 @@ Result<PartialAnswer> fulfil(const RsaOrder& order, custody::Custody& custody,
 
 void Core::sign_rsa(const Batch& batch, const Entry& entry, Slots& slots) const {
   const Judged& judged = entry.judged;
-  RsaOrder order{rsa_share_of(entry.root),
+  RsaOrder order{entry.root.rsa_share(),
                  {entry.ask.root, entry.ask.epoch, judged.request_id},
                  judged.to_be_signed,
                  record::encode(*judged.verdict),
@@ -65,7 +59,7 @@ void Core::sign_rsa(const Batch& batch, const Entry& entry, Slots& slots) const 
 std::vector<custody::RsaShareRef> Core::rsa_shares() const {
   std::vector<custody::RsaShareRef> shares;
   for (const auto& [id, root] : roots_) {
-    if (root.record.rsa && root.check_share()) shares.push_back(rsa_share_of(root));
+    if (root.record.rsa && root.check_share()) shares.push_back(root.rsa_share());
   }
   return shares;
 }

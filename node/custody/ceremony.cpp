@@ -117,9 +117,14 @@ Result<ReceiveKeys> Custody::receive_keys(const CeremonyId& ceremony,
   return result;
 }
 
-Result<dkg::ReceiveKey> Custody::only_receive_key(const CeremonyId& ceremony, ByteView sealed) {
+Result<std::map<Identifier, dkg::ReceiveKey>> Custody::open_receive_keys(const CeremonyId& ceremony,
+                                                                         ByteView sealed) {
   QUORATE_TRY(GuardedMemory secrets, open_blob(backend_, receive_keys_place(ceremony), sealed));
-  QUORATE_TRY(auto keys, read_receive_keys(std::move(secrets)));
+  return read_receive_keys(std::move(secrets));
+}
+
+Result<dkg::ReceiveKey> Custody::only_receive_key(const CeremonyId& ceremony, ByteView sealed) {
+  QUORATE_TRY(auto keys, open_receive_keys(ceremony, sealed));
   if (keys.size() != 1) return fail(Code::wrong_participants, "an RSA key has one dealer");
   return std::move(keys.begin()->second);
 }

@@ -47,6 +47,10 @@
 #include "node/custody/open_shares.h"
 #include "node/custody/spread.h"
 
+namespace quorate::rsa {
+struct Share;
+}
+
 namespace quorate::custody {
 
 using CeremonyId = ByteArray<32>;
@@ -151,7 +155,9 @@ struct RsaCandidate {
   Bytes sealed;
 };
 
-struct ProvenPartial;  // rsa.h
+// rsa.h
+struct ProvenPartial;
+struct RsaCombineOrder;
 
 class Custody {
  public:
@@ -225,6 +231,13 @@ class Custody {
   // and checks what was kept. rsa::check_sharing() is the caller's. Fails with `deal_invalid`.
   [[nodiscard]] Result<RsaCandidate> rsa_accept(const RsaDeal& deal);
 
+  // A refresh or reshare, as frost_deal(), frost_check() and frost_combine(). A share that lies inside
+  // the token takes no part: `key_not_allowed`.
+  [[nodiscard]] Result<rsa::SubDeal> rsa_deal(const DealOrder& order, const RsaShareRef& share);
+  [[nodiscard]] Result<std::optional<Accusation>> rsa_check_deals(const RsaCombineOrder& order);
+  [[nodiscard]] Result<RsaCandidate> rsa_combine(const RsaCombineOrder& order,
+                                                 const rsa::Sharing& next);
+
   // That the share opens and gives its verification key. What is wrong shows in share_trouble().
   [[nodiscard]] Status rsa_check(const RsaShareRef& share);
 
@@ -267,9 +280,15 @@ class Custody {
   // Null: it went well.
   void note_trouble(const RootId& root, const Error* error);
   // ceremony.cpp
+  [[nodiscard]] Result<std::map<frost::Identifier, dkg::ReceiveKey>> open_receive_keys(
+      const CeremonyId& ceremony, ByteView sealed);
   [[nodiscard]] Result<dkg::ReceiveKey> only_receive_key(const CeremonyId& ceremony,
                                                          ByteView sealed);
   // rsa.cpp
+  struct SubShares;
+  [[nodiscard]] Result<SubShares> open_sub_shares(const RsaCombineOrder& order);
+  [[nodiscard]] Result<RsaCandidate> keep_rsa_share(RsaShareRef kept, const rsa::Share& share);
+  [[nodiscard]] Result<rsa::Share> open_for_dealing(const RsaShareRef& share);
   [[nodiscard]] Result<GuardedMemory> open_rsa_share(const RsaShareRef& share);
   [[nodiscard]] Result<Bytes> raise_in_token(const RsaShareRef& share, ByteView base);
   // signing.cpp

@@ -86,20 +86,83 @@ Result<RsaCandidate> Custody::rsa_accept(const RsaDeal& deal) {
               rsa::open(deal.envelope, {deal.ceremony, rsa::shape_of(deal.sharing)},
                         deal.holder.number(), key));
   QUORATE_CHECK(rsa::check_share(deal.sharing, share));
-  GuardedMemory secret((deal.sharing.share_bits + 7) / 8);
-  share.secret.write(secret.writable());
+  return keep_rsa_share({deal.root,
+                         deal.epoch,
+                         deal.holder,
+                         deal.sharing,
+                         key_of_ceremony(KeyKind::share, deal.ceremony),
+                         {}},
+                        share);
+}
 
-  RsaShareRef kept{deal.root,
-                   deal.epoch,
-                   deal.holder,
-                   deal.sharing,
-                   key_of_ceremony(KeyKind::share, deal.ceremony),
-                   {}};
+Result<rsa::Share> Custody::open_for_dealing(const RsaShareRef& share) {
+  QUORATE_TRY(const GuardedMemory opened, open_rsa_share(share));
+  if (is_resident_mark(opened))
+    return fail(Code::key_not_allowed,
+                "this node's share lies inside its token, which can neither refresh nor deal it");
+  return read_share(share, opened);
+}
+
+Result<rsa::SubDeal> Custody::rsa_deal(const DealOrder& order, const RsaShareRef& share) {
+  QUORATE_TRY(const rsa::Share own, open_for_dealing(share));
+  std::vector<dkg::ReceivePublicKey> receivers;
+  receivers.reserve(order.receivers.size());
+  for (const auto& [receiver, key] : order.receivers) receivers.push_back(key);
+  return rsa::deal_again(
+      {share.sharing, order.sharing == dkg::Sharing::refresh, order.threshold, receivers.size()},
+      order.ceremony, own, receivers, entropy_);
+}
+
+struct Custody::SubShares {
+  std::map<std::uint16_t, rsa::Share> by_dealer;
+  std::optional<Accusation> accusation;  // against the first who gave none that fits
+};
+
+Result<Custody::SubShares> Custody::open_sub_shares(const RsaCombineOrder& order) {
+  QUORATE_TRY(const auto keys, open_receive_keys(order.ceremony, order.sealed_receive_keys));
+  SubShares opened;
+  for (const auto& [dealer, key] : keys) {
+    const auto deal = order.deals.find(dealer.number());
+    if (deal == order.deals.end()) continue;
+    auto share = rsa::open_sub_share(
+        order.change, {order.ceremony, dealer.number(), order.holder.number()}, deal->second, key);
+    if (!share) return SubShares{{}, Accusation{dealer, key.secret.expose()}};
+    opened.by_dealer.emplace(dealer.number(), *std::move(share));
+  }
+  return opened;
+}
+
+Result<std::optional<Accusation>> Custody::rsa_check_deals(const RsaCombineOrder& order) {
+  QUORATE_TRY(const SubShares opened, open_sub_shares(order));
+  return opened.accusation;
+}
+
+Result<RsaCandidate> Custody::rsa_combine(const RsaCombineOrder& order, const rsa::Sharing& next) {
+  QUORATE_TRY(const SubShares opened, open_sub_shares(order));
+  if (opened.accusation) return fail(Code::deal_invalid, "a dealer gave this node a wrong share");
+  rsa::Share before{};
+  if (order.share) {
+    QUORATE_TRY(before, open_for_dealing(*order.share));
+  }
+  const rsa::Share share = rsa::next_share(order.change, opened.by_dealer, before.secret);
+  QUORATE_CHECK(rsa::check_kept_share(next, share));
+  return keep_rsa_share({order.root,
+                         order.epoch,
+                         order.holder,
+                         next,
+                         key_of_ceremony(KeyKind::share, order.ceremony),
+                         {}},
+                        share);
+}
+
+Result<RsaCandidate> Custody::keep_rsa_share(RsaShareRef kept, const rsa::Share& share) {
+  GuardedMemory secret((kept.sharing.share_bits + 7) / 8);
+  share.secret.write(secret.writable());
   QUORATE_CHECK(backend_.create_key(kept.key, entropy_));
   ByteView to_seal = secret.expose();
   if (ResidentShares* token = backend_.resident_shares(); token != nullptr && token->is_chosen()) {
     QUORATE_CHECK(
-        token->store(kept.key, deal.sharing.modulus, to_seal.last((share.secret.bits() + 7) / 8)));
+        token->store(kept.key, kept.sharing.modulus, to_seal.last((share.secret.bits() + 7) / 8)));
     to_seal = resident_mark;
   }
   QUORATE_TRY(kept.sealed, seal_blob(backend_, rsa_share_place(kept), to_seal, entropy_));
@@ -132,7 +195,7 @@ Result<GuardedMemory> Custody::open_rsa_share(const RsaShareRef& share) {
 
 Status Custody::rsa_check(const RsaShareRef& share) {
   QUORATE_TRY(const GuardedMemory opened, open_rsa_share(share));
-  if (is_resident_mark(opened) || rsa::check_share(share.sharing, read_share(share, opened)))
+  if (is_resident_mark(opened) || rsa::check_kept_share(share.sharing, read_share(share, opened)))
     return Done{};
   return miscomputed(share);
 }

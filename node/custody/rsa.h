@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "crypto/rsa/proof.h"
+#include "crypto/rsa/resharing.h"
 #include "node/custody/custody.h"
 
 namespace quorate::custody {
@@ -16,5 +17,16 @@ struct ProvenPartial {
 
 // Root, epoch, holder and verification key.
 Place rsa_share_place(const RsaShareRef& share);
+
+struct RsaCombineOrder {
+  CeremonyId ceremony;
+  RootId root;
+  frost::Epoch epoch;        // the target's
+  frost::Identifier holder;  // this node, in the target
+  ByteView sealed_receive_keys;
+  rsa::Change change;
+  rsa::SubDeals deals;
+  std::optional<RsaShareRef> share{};  // a refresh adds to it
+};
 
 }  // namespace quorate::custody

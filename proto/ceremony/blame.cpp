@@ -15,6 +15,11 @@ namespace {
 // in the accused's deal.
 bool is_complaint_justified(const Proposal& proposal, const Deal& deal, const Complaint& complaint,
                             const dkg::ReceiveKey& revealed) {
+  if (deal.sub_deal) {
+    const rsa::Delivery delivery{deal.ceremony, deal.sender.number(),
+                                 complaint.complainant.number()};
+    return !rsa::open_sub_share(rsa_change(proposal), delivery, *deal.sub_deal, revealed);
+  }
   const dkg::Envelope& envelope = deal.envelopes[position(proposal.target, complaint.complainant)];
   const Result<ed25519::SecretScalar> share = dkg::open(envelope, revealed);
   if (!share) return true;  // does not open, or holds no canonical scalar
@@ -54,7 +59,7 @@ Result<std::optional<AbortReason>> judge_alone(const Proposal& proposal,
     const Checked<Opening> opening = check_opening(*heard, member, message);
     return !opening && opening.error().guilty;
   };
-  if (proposal.is_rsa() && heard &&
+  if (proposal.has_rsa_dealer() && heard &&
       std::ranges::any_of(proposal.target.members, has_opened_falsely))
     return std::optional(AbortReason::guilty_message);
   const Member* dealer = signer_of_deal(proposal, message);
@@ -77,7 +82,7 @@ bool is_needed(const Proposal& proposal, Role role) {
 
 Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hellos,
                       const Signed& deal, const Signed& complaint) {
-  if (proposal.is_rsa())
+  if (proposal.has_rsa_dealer())
     return fail(Code::malformed, "who is dealt a wrong RSA share aborts, and does not complain");
   QUORATE_TRY(const Complaint accusation, decode_complaint(complaint.body));
   const Id ceremony = id(proposal);

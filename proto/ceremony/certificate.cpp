@@ -8,7 +8,7 @@
 namespace quorate::ceremony {
 namespace {
 
-constexpr std::size_t body_limit = std::size_t{48} * 1024;  // the largest RSA deal has 37 KiB
+constexpr std::size_t body_limit = std::size_t{64} * 1024;  // the largest RSA deal has 49 KiB
 
 void put(layout::Writer& out, const std::vector<Signed>& messages) {
   out.count(messages.size());

@@ -89,7 +89,9 @@ EpochRecord base_of(const Proposal& proposal) {
                    proposal.base_commitments,
                    proposal.base_transcript,
                    proposal.terms};
-  if (proposal.is_rsa()) base.rsa = RsaKey{RsaKey::Origin::imported, {}, proposal.imported_rsa_id};
+  if (proposal.base_sharing) base.rsa = RsaKey::of(origin_of(proposal), *proposal.base_sharing);
+  if (proposal.has_rsa_dealer())
+    base.rsa = RsaKey{RsaKey::Origin::imported, {}, proposal.imported_rsa_id};
   return base;
 }
 

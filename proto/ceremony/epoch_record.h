@@ -48,8 +48,8 @@ struct EpochRecord {
 // Key, name, purpose and terms: what no ceremony changes.
 [[nodiscard]] bool is_same_root(const EpochRecord& one, const EpochRecord& other);
 
-// The record that a checked proposal of another kind than `create` begins from. Of an RSA key it
-// has the root id alone, and that only where it is imported.
+// The record that a checked proposal of another kind than `create` begins from. Of an RSA key that
+// is imported it has the root id alone.
 EpochRecord base_of(const Proposal& proposal);
 
 Bytes encode(const EpochRecord& record);

@@ -36,6 +36,7 @@ Bytes encode(const Deal& deal) {
     return std::move(writer).bytes();
   }
   writer.u16(deal.sender.number());
+  if (deal.sub_deal) write_sub_deal(writer, *deal.sub_deal);
   for (const Point& commitment : deal.commitments) writer.raw(commitment.bytes());
   if (deal.proof) writer.raw(deal.proof->bytes());
   for (const dkg::Envelope& envelope : deal.envelopes) writer.raw(envelope);
@@ -74,7 +75,7 @@ Result<Hello> decode_hello(const Proposal& proposal, ByteView body) {
     if (!dkg::is_usable(key)) return fail(Code::malformed, "a receive key of low order");
     hello.receive_keys.push_back(key);
   }
-  if (proposal.is_rsa()) {
+  if (proposal.has_rsa_dealer()) {
     QUORATE_TRY(hello.random_hash, reader.array<32>("hash of the random bytes"));
   }
   QUORATE_CHECK(reader.finish("the hello"));
@@ -85,12 +86,16 @@ Result<Deal> decode_deal(const Proposal& proposal, ByteView body) {
   layout::Reader reader(body);
   QUORATE_TRY(const Id ceremony, reader.array<32>("ceremony"));
   QUORATE_TRY(const layout::Hash hellos, reader.array<32>("hellos"));
-  if (proposal.is_rsa()) {
+  if (proposal.has_rsa_dealer()) {
     QUORATE_TRY(RsaDeal dealt, read_rsa_deal(reader, proposal));
     return Deal{ceremony, hellos,          proposal.dealers().members.front().index, {}, {},
                 {},       std::move(dealt)};
   }
   QUORATE_TRY(const Identifier sender, read_identifier(reader, "sender"));
+  if (proposal.is_rsa()) {
+    QUORATE_TRY(rsa::SubDeal dealt, read_sub_deal(reader, proposal));
+    return Deal{ceremony, hellos, sender, {}, {}, {}, {}, std::move(dealt)};
+  }
   const std::size_t members = proposal.target.members.size();
   const bool has_proof = proposal.kind == Kind::create;
   std::size_t count = dkg::commitments_of_a_deal(proposal.sharing(), proposal.target.threshold);

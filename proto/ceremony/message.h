@@ -28,12 +28,13 @@ inline constexpr std::string_view abort_label = "abort";
 inline constexpr std::string_view complaint_label = "complaint";
 inline constexpr std::string_view opening_label = "rsa-opening";
 
-// Hello and deal of an RSA root have other layouts, and so other labels.
+// Where an RSA root has other layouts, it has other labels.
 inline std::string_view hello_label_of(const Proposal& proposal) {
-  return proposal.is_rsa() ? "rsa-hello" : hello_label;
+  return proposal.has_rsa_dealer() ? "rsa-hello" : hello_label;
 }
 inline std::string_view deal_label_of(const Proposal& proposal) {
-  return proposal.is_rsa() ? "rsa-deal" : deal_label;
+  if (!proposal.is_rsa()) return deal_label;
+  return proposal.has_rsa_dealer() ? "rsa-deal" : "rsa-refresh";
 }
 
 // A fresh receive key for each dealer, ascending.
@@ -53,10 +54,11 @@ struct Deal {
   Id ceremony;
   layout::Hash hellos;
   frost::Identifier sender;
-  dkg::Commitments commitments;          // exactly t; in a refresh t-1
-  std::optional<dkg::Proof> proof;       // where a root is created
-  std::vector<dkg::Envelope> envelopes;  // one for each receiver, ascending
-  std::optional<RsaDeal> rsa{};          // in the place of those three
+  dkg::Commitments commitments;            // exactly t; in a refresh t-1
+  std::optional<dkg::Proof> proof;         // where a root is created
+  std::vector<dkg::Envelope> envelopes;    // one for each receiver, ascending
+  std::optional<RsaDeal> rsa{};            // an RSA dealer's, in the place of those three
+  std::optional<rsa::SubDeal> sub_deal{};  // likewise, a member's of an RSA root
 };
 
 struct Confirm {

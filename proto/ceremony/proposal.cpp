@@ -4,6 +4,7 @@
 #include <set>
 
 #include "crypto/base/invariant.h"
+#include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/known_points.h"
 #include "proto/ceremony/limits.h"
 #include "proto/layout/reader.h"
@@ -82,12 +83,21 @@ Status read_version_2(layout::Reader& reader, Proposal& proposal) {
   QUORATE_TRY(const ByteView terms, reader.blob(largest_terms, "terms"));
   if (terms.empty()) return fail(Code::malformed, "a proposal without terms is of version 1");
   append(proposal.terms, terms);
-  if (!proposal.is_rsa()) {
+  if (proposal.is_rsa() && !proposal.has_rsa_dealer()) {
+    QUORATE_TRY(RsaKey key, read_rsa_key(reader, proposal.base));
+    if (key.origin != origin_of(proposal) ||
+        8 * key.sharing.modulus.size() != proposal.modulus_bits)
+      return fail(Code::malformed,
+                  "the base's key is of another size or origin than the proposal says");
+    proposal.base_sharing = std::move(key.sharing);
+  }
+  if (!proposal.has_rsa_dealer()) {
     if (dealer == ByteArray<32>{} && proposal.imported_rsa_id == ByteArray<32>{}) return Done{};
-    return fail(Code::malformed, "only the proposal of an RSA root names a dealer and a root id");
+    return fail(Code::malformed,
+                "only the deal or import of an RSA key names a dealer and a root id");
   }
   if (proposal.base != Side{})
-    return fail(Code::malformed, "the proposal of an RSA root has no base");
+    return fail(Code::malformed, "the deal or import of an RSA key has no base");
   QUORATE_TRY(const Identifier index, Identifier::make(holder_index));
   QUORATE_TRY(const Point identity, parse_known_point_vartime(dealer));
   proposal.base = {0, 1, {{index, identity}}};
@@ -126,7 +136,7 @@ Bytes encode(const Proposal& proposal) {
       .str(proposal.purpose)
       .u64(proposal.not_before)
       .u64(proposal.not_after);
-  write(writer, proposal.is_rsa() ? Side{} : proposal.base);
+  write(writer, proposal.has_rsa_dealer() ? Side{} : proposal.base);
   writer.count(proposal.base_commitments.size());
   for (const Point& commitment : proposal.base_commitments) writer.raw(commitment.bytes());
   writer.raw(proposal.base_transcript);
@@ -135,16 +145,19 @@ Bytes encode(const Proposal& proposal) {
   for (const Identifier helper : proposal.helpers) writer.u16(helper.number());
   if (!proposal.terms.empty()) {
     writer.u16(proposal.modulus_bits)
-        .raw(proposal.is_rsa() ? proposal.base.members.front().identity.bytes() : ByteArray<32>{})
+        .raw(proposal.has_rsa_dealer() ? proposal.base.members.front().identity.bytes()
+                                       : ByteArray<32>{})
         .raw(proposal.imported_rsa_id)
         .blob(proposal.terms);
+    if (proposal.base_sharing)
+      write_rsa_key(writer, {origin_of(proposal), *proposal.base_sharing, {}});
   }
   return std::move(writer).bytes();
 }
 
 Result<Proposal> decode_proposal(ByteView bytes) {
   if (bytes.size() > largest_proposal) {
-    return fail(Code::too_large, "a proposal has at most 20 KiB");
+    return fail(Code::too_large, "a proposal has at most 32 KiB");
   }
   layout::Reader reader(bytes);
   Proposal proposal;
@@ -188,7 +201,7 @@ bool is_of_first_protocol(ByteView proposal) { return is_create(proposal) && pro
 
 std::optional<ByteArray<32>> Proposal::root_id() const {
   if (makes_key()) return std::nullopt;
-  return is_rsa() ? imported_rsa_id : base_commitments.front().bytes();
+  return base_of(*this).root_id();
 }
 
 std::string_view name(Kind kind) {
@@ -203,7 +216,7 @@ std::string_view name(Kind kind) {
 }
 
 dkg::Sharing Proposal::sharing() const {
-  if (kind == Kind::create || is_rsa()) return dkg::Sharing::new_key;
+  if (kind == Kind::create || has_rsa_dealer()) return dkg::Sharing::new_key;
   return kind == Kind::refresh ? dkg::Sharing::refresh : dkg::Sharing::reshare;
 }
 

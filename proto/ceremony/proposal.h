@@ -12,6 +12,7 @@
 #include "crypto/dkg/sharing.h"
 #include "crypto/ed25519/point.h"
 #include "crypto/frost/identifier.h"
+#include "crypto/rsa/sharing.h"
 #include "proto/layout/labelled.h"
 
 namespace quorate::ceremony {
@@ -64,8 +65,11 @@ struct Proposal {
   Bytes terms{};                    // x509::Terms, encoded; empty in version 1
   std::uint16_t modulus_bits = 0;   // of an RSA root
   ByteArray<32> imported_rsa_id{};  // the root id of an RSA key that is imported; else zeros
+  std::optional<rsa::Sharing> base_sharing{};  // of an RSA root that is refreshed or reshared
 
   bool is_rsa() const { return modulus_bits != 0; }
+  // Whether one who has the whole key deals it.
+  bool has_rsa_dealer() const { return is_rsa() && (kind == Kind::deal || kind == Kind::import); }
   // Whether the key is not known before the ceremony.
   bool makes_key() const { return kind == Kind::create || kind == Kind::deal; }
   // Of a checked proposal; none where it makes the key.
@@ -84,7 +88,7 @@ struct Proposal {
 };
 
 inline constexpr std::size_t largest_proposal =
-    std::size_t{20} * 1024;  // 64 + 64 members, 64 commitments, terms
+    std::size_t{32} * 1024;  // terms, and the sharing of 4096 bits among 32
 inline constexpr std::string_view proposal_namespace = "quorate-proposal";
 // Both are over the ceremony's id.
 inline constexpr std::string_view operator_namespace = "quorate-operator";

@@ -3,6 +3,7 @@
 #include "crypto/rsa/primes.h"
 #include "proto/ceremony/limits.h"
 #include "proto/ceremony/proposal.h"
+#include "proto/ceremony/rsa_dealing.h"
 #include "proto/ceremony/rsa_key.h"
 #include "proto/x509/terms.h"
 
@@ -43,10 +44,7 @@ Status check_quorum_of_one(const Proposal& proposal) {
   return Done{};
 }
 
-Status check_rsa(const Proposal& proposal) {
-  if (proposal.kind != Kind::deal && proposal.kind != Kind::import) {
-    return fail(Code::limits, "an RSA root is dealt or imported, and keeps its shares and members");
-  }
+Status check_rsa_dealer(const Proposal& proposal) {
   if (!proposal.base_commitments.empty() || proposal.base_transcript != layout::Hash{} ||
       proposal.follows_import ||
       proposal.makes_key() != (proposal.imported_rsa_id == ByteArray<32>{})) {
@@ -64,7 +62,7 @@ Status check_rsa(const Proposal& proposal) {
 }
 
 Status check_base(const Proposal& proposal) {
-  if (proposal.is_rsa()) return check_rsa(proposal);
+  if (proposal.has_rsa_dealer()) return check_rsa_dealer(proposal);
   if (proposal.kind == Kind::create) return check_no_base(proposal);
   if (proposal.kind != Kind::refresh &&
       proposal.target.members.back().index.number() == holder_index) {
@@ -73,7 +71,8 @@ Status check_base(const Proposal& proposal) {
   if (proposal.kind == Kind::import) return check_quorum_of_one(proposal);
   const Side& base = proposal.base;
   QUORATE_CHECK(check_quorum(base));
-  if (base.epoch == 0 || proposal.base_commitments.size() != base.threshold) {
+  if (base.epoch == 0 ||
+      proposal.base_commitments.size() != (proposal.is_rsa() ? 0U : base.threshold)) {
     return fail(Code::limits, "the base is not the record of an epoch");
   }
   if (proposal.kind == Kind::refresh &&
@@ -115,6 +114,7 @@ Status check(const Proposal& proposal) {
   QUORATE_CHECK(check_quorum(proposal.target));
   QUORATE_CHECK(check_base(proposal));
   QUORATE_CHECK(check_terms(proposal));
+  if (proposal.base_sharing) QUORATE_CHECK(check_rsa_change(proposal));
   QUORATE_CHECK(check_epoch(proposal));
   if (proposal.not_after <= proposal.not_before ||
       proposal.not_after - proposal.not_before > longest_window_s) {

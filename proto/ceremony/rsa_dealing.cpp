@@ -7,6 +7,23 @@
 
 namespace quorate::ceremony {
 
+namespace {
+
+// Of all deals together. The rest of a certificate, and of a message of 1 MiB, takes less than 256 KiB.
+constexpr std::size_t sub_deals_limit = std::size_t{768} * 1024;
+
+Result<std::vector<Bytes>> read_equally_long(layout::Reader& reader, std::size_t count,
+                                             std::size_t size, std::string_view field) {
+  std::vector<Bytes> all(count);
+  for (Bytes& one : all) {
+    QUORATE_TRY(const ByteView bytes, reader.raw(size, field));
+    append(one, bytes);
+  }
+  return all;
+}
+
+}  // namespace
+
 layout::Hash random_hash(const Id& ceremony, frost::Identifier sender,
                          const ByteArray<32>& random) {
   return layout::hash("rsa-random",
@@ -57,21 +74,14 @@ void write_rsa_deal(layout::Writer& writer, const RsaDeal& deal) {
 Result<RsaDeal> read_rsa_deal(layout::Reader& reader, const Proposal& proposal) {
   const rsa::Shape shape{proposal.modulus_bits, proposal.target.threshold,
                          proposal.target.members.size()};
-  const auto for_each_member = [&](std::size_t size,
-                                   std::string_view field) -> Result<std::vector<Bytes>> {
-    std::vector<Bytes> all(shape.members);
-    for (Bytes& one : all) {
-      QUORATE_TRY(const ByteView bytes, reader.raw(size, field));
-      append(one, bytes);
-    }
-    return all;
-  };
   QUORATE_TRY(const ByteView modulus, reader.raw(shape.modulus_bits / 8, "modulus"));
   if (rsa::Integer(modulus).bits() != shape.modulus_bits)
     return fail(Code::malformed, "the modulus is shorter than proposed");
   QUORATE_TRY(const ByteView base, reader.raw(modulus.size(), "base"));
-  QUORATE_TRY(const auto keys, for_each_member(modulus.size(), "verification key"));
-  QUORATE_TRY(auto envelopes, for_each_member(rsa::envelope_size(shape), "envelope"));
+  QUORATE_TRY(const auto keys,
+              read_equally_long(reader, shape.members, modulus.size(), "verification key"));
+  QUORATE_TRY(auto envelopes,
+              read_equally_long(reader, shape.members, rsa::envelope_size(shape), "envelope"));
   QUORATE_CHECK(reader.finish("the deal"));
   return RsaDeal{rsa::fresh_sharing(modulus, proposal.target.threshold, base, keys),
                  std::move(envelopes)};
@@ -84,17 +94,62 @@ Status check_rsa_deal(const Proposal& proposal, const RsaDeal& deal) {
   return rsa::check_sharing(deal.sharing);
 }
 
-EpochRecord conclude_rsa(const Proposal& proposal, const Deal& deal) {
-  const layout::Hash transcript = layout::hash(
-      "rsa-transcript", {deal.ceremony, deal.hellos, layout::hash("deals", encode(deal))});
-  const auto origin = proposal.is_imported() ? RsaKey::Origin::imported : RsaKey::Origin::dealt;
-  return {proposal.root,
-          proposal.purpose,
-          proposal.target,
-          {},
-          transcript,
-          proposal.terms,
-          RsaKey::of(origin, deal.rsa->sharing)};
+rsa::Change rsa_change(const Proposal& proposal) {
+  return {*proposal.base_sharing, proposal.kind == Kind::refresh, proposal.target.threshold,
+          proposal.target.members.size()};
+}
+
+rsa::SubDeals sub_deals_of(const std::vector<Deal>& deals) {
+  rsa::SubDeals all;
+  for (const Deal& deal : deals) all.emplace(deal.sender.number(), *deal.sub_deal);
+  return all;
+}
+
+Status check_rsa_change(const Proposal& proposal) {
+  QUORATE_CHECK(check_rsa_members(proposal.target));
+  const rsa::Change change = rsa_change(proposal);
+  QUORATE_CHECK(rsa::check_change(change));
+  const std::size_t of_one = (change.threshold - 1U) * change.base.modulus.size() +
+                             change.members * rsa::envelope_size(sub_share_bits(change));
+  if (of_one * proposal.base.members.size() <= sub_deals_limit) return Done{};
+  return fail(Code::limits,
+              "the deals of so many members, for a key so long, would not fit into a message: "
+              "reshare to fewer");
+}
+
+void write_sub_deal(layout::Writer& writer, const rsa::SubDeal& deal) {
+  for (const Bytes& commitment : deal.commitments) writer.raw(commitment);
+  for (const Bytes& envelope : deal.envelopes) writer.raw(envelope);
+}
+
+Result<rsa::SubDeal> read_sub_deal(layout::Reader& reader, const Proposal& proposal) {
+  const rsa::Change change = rsa_change(proposal);
+  rsa::SubDeal deal;
+  QUORATE_TRY(deal.commitments, read_equally_long(reader, change.threshold - 1U,
+                                                  change.base.modulus.size(), "commitment"));
+  QUORATE_TRY(deal.envelopes,
+              read_equally_long(reader, change.members, rsa::envelope_size(sub_share_bits(change)),
+                                "envelope"));
+  QUORATE_CHECK(reader.finish("the deal"));
+  return deal;
+}
+
+Result<EpochRecord> conclude_rsa(const Proposal& proposal, const std::vector<Deal>& deals) {
+  const Deal& first = deals.front();
+  QUORATE_TRY(rsa::Sharing sharing,
+              first.rsa ? first.rsa->sharing
+                        : rsa::next_sharing(rsa_change(proposal), sub_deals_of(deals)));
+  Bytes bodies;
+  for (const Deal& deal : deals) append(bodies, encode(deal));
+  const layout::Hash transcript =
+      layout::hash("rsa-transcript", {first.ceremony, first.hellos, layout::hash("deals", bodies)});
+  return EpochRecord{proposal.root,
+                     proposal.purpose,
+                     proposal.target,
+                     {},
+                     transcript,
+                     proposal.terms,
+                     RsaKey::of(origin_of(proposal), std::move(sharing))};
 }
 
 }  // namespace quorate::ceremony

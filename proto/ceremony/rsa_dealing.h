@@ -1,12 +1,14 @@
-// What the ceremony of an RSA root has of its own: docs/protocol-dealing.md. transcript.h calls the
+// What the ceremonies of an RSA root have of their own: docs/protocol-dealing.md. transcript.h calls the
 // functions about deals.
 //
 //   rsa-hello    raw32 ceremony ‖ u16 sender ‖ raw32 receive key ‖ random_hash()
 //   rsa-opening  raw32 ceremony ‖ raw32 hellos ‖ u16 sender ‖ raw32 random
 //   rsa-deal     raw32 ceremony ‖ raw32 hellos ‖ N ‖ v ‖ v_1 .. v_n ‖ n envelopes
+//   rsa-refresh  raw32 ceremony ‖ raw32 hellos ‖ u16 sender ‖ C_1 .. C_(t-1) ‖ n envelopes
 
 #pragma once
 
+#include "crypto/rsa/resharing.h"
 #include "proto/ceremony/transcript.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
@@ -36,6 +38,16 @@ void write_rsa_deal(layout::Writer& writer, const RsaDeal& deal);
 // All that can be checked without a share. Fails with `deal_invalid`.
 [[nodiscard]] Status check_rsa_deal(const Proposal& proposal, const RsaDeal& deal);
 
-EpochRecord conclude_rsa(const Proposal& proposal, const Deal& deal);
+// Of a refresh or reshare.
+rsa::Change rsa_change(const Proposal& proposal);
+rsa::SubDeals sub_deals_of(const std::vector<Deal>& deals);
+// `limits`: the members, how long shares would become, and whether the certificate fits into a message.
+[[nodiscard]] Status check_rsa_change(const Proposal& proposal);
+void write_sub_deal(layout::Writer& writer, const rsa::SubDeal& deal);
+[[nodiscard]] Result<rsa::SubDeal> read_sub_deal(layout::Reader& reader, const Proposal& proposal);
+
+// Fails as rsa::next_sharing() does.
+[[nodiscard]] Result<EpochRecord> conclude_rsa(const Proposal& proposal,
+                                               const std::vector<Deal>& deals);
 
 }  // namespace quorate::ceremony

@@ -22,6 +22,9 @@ struct RsaKey {
   friend bool operator==(const RsaKey&, const RsaKey&) = default;
 };
 
+inline RsaKey::Origin origin_of(const Proposal& proposal) {
+  return proposal.is_imported() ? RsaKey::Origin::imported : RsaKey::Origin::dealt;
+}
 ByteArray<32> rsa_root_id(ByteView modulus);
 
 // `limits`, unless they are at most 32 and numbered from 1 without a gap.

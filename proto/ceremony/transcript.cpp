@@ -82,6 +82,7 @@ Checked<std::vector<Member>> dealers_of(const Proposal& proposal,
 
 // That the dealer knows what it deals, or deals what it has.
 Status check_constant(const Proposal& proposal, const Deal& deal) {
+  if (deal.sub_deal) return rsa::check_commitments(rsa_change(proposal), *deal.sub_deal);
   if (deal.rsa) return check_rsa_deal(proposal, *deal.rsa);
   if (proposal.sharing() == dkg::Sharing::reshare) {
     return dkg::check_dealt_constant(proposal.base_commitments, deal.sender, deal.commitments);
@@ -187,7 +188,7 @@ Checked<std::vector<Deal>> check_each_deal(const Proposal& proposal, const layou
 }
 
 Result<EpochRecord> conclude(const Proposal& proposal, const std::vector<Deal>& deals) {
-  if (proposal.is_rsa()) return conclude_rsa(proposal, deals.front());
+  if (proposal.is_rsa()) return conclude_rsa(proposal, deals);
   std::map<Identifier, dkg::Commitments> commitments;
   Bytes bodies;
   for (const Deal& deal : deals) {

@@ -6,6 +6,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
+#include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/retirement.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/x509/terms.h"
@@ -69,7 +70,7 @@ std::string in_words(const Proposal& proposal, const Names& names) {
   if (const auto terms = x509::decode_terms(proposal.terms)) {
     for (const auto& [field, value] : describe(*terms)) text += line(field, value);
   }
-  if (proposal.is_rsa()) {
+  if (proposal.has_rsa_dealer()) {
     text += line("key",
                  "RSA of " + std::to_string(proposal.modulus_bits) + " bits" +
                      (proposal.makes_key() ? "" : ", root id " + to_hex(proposal.imported_rsa_id)));
@@ -77,7 +78,7 @@ std::string in_words(const Proposal& proposal, const Names& names) {
     text +=
         line("", "whoever deals can keep the key: compare 40 digits with the dealer's own screen");
   } else if (proposal.kind != Kind::create) {
-    text += line("key", ssh::PublicKey::of(proposal.base_commitments.front()).fingerprint() +
+    text += line("key", base_of(proposal).public_key().fingerprint() +
                             "   compare it with the one that is in use");
     text += line("before", proposal.kind == Kind::import
                                ? "one holder, who will still be able to sign alone"

@@ -39,7 +39,7 @@ Result<ceremony::Certificate> decode(const v1::Activate& message) {
     return fail(Code::too_large, "more messages of one step than a ceremony has");
   }
   if (message.proposal().size() > ceremony::largest_proposal)
-    return fail(Code::too_large, "a proposal has at most 20 KiB");
+    return fail(Code::too_large, "a proposal has at most 32 KiB");
   ceremony::Certificate certificate;
   append(certificate.proposal, view(message.proposal()));
   QUORATE_TRY(certificate.hellos, decode(message.hellos()));

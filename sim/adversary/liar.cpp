@@ -76,6 +76,16 @@ std::vector<Strategy> rsa_member_strategies() {
   return all;
 }
 
+std::vector<Strategy> lies_about_rsa() {
+  std::vector<Strategy> all = rsa_member_strategies();
+  std::ranges::copy(rsa_member_strategies(), std::back_inserter(all));
+  for (const char* name : {"silent", "selectively-silent", "just-before-timeout", "refuse",
+                           "busy-for-ever", "another-kind-of-answer", "signed-by-wrong-identity",
+                           "omit", "late-record", "verdict-not-signed"})
+    all.push_back(strategy_named(name).value());
+  return all;
+}
+
 std::unique_ptr<Behaviour> make_behaviour(std::string_view strategy, World& world,
                                           Adversary& adversary) {
   for (const StrategyLine& line : all_lines()) {

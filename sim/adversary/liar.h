@@ -24,5 +24,7 @@ std::vector<Strategy> node_strategies();
 // And those that are played only where epochs change, or with RSA roots.
 std::vector<Strategy> epoch_member_strategies();
 std::vector<Strategy> rsa_member_strategies();
+// To draw from: those twice, and once each of the others that know no algorithm.
+std::vector<Strategy> lies_about_rsa();
 
 }  // namespace quorate::sim

@@ -85,7 +85,12 @@ std::optional<Time> spoil_message(Liar& liar, NodeHost& node, const node::Asked&
   return in_time;
 }
 
+constexpr std::string_view sub_deal_label = "rsa-refresh";
+
 constexpr std::array rsa_strategies = {
+    StrategyLine{{"rsa-wrong-sub-share", Stage::rsa_member,
+                  "cheats the last receiver of a refresh or reshare, or deals nothing"},
+                 spoil_message<sub_deal_label>},
     StrategyLine{
         {"rsa-wrong-partial", Stage::rsa_member, "a wrong partial, and a proof of it that fails"},
         rsa_lie<doubled>},

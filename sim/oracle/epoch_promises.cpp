@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "proto/ceremony/limits.h"
+#include "proto/signing/rsa.h"
 #include "proto/signing/session.h"
 
 namespace quorate::sim {
@@ -101,7 +102,7 @@ bool EpochPromises::add_epoch(NodeHost& node, const ceremony::Id& id,
   const Time now = node.world().queue.now();
   std::vector<CertifiedEpoch>& all = epochs_[record.root];
   const CertifiedEpoch& first = all.empty() ? epoch : all.front();
-  if (keys_.emplace(record.root, record.group_key()).first->second != record.group_key() ||
+  if (keys_.emplace(record.root, record.root_id()).first->second != record.root_id() ||
       first.record.purpose != record.purpose || first.is_imported != epoch.is_imported) {
     violate("P9", now,
             node.name() + " has " + epoch_in_words(record) +
@@ -145,6 +146,8 @@ void EpochPromises::check_answer(NodeHost& node, const node::Ask& ask, const nod
   } else if (const auto* partial = std::get_if<node::PartialAnswer>(&answer)) {
     const auto body = signing::decode_partial(partial->partial.body);
     if (body) check_signing(node, std::get<node::SignAsk>(ask), body->partial.signer);
+    const auto of_rsa = signing::decode_rsa_body(partial->partial.body);
+    if (of_rsa) check_signing(node, std::get<node::SignAsk>(ask), of_rsa->sender);
   } else if (std::holds_alternative<node::CeremonyAnswer>(answer)) {
     const auto& step = std::get<ceremony::Ask>(ask);
     if (const auto* open = std::get_if<ceremony::ask::Open>(&step)) check_timer(node, *open);
@@ -191,9 +194,9 @@ void EpochPromises::check_timer(NodeHost& node, const ceremony::ask::Open& ask) 
 
 void EpochPromises::signed_by_quorum(ClientHost& client, const Request& request,
                                      const coordinator::Finished& end, std::size_t sessions) {
+  // Under the request's key it is verified below.
   const auto first = keys_.find(request.root.root);
-  if (first != keys_.end() &&
-      !ed25519::verifies(first->second, request.to_be_signed, end.signature)) {
+  if (first != keys_.end() && first->second != request.root.root_id()) {
     violate("P9", client.world().queue.now(),
             "a signature does not verify under the first key of root " + first->first,
             request.number);

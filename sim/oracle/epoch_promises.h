@@ -37,7 +37,9 @@ class EpochPromises : public Promises {
   bool has_forgotten(const NodeHost& node, const CertifiedEpoch& epoch) const;
 
   // --- what happens outside the nodes
-  void expect_key(const std::string& root, const ed25519::Point& key) { keys_.emplace(root, key); }
+  void expect_key(const std::string& root, const ed25519::Point& key) {
+    keys_.emplace(root, key.bytes());
+  }
   // The operators take this drill or retirement back: any node may sign again from now on.
   void taken_back(const ceremony::Retirement& word) { taken_back_.insert(id(word)); }
   // P8: the holder of an imported key has destroyed it.
@@ -90,7 +92,7 @@ class EpochPromises : public Promises {
   std::vector<NodeHost*> watched_;
   std::map<std::string, Seen> seen_;  // by the node's name
   std::map<std::string, std::vector<CertifiedEpoch>> epochs_;
-  std::map<std::string, ed25519::Point> keys_;
+  std::map<std::string, ByteArray<32>> keys_;  // root ids
   std::set<std::string> retiring_;
   std::set<ceremony::Id> taken_back_;
 };

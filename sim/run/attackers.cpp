@@ -65,7 +65,7 @@ std::vector<ceremony::EpochRecord> roots_of_honest(const std::vector<NodeHost*>&
     if (!rows) continue;
     for (const store::RootRow& row : *rows) {
       const auto record = ceremony::decode_epoch_record(row.record);
-      if (record && !record->rsa) roots.emplace(row.name, *record);
+      if (record) roots.emplace(row.name, *record);
     }
   }
   std::vector<ceremony::EpochRecord> all;
@@ -94,6 +94,7 @@ void Attackers::conclude(const std::vector<NodeHost*>& nodes, EpochPromises& pro
   std::vector<ceremony::EpochRecord> roots;
   for (const auto& [name, epochs] : promises.epochs()) roots.push_back(epochs.back().record);
   for (const ceremony::EpochRecord& root : plan_.has_epochs ? roots : roots_of_honest(nodes)) {
+    if (root.rsa) continue;  // its shares are no scalars
     Spoils spoils = adversary_.spoils(root);
     if (plan_.has_epochs)
       spoils.shares = shares_of_all(adversary_, promises.epochs().at(root.root));

@@ -48,6 +48,7 @@ void add_epoch_attacks(RunPlan& plan, const std::vector<Change>& changes,
                        const Overrides& overrides) {
   std::vector<Strategy> ways = epoch_client_strategies();
   ways.push_back(*strategy_named("resurrect"));
+  if (plan.has_rsa) ways = rsa_client_strategies();
   Stream stream(plan.seed, "plan/epoch attacks");
   const std::uint64_t count = stream.below(4);
   for (std::uint64_t k = 0; k < count; ++k) {
@@ -78,7 +79,7 @@ void draw_quorum_with_epochs(RunPlan& plan, const Overrides& overrides) {
   const std::array lists = {epoch_member_strategies(), epoch_member_strategies(), in_ceremonies,
                             node_strategies()};
   for (std::size_t i = 0; i < 4; ++i) {
-    const std::vector<Strategy> list = one_of(stream, lists);
+    const std::vector<Strategy> list = plan.has_rsa ? lies_about_rsa() : one_of(stream, lists);
     plan.strategies.emplace_back(one_of(stream, list).name);
   }
   if (overrides.strategies) plan.strategies = *overrides.strategies;

@@ -103,17 +103,6 @@ std::size_t draw_liars(const RunPlan& plan, std::uint64_t drawn) {
   return drawn % (std::min(most, spare) + 1);
 }
 
-// Its own twice as often as each of those that know no algorithm.
-std::vector<Strategy> lies_about_rsa() {
-  std::vector<Strategy> all = rsa_member_strategies();
-  std::ranges::copy(rsa_member_strategies(), std::back_inserter(all));
-  for (const char* name : {"silent", "selectively-silent", "just-before-timeout", "refuse",
-                           "busy-for-ever", "another-kind-of-answer", "signed-by-wrong-identity",
-                           "omit", "late-record", "verdict-not-signed"})
-    all.push_back(strategy_named(name).value());
-  return all;
-}
-
 // A ceremony is over in a moment, and chance alone would hardly hit it. Mere load on other roots is left out.
 void aim_at_dealing(RunPlan& plan) {
   std::erase_if(plan.faults, [](const Fault& fault) {
@@ -166,7 +155,7 @@ RunPlan draw_plan(Seed seed, const Overrides& overrides) {
 
   const bool has_epochs = Stream(seed, "plan/epochs").chance(one_in(3));
   plan.has_rsa = overrides.rsa.value_or(false);
-  if (!plan.has_rsa && overrides.epochs.value_or(has_epochs && !overrides.keep_faults)) {
+  if (overrides.epochs.value_or(has_epochs && !overrides.keep_faults)) {
     draw_quorum_with_epochs(plan, overrides);
     add_asks(plan, overrides);
     for (const FaultKind& kind : fault_kinds()) add_faults(plan, kind, overrides);

@@ -71,7 +71,7 @@ struct RunPlan {
   // It has one root that is made, and one that may be imported; and their epochs change.
   bool has_epochs = false;
   std::vector<Change> changes;
-  // Its `ceremonies` deal RSA roots, and most requests are for those: rsa_roots.h.
+  // Its first root, and those of `ceremonies`, are RSA: rsa_roots.h.
   bool has_rsa = false;
 
   // With those that are no members at first.
@@ -95,7 +95,7 @@ struct Overrides {
   // Without: as the seed draws; but a plan that lists its faults has none that it does not name.
   std::optional<bool> epochs;
   std::optional<std::set<std::string>> keep_changes;
-  std::optional<bool> rsa;  // no seed draws it; it goes before `epochs`
+  std::optional<bool> rsa;  // no seed draws it
 
   bool is_empty() const;
   friend bool operator==(const Overrides&, const Overrides&) = default;

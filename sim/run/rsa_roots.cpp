@@ -40,7 +40,8 @@ void RsaRoots::deal() {
                                 static_cast<std::uint16_t>(plan_.threshold),
                                 {},
                                 ceremony_leader::operators_life_s};
-  for (const RosterLine& node : leader_.roster()) root.members.push_back(node.identity);
+  for (const RosterLine& node : std::span(leader_.roster()).first(plan_.nodes))
+    root.members.push_back(node.identity);
   root.terms = encode(x509::Terms{x509::subject_of({}, root.name),
                                   {},
                                   {now_s() - 300, now_s() + year_s},

@@ -15,7 +15,7 @@ namespace quorate::sim {
 
 class RsaRoots {
  public:
-  // All outlive it. `leader` leads the ceremonies, with every node of its roster.
+  // All outlive it. `leader` leads the ceremonies.
   RsaRoots(const RunPlan& plan, Setting& setting, Observer& observer, ClientHost& leader)
       : plan_(plan),
         setting_(setting),

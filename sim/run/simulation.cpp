@@ -74,7 +74,7 @@ class Run {
     }
     make_first_roots();
     run_until(peace);
-    if (observer_.roots.size() < (rsa_ ? 2U : 1U)) {
+    if (observer_.roots.size() < (rsa_ && !plan_.has_epochs ? 2U : 1U)) {
       observer_.violate("P5", world_.queue.now(), "no root was made in peace");
       return result();
     }
@@ -151,6 +151,7 @@ class Run {
   void make_first_roots() {
     Stream shape(plan_.seed, "plan/roots");
     if (rsa_) world_.queue.at(2 * second, [this] { rsa_->deal(); });
+    if (rsa_ && plan_.has_epochs) return;
     const std::uint64_t how_many =
         plan_.has_epochs || rsa_ ? 1 : 1 + shape.below(first_roots.size());
     for (std::uint64_t k = 0; k < how_many; ++k) {
@@ -307,7 +308,8 @@ class Run {
 
   // Where the root that it takes does not exist, a plain file.
   void make(const Ask& ask) {
-    if (rsa_ && ask.wanted != Wanted::release && ask.wanted != Wanted::again)
+    if (rsa_ &&
+        (plan_.has_epochs || (ask.wanted != Wanted::release && ask.wanted != Wanted::again)))
       return ask_for_certificate(ask);
     const ceremony::EpochRecord* const named =
         root_called(plan_.has_epochs && ask.wanted == Wanted::certificate ? "extra0" : "files");
@@ -431,7 +433,7 @@ class Run {
     for (const auto& node : nodes_) out.crashes += node->crashes();
     out.roots = observer_.roots.size();
     if (operators_) out.changes = operators_->finished();
-    if (rsa_) out.changes = rsa_->ended();
+    if (rsa_) out.changes.merge(rsa_->ended());
     out.probes = interior_.reached_names();
     out.violations = observer_.violations();
     out.hash = world_.trace.hash();

@@ -96,6 +96,31 @@ class Dealing(unittest.TestCase):
             quorum.run(f"quorate root import {root} --dealt stick/{root}.dealt")
             self.has_taken_over(root)
 
+    def test_a_ca_outlives_its_members(self):
+        for root, key in (("moving-rsa", "rsa:2048"), ("moving-ed", "ed25519")):
+            make_old_ca(quorum, root, key)
+            quorum.json(importing(root, f"--from {root}/ca.key --destroy-key"))
+            quorum.run(f"cp -a q/client {root}/home; quorate root reshare {root} --threshold 3 --members delta,charlie,bravo,alpha && "
+                       f"quorate root refresh {root} && quorate root repair {root} --lost delta && "
+                       f"quorate root reshare {root} --threshold 2 --members charlie,delta")
+            issues(quorum, root, options=f"--home {root}/home")
+            self.has_taken_over(root)
+
+    def test_a_share_inside_a_token_is_not_refreshed_and_the_others_reshare(self):
+        def restart_with(old, new):
+            quorum.kill("alpha")
+            quorum.edit("node.toml", lambda text: text.replace(old, new), ["alpha"])
+            quorum.start("alpha")
+
+        settings = ("[custody]\n", '[custody]\nrsa_shares = "resident"\n')
+        restart_with(*settings)
+        self.addCleanup(restart_with, *reversed(settings))
+        make_old_ca(quorum, "inside")
+        self.refused(importing("inside", "--from inside/ca.key --destroy-key"), 0, "inside its token")
+        self.assertEqual(quorum.json("root refresh inside --due")["roots"][0]["state"], "no_timer")
+        quorum.run("quorate root reshare inside --threshold 2 --members alpha,bravo,delta")
+        issues(quorum, "inside", options="--nodes alpha,delta")
+
     def test_what_does_not_belong_together_is_refused_before_any_ceremony(self):
         make_old_ca(quorum, "one")
         make_old_ca(quorum, "two")
@@ -111,7 +136,7 @@ class Dealing(unittest.TestCase):
 
 
 with Quorum(sys.argv.pop(1)) as quorum:
-    quorum.make(3)
-    allow_servers(quorum, "offline", "old-rsa", "old-ed", "safe-rsa", "safe-ed")
+    quorum.make(4)
+    allow_servers(quorum, "offline", "old-rsa", "old-ed", "safe-rsa", "safe-ed", "moving-rsa", "moving-ed", "inside")
     quorum.start(*quorum.names())
     unittest.main()

@@ -9,6 +9,7 @@ Overrides with_rsa() {
   Overrides overrides;
   overrides.rsa = true;
   overrides.requests = 6;
+  overrides.epochs = false;
   return overrides;
 }
 
@@ -44,6 +45,22 @@ TEST(RsaRuns, ALiarIsConvictedExactlyWhereItHasSignedItsOwnGuilt) {
     EXPECT_GT(result.signatures, 2U) << strategy;
     EXPECT_EQ(result.convictions > 0, is_convicted) << strategy;
   }
+}
+
+TEST(RsaRuns, ARootSignsThroughItsEpochsAndEvictsWhoDealsFalsely) {
+  Overrides overrides = with_rsa();
+  overrides.epochs = true;
+  overrides.nodes = 3;
+  overrides.threshold = 2;
+  overrides.liars = 1;
+  overrides.strategies = {"rsa-wrong-sub-share"};
+  std::uint64_t convictions = 0;
+  for (Seed seed = 1; seed <= 4; ++seed) {
+    const RunResult result = simulate(draw_plan(seed, overrides));
+    for (const Violation& broken : result.violations) ADD_FAILURE() << seed << ": " << broken.what;
+    convictions += result.convictions;
+  }
+  EXPECT_GT(convictions, 0U);
 }
 
 TEST(RsaRuns, OneSeedHasOneTrace) {
