@@ -82,6 +82,13 @@ Artifact artifact_of(const ceremony::EpochRecord& record, const statement::State
 
 Outcome<Done> check_target(const Path& path, Overwrite overwrite) {
   std::error_code failed;
+  constexpr std::size_t key_file_limit = std::size_t{1024} * 1024;
+  if (path != "-" && is_regular_file(path, failed) &&
+      home::read_file(path, key_file_limit).value_or("").find(" PRIVATE KEY-----") !=
+          std::string::npos) {
+    return usage(path.string() + " holds a private key, and is never overwritten",
+                 "-o names another file");
+  }
   if (path == "-" || overwrite == Overwrite::yes || !std::filesystem::exists(path, failed)) {
     return Done{};
   }
@@ -95,6 +102,7 @@ Outcome<Done> write_artifact(const Artifact& artifact, const Path& path, Overwri
     if (is_written && std::fflush(stdout) == 0) return Done{};
     return trouble(Error{Code::io, "can't write to standard output"});
   }
+  QUORATE_CHECK(check_target(path, Overwrite::yes));
   QUORATE_CHECK(home::write_file(path, artifact.text, public_mode, existing(overwrite)));
   return Done{};
 }

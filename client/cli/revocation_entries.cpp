@@ -102,6 +102,21 @@ Outcome<trust::X509Roots> revoking_x509_roots(Client& client) {
   return roots;
 }
 
+Outcome<Done> check_what_stays(const Thing& thing, std::uint64_t until, const ToRevoke& wanted,
+                               const Console& console) {
+  const trust::Reading& read = thing.reading;
+  if (read.what.type == RevocationType::key && !wanted.is_stolen) {
+    console.note(
+        "quorate: TLS certificates that were asked for with this key have keys of their own, and "
+        "stay valid: revoke them, or their owner");
+  }
+  if (!read.is_x509 || wanted.until.empty() || until >= *read.valid_before) return Done{};
+  const std::string what = printable(thing.typed) + " may be valid again after --until";
+  if (wanted.is_stolen) return usage(what, "leave --until out");
+  console.note("quorate: WARNING: " + what);
+  return Done{};
+}
+
 Outcome<Done> add_stolen_keys(std::vector<Thing>& things) {
   std::vector<Thing> keys;
   for (const Thing& thing : things) {
@@ -135,7 +150,9 @@ Outcome<std::vector<RevocationEntry>> entries_of(
     const Revocable& what = thing.reading.what;
     QUORATE_TRY(const std::uint64_t until, parse_until(wanted, thing.reading, now));
     entries.push_back({what.type, until, what.value});
-    if (!thing.reading.is_x509) revoked.push_back(what);
+    revoked.push_back(what);
+    if (!x509_roots.empty())
+      QUORATE_CHECK(check_what_stays(thing, until, wanted, client.console()));
   }
   const bool has_certificates = std::ranges::any_of(revoked, [&](const Revocable& what) {
     // A KRL can name a key; a CRL only its certificates.

@@ -4,6 +4,7 @@
 
 #include "client/cli/ledgers.h"
 #include "proto/request/request.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::cli {
 
@@ -101,12 +102,19 @@ Outcome<InLedgers> look_up_in_ledgers(Client& client, const std::vector<Revocabl
     if (newest_policy != nullptr) found.people.see_policy(*newest_policy);
   }
   Certificates::Entries entries = certificates.entries(found.people);
+  if (entries.names_roots_own) return trust::refuse_roots_own();
+  for (const std::string& serial : entries.of_same_keys)
+    client.console().note(
+        "quorate: WARNING: this does not revoke " + serial +
+        ", which is for the same key, as a renewal is: name it too, or say --stolen");
   note_what_is_left_out(certificates, entries, client.console());
   for (const std::string& names : entries.servers)
     client.console().note("quorate: this revokes a certificate that servers may use: " + names);
   found.certificates = std::move(entries.list);
-  const bool is_of_people = std::ranges::any_of(
-      revoked, [](const Revocable& one) { return one.type == statement::RevocationType::person; });
+  const bool is_of_people = std::ranges::any_of(revoked, [](const Revocable& one) {
+    return one.type == statement::RevocationType::person &&
+           !one.value.starts_with(statement::revoked_certificate_prefix);
+  });
   if (is_of_people) warn_of(certificates.nameless(), client.console());
   return found;
 }

@@ -115,6 +115,22 @@ Outcome<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& issuer
                  "ask for a new one, with --name or --csr");
 }
 
+// With the owner and mode of `original`. The timer's unit forbids fchown(), even where it changes nothing.
+Result<Path> stage_beside(const Path& original, std::string_view content) {
+  Path staged = original.string() + ".renewed";
+  QUORATE_CHECK(home::write_file(staged, content, 0600, home::Existing::replace));
+  const OpenFile file(::open(staged.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+  struct stat before {};
+  struct stat made {};
+  if (::stat(original.c_str(), &before) != 0 || ::fstat(file.number(), &made) != 0)
+    return system_failure("read", original);
+  const bool has_owner = made.st_uid == before.st_uid && made.st_gid == before.st_gid;
+  if ((!has_owner && ::fchown(file.number(), before.st_uid, before.st_gid) != 0) ||
+      ::fchmod(file.number(), before.st_mode & 0777) != 0 || ::fsync(file.number()) != 0)
+    return system_failure("keep the owner and mode of", original);
+  return staged;
+}
+
 // Keeps what else the file holds, its owner and its mode.
 Status replace_certificate(const Installed& old, const Bytes& der) {
   std::string content(text_of(der));
@@ -123,14 +139,7 @@ Status replace_certificate(const Installed& old, const Bytes& der) {
     content.pop_back();
     content = old.content.substr(0, old.begin) + content + old.content.substr(old.end);
   }
-  struct stat before {};
-  if (::stat(old.file.c_str(), &before) != 0) return system_failure("read", old.file);
-  const Path staged = old.file.string() + ".renewed";
-  QUORATE_CHECK(home::write_file(staged, content, 0600, home::Existing::replace));
-  const OpenFile file(::open(staged.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
-  if (::fchown(file.number(), before.st_uid, before.st_gid) != 0 ||
-      ::fchmod(file.number(), before.st_mode & 0777) != 0 || ::fsync(file.number()) != 0)
-    return system_failure("keep the owner and mode of", old.file);
+  QUORATE_TRY(const Path staged, stage_beside(old.file, content));
   if (::rename(staged.c_str(), old.file.c_str()) != 0) return system_failure("write", old.file);
   return Done{};
 }
@@ -189,8 +198,11 @@ Outcome<Exit> renew_x509(Client& client, const X509Asking& asking, const X509Ren
                      ", not due before " + statement::utc(due_s) + "\n",
                  {{"valid_before", validity.valid_before}, {"due", due_s}}};
   if (is_due) {
-    if (!asking.save && ::access(file.parent_path().c_str(), W_OK) != 0)
-      return system_failure("write in", file.parent_path());
+    // Tried first: what nodes have signed counts as renewed in their metrics, and against their limits.
+    if (!asking.save) {
+      QUORATE_TRY(const Path trial, stage_beside(file, ""));
+      ::unlink(trial.c_str());
+    }
     QUORATE_TRY(const ceremony::EpochRecord record, root_that_signed(client, old, asking.root));
     QUORATE_CHECK(refuse_revoked(client, record, old));
     QUORATE_TRY(x509::Applicant applicant, x509::applicant_of(old.der));

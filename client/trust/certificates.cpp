@@ -103,6 +103,7 @@ void Certificates::learn_x509(Certificate& one, const statement::Statement& aske
   if (holder == nullptr) return;
   one.valid_before = validity_of(asked)->valid_before;
   const auto key = ssh::PublicKey::parse(holder->key);
+  if (key) one.x509_key = key->fingerprint();
   one.is_of_key = key && is_one_of(key->fingerprint(), keys_);
   const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
   if (leaf == nullptr || has_server(leaf->usages)) one.servers = certified_names(asked);
@@ -113,7 +114,8 @@ void Certificates::see(const record::Record& record, const Known& known) {
   if (verdict == nullptr || !is_certificate(*verdict)) return;
   // It may have been asked for in a time that began a little later.
   const std::uint64_t approved = record.time_ms / 1000 + statement::clock_skew_s;
-  if (approved + longest_certificate_s + clock_tolerance_s <= now_s_) return;
+  const bool lives_long = statement::Kind{verdict->kind} == statement::Kind::x509_root;
+  if (!lives_long && approved + longest_certificate_s + clock_tolerance_s <= now_s_) return;
   std::optional<statement::Statement> asked;
   if (known.statement != nullptr) {
     if (auto parsed = statement::parse(*known.statement)) asked = *std::move(parsed);
@@ -159,6 +161,25 @@ void Certificates::see(const record::Record& record, const Known& known) {
   if (const auto key = ssh::PublicKey::parse(fields->subject)) one.key = key->fingerprint();
 }
 
+void Certificates::find_relatives(Entries& out) const {
+  const auto is_named = [&](const Id& id) {
+    return is_one_of(statement::entry_value(id.root_id, id.request_id), people_);
+  };
+  std::set<std::string> keys;
+  for (const auto& [id, one] : certificates_) {
+    if (!one.is_x509 || !is_named(id)) continue;
+    out.names_roots_own |= one.is_roots_own;
+    if (!one.x509_key.empty()) keys.insert(one.x509_key);
+  }
+  for (const auto& [id, one] : certificates_) {
+    if (!keys.contains(one.x509_key) || is_named(id) || one.is_of_key || one.is_of_person ||
+        until(one) <= now_s_)
+      continue;
+    out.of_same_keys.push_back(std::ranges::find(x509_roots_, id.root_id, &X509Root::id)->name +
+                               ":" + to_hex(x509::derived_serial(id.root_id, id.request_id)));
+  }
+}
+
 Certificates::Entries Certificates::entries(const KnownPeople& people) const {
   const std::set<std::string> revoked(people_.begin(), people_.end());
   struct Key {
@@ -202,6 +223,7 @@ Certificates::Entries Certificates::entries(const KnownPeople& people) const {
     entry.nodes.insert(one.nodes.begin(), one.nodes.end());
   }
   Entries out{{}, bound(found), without_serial, std::move(servers)};
+  find_relatives(out);
   out.list.reserve(found.size());
   for (const auto& [what, entry] : found) {
     out.list.push_back({what.first, entry.until, what.second});

@@ -63,6 +63,10 @@ class Certificates {
     std::size_t without_serial = 0;
     // The names in the X.509 certificates of servers and issuing CAs that were found.
     std::set<std::string> servers = {};
+    // Of X.509 certificates that are revoked by file or serial: whether one is a root's own; and the
+    // others for their keys, such as renewals, which stay good. As `ROOT:SERIAL`.
+    bool names_roots_own = false;
+    std::vector<std::string> of_same_keys = {};
   };
   // A key is never entered that is somebody else's, too.
   Entries entries(const KnownPeople& people) const;
@@ -97,8 +101,10 @@ class Certificates {
     bool is_of_key = false;     // that is revoked
     bool is_roots_own = false;  // never entered: servers would refuse everybody
     std::string servers = {};
+    std::string x509_key = {};
   };
   void learn_x509(Certificate& one, const statement::Statement& asked) const;
+  void find_relatives(Entries& out) const;
   void learn_profile(const record::Hash& hash, const Bytes& json);
   // When it has expired everywhere.
   std::uint64_t until(const Certificate& one) const;

@@ -11,13 +11,6 @@ namespace quorate::trust {
 
 namespace {
 
-tl::unexpected<Error> is_roots_own() {
-  return fail(
-      Code::usage,
-      "this is a root's own certificate, and with it on the CRL servers would refuse everybody. To "
-      "end a root, take it from those who trust it, then `quorate root retire`");
-}
-
 Reading x509_reading(const X509Root& root, const x509::Serial& serial, std::uint64_t valid_before) {
   return {.what = {statement::RevocationType::person, statement::entry_value({root.id, serial})},
           .valid_before = valid_before,
@@ -46,6 +39,13 @@ std::optional<x509::Serial> hex_serial(std::string_view text) {
 
 }  // namespace
 
+tl::unexpected<Error> refuse_roots_own() {
+  return fail(
+      Code::usage,
+      "this is a root's own certificate, and with it on the CRL servers would refuse everybody. To "
+      "end a root, take it from those who trust it, then `quorate root retire`");
+}
+
 Result<Reading> read_x509_file(const std::vector<Bytes>& certificates, const X509Roots& roots) {
   std::optional<Reading> found;
   for (const Bytes& der : certificates) {
@@ -65,7 +65,7 @@ Result<Reading> read_x509_file(const std::vector<Bytes>& certificates, const X50
     found = x509_reading(*root, read.serial, read.validity.valid_before);
     if (read.key) found->key = read.key->fingerprint();
   }
-  if (!found) return is_roots_own();
+  if (!found) return refuse_roots_own();
   return *found;
 }
 
@@ -90,7 +90,7 @@ Result<std::optional<Reading>> read_x509_serial(std::string_view text, const X50
   if (!is_entry && !root->is_imported && serial->size() != derived_size)
     return fail(Code::usage,
                 typed + " is no certificate of " + root->name + ": its serials have 32 hex digits");
-  if (*serial == root->own_serial) return is_roots_own();
+  if (*serial == root->own_serial) return refuse_roots_own();
   const std::uint64_t longest =
       root->is_imported ? statement::longest_entry_life_s : x509::longest_validity_s;
   return x509_reading(*root, *serial, now_s + longest);

@@ -37,4 +37,7 @@ constexpr std::uint64_t x509_entry_end(std::uint64_t valid_before) {
                                                               const X509Roots& roots,
                                                               std::uint64_t now_s);
 
+// `usage`: why a root's own certificate is not revoked.
+tl::unexpected<Error> refuse_roots_own();
+
 }  // namespace quorate::trust

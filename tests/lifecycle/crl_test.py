@@ -94,6 +94,20 @@ class Revoking(unittest.TestCase):
         self.assertTrue(self.is_revoked("twin"))
         self.assertIn("subject key is on", self.issue("again", "--csr stolen.csr", 1))
 
+    def test_what_stays_valid_beside_a_revocation_is_said(self) -> None:
+        self.issue("renewed")
+        self.q.run("cp renewed.pem former.pem; quorate x509-cert --renew-in renewed.pem --before 31d")
+        revoke = "quorate revoke --root revocations"
+        said = self.q.run(f"{revoke} former.pem --until 1d").stderr
+        self.assertIn(f"web:{self.serial('renewed').lower()}", said)
+        self.assertIn("valid again", said)
+        self.assertIn("valid again", self.q.run(f"{revoke} renewed.pem --stolen --until 1d", 2).stderr)
+        self.assertIn("asked for with", self.q.run(f"ssh-keygen -q -t ed25519 -N '' -f laptop; {revoke} laptop.pub").stderr)
+
+    def test_an_earlier_certificate_of_the_root_is_refused_by_serial_too(self) -> None:
+        self.q.run("quorate root certify web -V +11y")
+        self.assertIn("root's own", self.q.run(f"quorate revoke --root revocations web:{self.serial('root')}", 2).stderr)
+
     def test_a_revoked_certificate_is_not_signed_again(self) -> None:
         self.q.run("quorate x509-cert --root web --name saved.corp.example -V +30d --save saved.request")
         self.q.run("quorate request sign saved.request -o saved.pem")

@@ -42,8 +42,18 @@ class Renewal(Case):
         self.issue("nginx", "--name a.corp.example -V -5m:+2m")
         unit = (REPOSITORY / "deploy/systemd/quorate-tls@.service").read_text()
         line = re.findall("ExecStart=/usr/bin/(.*)", unit)[0].replace("%i", "nginx").replace("/etc/quorate/tls/", "")
-        self.assertIn("try-reload-or-restart nginx.service", self.sh(line.replace("systemctl", "echo")))
+        # The unit's filter of system calls forbids it.
+        self.sh("echo 'int fchown() { return -1; }' | cc -shared -x c -o no-chown.so -")
+        self.assertIn("try-reload-or-restart nginx.service", self.sh("LD_PRELOAD=./no-chown.so " + line.replace("systemctl", "echo")))
         self.assertIn("not due", self.sh(line.replace("systemctl", "false")))
+
+    def test_no_force_overwrites_a_key(self) -> None:
+        self.issue("a", "--name a.corp.example")
+        self.sh(f"cat a.key >>a.pem; cp a.pem both; openssl req -new -key a.key -subj /CN=a.corp.example -out a.csr\n"
+                f"{RENEW} --before 8d --save a.request")
+        for command in ("x509-cert --root ed --csr a.csr -V +1d", "request sign a.request"):
+            self.refused(f"quorate {command} --force", "private key")
+        self.sh("cmp a.pem both")
 
     def test_a_root_speaks_up_before_its_end_and_is_renewed(self) -> None:
         said = self.sh(f"quorate root create short --purpose x509-ca {THREE} --subject /CN=Short --scope any -V +30d")
