@@ -29,6 +29,7 @@ struct ImportArguments : DealingOptions {
   key_file::Source source;
   bool destroys_key = false;
   bool keeps_key = false;
+  bool skips_refresh = false;
 };
 
 // Two imports of one key that both come alive are two quorums, and nothing orders them.
@@ -119,8 +120,10 @@ Outcome<Done> import_rsa_file(Client& client, const Import& job, const key_file:
 
 // The members' randomness takes the place of the importer's, and each shows that it can open its share.
 // Returns only when every member that was asked for has said, on its own channel, that it has one.
-Outcome<EpochRecord> settle_import(Client& client, const RootWish& wish,
-                                   const Identities& members) {
+Outcome<EpochRecord> settle_import(Client& client, const Import& job,
+                                   const ImportArguments& arguments) {
+  const RootWish& wish = job.wish;
+  const Identities& members = job.members;
   QUORATE_TRY(Survey survey, take_survey(client));
   QUORATE_TRY(const ceremony_leader::Base base, find_base(client, survey, wish.name));
   if (!base.is_imported || base.record.purpose != wish.purpose ||
@@ -129,21 +132,18 @@ Outcome<EpochRecord> settle_import(Client& client, const RootWish& wish,
         "there is a root " + wish.name + " already, of another purpose, threshold or members",
         "`quorate root show " + wish.name + "` shows it");
   }
-  const bool is_refreshed = std::ranges::all_of(members, [&](const auto& node) {
+  const bool is_settled = std::ranges::all_of(members, [&](const auto& node) {
     return survey.has_share(node, base.record) &&
-           (survey.root_at(node, base.record)->life.kind & ceremony::imported_bit) != 0;
+           (arguments.skips_refresh ||
+            (survey.root_at(node, base.record)->life.kind & ceremony::imported_bit) != 0);
   });
-  if (is_refreshed) return base.record;
+  if (is_settled) return base.record;
   Outcome<EpochRecord> refreshed = refresh_root(client, survey, base, std::nullopt);
-  if (!refreshed && is_resident(base.record, refreshed.error())) {
-    client.console().note("quorate: warning: the shares stay those that the importer dealt: " +
-                          refreshed.error().what);
-    return base.record;
-  }
   if (!refreshed) {
     refreshed.error().next =
         "the root signs, and the key file is untouched: `quorate root refresh " + wish.name +
         "`, then the same command once more";
+    if (base.record.rsa) refreshed.error().next += "; or --no-refresh, where it can't be refreshed";
   }
   return refreshed;
 }
@@ -275,7 +275,7 @@ Outcome<Exit> run_import(const ImportArguments& arguments, const Common& common,
   QUORATE_TRY(const std::optional<Import> job, share_key(client, arguments));
   if (!job) return Exit::done;
   const RootWish& wish = job->wish;
-  QUORATE_TRY(const EpochRecord record, settle_import(client, wish, job->members));
+  QUORATE_TRY(const EpochRecord record, settle_import(client, *job, arguments));
   QUORATE_CHECK(certify_new_root(client, record, wish.signers));
   console.note("quorate: each member signs once its policy.toml has a profile for " + wish.name);
   QUORATE_TRY(const bool is_destroyed, end_key_file(console, arguments, read_at));
@@ -311,6 +311,9 @@ void add_root_import(CLI::App& root, Chosen& chosen) {
   add_flag(command,
            {"--destroy-key", "overwrite and remove the file when every member has its share"},
            arguments->destroys_key);
+  add_flag(command,
+           {"--no-refresh", "keep the shares as they were dealt: for RSA shares inside a token"},
+           arguments->skips_refresh);
   add_flag(command, {"--keep-key", "leave the file as it is"}, arguments->keeps_key);
 
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {

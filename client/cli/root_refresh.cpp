@@ -19,6 +19,7 @@ struct RefreshArguments {
   std::string name;
   bool only_due = false;
   std::vector<std::string> left_behind;
+  std::vector<std::string> excepted;
   Signers signers;
 };
 
@@ -83,6 +84,7 @@ struct TimersRun {
 
 TimersRun run_timer(Client& client, Survey& survey, const std::string& name,
                     const RefreshArguments& arguments) {
+  if (std::ranges::count(arguments.excepted, name) > 0) return {"no_timer", "left out by --except"};
   const Outcome<ceremony_leader::Base> base = find_base(client, survey, name);
   if (!base) return {"overdue", base.error().what};
   const EpochRecord& record = base->record;
@@ -107,7 +109,6 @@ TimersRun run_timer(Client& client, Survey& survey, const std::string& name,
   const Outcome<Done> clients = check_old_clients(survey, record, arguments.left_behind);
   if (!clients && !schedule.is_overdue_at_all) return {late, clients.error().what};
   const Outcome<EpochRecord> next = refresh_root(client, survey, *base, std::nullopt);
-  if (!next && is_resident(record, next.error())) return {"no_timer", next.error().what};
   if (!next) return {late, next.error().what};
   if (!clients)
     client.console().note("quorate: warning: waited no longer, though " + clients.error().what);
@@ -156,10 +157,6 @@ Outcome<Exit> run_refresh(const RefreshArguments& arguments, const Common& commo
 
 }  // namespace
 
-bool is_resident(const EpochRecord& record, const Trouble& why) {
-  return record.rsa && why.code == name(Code::key_not_allowed);
-}
-
 Outcome<EpochRecord> refresh_root(Client& client, const Survey& survey, ceremony_leader::Base base,
                                   const std::optional<Signers>& signers) {
   QUORATE_CHECK(check_all_have_shares(client, survey, base.record));
@@ -183,6 +180,11 @@ void add_root_refresh(CLI::App& root, Chosen& chosen) {
             "for a timer: the roots whose shares are older than the nodes' `refresh_every`,"
             " without an administrator"},
            arguments->only_due);
+  add_list(
+      command,
+      {"--except", "with --due: roots to pass over, such as those with an RSA share inside a token",
+       "A,B,..."},
+      Need::optional, arguments->excepted);
   add_leave_behind(command, arguments->left_behind);
   add_administrators(command, arguments->signers);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {

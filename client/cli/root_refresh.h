@@ -11,7 +11,4 @@ namespace quorate::cli {
                                                           ceremony_leader::Base base,
                                                           const std::optional<Signers>& signers);
 
-// Whether a refresh failed because a member keeps its RSA share inside its token.
-bool is_resident(const ceremony::EpochRecord& record, const Trouble& why);
-
 }  // namespace quorate::cli

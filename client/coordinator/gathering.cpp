@@ -13,7 +13,8 @@ namespace quorate::coordinator {
 
 namespace {
 
-// All that ten members have. Beyond it only the most trusted set is tried, which proofs make right.
+// All that ten members have. Beyond it only those of the t + 1 most trusted are tried: enough for one
+// liar, and proofs put any others last.
 constexpr std::size_t most_sets = 252;
 
 }  // namespace
@@ -146,6 +147,12 @@ void Gathering::combine() {
   const rsa::Padded message = rsa::Padded::pkcs1(sharing, task_.to_be_signed);
   std::vector<int> is_chosen(order.size());
   std::fill_n(is_chosen.begin(), threshold(), 1);
+  const auto may_try = [&] {
+    return tried_.size() < most_sets ||
+           std::count(is_chosen.begin() + static_cast<std::ptrdiff_t>(threshold()) + 1,
+                      is_chosen.end(), 1) == 0;
+  };
+  // All sets of the first t + 1, then those of the first t + 2, and so on.
   do {
     Signers signers;
     for (std::size_t i = 0; i < order.size(); ++i) {
@@ -158,7 +165,7 @@ void Gathering::combine() {
       return;
     }
     is_in_doubt_ = true;
-  } while (tried_.size() < most_sets && std::prev_permutation(is_chosen.begin(), is_chosen.end()));
+  } while (std::next_permutation(is_chosen.rbegin(), is_chosen.rend()) && may_try());
 }
 
 void Gathering::advance() {

@@ -127,7 +127,7 @@ RootLine Core::line_of(const Root& root, std::uint64_t now_s) const {
   RootLine line{ceremony::encode(root.record), std::string(name(root.state)), root.life};
   const auto* in_force = root.turned_off_by(now_s);
   if (root.state == Root::State::active) {
-    const std::string trouble = parts_.custody.share_trouble(root.record.root_id());
+    const std::string trouble = root.share ? parts_.custody.share_trouble(root.share->key()) : "";
     if (in_force != nullptr) line.state = "retiring";
     if (!trouble.empty()) line.state = trouble;
   }

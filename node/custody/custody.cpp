@@ -54,16 +54,16 @@ Result<Share> Custody::open_share(const ShareRef& share, const Clocks& clocks) {
   }
   Result<Share> opened = try_share(share);
   if (opened) open_shares_.keep(name, *opened, clocks.monotonic_ms);
-  note_trouble(share.root, opened ? nullptr : &opened.error());
+  note_trouble(share.key, opened ? nullptr : &opened.error());
   return opened;
 }
 
-void Custody::note_trouble(const RootId& root, const Error* error) {
+void Custody::note_trouble(const KeyId& key, const Error* error) {
   const std::lock_guard lock(troubles_mutex_);
   if (error == nullptr) {
-    troubles_.erase(root);
+    troubles_.erase(key);
   } else if (will_last(error->code)) {
-    troubles_[root] = error->message;
+    troubles_[key] = error->message;
   }
 }
 
@@ -81,6 +81,7 @@ Status Custody::destroy(const KeyId& key) {
   {
     const std::lock_guard lock(troubles_mutex_);
     resident_.erase(key);
+    troubles_.erase(key);
   }
   return backend_.destroy_key(key);
 }
@@ -94,9 +95,9 @@ std::string Custody::description() const {
          (note.empty() ? "" : " (" + note + ")");
 }
 
-std::string Custody::share_trouble(const RootId& root) const {
+std::string Custody::share_trouble(const KeyId& key) const {
   const std::lock_guard lock(troubles_mutex_);
-  const auto found = troubles_.find(root);
+  const auto found = troubles_.find(key);
   return found == troubles_.end() ? std::string() : found->second;
 }
 
@@ -142,9 +143,8 @@ Status Custody::check_nonce(const RootId& root, frost::Epoch epoch, const PeerKe
 }
 
 void Custody::drop_nonces(const RootId& root) {
-  const std::scoped_lock lock(pool_mutex_, troubles_mutex_);
+  const std::lock_guard lock(pool_mutex_);
   pool_.drop(root);
-  troubles_.erase(root);
 }
 
 ByteArray<16> Custody::nonce_boot_id() const {

@@ -174,9 +174,9 @@ class Custody {
   // `pkcs11`, or `pkcs11 (slow: …)` where it signs and is not well.
   std::string description() const;
   void retry_now() { backend_.retry_now(); }
-  // Why the share of this root did not open the last time, where that will not pass by itself:
+  // Why the share under this key did not open the last time, where that will not pass by itself:
   // damaged, its key missing, or refused by a token that is well otherwise. Else empty.
-  std::string share_trouble(const RootId& root) const;
+  std::string share_trouble(const KeyId& key) const;
 
   // The node's own Ed25519 keys, under its seal key. Purpose is `identity` or `cosigner`.
   [[nodiscard]] Result<Bytes> seal_seed(Purpose purpose, const SecretBytes<32>& seed);
@@ -257,7 +257,7 @@ class Custody {
   // nobody may ask for one again.
   void close_shares(const Clocks& clocks);
 
-  // An epoch that became active, a root that ended: its pairs go, and what was wrong with its share.
+  // An epoch that became active, a root that ended: its pairs go.
   void drop_nonces(const RootId& root);
   ByteArray<16> nonce_boot_id() const;
 
@@ -278,7 +278,7 @@ class Custody {
   [[nodiscard]] Result<frost::Share> open_share(const ShareRef& share, const Clocks& clocks);
   [[nodiscard]] Result<frost::Share> try_share(const ShareRef& share);
   // Null: it went well.
-  void note_trouble(const RootId& root, const Error* error);
+  void note_trouble(const KeyId& key, const Error* error);
   // ceremony.cpp
   [[nodiscard]] Result<std::map<frost::Identifier, dkg::ReceiveKey>> open_receive_keys(
       const CeremonyId& ceremony, ByteView sealed);
@@ -287,7 +287,8 @@ class Custody {
   // rsa.cpp
   struct SubShares;
   [[nodiscard]] Result<SubShares> open_sub_shares(const RsaCombineOrder& order);
-  [[nodiscard]] Result<RsaCandidate> keep_rsa_share(RsaShareRef kept, const rsa::Share& share);
+  [[nodiscard]] Result<RsaCandidate> keep_rsa_share(RsaShareRef kept, const rsa::Share& share,
+                                                    ResidentShares* token);
   [[nodiscard]] Result<rsa::Share> open_for_dealing(const RsaShareRef& share);
   [[nodiscard]] Result<GuardedMemory> open_rsa_share(const RsaShareRef& share);
   [[nodiscard]] Result<Bytes> raise_in_token(const RsaShareRef& share, ByteView base);
@@ -306,7 +307,8 @@ class Custody {
   NoncePool pool_;
   OpenShares open_shares_;
   mutable std::mutex troubles_mutex_;
-  std::map<RootId, std::string> troubles_;  // of shares that did not open
+  // By key, and not by root: RSA work of an epoch that has ended may still be under way.
+  std::map<KeyId, std::string> troubles_;  // of shares that did not open
   std::set<KeyId> resident_;  // shares that gave their known answer; under the same mutex
 };
 

@@ -92,7 +92,7 @@ Result<RsaCandidate> Custody::rsa_accept(const RsaDeal& deal) {
                          deal.sharing,
                          key_of_ceremony(KeyKind::share, deal.ceremony),
                          {}},
-                        share);
+                        share, backend_.resident_shares());
 }
 
 Result<rsa::Share> Custody::open_for_dealing(const RsaShareRef& share) {
@@ -146,21 +146,23 @@ Result<RsaCandidate> Custody::rsa_combine(const RsaCombineOrder& order, const rs
   }
   const rsa::Share share = rsa::next_share(order.change, opened.by_dealer, before.secret);
   QUORATE_CHECK(rsa::check_kept_share(next, share));
+  // A timer must not move a share to where it can never be refreshed again.
   return keep_rsa_share({order.root,
                          order.epoch,
                          order.holder,
                          next,
                          key_of_ceremony(KeyKind::share, order.ceremony),
                          {}},
-                        share);
+                        share, order.change.is_refresh ? nullptr : backend_.resident_shares());
 }
 
-Result<RsaCandidate> Custody::keep_rsa_share(RsaShareRef kept, const rsa::Share& share) {
+Result<RsaCandidate> Custody::keep_rsa_share(RsaShareRef kept, const rsa::Share& share,
+                                             ResidentShares* token) {
   GuardedMemory secret((kept.sharing.share_bits + 7) / 8);
   share.secret.write(secret.writable());
   QUORATE_CHECK(backend_.create_key(kept.key, entropy_));
   ByteView to_seal = secret.expose();
-  if (ResidentShares* token = backend_.resident_shares(); token != nullptr && token->is_chosen()) {
+  if (token != nullptr && token->is_chosen()) {
     QUORATE_CHECK(
         token->store(kept.key, kept.sharing.modulus, to_seal.last((share.secret.bits() + 7) / 8)));
     to_seal = resident_mark;
@@ -189,7 +191,7 @@ Result<GuardedMemory> Custody::open_rsa_share(const RsaShareRef& share) {
     return opened;
   };
   Result<GuardedMemory> opened = open();
-  note_trouble(share.root, opened ? nullptr : &opened.error());
+  note_trouble(share.key, opened ? nullptr : &opened.error());
   return opened;
 }
 
@@ -205,7 +207,7 @@ Result<Bytes> Custody::raise_in_token(const RsaShareRef& share, ByteView base) {
   ResidentShares& token = *backend_.resident_shares();
   Result<Bytes> power = token.raise(share.key, base);
   if (!power) {
-    note_trouble(share.root, &power.error());
+    note_trouble(share.key, &power.error());
     return power;
   }
   QUORATE_TRY(const Bytes again, token.raise(share.key, base));

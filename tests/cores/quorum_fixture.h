@@ -94,7 +94,8 @@ class QuorumFixture {
         second_key_of_carol{ed25519::SigningKey::draw(entropy)},
         second_key_of_requester{ed25519::SigningKey::draw(entropy)} {
     const std::vector<std::string> names = {"alpha", "bravo",   "charlie", "delta",
-                                            "echo",  "foxtrot", "golf"};
+                                            "echo",  "foxtrot", "golf",    "hotel",
+                                            "india", "juliett", "kilo"};
     for (std::size_t i = 0; i < nodes; ++i) {
       hosts.push_back(std::make_unique<Host>(names[i], folder / names[i], toml(names[i]), policy(),
                                              seed * 100 + i));

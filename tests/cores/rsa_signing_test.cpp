@@ -214,6 +214,14 @@ TEST_F(RsaSigning, WhoNeverProvesHoldsTheSignatureUpOnceAndIsNotBlamed) {
   EXPECT_EQ(took_ms_, coordinator::proof_patience_ms);
 }
 
+TEST_F(RsaSigning, OneLiarAmongManyIsFoundWithoutAnyProof) {
+  deal(6, 11);
+  std::map<std::string, Manner> manners = {{"alpha", multiplying(2, ToProve::is_silent)}};
+  for (const auto& host : world_->hosts)
+    manners.emplace(host->name, multiplying(1, ToProve::sends_none));
+  EXPECT_EQ(signed_despite(manners), "alpha unstable;");
+}
+
 TEST_F(RsaSigning, ItEndsAtOnceWhereNobodyHasMoreToSay) {
   deal(2, 2);
   EXPECT_EQ(failed_by({{"alpha", multiplying(2, ToProve::sends_none)}}), "alpha unstable;");

@@ -112,12 +112,17 @@ class Dealing(unittest.TestCase):
             quorum.edit("node.toml", lambda text: text.replace(old, new), ["alpha"])
             quorum.start("alpha")
 
+        make_old_ca(quorum, "sealed")
+        quorum.json(importing("sealed", "--from sealed/ca.key --keep-key"))
         settings = ("[custody]\n", '[custody]\nrsa_shares = "resident"\n')
         restart_with(*settings)
         self.addCleanup(restart_with, *reversed(settings))
         make_old_ca(quorum, "inside")
-        self.refused(importing("inside", "--from inside/ca.key --destroy-key"), 0, "inside its token")
-        self.assertEqual(quorum.json("root refresh inside --due")["roots"][0]["state"], "no_timer")
+        self.refused(importing("inside", "--from inside/ca.key --destroy-key"), 1, "inside its token")
+        quorum.json(importing("inside", "--from inside/ca.key --destroy-key --no-refresh"))
+        self.assertEqual(quorum.json("root refresh inside --due")["roots"][0]["state"], "postponed")
+        self.assertEqual(quorum.json("root refresh inside --due --except inside")["roots"][0]["state"], "no_timer")
+        quorum.run("quorate root refresh sealed && quorate root refresh sealed")
         quorum.run("quorate root reshare inside --threshold 2 --members alpha,bravo,delta")
         issues(quorum, "inside", options="--nodes alpha,delta")
 
@@ -137,6 +142,6 @@ class Dealing(unittest.TestCase):
 
 with Quorum(sys.argv.pop(1)) as quorum:
     quorum.make(4)
-    allow_servers(quorum, "offline", "old-rsa", "old-ed", "safe-rsa", "safe-ed", "moving-rsa", "moving-ed", "inside")
+    allow_servers(quorum, "offline", "old-rsa", "old-ed", "safe-rsa", "safe-ed", "moving-rsa", "moving-ed", "inside", "sealed")
     quorum.start(*quorum.names())
     unittest.main()
