@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Tries Quorate as a stranger would, on a Debian 12 that has nothing else, in folders of this machine:
 
-  - the packages: `apt install`, the lines of the README, removal that leaves no program behind and keeps data
+  - the packages: `apt install`, the lines of the README and of docs/private-ca.md, removal that leaves no program behind and keeps data
   - a fresh clone of this commit: `script/build`, `cmake --install`, and the same lines without the clone
 
 Usage: bare_debian.py PACKAGES [--only packages|clone]
@@ -12,6 +12,8 @@ Wants root, mmdebstrap and a Debian mirror. The packages take minutes, the clone
 import argparse
 import glob
 import os
+import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -54,6 +56,24 @@ class Debian:
         return found
 
 
+def try_private_ca(debian: Debian) -> None:
+    """With a browser that needs no screen, and whose sandbox can't start in a chroot."""
+    began = time.monotonic()
+    with open(f"{REPOSITORY}/docs/private-ca.md", encoding="utf-8") as page:
+        text = page.read().split("\n## On real machines")[0]
+    debian.run("apt-get install -qq -y " + re.findall("`sudo apt install (.*?)`", text)[0] + " >/dev/null")
+    installed = time.monotonic()
+    shutil.copy(f"{REPOSITORY}/tests/tls/stand-ins/chromium", debian.path("/usr/local/bin"))
+
+    def awaited(line: re.Match[str]) -> str:
+        """Servers take a moment to start and to reload."""
+        return "timeout 60 sh -c " + shlex.quote(f"until {line[1]} 2>&1 | grep -F {shlex.quote(line[2])}; do :; done")
+
+    lines = "".join(re.findall(r"^```sh\n(.*?)^```", text, re.DOTALL | re.MULTILINE)).replace("\nchromium ", "\nchromium --no-sandbox ")
+    debian.run("set -e; mkdir ca; cd ca\n" + re.sub("(.*)# (?:prints|fails): (.*)", awaited, lines), user="alice")
+    print(f"bare_debian.py: private CA: {installed - began:.0f} s of apt, {time.monotonic() - installed:.0f} s for its lines", flush=True)
+
+
 def try_packages(root: str, packages: str) -> None:
     debian = Debian(root)
     for package in glob.glob(f"{packages}/*.deb"):
@@ -62,6 +82,7 @@ def try_packages(root: str, packages: str) -> None:
     debian.run("for unit in quorate-gateway.service quorate-renew.timer quorate-krl.timer quorate-refresh.timer; do "
                '[ "$(systemctl is-enabled $unit)" = disabled ]; done')
     debian.run(lines_to_try(), user="alice")
+    try_private_ca(debian)
     debian.run("runuser -u quorate-node -- quorate-node init /var/lib/quorate/alpha --name alpha --quorum acme "
                "--operator ops --listen 127.0.0.1:7201 --custody pkcs11 && echo mine >/etc/quorate/gateway.toml")
     for way in ("install --reinstall", "remove", "purge"):
