@@ -20,7 +20,7 @@ using trust::KnownPeople;
 class Things : public ::testing::Test {
  protected:
   Outcome<std::vector<Thing>> read(const std::vector<std::string>& typed) const {
-    return read_things(typed, {}, console_);
+    return read_things(typed, {}, {}, console_);
   }
   // Read, and checked against what nodes know.
   Outcome<Done> judge(const std::vector<std::string>& typed, const KnownPeople& people) const {

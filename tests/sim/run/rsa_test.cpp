@@ -18,7 +18,7 @@ TEST(RsaRuns, HonestDealsBecomeRootsAndThoseOfLiarsDoNot) {
   Overrides overrides = with_rsa();
   overrides.nodes = 4;
   for (Seed seed = 1; seed <= 12; ++seed) {
-    const RunResult result = simulate(draw_plan(seed, overrides));
+    const RunResult result = simulate(draw_plan(seed, overrides), {});
     for (const Violation& broken : result.violations) ADD_FAILURE() << seed << ": " << broken.what;
     for (const auto& [how, count] : result.changes) ended[how] += count;
   }
@@ -40,7 +40,7 @@ TEST(RsaRuns, ALiarIsConvictedExactlyWhereItHasSignedItsOwnGuilt) {
     overrides.strategies = {strategy};
     overrides.ceremonies = false;
     overrides.keep_faults.emplace();
-    const RunResult result = simulate(draw_plan(1, overrides));
+    const RunResult result = simulate(draw_plan(1, overrides), {});
     EXPECT_TRUE(result.violations.empty()) << strategy;
     EXPECT_GT(result.signatures, 2U) << strategy;
     EXPECT_EQ(result.convictions > 0, is_convicted) << strategy;
@@ -56,7 +56,7 @@ TEST(RsaRuns, ARootSignsThroughItsEpochsAndEvictsWhoDealsFalsely) {
   overrides.strategies = {"rsa-wrong-sub-share"};
   std::uint64_t convictions = 0;
   for (Seed seed = 1; seed <= 4; ++seed) {
-    const RunResult result = simulate(draw_plan(seed, overrides));
+    const RunResult result = simulate(draw_plan(seed, overrides), {});
     for (const Violation& broken : result.violations) ADD_FAILURE() << seed << ": " << broken.what;
     convictions += result.convictions;
   }
@@ -65,8 +65,8 @@ TEST(RsaRuns, ARootSignsThroughItsEpochsAndEvictsWhoDealsFalsely) {
 
 TEST(RsaRuns, OneSeedHasOneTrace) {
   const RunPlan plan = draw_plan(3, with_rsa());
-  const RunResult first = simulate(plan);
-  EXPECT_EQ(simulate(plan).hash, first.hash);
+  const RunResult first = simulate(plan, {});
+  EXPECT_EQ(simulate(plan, {}).hash, first.hash);
 }
 
 }  // namespace
