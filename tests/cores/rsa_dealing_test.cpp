@@ -14,7 +14,7 @@ namespace quorate::testing {
 
 namespace {
 
-class RsaDealing : public ::testing::Test, public QuorumFixture {
+class RsaCeremony : public ::testing::Test, public QuorumFixture {
  protected:
   void propose_root(const std::string& root, std::optional<ByteArray<32>> imported = {}) {
     ceremony_leader::NewRoot wanted{root, "x509-ca", 2, {}};
@@ -62,7 +62,7 @@ class RsaDealing : public ::testing::Test, public QuorumFixture {
   std::vector<layout::Signed> openings;
 };
 
-TEST_F(RsaDealing, EachLieOfTheDealerEndsTheCeremony) {
+TEST_F(RsaCeremony, EachLieOfTheDealerEndsTheCeremony) {
   const std::map<std::string, std::function<void(rsa::Dealt&)>> lies = {
       {"share", [&](rsa::Dealt& dealt) { dealt.shares[0] = std::move(shares().shares[0]); }},
       {"polynomial", [](rsa::Dealt& dealt) { dealt.sharing.verification_keys[2].back() ^= 1U; }},
@@ -79,7 +79,7 @@ TEST_F(RsaDealing, EachLieOfTheDealerEndsTheCeremony) {
   }
 }
 
-TEST_F(RsaDealing, TheRelayCanNeitherDealNorEndIt) {
+TEST_F(RsaCeremony, TheRelayCanNeitherDealNorEndIt) {
   begin("tls");
   const ceremony::Deal deal = deal_of(shares());
   EXPECT_EQ(code_of(ask(0, signed_by(desk, deal))), Code::signature_invalid);
@@ -97,7 +97,7 @@ TEST_F(RsaDealing, TheRelayCanNeitherDealNorEndIt) {
             whole.confirms);
 }
 
-TEST_F(RsaDealing, TwoDealsGiveNoCertificateAndAKeyIsDealtOnce) {
+TEST_F(RsaCeremony, TwoDealsGiveNoCertificateAndAKeyIsDealtOnce) {
   begin("tls");
   (void)of_all(signed_by(dealer, deal_of(shares())));
   EXPECT_EQ(code_of(ask(0, signed_by(dealer, deal_of(shares())))), Code::message_differs);
@@ -105,14 +105,14 @@ TEST_F(RsaDealing, TwoDealsGiveNoCertificateAndAKeyIsDealtOnce) {
   EXPECT_EQ(code_of(ask(0, signed_by(dealer, deal_of(shares())))), Code::deal_invalid);
 }
 
-TEST_F(RsaDealing, NeedsTheOperatorsWord) {
+TEST_F(RsaCeremony, NeedsTheOperatorsWord) {
   propose_root("tls");
   ceremony::ask::Open open = opening();
   open.operator_word.clear();
   EXPECT_EQ(code_of(ask(0, open)), Code::operator_missing);
 }
 
-TEST_F(RsaDealing, RandomBytesAreFixedByTheHelloAndShownToNoReader) {
+TEST_F(RsaCeremony, RandomBytesAreFixedByTheHelloAndShownToNoReader) {
   begin("tls", ceremony::rsa_root_id(key.modulus()));
   const auto known = std::get<node::CeremonyAnswer>(ask(0, ceremony::ask::Fetch{id(proposal)}));
   EXPECT_TRUE(std::get<ceremony::Certificate>(known).deals.empty());
@@ -127,7 +127,7 @@ TEST_F(RsaDealing, RandomBytesAreFixedByTheHelloAndShownToNoReader) {
     EXPECT_TRUE(ceremony::decode_abort(answer.body));
 }
 
-TEST_F(RsaDealing, ADealerWhoseGeneratorRepeatsItselfDealsOtherSharesEachTime) {
+TEST_F(RsaCeremony, ADealerWhoseGeneratorRepeatsItselfDealsOtherSharesEachTime) {
   std::set<Bytes> bases;
   for (const char* root : {"one", "two"}) {
     begin(root, ceremony::rsa_root_id(key.modulus()));
