@@ -150,13 +150,12 @@ Outcome<Done> run_then(const std::string& command, const Path& file) {
   spawning.give_no_input();
   spawning.give(errors, STDOUT_FILENO);  // ours is for the result
   pid_t child = -1;
-  const std::optional<int> ended = spawning.run({"/bin/sh", "-c", command}, child) == 0
-                                       ? ssh_keygen::wait_for(child)
-                                       : std::nullopt;
+  const int ended = spawning.run({"/bin/sh", "-c", command}, child) == 0
+                        ? ssh_keygen::wait_for(child).value_or(-1)
+                        : -1;
   if (ended != 0) {
-    const std::string how = ended && WIFEXITED(*ended)
-                                ? "ended with " + std::to_string(WEXITSTATUS(*ended))
-                                : "did not come to its end";
+    const std::string how = WIFEXITED(ended) ? "ended with " + std::to_string(WEXITSTATUS(ended))
+                                             : "did not come to its end";
     return trouble(
         {Code::tool_failed, file.string() + " is renewed, but the command of --then " + how},
         "mend that; each run gives it again until it succeeds");

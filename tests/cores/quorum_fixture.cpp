@@ -67,7 +67,7 @@ statement::Statement QuorumFixture::certificate_statement(const ceremony::EpochR
       "alice laptop",
       {"alice"},
       now_s() - 60,
-      now_s() + 8 * 3600,
+      now_s() + 8ULL * 3600,
       {},
       {}};
   statement::Statement asked{statement::Kind::ssh_user,
@@ -104,7 +104,7 @@ std::optional<ceremony::EpochRecord> QuorumFixture::create_root(const std::strin
                                                                 std::uint16_t threshold) {
   const Bytes proposal = propose(name, purpose, threshold);
   ceremony_leader::Plan plan{proposal, {administrator.sshsig("quorate-proposal", proposal)}, {}};
-  for (std::uint16_t i = 0; i < hosts.size(); ++i) {
+  for (std::uint32_t i = 0; i < static_cast<std::uint32_t>(hosts.size()); ++i) {
     plan.names.emplace(frost::Identifier::make(i + 1u).value(), hosts[i]->name);
   }
   ceremony_leader::Leader leader = ceremony_leader::Leader::make(std::move(plan)).value();
