@@ -12,7 +12,7 @@ void csr(ByteView input) {
   if (const auto applicant = x509::read_csr(input)) {
     for (const std::string& one : applicant->left_out) QUORATE_INVARIANT(is_printable(one));
   } else {
-    refused(applicant.error(), {Code::usage});
+    QUORATE_INVARIANT(applicant.error().code == Code::usage && !applicant.error().message.empty());
   }
   if (const auto name = x509::typed_name(text_of(input))) {
     QUORATE_INVARIANT(x509::parse_name(x509::text(*name)) == *name);
