@@ -38,6 +38,11 @@ def importing(root, options):
 
 
 class Dealing(unittest.TestCase):
+    def setUp(self):
+        """Anew for each test: together they publish more than a node takes of one client in a minute."""
+        quorum.start(*quorum.names())
+        self.addCleanup(quorum.kill, *quorum.names())
+
     def refused(self, command, exit, words):
         self.assertIn(words, quorum.run(f"quorate {command}", exit).stderr)
 
@@ -143,5 +148,4 @@ class Dealing(unittest.TestCase):
 with Quorum(sys.argv.pop(1)) as quorum:
     quorum.make(4)
     allow_servers(quorum, "offline", "old-rsa", "old-ed", "safe-rsa", "safe-ed", "moving-rsa", "moving-ed", "inside", "sealed")
-    quorum.start(*quorum.names())
     unittest.main()
