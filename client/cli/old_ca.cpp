@@ -3,6 +3,7 @@
 #include "client/cli/validity.h"
 #include "crypto/rsa/primes.h"
 #include "proto/ssh/key_fields.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::cli {
 
@@ -73,7 +74,7 @@ Outcome<std::optional<OldCa>> read_old_ca(const Console& console, const OldCaOpt
       const std::uint64_t end,
       parse_end(options.leaves_end.empty() ? "3653d" : options.leaves_end, 99'999, now_s()));
 
-  ca.revoked = {ca.root_id, *std::move(serials), end + std::uint64_t{8} * 24 * 3600,
+  ca.revoked = {ca.root_id, *std::move(serials), end + statement::revoked_certificate_stays_s,
                 {},         options.credentials, options.list_root};
   return std::optional(std::move(ca));
 }
