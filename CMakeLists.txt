@@ -74,7 +74,7 @@ option(QUORATE_PLANT "Build with the planted bugs and the probes" OFF)
 configure_file(cmake/planting.h.in ${PROJECT_BINARY_DIR}/rooms/crypto_base/planting.h @ONLY)
 
 # The rooms, each before those that look into it. An arrow that is not in a room's own CMakeLists.txt does not
-# compile (docs/architecture.md has the picture).
+# compile (docs/explanation/architecture.md has the picture).
 add_subdirectory(crypto)
 add_subdirectory(proto)
 add_subdirectory(node)

@@ -40,7 +40,8 @@ void choose(CLI::App& command, Chosen& chosen, std::shared_ptr<Common> common,
 std::shared_ptr<Common> add_common(CLI::App& command, Nodes nodes, double timeout_s) {
   auto common = std::make_shared<Common>();
   common->timeout_s = timeout_s;
-  add_flag(command, {"--json", "one JSON object on standard output, for programs (docs/cli.md)"},
+  add_flag(command,
+           {"--json", "one JSON object on standard output, for programs (docs/reference/cli.md)"},
            common->wants_json);
   add_flag(command, {"--verbose,--progress", "show progress, also where there is no terminal"},
            common->wants_progress);

@@ -47,7 +47,8 @@ Outcome<std::uint16_t> parse_code(const std::string& text) {
     const std::optional<Code> known = code_of_number(code);
     if (known && name(*known) == text) return static_cast<std::uint16_t>(code);
   }
-  return usage("there is no code " + text, "docs/protocol.md lists them, with their numbers");
+  return usage("there is no code " + text,
+               "docs/reference/protocol.md lists them, with their numbers");
 }
 
 Outcome<Wanted> parse(const RecordFilter& filter,

@@ -1,4 +1,4 @@
-// How `quorate` ends: the exit codes of docs/cli.md, and what a person is told when it is not 0.
+// How `quorate` ends: the exit codes of docs/reference/cli.md, and what a person is told when it is not 0.
 
 #pragma once
 
@@ -24,7 +24,7 @@ enum class Exit : int {
 // One node's part in a failure.
 struct NodeTrouble {
   std::string node;
-  std::string code;  // as in docs/protocol.md, or `silent`, `lied`
+  std::string code;  // as in docs/reference/protocol.md, or `silent`, `lied`
   std::string reason;
   std::optional<coordinator::ReportedVerdict> verdict = {};  // where it wrote one down
   std::string evidence = {};                                 // a file: where it lied

@@ -64,7 +64,7 @@ Trouble without_crl(Trouble trouble, const std::string& root) {
   if (is_refused_with(Code::requester_not_allowed, trouble)) {
     trouble.next =
         "`quorate revoke --renew`, by somebody whom a profile with statement = \"crl\" allows it "
-        "(docs/policy.md)";
+        "(docs/reference/policy.md)";
   } else if (is_refused_with(Code::profile_unknown, trouble)) {
     trouble.next = "`quorate revoke --renew --crl-profile NAME`";
   }

@@ -39,7 +39,7 @@ Outcome<ceremony::EpochRecord> choose_list_root(Client& client, const home::Held
   if (roots.empty()) {
     return usage("there is no root that signs revocation lists",
                  "`quorate root create revocations --purpose revocation --help` shows how to make "
-                 "one; the nodes' policies need a profile for it (docs/policy.md)");
+                 "one; the nodes' policies need a profile for it (docs/reference/policy.md)");
   }
   if (roots.size() == 1) return roots.front();
   if (const statement::BundleContents* const bundle = newest_bundle(held)) {

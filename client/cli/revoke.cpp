@@ -139,7 +139,7 @@ std::string what_follows(const std::vector<RevocationEntry>& added) {
   if (certificates < std::ssize(added)) words += "`quorate krl make` makes of it what sshd reads\n";
   return words +
          "Was it a mistake? It stays on the list until then, and another name or key is the way "
-         "out: docs/lists-and-bundles.md\n";
+         "out: docs/reference/lists-and-bundles.md\n";
 }
 
 Outcome<Exit> keep_list(Client& client, const home::HeldTrust& held, const CrlWish& wish) {

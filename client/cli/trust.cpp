@@ -201,7 +201,8 @@ Outcome<Exit> verify(const TrustArguments& arguments, const Common& common,
 
 void add_from(CLI::App& command, std::optional<Path>& from) {
   add_path(command,
-           {"--from", "read this trust folder (docs/lists-and-bundles.md), and ask no node", "DIR"},
+           {"--from",
+            "read this trust folder (docs/reference/lists-and-bundles.md), and ask no node", "DIR"},
            from);
 }
 

@@ -15,7 +15,8 @@ Status write_gateway_policy(const Place& place, const ceremony::EpochRecord& rec
               home::read_file(place.client() / "approver.pub", std::size_t{16} * 1024));
   while (!approver.empty() && approver.back() == '\n') approver.pop_back();
   const std::string text =
-      "# Made by `quorate dev up`: who can let somebody in at a gateway. docs/attestation.md has "
+      "# Made by `quorate dev up`: who can let somebody in at a gateway. "
+      "docs/reference/attestation.md has "
       "every "
       "key.\n"
       "[[root]]\n"

@@ -36,7 +36,7 @@ struct Wish {
   Custody custody = Custody::pkcs11;
 };
 
-// Nodes that are late, refuse, and stay away for a while, within the rules (docs/rude-quorum.md):
+// Nodes that are late, refuse, and stay away for a while, within the rules (docs/how-to/rude-quorum.md):
 // for those who write clients. At most `unwell` of them are so at once that they can't sign.
 struct Rude {
   std::uint64_t seed;

@@ -87,7 +87,7 @@ root = "trust"
 statement = "bundle"
 requester = { groups = ["keepers"] }
 
-# For roots that you may create: docs/releases.md.
+# For roots that you may create: docs/how-to/releases.md.
 [[profile]]
 name = "archive"
 root = "archive"
@@ -120,7 +120,7 @@ std::string sections(const People& people) {
 
 std::string policy(const People& people) {
   return "# Made by `quorate dev up`. Change it as you like, then send the node SIGHUP; "
-         "docs/policy.md\n"
+         "docs/reference/policy.md\n"
          "# has every key.\n"
          "version = 1\n" +
          person("requester", people.requester) + person("approver", people.approver) +

@@ -1,5 +1,5 @@
 // The revocation list that may follow those that are held, as nodes demand it: nothing that still
-// counts is left out, and not too much is new at once (docs/lists-and-bundles.md).
+// counts is left out, and not too much is new at once (docs/reference/lists-and-bundles.md).
 //
 //   std::vector<RevocationEntry> waiting = …;
 //   do {

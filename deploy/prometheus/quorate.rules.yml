@@ -1,4 +1,4 @@
-# The alerts that matter: docs/operations.md says what to do about each. They expect the scrape jobs
+# The alerts that matter: docs/how-to/operations.md says what to do about each. They expect the scrape jobs
 # `quorate-node` and `quorate-gateway` of prometheus.yml beside this file.
 groups:
   - name: quorate

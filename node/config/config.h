@@ -1,4 +1,4 @@
-// A node's own configuration, DIR/node.toml: docs/node.md. Read strictly; every error
+// A node's own configuration, DIR/node.toml: docs/reference/node.md. Read strictly; every error
 // (`configuration`) names the file, the line and what was expected.
 
 #pragma once

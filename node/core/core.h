@@ -177,7 +177,7 @@ class Core {
     return *std::move(result);
   }
 
-  // sign.cpp: the order of docs/protocol.md.
+  // sign.cpp: the order of docs/reference/protocol.md.
   void begin_signing(Batch& batch, std::size_t place, const ed25519::Point& client,
                      const SignAsk& ask, const Now& now, Slots& slots);
   [[nodiscard]] Status check_session(const Root& root, const ed25519::Point& client,

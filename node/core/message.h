@@ -40,7 +40,7 @@ struct SignAsk {
   Bytes request;
   RootId root;
   std::uint64_t epoch;
-  // What does not decode is answered in its turn, after the epoch: docs/protocol.md, "Verdict".
+  // What does not decode is answered in its turn, after the epoch: docs/reference/protocol.md, "Verdict".
   Result<std::vector<frost::Commitment>> commitments;
   Bytes first{};             // minisign's first signature, where the second is asked for
   bool wants_proof = false;  // of an RSA partial

@@ -9,7 +9,7 @@
 namespace quorate::node {
 namespace {
 
-// Never leave this machine; docs/protocol.md, "One encoding", has the labels that do.
+// Never leave this machine; docs/reference/protocol.md, "One encoding", has the labels that do.
 constexpr std::string_view stored_approval_label = "standing";
 constexpr std::string_view listed_label = "listed";
 

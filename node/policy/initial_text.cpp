@@ -7,7 +7,7 @@ std::string initial_text() {
          "this\n"
          "# node signs nothing. Every operator writes their own file; `quorate-node policy check "
          "DIR`\n"
-         "# says in words what it allows, and docs/policy.md has every key.\n"
+         "# says in words what it allows, and docs/reference/policy.md has every key.\n"
          "version = 1\n"
          "\n"
          "# [[person]]                   # who is who, for this node\n"

@@ -22,7 +22,7 @@ Status read_each(Section& file, std::string_view key, ReadSection read, Contents
   return Done{};
 }
 
-// In the order of docs/protocol.md: the first that fails is the answer, so that two nodes with one
+// In the order of docs/reference/protocol.md: the first that fails is the answer, so that two nodes with one
 // policy refuse alike.
 constexpr std::array checks = {
     check_life,        check_evidence, check_principals, check_max_validity, check_access_life,

@@ -1,4 +1,4 @@
-// What this node signs for whom: DIR/policy.toml, read strictly and judged by. docs/policy.md is
+// What this node signs for whom: DIR/policy.toml, read strictly and judged by. docs/reference/policy.md is
 // the operator's page.
 //
 //   QUORATE_TRY(Policy policy, Policy::load(text, "policy.toml"));

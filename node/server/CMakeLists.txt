@@ -1,4 +1,4 @@
-# The node's door: accepts clients, keeps the limits of docs/protocol.md ("Channel"), and hands each
+# The node's door: accepts clients, keeps the limits of docs/reference/protocol.md ("Channel"), and hands each
 # decoded ask to a Service. The only room of the node that knows sockets and threads; decides nothing.
 quorate_room(node/server
   SOURCES batch_threads.cpp connection.cpp rsa_queue.cpp rude_service.cpp rudeness.cpp server.cpp stand_in.cpp worker.cpp

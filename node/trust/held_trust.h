@@ -1,5 +1,5 @@
 // What this node holds of revocation lists and trust bundles, and what it may sign of them:
-// docs/protocol.md, "Statement", kinds 4 to 7.
+// docs/reference/protocol.md, "Statement", kinds 4 to 7.
 //
 //   QUORATE_TRY(Holdings holdings, Holdings::open(database));
 //   holdings.know_roots(...);    // at the start, and when a root becomes active

@@ -11,7 +11,7 @@ using frost::Identifier;
 
 namespace {
 
-// The three questions of docs/protocol.md, "Blame", in their order. The complainant's envelope
+// The three questions of docs/reference/protocol.md, "Blame", in their order. The complainant's envelope
 // in the accused's deal.
 bool is_complaint_justified(const Proposal& proposal, const Deal& deal, const Complaint& complaint,
                             const dkg::ReceiveKey& revealed) {

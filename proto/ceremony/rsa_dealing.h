@@ -1,4 +1,4 @@
-// What the ceremonies of an RSA root have of their own: docs/protocol-dealing.md. transcript.h calls the
+// What the ceremonies of an RSA root have of their own: docs/reference/protocol-dealing.md. transcript.h calls the
 // functions about deals.
 //
 //   rsa-hello    raw32 ceremony ‖ u16 sender ‖ raw32 receive key ‖ random_hash()

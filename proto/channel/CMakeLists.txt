@@ -1,4 +1,4 @@
-# The pinned TLS connection and its frames, the same for both sides. docs/protocol.md, "Channel".
+# The pinned TLS connection and its frames, the same for both sides. docs/reference/protocol.md, "Channel".
 quorate_room(proto/channel
   SOURCES certificate.cpp context.cpp stream.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 Boost::headers OpenSSL::SSL OpenSSL::Crypto

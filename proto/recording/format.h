@@ -1,5 +1,5 @@
 // The file of a recording: what went into one core, entry by entry, so that it can be run again
-// (docs/recordings.md). What the bodies hold is the recorded side's own: client/recording,
+// (docs/how-to/recordings.md). What the bodies hold is the recorded side's own: client/recording,
 // node/recording.
 //
 //   file    "QREC" ‖ u8 version ‖ u8 core ‖ entry ‖ entry ‖ ...

@@ -1,5 +1,5 @@
 // The Release file of an apt repository. Only a form is taken that apt and gpgv read as this does:
-// docs/protocol-releases.md.
+// docs/reference/protocol-releases.md.
 
 #pragma once
 

@@ -29,7 +29,7 @@ enum class Weight : std::uint8_t {
 
 struct Notice {
   Weight weight;
-  std::string code;  // stable: docs/operations.md
+  std::string code;  // stable: docs/how-to/operations.md
   std::string node;  // whom it is about, if it is one
   std::string words;
 };

@@ -21,7 +21,8 @@ std::string_view name(Outcome outcome);
 struct Decision {
   std::uint64_t time_ms = 0;  // unix time
   Outcome outcome = Outcome::refused;
-  std::string code;   // stable, as in docs/protocol.md or docs/gateway.md; empty where allowed
+  std::string
+      code;  // stable, as in docs/reference/protocol.md or docs/how-to/gateway.md; empty where allowed
   std::string about;  // such as "ssh-user under ssh-users", or the roots that vouched
 };
 

@@ -1,5 +1,5 @@
 # What travels: the protobuf messages, the frames around them, and the strict door they come in
-# through. docs/protocol.md, "Channel" and "Messages on the wire". Knows nothing of sockets.
+# through. docs/reference/protocol.md, "Channel" and "Messages on the wire". Knows nothing of sockets.
 
 # Generated code is its own target: it is included as "proto/wire/quorate.pb.h", and answers to
 # nobody's warnings but its author's.

@@ -1,4 +1,4 @@
-"""Runs docs/deploy.md and docs/operations.md as they stand: every line with a prompt, on the machine and as the
+"""Runs docs/tutorials/deploy.md and docs/how-to/operations.md as they stand: every line with a prompt, on the machine and as the
 person that the prompt names. Each machine is a real systemd in namespaces of its own (machines.py).
 
     walkthrough_test.py BIN [PAGE...]
@@ -88,7 +88,7 @@ def prepare(machine):
 
 def main():
     programs = os.path.abspath(sys.argv[1])
-    pages = sys.argv[2:] or [os.path.join(REPOSITORY, "docs", page) for page in ("deploy.md", "operations.md")]
+    pages = sys.argv[2:] or [os.path.join(REPOSITORY, "docs", page) for page in ("tutorials/deploy.md", "how-to/operations.md")]
     missing = why_not()
     if missing:
         print(f"SKIPPED: this machine can't lend itself to others: {missing}")

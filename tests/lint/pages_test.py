@@ -63,12 +63,13 @@ class Pages(unittest.TestCase):
                     self.assertTrue(exists(path))
 
     def test_pages_that_files_name_exist(self) -> None:
+        names = {os.path.basename(page) for page in pages()}
         for path in files():
             if not path.endswith(WITH_COMMENTS) and not path.startswith(("deploy/", "script/")):
                 continue
             for page in PAGE.findall(read(path)):
                 with self.subTest(path=path, page=page):
-                    self.assertTrue(exists(page.lstrip("/")) or exists("docs/" + page))
+                    self.assertTrue(exists(page.lstrip("/")) or page in names)
 
     def test_readme_names_every_page(self) -> None:
         linked = set(LINK.findall(read("README.md")))

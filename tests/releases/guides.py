@@ -19,7 +19,7 @@ ANY = {"apt": 'suites = ["stable"]', "git": 'tags = ["v*"]', "sums": 'files = ["
 
 
 def blocks(page, language, heading=None):
-    text = (HERE.parent.parent / "docs" / page).read_text()
+    text = (HERE.parent.parent / "docs/how-to" / page).read_text()
     if heading:
         text = text.split(f"\n## {heading}\n")[1].split("\n## ")[0]
     found = re.findall(rf"^```{language}\n(.*?)^```", text, re.DOTALL | re.MULTILINE)

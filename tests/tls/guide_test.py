@@ -1,4 +1,4 @@
-"""docs/private-ca.md, line by line."""
+"""docs/tutorials/private-ca.md, line by line."""
 
 from private_ca import Case, free_port, guide, machine, root
 

@@ -24,7 +24,7 @@
 
 namespace quorate::gateway {
 
-// The bundles and lists that this gateway took, which never go back (docs/lists-and-bundles.md).
+// The bundles and lists that this gateway took, which never go back (docs/reference/lists-and-bundles.md).
 class TrustKeeper {
  public:
   enum class Kind { bundle, list };

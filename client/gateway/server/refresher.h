@@ -1,5 +1,5 @@
 // Keeps a gateway's knowledge fresh: reads its policy, and follows the trust folder (a folder, or a
-// web server with the same names: docs/lists-and-bundles.md), without a restart and without a word
+// web server with the same names: docs/reference/lists-and-bundles.md), without a restart and without a word
 // to those who are being answered.
 //
 //   Refresher refresher(config, folder, log);

@@ -90,9 +90,9 @@ TEST(PolicyDifferences, AreOfMeaningAndNotOfWriting) {
               ElementsAre("profile release-files: removed", "profile files: added"));
 }
 
-// docs/policy.md, whose example stands between the first ```toml and the next ```.
+// docs/reference/policy.md, whose example stands between the first ```toml and the next ```.
 std::string page() {
-  std::ifstream in(places::tree() + "/docs/policy.md");
+  std::ifstream in(places::tree() + "/docs/reference/policy.md");
   return {std::istreambuf_iterator<char>(in), {}};
 }
 std::string block(const std::string& begin) {
