@@ -76,6 +76,7 @@ configure_file(cmake/planting.h.in ${PROJECT_BINARY_DIR}/rooms/crypto_base/plant
 # The rooms, each before those that look into it. An arrow that is not in a room's own CMakeLists.txt does not
 # compile (docs/explanation/architecture.md has the picture).
 add_subdirectory(crypto)
+add_subdirectory(platform)
 add_subdirectory(proto)
 add_subdirectory(node)
 add_subdirectory(client)

@@ -20,14 +20,14 @@ set(QUORATE_BY_THEMSELVES
 # for people, disks and networks.
 set(QUORATE_CORES
   crypto/base crypto/dkg crypto/ed25519 crypto/frost crypto/rsa
-  proto/ceremony proto/ssh proto/layout proto/record proto/request proto/statement proto/store proto/wire
+  proto/ceremony proto/ssh proto/layout proto/record proto/request proto/statement platform/sqlite proto/wire
   node/ceremony node/core node/custody node/journal node/ledger node/store
   client/ceremony_leader client/coordinator
   sim/actors sim/availability sim/disk sim/field sim/hsm sim/net sim/oracle sim/run)
 set(QUORATE_CORE_OPTIONS "" CACHE STRING "Further options that the cores are compiled with")
 
 # Where bytes of strangers are decoded: libFuzzer sees which lines an input reaches. The tests run with the same objects.
-set(QUORATE_DECODERS "^(crypto/vartime|proto/.*|node/(config|policy|recording)|client/(home|recording))$")
+set(QUORATE_DECODERS "^(crypto/vartime|platform/.*|proto/.*|node/(config|policy|recording)|client/(home|recording))$")
 
 # quorate_include_folder(VARIABLE node/core): an include folder that holds nothing but a link to this one.
 function(quorate_include_folder variable folder)

@@ -1,4 +1,4 @@
-foreach(room command_line open_file text settings store layout ssh ssh_keygen release x509 statement request subject oidc oidc/fetch record ceremony signing blame recording wire listener channel http web attestation attestation/possession status status/http)
+foreach(room layout ssh ssh_keygen release x509 statement request subject oidc oidc/fetch record ceremony signing blame recording wire channel attestation attestation/possession status status/http)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
     add_subdirectory(${room})
   endif()

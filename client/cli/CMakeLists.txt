@@ -21,5 +21,5 @@ quorate_room(client/cli
          quorate::proto_attestation_possession quorate::client_attest quorate::client_audit quorate::client_home
          quorate::client_coordinator quorate::client_driver quorate::client_status quorate::client_trust quorate::client_x509
          nlohmann_json::nlohmann_json
-  PRIVATE quorate::proto_command_line quorate::proto_settings quorate::proto_text quorate::proto_open_file quorate::client_ceremony_leader quorate::client_dev quorate::client_key_file quorate::proto_ssh_keygen quorate_version CLI11::CLI11 sodium
+  PRIVATE quorate::platform_process quorate::platform_command_line quorate::platform_settings quorate::platform_text quorate::platform_open_file quorate::client_ceremony_leader quorate::client_dev quorate::client_key_file quorate::proto_ssh_keygen quorate_version CLI11::CLI11 sodium
           quorate::client_agent_driver OpenSSL::Crypto)

@@ -6,10 +6,10 @@
 #include "client/home/proposals.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
+#include "platform/text/saved.h"
 #include "proto/ceremony/words.h"
 #include "proto/ssh/armour.h"
 #include "proto/statement/release.h"
-#include "proto/text/saved.h"
 
 namespace quorate::cli {
 

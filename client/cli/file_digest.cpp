@@ -10,7 +10,7 @@
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/owned.h"
-#include "proto/open_file/open_file.h"
+#include "platform/open_file/open_file.h"
 
 namespace quorate::cli {
 namespace {

@@ -10,8 +10,8 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "crypto/base/system_entropy.h"
+#include "platform/settings/settings.h"
 #include "proto/layout/reader.h"
-#include "proto/settings/settings.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::cli {

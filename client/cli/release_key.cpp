@@ -3,8 +3,8 @@
 #include "client/driver/holdings.h"
 #include "client/home/file.h"
 #include "client/key_file/key_file.h"
+#include "platform/text/saved.h"
 #include "proto/statement/release.h"
-#include "proto/text/saved.h"
 
 namespace quorate::cli {
 

@@ -8,10 +8,10 @@
 #include "client/home/mapped_file.h"
 #include "client/key_file/exchange.h"
 
+#include "platform/process/spawning.h"
 #include "proto/release/lines.h"
 #include "proto/release/openpgp_armour.h"
 #include "proto/release/rpm.h"
-#include "proto/ssh_keygen/spawning.h"
 #include "proto/statement/release.h"
 
 namespace quorate::cli {
@@ -31,7 +31,7 @@ Outcome<openpgp::Packets> sign_with_gpg(std::string_view text, const std::string
   const OpenFile out(::memfd_create("signature", MFD_CLOEXEC));
   QUORATE_CHECK(key_file::write_whole(in.number(), bytes_of(text)));
   ::lseek(in.number(), 0, SEEK_SET);
-  ssh_keygen::Spawning spawning;
+  process::Spawning spawning;
   spawning.give(in, STDIN_FILENO);
   spawning.give(out, STDOUT_FILENO);
   pid_t child = 0;
@@ -40,7 +40,7 @@ Outcome<openpgp::Packets> sign_with_gpg(std::string_view text, const std::string
           child) != 0) {
     return trouble({Code::tool_failed, "--beside needs gpg, which does not start"});
   }
-  if (ssh_keygen::wait_for(child) != 0)
+  if (process::wait_for(child) != 0)
     return trouble(
         {Code::tool_failed, "gpg did not sign with " + key + "; its own message is above"});
   QUORATE_TRY(const std::string made,

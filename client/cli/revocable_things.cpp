@@ -5,7 +5,7 @@
 #include "client/home/file.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "proto/command_line/nearest.h"
+#include "platform/command_line/nearest.h"
 #include "proto/request/request.h"
 #include "proto/x509/read.h"
 

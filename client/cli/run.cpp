@@ -12,7 +12,7 @@
 #include "client/cli/dealing.h"
 #include "client/cli/introduce.h"
 #include "client/cli/x509_cert.h"
-#include "proto/command_line/parse.h"
+#include "platform/command_line/parse.h"
 #include "version.h"
 
 namespace quorate::cli {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "client/cli/token.h"
-#include "proto/open_file/open_file.h"
-#include "proto/ssh_keygen/spawning.h"
+#include "platform/open_file/open_file.h"
+#include "platform/process/spawning.h"
 #include "proto/statement/to_be_signed.h"
 
 namespace quorate::cli {
@@ -47,7 +47,7 @@ tl::unexpected<Trouble> failed(const std::string& how) {
 // 0, or why it did not start.
 int start_shell(const std::string& command, const std::string& nonce, const OpenFile& output,
                 pid_t& child) {
-  ssh_keygen::Spawning spawning;
+  process::Spawning spawning;
   spawning.give_no_input();
   spawning.give(output, STDOUT_FILENO);
   return spawning.run_shell(fill_places(command, nonce), environment_for(nonce), child);
@@ -85,7 +85,7 @@ Outcome<std::string> run_token_command(const std::string& command, const std::st
     }
     output = read_all(source);
   }  // closed: a command that writes without end ends here
-  const int status = ssh_keygen::wait_for(child).value_or(0);
+  const int status = process::wait_for(child).value_or(0);
   if (output.size() > token_source_limit) {
     return usage("the command of --token-command wrote more than any token has");
   }

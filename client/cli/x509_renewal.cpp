@@ -9,9 +9,9 @@
 
 #include "client/cli/validity.h"
 #include "client/driver/holdings.h"
+#include "platform/process/spawning.h"
 #include "proto/attestation/held_lists.h"
 #include "proto/attestation/revocations.h"
-#include "proto/ssh_keygen/spawning.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
 #include "proto/x509/read.h"
@@ -146,12 +146,12 @@ Status replace_certificate(const Installed& old, const Bytes& der) {
 
 Outcome<Done> run_then(const std::string& command, const Path& file) {
   const OpenFile errors(::fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0));
-  ssh_keygen::Spawning spawning;
+  process::Spawning spawning;
   spawning.give_no_input();
   spawning.give(errors, STDOUT_FILENO);  // ours is for the result
   pid_t child = -1;
   const int ended = spawning.run({"/bin/sh", "-c", command}, child) == 0
-                        ? ssh_keygen::wait_for(child).value_or(-1)
+                        ? process::wait_for(child).value_or(-1)
                         : -1;
   if (ended != 0) {
     const std::string how = WIFEXITED(ended) ? "ended with " + std::to_string(WEXITSTATUS(ended))

@@ -23,7 +23,7 @@
 #include "client/home/roster.h"
 #include "crypto/base/entropy.h"
 #include "crypto/base/result.h"
-#include "proto/open_file/open_file.h"
+#include "platform/open_file/open_file.h"
 
 namespace quorate::dev {
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "crypto/base/result.h"
-#include "proto/open_file/open_file.h"
+#include "platform/open_file/open_file.h"
 
 namespace quorate::dev {
 

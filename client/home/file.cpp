@@ -8,7 +8,7 @@
 #include <cstdlib>
 #include <system_error>
 
-#include "proto/open_file/open_file.h"
+#include "platform/open_file/open_file.h"
 
 namespace quorate::home {
 

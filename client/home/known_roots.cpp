@@ -11,8 +11,8 @@
 #include <system_error>
 
 #include "crypto/base/hex.h"
+#include "platform/open_file/open_file.h"
 #include "proto/layout/reader.h"
-#include "proto/open_file/open_file.h"
 
 namespace quorate::home {
 

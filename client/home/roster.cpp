@@ -4,8 +4,8 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/settings/settings.h"
 #include "proto/layout/reader.h"
-#include "proto/settings/settings.h"
 
 namespace quorate::home {
 

@@ -22,7 +22,7 @@
 #include "client/home/file.h"
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
-#include "proto/settings/address.h"
+#include "platform/settings/address.h"
 
 namespace quorate::home {
 

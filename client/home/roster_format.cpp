@@ -4,7 +4,7 @@
 
 #include "client/home/roster.h"
 #include "crypto/base/hex.h"
-#include "proto/settings/settings.h"
+#include "platform/settings/settings.h"
 
 namespace quorate::home {
 

@@ -2,5 +2,5 @@
 quorate_room(client/key_file
   SOURCES destroy.cpp exchange.cpp key_file.cpp passphrase.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_rsa
-  PRIVATE quorate::proto_ssh_keygen quorate::proto_open_file quorate::proto_ssh quorate::proto_text sodium)
+  PRIVATE quorate::platform_process quorate::proto_ssh_keygen quorate::platform_open_file quorate::proto_ssh quorate::platform_text sodium)
 add_subdirectory(reader)

@@ -7,7 +7,7 @@
 #include <cerrno>
 
 #include "client/key_file/exchange.h"
-#include "proto/open_file/open_file.h"
+#include "platform/open_file/open_file.h"
 
 namespace quorate::key_file {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "client/key_file/exchange.h"
 #include "client/key_file/passphrase.h"
-#include "proto/ssh_keygen/spawning.h"
+#include "platform/process/spawning.h"
 
 namespace quorate::key_file {
 namespace {
@@ -52,7 +52,7 @@ Result<T> run_reader(const Reading<T>& reading, const Source& source, const Wipe
     QUORATE_CHECK(write_whole(in.writing.number(), bytes_of("\n")));
   }
   in.writing.close_now();
-  ssh_keygen::Spawning spawning;
+  process::Spawning spawning;
   spawning.give(in.reading, STDIN_FILENO);
   spawning.give(out.writing, STDOUT_FILENO);
   std::vector<std::string> words = {program, source.file, source.choice};
@@ -66,7 +66,7 @@ Result<T> run_reader(const Reading<T>& reading, const Source& source, const Wipe
   out.writing.close_now();
   Result<T> answer = reading.receive(out.reading.number());
   out.reading.close_now();
-  const int ended = ssh_keygen::wait_for(child).value_or(-1);
+  const int ended = process::wait_for(child).value_or(-1);
   if (ended == 0) return answer;
   const std::string how = WIFSIGNALED(ended) ? "signal " + std::to_string(WTERMSIG(ended))
                                              : "exit code " + std::to_string(WEXITSTATUS(ended));

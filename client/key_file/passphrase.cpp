@@ -7,8 +7,8 @@
 #include <csignal>
 
 #include "client/key_file/exchange.h"
-#include "proto/open_file/open_file.h"
-#include "proto/text/saved.h"
+#include "platform/open_file/open_file.h"
+#include "platform/text/saved.h"
 
 namespace quorate::key_file {
 namespace {

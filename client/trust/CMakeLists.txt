@@ -3,4 +3,4 @@ quorate_room(client/trust
   SOURCES certificates.cpp draft.cpp known_people.cpp next_bundle.cpp next_list.cpp revocable.cpp revocable_x509.cpp
   PUBLIC quorate::crypto_base quorate::proto_attestation quorate::proto_ceremony
          quorate::proto_record quorate::proto_statement
-  PRIVATE quorate::proto_layout quorate::proto_ssh quorate::proto_settings nlohmann_json::nlohmann_json)
+  PRIVATE quorate::proto_layout quorate::proto_ssh quorate::platform_settings nlohmann_json::nlohmann_json)

@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
-#include "proto/settings/settings.h"
+#include "platform/settings/settings.h"
 #include "proto/ssh/key_text.h"
 #include "proto/statement/canonical_json.h"
 

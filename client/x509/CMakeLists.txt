@@ -3,4 +3,4 @@ pkg_check_modules(idn2 REQUIRED IMPORTED_TARGET GLOBAL libidn2)
 quorate_room(client/x509
   SOURCES applicant.cpp existing_ca.cpp new_key.cpp openssl_values.cpp typed.cpp
   PUBLIC quorate::crypto_base quorate::proto_x509 quorate::proto_ssh
-  PRIVATE quorate::proto_text OpenSSL::Crypto PkgConfig::idn2 sodium)
+  PRIVATE quorate::platform_text OpenSSL::Crypto PkgConfig::idn2 sodium)

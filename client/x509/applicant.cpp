@@ -5,8 +5,8 @@
 #include "client/x509/openssl_values.h"
 #include "client/x509/typed.h"
 #include "crypto/base/printable.h"
+#include "platform/text/saved.h"
 #include "proto/ssh/armour.h"
-#include "proto/text/saved.h"
 
 namespace quorate::x509 {
 

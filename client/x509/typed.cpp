@@ -6,7 +6,7 @@
 #include "client/x509/openssl_values.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "proto/text/saved.h"
+#include "platform/text/saved.h"
 
 namespace quorate::x509 {
 

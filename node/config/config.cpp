@@ -5,9 +5,9 @@
 #include <charconv>
 
 #include "crypto/base/hex.h"
+#include "platform/settings/address.h"
+#include "platform/settings/settings.h"
 #include "proto/layout/reader.h"
-#include "proto/settings/address.h"
-#include "proto/settings/settings.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::config {

@@ -4,4 +4,4 @@ quorate_room(node/custody
   SOURCES backend.cpp blob.cpp ceremony.cpp custody.cpp guarded.cpp memory.cpp nonce_pool.cpp open_shares.cpp pin.cpp planted.cpp rsa.cpp signing.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost quorate::crypto_dkg
          quorate::crypto_rsa quorate::proto_signing
-  PRIVATE quorate::proto_layout quorate::proto_open_file quorate::proto_text sodium)
+  PRIVATE quorate::proto_layout quorate::platform_open_file quorate::platform_text sodium)

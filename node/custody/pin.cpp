@@ -8,8 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "proto/open_file/open_file.h"
-#include "proto/text/saved.h"
+#include "platform/open_file/open_file.h"
+#include "platform/text/saved.h"
 
 namespace quorate::custody {
 namespace {

@@ -30,11 +30,11 @@
 #include "crypto/base/result.h"
 #include "crypto/ed25519/signing_key.h"
 #include "node/store/verdicts.h"
+#include "platform/sqlite/database.h"
 #include "proto/record/checkpoint.h"
 #include "proto/record/merkle.h"
 #include "proto/record/receipt.h"
 #include "proto/record/record.h"
-#include "proto/store/database.h"
 
 namespace quorate::ledger {
 

@@ -14,8 +14,8 @@
 #include <string>
 
 #include "crypto/base/result.h"
+#include "platform/sqlite/database.h"
 #include "proto/record/merkle.h"
-#include "proto/store/database.h"
 
 namespace quorate::ledger {
 

@@ -8,5 +8,5 @@ quorate_room(node/policy
   PUBLIC quorate::crypto_base quorate::node_config quorate::proto_oidc quorate::node_store
          quorate::proto_ssh quorate::proto_record quorate::proto_request
          quorate::proto_statement quorate::proto_subject
-  PRIVATE quorate::proto_layout quorate::proto_settings date::date-tz nlohmann_json::nlohmann_json
+  PRIVATE quorate::proto_layout quorate::platform_settings date::date-tz nlohmann_json::nlohmann_json
           sodium)

@@ -4,7 +4,7 @@
 
 #include "crypto/base/printable.h"
 #include "node/policy/profile.h"
-#include "proto/settings/settings.h"
+#include "platform/settings/settings.h"
 
 namespace quorate::policy {
 

@@ -1,7 +1,7 @@
 #include "node/program/addresses.h"
 
 #include "crypto/base/printable.h"
-#include "proto/settings/address.h"
+#include "platform/settings/address.h"
 
 namespace quorate::node {
 namespace {

@@ -4,7 +4,7 @@
 #include "node/custody/pin.h"
 #include "node/custody/pkcs11/backend.h"
 #include "node/custody/pkcs11/uri.h"
-#include "proto/store/generations.h"
+#include "platform/sqlite/generations.h"
 
 namespace quorate::node {
 

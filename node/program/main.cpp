@@ -20,7 +20,7 @@
 #include "node/program/policy.h"
 #include "node/program/run.h"
 #include "node/program/trust.h"
-#include "proto/command_line/parse.h"
+#include "platform/command_line/parse.h"
 #include "version.h"
 
 namespace {

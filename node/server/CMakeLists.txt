@@ -5,4 +5,4 @@ quorate_room(node/server
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_wire quorate::proto_channel
          quorate::node_refusal
          Boost::headers Threads::Threads
-  PRIVATE quorate::proto_listener)
+  PRIVATE quorate::platform_listener)

@@ -3,4 +3,4 @@
 quorate_room(node/store
   SOURCES buckets.cpp ceremonies.cpp consents.cpp marks.cpp newest_verdicts.cpp releases.cpp retirements.cpp roots.cpp
           seen_clients.cpp server_certificates.cpp store.cpp verdicts.cpp
-  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_layout quorate::proto_store)
+  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_layout quorate::platform_sqlite)

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "crypto/base/result.h"
-#include "proto/store/database.h"
+#include "platform/sqlite/database.h"
 
 namespace quorate::store {
 

@@ -9,8 +9,8 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "platform/sqlite/database.h"
 #include "proto/layout/labelled.h"
-#include "proto/store/database.h"
 
 namespace quorate::store {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "platform/sqlite/database.h"
 #include "proto/layout/labelled.h"
-#include "proto/store/database.h"
 
 namespace quorate::store {
 

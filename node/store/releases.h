@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "proto/store/database.h"
+#include "platform/sqlite/database.h"
 
 namespace quorate::store {
 

@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "proto/store/database.h"
+#include "platform/sqlite/database.h"
 
 namespace quorate::store {
 

@@ -10,7 +10,7 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "node/store/ceremonies.h"
-#include "proto/store/database.h"
+#include "platform/sqlite/database.h"
 
 namespace quorate::store {
 

@@ -1,7 +1,7 @@
 #include "node/store/store.h"
 
 #include "crypto/base/invariant.h"
-#include "proto/store/generations.h"
+#include "platform/sqlite/generations.h"
 
 namespace quorate::store {
 namespace {

@@ -22,7 +22,7 @@
 #include "node/store/retirements.h"
 #include "node/store/roots.h"
 #include "node/store/verdicts.h"
-#include "proto/store/database.h"
+#include "platform/sqlite/database.h"
 
 namespace quorate::store {
 

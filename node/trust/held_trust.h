@@ -29,10 +29,10 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "platform/sqlite/database.h"
 #include "proto/statement/bundle.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/statement.h"
-#include "proto/store/database.h"
 
 namespace quorate::node::trust {
 

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
+#include "platform/sqlite/database.h"
 #include "proto/statement/bundle.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/statement.h"
-#include "proto/store/database.h"
 
 namespace quorate::node::trust {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "platform/settings/settings.h"
 #include "proto/attestation/policy.h"
-#include "proto/settings/settings.h"
 
 namespace quorate::attestation {
 

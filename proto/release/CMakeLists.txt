@@ -3,4 +3,4 @@ quorate_room(proto/release
   SOURCES apt.cpp git_tag.cpp lines.cpp minisign.cpp nix.cpp openpgp_armour.cpp openpgp_certificate.cpp openpgp_keyring.cpp
           openpgp_packet.cpp openpgp_signature.cpp rpm.cpp sums.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519
-  PRIVATE quorate::proto_layout quorate::proto_ssh quorate::proto_text PkgConfig::simdjson OpenSSL::Crypto sodium)
+  PRIVATE quorate::proto_layout quorate::proto_ssh quorate::platform_text PkgConfig::simdjson OpenSSL::Crypto sodium)

@@ -4,7 +4,7 @@
 #include <charconv>
 
 #include "crypto/base/printable.h"
-#include "proto/text/saved.h"
+#include "platform/text/saved.h"
 
 namespace quorate::release {
 

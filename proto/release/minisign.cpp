@@ -1,11 +1,11 @@
 #include "proto/release/minisign.h"
 
+#include "platform/text/saved.h"
 #include "proto/layout/labelled.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
 #include "proto/release/lines.h"
 #include "proto/ssh/armour.h"
-#include "proto/text/saved.h"
 
 namespace quorate::minisign {
 

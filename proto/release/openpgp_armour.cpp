@@ -2,10 +2,10 @@
 
 #include <boost/crc.hpp>
 
+#include "platform/text/saved.h"
 #include "proto/layout/writer.h"
 #include "proto/release/lines.h"
 #include "proto/ssh/armour.h"
-#include "proto/text/saved.h"
 
 namespace quorate::openpgp {
 

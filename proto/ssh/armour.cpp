@@ -5,8 +5,8 @@
 #include <openssl/evp.h>
 
 #include "crypto/base/invariant.h"
+#include "platform/text/saved.h"
 #include "proto/ssh/ssh_buffer.h"
-#include "proto/text/saved.h"
 
 namespace quorate::ssh {
 namespace {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "proto/text/saved.h"
+#include "platform/text/saved.h"
 
 namespace quorate::ssh {
 namespace {

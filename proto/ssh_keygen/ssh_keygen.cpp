@@ -17,7 +17,7 @@ extern "C" {
 #include <system_error>
 #include <vector>
 
-#include "proto/ssh_keygen/spawning.h"
+#include "platform/process/spawning.h"
 
 namespace quorate::ssh_keygen {
 
@@ -82,7 +82,7 @@ Status check_key(const std::filesystem::path& key) {
 }
 
 // On a terminal the tool speaks for itself: it asks for a touch there, and must be seen at once.
-Result<OpenFile> listen_to(Spawning& spawning) {
+Result<OpenFile> listen_to(process::Spawning& spawning) {
   if (::isatty(STDERR_FILENO) == 1) return OpenFile();
   QUORATE_TRY(OpenFile complaints, memory_file("complaints", {}));
   spawning.give(complaints, STDERR_FILENO);
@@ -144,7 +144,7 @@ Result<SshKeygen> SshKeygen::start(ToSign to_sign) {
   QUORATE_CHECK(check_key(to_sign.key));
   QUORATE_TRY(const OpenFile in, memory_file("message", to_sign.message));
   QUORATE_TRY(OpenFile out, memory_file("signature", {}));
-  Spawning spawning;
+  process::Spawning spawning;
   spawning.give(in, STDIN_FILENO);
   spawning.give(out, STDOUT_FILENO);
   QUORATE_TRY(OpenFile complaints, listen_to(spawning));
@@ -175,12 +175,12 @@ SshKeygen::SshKeygen(SshKeygen&& other) noexcept
 SshKeygen::~SshKeygen() {
   if (child_ < 0) return;
   ::kill(child_, SIGTERM);
-  wait_for(child_);
+  process::wait_for(child_);
 }
 
 Result<ssh::Sshsig> SshKeygen::wait() {
   if (child_ < 0) return fail(Code::internal, "the tool was waited for already");
-  const int status = wait_for(std::exchange(child_, -1)).value_or(0);
+  const int status = process::wait_for(std::exchange(child_, -1)).value_or(0);
   if (!WIFEXITED(status) || WEXITSTATUS(status) != 0) {
     return did_not_sign(to_sign_.tool, to_sign_.key, complaints_);
   }
@@ -210,11 +210,11 @@ Result<std::vector<ssh::Sshsig>> sign_each(const std::string& name_space,
     if (file.number() < 0) return fail(Code::io, "can't write " + words.back());
     QUORATE_CHECK(fill(file, message));
   }
-  Spawning spawning;
+  process::Spawning spawning;
   QUORATE_TRY(const OpenFile complaints, listen_to(spawning));
   pid_t child = -1;
   if (const int error = spawning.run(words, child); error != 0) return does_not_start(tool, error);
-  const int status = wait_for(child).value_or(0);
+  const int status = process::wait_for(child).value_or(0);
   if (!WIFEXITED(status) || WEXITSTATUS(status) != 0) return did_not_sign(tool, key, complaints);
   std::vector<ssh::Sshsig> signatures;
   for (std::size_t i = 0; i < messages.size(); ++i) {

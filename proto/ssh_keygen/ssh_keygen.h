@@ -18,7 +18,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "proto/open_file/open_file.h"
+#include "platform/open_file/open_file.h"
 #include "proto/ssh/sshsig.h"
 
 namespace quorate::ssh_keygen {

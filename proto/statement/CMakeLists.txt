@@ -5,5 +5,5 @@ quorate_room(proto/statement
           json_fields.cpp release.cpp release_words.cpp revocation_list.cpp root_id.cpp rule.cpp statement.cpp statement_check.cpp
           statement_decode.cpp to_be_signed.cpp trust_root.cpp x509.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_layout quorate::proto_release quorate::proto_ssh
-         quorate::proto_text quorate::proto_x509 nlohmann_json::nlohmann_json
+         quorate::platform_text quorate::proto_x509 nlohmann_json::nlohmann_json
   PRIVATE PkgConfig::simdjson sodium)  # whoever includes json_document.h links simdjson itself

@@ -26,12 +26,12 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "platform/text/calendar.h"
 #include "proto/layout/labelled.h"
 #include "proto/release/minisign.h"
 #include "proto/release/nix.h"
 #include "proto/release/openpgp_certificate.h"
 #include "proto/ssh/ssh_certificate.h"
-#include "proto/text/calendar.h"
 #include "proto/x509/fields.h"
 
 namespace quorate::statement {

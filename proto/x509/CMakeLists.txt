@@ -2,4 +2,4 @@
 quorate_room(proto/x509
   SOURCES build.cpp fields.cpp key.cpp name.cpp read.cpp subject.cpp terms.cpp validity.cpp
   PUBLIC quorate::crypto_base quorate::proto_layout quorate::proto_ssh
-  PRIVATE quorate::proto_text OpenSSL::Crypto)
+  PRIVATE quorate::platform_text OpenSSL::Crypto)

@@ -2,11 +2,11 @@
 
 #include <openssl/x509v3.h>
 
+#include "platform/text/saved.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/der.h"
 #include "proto/ssh/spki.h"
 #include "proto/ssh/ssh_buffer.h"
-#include "proto/text/saved.h"
 #include "proto/x509/decoded.h"
 #include "proto/x509/key.h"
 

@@ -1,7 +1,7 @@
 #include "proto/x509/terms.h"
 
 #include "crypto/base/hex.h"
-#include "proto/text/calendar.h"
+#include "platform/text/calendar.h"
 #include "proto/x509/characters.h"
 #include "proto/x509/subject.h"
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "platform/text/calendar.h"
 #include "proto/ssh/der.h"
-#include "proto/text/calendar.h"
 
 namespace quorate::x509 {
 

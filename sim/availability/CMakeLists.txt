@@ -4,5 +4,5 @@ quorate_room(sim/availability
   SOURCES analytic.cpp availability.cpp cores.cpp cuts.cpp duration.cpp incidents.cpp lessons.cpp measure.cpp quorum.cpp
     requests.cpp scenario.cpp shares.cpp story.cpp study.cpp timeline.cpp
   PUBLIC quorate::crypto_base quorate::sim_world
-  PRIVATE quorate::client_ceremony_leader quorate::client_coordinator quorate::node_core quorate::proto_settings
-    quorate::proto_signing quorate::proto_text quorate::sim_actors quorate::sim_disk quorate::sim_hsm quorate::sim_node)
+  PRIVATE quorate::client_ceremony_leader quorate::client_coordinator quorate::node_core quorate::platform_settings
+    quorate::proto_signing quorate::platform_text quorate::sim_actors quorate::sim_disk quorate::sim_hsm quorate::sim_node)

@@ -4,7 +4,7 @@
 #include <charconv>
 #include <optional>
 
-#include "proto/text/saved.h"
+#include "platform/text/saved.h"
 
 namespace quorate::sim::availability {
 namespace {

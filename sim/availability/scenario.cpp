@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "proto/settings/settings.h"
+#include "platform/settings/settings.h"
 #include "sim/availability/incidents.h"
 
 namespace quorate::sim::availability {

@@ -16,7 +16,7 @@ quorate_room(sim/cli
     mutants.cpp
     words.cpp
   PUBLIC quorate::sim_run
-  PRIVATE quorate::client_home quorate::proto_command_line quorate::proto_layout quorate::proto_wire quorate::sim_adversary quorate::sim_availability quorate::sim_gateway quorate::sim_replay quorate::sim_report CLI11::CLI11 nlohmann_json::nlohmann_json
+  PRIVATE quorate::client_home quorate::platform_command_line quorate::proto_layout quorate::proto_wire quorate::sim_adversary quorate::sim_availability quorate::sim_gateway quorate::sim_replay quorate::sim_report CLI11::CLI11 nlohmann_json::nlohmann_json
           quorate_version)
 quorate_program(quorate-sim SOURCES fast.cpp
   LINK $<TARGET_OBJECTS:quorate_sim_group> $<TARGET_OBJECTS:quorate_sim_memory> quorate_sim_hashes quorate_sim_primes quorate::sim_cli)

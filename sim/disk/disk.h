@@ -32,7 +32,7 @@
 #include <vector>
 
 #include "crypto/base/bytes.h"
-#include "proto/store/files.h"
+#include "platform/sqlite/files.h"
 #include "sim/disk/content.h"
 #include "sim/world/queue.h"
 #include "sim/world/stream.h"

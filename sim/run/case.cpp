@@ -5,7 +5,7 @@
 #include <limits>
 #include <sstream>
 
-#include "proto/settings/settings.h"
+#include "platform/settings/settings.h"
 #include "sim/adversary/liar.h"
 
 namespace quorate::sim {

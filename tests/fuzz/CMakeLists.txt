@@ -27,7 +27,7 @@ quorate_sources(quorate-fuzz ${sources})
 target_include_directories(quorate-fuzz PRIVATE ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_BINARY_DIR})
 target_link_libraries(quorate-fuzz PRIVATE
   quorate::crypto_vartime quorate::proto_wire quorate::proto_statement quorate::proto_request quorate::proto_record
-  quorate::proto_ceremony quorate::proto_blame quorate::proto_signing quorate::proto_settings quorate::node_config quorate::proto_oidc
+  quorate::proto_ceremony quorate::proto_blame quorate::proto_signing quorate::platform_settings quorate::node_config quorate::proto_oidc
   quorate::node_policy quorate_test_gateway_fixture quorate::node_recording quorate::client_agent quorate::client_home quorate::client_recording quorate::client_x509 quorate_warnings sodium)
 target_link_options(quorate-fuzz PRIVATE -fsanitize=fuzzer)
 set_target_properties(quorate-fuzz PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)

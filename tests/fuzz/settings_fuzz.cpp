@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "proto/settings/settings.h"
+#include "platform/settings/settings.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

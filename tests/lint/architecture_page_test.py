@@ -9,7 +9,7 @@ import sys
 import unittest
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
-SIDES = ("crypto", "proto", "node", "client", "sim")
+SIDES = ("crypto", "platform", "proto", "node", "client", "sim")
 
 
 def rooms():

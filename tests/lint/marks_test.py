@@ -14,7 +14,7 @@ def read(path):
 
 
 def sources():
-    for top in ("crypto", "proto", "node", "client"):
+    for top in ("crypto", "platform", "proto", "node", "client"):
         for folder, _, files in os.walk(os.path.join(ROOT, top)):
             for name in files:
                 path = os.path.relpath(os.path.join(folder, name), ROOT)

@@ -7,7 +7,7 @@ import unittest
 from collections.abc import Iterator
 
 ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", ".."))
-TOPS = ("client", "cmake", "crypto", "deploy", "docs", "node", "proto", "script", "sim", "tests")
+TOPS = ("client", "cmake", "crypto", "deploy", "docs", "node", "platform", "proto", "script", "sim", "tests")
 CODE_BLOCK = re.compile(r"^```.*?^```", re.DOTALL | re.MULTILINE)
 LINK = re.compile(r"\]\(([^)\s]+)\)")
 # A path in backticks that begins with a folder of ours: `node/core/core.h`, `tests/fuzz/`.

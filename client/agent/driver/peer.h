@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "proto/open_file/open_file.h"
+#include "platform/open_file/open_file.h"
 
 namespace quorate::agent {
 

@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <sys/un.h>
 
-#include "proto/listener/listen.h"
+#include "platform/listener/listen.h"
 
 namespace quorate::agent {
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "crypto/base/result.h"
-#include "proto/open_file/open_file.h"
+#include "platform/open_file/open_file.h"
 
 namespace quorate::agent {
 

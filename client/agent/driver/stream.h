@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "crypto/base/bytes.h"
-#include "proto/open_file/open_file.h"
+#include "platform/open_file/open_file.h"
 
 namespace quorate::agent {
 

@@ -5,8 +5,8 @@
 
 #include "client/gateway/config/text.h"
 #include "crypto/base/hex.h"
-#include "proto/http/message.h"
-#include "proto/settings/address.h"
+#include "platform/http/message.h"
+#include "platform/settings/address.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::gateway {

@@ -39,8 +39,8 @@
 
 #include "client/gateway/config/route.h"
 #include "crypto/base/result.h"
+#include "platform/settings/settings.h"
 #include "proto/layout/labelled.h"
-#include "proto/settings/settings.h"
 #include "proto/ssh/network.h"
 #include "proto/ssh/ssh_key.h"
 

@@ -5,7 +5,7 @@
 
 #include "client/gateway/config/method.h"
 #include "client/gateway/config/route.h"
-#include "proto/http/target.h"
+#include "platform/http/target.h"
 
 namespace quorate::gateway {
 namespace {

@@ -6,8 +6,8 @@
 #include "client/gateway/config/method.h"
 #include "client/gateway/config/route.h"
 #include "client/gateway/config/text.h"
-#include "proto/http/fields.h"
-#include "proto/http/target.h"
+#include "platform/http/fields.h"
+#include "platform/http/target.h"
 
 namespace quorate::gateway {
 namespace {

@@ -23,7 +23,7 @@
 #include <vector>
 
 #include "crypto/base/result.h"
-#include "proto/settings/settings.h"
+#include "platform/settings/settings.h"
 
 namespace quorate::gateway {
 
@@ -51,7 +51,7 @@ struct Route {
 [[nodiscard]] Result<Route> read_route(settings::Section& section, std::vector<std::string>& notes);
 
 // The first route that fits. `field_not_allowed`, with the reason, where there is none, or another
-// one may have been meant. `malformed`: the path has an escaped slash (proto/http/target.h), and it is
+// one may have been meant. `malformed`: the path has an escaped slash (platform/http/target.h), and it is
 // not so that its routes take that and ask for the same, however the slash is read.
 [[nodiscard]] Result<const Route*> find_route(const std::vector<Route>& routes,
                                               std::string_view method, std::string_view host,

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "proto/settings/settings.h"
+#include "platform/settings/settings.h"
 
 namespace quorate::gateway {
 

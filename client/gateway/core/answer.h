@@ -7,7 +7,7 @@
 
 #include "client/gateway/core/judge.h"
 #include "client/gateway/core/question.h"
-#include "proto/http/message.h"
+#include "platform/http/message.h"
 
 namespace quorate::gateway {
 

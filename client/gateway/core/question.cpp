@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "client/gateway/core/program_question.h"
-#include "proto/http/target.h"
+#include "platform/http/target.h"
 
 namespace quorate::gateway {
 namespace {

@@ -36,8 +36,8 @@
 
 #include "client/gateway/config/config.h"
 #include "crypto/base/result.h"
+#include "platform/http/message.h"
 #include "proto/attestation/verify.h"
-#include "proto/http/message.h"
 
 namespace quorate::gateway {
 

@@ -3,6 +3,6 @@
 quorate_room(client/gateway/login
   SOURCES code_flow.cpp cookie.cpp login_handler.cpp logins.cpp logins_table.cpp pages.cpp provider.cpp
     session_key.cpp sessions.cpp settings.cpp style.cpp
-  PUBLIC quorate::crypto_base quorate::proto_http quorate::proto_oidc quorate::proto_settings
+  PUBLIC quorate::crypto_base quorate::platform_http quorate::proto_oidc quorate::platform_settings
          quorate::proto_subject
   PRIVATE quorate::crypto_ed25519 quorate::proto_statement nlohmann_json::nlohmann_json sodium)

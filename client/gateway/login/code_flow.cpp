@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/base64url.h"
-#include "proto/http/fields.h"
+#include "platform/http/fields.h"
 #include "proto/oidc/strict_json.h"
 
 namespace quorate::login {

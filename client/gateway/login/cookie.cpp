@@ -1,7 +1,7 @@
 #include "client/gateway/login/cookie.h"
 
 #include "crypto/base/base64url.h"
-#include "proto/http/fields.h"
+#include "platform/http/fields.h"
 #include "proto/oidc/strict_json.h"
 
 namespace quorate::login {

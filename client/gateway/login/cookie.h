@@ -14,7 +14,7 @@
 
 #include "crypto/base/entropy.h"
 #include "crypto/base/secret_bytes.h"
-#include "proto/http/message.h"
+#include "platform/http/message.h"
 
 namespace quorate::login {
 

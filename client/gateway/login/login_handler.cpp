@@ -3,8 +3,8 @@
 #include <charconv>
 
 #include "client/gateway/login/session_key.h"
-#include "proto/http/fields.h"
-#include "proto/http/target.h"
+#include "platform/http/fields.h"
+#include "platform/http/target.h"
 
 namespace quorate::login {
 namespace {

@@ -29,7 +29,7 @@
 
 #include "client/gateway/login/logins.h"
 #include "client/gateway/login/pages.h"
-#include "proto/http/message.h"
+#include "platform/http/message.h"
 
 namespace quorate::login {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "client/gateway/login/logins.h"
-#include "proto/http/message.h"
+#include "platform/http/message.h"
 
 namespace quorate::login {
 

@@ -33,8 +33,8 @@
 #include <vector>
 
 #include "client/gateway/login/cookie.h"
+#include "platform/settings/settings.h"
 #include "proto/oidc/issuer.h"
-#include "proto/settings/settings.h"
 
 namespace quorate::login {
 

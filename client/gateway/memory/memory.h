@@ -1,6 +1,6 @@
 // What a gateway must not forget: statements that were used, sessions, which attestation belongs to
 // which SSH certificate, and the trust bundles and revocation lists that it took. Durable as a
-// node's ledger is (proto/store).
+// node's ledger is (platform/sqlite).
 //
 //   memory->begin(now_s)              one batch of requests
 //   attestation::verify(…, memory)    remember() and the others, any number of times
@@ -20,9 +20,9 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "platform/sqlite/database.h"
 #include "proto/attestation/verify.h"
 #include "proto/layout/labelled.h"
-#include "proto/store/database.h"
 
 namespace quorate::gateway {
 

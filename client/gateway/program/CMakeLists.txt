@@ -5,8 +5,8 @@ quorate_room(client/gateway/program
          quorate::client_gateway_server
   PRIVATE quorate::client_gateway_sshd quorate::client_gateway_login_driver quorate::client_gateway_memory quorate::client_gateway_status
           quorate::proto_attestation quorate::proto_statement
-          quorate::proto_web spdlog::spdlog sodium Boost::headers Threads::Threads)
+          quorate::platform_web spdlog::spdlog sodium Boost::headers Threads::Threads)
 
 quorate_program(quorate-gateway
   SOURCES main.cpp
-  LINK quorate::client_gateway_program quorate::client_gateway_sshd quorate::proto_command_line quorate_version CLI11::CLI11 sodium)
+  LINK quorate::client_gateway_program quorate::client_gateway_sshd quorate::platform_command_line quorate_version CLI11::CLI11 sodium)

@@ -14,7 +14,7 @@
 #include "client/gateway/program/check_sshd.h"
 #include "client/gateway/program/run.h"
 #include "client/gateway/sshd/principals.h"
-#include "proto/command_line/parse.h"
+#include "platform/command_line/parse.h"
 #include "version.h"
 
 namespace {

@@ -20,8 +20,8 @@
 #include "client/gateway/status/status_page.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/system_entropy.h"
+#include "platform/web/server.h"
 #include "proto/attestation/lint.h"
-#include "proto/web/server.h"
 
 namespace quorate::gateway {
 namespace {

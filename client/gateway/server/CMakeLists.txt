@@ -2,5 +2,5 @@
 quorate_room(client/gateway/server
   SOURCES gateway.cpp refresher.cpp
   PUBLIC quorate::crypto_base quorate::client_gateway_config quorate::client_gateway_core
-         quorate::client_gateway_memory quorate::proto_web Boost::headers Threads::Threads
+         quorate::client_gateway_memory quorate::platform_web Boost::headers Threads::Threads
   PRIVATE quorate::proto_attestation quorate::proto_oidc_fetch quorate::proto_statement)

@@ -26,7 +26,7 @@
 
 #include "client/gateway/core/authzen.h"
 #include "client/gateway/core/judge.h"
-#include "proto/web/server.h"
+#include "platform/web/server.h"
 
 namespace quorate::gateway {
 
@@ -59,7 +59,7 @@ enum class Guard {
 
 class Gateway final : public web::Service {
  public:
-  struct Limits {                 // of questions; of connections and bytes: proto/web/server.h
+  struct Limits {                 // of questions; of connections and bytes: platform/web/server.h
     std::size_t waiting = 2'048;  // questions, before the next is told 503
     std::size_t batch = 128;
   };

@@ -2,5 +2,5 @@
 quorate_room(client/gateway/status
   SOURCES quorums.cpp status_page.cpp
   PUBLIC quorate::crypto_base quorate::client_home quorate::client_gateway_core quorate::client_gateway_server
-         quorate::proto_settings quorate::proto_status quorate::proto_status_http Threads::Threads
+         quorate::platform_settings quorate::proto_status quorate::proto_status_http Threads::Threads
   PRIVATE quorate::client_driver quorate::client_status quorate_version sodium)

@@ -25,7 +25,7 @@
 #include "client/gateway/server/gateway.h"
 #include "client/gateway/status/quorums.h"
 #include "client/home/roster.h"
-#include "proto/settings/settings.h"
+#include "platform/settings/settings.h"
 #include "proto/status/http/endpoint.h"
 
 namespace quorate::gateway {

@@ -4,7 +4,7 @@ pkg_check_modules(libssh REQUIRED IMPORTED_TARGET GLOBAL libssh)
 quorate_room(client/key_file/reader
   SOURCES formats.cpp minisign.cpp openpgp.cpp openssh.cpp pkcs8.cpp recognise.cpp
   PUBLIC quorate::client_key_file
-  PRIVATE quorate::proto_release quorate::proto_ssh quorate::proto_text sodium OpenSSL::Crypto PkgConfig::rnp PkgConfig::libssh)
-quorate_program(quorate-read-key SOURCES program.cpp LINK quorate::client_key_file_reader quorate::proto_open_file)
+  PRIVATE quorate::proto_release quorate::proto_ssh quorate::platform_text sodium OpenSSL::Crypto PkgConfig::rnp PkgConfig::libssh)
+quorate_program(quorate-read-key SOURCES program.cpp LINK quorate::client_key_file_reader quorate::platform_open_file)
 # Seen from bin/, where it is in an installation.
 set_target_properties(quorate-read-key PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/libexec/quorate)

@@ -12,7 +12,7 @@
 
 #include "client/key_file/exchange.h"
 #include "client/key_file/reader/recognise.h"
-#include "proto/open_file/open_file.h"
+#include "platform/open_file/open_file.h"
 
 namespace quorate::key_file {
 namespace {

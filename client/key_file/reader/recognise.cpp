@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "crypto/base/printable.h"
+#include "platform/text/saved.h"
 #include "proto/release/nix.h"
-#include "proto/text/saved.h"
 
 namespace quorate::key_file {
 namespace {

@@ -2,4 +2,4 @@
 quorate_room(node/custody/file
   SOURCES backend.cpp disk.cpp
   PUBLIC quorate::node_custody
-  PRIVATE quorate::proto_layout quorate::proto_open_file sodium)
+  PRIVATE quorate::proto_layout quorate::platform_open_file sodium)

@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "proto/open_file/open_file.h"
+#include "platform/open_file/open_file.h"
 
 namespace quorate::custody::file {
 namespace {

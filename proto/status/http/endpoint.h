@@ -13,8 +13,8 @@
 #include <string>
 #include <vector>
 
+#include "platform/web/server.h"
 #include "proto/status/overview.h"
-#include "proto/web/server.h"
 
 namespace quorate::status {
 

@@ -2,7 +2,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "proto/open_file/open_file.h"
+#include "platform/open_file/open_file.h"
 #include "tests/client/key_file/workshop.h"
 
 namespace quorate::key_file {

@@ -4,7 +4,7 @@
 #include <sys/stat.h>
 
 #include "node/store/store.h"
-#include "proto/store/generations.h"
+#include "platform/sqlite/generations.h"
 #include "tests/support/failing_disk.h"
 #include "tests/support/temporary_folder.h"
 

@@ -3,4 +3,4 @@ quorate_room(client/gateway/login/driver
   SOURCES login_pages.cpp roots.cpp
   PUBLIC quorate::client_attest quorate::client_gateway_core quorate::client_gateway_login
          quorate::client_gateway_server quorate::proto_oidc_fetch
-  PRIVATE quorate::client_home quorate::proto_statement quorate::proto_subject quorate::proto_text)
+  PRIVATE quorate::client_home quorate::proto_statement quorate::proto_subject quorate::platform_text)

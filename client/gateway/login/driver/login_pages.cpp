@@ -3,7 +3,7 @@
 #include <boost/asio/post.hpp>
 
 #include "client/home/file.h"
-#include "proto/text/saved.h"
+#include "platform/text/saved.h"
 
 namespace quorate::login {
 namespace {

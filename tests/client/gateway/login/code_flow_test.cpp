@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "client/gateway/login/session_key.h"
-#include "proto/http/fields.h"
+#include "platform/http/fields.h"
 #include "proto/oidc/strict_json.h"
 #include "tests/support/seeded_entropy.h"
 

@@ -7,7 +7,7 @@
 #include <boost/asio/post.hpp>
 #include <thread>
 
-#include "proto/web/server.h"
+#include "platform/web/server.h"
 #include "tests/support/temporary_folder.h"
 
 namespace quorate::gateway {

@@ -43,7 +43,7 @@ TEST_F(Looking, ThePageAndTheMetricsAreAllThereIs) {
   EXPECT_EQ(ask(std::move(post)).status, 405);
   web::Request head = get("/metrics");
   head.method = "HEAD";
-  EXPECT_EQ(ask(std::move(head)).status, 200);  // proto/web leaves the body out
+  EXPECT_EQ(ask(std::move(head)).status, 200);  // platform/web leaves the body out
 }
 
 TEST_F(Looking, AStrangersNameForThisMachineShowsNothing) {

@@ -1,0 +1,4 @@
+# A socket that listens, for whoever serves on one: of TCP, or a Unix socket.
+quorate_room(platform/listener
+  SOURCES listen.cpp
+  PUBLIC quorate::crypto_base Boost::headers Threads::Threads)

@@ -1,0 +1,2 @@
+# An open file of the operating system, closed once.
+quorate_room(platform/open_file SOURCES open_file.cpp)

@@ -1,0 +1,79 @@
+// One client's connection: reads a request, gives it to the Service, writes the answer, reads the
+// next. Inside platform/web only.
+
+#pragma once
+
+#include <boost/asio/generic/stream_protocol.hpp>
+#include <boost/beast/core/basic_stream.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/http/parser.hpp>
+#include <boost/beast/http/string_body.hpp>
+#include <boost/beast/http/write.hpp>
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <optional>
+
+#include "platform/web/server.h"
+
+namespace quorate::web {
+
+class Connection : public std::enable_shared_from_this<Connection> {
+ public:
+  using Clock = std::chrono::steady_clock;
+
+  using Stream = boost::asio::generic::stream_protocol;
+
+  Connection(Stream::socket socket, const Limits& limits, Service& service);
+
+  // `ended` is called once, when nothing is left of the connection.
+  void start(std::function<void()> ended);
+  // Says this, whatever the client wants, and closes.
+  void dismiss(Answer answer, std::function<void()> ended);
+  // Since when nothing was asked; none while a request is read or answered.
+  std::optional<Clock::time_point> idle_since() const { return idle_since_; }
+  // Closes when what is in flight is answered.
+  void finish();
+  void close();
+  // Closes, and never says that it ended: its owner is about to go.
+  void abandon();
+
+ private:
+  using Parser = boost::beast::http::request_parser<boost::beast::http::string_body>;
+  using Response = boost::beast::http::response<boost::beast::http::string_body>;
+  using ErrorCode = boost::beast::error_code;
+
+  void wait();
+  void read_header();
+  void gather_header();
+  void parse_header();
+  void on_header(ErrorCode failed);
+  void go_on();
+  void read_body();
+  void hand_over();
+  void on_answer(Answer answer);
+  void refuse(unsigned status);
+  void write(Answer answer);
+  void on_written(ErrorCode failed);
+  void linger();
+  void end();
+
+  boost::beast::basic_stream<Stream> stream_;
+  const Limits limits_;
+  Service& service_;
+  std::string peer_;
+  boost::beast::flat_buffer buffer_;
+  std::optional<Parser> parser_;
+  Request request_;
+  Response response_;
+  std::optional<boost::beast::http::response_serializer<boost::beast::http::string_body>>
+      serializer_;
+  std::function<void()> ended_;
+  std::optional<Clock::time_point> idle_since_;
+  std::size_t lingered_bytes_ = 0;
+  bool is_head_ = false;
+  bool is_last_ = false;  // the answer in hand closes the connection
+  bool is_finishing_ = false;
+};
+
+}  // namespace quorate::web

@@ -1,0 +1,128 @@
+#include "platform/web/server.h"
+
+#include <boost/asio/post.hpp>
+#include <utility>
+
+#include "crypto/base/invariant.h"
+#include "platform/listener/listen.h"
+#include "platform/web/connection.h"
+
+namespace quorate::web {
+namespace {
+
+using ErrorCode = boost::system::error_code;
+
+// accept() fails when the process has no file descriptors left; they come back.
+constexpr auto accept_again_after = std::chrono::milliseconds(100);
+constexpr std::size_t dismissed_limit = 64;
+
+}  // namespace
+
+Result<std::unique_ptr<Server>> Server::open(boost::asio::io_context& io, const Settings& settings,
+                                             Service& service) {
+  std::unique_ptr<Server> server(new Server(io, settings, service));
+  QUORATE_CHECK(server->listen());
+  server->accept();
+  return server;
+}
+
+Server::Server(boost::asio::io_context& io, const Settings& settings, Service& service)
+    : io_(io), settings_(settings), service_(service), acceptor_(io), retry_(io), stopping_(io) {}
+
+Server::~Server() = default;
+
+Status Server::listen() {
+  if (settings_.socket.empty()) {
+    boost::asio::ip::tcp::acceptor acceptor(io_);
+    QUORATE_TRY(port_, listener::listen(acceptor, settings_.listen));
+    acceptor_ = std::move(acceptor);
+  } else {
+    boost::asio::local::stream_protocol::acceptor acceptor(io_);
+    QUORATE_CHECK(listener::listen(acceptor, settings_.socket));
+    acceptor_ = std::move(acceptor);
+  }
+  return Done{};
+}
+
+void Server::accept() {
+  acceptor_.async_accept([this](ErrorCode failed, Stream::socket socket) {
+    if (failed == boost::asio::error::operation_aborted || is_stopping_) return;
+    if (!failed) {
+      welcome(std::move(socket));
+      return accept();
+    }
+    retry_.expires_after(accept_again_after);
+    retry_.async_wait([this](ErrorCode cancelled) {
+      if (!cancelled) accept();
+    });
+  });
+}
+
+void Server::welcome(Stream::socket socket) {
+  const bool has_room = connections_.size() < settings_.limits.connections || make_room();
+  if (!has_room && dismissed_.size() >= dismissed_limit) return;
+  const auto connection =
+      std::make_shared<Connection>(std::move(socket), settings_.limits, service_);
+  if (has_room) return start(connection);
+  dismissed_.insert(connection);
+  connection->dismiss(
+      {503, "text/plain; charset=utf-8", "too many connections\n", {{"Retry-After", "1"}}},
+      [this, here = here(), ended = std::weak_ptr(connection)] {
+        if (here.expired()) return;
+        dismissed_.erase(ended.lock());
+        finish_stopping();
+      });
+}
+
+// Whoever holds connections open without asking must not keep others out.
+bool Server::make_room() {
+  std::shared_ptr<Connection> longest;
+  for (const auto& connection : connections_) {
+    const auto since = connection->idle_since();
+    if (since && (!longest || *since < *longest->idle_since())) longest = connection;
+  }
+  if (!longest) return false;
+  longest->close();
+  connections_.erase(longest);  // it says that it ended later, which then changes nothing
+  return true;
+}
+
+void Server::start(const std::shared_ptr<Connection>& connection) {
+  connections_.insert(connection);
+  connection->start([this, here = here(), ended = std::weak_ptr(connection)] {
+    if (here.expired()) return;
+    connections_.erase(ended.lock());
+    finish_stopping();
+  });
+}
+
+void Server::stop(std::function<void()> stopped) {
+  QUORATE_INVARIANT(!is_stopping_);
+  is_stopping_ = true;
+  stopped_ = std::move(stopped);
+  ErrorCode ignored;
+  acceptor_.close(ignored);
+  retry_.cancel();
+  for (const auto& connection : connections_) connection->finish();
+  for (const auto& connection : dismissed_) connection->finish();
+  stopping_.expires_after(settings_.stop);
+  stopping_.async_wait([this](ErrorCode cancelled) {
+    if (cancelled) return;
+    for (const auto& connection : connections_) connection->abandon();
+    for (const auto& connection : dismissed_) connection->abandon();
+    connections_.clear();
+    dismissed_.clear();
+    finish_stopping();
+  });
+  boost::asio::post(io_, [this, here = here()] {
+    if (!here.expired()) finish_stopping();
+  });
+}
+
+void Server::finish_stopping() {
+  if (!is_stopping_ || !connections_.empty() || !dismissed_.empty() || !stopped_) return;
+  stopping_.cancel();
+  std::exchange(stopped_, {})();
+}
+
+}  // namespace quorate::web

@@ -1,4 +1,0 @@
-# HTTP messages without a socket: what a request says, read in one way only.
-quorate_room(proto/http
-  SOURCES fields.cpp message.cpp target.cpp text.cpp
-  PUBLIC quorate::crypto_base)

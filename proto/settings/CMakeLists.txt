@@ -1,5 +1,0 @@
-# Files that people write, read strictly: every error names file, line and what was expected there.
-quorate_room(proto/settings
-  SOURCES address.cpp settings.cpp toml_text.cpp
-  PUBLIC quorate::crypto_base
-  PRIVATE quorate::proto_text PkgConfig::tomlplusplus)

@@ -1,5 +1,0 @@
-# SQLite, opened so that what was committed survives a power cut. Knows no table of anybody's.
-quorate_room(proto/store
-  SOURCES database.cpp files.cpp generations.cpp
-  PUBLIC quorate::crypto_base
-  PRIVATE SQLite::SQLite3)

@@ -1,4 +1,0 @@
-# Text as people's programs save it and send it on: marks, encodings, line ends, blanks; and dates in it.
-quorate_room(proto/text
-  SOURCES calendar.cpp saved.cpp
-  PUBLIC quorate::crypto_base)

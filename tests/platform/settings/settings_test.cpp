@@ -1,0 +1,57 @@
+// What TOML itself refuses, and what people are told to do about it.
+
+#include "platform/settings/settings.h"
+
+#include <gmock/gmock.h>
+#include <rapidcheck/gtest.h>
+
+#include "tests/support/result.h"
+
+namespace quorate::settings {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::StartsWith;
+
+std::string refusal(const std::string& text) {
+  const Result<Section> section = Section::parse(text, "a.toml");
+  if (section) return "accepted";
+  EXPECT_EQ(section.error().code, Code::configuration);
+  return section.error().message;
+}
+
+TEST(Settings, ABackslashInDoubleQuotesIsExplained) {
+  for (const std::string name : {"CORP\\alice", "CORP\\users", "C:\\xavier", "CORP\\eve"}) {
+    EXPECT_THAT(refusal("\nkey = \"" + name + "\"\n"),
+                AllOf(StartsWith("a.toml:2: not TOML: "),
+                      HasSubstr("write '…' around a text with backslashes")));
+    EXPECT_EQ(refusal("key = '" + name + "'\n"), "accepted");
+  }
+}
+
+TEST(Settings, AFileInAnotherEncodingIsNamed) {
+  EXPECT_THAT(refusal("# M\xfcller\nkey = 1\n"),
+              AllOf(StartsWith("a.toml:1: not TOML: "), HasSubstr("save it as UTF-8")));
+}
+
+// git and grep see one line where an editor shows two.
+TEST(Settings, ACarriageReturnHidesNoLine) {
+  EXPECT_THAT(refusal("a = 1\n# old\r[issuer]\nb = 2\n"),
+              AllOf(HasSubstr("line 2 "), HasSubstr("carriage return")));
+  for (const std::string text : {"a = 1\r# old\rb = 2\r", "a = 1\r\r\nb = 2\r\r\n"}) {
+    Result<Section> section = Section::parse(text, "a.toml");
+    ASSERT_TRUE(section.has_value()) << section.error().message;
+    EXPECT_TRUE(section->has("b"));
+  }
+}
+
+RC_GTEST_PROP(SettingsProperty, ATextInQuotesIsReadAgain, ()) {
+  const auto text = *rc::gen::container<std::string>(rc::gen::inRange('\x01', '\x7f'));
+  Result<Section> section = Section::parse("key = " + in_quotes(text) + "\n", "a.toml");
+  RC_ASSERT(section.has_value());
+  RC_ASSERT(section->text("key").value() == text);
+}
+
+}  // namespace
+}  // namespace quorate::settings

@@ -1,3 +1,0 @@
-quorate_test(proto_command_line_test
-  SOURCES completion_test.cpp man_page_test.cpp nearest_test.cpp parse_test.cpp
-  LINK quorate::proto_command_line CLI11::CLI11)
