@@ -60,9 +60,9 @@ if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=.*undefined")
   add_compile_options(-fsanitize-blacklist=${PROJECT_SOURCE_DIR}/cmake/foreign_code.txt)
 endif()
 
-set(CMAKE_UNITY_BUILD OFF)  # Room.cmake does it
+set(CMAKE_UNITY_BUILD OFF)  # Module.cmake does it
 option(QUORATE_FUZZ "Build the fuzz targets, by clang" OFF)
-include(cmake/Room.cmake)
+include(cmake/Module.cmake)
 
 # The one place that knows this release's number: include "version.h".
 configure_file(cmake/version.h.in ${PROJECT_BINARY_DIR}/version/version.h @ONLY)
@@ -71,9 +71,9 @@ target_include_directories(quorate_version INTERFACE ${PROJECT_BINARY_DIR}/versi
 
 # Planted bugs and probes, for the simulator and the tests; never in a release (crypto/base/plant.h).
 option(QUORATE_PLANT "Build with the planted bugs and the probes" OFF)
-configure_file(cmake/planting.h.in ${PROJECT_BINARY_DIR}/rooms/crypto_base/planting.h @ONLY)
+configure_file(cmake/planting.h.in ${PROJECT_BINARY_DIR}/modules/crypto_base/planting.h @ONLY)
 
-# The rooms, each before those that look into it. An arrow that is not in a room's own CMakeLists.txt does not
+# The modules, each before those that look into it. An arrow that is not in a module's own CMakeLists.txt does not
 # compile (docs/explanation/architecture.md has the picture).
 add_subdirectory(crypto)
 add_subdirectory(platform)

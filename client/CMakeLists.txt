@@ -1,5 +1,5 @@
-foreach(room home coordinator epochs ceremony_leader key_file x509 recording driver status trust attest audit agent dev cli wrapper gateway)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
-    add_subdirectory(${room})
+foreach(module home coordinator epochs ceremony_leader key_file x509 recording driver status trust attest audit agent dev cli wrapper gateway)
+  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${module}/CMakeLists.txt)
+    add_subdirectory(${module})
   endif()
 endforeach()

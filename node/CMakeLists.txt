@@ -1,5 +1,5 @@
-foreach(room custody custody/file custody/pkcs11 store policy ledger trust refusal journal ceremony core recording codec config status server program)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
-    add_subdirectory(${room})
+foreach(module custody custody/file custody/pkcs11 store policy ledger trust refusal journal ceremony core recording codec config status server program)
+  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${module}/CMakeLists.txt)
+    add_subdirectory(${module})
   endif()
 endforeach()

@@ -1,3 +1,3 @@
-foreach(room command_line open_file process text settings sqlite listener http web)
-  add_subdirectory(${room})
+foreach(module command_line open_file process text settings sqlite listener http web)
+  add_subdirectory(${module})
 endforeach()

@@ -1,5 +1,5 @@
-foreach(room layout ssh ssh_keygen release x509 statement request subject oidc oidc/fetch record ceremony signing blame recording wire channel attestation attestation/possession status status/http)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
-    add_subdirectory(${room})
+foreach(module layout ssh ssh_keygen release x509 statement request subject oidc oidc/fetch record ceremony signing blame recording wire channel attestation attestation/possession status status/http)
+  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${module}/CMakeLists.txt)
+    add_subdirectory(${module})
   endif()
 endforeach()

@@ -1,12 +1,12 @@
 # Tests see the whole tree, and mirror it: tests/crypto/frost/ tests crypto/frost/.
 #
-# quorate_test(crypto_frost_test SOURCES ... LINK ... [LABELS ...] [TOGETHER]): one program per room. Paths
+# quorate_test(crypto_frost_test SOURCES ... LINK ... [LABELS ...] [TOGETHER]): one program per module. Paths
 # are relative to the CMakeLists.txt that calls it. The label tsan is for what has threads: script/test runs it
 # under that preset too, and builds nothing else there. ctest runs each suite in a process of its own, and all of
 # a program's TOGETHER where they share what is slow to make. The timeouts are for what hangs: ten times what a slow
 # machine takes.
 add_custom_target(tsan_tests)
-set(QUORATE_TEST_OPTIONS "" CACHE STRING "Further options that test programs, and not the rooms, are compiled with")
+set(QUORATE_TEST_OPTIONS "" CACHE STRING "Further options that test programs, and not the modules, are compiled with")
 function(quorate_test name)
   cmake_parse_arguments(TEST "TOGETHER" "" "SOURCES;LINK;LABELS" ${ARGN})
   add_executable(${name})

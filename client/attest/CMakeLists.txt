@@ -1,5 +1,5 @@
 # Gathers an attestation: one statement, and the word of as many independent roots as a policy wants.
-quorate_room(client/attest
+quorate_module(client/attest
   SOURCES root_request.cpp gather.cpp discovery.cpp payload.cpp quorum_home.cpp tally.cpp terms.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_attestation quorate::proto_ceremony
          quorate::proto_request quorate::proto_statement quorate::client_coordinator quorate::client_driver

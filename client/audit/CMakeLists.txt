@@ -1,5 +1,5 @@
 # An auditor's view of the nodes' ledgers: what was pulled, whether it verifies, and what it says.
-quorate_room(client/audit
+quorate_module(client/audit
   SOURCES approvals.cpp cosigning.cpp cross_check.cpp finding.cpp frontier.cpp ledger_check.cpp pull.cpp receipts.cpp
     replica.cpp texts.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_layout quorate::proto_record

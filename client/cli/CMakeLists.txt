@@ -1,5 +1,5 @@
 # `quorate`: what people type, and what they read.
-quorate_room(client/cli
+quorate_module(client/cli
   SOURCES access_policy.cpp approve.cpp arguments.cpp artifact.cpp attest.cpp attest_waiting.cpp attest_words.cpp audit.cpp audit_show.cpp audit_trace.cpp
     audit_verify.cpp audit_words.cpp blame.cpp certificate_options.cpp client.cpp confirm.cpp console.cpp dev.cpp
     exit.cpp file_digest.cpp introduce.cpp krl.cpp krl_from_home.cpp lead_ceremony.cpp ledgers.cpp policy_lint.cpp pull_ledgers.cpp

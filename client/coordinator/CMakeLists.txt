@@ -1,5 +1,5 @@
 # Gathers one signature from a threshold of nodes: ROAST over FROST, or RSA. Pure: events in, actions out.
-quorate_room(client/coordinator
+quorate_module(client/coordinator
   SOURCES commitment_cache.cpp coordinator.cpp gathering.cpp latency.cpp panel.cpp reason.cpp report.cpp
     reported_verdict.cpp session.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost quorate::proto_layout

@@ -1,6 +1,6 @@
 # The client's side of sockets and time: connections to nodes, and the cores' actions performed on
 # them. Decides nothing; the cores do.
-quorate_room(client/driver
+quorate_module(client/driver
   SOURCES access_terms.cpp answer.cpp catching_up.cpp certificates.cpp connection.cpp description.cpp holdings.cpp leading.cpp
     link.cpp node_connections.cpp
     round.cpp showing.cpp signing.cpp updating_roots.cpp

@@ -1,5 +1,5 @@
-foreach(room config memory core sshd login status server login/driver program)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
-    add_subdirectory(${room})
+foreach(module config memory core sshd login status server login/driver program)
+  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${module}/CMakeLists.txt)
+    add_subdirectory(${module})
   endif()
 endforeach()

@@ -1,5 +1,5 @@
 # A person's own files: who the nodes are, who we are to them, which roots we trust, what was asked.
-quorate_room(client/home
+quorate_module(client/home
   SOURCES append_file.cpp blames.cpp file.cpp held_trust.cpp home.cpp identity.cpp known_roots.cpp mapped_file.cpp request_file.cpp roster.cpp
     roster_format.cpp seen_ledgers.cpp
     proposals.cpp trust_folder.cpp

@@ -1,4 +1,4 @@
-// The numbers of events and actions in a recording. The room's own. A number is never used twice.
+// The numbers of events and actions in a recording. The module's own. A number is never used twice.
 
 #pragma once
 

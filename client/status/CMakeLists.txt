@@ -1,5 +1,5 @@
 # What the nodes' words add up to: which roots can sign, and how many more failures each survives.
-quorate_room(client/status
+quorate_module(client/status
   SOURCES report.cpp shown.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony quorate::proto_record
          quorate::proto_status quorate::client_home quorate::client_driver

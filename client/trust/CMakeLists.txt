@@ -1,5 +1,5 @@
 # What comes next: the revocation list after this one, the trust bundle after this one.
-quorate_room(client/trust
+quorate_module(client/trust
   SOURCES certificates.cpp draft.cpp known_people.cpp next_bundle.cpp next_list.cpp revocable.cpp revocable_x509.cpp
   PUBLIC quorate::crypto_base quorate::proto_attestation quorate::proto_ceremony
          quorate::proto_record quorate::proto_statement

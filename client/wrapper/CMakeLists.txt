@@ -1,5 +1,5 @@
 # `quorate` under the names gpg and ssh-keygen, for programs that call those.
-quorate_room(client/wrapper
+quorate_module(client/wrapper
   SOURCES gpg.cpp gpg_call.cpp ssh_keygen.cpp wrapper.cpp
   PUBLIC quorate::client_cli
   PRIVATE quorate::client_key_file sodium)

@@ -1,4 +1,4 @@
-// For this room alone: between OpenSSL's structures and our values.
+// For this module alone: between OpenSSL's structures and our values.
 
 #pragma once
 

@@ -1,5 +1,5 @@
 # Nouns that stand in signatures everywhere: Result, Bytes, Entropy, secrets, the invariant.
-quorate_room(crypto/base
+quorate_module(crypto/base
   SOURCES base64url.cpp bytes.cpp code.cpp hex.cpp invariant.cpp plant.cpp printable.cpp probe.cpp sha512.cpp system_entropy.cpp
   PUBLIC tl::expected
   PRIVATE sodium)

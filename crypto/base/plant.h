@@ -3,7 +3,7 @@
 //
 //   if (QUORATE_PLANTED(no_backoff)) return 0;
 //
-// One that takes more than a line has its body in planted.h of the same room, so that whoever reads
+// One that takes more than a line has its body in planted.h of the same module, so that whoever reads
 // the code need not read around it:
 //
 //   QUORATE_IF_PLANTED(nonces_on_disk, Planted::save_nonces(*this));

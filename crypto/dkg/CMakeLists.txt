@@ -1,6 +1,6 @@
 # A key that nobody ever held: Pedersen's DKG with Feldman commitments, proofs of possession, and
 # the sealed envelopes in which shares travel; and new shares of a key that is shared already.
-quorate_room(crypto/dkg
+quorate_module(crypto/dkg
   SOURCES dealer.cpp envelope.cpp receiver.cpp sharing.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost
   PRIVATE sodium)

@@ -1,5 +1,5 @@
 # Threshold RSA after Shoup, with shares over the integers: dealing, partial signatures and their proofs.
-quorate_room(crypto/rsa
+quorate_module(crypto/rsa
   SOURCES dealing.cpp envelope.cpp integer.cpp interpolation.cpp padding.cpp partial.cpp primes.cpp private_key.cpp
     proof.cpp resharing.cpp sharing.cpp
   PUBLIC quorate::crypto_base quorate::crypto_dkg OpenSSL::Crypto

@@ -53,7 +53,7 @@ struct Dealt {
 Sharing fresh_sharing(ByteView modulus, std::uint16_t threshold, ByteView base,
                       const std::vector<Bytes>& verification_keys);
 
-// Sizes and ranges, in microseconds: for whoever decodes a sharing. Everything else in this room that
+// Sizes and ranges, in microseconds: for whoever decodes a sharing. Everything else in this module that
 // takes a sharing relies on it. Fails with `deal_invalid`.
 [[nodiscard]] Status check_form(const Sharing& sharing);
 

@@ -1,4 +1,4 @@
-// Memory for intermediate values, wiped when it dies. For this room's own sources.
+// Memory for intermediate values, wiped when it dies. For this module's own sources.
 
 #pragma once
 

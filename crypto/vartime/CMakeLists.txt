@@ -1,6 +1,6 @@
 # The curve of Ed25519 in variable time, for public data alone. Only crypto/ed25519 calls it.
 set(QUORATE_TOGETHER 1)  # options differ, and tests take the place of processor.cpp
-quorate_room(crypto/vartime
+quorate_module(crypto/vartime
   SOURCES portable.cpp processor.cpp schedule.cpp x86_64.cpp x86_64_lanes.cpp
   PUBLIC quorate::crypto_base)
 # In every preset. Limbs that are stored one by one and loaded as a vector stall the processor.

@@ -1,6 +1,6 @@
 # A node's part in the life of its roots: from an administrators' proposal to shares that sign, and
 # to their end.
-quorate_room(node/ceremony
+quorate_module(node/ceremony
   SOURCES activation.cpp admission.cpp ceremonies.cpp consent.cpp dealing.cpp ending.cpp held_root.cpp
           opening.cpp retiring.cpp rsa_receiving.cpp token_keys.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony quorate::node_config

@@ -1,6 +1,6 @@
 # The signer itself: a decoded message and the time go in, an answer comes out. No socket, no
 # clock, no thread.
-quorate_room(node/core
+quorate_module(node/core
   SOURCES attempts.cpp audit.cpp ceremony.cpp core.cpp describe.cpp judge.cpp planted.cpp policy.cpp release.cpp root_certificate.cpp roots.cpp sign.cpp sign_rsa.cpp stored_approval.cpp verdict.cpp
           x509.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost quorate::proto_ceremony

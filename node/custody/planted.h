@@ -1,4 +1,4 @@
-// The bodies of this room's planted bugs (crypto/base/plant.h), and what else only the simulator
+// The bodies of this module's planted bugs (crypto/base/plant.h), and what else only the simulator
 // may do to a pool of nonces. Empty in a release.
 
 #pragma once

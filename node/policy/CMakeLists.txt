@@ -1,6 +1,6 @@
 # What a node agrees to sign: its own judgement of a statement that is well formed and whose
 # requester is known.
-quorate_room(node/policy
+quorate_module(node/policy
   SOURCES approvals.cpp assignment.cpp content_rules.cpp differences.cpp explain.cpp hours.cpp
     initial_text.cpp load_people.cpp load_profile.cpp load_rules.cpp pattern.cpp policy.cpp profile.cpp rules.cpp
     load_release.cpp release_rules.cpp selection.cpp soundness.cpp ssh_rules.cpp words.cpp

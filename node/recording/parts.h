@@ -1,4 +1,4 @@
-// Fields that several entries have. The room's own.
+// Fields that several entries have. The module's own.
 
 #pragma once
 

@@ -69,7 +69,7 @@ class Store {
   [[nodiscard]] Result<std::optional<Bytes>> fact(std::string_view name);
   [[nodiscard]] Status put_fact(std::string_view name, ByteView value);
 
-  // For rooms with tables of their own in the same file, and in the same transactions.
+  // For modules with tables of their own in the same file, and in the same transactions.
   Database& database() { return *database_; }
 
  private:

@@ -1,4 +1,4 @@
-// The tables of this room, and nothing but reading and writing them. Inside node/trust only.
+// The tables of this module, and nothing but reading and writing them. Inside node/trust only.
 
 #pragma once
 

@@ -1,4 +1,4 @@
 # HTTP messages without a socket: what a request says, read in one way only.
-quorate_room(platform/http
+quorate_module(platform/http
   SOURCES fields.cpp message.cpp target.cpp text.cpp
   PUBLIC quorate::crypto_base)

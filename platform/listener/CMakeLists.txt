@@ -1,4 +1,4 @@
 # A socket that listens, for whoever serves on one: of TCP, or a Unix socket.
-quorate_room(platform/listener
+quorate_module(platform/listener
   SOURCES listen.cpp
   PUBLIC quorate::crypto_base Boost::headers Threads::Threads)

@@ -1,4 +1,4 @@
 # Starts another program, and waits for its end.
-quorate_room(platform/process
+quorate_module(platform/process
   SOURCES spawning.cpp
   PUBLIC quorate::platform_open_file)

@@ -1,5 +1,5 @@
 # SQLite, opened so that what was committed survives a power cut. Knows no table of anybody's.
-quorate_room(platform/sqlite
+quorate_module(platform/sqlite
   SOURCES database.cpp files.cpp generations.cpp
   PUBLIC quorate::crypto_base
   PRIVATE SQLite::SQLite3)

@@ -1,5 +1,5 @@
 # What an access gateway verifies before it opens: k of m independent roots vouch for one statement.
-quorate_room(proto/attestation
+quorate_module(proto/attestation
   SOURCES decision.cpp envelope.cpp held_lists.cpp lint.cpp lint_words.cpp missing_lists.cpp policy.cpp policy_reader.cpp
     provider_keys.cpp revocations.cpp root_keys.cpp trust_chain.cpp verify.cpp vouching.cpp
   PUBLIC quorate::crypto_base quorate::proto_statement quorate::proto_oidc

@@ -1,4 +1,4 @@
-// The bodies of this room's planted bugs (crypto/base/plant.h). Empty in a release.
+// The bodies of this module's planted bugs (crypto/base/plant.h). Empty in a release.
 
 #pragma once
 

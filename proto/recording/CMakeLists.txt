@@ -1,5 +1,5 @@
 # Recordings: what went into a core, in a file that is whole up to where its writer died.
-quorate_room(proto/recording
+quorate_module(proto/recording
   SOURCES reader.cpp writer.cpp
   PUBLIC quorate::crypto_base
   PRIVATE quorate::proto_layout)

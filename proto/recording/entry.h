@@ -1,4 +1,4 @@
-// The bytes of header and entries, for both sides of the file. The room's own.
+// The bytes of header and entries, for both sides of the file. The module's own.
 
 #pragma once
 

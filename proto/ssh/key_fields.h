@@ -1,4 +1,4 @@
-// What stands inside a public blob, for the files of this room that do arithmetic with it.
+// What stands inside a public blob, for the files of this module that do arithmetic with it.
 
 #pragma once
 

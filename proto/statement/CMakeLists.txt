@@ -1,6 +1,6 @@
 # What people ask a root to sign: statements, their rules that no policy can change, and the exact
 # bytes that each becomes.
-quorate_room(proto/statement
+quorate_module(proto/statement
   SOURCES access_payload.cpp build_krl.cpp bundle.cpp canonical_json.cpp describe.cpp dsse.cpp json_document.cpp
           json_fields.cpp release.cpp release_words.cpp revocation_list.cpp root_id.cpp rule.cpp statement.cpp statement_check.cpp
           statement_decode.cpp to_be_signed.cpp trust_root.cpp x509.cpp

@@ -15,6 +15,6 @@ target_compile_options(quorate_messages PRIVATE ${QUORATE_CORE_OPTIONS})
 target_include_directories(quorate_messages SYSTEM PUBLIC ${messages})
 target_link_libraries(quorate_messages PUBLIC protobuf::libprotobuf)
 
-quorate_room(proto/wire
+quorate_module(proto/wire
   SOURCES ceremony.cpp convert.cpp decode.cpp downgrade.cpp frame.cpp shape.cpp
   PUBLIC quorate::crypto_frost quorate::proto_ceremony quorate::proto_layout quorate_messages)

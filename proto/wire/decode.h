@@ -8,7 +8,7 @@
 //   3. encoding again: the bytes must be the same, so that each message has one form
 // Errors of decode_ask() and decode_answer(): `malformed`, and `too_large` for the count of fields
 // and for more bytes than a frame holds. What stands in a `bytes` field is judged by whoever owns
-// its layout; convert.h has the few that several rooms share.
+// its layout; convert.h has the few that several modules share.
 
 #pragma once
 

@@ -1,4 +1,4 @@
-// Between DER and OpenSSL's objects. For rooms that link OpenSSL.
+// Between DER and OpenSSL's objects. For modules that link OpenSSL.
 
 #pragma once
 

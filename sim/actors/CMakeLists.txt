@@ -1,5 +1,5 @@
 # Who takes part in a simulation: nodes and clients around the real cores, and who plays false.
-quorate_room(sim/actors
+quorate_module(sim/actors
   SOURCES
     catching_up.cpp
     client_host.cpp

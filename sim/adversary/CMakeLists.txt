@@ -1,5 +1,5 @@
 # The adversaries: nodes that lie, clients that keep no rule, leaders that carry other messages than they were given.
-quorate_room(sim/adversary
+quorate_module(sim/adversary
   SOURCES
     adversary.cpp
     ceremony.cpp

@@ -1,4 +1,4 @@
-// How the strategies of clients are made. For the sources of this room.
+// How the strategies of clients are made. For the sources of this module.
 
 #pragma once
 

@@ -1,5 +1,5 @@
 // How the strategies of nodes are made: a line for each, with a function that changes one answer.
-// For the sources of this room.
+// For the sources of this module.
 
 #pragma once
 

@@ -1,6 +1,6 @@
 # What a quorum will survive, and how fast it is: scenario files, years of failures, requests through the real
 # coordinator and the real cores in them, and the formulas beside.
-quorate_room(sim/availability
+quorate_module(sim/availability
   SOURCES analytic.cpp availability.cpp cores.cpp cuts.cpp duration.cpp incidents.cpp lessons.cpp measure.cpp quorum.cpp
     requests.cpp scenario.cpp shares.cpp story.cpp study.cpp timeline.cpp
   PUBLIC quorate::crypto_base quorate::sim_world

@@ -1,4 +1,4 @@
-// What came of a scenario: the figures that the report room lays out.
+// What came of a scenario: the figures that the report module lays out.
 
 #pragma once
 

@@ -1,6 +1,6 @@
 # The simulator's two programs: one code, linked once with the transparent group and once with the
 # real one. quorate-sim --mode real runs the other.
-quorate_room(sim/cli
+quorate_module(sim/cli
   SOURCES
     availability.cpp
     hashes.cpp

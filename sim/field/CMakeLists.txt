@@ -1,4 +1,4 @@
 # Integers modulo 2^61 - 1: what the transparent group is made of, and what the oracle calculates in.
-quorate_room(sim/field
+quorate_module(sim/field
   SOURCES residue.cpp
   PUBLIC quorate::crypto_base)

@@ -1,8 +1,8 @@
 # The transparent group: every symbol of crypto/ed25519 once more, over the integers modulo 2^61 - 1,
 # and the envelopes of crypto/dkg, whose real ones would cost more than all the rest of a run.
-# No room but loose objects, so that they are linked whole and before the archive of the real group,
+# No module but loose objects, so that they are linked whole and before the archive of the real group,
 # whose members then stay unused: quorate-sim is the same code as the programs but for these files.
-# Only sim/cli and tests may link them; script/lint-rooms looks after that. A symbol that were
+# Only sim/cli and tests may link them; script/lint-modules looks after that. A symbol that were
 # missing here would pull the real one's file into the program beside ours, and the linker would
 # stop at the doubles.
 add_library(quorate_sim_group OBJECT)

@@ -1,5 +1,5 @@
 # Simulated connections, and what befalls them.
-quorate_room(sim/net
+quorate_module(sim/net
   SOURCES
     network.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::sim_world)

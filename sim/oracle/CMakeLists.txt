@@ -1,6 +1,6 @@
 # The all-seeing observer: the properties that every run is held to, and what an adversary could have
 # made of all that it saw.
-quorate_room(sim/oracle
+quorate_module(sim/oracle
   SOURCES
     blame.cpp
     bounds.cpp

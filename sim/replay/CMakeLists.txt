@@ -1,6 +1,6 @@
 # Recordings, run again on today's code. With the real group only: the points in a recording are
 # real.
-quorate_room(sim/replay
+quorate_module(sim/replay
   SOURCES client_replay.cpp node_replay.cpp replay.cpp stand_in.cpp
   PUBLIC quorate::crypto_base quorate::proto_recording
   PRIVATE quorate::client_recording quorate::crypto_ed25519 quorate::crypto_frost

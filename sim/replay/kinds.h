@@ -1,4 +1,4 @@
-// The two kinds of recordings. The room's own.
+// The two kinds of recordings. The module's own.
 
 #pragma once
 

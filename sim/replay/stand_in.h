@@ -1,4 +1,4 @@
-// What takes the place of a node's secrets, none of which is in a recording. The room's own.
+// What takes the place of a node's secrets, none of which is in a recording. The module's own.
 
 #pragma once
 

@@ -1,5 +1,5 @@
 # Reports of availability: tables for a terminal, JSON, one HTML page with its plots.
-quorate_room(sim/report
+quorate_module(sim/report
   SOURCES json.cpp page.cpp plot.cpp shares.cpp table.cpp text.cpp
   PUBLIC quorate::crypto_base quorate::sim_availability
   PRIVATE nlohmann_json::nlohmann_json)

@@ -1,5 +1,5 @@
 # One run of the simulator, and what is done with many: the swarm, sweeps, planted bugs, shrinking.
-quorate_room(sim/run
+quorate_module(sim/run
   SOURCES
     attackers.cpp
     case.cpp

@@ -1,4 +1,4 @@
-// What draw_plan() does otherwise for a run in which epochs change. The room's own.
+// What draw_plan() does otherwise for a run in which epochs change. The module's own.
 
 #pragma once
 

@@ -1,5 +1,5 @@
 // Everything that goes wrong in runs: how often, and for how long. What a kind does to the hosts
-// stands in chaos.cpp, by its name; what a disk, a token or the network can suffer, in their rooms.
+// stands in chaos.cpp, by its name; what a disk, a token or the network can suffer, in their modules.
 
 #pragma once
 

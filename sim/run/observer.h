@@ -1,4 +1,4 @@
-// The witness of a run or a sweep. The room's own.
+// The witness of a run or a sweep. The module's own.
 
 #pragma once
 

@@ -1,5 +1,5 @@
 // The RSA roots of a run: their dealers, honest or not, and the certificates that are asked of them.
-// The room's own.
+// The module's own.
 
 #pragma once
 

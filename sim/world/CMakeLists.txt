@@ -1,5 +1,5 @@
 # Streams, virtual time, the queue of events, the trace.
-quorate_room(sim/world
+quorate_module(sim/world
   SOURCES
     queue.cpp
     stream.cpp

@@ -1,7 +1,7 @@
 # The checks of script/lint are programs too: each must find what it is for, and nothing else. And
 # pages are held to what they describe.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-foreach(test lint_names_test lint_rooms_test lint_tables_test architecture_page_test marks_test pages_test
+foreach(test lint_names_test lint_modules_test lint_tables_test architecture_page_test marks_test pages_test
     protocol_page_test)
   add_test(NAME ${test} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}.py)
 endforeach()

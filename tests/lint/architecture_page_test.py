@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Holds docs/explanation/architecture.md to the tree: every room has its line there, and the drivers are those of lint-rooms."""
+"""Holds docs/explanation/architecture.md to the tree: every module has its line there, and the drivers are those of lint-modules."""
 
 import importlib.machinery
 import importlib.util
@@ -12,26 +12,26 @@ ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 SIDES = ("crypto", "platform", "proto", "node", "client", "sim")
 
 
-def rooms():
+def modules():
     for side in SIDES:
         for folder, _, names in os.walk(os.path.join(ROOT, side)):
             if "CMakeLists.txt" in names:
                 with open(os.path.join(folder, "CMakeLists.txt"), encoding="utf-8") as file:
-                    if re.search(r"^\s*quorate_(room|program)\(", file.read(), re.MULTILINE):
+                    if re.search(r"^\s*quorate_(module|program)\(", file.read(), re.MULTILINE):
                         yield os.path.relpath(folder, ROOT)
 
 
 def drivers():
-    """Those that script/lint-rooms lets do I/O."""
+    """Those that script/lint-modules lets do I/O."""
     sys.dont_write_bytecode = True
-    loader = importlib.machinery.SourceFileLoader("lint_rooms", os.path.join(ROOT, "script/lint-rooms"))
-    module = importlib.util.module_from_spec(importlib.util.spec_from_loader("lint_rooms", loader))
+    loader = importlib.machinery.SourceFileLoader("lint_modules", os.path.join(ROOT, "script/lint-modules"))
+    module = importlib.util.module_from_spec(importlib.util.spec_from_loader("lint_modules", loader))
     loader.exec_module(module)
     return set(module.DRIVERS)
 
 
 def shown():
-    """Each room of the page's tables, and whether its line says that it is a driver."""
+    """Each module of the page's tables, and whether its line says that it is a driver."""
     with open(os.path.join(ROOT, "docs/explanation/architecture.md"), encoding="utf-8") as file:
         for line in file:
             if line.startswith("| `"):
@@ -41,15 +41,15 @@ def shown():
 
 
 class ArchitecturePage(unittest.TestCase):
-    def test_says_each_rooms_job(self):
-        found = set(rooms())
+    def test_says_each_modules_job(self):
+        found = set(modules())
         self.assertGreater(len(found), 10)
         named = {name for name, _ in shown()}
-        self.assertEqual(found - named, set(), "docs/explanation/architecture.md has no line for these rooms")
+        self.assertEqual(found - named, set(), "docs/explanation/architecture.md has no line for these modules")
         gone = {name for name in named if not os.path.isdir(os.path.join(ROOT, name))}
-        self.assertEqual(gone, set(), "docs/explanation/architecture.md has lines for rooms that are gone")
+        self.assertEqual(gone, set(), "docs/explanation/architecture.md has lines for modules that are gone")
 
-    def test_says_which_rooms_are_drivers(self):
+    def test_says_which_modules_are_drivers(self):
         self.assertEqual({name for name, is_driver in shown() if is_driver}, drivers())
 
 

@@ -12,8 +12,8 @@ def source(text):
 
 
 ROOM = {
-    "cmake/Room.cmake": "set(QUORATE_BY_THEMSELVES\n  # what it is for\n  node/core/alone.cpp node/core/other.cpp)\n",
-    "node/core/CMakeLists.txt": "quorate_room(node/core\n  SOURCES a.cpp alone.cpp  # two\n    b.cpp\n  PUBLIC sodium)\n",
+    "cmake/Module.cmake": "set(QUORATE_BY_THEMSELVES\n  # what it is for\n  node/core/alone.cpp node/core/other.cpp)\n",
+    "node/core/CMakeLists.txt": "quorate_module(node/core\n  SOURCES a.cpp alone.cpp  # two\n    b.cpp\n  PUBLIC sodium)\n",
 }
 
 # What stands in a.cpp and in b.cpp, and the name that is found.
@@ -50,14 +50,14 @@ class LintNames(unittest.TestCase):
                 self.assertEqual(
                     self.found({"node/core/a.cpp": source(one), "node/core/b.cpp": source("\n" + other)}),
                     f"node/core/b.cpp:4: `{name}` also stands in node/core/a.cpp:3; both are compiled as one: "
-                    "give it another name, or list the file in cmake/Room.cmake\n")
+                    "give it another name, or list the file in cmake/Module.cmake\n")
 
     def test_says_nothing_where_none_clashes(self):
         for one, other in FINE:
             with self.subTest(one):
                 self.assertEqual(self.found({"node/core/a.cpp": source(one), "node/core/b.cpp": source(other)}), "")
 
-    def test_names_a_function_that_hides_another_of_the_room(self):
+    def test_names_a_function_that_hides_another_of_the_module(self):
         public = "namespace quorate::node {\nint sum(const Row& row) { return 0; }\n}  // namespace quorate::node\n"
         self.assertIn("`sum` also stands in node/core/a.cpp:2",
                       self.found({"node/core/a.cpp": public, "node/core/b.cpp": source("int sum(int a) { return a; }")}))
@@ -66,10 +66,10 @@ class LintNames(unittest.TestCase):
         same = source("constexpr int limit = 3;")
         self.assertEqual(self.found({"node/core/a.cpp": same, "node/core/alone.cpp": same}), "")
 
-    def test_lets_rooms_have_the_same_names(self):
+    def test_lets_modules_have_the_same_names(self):
         same = source("constexpr int limit = 3;")
         self.assertEqual(self.found({"node/core/a.cpp": same, "node/store/c.cpp": same,
-                                     "node/store/CMakeLists.txt": "quorate_room(node/store SOURCES c.cpp)\n"}), "")
+                                     "node/store/CMakeLists.txt": "quorate_module(node/store SOURCES c.cpp)\n"}), "")
 
 
 if __name__ == "__main__":

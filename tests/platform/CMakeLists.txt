@@ -1,6 +1,6 @@
-# Every room below that has tests brings its own CMakeLists.txt.
-file(GLOB rooms CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */CMakeLists.txt)
-foreach(room ${rooms})
-  cmake_path(GET room PARENT_PATH room)
-  add_subdirectory(${room})
+# Every module below that has tests brings its own CMakeLists.txt.
+file(GLOB modules CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */CMakeLists.txt)
+foreach(module ${modules})
+  cmake_path(GET module PARENT_PATH module)
+  add_subdirectory(${module})
 endforeach()

@@ -1,5 +1,5 @@
-file(GLOB rooms CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */CMakeLists.txt)
-foreach(room ${rooms})
-  cmake_path(GET room PARENT_PATH folder)
+file(GLOB modules CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */CMakeLists.txt)
+foreach(module ${modules})
+  cmake_path(GET module PARENT_PATH folder)
   add_subdirectory(${folder})
 endforeach()

@@ -177,7 +177,7 @@ Status read_ssh(Section& file, Config& config) {
   return Done{};
 }
 
-// For another room to read, where it is there.
+// For another module to read, where it is there.
 Status leave(Section& file, std::string_view key, std::optional<Section>& place) {
   if (!file.has(key)) return Done{};
   QUORATE_TRY(Section section, file.section(key));

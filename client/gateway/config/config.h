@@ -27,7 +27,7 @@
 //   [tls]                                see core/tls_clients.h
 //   roots = ["ssh-rsa AAAA…"]            whose client certificates count; left out: anybody's
 //
-//   [login]  [status]                    sections of those rooms, which read them
+//   [login]  [status]                    sections of those modules, which read them
 
 #pragma once
 
@@ -79,7 +79,7 @@ struct Config {
   // What may mean something else than it seems to, each with file and line: for whoever starts or
   // checks the gateway.
   std::vector<std::string> notes;
-  // For the rooms of the same names, which read them and call finish().
+  // For the modules of the same names, which read them and call finish().
   std::optional<settings::Section> login;
   std::optional<settings::Section> status;
 

@@ -1,5 +1,5 @@
 # The gateway's mind: what is asked in whichever shape, who is let in, and what the asker is told.
-quorate_room(client/gateway/core
+quorate_module(client/gateway/core
   SOURCES answer.cpp authzen.cpp challenges.cpp decision_log.cpp judge.cpp knowledge.cpp program_question.cpp proofs.cpp
     question.cpp ssh_login.cpp tls_clients.cpp
   PUBLIC quorate::crypto_base quorate::client_gateway_config quorate::client_gateway_memory

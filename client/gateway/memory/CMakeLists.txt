@@ -1,4 +1,4 @@
 # What a gateway must not forget, in one SQLite file with full durability.
-quorate_room(client/gateway/memory
+quorate_module(client/gateway/memory
   SOURCES memory.cpp
   PUBLIC quorate::crypto_base quorate::proto_attestation quorate::proto_layout quorate::platform_sqlite)

@@ -1,5 +1,5 @@
 # quorate-gateway: the process around the gateway.
-quorate_room(client/gateway/program
+quorate_module(client/gateway/program
   SOURCES check_sshd.cpp run.cpp words.cpp
   PUBLIC quorate::crypto_base quorate::client_gateway_config quorate::client_gateway_core
          quorate::client_gateway_server

@@ -2,7 +2,7 @@
 // thread judge them, many at a time, with one sync for each batch (client/gateway/core). When more
 // wait than can be answered soon, the next is told 503 at once; nobody is let in for want of time.
 //
-// Two rooms plug in. Their pages are asked on the server's thread:
+// Two modules plug in. Their pages are asked on the server's thread:
 //
 //   login     answers under its own paths, and knows browsers by their cookies:
 //                 gateway.add_pages("/quorate/", pages, Guard::none);  gateway.use(browsers);

@@ -1,5 +1,5 @@
 # Custody in a PKCS#11 token.
-quorate_room(node/custody/pkcs11
+quorate_module(node/custody/pkcs11
   SOURCES backend.cpp connection.cpp engine.cpp fault.cpp init.cpp keys.cpp module.cpp pulse.cpp refused_pin.cpp rsa.cpp
           sealing.cpp session.cpp softhsm.cpp uri.cpp wrapping.cpp
   PUBLIC quorate::node_custody

@@ -1,5 +1,5 @@
 // The PKCS#11 header, tamed. It leaks macros that would rename other people's fields, so it is
-// included last, by this room's sources only, and never by a header that others see.
+// included last, by this module's sources only, and never by a header that others see.
 
 #pragma once
 

@@ -1,5 +1,5 @@
 # Proofs that whoever is here holds the key that a statement names: DPoP, TLS, SSH.
-quorate_room(proto/attestation/possession
+quorate_module(proto/attestation/possession
   SOURCES certificate.cpp dpop.cpp ssh_challenge.cpp thumbprint.cpp
   PUBLIC quorate::crypto_base quorate::proto_attestation nlohmann_json::nlohmann_json
   PRIVATE quorate::proto_ssh quorate::proto_oidc sodium OpenSSL::Crypto)

@@ -1,5 +1,5 @@
-# Providers' documents, and tokens for codes, over one's own connections. The only room with libcurl.
-quorate_room(proto/oidc/fetch
+# Providers' documents, and tokens for codes, over one's own connections. The only module with libcurl.
+quorate_module(proto/oidc/fetch
   SOURCES code_exchange.cpp blocking_calls.cpp fetcher.cpp page.cpp
   PUBLIC quorate::crypto_base quorate::proto_oidc Threads::Threads
   PRIVATE curl sodium)

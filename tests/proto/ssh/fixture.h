@@ -1,4 +1,4 @@
-// What the tests of this room share: vectors, keys that sign (standing for people, authenticators
+// What the tests of this module share: vectors, keys that sign (standing for people, authenticators
 // and quorums), and a folder in which ssh-keygen may judge.
 
 #pragma once

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Plants each violation that script/lint-rooms is for in a small clean tree, and sees it found."""
+"""Plants each violation that script/lint-modules is for in a small clean tree, and sees it found."""
 
 import importlib.machinery
 import importlib.util
@@ -11,29 +11,29 @@ import unittest
 from small_tree import SCRIPTS, run, write
 
 CLEAN = {
-    "crypto/base/CMakeLists.txt": "quorate_room(crypto/base SOURCES bytes.cpp PUBLIC tl::expected PRIVATE sodium)\n",
+    "crypto/base/CMakeLists.txt": "quorate_module(crypto/base SOURCES bytes.cpp PUBLIC tl::expected PRIVATE sodium)\n",
     "crypto/base/bytes.cpp": '#include "crypto/base/bytes.h"\n#include <vector>\n',
-    "crypto/frost/CMakeLists.txt": "quorate_room(crypto/frost SOURCES signer.cpp PUBLIC quorate::crypto_base)\n",
+    "crypto/frost/CMakeLists.txt": "quorate_module(crypto/frost SOURCES signer.cpp PUBLIC quorate::crypto_base)\n",
     "crypto/frost/signer.cpp":
         '#include "crypto/base/bytes.h"\n'
         "// std::chrono::steady_clock::now() and scalar_random stand in a comment here\n"
         'const char* help = "never call randombytes_buf()";\n'
         "const int many = 10'000;\n"
         "void f() { crypto_sign_seed_keypair(a, b, c); crypto_box_seal_open(d); runtime(0); }\n",
-    "proto/wire/CMakeLists.txt": "quorate_room(proto/wire SOURCES decode.cpp PUBLIC quorate::crypto_frost protobuf::libprotobuf)\n",
+    "proto/wire/CMakeLists.txt": "quorate_module(proto/wire SOURCES decode.cpp PUBLIC quorate::crypto_frost protobuf::libprotobuf)\n",
     "proto/wire/decode.cpp": '#include "proto/wire/quorate.pb.h"\n#include <google/protobuf/message.h>\n',
-    "proto/channel/CMakeLists.txt": "quorate_room(proto/channel SOURCES stream.cpp PUBLIC Boost::headers OpenSSL::SSL)\n",
+    "proto/channel/CMakeLists.txt": "quorate_module(proto/channel SOURCES stream.cpp PUBLIC Boost::headers OpenSSL::SSL)\n",
     "proto/channel/stream.cpp": "#include <boost/asio.hpp>\n#include <thread>\n",
-    "node/core/CMakeLists.txt": "quorate_room(node/core SOURCES core.cpp PUBLIC quorate::proto_wire)\n",
+    "node/core/CMakeLists.txt": "quorate_module(node/core SOURCES core.cpp PUBLIC quorate::proto_wire)\n",
     "node/core/core.cpp": '#include "proto/wire/decode.h"\n#include <mutex>\n',
-    "node/custody/pkcs11/CMakeLists.txt": "quorate_room(node/custody/pkcs11 SOURCES worker.cpp)\n",
+    "node/custody/pkcs11/CMakeLists.txt": "quorate_module(node/custody/pkcs11 SOURCES worker.cpp)\n",
     "node/custody/pkcs11/worker.cpp": "#include <thread>\n#include <condition_variable>\n",
-    "node/server/CMakeLists.txt": "quorate_room(node/server SOURCES server.cpp PUBLIC quorate::node_core quorate::proto_channel)\n",
+    "node/server/CMakeLists.txt": "quorate_module(node/server SOURCES server.cpp PUBLIC quorate::node_core quorate::proto_channel)\n",
     "node/server/server.cpp": '#include <boost/asio.hpp>\n#include "node/core/core.h"\nauto t = std::chrono::steady_clock::now();\n',
-    "client/coordinator/CMakeLists.txt": "quorate_room(client/coordinator SOURCES coordinator.cpp PUBLIC quorate::proto_wire)\n",
+    "client/coordinator/CMakeLists.txt": "quorate_module(client/coordinator SOURCES coordinator.cpp PUBLIC quorate::proto_wire)\n",
     "client/coordinator/coordinator.cpp": '#include "proto/wire/decode.h"\n',
     "sim/cli/CMakeLists.txt": "quorate_program(quorate-sim FOLDER sim/cli SOURCES main.cpp LINK quorate_sim_group)\n",
-    "sim/world/CMakeLists.txt": "quorate_room(sim/world SOURCES queue.cpp)  # never quorate_sim_group\n",
+    "sim/world/CMakeLists.txt": "quorate_module(sim/world SOURCES queue.cpp)  # never quorate_sim_group\n",
     "tests/sim/group/CMakeLists.txt": "quorate_test(group_test SOURCES group_test.cpp LINK quorate_sim_group)\n",
     "tests/node/core/core_test.cpp": '#include "client/coordinator/coordinator.h"\n#include "node/core/core.h"\n',
 }
@@ -81,39 +81,39 @@ VIOLATIONS = [
     ("sim/world/CMakeLists.txt", "target_link_libraries(x PUBLIC quorate_sim_group)", "the transparent group"),
     ("node/custody/CMakeLists.txt", "target_link_libraries(x PRIVATE quorate_sim_hashes)", "stands in for libsodium"),
     ("crypto/base/CMakeLists.txt", "target_link_libraries(x PRIVATE quorate::crypto_frost)", "arrows run in a circle"),
-    ("node/core/CMakeLists.txt", "quorate_room(node/kernel SOURCES a.cpp)", "must stand in the folder node/kernel"),
+    ("node/core/CMakeLists.txt", "quorate_module(node/kernel SOURCES a.cpp)", "must stand in the folder node/kernel"),
 ]
 
 
 def load():
     sys.dont_write_bytecode = True  # nothing is left beside the script
-    loader = importlib.machinery.SourceFileLoader("lint_rooms", os.path.join(SCRIPTS, "lint-rooms"))
-    module = importlib.util.module_from_spec(importlib.util.spec_from_loader("lint_rooms", loader))
+    loader = importlib.machinery.SourceFileLoader("lint_modules", os.path.join(SCRIPTS, "lint-modules"))
+    module = importlib.util.module_from_spec(importlib.util.spec_from_loader("lint_modules", loader))
     loader.exec_module(module)
     return module
 
 
-class LintRooms(unittest.TestCase):
+class LintModules(unittest.TestCase):
     def test_says_nothing_about_a_clean_tree(self):
         with tempfile.TemporaryDirectory() as root:
             write(root, CLEAN)
-            result = run("lint-rooms", root)
+            result = run("lint-modules", root)
             self.assertEqual((result.returncode, result.stdout, result.stderr), (0, "", ""))
 
     def test_fails_when_it_finds_something(self):
         with tempfile.TemporaryDirectory() as root:
             write(root, {"crypto/base/bytes.cpp": "#include <boost/asio.hpp>\n"})
-            result = run("lint-rooms", root)
+            result = run("lint-modules", root)
             self.assertEqual((result.returncode, result.stderr), (1, ""))
             self.assertTrue(result.stdout.startswith("crypto/base/bytes.cpp:1: "), result.stdout)
 
     def test_finds_each_violation_at_its_line(self):
-        lint_rooms = load()
+        lint_modules = load()
         for path, planted, words in VIOLATIONS:
             with self.subTest(path=path, planted=planted[:60]), tempfile.TemporaryDirectory() as root:
                 before = CLEAN.get(path, "")
                 write(root, {**CLEAN, path: before + planted + "\n"})
-                lines = lint_rooms.check(root)
+                lines = lint_modules.check(root)
                 found = [line for line in lines if words in line]
                 self.assertTrue(found, lines)
                 if "circle" not in words and "two files" not in words:

@@ -1,5 +1,5 @@
 # How many files of a target are compiled as one, so that what each of them includes is compiled once. Names in
-# anonymous namespaces must then differ in a room: script/lint-names. Not CMAKE_UNITY_BUILD, whose files name the
+# anonymous namespaces must then differ in a module: script/lint-names. Not CMAKE_UNITY_BUILD, whose files name the
 # folder of this clone, which no other clone finds in the compiler cache.
 set(QUORATE_TOGETHER 1 CACHE STRING "How many files of a target are compiled as one")
 # These are compiled by themselves all the same.
@@ -33,9 +33,9 @@ set(QUORATE_DECODERS "^(crypto/vartime|platform/.*|proto/.*|node/(config|policy|
 function(quorate_include_folder variable folder)
   string(REPLACE "/" "_" name ${folder})
   cmake_path(GET folder PARENT_PATH parent)
-  file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/rooms/${name}/${parent})
-  file(CREATE_LINK ${PROJECT_SOURCE_DIR}/${folder} ${PROJECT_BINARY_DIR}/rooms/${name}/${folder} SYMBOLIC)
-  set(${variable} ${PROJECT_BINARY_DIR}/rooms/${name} PARENT_SCOPE)
+  file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/modules/${name}/${parent})
+  file(CREATE_LINK ${PROJECT_SOURCE_DIR}/${folder} ${PROJECT_BINARY_DIR}/modules/${name}/${folder} SYMBOLIC)
+  set(${variable} ${PROJECT_BINARY_DIR}/modules/${name} PARENT_SCOPE)
 endfunction()
 
 # quorate_sources(TARGET SOURCE ...): what the target is compiled of.
@@ -74,18 +74,18 @@ function(quorate_sources target)
   endif()
 endfunction()
 
-# quorate_room(crypto/frost SOURCES ... PUBLIC ... PRIVATE ...)
+# quorate_module(crypto/frost SOURCES ... PUBLIC ... PRIVATE ...)
 #
-# A room is a folder with one job and one library target, named after the folder:
+# A module is a folder with one job and one library target, named after the folder:
 # crypto/frost is quorate::crypto_frost. Its headers are reachable only through that target,
-# because each room gets an include folder of its own that holds nothing but a link to it.
+# because each module gets an include folder of its own that holds nothing but a link to it.
 # So an arrow that no CMakeLists.txt draws is an include that the compiler does not find.
-function(quorate_room folder)
-  cmake_parse_arguments(ROOM "" "" "SOURCES;PUBLIC;PRIVATE" ${ARGN})
+function(quorate_module folder)
+  cmake_parse_arguments(ARG "" "" "SOURCES;PUBLIC;PRIVATE" ${ARGN})
   string(REPLACE "/" "_" name ${folder})
   quorate_include_folder(include_folder ${folder})
   add_library(quorate_${name} STATIC)
-  quorate_sources(quorate_${name} ${ROOM_SOURCES})
+  quorate_sources(quorate_${name} ${ARG_SOURCES})
   add_library(quorate::${name} ALIAS quorate_${name})
   target_include_directories(quorate_${name} PUBLIC ${include_folder})
   if(folder IN_LIST QUORATE_CORES)
@@ -95,8 +95,8 @@ function(quorate_room folder)
     target_compile_options(quorate_${name} PRIVATE -fsanitize=fuzzer-no-link)
   endif()
   target_link_libraries(quorate_${name}
-    PUBLIC ${ROOM_PUBLIC}
-    PRIVATE ${ROOM_PRIVATE} quorate_warnings)
+    PUBLIC ${ARG_PUBLIC}
+    PRIVATE ${ARG_PRIVATE} quorate_warnings)
 endfunction()
 
 # quorate_program(quorate-node FOLDER node/program SOURCES ... LINK ...): one executable, left in
