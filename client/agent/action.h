@@ -10,7 +10,7 @@
 #include <variant>
 #include <vector>
 
-#include "client/agent/wish.h"
+#include "client/agent/params.h"
 
 namespace quorate::agent {
 
@@ -28,7 +28,7 @@ struct Time {
 
 struct MakeRequest {
   std::string root;
-  Wish wish;
+  Params params;
 };
 struct SendRequest {
   Bytes request;

@@ -88,7 +88,7 @@ Actions Agent::list(ConnectionId id, Time now) {
                                settings_.subject_key().fingerprint();
     if (!has_key) out.emplace_back(Log{no_key});
     if (destination == Destination::ours && (!has_key || login_.certificate(now).empty())) {
-      out.emplace_back(Tell{id, has_key ? login_.trouble() : no_key});
+      out.emplace_back(Tell{id, has_key ? login_.problem() : no_key});
     }
   }
   out.emplace_back(identities(id, now));
@@ -122,7 +122,7 @@ void Agent::release_logins(Time now, Actions& out) {
         login_.is_worth_waiting(hosts_.destination(connection.host_key), now)) {
       continue;
     }
-    if (login_.certificate(now).empty()) out.emplace_back(Tell{id, login_.trouble()});
+    if (login_.certificate(now).empty()) out.emplace_back(Tell{id, login_.problem()});
     out.emplace_back(identities(id, now));
   }
 }
@@ -159,11 +159,11 @@ Actions Agent::sign_by_root(ConnectionId id, const Root& root, ByteView data, Ti
   if (static_cast<std::size_t>(busy) >= signatures_limit) {
     return refuse(id, "too many signatures are asked for at once");
   }
-  Result<Wish> wish = read_wish(data, root.key);
-  if (!wish) return refuse(id, wish.error().message);
+  Result<Params> params = read_params(data, root.key);
+  if (!params) return refuse(id, params.error().message);
   connection.awaits = Awaits::request;
   connection.deadline_ms = now.monotonic_ms + touch_wait_ms;
-  return {Start{id, MakeRequest{root.name, *std::move(wish)}}};
+  return {Start{id, MakeRequest{root.name, *std::move(params)}}};
 }
 
 Actions Agent::refuse(ConnectionId id, const std::string& why) {

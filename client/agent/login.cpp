@@ -48,8 +48,8 @@ void Login::need(Destination destination, Time now, Actions& out) {
   stage_ = Stage::making;
   since_ms_ = now.monotonic_ms;
   is_silent_ = false;  // old news by now
-  trouble_ = "the request for a certificate waits for your key";
-  out.emplace_back(Start{login_job, MakeRequest{root_, LoginWish{}}});
+  problem_ = "the request for a certificate waits for your key";
+  out.emplace_back(Start{login_job, MakeRequest{root_, LoginParams{}}});
 }
 
 void Login::send(Time now, Actions& out) {
@@ -64,7 +64,7 @@ void Login::ended(const JobEnd& end, Time now, Actions& out) {
     request_ = end.bytes;
     request_until_s_ = now.wall_s + request_kept_s;
     sendings_ = 0;
-    trouble_ = "the quorum has not answered yet";
+    problem_ = "the quorum has not answered yet";
     return send(now, out);
   }
   if (end.ending == Ending::done) return take(end, now, out);
@@ -111,7 +111,7 @@ void Login::tick(Time now, Actions& out) {
 void Login::forget(Actions& out) {
   out.emplace_back(Cancel{login_job});
   *this = Login(root_, wait_ms_);
-  trouble_ = "the agent was told to forget its certificate";
+  problem_ = "the agent was told to forget its certificate";
 }
 
 void Login::give_up(Time now) {
@@ -121,8 +121,8 @@ void Login::give_up(Time now) {
 }
 
 void Login::complain(std::string words, Actions& out) {
-  if (words != trouble_) out.emplace_back(Log{words});
-  trouble_ = std::move(words);
+  if (words != problem_) out.emplace_back(Log{words});
+  problem_ = std::move(words);
 }
 
 }  // namespace quorate::agent

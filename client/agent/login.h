@@ -14,7 +14,7 @@ class Login {
   // Empty where there is none that would last through a login.
   Bytes certificate(Time now) const;
   // Why there is none.
-  const std::string& trouble() const { return trouble_; }
+  const std::string& problem() const { return problem_; }
   bool is_worth_waiting(Destination destination, Time now) const;
   std::optional<std::uint64_t> next_tick_ms(Time now) const;
 
@@ -48,7 +48,7 @@ class Login {
   unsigned sendings_ = 0;   // of this request
   unsigned refusals_ = 0;   // in a row
   bool is_silent_ = false;  // the quorum let its time pass, and has not been quicker since
-  std::string trouble_;
+  std::string problem_;
 };
 
 }  // namespace quorate::agent

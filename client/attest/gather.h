@@ -45,7 +45,7 @@ struct Gathered {
 };
 
 // By what roots are convinced. Both functions may take a person's time, and hold up the loop.
-struct Means {
+struct EvidenceSources {
   // Who asks: evidence of types 1 and 3 for this statement. Called once for each quorum and node.
   std::function<Result<std::vector<request::Evidence>>(const Bytes& statement)> who_asks;
   // A person's own word: an SSHSIG blob, namespace `quorate-attest`, over the PAE. Empty: nobody
@@ -61,7 +61,7 @@ struct Assignment {
   std::map<std::string, Error> missing;  // of Found
   // The statement as the roots sign it, statement::with_req(), and what vouches for it already.
   attestation::Envelope begun;
-  Means means;
+  EvidenceSources means;
   driver::Milliseconds timeout = std::chrono::seconds(10);
   std::uint64_t now_s = 0;
 };

@@ -13,21 +13,21 @@ using nlohmann::json;
 
 namespace {
 
-const char* field_of(Wish::Confirmation kind) {
+const char* field_of(Params::Confirmation kind) {
   switch (kind) {
-    case Wish::Confirmation::jkt: return "jkt";
-    case Wish::Confirmation::x5t_s256: return "x5t#S256";
-    case Wish::Confirmation::ssh: return "ssh";
+    case Params::Confirmation::jkt: return "jkt";
+    case Params::Confirmation::x5t_s256: return "x5t#S256";
+    case Params::Confirmation::ssh: return "ssh";
   }
   return "";
 }
 
-Result<std::uint64_t> life_of(const Wish& wish, const Terms& terms) {
-  if (!wish.life_s) return std::min(usual_life_s, terms.max_life_s);
-  if (*wish.life_s > 0 && *wish.life_s <= terms.max_life_s) return *wish.life_s;
+Result<std::uint64_t> life_of(const Params& params, const Terms& terms) {
+  if (!params.life_s) return std::min(usual_life_s, terms.max_life_s);
+  if (*params.life_s > 0 && *params.life_s <= terms.max_life_s) return *params.life_s;
   return fail(Code::validity_not_allowed,
               "profile " + terms.profile + " allows at most " + std::to_string(terms.max_life_s) +
-                  " seconds; this asks for " + std::to_string(*wish.life_s));
+                  " seconds; this asks for " + std::to_string(*params.life_s));
 }
 
 Bytes bytes_from(const std::string& text) { return {text.begin(), text.end()}; }
@@ -43,28 +43,29 @@ Result<Bytes> canonical_of(const json& payload) {
 
 }  // namespace
 
-Result<Bytes> compose(const Wish& wish, const Terms& terms, std::uint64_t now_s, Entropy& entropy) {
-  QUORATE_TRY(const std::uint64_t life_s, life_of(wish, terms));
+Result<Bytes> compose(const Params& params, const Terms& terms, std::uint64_t now_s,
+                      Entropy& entropy) {
+  QUORATE_TRY(const std::uint64_t life_s, life_of(params, terms));
   ByteArray<16> id;
   entropy.fill(id);
-  json subject = {{"id", wish.person}};
-  if (wish.issuer) subject["idp"] = *wish.issuer;
-  if (wish.subject) subject["idp_sub"] = *wish.subject;
-  json payload = {{"act", wish.action},
-                  {"aud", wish.audience},
+  json subject = {{"id", params.person}};
+  if (params.issuer) subject["idp"] = *params.issuer;
+  if (params.subject) subject["idp_sub"] = *params.subject;
+  json payload = {{"act", params.action},
+                  {"aud", params.audience},
                   {"bundle", {{"sha256", terms.bundle_sha256}, {"version", terms.bundle_version}}},
-                  {"cnf", {{field_of(wish.key_kind), wish.key}}},
+                  {"cnf", {{field_of(params.key_kind), params.key}}},
                   {"ev", json::array()},
                   {"exp", now_s + life_s},
                   {"iat", now_s},
                   {"jti", to_hex(id)},
                   {"nbf", now_s},
                   {"pol", {{"name", terms.profile}, {"sha256", terms.profile_sha256}}},
-                  {"res", wish.resource},
+                  {"res", params.resource},
                   {"rev", {{"list", terms.list}, {"number", terms.list_number}}},
                   {"sub", subject},
                   {"v", 1}};
-  if (wish.nonce) payload["nonce"] = *wish.nonce;
+  if (params.nonce) payload["nonce"] = *params.nonce;
   QUORATE_TRY(Bytes bytes, canonical_of(payload));
   if (bytes.size() > statement::payload_limit) {
     return fail(Code::too_large, "the statement is longer than 16 KiB");

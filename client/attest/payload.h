@@ -20,7 +20,7 @@ namespace quorate::attest {
 
 inline constexpr std::uint64_t usual_life_s = 300;
 
-struct Wish {
+struct Params {
   using Confirmation = statement::AccessPayload::Confirmation;
 
   std::vector<std::string> audience;  // gateways, 1 to 16
@@ -38,7 +38,7 @@ struct Wish {
 // The payload without `req`. Valid from now on; its id is drawn. Fails with
 //   validity_not_allowed  a longer life than the profile has
 //   malformed, too_large  a field that no statement may have
-[[nodiscard]] Result<Bytes> compose(const Wish& wish, const Terms& terms, std::uint64_t now_s,
+[[nodiscard]] Result<Bytes> compose(const Params& params, const Terms& terms, std::uint64_t now_s,
                                     Entropy& entropy);
 
 // statement::with_req() gives what the roots sign; this goes back. `malformed` where it is no such

@@ -175,10 +175,10 @@ void RootRequest::on_shown(const driver::Showing::Reports& reports) {
     outcome.kind = Kind::unreachable;
   }
   const bool has_approved = report.conduct == Conduct::answered && report.verdict &&
-                            report.verdict->trouble.empty() && report.verdict->decided() != nullptr;
+                            report.verdict->problem.empty() && report.verdict->decided() != nullptr;
   if (!has_approved) {
-    if (report.verdict && !report.verdict->trouble.empty())
-      outcome.reason = report.verdict->trouble;
+    if (report.verdict && !report.verdict->problem.empty())
+      outcome.reason = report.verdict->problem;
     refuse(std::move(outcome));
     return;
   }

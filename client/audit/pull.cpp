@@ -78,12 +78,12 @@ Status Pull::look_at(const Page& page) {
   return Done{};
 }
 
-Result<Grown> Pull::take(const Page& page) {
+Result<NewLeaves> Pull::take(const Page& page) {
   if (!target_) {
     QUORATE_CHECK(look_at(page));
-    if (finding_) return Grown{};
+    if (finding_) return NewLeaves{};
   }
-  Grown grown;
+  NewLeaves grown;
   const std::uint64_t wanted = target_->tree.size - frontier_.size();
   for (const Bytes& leaf : page.leaves) {
     if (grown.leaves.size() == wanted) break;  // the ledger has grown since it was asked first
@@ -111,7 +111,7 @@ Result<Grown> Pull::take(const Page& page) {
                            records(target_->tree.size),
                        {},
                        {{"checkpoint", target_note_}}};
-    return Grown{};
+    return NewLeaves{};
   }
   held_ = Held{frontier_, target_note_};
   return grown;

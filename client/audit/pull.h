@@ -62,7 +62,7 @@ struct Held {
   friend bool operator==(const Held&, const Held&) = default;
 };
 
-struct Grown {
+struct NewLeaves {
   std::vector<Bytes> leaves;
   std::vector<Text> texts;
 };
@@ -77,7 +77,7 @@ class Pull {
 
   // Fails, and ends the pull, with `malformed`, `too_large`, `signature_invalid` where the answer
   // can't be read: that proves nothing, and the next pull may try again.
-  [[nodiscard]] Result<Grown> take(const Page& page);
+  [[nodiscard]] Result<NewLeaves> take(const Page& page);
   // The node refused what next() said. It may be that its ledger does not reach so far any more:
   // then it is asked for its checkpoint alone. False: there is nothing more to ask.
   bool is_refused();

@@ -173,7 +173,7 @@ Status Replica::open_for_appending() {
   return Done{};
 }
 
-Status Replica::append(const Grown& grown) {
+Status Replica::append(const NewLeaves& grown) {
   QUORATE_CHECK(open_for_appending());
   layout::Writer leaves;
   for (const Bytes& leaf : grown.leaves) leaves.blob(leaf);

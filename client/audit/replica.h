@@ -74,7 +74,7 @@ class Replica {
   [[nodiscard]] Result<std::vector<Text>> texts() const;
 
   // Cuts off what a pull left that broke off, then appends.
-  [[nodiscard]] Status append(const Grown& grown);
+  [[nodiscard]] Status append(const NewLeaves& grown);
   // Makes what was appended durable, and then part of the replica.
   [[nodiscard]] Status keep(const Held& held, std::uint64_t now_s);
 

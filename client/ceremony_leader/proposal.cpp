@@ -50,7 +50,7 @@ Result<Proposal> draft(const NewRoot& root, const ceremony::Side& base, std::uin
   return proposal;
 }
 
-void choose_epoch(Proposal& proposal, const Beyond& beyond, std::uint64_t now_s) {
+void choose_epoch(Proposal& proposal, const ProposalBounds& beyond, std::uint64_t now_s) {
   // What lies in the future is a liar's word, and no honest member would take it.
   const std::uint64_t before = proposal.base.epoch;
   proposal.not_before = std::max(proposal.not_before, std::min(beyond.not_before, now_s));
@@ -93,15 +93,16 @@ Result<Proposal> propose(const NewRoot& root, std::uint64_t now_s, Entropy& entr
 }
 
 Result<Proposal> propose_import(const NewRoot& root, const ed25519::Point& key,
-                                const Beyond& beyond, std::uint64_t now_s, Entropy& entropy) {
+                                const ProposalBounds& beyond, std::uint64_t now_s,
+                                Entropy& entropy) {
   QUORATE_TRY(const frost::Identifier holder, frost::Identifier::make(ceremony::holder_index));
   const ceremony::EpochRecord quorum_of_one{root.name, root.purpose, {0, 1, {{holder, key}}},
                                             {key},     {},           root.terms};
   return follow(Kind::import, {quorum_of_one, false, beyond}, root, now_s, entropy);
 }
 
-Result<Proposal> propose_rsa(const NewRoot& root, const RsaSource& source, const Beyond& beyond,
-                             std::uint64_t now_s, Entropy& entropy) {
+Result<Proposal> propose_rsa(const NewRoot& root, const RsaSource& source,
+                             const ProposalBounds& beyond, std::uint64_t now_s, Entropy& entropy) {
   QUORATE_TRY(const frost::Identifier index, frost::Identifier::make(ceremony::holder_index));
   QUORATE_TRY(Proposal proposal, draft(root, {}, now_s, entropy));
   proposal.kind = source.imported_id ? Kind::import : Kind::deal;

@@ -36,7 +36,7 @@ struct NewRoot {
                                                  Entropy& entropy);
 
 // What the members have said that a proposal must lie beyond.
-struct Beyond {
+struct ProposalBounds {
   std::uint64_t epoch = 0;       // the greatest that one of them has confirmed
   std::uint64_t not_before = 0;  // ceremony::RootLife::refuses_before
 };
@@ -44,15 +44,15 @@ struct Beyond {
 struct Base {
   ceremony::EpochRecord record;
   bool is_imported = false;
-  Beyond beyond{};
+  ProposalBounds beyond{};
 };
 
 // Their epoch is their time, and at least 2 above the base's: so the later proposal is the newer one
 // whoever makes it, and a timer never outruns it. They fail as propose() does.
 [[nodiscard]] Result<ceremony::Proposal> propose_import(const NewRoot& root,
                                                         const ed25519::Point& key,
-                                                        const Beyond& beyond, std::uint64_t now_s,
-                                                        Entropy& entropy);
+                                                        const ProposalBounds& beyond,
+                                                        std::uint64_t now_s, Entropy& entropy);
 [[nodiscard]] Result<ceremony::Proposal> propose_refresh(const Base& base, std::uint64_t now_s,
                                                          Entropy& entropy);
 // Who stays keeps its index, unless the root is RSA.
@@ -67,8 +67,8 @@ struct RsaSource {
   std::optional<ByteArray<32>> imported_id{};
 };
 [[nodiscard]] Result<ceremony::Proposal> propose_rsa(const NewRoot& root, const RsaSource& source,
-                                                     const Beyond& beyond, std::uint64_t now_s,
-                                                     Entropy& entropy);
+                                                     const ProposalBounds& beyond,
+                                                     std::uint64_t now_s, Entropy& entropy);
 
 // A refresh for no administrator to sign: of the next epoch, and good for a day.
 [[nodiscard]] Result<ceremony::Proposal> propose_timed_refresh(const Base& base,

@@ -34,7 +34,7 @@ void add_bundle(CLI::App& command, PolicyFile& policy) {
            policy.bundle);
 }
 
-Outcome<home::HeldTrust> trust_for(const PolicyFile& policy, const Common& common) {
+CommandResult<home::HeldTrust> trust_for(const PolicyFile& policy, const Common& common) {
   QUORATE_TRY(home::HeldTrust held, open_held(common));
   QUORATE_CHECK(check_has_chain(held));
   if (policy.bundle) {
@@ -43,15 +43,16 @@ Outcome<home::HeldTrust> trust_for(const PolicyFile& policy, const Common& commo
     const auto taken = held.take_bundle(envelope);
     // Of a split follow_bundle() says where the proof is.
     if (!taken && taken.error().code != Code::equivocation) {
-      return trouble({taken.error().code, policy.bundle->string() + ": " + taken.error().message},
-                     "`quorate trust update` fetches the newest bundle, and those between");
+      return command_error(
+          {taken.error().code, policy.bundle->string() + ": " + taken.error().message},
+          "`quorate trust update` fetches the newest bundle, and those between");
     }
   }
   QUORATE_CHECK(follow_bundle(held));
   return held;
 }
 
-Outcome<LoadedPolicy> load_policy(const PolicyFile& policy, const Common& common) {
+CommandResult<LoadedPolicy> load_policy(const PolicyFile& policy, const Common& common) {
   const std::string name = policy.file.string();
   QUORATE_TRY(const std::string text, home::read_file(policy.file, policy_limit));
   QUORATE_TRY(const bool needs_bundle, attestation::Policy::needs_bundle(text, name));
@@ -71,7 +72,7 @@ Outcome<LoadedPolicy> load_policy(const PolicyFile& policy, const Common& common
   return LoadedPolicy{std::move(loaded), {}};
 }
 
-Outcome<attestation::HeldKey> read_held_key(const std::string& text) {
+CommandResult<attestation::HeldKey> read_held_key(const std::string& text) {
   for (const auto& [prefix, kind] : kinds) {
     if (text.starts_with(prefix)) return attestation::HeldKey{kind, text.substr(prefix.size())};
   }

@@ -21,7 +21,8 @@ void add_bundle(CLI::App& command, PolicyFile& policy);
 // and --bundle, which is taken as `quorate trust update --from` takes one. Fails, with the next
 // step, where the home follows none; where --bundle is no link of its chain; where the newest has
 // expired.
-[[nodiscard]] Outcome<home::HeldTrust> trust_for(const PolicyFile& policy, const Common& common);
+[[nodiscard]] CommandResult<home::HeldTrust> trust_for(const PolicyFile& policy,
+                                                       const Common& common);
 
 struct LoadedPolicy {
   attestation::Policy policy;
@@ -29,10 +30,11 @@ struct LoadedPolicy {
 };
 // Where the policy lists no roots, they are those of trust_for(). `configuration`, with file and
 // line; `usage`.
-[[nodiscard]] Outcome<LoadedPolicy> load_policy(const PolicyFile& policy, const Common& common);
+[[nodiscard]] CommandResult<LoadedPolicy> load_policy(const PolicyFile& policy,
+                                                      const Common& common);
 
 // A key that a statement names as its holder's: `ssh:SHA256:…`, `jkt:…`, `x5t#S256:…`, or a file
 // with an SSH public key or a certificate in PEM.
-[[nodiscard]] Outcome<attestation::HeldKey> read_held_key(const std::string& text);
+[[nodiscard]] CommandResult<attestation::HeldKey> read_held_key(const std::string& text);
 
 }  // namespace quorate::cli

@@ -38,11 +38,12 @@ Path path_in_variable(const char* variable) {
   return value == nullptr ? "" : value;
 }
 
-Outcome<agent::Surroundings> sockets_of(const AgentArguments& arguments, const Client& client) {
+CommandResult<agent::ServerOptions> sockets_of(const AgentArguments& arguments,
+                                               const Client& client) {
   Path folder = path_in_variable("XDG_RUNTIME_DIR");
   if (folder.empty()) folder = client.home().folder();
   std::error_code ignored;
-  agent::Surroundings out;
+  agent::ServerOptions out;
   out.socket =
       std::filesystem::absolute(arguments.socket.value_or(folder / "quorate-agent"), ignored);
   out.upstream = arguments.upstream.value_or(path_in_variable("SSH_AUTH_SOCK"));
@@ -62,8 +63,9 @@ Outcome<agent::Surroundings> sockets_of(const AgentArguments& arguments, const C
 
 // Where only the public half is named, an agent has the key, and signs logins with it. ssh-keygen
 // can't sign a login with a key file, and no private key is read here.
-Outcome<std::optional<ssh::PublicKey>> key_in_agent(const Credentials& credentials,
-                                                    const Client& client, const Path& upstream) {
+CommandResult<std::optional<ssh::PublicKey>> key_in_agent(const Credentials& credentials,
+                                                          const Client& client,
+                                                          const Path& upstream) {
   if (!credentials.wants_key()) return std::nullopt;
   QUORATE_TRY(const Path file, client.home().requester_key(credentials.key));
   if (file.extension() != ".pub") return std::nullopt;
@@ -76,9 +78,10 @@ Outcome<std::optional<ssh::PublicKey>> key_in_agent(const Credentials& credentia
 }
 
 // A quorum that is away does not keep the agent from starting: other logins go through it.
-Outcome<std::optional<ceremony::EpochRecord>> root_if_known(Client& client, const std::string& root,
-                                                            const std::string& otherwise) {
-  Outcome<ceremony::EpochRecord> record = client.root(root);
+CommandResult<std::optional<ceremony::EpochRecord>> root_if_known(Client& client,
+                                                                  const std::string& root,
+                                                                  const std::string& otherwise) {
+  CommandResult<ceremony::EpochRecord> record = client.root(root);
   if (record) return *std::move(record);
   if (record.error().exit != Exit::too_few) return tl::unexpected(std::move(record).error());
   client.console().note("quorate agent: " + root +
@@ -86,8 +89,8 @@ Outcome<std::optional<ceremony::EpochRecord>> root_if_known(Client& client, cons
   return std::nullopt;
 }
 
-Outcome<Done> set_up_logins(const AgentArguments& arguments, Client& client,
-                            const ssh::PublicKey& subject, AgentJobs& jobs) {
+CommandResult<Done> set_up_logins(const AgentArguments& arguments, Client& client,
+                                  const ssh::PublicKey& subject, AgentJobs& jobs) {
   if (arguments.principals.empty()) return usage("--root needs -n: the names to log in as");
   const Result<std::uint64_t> lasts_s =
       parse_period(arguments.validity.substr(arguments.validity.starts_with('+') ? 1 : 0));
@@ -106,13 +109,13 @@ Outcome<Done> set_up_logins(const AgentArguments& arguments, Client& client,
   QUORATE_TRY(const auto record, root_if_known(client, arguments.root, "a login asks again"));
   if (!record) return Done{};
   // What no node would sign is said now, and not at the first login.
-  QUORATE_TRY(const statement::Statement trial, new_statement(*record, jobs.login_wish()));
+  QUORATE_TRY(const statement::Statement trial, new_statement(*record, jobs.login_params()));
   if (const auto bytes = statement::compose(trial); !bytes) return usage(bytes.error().message);
   return Done{};
 }
 
-Outcome<std::vector<agent::Root>> set_up_roots(const AgentArguments& arguments, Client& client,
-                                               AgentJobs& jobs) {
+CommandResult<std::vector<agent::Root>> set_up_roots(const AgentArguments& arguments,
+                                                     Client& client, AgentJobs& jobs) {
   using statement::Kind;
   std::vector<agent::Root> roots;
   for (const std::string& word : arguments.signing_roots) {
@@ -133,7 +136,7 @@ Outcome<std::vector<agent::Root>> set_up_roots(const AgentArguments& arguments, 
 }
 
 // The file may change while the agent runs; while it can't be read, its last content holds.
-Outcome<std::function<agent::Hosts()>> hosts_from(const std::string& option) {
+CommandResult<std::function<agent::Hosts()>> hosts_from(const std::string& option) {
   if (option.empty()) return [] { return agent::Hosts(); };
   if (option == "all") return &agent::Hosts::all;
   QUORATE_TRY(std::string text, home::read_file(option, hosts_file_limit));
@@ -148,8 +151,8 @@ Outcome<std::function<agent::Hosts()>> hosts_from(const std::string& option) {
   };
 }
 
-Outcome<Exit> run_agent(const AgentArguments& arguments, const Common& common,
-                        const Console& console) {
+CommandResult<Exit> run_agent(const AgentArguments& arguments, const Common& common,
+                              const Console& console) {
   if (arguments.root.empty() && arguments.signing_roots.empty()) {
     return usage("the agent has nothing to do",
                  "--root names the root for logins, --sign one that signs for ssh-keygen and git");
@@ -164,7 +167,7 @@ Outcome<Exit> run_agent(const AgentArguments& arguments, const Common& common,
                            arguments.wait_ms.value_or(agent::usual_wait_ms)};
   AgentJobs jobs{common, arguments.credentials};
   QUORATE_TRY(jobs.life_s, life_of(arguments.life, Sent::now));
-  agent::Surroundings surroundings;
+  agent::ServerOptions surroundings;
   {  // its connections and their threads end before any job is forked
     QUORATE_TRY(Client client, Client::open(common, console));
     QUORATE_TRY(surroundings, sockets_of(arguments, client));

@@ -8,15 +8,16 @@
 namespace quorate::cli {
 namespace {
 
-Outcome<statement::Statement> statement_of_job(const AgentJobs& jobs, const agent::MakeRequest& job,
-                                               const ceremony::EpochRecord& record) {
-  if (const auto* file = std::get_if<agent::FileWish>(&job.wish)) {
+CommandResult<statement::Statement> statement_of_job(const AgentJobs& jobs,
+                                                     const agent::MakeRequest& job,
+                                                     const ceremony::EpochRecord& record) {
+  if (const auto* file = std::get_if<agent::FileParams>(&job.params)) {
     return new_statement(record,
                          {statement::Kind::file, jobs.profiles.at(job.root), jobs.life_s,
                           statement::File{file->name_space, file->sha512, statement::unknown_size,
                                           "through an SSH agent, size unknown"}});
   }
-  if (const auto* certificate = std::get_if<agent::CertificateWish>(&job.wish)) {
+  if (const auto* certificate = std::get_if<agent::CertificateParams>(&job.params)) {
     if (certificate->fields.valid_before == UINT64_MAX) {
       return usage("what a quorum signs ends", "-V says when, as in -V +8h");
     }
@@ -29,19 +30,19 @@ Outcome<statement::Statement> statement_of_job(const AgentJobs& jobs, const agen
     statement.chosen = {certificate->nonce, certificate->serial};
     return statement;
   }
-  return new_statement(record, jobs.login_wish());
+  return new_statement(record, jobs.login_params());
 }
 
-Outcome<agent::JobEnd> run_job(Client& client, const AgentJobs& jobs,
-                               const agent::MakeRequest& job) {
+CommandResult<agent::JobEnd> run_job(Client& client, const AgentJobs& jobs,
+                                     const agent::MakeRequest& job) {
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(job.root));
   QUORATE_TRY(const statement::Statement statement, statement_of_job(jobs, job, record));
   QUORATE_TRY(const request::Request request, make_request(client, statement, jobs.credentials));
   return agent::JobEnd{agent::Ending::done, "", request::encode(request)};
 }
 
-Outcome<agent::JobEnd> run_job(Client& client, const AgentJobs& /*jobs*/,
-                               const agent::SendRequest& job) {
+CommandResult<agent::JobEnd> run_job(Client& client, const AgentJobs& /*jobs*/,
+                                     const agent::SendRequest& job) {
   QUORATE_TRY(request::Request request, request::decode(job.request));
   QUORATE_TRY(const statement::Statement statement, statement::decode(request.statement));
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(statement.root));
@@ -57,24 +58,24 @@ Outcome<agent::JobEnd> run_job(Client& client, const AgentJobs& /*jobs*/,
   note_others(client.console(), signature);
   return agent::JobEnd{agent::Ending::done,
                        statement.root + ": " + std::string(statement::title(statement.kind)) +
-                           ", " + signers_in_words(signature) + ", request " + id,
+                           ", " + format_signers(signature) + ", request " + id,
                        signature.to_be_signed, ssh::ed25519_signature_blob(signature.signature)};
 }
 
-agent::JobEnd failed_job(const Trouble& trouble) {
-  agent::JobEnd end{agent::Ending::refused, printable(trouble.what)};
-  if (trouble.exit == Exit::too_few) end.ending = agent::Ending::unreachable;
-  if (trouble.code == "pending") end.ending = agent::Ending::pending;
-  for (const NodeTrouble& node : trouble.nodes) {
-    end.words += "\n  " + printable(node.node + "  " + in_words(node));
+agent::JobEnd failed_job(const CommandError& problem) {
+  agent::JobEnd end{agent::Ending::refused, printable(problem.what)};
+  if (problem.exit == Exit::too_few) end.ending = agent::Ending::unreachable;
+  if (problem.code == "pending") end.ending = agent::Ending::pending;
+  for (const NodeOutcome& node : problem.nodes) {
+    end.words += "\n  " + printable(node.node + "  " + formatted(node));
   }
-  if (!trouble.next.empty()) end.words += "\n  next: " + printable(trouble.next);
+  if (!problem.next.empty()) end.words += "\n  next: " + printable(problem.next);
   return end;
 }
 
 }  // namespace
 
-StatementWish AgentJobs::login_wish() const {
+StatementParams AgentJobs::login_params() const {
   const std::uint64_t now = now_s();
   ssh::CertificateFields fields = login;
   fields.valid_after = now - backdate_s;
@@ -83,11 +84,11 @@ StatementWish AgentJobs::login_wish() const {
 }
 
 agent::JobEnd AgentJobs::work(const agent::Job& job) const {
-  const Console console(Style::words,
+  const Console console(Style::text,
                         common.wants_progress ? ShowProgress::always : ShowProgress::automatic);
-  Outcome<Client> client = Client::open(common, console);
+  CommandResult<Client> client = Client::open(common, console);
   if (!client) return failed_job(client.error());
-  const Outcome<agent::JobEnd> end =
+  const CommandResult<agent::JobEnd> end =
       std::visit([&](const auto& one) { return run_job(*client, *this, one); }, job);
   return end ? *end : failed_job(end.error());
 }

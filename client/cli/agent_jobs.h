@@ -20,7 +20,7 @@ struct AgentJobs {
 
   // Opens the home anew, so that a changed roster or pin needs no restart.
   agent::JobEnd work(const agent::Job& job) const;
-  StatementWish login_wish() const;
+  StatementParams login_params() const;
 };
 
 }  // namespace quorate::cli

@@ -5,8 +5,8 @@
 #include "client/cli/artifact.h"
 #include "client/cli/client.h"
 #include "client/cli/confirm.h"
+#include "client/cli/format_request.h"
 #include "client/cli/release_input.h"
-#include "client/cli/request_words.h"
 #include "client/cli/validity.h"
 #include "client/cli/voucher.h"
 #include "crypto/base/hex.h"
@@ -35,16 +35,16 @@ bool is_requester(const request::Request& request, const ssh::PublicKey& key) {
   });
 }
 
-Outcome<Done> refuse_own(const request::Request& request, const ssh::PublicKey& key) {
+CommandResult<Done> refuse_own(const request::Request& request, const ssh::PublicKey& key) {
   if (!is_requester(request, key)) return Done{};
-  return trouble(Error{Code::approval_by_requester,
-                       "the key " + key.fingerprint() +
-                           " asked for this: nobody can approve their own request"},
-                 "have somebody else approve it; --key names another person's key");
+  return command_error(Error{Code::approval_by_requester,
+                             "the key " + key.fingerprint() +
+                                 " asked for this: nobody can approve their own request"},
+                       "have somebody else approve it; --key names another person's key");
 }
 
-Outcome<request::Approval> draft(const LoadedRequest& loaded, const std::string& expires,
-                                 std::uint64_t now) {
+CommandResult<request::Approval> draft(const LoadedRequest& loaded, const std::string& expires,
+                                       std::uint64_t now) {
   QUORATE_TRY(const std::uint64_t period, parse_period(expires));
   if (period == 0 || period > request::longest_approval_s) {
     return usage("--expires is " + expires + ", and an approval counts for at most 7d");
@@ -63,15 +63,15 @@ std::string screen_of(const LoadedRequest& loaded, const request::Approval& appr
                                                    relative(approval.expires, approval.time) + ")");
   return "This request waits for your approval. Names and labels in it are its requester's "
          "claims.\n\n" +
-         in_words(fields) + "\n";
+         formatted(fields) + "\n";
 }
 
-Outcome<Exit> approve(const ApproveArguments& arguments, const Common& common,
-                      const Console& console) {
+CommandResult<Exit> approve(const ApproveArguments& arguments, const Common& common,
+                            const Console& console) {
   QUORATE_TRY(LoadedRequest loaded, load_request(arguments.file));
   const std::uint64_t now = now_s();
   if (const Status status = statement::check_time(loaded.statement, now); !status) {
-    return trouble(status.error(), "have its requester make the request again");
+    return command_error(status.error(), "have its requester make the request again");
   }
   if (arguments.own) QUORATE_CHECK(check_same_content(loaded.statement, *arguments.own));
   QUORATE_TRY(const home::Home home,

@@ -31,7 +31,7 @@ CLI::App& add_group(CLI::App& parent, const std::string& name, const std::string
 }
 
 void choose(CLI::App& command, Chosen& chosen, std::shared_ptr<Common> common,
-            std::function<Outcome<Exit>(const Common&, const Console&)> run) {
+            std::function<CommandResult<Exit>(const Common&, const Console&)> run) {
   command.callback([&chosen, common = std::move(common), run = std::move(run)] {
     chosen = {common, run};
   });
@@ -121,8 +121,8 @@ void add_h_flag(CLI::App& command, const std::string& what, bool& value) {
       what);
 }
 
-void add_elsewhere(CLI::App& command, const std::vector<Elsewhere>& flags) {
-  for (const Elsewhere& elsewhere : flags) {
+void add_foreign_flags(CLI::App& command, const std::vector<ForeignFlag>& flags) {
+  for (const ForeignFlag& elsewhere : flags) {
     command
         .add_flag_callback(elsewhere.flag,
                            [elsewhere] {

@@ -39,7 +39,7 @@ struct Common {
 // The command that the line named, ready to run.
 struct Chosen {
   std::shared_ptr<Common> common;
-  std::function<Outcome<Exit>(const Common&, const Console&)> run;
+  std::function<CommandResult<Exit>(const Common&, const Console&)> run;
 };
 
 // A command under `parent`. `example` stands at the end of its --help.
@@ -50,7 +50,7 @@ CLI::App& add_group(CLI::App& parent, const std::string& name, const std::string
                     const std::string& example);
 // What to run when the line names this command.
 void choose(CLI::App& command, Chosen& chosen, std::shared_ptr<Common> common,
-            std::function<Outcome<Exit>(const Common&, const Console&)> run);
+            std::function<CommandResult<Exit>(const Common&, const Console&)> run);
 
 // --json and --verbose; with Nodes::asked also --home, --timeout and --nodes.
 // Nodes::home for those that need the home alone; Nodes::of_quorums, with --timeout, where the
@@ -95,11 +95,11 @@ void add_h_flag(CLI::App& command, const std::string& what, bool& value);
 
 // A flag that people know from another tool. It is refused with a message that says what stands for
 // it here; --help does not list it.
-struct Elsewhere {
+struct ForeignFlag {
   std::string flag;     // "-s"
   std::string instead;  // "the root's nodes sign: --root NAME"
 };
-void add_elsewhere(CLI::App& command, const std::vector<Elsewhere>& flags);
+void add_foreign_flags(CLI::App& command, const std::vector<ForeignFlag>& flags);
 
 void add_status(CLI::App& program, Chosen& chosen);
 void add_root(CLI::App& program, Chosen& chosen);

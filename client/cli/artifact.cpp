@@ -80,7 +80,7 @@ Artifact artifact_of(const ceremony::EpochRecord& record, const statement::State
   return {ssh::to_line(blob, comment) + "\n"};
 }
 
-Outcome<Done> check_target(const Path& path, Overwrite overwrite) {
+CommandResult<Done> check_target(const Path& path, Overwrite overwrite) {
   std::error_code failed;
   constexpr std::size_t key_file_limit = std::size_t{1024} * 1024;
   if (path != "-" && is_regular_file(path, failed) &&
@@ -95,20 +95,21 @@ Outcome<Done> check_target(const Path& path, Overwrite overwrite) {
   return usage(path.string() + " exists", "--force overwrites it, -o names another file");
 }
 
-Outcome<Done> write_artifact(const Artifact& artifact, const Path& path, Overwrite overwrite) {
+CommandResult<Done> write_artifact(const Artifact& artifact, const Path& path,
+                                   Overwrite overwrite) {
   if (path == "-") {
     const bool is_written =
         std::fwrite(artifact.text.data(), 1, artifact.text.size(), stdout) == artifact.text.size();
     if (is_written && std::fflush(stdout) == 0) return Done{};
-    return trouble(Error{Code::io, "can't write to standard output"});
+    return command_error(Error{Code::io, "can't write to standard output"});
   }
   QUORATE_CHECK(check_target(path, Overwrite::yes));
   QUORATE_CHECK(home::write_file(path, artifact.text, public_mode, existing(overwrite)));
   return Done{};
 }
 
-Outcome<Done> put_request(const Console& console, const request::Request& request, const Path& file,
-                          Overwrite overwrite, Json& json) {
+CommandResult<Done> put_request(const Console& console, const request::Request& request,
+                                const Path& file, Overwrite overwrite, Json& json) {
   if (file != "-") {
     QUORATE_CHECK(home::write_request(file, request, existing(overwrite)));
     json["written"] = file.string();
@@ -120,12 +121,13 @@ Outcome<Done> put_request(const Console& console, const request::Request& reques
   return write_artifact(artifact, file, overwrite);
 }
 
-Outcome<Delivered> write_out(const Client& client, const ceremony::EpochRecord& record,
-                             const statement::Statement& statement, const Signature& signature,
-                             const Artifact& artifact, const Path& target, Overwrite overwrite) {
+CommandResult<Delivered> write_out(const Client& client, const ceremony::EpochRecord& record,
+                                   const statement::Statement& statement,
+                                   const Signature& signature, const Artifact& artifact,
+                                   const Path& target, Overwrite overwrite) {
   note_others(client.console(), signature);
   const bool is_to_standard_output = target == "-";
-  if (!is_to_standard_output || client.console().style() == Style::words) {
+  if (!is_to_standard_output || client.console().style() == Style::text) {
     QUORATE_CHECK(write_artifact(artifact, target, overwrite));
   }
   Delivered out = written_to(target, record, statement, signature);
@@ -145,25 +147,24 @@ Delivered written_to(const Path& target, const ceremony::EpochRecord& record,
   if (holder_of(statement) != nullptr) kind += add_x509(json, statement, signature.request_id);
   if (target == "-") return {"", std::move(json)};
   json["written"] = target.string();
-  return {target.string() + ": " + kind + ", " + signers_in_words(signature) + "\n",
-          std::move(json)};
+  return {target.string() + ": " + kind + ", " + format_signers(signature) + "\n", std::move(json)};
 }
 
-Outcome<Exit> deliver(const Client& client, const ceremony::EpochRecord& record,
-                      const statement::Statement& statement, const Signature& signature,
-                      const Artifact& artifact, const Path& target, Overwrite overwrite) {
+CommandResult<Exit> deliver(const Client& client, const ceremony::EpochRecord& record,
+                            const statement::Statement& statement, const Signature& signature,
+                            const Artifact& artifact, const Path& target, Overwrite overwrite) {
   return tell(client.console(),
               write_out(client, record, statement, signature, artifact, target, overwrite));
 }
 
-Outcome<Exit> tell(const Console& console, const Outcome<Delivered>& delivered) {
+CommandResult<Exit> tell(const Console& console, const CommandResult<Delivered>& delivered) {
   if (!delivered) return tl::unexpected(delivered.error());
   console.result(delivered->words, delivered->json);
   return Exit::done;
 }
 
-Outcome<Exit> save_request(const Client& client, const request::Request& request, const Path& file,
-                           Overwrite overwrite) {
+CommandResult<Exit> save_request(const Client& client, const request::Request& request,
+                                 const Path& file, Overwrite overwrite) {
   const std::string id = to_hex(statement::request_id(request.statement));
   Json json = {{"request", id}};
   QUORATE_CHECK(put_request(client.console(), request, file, overwrite, json));

@@ -6,8 +6,8 @@
 #include "client/cli/access_policy.h"
 #include "client/cli/artifact.h"
 #include "client/cli/attest_waiting.h"
-#include "client/cli/attest_words.h"
 #include "client/cli/client.h"
+#include "client/cli/format_attest.h"
 #include "client/cli/request_signature.h"
 #include "client/cli/token.h"
 #include "client/cli/validity.h"
@@ -56,7 +56,8 @@ std::optional<std::string> optional(const std::string& text) {
 }
 
 // --quorum HOME or NAME=HOME, and the client's own home, which may have no quorum of its own.
-Outcome<attest::QuorumHomes> open_homes(const home::Home& own, const AttestArguments& arguments) {
+CommandResult<attest::QuorumHomes> open_homes(const home::Home& own,
+                                              const AttestArguments& arguments) {
   SystemEntropy entropy;
   attest::QuorumHomes homes;
   std::error_code ignored;
@@ -65,7 +66,7 @@ Outcome<attest::QuorumHomes> open_homes(const home::Home& own, const AttestArgum
     Result<std::shared_ptr<const attest::QuorumHome>> home =
         attest::QuorumHome::open(own, "", entropy);
     if (!home) {
-      return trouble(
+      return command_error(
           std::move(home).error(),
           "QUORATE_HOME, --home or --quorum names a folder with roster.toml; `quorate dev "
           "up` makes a quorum to try, with a home");
@@ -101,8 +102,8 @@ std::string name_in(const Path& key) {
   return line ? line->comment.substr(0, line->comment.find('@')) : "";
 }
 
-Outcome<std::string> person_of(const home::Home& home, const AttestArguments& arguments,
-                               const attest::Terms& terms) {
+CommandResult<std::string> person_of(const home::Home& home, const AttestArguments& arguments,
+                                     const attest::Terms& terms) {
   if (!arguments.person.empty()) return arguments.person;
   if (terms.subject == "{person}" && arguments.credentials.wants_key()) {
     QUORATE_TRY(const Path key, home.requester_key(arguments.credentials.key));
@@ -113,57 +114,60 @@ Outcome<std::string> person_of(const home::Home& home, const AttestArguments& ar
                "--sub says what that comes to for you: a name, or an address");
 }
 
-Outcome<attestation::HeldKey> key_of(const home::Home& home, const AttestArguments& arguments) {
+CommandResult<attestation::HeldKey> key_of(const home::Home& home,
+                                           const AttestArguments& arguments) {
   if (!arguments.key.empty()) return read_held_key(arguments.key);
   QUORATE_TRY(const Path key, home.requester_key(arguments.credentials.key));
   const std::optional<ssh::PublicKey> known = public_half(key);
-  if (known) return attestation::HeldKey{attest::Wish::Confirmation::ssh, known->fingerprint()};
+  if (known) return attestation::HeldKey{attest::Params::Confirmation::ssh, known->fingerprint()};
   return usage("which key will be shown at the gateway? " + key.string() + ".pub can't be read",
                "--cnf names a public key, a certificate, or a thumbprint");
 }
 
-Outcome<attest::Wish> wish_of(const home::Home& home, const AttestArguments& arguments,
-                              const attest::Terms& terms) {
+CommandResult<attest::Params> params_of(const home::Home& home, const AttestArguments& arguments,
+                                        const attest::Terms& terms) {
   if (arguments.audience.empty() || arguments.resource.empty() || arguments.action.empty()) {
     return usage("--aud, --res and --act say which gateway is to allow what",
                  "or --from names a statement that was begun with --save");
   }
-  attest::Wish wish;
-  wish.audience = arguments.audience;
-  wish.resource = arguments.resource;
-  wish.action = arguments.action;
-  QUORATE_TRY(wish.person, person_of(home, arguments, terms));
-  wish.issuer = optional(arguments.provider);
-  wish.subject = optional(arguments.provider_subject);
+  attest::Params params;
+  params.audience = arguments.audience;
+  params.resource = arguments.resource;
+  params.action = arguments.action;
+  QUORATE_TRY(params.person, person_of(home, arguments, terms));
+  params.issuer = optional(arguments.provider);
+  params.subject = optional(arguments.provider_subject);
   QUORATE_TRY(const attestation::HeldKey key, key_of(home, arguments));
-  wish.key_kind = key.kind;
-  wish.key = key.thumbprint;
-  wish.nonce = optional(arguments.nonce);
+  params.key_kind = key.kind;
+  params.key = key.thumbprint;
+  params.nonce = optional(arguments.nonce);
   if (!arguments.life.empty()) {
     QUORATE_TRY(const std::uint64_t life_s, parse_period(arguments.life));
-    wish.life_s = life_s;
+    params.life_s = life_s;
   }
-  return wish;
+  return params;
 }
 
-Outcome<attestation::Envelope> compose(const home::Home& home, const AttestArguments& arguments,
-                                       const Found& found) {
+CommandResult<attestation::Envelope> compose(const home::Home& home,
+                                             const AttestArguments& arguments, const Found& found) {
   Result<attest::Terms> terms = attest::agree(found.said, arguments.profile);
   if (!terms) {
     // Whoever is away may have said what is missing.
     if (found.said.empty() && !found.missing.empty()) {
-      return trouble(found.missing.begin()->second, "`quorate status` shows which nodes answer");
+      return command_error(found.missing.begin()->second,
+                           "`quorate status` shows which nodes answer");
     }
-    return trouble(std::move(terms).error(),
-                   "--profile names one; operators add them to policy.toml, with [profile.access]");
+    return command_error(
+        std::move(terms).error(),
+        "--profile names one; operators add them to policy.toml, with [profile.access]");
   }
-  QUORATE_TRY(const attest::Wish wish, wish_of(home, arguments, *terms));
+  QUORATE_TRY(const attest::Params params, params_of(home, arguments, *terms));
   SystemEntropy entropy;
-  QUORATE_TRY(const Bytes payload, attest::compose(wish, *terms, now_s(), entropy));
+  QUORATE_TRY(const Bytes payload, attest::compose(params, *terms, now_s(), entropy));
   return attest::begun_with(payload);
 }
 
-Outcome<attestation::Envelope> read_begun(const Path& file) {
+CommandResult<attestation::Envelope> read_begun(const Path& file) {
   QUORATE_TRY(const std::string text, home::read_file(file, attestation::access_form.size_limit()));
   Result<attestation::Envelope> envelope =
       attestation::parse_envelope(bytes_of(text), attestation::access_form);
@@ -191,8 +195,8 @@ Result<std::vector<request::Evidence>> evidence_for(const home::Home& home,
   return evidence;
 }
 
-Outcome<std::string> token_for(const Console& console, const AttestArguments& arguments,
-                               const attestation::Envelope& begun) {
+CommandResult<std::string> token_for(const Console& console, const AttestArguments& arguments,
+                                     const attestation::Envelope& begun) {
   if (!arguments.credentials.token) return std::string();
   const std::string nonce = attestation::token_nonce(begun.payload);
   if (arguments.credentials.token.file) console.note("the token's nonce must be " + nonce);
@@ -208,11 +212,11 @@ std::vector<Path> keys_of(const home::Home& home, const AttestArguments& argumen
   return keys;
 }
 
-Outcome<attest::Means> means_of(const home::Home& home, const Console& console,
-                                const AttestArguments& arguments,
-                                const attestation::Envelope& begun) {
+CommandResult<attest::EvidenceSources> means_of(const home::Home& home, const Console& console,
+                                                const AttestArguments& arguments,
+                                                const attestation::Envelope& begun) {
   QUORATE_TRY(const std::string token, token_for(console, arguments, begun));
-  return attest::Means{
+  return attest::EvidenceSources{
       [&home, credentials = arguments.credentials, token](const Bytes& statement) {
         return evidence_for(home, credentials, token, statement);
       },
@@ -222,19 +226,20 @@ Outcome<attest::Means> means_of(const home::Home& home, const Console& console,
       token};
 }
 
-Outcome<Gathered> gather(attest::Assignment assignment, const Console& console) {
+CommandResult<Gathered> gather(attest::Assignment assignment, const Console& console) {
   boost::asio::io_context loop(1);
   std::optional<Gathered> gathered;
   QUORATE_TRY(
       const std::unique_ptr<Gathering> gathering,
       Gathering::begin(loop, std::move(assignment),
-                       {[&](const attest::RootOutcome& root) { console.progress(in_words(root)); },
+                       {[&](const attest::RootOutcome& root) { console.progress(formatted(root)); },
                         [&](Gathered what) { gathered = std::move(what); }}));
   while (!gathered) loop.run_one();
   return *std::move(gathered);
 }
 
-Outcome<Done> write(const attestation::Envelope& envelope, const Path& path, Overwrite overwrite) {
+CommandResult<Done> write(const attestation::Envelope& envelope, const Path& path,
+                          Overwrite overwrite) {
   return write_artifact({attestation::write(envelope) + "\n"}, path, overwrite);
 }
 
@@ -260,15 +265,15 @@ Result<std::vector<std::string>> add_people(const attestation::Policy& policy,
   return names;
 }
 
-Outcome<Exit> save(attestation::Envelope begun, const attestation::Policy& policy,
-                   const home::Home& home, const AttestArguments& arguments,
-                   const Console& console) {
+CommandResult<Exit> save(attestation::Envelope begun, const attestation::Policy& policy,
+                         const home::Home& home, const AttestArguments& arguments,
+                         const Console& console) {
   std::vector<std::string> names;
   if (arguments.begun) {
     QUORATE_TRY(names, add_people(policy, Voucher(keys_of(home, arguments)), begun));
   }
   const bool is_to_standard_output = *arguments.save == "-";
-  if (!is_to_standard_output || console.style() == Style::words) {
+  if (!is_to_standard_output || console.style() == Style::text) {
     QUORATE_CHECK(write(begun, *arguments.save, arguments.overwrite()));
   }
   const std::string nonce = attestation::token_nonce(begun.payload);
@@ -290,8 +295,8 @@ Outcome<Exit> save(attestation::Envelope begun, const attestation::Policy& polic
   return Exit::done;
 }
 
-Outcome<Exit> attest_to(const AttestArguments& arguments, const Common& common,
-                        const Console& console) {
+CommandResult<Exit> attest_to(const AttestArguments& arguments, const Common& common,
+                              const Console& console) {
   QUORATE_TRY(const LoadedPolicy loaded, load_policy(arguments.policy, common));
   const attestation::Policy& policy = loaded.policy;
   QUORATE_TRY(const home::Home home,
@@ -306,21 +311,21 @@ Outcome<Exit> attest_to(const AttestArguments& arguments, const Common& common,
   if (arguments.save) return save(std::move(begun), policy, home, arguments, console);
 
   QUORATE_TRY(const auto tokens, attestation::ProviderKeys::of(policy));
-  QUORATE_TRY(attest::Means means, means_of(home, console, arguments, begun));
+  QUORATE_TRY(attest::EvidenceSources means, means_of(home, console, arguments, begun));
   means.tokens = &tokens;
   QUORATE_TRY(const Gathered gathered,
               gather({policy, std::move(found.sources), std::move(found.missing), std::move(begun),
                       std::move(means), common.timeout(), now_s()},
                      console));
   if (!gathered.is_enough) {
-    Trouble why = trouble_of(gathered);
+    CommandError why = error_of(gathered);
     if (waits_for_approvals(gathered)) {
       QUORATE_TRY(why, keep_waiting(home, gathered, arguments.policy.file, std::move(why)));
     }
-    return tl::unexpected<Trouble>(std::move(why));
+    return tl::unexpected<CommandError>(std::move(why));
   }
   const bool is_to_standard_output = *target == "-";
-  if (!is_to_standard_output || console.style() == Style::words) {
+  if (!is_to_standard_output || console.style() == Style::text) {
     QUORATE_CHECK(write(gathered.envelope, *target, arguments.overwrite()));
   }
   Json json = json_of(gathered);
@@ -329,11 +334,11 @@ Outcome<Exit> attest_to(const AttestArguments& arguments, const Common& common,
   } else {
     json["written"] = target->string();
   }
-  console.result(is_to_standard_output ? "" : target->string() + ": " + in_words(gathered), json);
+  console.result(is_to_standard_output ? "" : target->string() + ": " + formatted(gathered), json);
   return Exit::done;
 }
 
-void add_wish(CLI::App& command, AttestArguments& arguments) {
+void add_params(CLI::App& command, AttestArguments& arguments) {
   add_repeated(command, {"--aud", "the gateway that it is for", "G"}, arguments.audience);
   add_text(command, {"--res", "the resource", "R"}, Need::optional, arguments.resource);
   add_text(command, {"--act", "what may be done with it", "A"}, Need::optional, arguments.action);
@@ -370,7 +375,7 @@ void add_attest(CLI::App& program, Chosen& chosen) {
   const auto common = add_common(command, Nodes::of_quorums);
   const auto arguments = std::make_shared<AttestArguments>();
   add_policy(command, arguments->policy);
-  add_wish(command, *arguments);
+  add_params(command, *arguments);
   add_repeated(
       command,
       {"--quorum", "the client home of another quorum that has roots of the policy", "[NAME=]HOME"},

@@ -31,8 +31,8 @@ bool waits_for_approvals(const attest::Gathered& gathered) {
                              [](const attest::RootOutcome& root) { return !root.request.empty(); });
 }
 
-Outcome<Trouble> keep_waiting(const home::Home& home, const attest::Gathered& gathered,
-                              const Path& policy, Trouble trouble) {
+CommandResult<CommandError> keep_waiting(const home::Home& home, const attest::Gathered& gathered,
+                                         const Path& policy, CommandError problem) {
   std::string approvals;
   for (const attest::RootOutcome& root : gathered.roots) {
     if (root.request.empty()) continue;
@@ -45,13 +45,13 @@ Outcome<Trouble> keep_waiting(const home::Home& home, const attest::Gathered& ga
   const Path begun = attestation_file(home, gathered.envelope);
   QUORATE_CHECK(home::write_file(begun, attestation::write(gathered.envelope) + "\n", 0600,
                                  home::Existing::replace));
-  trouble.exit = Exit::refused;
-  trouble.code = "pending";
-  trouble.next = "those whom the nodes name run " + approvals +
+  problem.exit = Exit::refused;
+  problem.code = "pending";
+  problem.next = "those whom the nodes name run " + approvals +
                  "`, then `quorate attest --policy " + policy.string() + " --from " +
                  begun.string() + " -o OUT`";
-  trouble.file = begun.string();
-  return trouble;
+  problem.file = begun.string();
+  return problem;
 }
 
 Result<std::vector<request::Evidence>> kept_approvals(const home::Home& home,

@@ -14,9 +14,9 @@ bool waits_for_approvals(const attest::Gathered& gathered);
 
 // Keeps the requests, and what has vouched so far, in `requests/` of the home, and says who goes on
 // how. `policy` is the file of --policy.
-[[nodiscard]] Outcome<Trouble> keep_waiting(const home::Home& home,
-                                            const attest::Gathered& gathered, const Path& policy,
-                                            Trouble trouble);
+[[nodiscard]] CommandResult<CommandError> keep_waiting(const home::Home& home,
+                                                       const attest::Gathered& gathered,
+                                                       const Path& policy, CommandError problem);
 
 // The approvals that were added to the kept request for this statement, if there is one.
 [[nodiscard]] Result<std::vector<request::Evidence>> kept_approvals(const home::Home& home,

@@ -7,12 +7,12 @@
 namespace quorate::cli {
 namespace {
 
-std::string pull_in_words(const PullReport& report) {
-  std::string out = in_words(report.findings);
+std::string format_pull(const PullReport& report) {
+  std::string out = formatted(report.findings);
   for (const PulledNode& node : report.nodes) {
     out += node.node + ": ";
-    if (node.trouble) {
-      out += in_words(*node.trouble) + "; " + std::to_string(node.size) + " records are here\n";
+    if (node.problem) {
+      out += formatted(*node.problem) + "; " + std::to_string(node.size) + " records are here\n";
       continue;
     }
     out += std::to_string(node.size) + " records, " + std::to_string(node.grown) + " of them new";
@@ -32,8 +32,8 @@ Json pull_json(const PullReport& report) {
     Json json = {{"name", node.node},   {"size", node.size},
                  {"new", node.grown},   {"cosigned_by", node.cosigned_by},
                  {"notes", node.notes}, {"trouble", nullptr}};
-    if (node.trouble) {
-      json["trouble"] = {{"code", node.trouble->code}, {"reason", node.trouble->reason}};
+    if (node.problem) {
+      json["trouble"] = {{"code", node.problem->code}, {"reason", node.problem->reason}};
     }
     nodes.push_back(std::move(json));
   }
@@ -45,19 +45,19 @@ Exit exit_of_pull(const PullReport& report) {
   if (!report.findings.empty()) return Exit::refused;
   Exit exit = Exit::done;
   for (const PulledNode& node : report.nodes) {
-    if (!node.trouble) continue;
-    const bool is_away = node.trouble->code == name(Code::unreachable) ||
-                         node.trouble->code == name(Code::timed_out);
+    if (!node.problem) continue;
+    const bool is_away = node.problem->code == name(Code::unreachable) ||
+                         node.problem->code == name(Code::timed_out);
     if (!is_away) return Exit::refused;
     exit = Exit::too_few;
   }
   return exit;
 }
 
-Outcome<Exit> pull(const Common& common, const Console& console) {
+CommandResult<Exit> pull(const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const PullReport report, pull_ledgers(client));
-  console.result(pull_in_words(report), pull_json(report));
+  console.result(format_pull(report), pull_json(report));
   return exit_of_pull(report);
 }
 

@@ -6,7 +6,7 @@
 
 namespace quorate::cli {
 
-[[nodiscard]] Outcome<Exit> verify_ledgers(const Common& common, const Console& console);
+[[nodiscard]] CommandResult<Exit> verify_ledgers(const Common& common, const Console& console);
 
 struct RecordFilter {
   std::string who;    // asked or approved; empty: anybody
@@ -14,18 +14,18 @@ struct RecordFilter {
   std::string root;
   std::string code;  // its name or number
 };
-[[nodiscard]] Outcome<Exit> show_records(const RecordFilter& filter, const Common& common,
-                                         const Console& console);
-[[nodiscard]] Outcome<Exit> export_records(const RecordFilter& filter, const Common& common,
-                                           const Console& console);
+[[nodiscard]] CommandResult<Exit> show_records(const RecordFilter& filter, const Common& common,
+                                               const Console& console);
+[[nodiscard]] CommandResult<Exit> export_records(const RecordFilter& filter, const Common& common,
+                                                 const Console& console);
 
 struct TraceArguments {
   Path file;               // a certificate, a .sig, or a request
   std::optional<Path> of;  // --file: what the .sig is a signature of
   bool is_offline = false;
 };
-[[nodiscard]] Outcome<Exit> trace(const TraceArguments& arguments, const Common& common,
-                                  const Console& console);
+[[nodiscard]] CommandResult<Exit> trace(const TraceArguments& arguments, const Common& common,
+                                        const Console& console);
 
 void add_audit_statement(CLI::App& audit, Chosen& chosen);
 

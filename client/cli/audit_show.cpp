@@ -4,9 +4,9 @@
 #include <charconv>
 
 #include "client/cli/audit_commands.h"
+#include "client/cli/format_verdict.h"
 #include "client/cli/ledgers.h"
 #include "client/cli/validity.h"
-#include "client/cli/verdict_words.h"
 
 namespace quorate::cli {
 namespace {
@@ -21,7 +21,7 @@ struct Wanted {
   bool is_about_verdicts() const { return who || root_id || code; }
 };
 
-Outcome<std::uint64_t> parse_since(const std::string& text) {
+CommandResult<std::uint64_t> parse_since(const std::string& text) {
   if (text.empty()) return std::uint64_t{0};
   const std::uint64_t now = now_s();
   constexpr std::uint64_t most_days = 366;
@@ -38,7 +38,7 @@ Outcome<std::uint64_t> parse_since(const std::string& text) {
                "20261231Z");
 }
 
-Outcome<std::uint16_t> parse_code(const std::string& text) {
+CommandResult<std::uint16_t> parse_code(const std::string& text) {
   std::uint16_t number = 0;
   const char* const end = text.data() + text.size();
   const auto [stopped, error] = std::from_chars(text.data(), end, number);
@@ -51,8 +51,8 @@ Outcome<std::uint16_t> parse_code(const std::string& text) {
                "docs/reference/protocol.md lists them, with their numbers");
 }
 
-Outcome<Wanted> parse(const RecordFilter& filter,
-                      const std::map<record::Hash, std::string>& roots) {
+CommandResult<Wanted> parse(const RecordFilter& filter,
+                            const std::map<record::Hash, std::string>& roots) {
   Wanted wanted;
   if (!filter.who.empty()) wanted.who = filter.who;
   QUORATE_TRY(wanted.since_ms, parse_since(filter.since));
@@ -95,15 +95,15 @@ struct Line {
 using TakeLine = std::function<void(const ReadRecord&, const Meaning&)>;
 
 // Every record that fits, ledger by ledger.
-Outcome<Done> each_record(const RecordFilter& filter, const Common& common, const Console& console,
-                          const TakeLine& take) {
+CommandResult<Done> each_record(const RecordFilter& filter, const Common& common,
+                                const Console& console, const TakeLine& take) {
   QUORATE_TRY(const Client client, Client::open(common, console));
   QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client));
   QUORATE_TRY(const auto roots, root_names(client));
   QUORATE_TRY(const Wanted wanted, parse(filter, roots));
   if (std::ranges::none_of(replicas, &audit::Replica::is_pulled)) {
-    return trouble(Error{Code::configuration, "no ledger was pulled yet"},
-                   "`quorate audit pull` fetches them");
+    return command_error(Error{Code::configuration, "no ledger was pulled yet"},
+                         "`quorate audit pull` fetches them");
   }
   for (const audit::Replica& replica : replicas) {
     QUORATE_TRY(const audit::Texts texts, texts_of(replica));
@@ -117,13 +117,13 @@ Outcome<Done> each_record(const RecordFilter& filter, const Common& common, cons
 
 }  // namespace
 
-Outcome<Exit> show_records(const RecordFilter& filter, const Common& common,
-                           const Console& console) {
+CommandResult<Exit> show_records(const RecordFilter& filter, const Common& common,
+                                 const Console& console) {
   std::vector<Line> lines;
   const bool wants_json = console.style() == Style::json;
   QUORATE_CHECK(
       each_record(filter, common, console, [&](const ReadRecord& read, const Meaning& meaning) {
-        lines.push_back({read.record.time_ms, wants_json ? "" : in_words(read, meaning),
+        lines.push_back({read.record.time_ms, wants_json ? "" : formatted(read, meaning),
                          wants_json ? json_of(read, meaning) : Json()});
       }));
   std::ranges::stable_sort(lines, {}, &Line::time_ms);
@@ -138,8 +138,8 @@ Outcome<Exit> show_records(const RecordFilter& filter, const Common& common,
   return Exit::done;
 }
 
-Outcome<Exit> export_records(const RecordFilter& filter, const Common& common,
-                             const Console& console) {
+CommandResult<Exit> export_records(const RecordFilter& filter, const Common& common,
+                                   const Console& console) {
   QUORATE_CHECK(
       each_record(filter, common, console, [&](const ReadRecord& read, const Meaning& meaning) {
         console.line(json_of(read, meaning));

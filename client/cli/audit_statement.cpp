@@ -1,8 +1,8 @@
 // quorate audit statement: what exactly was signed, also where only its victim was shown it.
 
 #include "client/cli/audit_commands.h"
+#include "client/cli/format_request.h"
 #include "client/cli/ledgers.h"
-#include "client/cli/request_words.h"
 #include "client/driver/holdings.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/describe.h"
@@ -13,7 +13,7 @@ namespace quorate::cli {
 namespace {
 
 // `audit show` writes only the start of an id.
-Outcome<record::Hash> whole_request_id(const Client& client, const std::string& start) {
+CommandResult<record::Hash> whole_request_id(const Client& client, const std::string& start) {
   if (const auto id = from_hex_exactly<32>(start)) return *id;
   QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client));
   std::set<record::Hash> found;
@@ -37,14 +37,15 @@ bool is_statement_of(const attestation::Envelope& kept, const record::Hash& want
                         : statement::comment_request_id(id, kept.signatures.front().sig));
 }
 
-Outcome<Exit> show_statement(const std::string& start, const Common& common,
-                             const Console& console) {
+CommandResult<Exit> show_statement(const std::string& start, const Common& common,
+                                   const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const record::Hash id, whole_request_id(client, start));
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  Trouble none{Exit::refused, "not_kept", "no node gives the statement of this request",
-               "nodes keep those of certificates and releases that they approved, but of no rpm "
-               "package, until they are erased"};
+  CommandError none{
+      Exit::refused, "not_kept", "no node gives the statement of this request",
+      "nodes keep those of certificates and releases that they approved, but of no rpm "
+      "package, until they are erased"};
   for (const auto& [node, holding] : ask_what_is_held(
            *quorum, {std::string(statement::kept_statement_type), Bytes(id.begin(), id.end())},
            common.timeout())) {
@@ -59,7 +60,7 @@ Outcome<Exit> show_statement(const std::string& start, const Common& common,
       json["fields"].push_back({{"name", field}, {"value", value}});
     const bool is_text = kept.kind >= statement::Kind::apt && kept.kind <= statement::Kind::sums;
     if (is_text) json["text"] = release_text(kept);
-    console.result(is_text ? std::string(release_text(kept)) : in_words(fields), json);
+    console.result(is_text ? std::string(release_text(kept)) : formatted(fields), json);
     return Exit::done;
   }
   return tl::unexpected(std::move(none));

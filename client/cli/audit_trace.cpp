@@ -5,10 +5,10 @@
 
 #include "client/audit/approvals.h"
 #include "client/cli/audit_commands.h"
+#include "client/cli/format_verdict.h"
 #include "client/cli/ledgers.h"
 #include "client/cli/read_artifact.h"
 #include "client/cli/root_history.h"
-#include "client/cli/verdict_words.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/describe.h"
 #include "proto/status/life.h"
@@ -41,8 +41,8 @@ void add_once(std::vector<std::string>& names, const std::vector<std::string>& m
 }
 
 // Of a signature over a file there may be several requests: the same bytes, asked for again.
-Outcome<std::set<Hash>> requests_of(const std::vector<audit::Replica>& replicas,
-                                    const Traced& traced) {
+CommandResult<std::set<Hash>> requests_of(const std::vector<audit::Replica>& replicas,
+                                          const Traced& traced) {
   if (traced.request_id) return std::set<Hash>{*traced.request_id};
   std::set<Hash> requests;
   for (const audit::Replica& replica : replicas) {
@@ -56,7 +56,7 @@ Outcome<std::set<Hash>> requests_of(const std::vector<audit::Replica>& replicas,
   return requests;
 }
 
-Outcome<History> look_up(const std::vector<audit::Replica>& replicas, const Traced& traced) {
+CommandResult<History> look_up(const std::vector<audit::Replica>& replicas, const Traced& traced) {
   History history;
   QUORATE_TRY(history.requests, requests_of(replicas, traced));
   if (history.requests.empty()) return history;
@@ -87,7 +87,7 @@ std::string joined_or(const std::vector<std::string>& texts, std::string_view ot
   return out.empty() ? std::string(otherwise) : out;
 }
 
-std::string decided_in_words(const Decided& one, std::size_t width) {
+std::string format_decided(const Decided& one, std::size_t width) {
   const record::Verdict& verdict = one.verdict();
   std::string out = "  " + statement::utc(one.read.record.time_ms / 1000) + "  " +
                     padded(one.read.node, width) + "  record " + std::to_string(one.read.index) +
@@ -97,8 +97,8 @@ std::string decided_in_words(const Decided& one, std::size_t width) {
   return out + "\n";
 }
 
-std::string trace_in_words(const Traced& traced, const History& history, const std::string& root,
-                           const std::string& conclusion) {
+std::string format_trace(const Traced& traced, const History& history, const std::string& root,
+                         const std::string& conclusion) {
   std::string out = "what         " + traced.what + "\nroot         " + root + "\ndocument     " +
                     to_hex(traced.document) + "\n";
   if (!traced.names.empty()) out += "for          " + traced.names + "\n";
@@ -108,7 +108,7 @@ std::string trace_in_words(const Traced& traced, const History& history, const s
          "\n";
   std::size_t width = 0;
   for (const Decided& one : history.decided) width = std::max(width, one.read.node.size());
-  for (const Decided& one : history.decided) out += decided_in_words(one, width);
+  for (const Decided& one : history.decided) out += format_decided(one, width);
   return out + conclusion + "\n";
 }
 
@@ -157,8 +157,9 @@ std::vector<audit::EpochCount> count_signers(const Client& client, const Traced&
   return audit::count_approvals(epochs, approvals);
 }
 
-Outcome<Conclusion> conclude(const Client& client, const Traced& traced, const History& history) {
-  if (!traced.trouble.empty()) return Conclusion{traced.trouble, false};
+CommandResult<Conclusion> conclude(const Client& client, const Traced& traced,
+                                   const History& history) {
+  if (!traced.problem.empty()) return Conclusion{traced.problem, false};
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, known_epochs(client));
   const auto root = std::ranges::find_if(
       roots, [&](const ceremony::EpochRecord& one) { return one.root_id() == traced.root_id; });
@@ -190,11 +191,11 @@ Outcome<Conclusion> conclude(const Client& client, const Traced& traced, const H
 }
 
 // What can't be reached is said; the copies that are here are read all the same.
-Outcome<std::vector<audit::Finding>> pull_first(Client& client) {
+CommandResult<std::vector<audit::Finding>> pull_first(Client& client) {
   QUORATE_TRY(const PullReport report, pull_ledgers(client));
   for (const PulledNode& node : report.nodes) {
-    if (node.trouble) {
-      client.console().note("quorate: not pulled: " + node.node + ": " + in_words(*node.trouble));
+    if (node.problem) {
+      client.console().note("quorate: not pulled: " + node.node + ": " + formatted(*node.problem));
     }
   }
   return report.findings;
@@ -202,7 +203,8 @@ Outcome<std::vector<audit::Finding>> pull_first(Client& client) {
 
 }  // namespace
 
-Outcome<Exit> trace(const TraceArguments& arguments, const Common& common, const Console& console) {
+CommandResult<Exit> trace(const TraceArguments& arguments, const Common& common,
+                          const Console& console) {
   QUORATE_TRY(Traced read, read_traced(arguments.file, arguments.of));
   QUORATE_TRY(Client client, Client::open(common, console));
   std::vector<audit::Finding> findings;
@@ -211,9 +213,10 @@ Outcome<Exit> trace(const TraceArguments& arguments, const Common& common, const
   }
   QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client));
   if (std::ranges::none_of(replicas, &audit::Replica::is_pulled)) {
-    return trouble(Error{Code::configuration, "no ledger was pulled yet"},
-                   "`quorate audit pull` fetches them; nodes give them to clients with the role "
-                   "auditor");
+    return command_error(
+        Error{Code::configuration, "no ledger was pulled yet"},
+        "`quorate audit pull` fetches them; nodes give them to clients with the role "
+        "auditor");
   }
   QUORATE_TRY(const auto pinned, client.roots());
   QUORATE_TRY(const Traced traced, attribute(std::move(read), pinned));
@@ -236,7 +239,7 @@ Outcome<Exit> trace(const TraceArguments& arguments, const Common& common, const
   json["imported"] = is_imported;
   json["conclusion"] = conclusion.text;
   json["findings"] = json_of(findings);
-  console.result(in_words(findings) + trace_in_words(traced, history, root, conclusion.text), json);
+  console.result(formatted(findings) + format_trace(traced, history, root, conclusion.text), json);
   return conclusion.is_good && findings.empty() ? Exit::done : Exit::refused;
 }
 

@@ -35,7 +35,7 @@ class Verifying {
  public:
   explicit Verifying(const Client& client) : client_(client) {}
 
-  Outcome<Verification> run() {
+  CommandResult<Verification> run() {
     QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client_));
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, known_epochs(client_));
     for (const audit::Replica& replica : replicas) {
@@ -57,7 +57,7 @@ class Verifying {
   }
 
  private:
-  Outcome<Done> verify(const audit::Replica& replica) {
+  CommandResult<Done> verify(const audit::Replica& replica) {
     const home::RosterNode& node = *client_.roster().find(replica.node());
     audit::LedgerCheck check(audit_node(client_.roster(), node));
     VerifiedLedger verified{replica.node(), replica.mark().pulled_at_s, {}, {}};
@@ -112,8 +112,8 @@ class Verifying {
   }
 
   // Checkpoints of this ledger that other nodes cosigned, and the last one that `status` saw.
-  Outcome<Done> expect_what_others_saw(const audit::Replica& replica, audit::LedgerCheck& check,
-                                       VerifiedLedger& verified) {
+  CommandResult<Done> expect_what_others_saw(const audit::Replica& replica,
+                                             audit::LedgerCheck& check, VerifiedLedger& verified) {
     for (const home::RosterNode& other : client_.roster().nodes) {
       if (other.name == replica.node()) continue;
       QUORATE_TRY(const std::optional<std::string> note, replica.cosigned(other.name));
@@ -164,8 +164,8 @@ std::string joined(const std::vector<std::string>& texts) {
   return out.empty() ? "nobody" : out;
 }
 
-std::string verification_in_words(const Verification& verification) {
-  std::string out = in_words(verification.findings);
+std::string format_verification(const Verification& verification) {
+  std::string out = formatted(verification.findings);
   for (const VerifiedLedger& ledger : verification.ledgers) {
     const audit::Counts& counts = ledger.counts;
     out += ledger.node + ": " + std::to_string(counts.records) + " records (" +
@@ -234,14 +234,14 @@ Json verification_json(const Verification& verification) {
 
 }  // namespace
 
-Outcome<Exit> verify_ledgers(const Common& common, const Console& console) {
+CommandResult<Exit> verify_ledgers(const Common& common, const Console& console) {
   QUORATE_TRY(const Client client, Client::open(common, console));
   QUORATE_TRY(const Verification verification, Verifying(client).run());
   if (verification.ledgers.empty() && verification.damaged.empty()) {
-    return trouble(Error{Code::configuration, "no ledger was pulled yet"},
-                   "`quorate audit pull` fetches them");
+    return command_error(Error{Code::configuration, "no ledger was pulled yet"},
+                         "`quorate audit pull` fetches them");
   }
-  console.result(verification_in_words(verification), verification_json(verification));
+  console.result(format_verification(verification), verification_json(verification));
   return verification.findings.empty() ? Exit::done : Exit::refused;
 }
 

@@ -29,7 +29,7 @@ std::optional<ceremony::Certificate> certificate_of(Client& client,
                                                     const std::set<frost::Identifier>& honest) {
   Result<ceremony::Certificate> kept = client.known_roots().certificate(record);
   if (kept) return *std::move(kept);
-  const Outcome<driver::NodeConnections*> quorum = client.quorum();
+  const CommandResult<driver::NodeConnections*> quorum = client.quorum();
   if (!quorum) return std::nullopt;
   Result<ceremony::Certificate> fetched =
       driver::fetch_certificate(**quorum, links_of(**quorum, record, honest), record, patience);
@@ -41,7 +41,7 @@ std::optional<ceremony::Certificate> certificate_of(Client& client,
   return *std::move(fetched);
 }
 
-Json guilt_json(const blame::WrongPartial& evidence, const blame::Guilt& guilt,
+Json guilt_json(const blame::WrongPartial& evidence, const blame::Conviction& guilt,
                 const std::string& node) {
   return {{"node", node},
           {"identity", to_hex(guilt.liar.identity.bytes())},
@@ -55,11 +55,11 @@ Json guilt_json(const blame::WrongPartial& evidence, const blame::Guilt& guilt,
 
 struct Known {
   std::string node;  // as the roster calls it; empty: nobody here knows it
-  std::string root_trouble;
+  std::string root_problem;
 };
 
 // What this machine knows beside the file. The proof needs none of it.
-Known known_here(const blame::WrongPartial& evidence, const blame::Guilt& guilt,
+Known known_here(const blame::WrongPartial& evidence, const blame::Conviction& guilt,
                  const Common& common) {
   Known known;
   const auto home = home::Home::locate(common.home, home::Environment::of_process());
@@ -70,13 +70,13 @@ Known known_here(const blame::WrongPartial& evidence, const blame::Guilt& guilt,
   }
   const auto pinned = home::KnownRoots(*home).find(evidence.record.root);
   if (pinned && !is_same_root(*pinned, evidence.record)) {
-    known.root_trouble = "the root of this name that is pinned here is another one";
+    known.root_problem = "the root of this name that is pinned here is another one";
   }
   return known;
 }
 
-std::string guilt_in_words(const blame::WrongPartial& evidence, const blame::Guilt& guilt,
-                           const Known& known) {
+std::string format_guilt(const blame::WrongPartial& evidence, const blame::Conviction& guilt,
+                         const Known& known) {
   const std::string key = to_hex(guilt.liar.identity.bytes());
   std::string out =
       (known.node.empty() ? "the node with the identity " + key : known.node + " (" + key + ")") +
@@ -90,7 +90,7 @@ std::string guilt_in_words(const blame::WrongPartial& evidence, const blame::Gui
       "  every member of the root's ceremony signed the record that this was judged by, the guilty "
       "one too\n";
   if (known.node.empty()) out += "  no node of the roster here has that identity\n";
-  if (!known.root_trouble.empty()) out += "  note: " + known.root_trouble + "\n";
+  if (!known.root_problem.empty()) out += "  note: " + known.root_problem + "\n";
   return out;
 }
 
@@ -98,7 +98,7 @@ std::string times(std::size_t count) {
   return count == 1 ? "once" : std::to_string(count) + " times";
 }
 
-Outcome<Exit> list_blames(const Common& common, const Console& console) {
+CommandResult<Exit> list_blames(const Common& common, const Console& console) {
   QUORATE_TRY(const Client client, Client::open(common, console));
   QUORATE_TRY(const std::vector<home::Blame> blames, home::Blames(client.home()).list());
   std::string words;
@@ -122,7 +122,7 @@ Outcome<Exit> list_blames(const Common& common, const Console& console) {
   return Exit::done;
 }
 
-Outcome<ed25519::Point> identity_of(const Client& client, const std::string& name) {
+CommandResult<ed25519::Point> identity_of(const Client& client, const std::string& name) {
   const home::RosterNode* const node = client.roster().find(name);
   if (node != nullptr) return node->identity;
   const Result<Bytes> key = from_hex(name);
@@ -133,7 +133,7 @@ Outcome<ed25519::Point> identity_of(const Client& client, const std::string& nam
                "`quorate blame list` shows who is blamed");
 }
 
-Outcome<Exit> clear(const std::string& name, const Common& common, const Console& console) {
+CommandResult<Exit> clear(const std::string& name, const Common& common, const Console& console) {
   QUORATE_TRY(const Client client, Client::open(common, console));
   QUORATE_TRY(const ed25519::Point liar, identity_of(client, name));
   QUORATE_TRY(const std::size_t cleared, home::Blames(client.home()).clear(liar));
@@ -183,7 +183,7 @@ std::map<std::string, Path> keep_evidence(Client& client, const ceremony::EpochR
   return files;
 }
 
-Outcome<BlameFiles> blame_files(const Client& client) {
+CommandResult<BlameFiles> blame_files(const Client& client) {
   QUORATE_TRY(const std::vector<home::Blame> blames, home::Blames(client.home()).list());
   BlameFiles files;
   for (const home::Blame& blame : blames) {
@@ -192,18 +192,18 @@ Outcome<BlameFiles> blame_files(const Client& client) {
   return files;
 }
 
-Outcome<Exit> verify_blame(const Path& file, const Common& common, const Console& console) {
+CommandResult<Exit> verify_blame(const Path& file, const Common& common, const Console& console) {
   QUORATE_TRY(const blame::WrongPartial evidence, home::read_blame(file));
-  const Result<blame::Guilt> guilt = blame::prove(evidence);
+  const Result<blame::Conviction> guilt = blame::prove(evidence);
   if (!guilt) {
-    return trouble(
+    return command_error(
         Error{guilt.error().code, file.string() + " proves nothing: " + guilt.error().message});
   }
   const Known known = known_here(evidence, *guilt, common);
   Json json = guilt_json(evidence, *guilt, known.node);
   json["guilty"] = true;
-  json["note"] = known.root_trouble;
-  console.result(guilt_in_words(evidence, *guilt, known), json);
+  json["note"] = known.root_problem;
+  console.result(format_guilt(evidence, *guilt, known), json);
   return Exit::done;
 }
 

@@ -28,11 +28,11 @@ std::map<std::string, Path> keep_evidence(Client& client, const ceremony::EpochR
 
 // The files of every node that is blamed, by its name.
 using BlameFiles = std::map<std::string, std::vector<Path>>;
-[[nodiscard]] Outcome<BlameFiles> blame_files(const Client& client);
+[[nodiscard]] CommandResult<BlameFiles> blame_files(const Client& client);
 
 // `quorate audit verify --blame FILE`: from the file alone. Where a home is at hand it says, too,
 // what the roster calls the liar, and whether the root is the one that is pinned here.
-[[nodiscard]] Outcome<Exit> verify_blame(const Path& file, const Common& common,
-                                         const Console& console);
+[[nodiscard]] CommandResult<Exit> verify_blame(const Path& file, const Common& common,
+                                               const Console& console);
 
 }  // namespace quorate::cli

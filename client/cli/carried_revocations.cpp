@@ -28,7 +28,7 @@ std::map<std::string, std::uint64_t> certificates_on(const attestation::HeldList
 
 using ListRoots = std::map<statement::RootId, statement::TrustRoot>;
 
-Outcome<ListRoots> all_list_roots(const Client& client, const home::HeldTrust& held) {
+CommandResult<ListRoots> all_list_roots(const Client& client, const home::HeldTrust& held) {
   ListRoots roots;
   QUORATE_TRY(const auto pinned, client.roots());
   for (const ceremony::EpochRecord& record : pinned) {
@@ -43,8 +43,8 @@ Outcome<ListRoots> all_list_roots(const Client& client, const home::HeldTrust& h
   return roots;
 }
 
-Outcome<Done> bring_to_all(Client& client, const attestation::HeldLists& lists,
-                           const std::vector<ed25519::Point>& members) {
+CommandResult<Done> bring_to_all(Client& client, const attestation::HeldLists& lists,
+                                 const std::vector<ed25519::Point>& members) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::vector<home::RosterNode> nodes;
   for (const auto& link : quorum->links()) {
@@ -53,10 +53,11 @@ Outcome<Done> bring_to_all(Client& client, const attestation::HeldLists& lists,
   if (nodes.size() < members.size())
     return usage("every member must hold the old revocations, and not all are asked",
                  "leave out --nodes");
-  Trouble lacking{Exit::too_few, std::string(name(Code::too_few_nodes)),
-                  "not every member holds the list with the old revocations",
-                  "each must run, and be a member of the revocation root or hold a bundle that "
-                  "names it; then give the command again"};
+  CommandError lacking{
+      Exit::too_few, std::string(name(Code::too_few_nodes)),
+      "not every member holds the list with the old revocations",
+      "each must run, and be a member of the revocation root or hold a bundle that "
+      "names it; then give the command again"};
   for (const attestation::Envelope& list : lists.envelopes()) {
     for (const auto& [node, newest] :
          driver::publish(*quorum, nodes, list, client.common().timeout())) {
@@ -71,7 +72,7 @@ Outcome<Done> bring_to_all(Client& client, const attestation::HeldLists& lists,
 
 }  // namespace
 
-Outcome<std::vector<RevocationEntry>> entries_of_other_lists(
+CommandResult<std::vector<RevocationEntry>> entries_of_other_lists(
     Client& client, const home::HeldTrust& held, const statement::RootId& list_root,
     const std::vector<ceremony::EpochRecord>& x509_roots) {
   std::vector<RevocationEntry> missing;
@@ -99,7 +100,7 @@ Outcome<std::vector<RevocationEntry>> entries_of_other_lists(
   return missing;
 }
 
-Outcome<Done> enter_old_revocations(Client& client, const OldRevocations& old) {
+CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& old) {
   if (old.serials.empty()) return Done{};
   const std::uint64_t until = std::min(old.until, now_s() + statement::longest_entry_life_s);
   if (until <= now_s())
@@ -109,16 +110,16 @@ Outcome<Done> enter_old_revocations(Client& client, const OldRevocations& old) {
               follow_revocation_root(client, held, old.list_root));
   QUORATE_CHECK(sync_lists(client, held, record.root_id()));
   auto listed = certificates_on(*held.lists());
-  ListWish wish{{}, old.credentials, old.profile};
+  ListParams params{{}, old.credentials, old.profile};
   for (const x509::Serial& serial : old.serials) {
     RevocationEntry entry{statement::RevocationType::person, until,
                           statement::entry_value({old.root_id, serial})};
     if (!certificate_in(entry))
       return usage(entry.value + " can't stand on a list: a serial has 1 to 20 bytes");
     // An end that is counted from now is a little later each time.
-    if (listed[entry.value] + x509::day_s < until) wish.entries.push_back(std::move(entry));
+    if (listed[entry.value] + x509::day_s < until) params.entries.push_back(std::move(entry));
   }
-  if (!wish.entries.empty()) QUORATE_CHECK(make_lists(client, held, record, std::move(wish)));
+  if (!params.entries.empty()) QUORATE_CHECK(make_lists(client, held, record, std::move(params)));
   return bring_to_all(client, *held.lists(), old.members);
 }
 

@@ -12,7 +12,7 @@ namespace quorate::cli {
 
 // Certificates of `x509_roots` that stand on the lists of other revocation roots, pinned or named by a bundle, and not on
 // that of `list_root`, which `held` follows.
-[[nodiscard]] Outcome<std::vector<statement::RevocationEntry>> entries_of_other_lists(
+[[nodiscard]] CommandResult<std::vector<statement::RevocationEntry>> entries_of_other_lists(
     Client& client, const home::HeldTrust& held, const statement::RootId& list_root,
     const std::vector<ceremony::EpochRecord>& x509_roots);
 
@@ -28,6 +28,6 @@ struct OldRevocations {
 };
 // Enters those that are not on the list yet, and brings the list to every member: fails where one does not hold it then. May
 // be called again.
-[[nodiscard]] Outcome<Done> enter_old_revocations(Client& client, const OldRevocations& old);
+[[nodiscard]] CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& old);
 
 }  // namespace quorate::cli

@@ -12,8 +12,8 @@
 namespace quorate::cli {
 namespace {
 
-Outcome<std::vector<home::RosterNode>> chosen_nodes(const home::Roster& roster,
-                                                    const std::vector<std::string>& names) {
+CommandResult<std::vector<home::RosterNode>> chosen_nodes(const home::Roster& roster,
+                                                          const std::vector<std::string>& names) {
   if (names.empty()) return roster.nodes;
   std::vector<home::RosterNode> nodes;
   for (const std::string& name : std::set<std::string>(names.begin(), names.end())) {
@@ -31,11 +31,11 @@ Outcome<std::vector<home::RosterNode>> chosen_nodes(const home::Roster& roster,
 
 }  // namespace
 
-Outcome<Client> Client::open(const Common& common, const Console& console) {
+CommandResult<Client> Client::open(const Common& common, const Console& console) {
   QUORATE_TRY(home::Home home, home::Home::locate(common.home, home::Environment::of_process()));
   Result<home::Roster> roster = home::load_roster(home.roster());
   if (!roster) {
-    return trouble(
+    return command_error(
         std::move(roster).error(),
         "QUORATE_HOME or --home names the folder with roster.toml; `quorate dev up` makes "
         "a quorum to try, with a home");
@@ -56,7 +56,7 @@ driver::Progress Client::progress() const {
   return [console = console_](const std::string& line) { console.progress(line); };
 }
 
-Outcome<driver::NodeConnections*> Client::quorum() {
+CommandResult<driver::NodeConnections*> Client::quorum() {
   if (!quorum_) {
     SystemEntropy entropy;
     QUORATE_TRY(const ed25519::SigningKey identity,
@@ -66,7 +66,7 @@ Outcome<driver::NodeConnections*> Client::quorum() {
   return quorum_.get();
 }
 
-Outcome<ceremony::EpochRecord> Client::root(const std::string& name) {
+CommandResult<ceremony::EpochRecord> Client::root(const std::string& name) {
   Result<ceremony::EpochRecord> known = known_roots().find(name);
   if (known) return quorum_ ? quorum_->newest(*std::move(known)) : *std::move(known);
   if (known.error().code != Code::unknown_root) return tl::unexpected(std::move(known).error());
@@ -76,7 +76,7 @@ Outcome<ceremony::EpochRecord> Client::root(const std::string& name) {
   return newest_root(name, answers);
 }
 
-Outcome<std::vector<ceremony::EpochRecord>> Client::roots() const {
+CommandResult<std::vector<ceremony::EpochRecord>> Client::roots() const {
   QUORATE_TRY(std::vector<ceremony::EpochRecord> records, known_roots().list());
   if (!quorum_) return records;
   for (ceremony::EpochRecord& record : records) record = quorum_->newest(record);
@@ -87,7 +87,7 @@ bool Client::is_imported(const std::string& name) const {
   return imported_.contains(name) || known_roots().is_imported(name);
 }
 
-Outcome<Done> Client::update_roots(
+CommandResult<Done> Client::update_roots(
     const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
     std::vector<driver::NodeDescription>& answers) {
   QUORATE_TRY(driver::NodeConnections* const nodes, quorum());
@@ -96,22 +96,23 @@ Outcome<Done> Client::update_roots(
       std::move(answers));
   answers = std::move(updated.answers);
   for (const auto& [its_name, one] : updated.roots) {
-    if (one.trouble) return trouble(*one.trouble);
+    if (one.problem) return command_error(*one.problem);
     if (one.is_imported) imported_.insert(its_name);
   }
   return Done{};
 }
 
-Outcome<ceremony::EpochRecord> Client::newest_root(const std::string& name,
-                                                   std::vector<driver::NodeDescription>& answers) {
+CommandResult<ceremony::EpochRecord> Client::newest_root(
+    const std::string& name, std::vector<driver::NodeDescription>& answers) {
   QUORATE_CHECK(update_roots([&](const auto& one) { return one.root == name; }, answers));
   Result<ceremony::EpochRecord> record = known_roots().find(name);
   if (record) return quorum_->newest(*std::move(record));
   if (record.error().code != Code::unknown_root) return tl::unexpected(std::move(record).error());
   if (auto why = home::agreed_record(name, roster_, driver::heard(answers)); !why) record = why;
   // Who did not answer may be all that is missing.
-  Trouble missing =
-      trouble(std::move(record).error(), "`quorate root list` shows the roots there are").value();
+  CommandError missing =
+      command_error(std::move(record).error(), "`quorate root list` shows the roots there are")
+          .value();
   for (const driver::NodeDescription& answer : answers) {
     if (answer.description) continue;
     const Error& error = answer.description.error();
@@ -122,23 +123,23 @@ Outcome<ceremony::EpochRecord> Client::newest_root(const std::string& name,
   if (missing.code == quorate::name(Code::unknown_root) && missing.nodes.empty()) {
     missing.exit = Exit::usage;
   }
-  return tl::unexpected<Trouble>(std::move(missing));
+  return tl::unexpected<CommandError>(std::move(missing));
 }
 
 void Client::follow_pinned(const std::string& name) {
   constexpr driver::Milliseconds longest_look = std::chrono::seconds(2);
-  const Outcome<driver::NodeConnections*> nodes = quorum();
+  const CommandResult<driver::NodeConnections*> nodes = quorum();
   if (!nodes) return console_.note("quorate: " + nodes.error().what);
   auto answers = driver::describe(**nodes, std::min(common_.timeout(), longest_look),
                                   driver::Patience::first_failure);
   const auto is_wanted = [&](const ceremony::EpochRecord& one) {
     return (name.empty() || one.root == name) && known_roots().find(one.root).has_value();
   };
-  const Outcome<Done> updated = update_roots(is_wanted, answers);
+  const CommandResult<Done> updated = update_roots(is_wanted, answers);
   if (!updated) console_.note("quorate: " + updated.error().what);
 }
 
-Outcome<Done> Client::learn_roots(const std::vector<driver::NodeDescription>& answers) {
+CommandResult<Done> Client::learn_roots(const std::vector<driver::NodeDescription>& answers) {
   std::vector<driver::NodeDescription> afterwards = answers;
   return update_roots({}, afterwards);
 }

@@ -22,7 +22,7 @@ namespace quorate::cli {
 class Client {
  public:
   // `usage` where --nodes names one that the roster does not have.
-  [[nodiscard]] static Outcome<Client> open(const Common& common, const Console& console);
+  [[nodiscard]] static CommandResult<Client> open(const Common& common, const Console& console);
 
   const home::Home& home() const { return home_; }
   const home::Roster& roster() const { return roster_; }
@@ -32,34 +32,36 @@ class Client {
   driver::Progress progress() const;
 
   // Begins to connect to the nodes of --nodes, or all, when first called.
-  [[nodiscard]] Outcome<driver::NodeConnections*> quorum();
+  [[nodiscard]] CommandResult<driver::NodeConnections*> quorum();
 
   // The root as it is pinned here. The first time, what a threshold of its members say alike is
   // pinned: that takes a round trip.
-  [[nodiscard]] Outcome<ceremony::EpochRecord> root(const std::string& name);
+  [[nodiscard]] CommandResult<ceremony::EpochRecord> root(const std::string& name);
 
   // The root in its newest proven epoch: learns it if it is unknown, brings certificates to nodes
   // that are behind, and updates the pin and `answers`. Where the nodes agree on another key under
   // its name, that is a loud refusal.
-  [[nodiscard]] Outcome<ceremony::EpochRecord> newest_root(
+  [[nodiscard]] CommandResult<ceremony::EpochRecord> newest_root(
       const std::string& name, std::vector<driver::NodeDescription>& answers);
 
   // The same for every root that is pinned, or that its members agree on.
-  [[nodiscard]] Outcome<Done> learn_roots(const std::vector<driver::NodeDescription>& answers);
+  [[nodiscard]] CommandResult<Done> learn_roots(
+      const std::vector<driver::NodeDescription>& answers);
 
   // Follows the pinned root of that name, or all, for a command that works without nodes too: they
   // are waited for two seconds at most, and what goes wrong is only noted.
   void follow_pinned(const std::string& name = "");
 
   // As known_roots() has them, and what was learned since that a read-only home could not keep.
-  [[nodiscard]] Outcome<std::vector<ceremony::EpochRecord>> roots() const;
+  [[nodiscard]] CommandResult<std::vector<ceremony::EpochRecord>> roots() const;
   bool is_imported(const std::string& name) const;
 
  private:
   Client(home::Home home, home::Roster roster, std::vector<home::RosterNode> asked, Common common,
          const Console& console);
-  Outcome<Done> update_roots(const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
-                             std::vector<driver::NodeDescription>& answers);
+  CommandResult<Done> update_roots(
+      const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
+      std::vector<driver::NodeDescription>& answers);
 
   home::Home home_;
   home::Roster roster_;

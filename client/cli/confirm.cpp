@@ -8,7 +8,7 @@ namespace quorate::cli {
 
 bool has_terminal() { return isatty(STDIN_FILENO) == 1 && isatty(STDERR_FILENO) == 1; }
 
-Outcome<Done> confirm(const Question& question) {
+CommandResult<Done> confirm(const Question& question) {
   std::cerr << question.screen << std::flush;
   if (question.is_answered) return Done{};
   std::ifstream terminal;
@@ -21,7 +21,7 @@ Outcome<Done> confirm(const Question& question) {
   std::string answer;
   std::getline(question.is_input_read ? static_cast<std::istream&>(terminal) : std::cin, answer);
   if (answer == "yes") return Done{};
-  return trouble(
+  return command_error(
       Error{Code::approval_missing, "you did not " + question.act + " it: nothing was signed"},
       "the only answer that counts is `yes`");
 }

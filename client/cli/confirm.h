@@ -20,6 +20,6 @@ bool has_terminal();
 
 // `usage` where nobody sits at a terminal and --yes was not given; `approval_missing` for every
 // answer but yes.
-[[nodiscard]] Outcome<Done> confirm(const Question& question);
+[[nodiscard]] CommandResult<Done> confirm(const Question& question);
 
 }  // namespace quorate::cli

@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <system_error>
 
-#include "client/cli/verdict_words.h"
+#include "client/cli/format_verdict.h"
 
 namespace quorate::cli {
 namespace {
@@ -64,20 +64,20 @@ void Console::progress(std::string_view line) const {
 
 void Console::note(std::string_view line) const { write_line(stderr, line); }
 
-void Console::explain(const Trouble& trouble) const {
-  std::string text = "quorate: " + trouble.what + "\n";
+void Console::explain(const CommandError& problem) const {
+  std::string text = "quorate: " + problem.what + "\n";
   std::size_t width = 0;
-  for (const NodeTrouble& node : trouble.nodes) width = std::max(width, node.node.size());
-  for (const NodeTrouble& node : trouble.nodes) {
-    text += "  " + padded(node.node, width) + "  " + in_words(node) + "\n";
+  for (const NodeOutcome& node : problem.nodes) width = std::max(width, node.node.size());
+  for (const NodeOutcome& node : problem.nodes) {
+    text += "  " + padded(node.node, width) + "  " + formatted(node) + "\n";
   }
-  if (!trouble.next.empty()) text += "  next: " + trouble.next + "\n";
+  if (!problem.next.empty()) text += "  next: " + problem.next + "\n";
   write(stderr, text);
 }
 
-void Console::failed(const Trouble& trouble) const {
-  explain(trouble);
-  if (style_ == Style::json) write_line(stdout, text_of(json_of(trouble)));
+void Console::failed(const CommandError& problem) const {
+  explain(problem);
+  if (style_ == Style::json) write_line(stdout, text_of(json_of(problem)));
 }
 
 std::string padded(std::string_view text, std::size_t width) {
@@ -86,30 +86,30 @@ std::string padded(std::string_view text, std::size_t width) {
   return out;
 }
 
-std::string in_words(const NodeTrouble& node) {
+std::string formatted(const NodeOutcome& node) {
   std::string text = node.reason.empty() ? node.code : node.code + ": " + node.reason;
-  const std::string verdict = node.verdict ? in_words(*node.verdict) : "";
+  const std::string verdict = node.verdict ? formatted(*node.verdict) : "";
   if (!verdict.empty()) text += " (" + verdict + ")";
   if (!node.evidence.empty()) text += "; the proof is in " + node.evidence;
   return text;
 }
 
-Json json_of(const NodeTrouble& node) {
+Json json_of(const NodeOutcome& node) {
   Json json = {{"name", node.node}, {"code", node.code}, {"reason", node.reason}};
   if (node.verdict) json["verdict"] = json_of(*node.verdict);
   if (!node.evidence.empty()) json["evidence"] = node.evidence;
   return json;
 }
 
-Json json_of(const Trouble& trouble) {
+Json json_of(const CommandError& problem) {
   Json nodes = Json::array();
-  for (const NodeTrouble& node : trouble.nodes) nodes.push_back(json_of(node));
-  Json error = {{"code", trouble.code},
-                {"exit", static_cast<int>(trouble.exit)},
-                {"message", trouble.what},
-                {"next", trouble.next},
+  for (const NodeOutcome& node : problem.nodes) nodes.push_back(json_of(node));
+  Json error = {{"code", problem.code},
+                {"exit", static_cast<int>(problem.exit)},
+                {"message", problem.what},
+                {"next", problem.next},
                 {"nodes", nodes}};
-  if (!trouble.file.empty()) error["file"] = trouble.file;
+  if (!problem.file.empty()) error["file"] = problem.file;
   return {{"error", error}};
 }
 

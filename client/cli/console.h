@@ -16,7 +16,7 @@ namespace quorate::cli {
 
 using Json = nlohmann::ordered_json;
 
-enum class Style { words, json };
+enum class Style { text, json };
 // `automatic`: on a terminal only, and only from the second second on.
 enum class ShowProgress { automatic, always };
 
@@ -38,9 +38,9 @@ class Console {
   // A word beside the result that a person should see, such as a warning.
   void note(std::string_view line) const;
   // The lines about a failure, for people.
-  void explain(const Trouble& trouble) const;
+  void explain(const CommandError& problem) const;
   // explain(), and the JSON object that a failed command ends with.
-  void failed(const Trouble& trouble) const;
+  void failed(const CommandError& problem) const;
 
  private:
   Style style_;
@@ -53,9 +53,9 @@ class Console {
 std::string padded(std::string_view text, std::size_t width);
 
 // `refused: the reason`
-std::string in_words(const NodeTrouble& node);
+std::string formatted(const NodeOutcome& node);
 
-Json json_of(const NodeTrouble& node);
-Json json_of(const Trouble& trouble);
+Json json_of(const NodeOutcome& node);
+Json json_of(const CommandError& problem);
 
 }  // namespace quorate::cli

@@ -9,7 +9,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "crypto/base/system_entropy.h"
-#include "proto/ceremony/words.h"
+#include "proto/ceremony/format.h"
 #include "proto/ssh/armour.h"
 
 namespace quorate::cli {
@@ -30,7 +30,7 @@ struct DealersKeys {
   std::string format{};  // of such an Ed25519 key
 };
 
-Outcome<DealersKeys> dealers_keys(const key_file::Source& source, Entropy& entropy) {
+CommandResult<DealersKeys> dealers_keys(const key_file::Source& source, Entropy& entropy) {
   DealersKeys keys{ed25519::SigningKey::draw(entropy)};
   if (source.file.empty()) return keys;
   QUORATE_TRY(keys.rsa, key_file::read_rsa(source));
@@ -67,7 +67,7 @@ ceremony::ToDealer await_proposal(const Console& console, const Path& folder,
 }
 
 // The id is not shown: it would be copied from this screen, which the file's bearer has filled.
-Outcome<Done> compare_ceremony(const ceremony::Proposal& proposal) {
+CommandResult<Done> compare_ceremony(const ceremony::Proposal& proposal) {
   ceremony::Names names;
   for (const ceremony::Member& member : proposal.target.members)
     names.nodes.emplace(member.identity, to_hex(member.identity.bytes()).substr(0, 16));
@@ -82,13 +82,13 @@ Outcome<Done> compare_ceremony(const ceremony::Proposal& proposal) {
     typed = ceremony::without_groups(typed);
     if (typed.size() >= compared_digits && to_hex(shown.id).starts_with(typed)) return Done{};
   }
-  return trouble(
+  return command_error(
       {Code::message_differs, "the file is not of the ceremony that you named: nothing was dealt"},
       "unless you mistyped, somebody has changed the proposal on its way here");
 }
 
-Outcome<layout::Signed> deal_offline(const Console& console, const ceremony::ToDealer& asked,
-                                     const DealersKeys& keys, Entropy& entropy) {
+CommandResult<layout::Signed> deal_offline(const Console& console, const ceremony::ToDealer& asked,
+                                           const DealersKeys& keys, Entropy& entropy) {
   if (asked.proposal.is_rsa() != keys.format.empty())
     return usage("the proposal is for another kind of key than this dealer has",
                  "to import a key, start the dealer with --from FILE");
@@ -105,16 +105,16 @@ Outcome<layout::Signed> deal_offline(const Console& console, const ceremony::ToD
 }
 
 // The deal can't be made again, so a stick that is full or was pulled gets another chance.
-Outcome<Done> write_dealt(const Path& file, const ceremony::FromDealer& dealt) {
+CommandResult<Done> write_dealt(const Path& file, const ceremony::FromDealer& dealt) {
   while (true) {
     const Status written = home::write_file(file, armour(dealt), 0644, home::Existing::replace);
     if (written) return Done{};
     std::cerr << written.error().message << "\nMend that, and press Enter.\n";
-    if (std::string line; !std::getline(std::cin, line)) return trouble(written.error());
+    if (std::string line; !std::getline(std::cin, line)) return command_error(written.error());
   }
 }
 
-Outcome<Exit> run_dealer(const DealerArguments& arguments, const Console& console) {
+CommandResult<Exit> run_dealer(const DealerArguments& arguments, const Console& console) {
   QUORATE_CHECK(protect_secrets(console));
   if (std::ranges::count(home::read_file("/proc/swaps", 65'536).value_or(""), '\n') > 1)
     console.note(

@@ -7,7 +7,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
 #include "platform/text/saved.h"
-#include "proto/ceremony/words.h"
+#include "proto/ceremony/format.h"
 #include "proto/ssh/armour.h"
 #include "proto/statement/release.h"
 
@@ -37,12 +37,12 @@ driver::Holder dealing_once(const Client& client, const driver::Holder& deal) {
 }  // namespace
 
 void add_dealing_options(CLI::App& command, DealingOptions& options, const std::string& purposes) {
-  add_text(command, {"NAME", "what to call it"}, Need::required, options.wish.name);
+  add_text(command, {"NAME", "what to call it"}, Need::required, options.params.name);
   add_text(command, {"--purpose", purposes + ": it signs nothing else", "P"}, Need::optional,
-           options.wish.purpose);
+           options.params.purpose);
   add_number(command, {"--threshold", "how many nodes must sign", "T"}, options.threshold, {2, 64});
   add_list(command, {"--members", "the nodes, by their roster's names", "A,B,..."}, Need::optional,
-           options.wish.members);
+           options.params.members);
   add_terms_options(command, options.terms);
   add_text(command,
            {"--dealer",
@@ -51,24 +51,24 @@ void add_dealing_options(CLI::App& command, DealingOptions& options, const std::
            Need::optional, options.dealer);
   add_path(command, {"--dealt", "go on with the file that `quorate dealer` wrote", "FILE"},
            options.dealt);
-  add_administrators(command, options.wish.signers);
-  add_operator_key(command, options.wish.signers);
+  add_administrators(command, options.params.signers);
+  add_operator_key(command, options.params.signers);
 }
 
-Outcome<RootWish> root_wish(const DealingOptions& options) {
-  RootWish wish = options.wish;
-  if (!layout::is_name(wish.name))
+CommandResult<RootParams> root_params(const DealingOptions& options) {
+  RootParams params = options.params;
+  if (!layout::is_name(params.name))
     return usage("a root's name has 1 to 63 of a-z, 0-9 and -, and begins with no -");
-  if (wish.purpose.empty()) return usage("--purpose is required");
+  if (params.purpose.empty()) return usage("--purpose is required");
   if (!options.threshold) return usage("--threshold is required");
-  if (wish.members.empty()) return usage("--members is required");
-  wish.threshold = *options.threshold;
-  return wish;
+  if (params.members.empty()) return usage("--members is required");
+  params.threshold = *options.threshold;
+  return params;
 }
 
-Outcome<Done> protect_secrets(const Console& console) {
+CommandResult<Done> protect_secrets(const Console& console) {
   if (::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) != 0)
-    return trouble({Code::internal, "can't keep the key out of core dumps"});
+    return command_error({Code::internal, "can't keep the key out of core dumps"});
   if (!rsa::lock_secrets())
     console.note(
         "quorate: warning: memory can't be locked, so the key may reach swap: raise `ulimit -l`, "
@@ -86,7 +86,7 @@ std::function<void(const rsa::Progress&)> prime_progress(const Console& console)
   };
 }
 
-Outcome<ed25519::Point> typed_dealer(const std::string& typed) {
+CommandResult<ed25519::Point> typed_dealer(const std::string& typed) {
   std::string text = typed;
   if (home::is_there(typed)) {
     QUORATE_TRY(const std::string content, home::read_file(typed, 1024));
@@ -106,9 +106,9 @@ Result<ed25519::SigningKey> local_dealer(const Client& client, const std::string
   return home::load_or_create_identity(local_dealer_path(client, root), entropy);
 }
 
-Outcome<EpochRecord> lead_and_deal(Client& client, const Survey& survey,
-                                   const ceremony::Proposal& proposal, const Signers& signers,
-                                   const driver::Holder& deal) {
+CommandResult<EpochRecord> lead_and_deal(Client& client, const Survey& survey,
+                                         const ceremony::Proposal& proposal, const Signers& signers,
+                                         const driver::Holder& deal) {
   QUORATE_TRY(EpochRecord record,
               lead_ceremony(client, survey, {proposal, signers, {}, dealing_once(client, deal)}));
   std::error_code ignored;  // it is good for nothing any more
@@ -116,16 +116,16 @@ Outcome<EpochRecord> lead_and_deal(Client& client, const Survey& survey,
   return record;
 }
 
-Outcome<std::optional<EpochRecord>> lead_to_dealer(Client& client, const Survey& survey,
-                                                   const ceremony::Proposal& proposal,
-                                                   const Signers& signers) {
+CommandResult<std::optional<EpochRecord>> lead_to_dealer(Client& client, const Survey& survey,
+                                                         const ceremony::Proposal& proposal,
+                                                         const Signers& signers) {
   std::optional<ceremony::ToDealer> asked;
   const auto stop = [&](const ceremony::Proposal& led,
                         const std::vector<layout::Signed>& messages) -> Result<layout::Signed> {
     asked = {led, messages};
     return fail(Code::evidence_missing, "the dealer has not dealt yet");
   };
-  Outcome<EpochRecord> record = lead_and_deal(client, survey, proposal, signers, stop);
+  CommandResult<EpochRecord> record = lead_and_deal(client, survey, proposal, signers, stop);
   if (record) return std::optional(*std::move(record));
   if (!asked) return tl::unexpected(record.error());
 
@@ -136,15 +136,15 @@ Outcome<std::optional<EpochRecord>> lead_to_dealer(Client& client, const Survey&
       "carry " + file +
           " to the dealer, and tell him the ceremony's id as another machine shows it:\n  " +
           ceremony::in_groups(ceremony) + "\nthen, before " +
-          ceremony::minute_in_words(asked->proposal.not_after) + ": quorate root " +
+          ceremony::format_minute(asked->proposal.not_after) + ": quorate root " +
           std::string(name(proposal.kind)) + " " + proposal.root + " --dealt " + proposal.root +
           ".dealt\n",
       {{"ceremony", to_hex(ceremony)}, {"file", file}});
   return std::optional<EpochRecord>();
 }
 
-Outcome<EpochRecord> lead_dealt(Client& client, const std::string& root, ceremony::Kind kind,
-                                const Path& file) {
+CommandResult<EpochRecord> lead_dealt(Client& client, const std::string& root, ceremony::Kind kind,
+                                      const Path& file) {
   QUORATE_TRY(const std::string text,
               home::read_file(file, ssh::armour_limit(ceremony::dealer_file_limit)));
   const Result<ceremony::FromDealer> dealt = ceremony::decode_from_dealer(text);
@@ -179,7 +179,7 @@ Outcome<EpochRecord> lead_dealt(Client& client, const std::string& root, ceremon
 
 // Whoever trusts the key takes what it signs for what it signed before. And a root for minisign signs any 64
 // bytes, which to OpenPGP are any document.
-Outcome<Done> check_past(const std::string& purpose, const std::string& format) {
+CommandResult<Done> check_past(const std::string& purpose, const std::string& format) {
   if ((purpose == "minisign") != (format == "minisign"))
     return usage("the purpose minisign is for keys of minisign, and they are for no other",
                  "for anything else `quorate root create` makes a new root");

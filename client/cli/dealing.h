@@ -10,7 +10,7 @@
 namespace quorate::cli {
 
 struct DealingOptions {
-  RootWish wish;
+  RootParams params;
   std::optional<std::uint16_t> threshold;
   TermsOptions terms;
   std::string dealer;         // --dealer
@@ -19,37 +19,40 @@ struct DealingOptions {
 
 void add_dealing_options(CLI::App& command, DealingOptions& options, const std::string& purposes);
 // Without its terms. `usage` where purpose, threshold or members are missing.
-[[nodiscard]] Outcome<RootWish> root_wish(const DealingOptions& options);
+[[nodiscard]] CommandResult<RootParams> root_params(const DealingOptions& options);
 
 // Before a key is read or made, and before there are threads: no core dumps, and locked memory.
-[[nodiscard]] Outcome<Done> protect_secrets(const Console& console);
+[[nodiscard]] CommandResult<Done> protect_secrets(const Console& console);
 std::function<void(const rsa::Progress&)> prime_progress(const Console& console);
 
 // 64 digits as `quorate dealer` shows them, or the file that it leaves.
-[[nodiscard]] Outcome<ed25519::Point> typed_dealer(const std::string& typed);
+[[nodiscard]] CommandResult<ed25519::Point> typed_dealer(const std::string& typed);
 
 // Of a dealer on this machine. The home keeps it until the root is made, since operators may take days.
 [[nodiscard]] Result<ed25519::SigningKey> local_dealer(const Client& client,
                                                        const std::string& root);
 
 // Leads the whole ceremony. `deal` is called at most once for a proposal: the home keeps what it gave.
-[[nodiscard]] Outcome<ceremony::EpochRecord> lead_and_deal(Client& client, const Survey& survey,
-                                                           const ceremony::Proposal& proposal,
-                                                           const Signers& signers,
-                                                           const driver::Holder& deal);
+[[nodiscard]] CommandResult<ceremony::EpochRecord> lead_and_deal(Client& client,
+                                                                 const Survey& survey,
+                                                                 const ceremony::Proposal& proposal,
+                                                                 const Signers& signers,
+                                                                 const driver::Holder& deal);
 
 // Leads it until the dealer is needed, writes NAME.to-dealer, and says what comes next. Gives a record
 // only where the deal has been brought before.
-[[nodiscard]] Outcome<std::optional<ceremony::EpochRecord>> lead_to_dealer(
+[[nodiscard]] CommandResult<std::optional<ceremony::EpochRecord>> lead_to_dealer(
     Client& client, const Survey& survey, const ceremony::Proposal& proposal,
     const Signers& signers);
 
 // Goes on from there with the dealer's file, which must answer a proposal of this home.
-[[nodiscard]] Outcome<ceremony::EpochRecord> lead_dealt(Client& client, const std::string& root,
-                                                        ceremony::Kind kind, const Path& file);
+[[nodiscard]] CommandResult<ceremony::EpochRecord> lead_dealt(Client& client,
+                                                              const std::string& root,
+                                                              ceremony::Kind kind,
+                                                              const Path& file);
 
 // `usage` where a key of this format may not get this purpose.
-[[nodiscard]] Outcome<Done> check_past(const std::string& purpose, const std::string& format);
+[[nodiscard]] CommandResult<Done> check_past(const std::string& purpose, const std::string& format);
 
 void add_dealer(CLI::App& program, Chosen& chosen);
 

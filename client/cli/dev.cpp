@@ -33,7 +33,7 @@ constexpr std::array purposes = {Purpose{"ssh-users", "ssh-user-ca"},  Purpose{"
                                  Purpose{"releases", "file"},          Purpose{"access", "access"},
                                  Purpose{"revocations", "revocation"}, Purpose{"trust", "bundle"}};
 
-Outcome<Done> check_wish(const UpArguments& arguments, const dev::Place& place) {
+CommandResult<Done> check_params(const UpArguments& arguments, const dev::Place& place) {
   if (dev::is_made(place)) {
     QUORATE_TRY(const std::vector<std::string> names, place.node_names());
     if (arguments.nodes && *arguments.nodes != names.size()) {
@@ -52,29 +52,29 @@ Outcome<Done> check_wish(const UpArguments& arguments, const dev::Place& place) 
   return Done{};
 }
 
-Outcome<Done> make_if_needed(const UpArguments& arguments, const dev::Place& place,
-                             const dev::Progress& progress) {
-  QUORATE_CHECK(check_wish(arguments, place));
+CommandResult<Done> make_if_needed(const UpArguments& arguments, const dev::Place& place,
+                                   const dev::Progress& progress) {
+  QUORATE_CHECK(check_params(arguments, place));
   if (dev::is_made(place)) return Done{};
-  dev::Wish wish;
-  wish.nodes = arguments.nodes.value_or(usual_nodes);
-  if (arguments.custody == "file") wish.custody = dev::Custody::file;
+  dev::Params params;
+  params.nodes = arguments.nodes.value_or(usual_nodes);
+  if (arguments.custody == "file") params.custody = dev::Custody::file;
   SystemEntropy entropy;
-  QUORATE_CHECK(dev::make(place, wish, entropy, progress));
+  QUORATE_CHECK(dev::make(place, params, entropy, progress));
   return Done{};
 }
 
 // The client of this home, as the commands have it.
-Outcome<Client> open_client(const dev::Place& place, const Console& console) {
+CommandResult<Client> open_client(const dev::Place& place, const Console& console) {
   Common common;
   common.home = place.client();
   common.timeout_s = patience_for_ceremony_s;
   return Client::open(common, console);
 }
 
-Outcome<std::vector<ceremony::EpochRecord>> create_roots(const UpArguments& arguments,
-                                                         const dev::Place& place,
-                                                         const Console& console) {
+CommandResult<std::vector<ceremony::EpochRecord>> create_roots(const UpArguments& arguments,
+                                                               const dev::Place& place,
+                                                               const Console& console) {
   QUORATE_TRY(Client client, open_client(place, console));
   std::vector<std::string> members;
   for (const home::RosterNode& node : client.roster().nodes) members.push_back(node.name);
@@ -133,8 +133,8 @@ std::string what_next(const dev::Place& place) {
          quoted(place.folder()) + "\n";
 }
 
-std::string up_in_words(const dev::Place& place, const std::vector<dev::LocalNode>& nodes,
-                        const std::vector<ceremony::EpochRecord>& roots) {
+std::string format_up(const dev::Place& place, const std::vector<dev::LocalNode>& nodes,
+                      const std::vector<ceremony::EpochRecord>& roots) {
   std::string out = "A quorum is up in " + place.folder().string() + "\n";
   for (const dev::LocalNode& node : nodes) {
     out += "  node " + padded(node.name, 8) + "  " + node.address.text() + "  process " +
@@ -149,8 +149,8 @@ std::string up_in_words(const dev::Place& place, const std::vector<dev::LocalNod
 }
 
 // As many may be unwell as every root can do without.
-Outcome<std::optional<dev::Rude>> rudeness(const UpArguments& arguments, const dev::Place& place,
-                                           const Console& console) {
+CommandResult<std::optional<dev::Rude>> rudeness(const UpArguments& arguments,
+                                                 const dev::Place& place, const Console& console) {
   if (!arguments.is_rude) {
     if (arguments.seed) return usage("--seed is for --rude: it chooses who is rude when");
     return std::optional<dev::Rude>();
@@ -166,7 +166,7 @@ Outcome<std::optional<dev::Rude>> rudeness(const UpArguments& arguments, const d
   return std::optional<dev::Rude>({arguments.seed.value_or(1), unwell});
 }
 
-std::string rude_in_words(const dev::Rude& rude) {
+std::string format_rude(const dev::Rude& rude) {
   return "It is RUDE, with seed " + std::to_string(rude.seed) +
          ": nodes answer late and in another order, forget nonces, are busy;\nand at most " +
          std::to_string(rude.unwell) +
@@ -175,7 +175,7 @@ std::string rude_in_words(const dev::Rude& rude) {
          "polite again.\n";
 }
 
-Outcome<Exit> up(const UpArguments& arguments, const Console& console) {
+CommandResult<Exit> up(const UpArguments& arguments, const Console& console) {
   const dev::Place place(arguments.folder);
   const dev::Progress progress = [&console](const std::string& line) { console.progress(line); };
   QUORATE_TRY(const dev::Lock lock, dev::Lock::take(place));
@@ -197,16 +197,16 @@ Outcome<Exit> up(const UpArguments& arguments, const Console& console) {
   }
   Json names = Json::array();
   for (const ceremony::EpochRecord& record : roots) names.push_back(record.root);
-  const std::string manners = rude ? rude_in_words(*rude) : "";
-  console.result(up_in_words(place, nodes, roots) + manners, {{"dir", place.folder().string()},
-                                                              {"home", place.client().string()},
-                                                              {"nodes", list},
-                                                              {"rude", rude.has_value()},
-                                                              {"roots", names}});
+  const std::string manners = rude ? format_rude(*rude) : "";
+  console.result(format_up(place, nodes, roots) + manners, {{"dir", place.folder().string()},
+                                                            {"home", place.client().string()},
+                                                            {"nodes", list},
+                                                            {"rude", rude.has_value()},
+                                                            {"roots", names}});
   return Exit::done;
 }
 
-std::string how_in_words(dev::StoppedNode::How how) {
+std::string format_how(dev::StoppedNode::How how) {
   switch (how) {
     case dev::StoppedNode::How::was_not_running: return "was not running";
     case dev::StoppedNode::How::on_request: return "stopped";
@@ -224,7 +224,7 @@ std::string how_in_json(dev::StoppedNode::How how) {
   return {};
 }
 
-Outcome<Exit> down(const Path& folder, const Console& console) {
+CommandResult<Exit> down(const Path& folder, const Console& console) {
   const dev::Place place(folder);
   if (!dev::is_made(place)) {
     return usage("there is no quorum in " + place.folder().string(),
@@ -235,7 +235,7 @@ Outcome<Exit> down(const Path& folder, const Console& console) {
   std::string words;
   Json nodes = Json::array();
   for (const dev::StoppedNode& node : stopped) {
-    words += "  node " + padded(node.name, 8) + "  " + how_in_words(node.how) + "\n";
+    words += "  node " + padded(node.name, 8) + "  " + format_how(node.how) + "\n";
     nodes.push_back({{"name", node.name}, {"state", how_in_json(node.how)}});
   }
   words += "`quorate dev up --dir " + quoted(place.folder()) +

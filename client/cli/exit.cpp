@@ -35,14 +35,15 @@ Exit exit_of(Code code) {
   return code == Code::internal ? Exit::internal : Exit::refused;
 }
 
-tl::unexpected<Trouble> trouble(Error error, std::string next) {
+tl::unexpected<CommandError> command_error(Error error, std::string next) {
   if (next.empty()) next = advice(error.code);
-  return tl::unexpected<Trouble>(Trouble{exit_of(error.code), std::string(name(error.code)),
-                                         std::move(error.message), std::move(next)});
+  return tl::unexpected<CommandError>(CommandError{exit_of(error.code),
+                                                   std::string(name(error.code)),
+                                                   std::move(error.message), std::move(next)});
 }
 
-tl::unexpected<Trouble> usage(std::string what, std::string next) {
-  return trouble(Error{Code::usage, std::move(what)}, std::move(next));
+tl::unexpected<CommandError> usage(std::string what, std::string next) {
+  return command_error(Error{Code::usage, std::move(what)}, std::move(next));
 }
 
 }  // namespace quorate::cli

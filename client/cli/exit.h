@@ -22,7 +22,7 @@ enum class Exit : int {
 };
 
 // One node's part in a failure.
-struct NodeTrouble {
+struct NodeOutcome {
   std::string node;
   std::string code;  // as in docs/reference/protocol.md, or `silent`, `lied`
   std::string reason;
@@ -31,30 +31,30 @@ struct NodeTrouble {
 };
 
 // Why a command did not do what it was asked to.
-struct Trouble {
+struct CommandError {
   Exit exit;
   std::string code;  // for programs: name(Code)
   std::string what;  // one line: what happened
   std::string next;  // one line: what to do about it; may be empty
-  std::vector<NodeTrouble> nodes = {};
+  std::vector<NodeOutcome> nodes = {};
   std::string file = {};  // a file that the next step needs
 };
 
 Exit exit_of(Code code);
 
 // `next` where the error's own message does not say what to do.
-tl::unexpected<Trouble> trouble(Error error, std::string next = {});
+tl::unexpected<CommandError> command_error(Error error, std::string next = {});
 
 // The command line itself is wrong.
-tl::unexpected<Trouble> usage(std::string what, std::string next = {});
+tl::unexpected<CommandError> usage(std::string what, std::string next = {});
 
 template <typename T>
-class [[nodiscard]] Outcome : public tl::expected<T, Trouble> {
+class [[nodiscard]] CommandResult : public tl::expected<T, CommandError> {
  public:
-  using tl::expected<T, Trouble>::expected;
-  // A Result turns into an Outcome by itself: QUORATE_TRY works in commands as anywhere else.
-  Outcome(tl::unexpected<Error> error)  // NOLINT(google-explicit-constructor): see above
-      : tl::expected<T, Trouble>(trouble(std::move(error.value()))) {}
+  using tl::expected<T, CommandError>::expected;
+  // A Result turns into an CommandResult by itself: QUORATE_TRY works in commands as anywhere else.
+  CommandResult(tl::unexpected<Error> error)  // NOLINT(google-explicit-constructor): see above
+      : tl::expected<T, CommandError>(command_error(std::move(error.value()))) {}
 };
 
 }  // namespace quorate::cli

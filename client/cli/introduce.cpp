@@ -30,7 +30,7 @@ struct KeyFile {
 };
 
 // The key's line with this comment, or where it is empty with the file's own.
-Outcome<std::string> key_line(const KeyFile& file, std::string comment) {
+CommandResult<std::string> key_line(const KeyFile& file, std::string comment) {
   const Result<std::string> text = home::read_file(file.path, ssh::key_text_limit);
   if (!text) return usage(text.error().message);
   const Result<ssh::PublicKey> key = ssh::read_key(*text);
@@ -53,7 +53,8 @@ std::string person(const std::string& name, const std::string& line) {
 }
 
 // For policy.toml, which is another file: nothing else is printed.
-Outcome<Exit> introduce_requester(const IntroduceArguments& arguments, const Console& console) {
+CommandResult<Exit> introduce_requester(const IntroduceArguments& arguments,
+                                        const Console& console) {
   if (arguments.administrator_key || !arguments.roles.empty()) {
     return usage(
         "--requester-key prints what goes into policy.toml, and --roles and --admin-key "
@@ -66,8 +67,8 @@ Outcome<Exit> introduce_requester(const IntroduceArguments& arguments, const Con
   return Exit::done;
 }
 
-Outcome<Exit> introduce(const IntroduceArguments& arguments, const Common& common,
-                        const Console& console) {
+CommandResult<Exit> introduce(const IntroduceArguments& arguments, const Common& common,
+                              const Console& console) {
   if (!layout::is_name(arguments.name)) {
     return usage("NAME is 1 to 63 of a-z, 0-9 and -, not beginning with -");
   }

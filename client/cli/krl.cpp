@@ -24,11 +24,11 @@ struct ReadKrl {
   ssh::KrlHeader header;
 };
 
-Outcome<ReadKrl> read_krl(const Path& file) {
+CommandResult<ReadKrl> read_krl(const Path& file) {
   QUORATE_TRY(std::string text, home::read_file(file, krl_limit));
   const auto header = ssh::read_krl_header(bytes_of(text));
   if (!header) {
-    return trouble(Error{header.error().code, file.string() + ": " + header.error().message});
+    return command_error(Error{header.error().code, file.string() + ": " + header.error().message});
   }
   return ReadKrl{std::move(text), *header};
 }
@@ -45,12 +45,13 @@ struct MakeArguments {
 
 // A timer may ask as often as it likes.
 bool is_of_newest_list(const home::HeldTrust& held) {
-  const Outcome<ReadKrl> krl = read_krl(held.folder().krl());
+  const CommandResult<ReadKrl> krl = read_krl(held.folder().krl());
   return krl && krl->header.version == held.lists()->number() &&
          krl->header.generated == held.lists()->contents().back().issued;
 }
 
-Outcome<Exit> make(const MakeArguments& arguments, const Common& common, const Console& console) {
+CommandResult<Exit> make(const MakeArguments& arguments, const Common& common,
+                         const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
   QUORATE_TRY(const ceremony::EpochRecord record,
@@ -81,7 +82,7 @@ Outcome<Exit> make(const MakeArguments& arguments, const Common& common, const C
   json["renewed"] = true;
   json["written"] = written.string();
   console.result(written.string() + ": KRL " + std::to_string(held.lists()->number()) + ", " +
-                     signers_in_words(signature) +
+                     format_signers(signature) +
                      "\n`quorate krl install` checks it where sshd runs, and puts it in place\n",
                  json);
   return Exit::done;
@@ -89,7 +90,7 @@ Outcome<Exit> make(const MakeArguments& arguments, const Common& common, const C
 
 // --- show and install
 
-std::string header_in_words(const ssh::KrlHeader& header) {
+std::string format_header(const ssh::KrlHeader& header) {
   return "KRL " + header.comment + " " + std::to_string(header.version) + " of " +
          statement::utc(header.generated);
 }
@@ -99,25 +100,25 @@ Json json_of_krl(const ssh::KrlHeader& header) {
 }
 
 // Clocks differ; what is older than the longest life of a list was not renewed by anybody.
-Outcome<Done> check_age(const ssh::KrlHeader& header, const std::string& max_age) {
+CommandResult<Done> check_age(const ssh::KrlHeader& header, const std::string& max_age) {
   constexpr std::uint64_t most_days = 366;
   QUORATE_TRY(const std::uint64_t limit_s, parse_days(max_age, most_days));
   if (now_s() < header.generated + limit_s) return Done{};
-  Trouble old{
-      Exit::refused, "stale", header_in_words(header) + " is older than " + max_age, "", {}};
+  CommandError old{
+      Exit::refused, "stale", format_header(header) + " is older than " + max_age, "", {}};
   old.next =
       "fetch a newer one; where there is none, `quorate revoke --renew` and `quorate krl "
       "make` make it";
-  return tl::unexpected<Trouble>(std::move(old));
+  return tl::unexpected<CommandError>(std::move(old));
 }
 
 // What sshd would say of it: a KRL that it can't read denies everybody.
-Outcome<std::string> judged_by_openssh(const Path& file) {
+CommandResult<std::string> judged_by_openssh(const Path& file) {
   Result<std::string> said = dev::run("ssh-keygen", {"-Q", "-l", "-f", file.string()});
   if (said) return *std::move(said);
-  Trouble out{
+  CommandError out{
       Exit::refused, "unreadable", "sshd could not read this KRL: " + said.error().message, "", {}};
-  return tl::unexpected<Trouble>(std::move(out));
+  return tl::unexpected<CommandError>(std::move(out));
 }
 
 struct KrlShown {
@@ -125,14 +126,14 @@ struct KrlShown {
   std::string max_age = "8d";
 };
 
-Outcome<Exit> show_krl(const KrlShown& arguments, const Console& console) {
+CommandResult<Exit> show_krl(const KrlShown& arguments, const Console& console) {
   QUORATE_TRY(const ReadKrl krl, read_krl(arguments.file));
   QUORATE_TRY(const std::string content, judged_by_openssh(arguments.file));
-  const Outcome<Done> fresh = check_age(krl.header, arguments.max_age);
+  const CommandResult<Done> fresh = check_age(krl.header, arguments.max_age);
   Json json = json_of_krl(krl.header);
   json["stale"] = !fresh;
   json["content"] = content;
-  console.result(header_in_words(krl.header) + (fresh ? "\n" : ", OVERDUE\n") + content, json);
+  console.result(format_header(krl.header) + (fresh ? "\n" : ", OVERDUE\n") + content, json);
   return fresh ? Exit::done : Exit::refused;
 }
 
@@ -145,7 +146,7 @@ struct InstallArguments {
 };
 
 // --signer; else the bundle's root, else the one that is pinned in the home.
-Outcome<ssh::PublicKey> signer_of(const InstallArguments& arguments) {
+CommandResult<ssh::PublicKey> signer_of(const InstallArguments& arguments) {
   if (arguments.signer) {
     QUORATE_TRY(const std::string line, home::read_file(*arguments.signer, ssh::key_text_limit));
     const auto key = ssh::read_key(line);
@@ -168,13 +169,14 @@ Outcome<ssh::PublicKey> signer_of(const InstallArguments& arguments) {
                "ssh` prints it; or `quorate trust init` follows the trust bundles");
 }
 
-Outcome<Done> check_signature(const Path& file, const ReadKrl& krl, const ssh::PublicKey& signer) {
+CommandResult<Done> check_signature(const Path& file, const ReadKrl& krl,
+                                    const ssh::PublicKey& signer) {
   const Path beside = file.string() + ".sig";
   QUORATE_TRY(const std::string armour, home::read_file(beside, signature_limit));
   const auto refused = [&](const std::string& why) {
-    Trouble out{Exit::refused, "signature_invalid", beside.string() + ": " + why, "", {}};
+    CommandError out{Exit::refused, "signature_invalid", beside.string() + ": " + why, "", {}};
     out.next = "fetch both files again: they belong together";
-    return tl::unexpected<Trouble>(std::move(out));
+    return tl::unexpected<CommandError>(std::move(out));
   };
   const auto sshsig = ssh::Sshsig::parse_armour(armour);
   if (!sshsig) return refused(sshsig.error().message);
@@ -185,28 +187,28 @@ Outcome<Done> check_signature(const Path& file, const ReadKrl& krl, const ssh::P
 }
 
 // Nobody may bring sshd back to a list that knew fewer.
-Outcome<Done> check_follows(const ssh::KrlHeader& next, const Path& target) {
+CommandResult<Done> check_follows(const ssh::KrlHeader& next, const Path& target) {
   std::error_code failed;
   if (!std::filesystem::exists(target, failed) || std::filesystem::is_empty(target, failed)) {
     return Done{};
   }
-  const Outcome<ReadKrl> installed = read_krl(target);
+  const CommandResult<ReadKrl> installed = read_krl(target);
   if (!installed) {
     return usage(target.string() + " holds something else than a KRL of ours",
                  "move it away if sshd shall read a KRL from there");
   }
   if (next.version >= installed->header.version) return Done{};
-  Trouble out{Exit::refused,
-              "older",
-              header_in_words(next) + " is older than what is installed, number " +
-                  std::to_string(installed->header.version),
-              "",
-              {}};
+  CommandError out{Exit::refused,
+                   "older",
+                   format_header(next) + " is older than what is installed, number " +
+                       std::to_string(installed->header.version),
+                   "",
+                   {}};
   out.next = "fetch the newest one; whoever serves this one may be behind, or lying";
-  return tl::unexpected<Trouble>(std::move(out));
+  return tl::unexpected<CommandError>(std::move(out));
 }
 
-Outcome<Exit> install(const InstallArguments& arguments, const Console& console) {
+CommandResult<Exit> install(const InstallArguments& arguments, const Console& console) {
   QUORATE_TRY(const ssh::PublicKey signer, signer_of(arguments));
   QUORATE_TRY(const ReadKrl krl, read_krl(arguments.krl));
   QUORATE_CHECK(check_signature(arguments.krl, krl, signer));
@@ -215,15 +217,15 @@ Outcome<Exit> install(const InstallArguments& arguments, const Console& console)
   // sshd reads the file at every login, so it is tried beside and then replaced as a whole.
   const Path candidate = arguments.target.string() + ".candidate";
   QUORATE_CHECK(home::write_file(candidate, krl.text, 0644, home::Existing::replace));
-  const Outcome<std::string> judged = judged_by_openssh(candidate);
+  const CommandResult<std::string> judged = judged_by_openssh(candidate);
   std::error_code ignored;
   std::filesystem::remove(candidate, ignored);
-  if (!judged) return tl::unexpected<Trouble>(judged.error());
+  if (!judged) return tl::unexpected<CommandError>(judged.error());
   QUORATE_CHECK(home::write_file(arguments.target, krl.text, 0644, home::Existing::replace));
   Json json = json_of_krl(krl.header);
   json["written"] = arguments.target.string();
   const auto word = ssh::sshd_word(arguments.target);
-  console.result(arguments.target.string() + ": " + header_in_words(krl.header) +
+  console.result(arguments.target.string() + ": " + format_header(krl.header) +
                      (word ? "\nsshd reads it with the line `RevokedKeys " + *word + "`\n"
                            : "\nno line of sshd_config can name this file\n"),
                  json);

@@ -12,7 +12,7 @@ using ceremony_leader::Begin;
 
 namespace {
 
-NodeTrouble trouble_with(const ceremony_leader::MemberReport& member) {
+NodeOutcome problem_with(const ceremony_leader::MemberReport& member) {
   std::string code(ceremony_leader::name(member.conduct));
   if (member.conduct == ceremony_leader::Conduct::refused) {
     const std::optional<Code> known = code_of_number(member.code);
@@ -21,24 +21,24 @@ NodeTrouble trouble_with(const ceremony_leader::MemberReport& member) {
   return {member.name, std::move(code), member.reason};
 }
 
-Trouble trouble_with(const Client& client, const ceremony_leader::Report& report,
-                     const CeremonyWish& wish, const ceremony::Proposal& proposal) {
-  Trouble out = trouble(report.error).value();
+CommandError problem_with(const Client& client, const ceremony_leader::Report& report,
+                          const CeremonyParams& params, const ceremony::Proposal& proposal) {
+  CommandError out = command_error(report.error).value();
   for (const ceremony_leader::MemberReport& member : report.members)
-    out.nodes.push_back(trouble_with(member));
+    out.nodes.push_back(problem_with(member));
   const bool is_word_missing = std::ranges::any_of(report.members, [](const auto& member) {
     return member.code == number(Code::administrators_missing);
   });
   const home::Proposals proposals(client.home());
   if (report.is_spoiled) {
     out.next = "this ceremony can't go on; the same command proposes a new one";
-  } else if (is_word_missing && wish.signers && proposals.keep(id(proposal), encode(proposal))) {
+  } else if (is_word_missing && params.signers && proposals.keep(id(proposal), encode(proposal))) {
     out.file = proposals.path(id(proposal)).string();
     out.next = administrators_advice(ceremony::proposal_namespace, out.file);
   } else if (report.error.code == Code::operator_missing) {
     out.file = proposals.path(id(proposal)).string();
     out.next = "when they have accepted " + ceremony::short_id(id(proposal)) +
-               ", the same command goes on, until " + ceremony::minute_in_words(proposal.not_after);
+               ", the same command goes on, until " + ceremony::format_minute(proposal.not_after);
   } else if (report.certificate || out.exit == Exit::too_few) {
     out.next =
         std::string(proposal.kind == ceremony::Kind::create ? "creating a root" : "this") +
@@ -47,24 +47,24 @@ Trouble trouble_with(const Client& client, const ceremony_leader::Report& report
   return out;
 }
 
-Outcome<driver::CeremonyEnd> lead_once(Client& client, const CeremonyWish& wish,
-                                       const Unfinished& led, Begin begin) {
+CommandResult<driver::CeremonyEnd> lead_once(Client& client, const CeremonyParams& params,
+                                             const Unfinished& led, Begin begin) {
   const ceremony::Proposal& proposal = led.proposal;
-  ceremony_leader::Plan plan{encode(proposal), led.administrators, {}, {}, wish.without_share};
+  ceremony_leader::Plan plan{encode(proposal), led.administrators, {}, {}, params.without_share};
   const home::Proposals proposals(client.home());
-  if (wish.signers && proposal.needs_operators()) {
+  if (params.signers && proposal.needs_operators()) {
     QUORATE_TRY(const ceremony::Shown shown,
                 ceremony::show(plan.proposal, {}, known_names(client)));
     client.console().note(shown.text + "  each node's operator agrees with: quorate root accept " +
                           ceremony::short_id(shown.id));
   }
-  if (wish.signers) {
+  if (params.signers) {
     QUORATE_TRY(plan.administrators,
-                sign_as_administrators(client, *wish.signers, ceremony::proposal_namespace,
+                sign_as_administrators(client, *params.signers, ceremony::proposal_namespace,
                                        plan.proposal, led.administrators));
   }
-  if (wish.signers && proposal.needs_operators()) {
-    QUORATE_TRY(plan.operator_word, sign_as_operator(client, *wish.signers, id(proposal)));
+  if (params.signers && proposal.needs_operators()) {
+    QUORATE_TRY(plan.operator_word, sign_as_operator(client, *params.signers, id(proposal)));
     QUORATE_CHECK(proposals.keep(id(proposal), plan.proposal));
   }
   const std::string holder = proposal.is_rsa() ? "the dealer" : "the holder";
@@ -74,12 +74,13 @@ Outcome<driver::CeremonyEnd> lead_once(Client& client, const CeremonyWish& wish,
   }
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(ceremony_leader::Leader leader, ceremony_leader::Leader::make(std::move(plan)));
-  driver::CeremonyEnd end = driver::lead(*quorum, std::move(leader), begin,
-                                         client.common().timeout(), client.progress(), wish.holder);
+  driver::CeremonyEnd end =
+      driver::lead(*quorum, std::move(leader), begin, client.common().timeout(), client.progress(),
+                   params.holder);
   const auto* failed = std::get_if<ceremony_leader::Failed>(&end);
   if (failed != nullptr && failed->report.is_spoiled) {
     proposals.forget(id(proposal));
-  } else if (failed != nullptr && wish.signers && proposal.kind == ceremony::Kind::refresh) {
+  } else if (failed != nullptr && params.signers && proposal.kind == ceremony::Kind::refresh) {
     (void)proposals.keep(id(proposal), encode(proposal));  // else each attempt might open another
   }
   return end;
@@ -103,25 +104,25 @@ void warn_of(const Console& console, const ceremony_leader::Finished& finished) 
 
 }  // namespace
 
-Outcome<ceremony::EpochRecord> lead_ceremony(Client& client, const Survey& survey,
-                                             const CeremonyWish& wish) {
-  const ceremony::Side& target = wish.proposal.target;
-  if (wish.proposal.needs_operators() && target.members.size() == target.threshold)
+CommandResult<ceremony::EpochRecord> lead_ceremony(Client& client, const Survey& survey,
+                                                   const CeremonyParams& params) {
+  const ceremony::Side& target = params.proposal.target;
+  if (params.proposal.needs_operators() && target.members.size() == target.threshold)
     client.console().note(no_spare_member);
-  QUORATE_TRY(const std::optional<Unfinished> unfinished, find_unfinished(client, survey, wish));
-  Unfinished led = unfinished.value_or(Unfinished{wish.proposal});
+  QUORATE_TRY(const std::optional<Unfinished> unfinished, find_unfinished(client, survey, params));
+  Unfinished led = unfinished.value_or(Unfinished{params.proposal});
   QUORATE_TRY(driver::CeremonyEnd end,
-              lead_once(client, wish, led, unfinished ? Begin::resume : Begin::anew));
+              lead_once(client, params, led, unfinished ? Begin::resume : Begin::anew));
   const auto* failed = std::get_if<ceremony_leader::Failed>(&end);
-  if (led.proposal != wish.proposal && failed != nullptr && failed->report.is_spoiled) {
+  if (led.proposal != params.proposal && failed != nullptr && failed->report.is_spoiled) {
     client.console().note("quorate: proposing anew, since the ceremony before is over: " +
                           failed->report.error.message);
-    led = {wish.proposal};
-    QUORATE_TRY(end, lead_once(client, wish, led, Begin::anew));
+    led = {params.proposal};
+    QUORATE_TRY(end, lead_once(client, params, led, Begin::anew));
     failed = std::get_if<ceremony_leader::Failed>(&end);
   }
   if (failed != nullptr)
-    return tl::unexpected(trouble_with(client, failed->report, wish, led.proposal));
+    return tl::unexpected(problem_with(client, failed->report, params, led.proposal));
 
   const auto& finished = std::get<ceremony_leader::Finished>(end);
   warn_of(client.console(), finished);
@@ -130,15 +131,16 @@ Outcome<ceremony::EpochRecord> lead_ceremony(Client& client, const Survey& surve
   return finished.record;
 }
 
-Outcome<ceremony::EpochRecord> create_root(Client& client, const RootWish& wish) {
-  QUORATE_TRY(const Identities members, identities_of(client.roster(), wish.members, "--members"));
+CommandResult<ceremony::EpochRecord> create_root(Client& client, const RootParams& params) {
+  QUORATE_TRY(const Identities members,
+              identities_of(client.roster(), params.members, "--members"));
   SystemEntropy entropy;
   QUORATE_TRY(const ceremony::Proposal proposal,
-              ceremony_leader::propose({wish.name, wish.purpose, wish.threshold, members,
-                                        ceremony_leader::usual_life_s, wish.terms},
+              ceremony_leader::propose({params.name, params.purpose, params.threshold, members,
+                                        ceremony_leader::usual_life_s, params.terms},
                                        now_s(), entropy));
   QUORATE_TRY(const Survey survey, take_survey(client));
-  return lead_ceremony(client, survey, {proposal, wish.signers});
+  return lead_ceremony(client, survey, {proposal, params.signers});
 }
 
 void add_quorum(CLI::App& command, std::uint16_t& threshold, std::vector<std::string>& members) {

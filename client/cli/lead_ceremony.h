@@ -8,7 +8,7 @@
 #include "client/cli/signers.h"
 #include "client/cli/survey.h"
 #include "client/driver/leading.h"
-#include "proto/ceremony/words.h"
+#include "proto/ceremony/format.h"
 
 namespace quorate::cli {
 
@@ -20,7 +20,7 @@ inline constexpr std::string_view no_spare_member =
     "root;"
     " take more members, or a lower threshold";
 
-struct CeremonyWish {
+struct CeremonyParams {
   ceremony::Proposal proposal;     // for when none is under way
   std::optional<Signers> signers;  // none: a refresh that needs no administrators
   std::set<ed25519::Point> without_share{};
@@ -30,10 +30,11 @@ struct CeremonyWish {
 // Leads the ceremony until every member has its record active, and pins that. One for the same wish
 // that broke off is resumed instead: operators have accepted it, and members that have confirmed may
 // enter no other. Where that turns out spoiled, the new one is led after all.
-[[nodiscard]] Outcome<ceremony::EpochRecord> lead_ceremony(Client& client, const Survey& survey,
-                                                           const CeremonyWish& wish);
+[[nodiscard]] CommandResult<ceremony::EpochRecord> lead_ceremony(Client& client,
+                                                                 const Survey& survey,
+                                                                 const CeremonyParams& params);
 
-struct RootWish {
+struct RootParams {
   std::string name;
   std::string purpose;
   std::uint16_t threshold;
@@ -42,7 +43,8 @@ struct RootWish {
   Bytes terms{};  // of an X.509 root
 };
 
-[[nodiscard]] Outcome<ceremony::EpochRecord> create_root(Client& client, const RootWish& wish);
+[[nodiscard]] CommandResult<ceremony::EpochRecord> create_root(Client& client,
+                                                               const RootParams& params);
 
 // The commands of `quorate root` beside `create`.
 void add_root_deal(CLI::App& root, Chosen& chosen);

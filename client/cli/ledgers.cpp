@@ -27,7 +27,7 @@ audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node)
   return {node.name, record::origin_of(roster.quorum, node.name), node.identity, node.cosigner};
 }
 
-Outcome<std::vector<audit::Replica>> open_replicas(const Client& client) {
+CommandResult<std::vector<audit::Replica>> open_replicas(const Client& client) {
   const std::vector<std::string>& names = client.common().nodes;
   std::vector<audit::Replica> replicas;
   for (const home::RosterNode& node : client.roster().nodes) {
@@ -45,14 +45,14 @@ Outcome<std::vector<audit::Replica>> open_replicas(const Client& client) {
   return replicas;
 }
 
-Outcome<std::map<record::Hash, std::string>> root_names(const Client& client) {
+CommandResult<std::map<record::Hash, std::string>> root_names(const Client& client) {
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> pinned, client.known_roots().list());
   std::map<record::Hash, std::string> names;
   for (const ceremony::EpochRecord& record : pinned) names.emplace(record.root_id(), record.root);
   return names;
 }
 
-Outcome<audit::Texts> texts_of(const audit::Replica& replica) {
+CommandResult<audit::Texts> texts_of(const audit::Replica& replica) {
   QUORATE_TRY(const std::vector<audit::Text> list, replica.texts());
   audit::Texts texts;
   texts.add(list);

@@ -33,8 +33,8 @@ class Attempt {
     return home::write_file(file_, text_of(payload), 0600, home::Existing::replace);
   }
   // Where every node that answered said no, none remembers anything.
-  void end(const std::vector<NodeTrouble>& nodes) const {
-    const bool may_be_remembered = std::ranges::any_of(nodes, [](const NodeTrouble& node) {
+  void end(const std::vector<NodeOutcome>& nodes) const {
+    const bool may_be_remembered = std::ranges::any_of(nodes, [](const NodeOutcome& node) {
       return node.code == "answered" || node.code == "silent" || node.code == "unstable" ||
              node.code == "lied";
     });
@@ -46,11 +46,11 @@ class Attempt {
   Path file_;
 };
 
-Outcome<MadeList> make_list(Client& client, home::HeldTrust& held,
-                            const ceremony::EpochRecord& record, StatementWish wish,
-                            const Credentials& credentials) {
-  const std::uint64_t issued = wish.begin_s;
-  QUORATE_TRY(statement::Statement statement, new_statement(record, std::move(wish)));
+CommandResult<MadeList> make_list(Client& client, home::HeldTrust& held,
+                                  const ceremony::EpochRecord& record, StatementParams params,
+                                  const Credentials& credentials) {
+  const std::uint64_t issued = params.begin_s;
+  QUORATE_TRY(statement::Statement statement, new_statement(record, std::move(params)));
   statement.not_before = issued;  // a list says when it was asked for, and nodes compare
   statement.not_after = issued + usual_life_s;
   QUORATE_TRY(Signature signature, sign(client, record, statement, credentials));
@@ -68,22 +68,23 @@ std::vector<RevocationContents> newest_lists(const home::HeldTrust& held) {
   return out;
 }
 
-Outcome<MadeList> make_lists(Client& client, home::HeldTrust& held,
-                             const ceremony::EpochRecord& record, ListWish wish) {
+CommandResult<MadeList> make_lists(Client& client, home::HeldTrust& held,
+                                   const ceremony::EpochRecord& record, ListParams params) {
   Attempt attempt(held);
-  attempt.add_to(wish.entries, now_s(), client.console());
+  attempt.add_to(params.entries, now_s(), client.console());
   while (true) {
     const std::uint64_t issued = now_s();
     QUORATE_TRY(const Bytes payload,
-                trust::next_list(newest_lists(held), wish.entries,
-                                 {std::string(usual_list_name), issued, issued + wish.valid_s}));
+                trust::next_list(newest_lists(held), params.entries,
+                                 {std::string(usual_list_name), issued, issued + params.valid_s}));
     QUORATE_CHECK(attempt.begin(payload));
-    Outcome<MadeList> made = make_list(client, held, record,
-                                       {statement::Kind::revocation, wish.profile, usual_life_s,
-                                        statement::RevocationList{payload}, issued},
-                                       wish.credentials);
-    attempt.end(made ? std::vector<NodeTrouble>() : made.error().nodes);
-    if (!made || wish.entries.empty()) return made;
+    CommandResult<MadeList> made =
+        make_list(client, held, record,
+                  {statement::Kind::revocation, params.profile, usual_life_s,
+                   statement::RevocationList{payload}, issued},
+                  params.credentials);
+    attempt.end(made ? std::vector<NodeOutcome>() : made.error().nodes);
+    if (!made || params.entries.empty()) return made;
   }
 }
 

@@ -12,7 +12,7 @@ namespace quorate::cli {
 // Of the newest number; several where somebody signed two.
 std::vector<statement::RevocationContents> newest_lists(const home::HeldTrust& held);
 
-struct ListWish {
+struct ListParams {
   std::vector<statement::RevocationEntry> entries;  // to add
   Credentials credentials;
   std::string profile = {};
@@ -26,7 +26,8 @@ struct MadeList {
 
 // One list after the other, where one can't take all that is new; returns the last. What did not come about last time is taken
 // up again. `held` follows the root of `record`, and has its newest list.
-[[nodiscard]] Outcome<MadeList> make_lists(Client& client, home::HeldTrust& held,
-                                           const ceremony::EpochRecord& record, ListWish wish);
+[[nodiscard]] CommandResult<MadeList> make_lists(Client& client, home::HeldTrust& held,
+                                                 const ceremony::EpochRecord& record,
+                                                 ListParams params);
 
 }  // namespace quorate::cli

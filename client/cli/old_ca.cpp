@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::size_t old_file_limit = std::size_t{16} << 20;
 
-Outcome<OldCa> with_root_id(const ssh::PublicKey& key, Bytes terms) {
+CommandResult<OldCa> with_root_id(const ssh::PublicKey& key, Bytes terms) {
   if (const auto point = key.ed25519_point()) return OldCa{key, *point, 0, std::move(terms)};
   QUORATE_TRY(const ssh::KeyFields fields, ssh::read_key_fields(key.blob()));
   const std::size_t bits = rsa::Integer(fields.modulus).bits();
@@ -45,9 +45,9 @@ void add_old_ca_options(CLI::App& command, OldCaOptions& options) {
       Need::optional, options.list_root);
 }
 
-Outcome<std::optional<OldCa>> read_old_ca(const Console& console, const OldCaOptions& options,
-                                          const DealingOptions& dealing) {
-  const bool is_ca = dealing.wish.purpose == x509::root_purpose;
+CommandResult<std::optional<OldCa>> read_old_ca(const Console& console, const OldCaOptions& options,
+                                                const DealingOptions& dealing) {
+  const bool is_ca = dealing.params.purpose == x509::root_purpose;
   if (!options.certificate) {
     if (!options.crl.empty() || !options.leaves_end.empty() || dealing.terms != TermsOptions())
       return usage("the import of a CA needs its certificate", "--certificate ca.pem");

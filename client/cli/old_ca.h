@@ -27,8 +27,8 @@ struct OldCa {
 };
 
 // Nothing without --certificate. Asks no node.
-[[nodiscard]] Outcome<std::optional<OldCa>> read_old_ca(const Console& console,
-                                                        const OldCaOptions& options,
-                                                        const DealingOptions& dealing);
+[[nodiscard]] CommandResult<std::optional<OldCa>> read_old_ca(const Console& console,
+                                                              const OldCaOptions& options,
+                                                              const DealingOptions& dealing);
 
 }  // namespace quorate::cli

@@ -12,8 +12,9 @@ struct LintArguments {
   std::string login;
 };
 
-Outcome<std::vector<attestation::LeansOn>> leans_of(const std::vector<std::string>& options) {
-  std::vector<attestation::LeansOn> out;
+CommandResult<std::vector<attestation::SoleIssuer>> leans_of(
+    const std::vector<std::string>& options) {
+  std::vector<attestation::SoleIssuer> out;
   for (const std::string& option : options) {
     const std::size_t sign = option.find('=');
     if (sign == std::string::npos) {
@@ -30,17 +31,17 @@ Json json_of_sets(const std::vector<std::set<std::string>>& sets) {
   return out;
 }
 
-Outcome<Exit> lint_policy(const LintArguments& arguments, const Common& common,
-                          const Console& console) {
+CommandResult<Exit> lint_policy(const LintArguments& arguments, const Common& common,
+                                const Console& console) {
   QUORATE_TRY(const LoadedPolicy loaded, load_policy(arguments.policy, common));
   const attestation::Policy& policy = loaded.policy;
-  QUORATE_TRY(std::vector<attestation::LeansOn> leans, leans_of(arguments.leans));
+  QUORATE_TRY(std::vector<attestation::SoleIssuer> leans, leans_of(arguments.leans));
   if (!arguments.login.empty()) {
     const auto browsers = attestation::leans_of_browsers(policy, arguments.login);
     leans.insert(leans.end(), browsers.begin(), browsers.end());
   }
   const attestation::Lint lint = attestation::lint(policy, leans);
-  console.result(attestation::in_words(lint, policy),
+  console.result(attestation::formatted(lint, policy),
                  {{"fewest", lint.fewest},
                   {"single_roots", lint.single_roots},
                   {"single_operators", lint.single_operators},

@@ -59,7 +59,7 @@ class Making {
         writer_(writer) {}
 
   // By whatever this client can reach: roots of its quorum, and its owner's own keys.
-  Outcome<Done> sign() {
+  CommandResult<Done> sign() {
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client_.known_roots().list());
     for (const TrustRoot* const root : asked()) {
       if (!missing()) break;
@@ -88,7 +88,7 @@ class Making {
     return own ? std::nullopt : std::optional(own.error().message);
   }
 
-  Outcome<std::size_t> publish() {
+  CommandResult<std::size_t> publish() {
     if (!held_.chain()) {
       if (writer_ == Writer::somebody) QUORATE_CHECK(check_first());
       QUORATE_CHECK(held_.begin(statement::bundle_hash(envelope_.payload)));
@@ -126,7 +126,7 @@ class Making {
 
   // This client would believe in it from now on. Its own signers don't make it true: anybody can
   // sign a bundle of his own.
-  Outcome<Done> check_first() const {
+  CommandResult<Done> check_first() const {
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client_.known_roots().list());
     const bool is_vouched_for = std::ranges::any_of(contents_.roots, [&](const TrustRoot& root) {
       return has_signed(root) && std::ranges::any_of(known, [&](const auto& record) {
@@ -141,7 +141,7 @@ class Making {
                      " --from DIR` begins with it, where DIR has this file as bundle.json");
   }
 
-  Outcome<Done> sign_with(const ceremony::EpochRecord& record) {
+  CommandResult<Done> sign_with(const ceremony::EpochRecord& record) {
     QUORATE_TRY(const statement::Statement statement,
                 new_statement(record, {statement::Kind::bundle, profile_, usual_life_s,
                                        statement::Bundle{envelope_.payload}}));
@@ -151,7 +151,7 @@ class Making {
   }
 
   // A person's own key, where one of those in the home, or --key, is the one that the rule names.
-  Outcome<Done> sign_as(const TrustRoot& root) {
+  CommandResult<Done> sign_as(const TrustRoot& root) {
     const Path& home = client_.home().folder();
     std::vector<Path> keys = {home / "requester", home / "approver", home / "admin"};
     if (credentials_.key) keys.insert(keys.begin(), *credentials_.key);
@@ -168,7 +168,7 @@ class Making {
     return Done{};
   }
 
-  Outcome<Done> add(attestation::EnvelopeSignature signature) {
+  CommandResult<Done> add(attestation::EnvelopeSignature signature) {
     envelope_.signatures.push_back(std::move(signature));
     QUORATE_CHECK(home::write_envelope(file_, envelope_));
     return Done{};
@@ -194,26 +194,26 @@ struct MakingArguments {
   bool is_confirmed = false;
 };
 
-Outcome<Exit> finish(Making& making, const HeldTrust& held, const MakingArguments& arguments,
-                     const Console& console) {
+CommandResult<Exit> finish(Making& making, const HeldTrust& held, const MakingArguments& arguments,
+                           const Console& console) {
   const std::string version = std::to_string(making.contents().version);
   const std::string hash = to_hex(statement::bundle_hash(making.envelope().payload));
-  if (const Outcome<Done> signed_now = making.sign(); !signed_now) {
-    Trouble out = signed_now.error();
+  if (const CommandResult<Done> signed_now = making.sign(); !signed_now) {
+    CommandError out = signed_now.error();
     if (out.next.empty() || out.exit == Exit::too_few) {
       out.next = "`quorate trust sign " + making.file().string() +
                  "` goes on with this bundle; nodes that approved it sign no other of version " +
                  version;
     }
-    return tl::unexpected<Trouble>(std::move(out));
+    return tl::unexpected<CommandError>(std::move(out));
   }
   if (const std::optional<std::string> missing = making.missing()) {
-    Trouble out{
+    CommandError out{
         Exit::refused, "pending", "the trust bundle " + version + " waits: " + *missing, "", {}};
     out.next = "whoever holds the other roots runs `quorate trust sign " + making.file().string() +
                "` with this file";
     out.file = making.file().string();
-    return tl::unexpected<Trouble>(std::move(out));
+    return tl::unexpected<CommandError>(std::move(out));
   }
   QUORATE_TRY(const std::size_t holders, making.publish());
   QUORATE_CHECK(write_copy(held, arguments.to));
@@ -230,7 +230,7 @@ Outcome<Exit> finish(Making& making, const HeldTrust& held, const MakingArgument
 }
 
 // With the members that they have now: gateways judge by those whether two roots are independent.
-Outcome<std::vector<ceremony::EpochRecord>> roots_for_bundle(Client& client) {
+CommandResult<std::vector<ceremony::EpochRecord>> roots_for_bundle(Client& client) {
   client.follow_pinned();
   QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, client.roots());
   for (ceremony::EpochRecord& root : roots) {
@@ -239,8 +239,8 @@ Outcome<std::vector<ceremony::EpochRecord>> roots_for_bundle(Client& client) {
   return roots;
 }
 
-Outcome<Exit> propose(const MakingArguments& arguments, const Common& common,
-                      const Console& console) {
+CommandResult<Exit> propose(const MakingArguments& arguments, const Common& common,
+                            const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(HeldTrust held, HeldTrust::open(client.home()));
   Path target = arguments.output.value_or(Path(arguments.file).replace_extension(".json"));
@@ -269,8 +269,8 @@ std::string screen_of(const Envelope& envelope, const BundleContents& contents) 
          trust::on_screen(link) + "\n";
 }
 
-Outcome<Exit> sign_file(const MakingArguments& arguments, const Common& common,
-                        const Console& console) {
+CommandResult<Exit> sign_file(const MakingArguments& arguments, const Common& common,
+                              const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(HeldTrust held, HeldTrust::open(client.home()));
   QUORATE_TRY(Envelope envelope, home::read_envelope(arguments.file, attestation::bundle_form));
@@ -287,7 +287,7 @@ Outcome<Exit> sign_file(const MakingArguments& arguments, const Common& common,
   return finish(making, held, arguments, console);
 }
 
-Outcome<Exit> show_draft(const Common& common, const Console& console) {
+CommandResult<Exit> show_draft(const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const HeldTrust held, HeldTrust::open(client.home()));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, roots_for_bundle(client));
@@ -298,7 +298,7 @@ Outcome<Exit> show_draft(const Common& common, const Console& console) {
 
 void add_making(CLI::App& command, Chosen& chosen, const std::shared_ptr<Common>& common,
                 const std::shared_ptr<MakingArguments>& arguments,
-                Outcome<Exit> (*run)(const MakingArguments&, const Common&, const Console&)) {
+                CommandResult<Exit> (*run)(const MakingArguments&, const Common&, const Console&)) {
   add_text(command, {"--profile", "the nodes' profile, where there are several", "NAME"},
            Need::optional, arguments->profile);
   add_credentials(command, arguments->credentials);

@@ -27,8 +27,8 @@ struct Puller {
   PulledNode report;
 };
 
-std::optional<NodeTrouble> trouble_for(const std::string& node, const Error& error) {
-  return NodeTrouble{node, std::string(name(error.code)), error.message};
+std::optional<NodeOutcome> problem_for(const std::string& node, const Error& error) {
+  return NodeOutcome{node, std::string(name(error.code)), error.message};
 }
 
 class Pulling {
@@ -36,7 +36,7 @@ class Pulling {
   Pulling(Client& client, driver::NodeConnections& quorum, std::vector<Puller> pullers)
       : client_(client), quorum_(quorum), pullers_(std::move(pullers)) {}
 
-  Outcome<PullReport> run() {
+  CommandResult<PullReport> run() {
     while (ask_once()) {
     }
     for (Puller& puller : pullers_) QUORATE_CHECK(keep(puller));
@@ -63,7 +63,7 @@ class Pulling {
     std::vector<driver::Question> questions;
     for (Puller& puller : pullers_) {
       const std::optional<audit::HistoryAsk> next = puller.pull.next();
-      if (puller.report.trouble || !next) continue;
+      if (puller.report.problem || !next) continue;
       asked.push_back(&puller);
       questions.push_back({puller.link, driver::history_ask(*next)});
     }
@@ -71,7 +71,7 @@ class Pulling {
     const Answers answers = ask(std::move(questions));
     for (std::size_t i = 0; i < asked.size(); ++i) {
       if (const Status taken = take(*asked[i], answers[i]); !taken) {
-        asked[i]->report.trouble = trouble_for(asked[i]->node.name, taken.error());
+        asked[i]->report.problem = problem_for(asked[i]->node.name, taken.error());
       }
     }
     return true;
@@ -81,7 +81,7 @@ class Pulling {
     if (!answer) return tl::unexpected<Error>(answer.error());
     if (answer->has_refused() && puller.pull.is_refused()) return Done{};
     QUORATE_TRY(const audit::Page page, driver::decode_history(*answer));
-    QUORATE_TRY(const audit::Grown grown, puller.pull.take(page));
+    QUORATE_TRY(const audit::NewLeaves grown, puller.pull.take(page));
     tell(puller);
     return puller.replica.append(grown);
   }
@@ -97,7 +97,7 @@ class Pulling {
   }
 
   Status keep(Puller& puller) {
-    if (puller.report.trouble) return Done{};
+    if (puller.report.problem) return Done{};
     const std::uint64_t before = puller.replica.mark().held.frontier.size();
     if (puller.pull.finding()) {
       audit::Finding finding = *puller.pull.finding();
@@ -166,9 +166,9 @@ class Pulling {
   void follow_roots() {
     std::vector<driver::Link*> answering;
     for (const Puller& puller : pullers_) {
-      if (!puller.report.trouble) answering.push_back(puller.link);
+      if (!puller.report.problem) answering.push_back(puller.link);
     }
-    const Outcome<Done> fetched = fetch_root_histories(client_, answering);
+    const CommandResult<Done> fetched = fetch_root_histories(client_, answering);
     if (!fetched) client_.console().note("quorate: " + fetched.error().what);
   }
 
@@ -179,7 +179,7 @@ class Pulling {
       for (std::size_t i = 0; i < pullers_.size(); ++i) {
         Puller& of = pullers_[i];
         Puller& by = pullers_[(i + shift) % pullers_.size()];
-        const bool is_sound = !of.report.trouble && !by.report.trouble && !of.pull.finding();
+        const bool is_sound = !of.report.problem && !by.report.problem && !of.pull.finding();
         if (!is_sound || !of.replica.is_pulled()) continue;
         pairs.push_back(
             {&of, &by, audit::Cosigning(of.node, by.node, of.replica.mark().held.note), {}});
@@ -271,7 +271,7 @@ class Pulling {
 
 }  // namespace
 
-Outcome<PullReport> pull_ledgers(Client& client) {
+CommandResult<PullReport> pull_ledgers(Client& client) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(std::vector<audit::Replica> replicas, open_replicas(client));
   std::vector<Puller> pullers;

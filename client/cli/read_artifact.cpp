@@ -1,7 +1,7 @@
 #include "client/cli/read_artifact.h"
 
 #include "client/cli/file_digest.h"
-#include "client/cli/request_words.h"
+#include "client/cli/format_request.h"
 #include "client/home/file.h"
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/ssh_certificate.h"
@@ -18,13 +18,13 @@ namespace {
 
 constexpr std::size_t traced_file_limit = std::size_t{2} * 1024 * 1024;
 
-Outcome<record::Hash> root_of(const ssh::PublicKey& key) {
+CommandResult<record::Hash> root_of(const ssh::PublicKey& key) {
   if (const auto point = key.ed25519_point()) return *point;
   return usage("it is signed by a " + std::string(ssh::type_name(key.kind())) +
                " key, and a root's is ssh-ed25519");
 }
 
-Outcome<Traced> trace_certificate(std::string_view text, const Path& file) {
+CommandResult<Traced> trace_certificate(std::string_view text, const Path& file) {
   const Result<ssh::ParsedCertificate> parsed = ssh::read_certificate(text);
   if (!parsed) {
     return usage(file.string() +
@@ -40,8 +40,8 @@ Outcome<Traced> trace_certificate(std::string_view text, const Path& file) {
                 parsed->signature_valid ? "" : "its signature is NOT valid"};
 }
 
-Outcome<Traced> trace_signature(std::string_view text, const Path& file,
-                                const std::optional<Path>& of) {
+CommandResult<Traced> trace_signature(std::string_view text, const Path& file,
+                                      const std::optional<Path>& of) {
   QUORATE_TRY(const ssh::Sshsig sshsig, ssh::Sshsig::parse_armour(text));
   QUORATE_TRY(const record::Hash root, root_of(sshsig.key));
   Path signed_file = file;
@@ -61,7 +61,7 @@ Outcome<Traced> trace_signature(std::string_view text, const Path& file,
                 holds ? "" : "it is NOT a signature of " + signed_file.string()};
 }
 
-Outcome<Traced> trace_request(const Path& file) {
+CommandResult<Traced> trace_request(const Path& file) {
   QUORATE_TRY(const LoadedRequest loaded, load_request(file));
   const statement::Statement& asked = loaded.statement;
   Traced traced{"request for " + std::string(title(asked.kind)),
@@ -99,7 +99,8 @@ Result<std::optional<Traced>> trace_x509(std::string_view text) {
   return traced;
 }
 
-Outcome<Traced> attribute_x509(Traced traced, const std::vector<ceremony::EpochRecord>& roots) {
+CommandResult<Traced> attribute_x509(Traced traced,
+                                     const std::vector<ceremony::EpochRecord>& roots) {
   for (const ceremony::EpochRecord& root : roots) {
     if (root.terms.empty()) continue;
     if (x509::is_signed_by(traced.x509_document, root.public_key())) {
@@ -112,14 +113,14 @@ Outcome<Traced> attribute_x509(Traced traced, const std::vector<ceremony::EpochR
     if (bytes) traced.document = layout::document(*bytes);
   }
   if (traced.x509_statement) return traced;
-  return trouble(
+  return command_error(
       {Code::signature_invalid, "NOT ACCOUNTED FOR: no root that is pinned here signed this"},
       "what an issuing CA signs stands in no ledger: trace that CA's certificate");
 }
 
 }  // namespace
 
-Outcome<Traced> read_traced(const Path& file, const std::optional<Path>& of) {
+CommandResult<Traced> read_traced(const Path& file, const std::optional<Path>& of) {
   Traced released{};
   QUORATE_TRY(released.unattributed, package_signatures(file));
   if (released.unattributed) return released;
@@ -135,7 +136,7 @@ Outcome<Traced> read_traced(const Path& file, const std::optional<Path>& of) {
   return trace_certificate(text, file);
 }
 
-Outcome<Traced> attribute(Traced traced, const std::vector<ceremony::EpochRecord>& roots) {
+CommandResult<Traced> attribute(Traced traced, const std::vector<ceremony::EpochRecord>& roots) {
   if (traced.x509_statement || !traced.x509_document.empty())
     return attribute_x509(std::move(traced), roots);
   if (!traced.unattributed) return traced;
@@ -152,7 +153,7 @@ Outcome<Traced> attribute(Traced traced, const std::vector<ceremony::EpochRecord
         return found;
     }
   }
-  return trouble(
+  return command_error(
       {Code::signature_invalid, "NOT ACCOUNTED FOR: no root that is pinned here signed this"},
       "if its users' tools take it, it is by another key, or by whoever held an imported one");
 }

@@ -19,7 +19,7 @@ struct Traced {
   record::Hash root_id;
   record::Hash document;
   std::optional<record::Hash> request_id;  // of a request; an artifact does not have it
-  std::string trouble;                     // the signature that does not hold; else empty
+  std::string problem;                     // the signature that does not hold; else empty
   ReleaseSignatures unattributed = {};     // of a release, in the place of all above
   std::optional<record::Hash> first_document =
       {};  // minisign's, where `document` is of the comment
@@ -31,10 +31,10 @@ struct Traced {
 
 // `of`: the file that a .sig is a signature of; without it the .sig's own name less `.sig`. `usage`
 // where the file is none of these, or that other file is not there.
-[[nodiscard]] Outcome<Traced> read_traced(const Path& file, const std::optional<Path>& of);
+[[nodiscard]] CommandResult<Traced> read_traced(const Path& file, const std::optional<Path>& of);
 
 // Of a release, an X.509 certificate or a CRL: finds the root that signed it. Fails where none of these did.
-[[nodiscard]] Outcome<Traced> attribute(Traced traced,
-                                        const std::vector<ceremony::EpochRecord>& roots);
+[[nodiscard]] CommandResult<Traced> attribute(Traced traced,
+                                              const std::vector<ceremony::EpochRecord>& roots);
 
 }  // namespace quorate::cli

@@ -16,19 +16,19 @@ namespace quorate::cli {
 namespace {
 
 template <typename T>
-Outcome<T> in_file(const Path& file, Result<T> result) {
+CommandResult<T> in_file(const Path& file, Result<T> result) {
   if (result) return *std::move(result);
   const std::string name = file == "-" ? "standard input" : printable(file.string());
-  return tl::unexpected(Trouble{Exit::usage, std::string(quorate::name(result.error().code)),
-                                name + ": " + result.error().message, ""});
+  return tl::unexpected(CommandError{Exit::usage, std::string(quorate::name(result.error().code)),
+                                     name + ": " + result.error().message, ""});
 }
 
-Outcome<ReleaseInput> text_input(statement::Kind kind, const Path& file, ByteView text) {
+CommandResult<ReleaseInput> text_input(statement::Kind kind, const Path& file, ByteView text) {
   QUORATE_CHECK(in_file(file, check_release_text(kind, text)));
   return ReleaseInput{statement::ReleaseText{Bytes(text.begin(), text.end())}, file};
 }
 
-Outcome<std::string> sha256_in_hex(const Path& file) {
+CommandResult<std::string> sha256_in_hex(const Path& file) {
   QUORATE_TRY(const FileDigest digest, digest_file(file, {}, Hashed::sha256));
   return to_hex(ByteView(digest.hash).first(32));
 }
@@ -45,23 +45,23 @@ bool is_meant_as_list(const Path& file) {
          (text.size() > 64 && release::is_hex(text.substr(0, 64), 64) && text[64] == ' ');
 }
 
-Outcome<ReleaseInput> minisign_input(const Path& file) {
+CommandResult<ReleaseInput> minisign_input(const Path& file) {
   QUORATE_TRY(const FileDigest digest, digest_file(file, {}, Hashed::blake2b));
   const std::string comment = "file:" + printable(file.filename().string());
   return ReleaseInput{
       minisign::File{digest.hash, digest.size, comment.substr(0, minisign::comment_limit)}, file};
 }
 
-Outcome<Done> other_content(const Path& file) {
-  return tl::unexpected(Trouble{Exit::refused, "content_differs",
-                                file.string() + " is not what the request names",
-                                "`quorate request show` says what it names; find out why they "
-                                "differ before anything is signed"});
+CommandResult<Done> other_content(const Path& file) {
+  return tl::unexpected(CommandError{Exit::refused, "content_differs",
+                                     file.string() + " is not what the request names",
+                                     "`quorate request show` says what it names; find out why they "
+                                     "differ before anything is signed"});
 }
 
 }  // namespace
 
-Outcome<ReleaseInput> read_release(statement::Kind kind, const Path& file) {
+CommandResult<ReleaseInput> read_release(statement::Kind kind, const Path& file) {
   using statement::Kind;
   if (kind == Kind::minisign) return minisign_input(file);
   if (kind == Kind::sums && !is_meant_as_list(file)) return list_hashes({file});
@@ -84,7 +84,7 @@ Outcome<ReleaseInput> read_release(statement::Kind kind, const Path& file) {
   return ReleaseInput{std::move(narinfo.info), file};
 }
 
-Outcome<ReleaseInput> list_hashes(const std::vector<std::string>& files) {
+CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files) {
   const Path here = std::filesystem::current_path();
   const auto whole = [&](const std::string& file) { return (here / file).lexically_normal(); };
   Path folder = whole(files.front()).parent_path();
@@ -113,7 +113,7 @@ Outcome<ReleaseInput> list_hashes(const std::vector<std::string>& files) {
                     bytes_of(release::sums_text(sums)));
 }
 
-Outcome<Done> check_same_content(const statement::Statement& statement, const Path& file) {
+CommandResult<Done> check_same_content(const statement::Statement& statement, const Path& file) {
   using statement::Kind;
   if (const auto* named = std::get_if<statement::File>(&statement.body)) {
     QUORATE_TRY(const FileDigest own, digest_file(file, {}));

@@ -16,14 +16,14 @@ struct ReleaseInput {
 
 // A Release, a tag, a package, any file for minisign, or a .narinfo; "-" is standard input. For `sums` a list of
 // hashes, or the one file to list. `usage`, with the file's name, where it is none that nodes would read.
-[[nodiscard]] Outcome<ReleaseInput> read_release(statement::Kind kind, const Path& file);
+[[nodiscard]] CommandResult<ReleaseInput> read_release(statement::Kind kind, const Path& file);
 
 // SHA256SUMS of these files, in the deepest folder that holds them all. It lists neither itself nor its signature.
-[[nodiscard]] Outcome<ReleaseInput> list_hashes(const std::vector<std::string>& files);
+[[nodiscard]] CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files);
 
 // Refuses unless `file` has the content that the statement names. For a list of hashes it may be the folder
 // with the files.
-[[nodiscard]] Outcome<Done> check_same_content(const statement::Statement& statement,
-                                               const Path& file);
+[[nodiscard]] CommandResult<Done> check_same_content(const statement::Statement& statement,
+                                                     const Path& file);
 
 }  // namespace quorate::cli

@@ -14,16 +14,17 @@ Path public_file_of(const Client& client, const ceremony::EpochRecord& record) {
   return client.home().roots() / (record.root + ".public");
 }
 
-tl::unexpected<Trouble> no_public_file(const Client& client, const ceremony::EpochRecord& record,
-                                       const std::string& why) {
-  return trouble({Code::configuration, public_file_of(client, record).string() + ": " + why},
-                 "put the public key of " + record.root +
-                     " there, as its users have it; the home that imported it has a copy");
+tl::unexpected<CommandError> no_public_file(const Client& client,
+                                            const ceremony::EpochRecord& record,
+                                            const std::string& why) {
+  return command_error({Code::configuration, public_file_of(client, record).string() + ": " + why},
+                       "put the public key of " + record.root +
+                           " there, as its users have it; the home that imported it has a copy");
 }
 
 // None: the root needs none.
-Outcome<std::optional<std::string>> read_public_file(const Client& client,
-                                                     const ceremony::EpochRecord& record) {
+CommandResult<std::optional<std::string>> read_public_file(const Client& client,
+                                                           const ceremony::EpochRecord& record) {
   const Path file = public_file_of(client, record);
   if (!home::is_there(file)) {
     if (client.is_imported(record.root))
@@ -36,8 +37,8 @@ Outcome<std::optional<std::string>> read_public_file(const Client& client,
 
 }  // namespace
 
-Outcome<openpgp::KeyringEntry> openpgp_key(const Client& client,
-                                           const ceremony::EpochRecord& record) {
+CommandResult<openpgp::KeyringEntry> openpgp_key(const Client& client,
+                                                 const ceremony::EpochRecord& record) {
   if (!fits_purpose(statement::Kind::openpgp_certificate, record.purpose)) {
     return usage("the root " + record.root + " has the purpose " + record.purpose +
                  ", and OpenPGP is for " +
@@ -50,8 +51,8 @@ Outcome<openpgp::KeyringEntry> openpgp_key(const Client& client,
   return *std::move(entry);
 }
 
-Outcome<minisign::PublicKey> minisign_key(const Client& client,
-                                          const ceremony::EpochRecord& record) {
+CommandResult<minisign::PublicKey> minisign_key(const Client& client,
+                                                const ceremony::EpochRecord& record) {
   QUORATE_TRY(const auto text, read_public_file(client, record));
   if (!text) return minisign::derived_key(record.root_id());
   const auto key = minisign::parse_key(*text);
@@ -59,8 +60,8 @@ Outcome<minisign::PublicKey> minisign_key(const Client& client,
   return no_public_file(client, record, key ? "this is another key" : key.error().message);
 }
 
-Outcome<std::string> nix_key_name(const Client& client, const ceremony::EpochRecord& record,
-                                  const std::string& option) {
+CommandResult<std::string> nix_key_name(const Client& client, const ceremony::EpochRecord& record,
+                                        const std::string& option) {
   if (!option.empty()) {
     if (const Status fits = nix::check_key_name(option); !fits)
       return usage("--key-name: " + fits.error().message);
@@ -74,8 +75,8 @@ Outcome<std::string> nix_key_name(const Client& client, const ceremony::EpochRec
   return no_public_file(client, record, key ? "this is another key" : key.error().message);
 }
 
-Outcome<Done> keep_public_file(const Client& client, const ceremony::EpochRecord& record,
-                               std::string text) {
+CommandResult<Done> keep_public_file(const Client& client, const ceremony::EpochRecord& record,
+                                     std::string text) {
   const auto kind = statement::release_kind(record.purpose);
   if (!kind) return Done{};
   if (text.empty())
@@ -88,19 +89,20 @@ Outcome<Done> keep_public_file(const Client& client, const ceremony::EpochRecord
   return Done{};
 }
 
-Outcome<openpgp::Certificate> fetch_self_signatures(Client& client,
-                                                    const ceremony::EpochRecord& record,
-                                                    driver::Milliseconds timeout) {
+CommandResult<openpgp::Certificate> fetch_self_signatures(Client& client,
+                                                          const ceremony::EpochRecord& record,
+                                                          driver::Milliseconds timeout) {
   QUORATE_TRY(const openpgp::KeyringEntry entry, openpgp_key(client, record));
   openpgp::Certificate all{entry.key()};
   if (entry.is_subkey()) return all;
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   driver::WantedHolding wanted{std::string(openpgp::certificate_type)};
   append(wanted.root, record.root_id());
-  Trouble few = trouble({Code::too_few_nodes, "too few members of " + record.root +
-                                                  " say what they hold of its certificate"},
-                        "`quorate status` shows them")
-                    .value();
+  CommandError few =
+      command_error({Code::too_few_nodes, "too few members of " + record.root +
+                                              " say what they hold of its certificate"},
+                    "`quorate status` shows them")
+          .value();
   std::size_t answered = 0;
   for (const auto& [node, holding] : ask_what_is_held(*quorum, wanted, timeout)) {
     if (!holding) {
@@ -120,16 +122,18 @@ Outcome<openpgp::Certificate> fetch_self_signatures(Client& client,
   return all;
 }
 
-Outcome<openpgp::KeyringEntry> certified_key(Client& client, const ceremony::EpochRecord& record,
-                                             driver::Milliseconds timeout) {
+CommandResult<openpgp::KeyringEntry> certified_key(Client& client,
+                                                   const ceremony::EpochRecord& record,
+                                                   driver::Milliseconds timeout) {
   QUORATE_TRY(openpgp::KeyringEntry entry, openpgp_key(client, record));
   QUORATE_TRY(const openpgp::Certificate held, fetch_self_signatures(client, record, timeout));
   if (!held.signatures.empty()) entry.add(held);
   return entry;
 }
 
-Outcome<std::string> release_key_text(Client& client, const ceremony::EpochRecord& record,
-                                      const std::string& format, const std::string& key_name) {
+CommandResult<std::string> release_key_text(Client& client, const ceremony::EpochRecord& record,
+                                            const std::string& format,
+                                            const std::string& key_name) {
   if (format == "openpgp") {
     client.follow_pinned(record.root);
     QUORATE_TRY(const ceremony::EpochRecord newest, client.root(record.root));

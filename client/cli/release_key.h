@@ -11,31 +11,31 @@
 namespace quorate::cli {
 
 // Ask no node.
-[[nodiscard]] Outcome<openpgp::KeyringEntry> openpgp_key(const Client& client,
-                                                         const ceremony::EpochRecord& record);
-[[nodiscard]] Outcome<minisign::PublicKey> minisign_key(const Client& client,
-                                                        const ceremony::EpochRecord& record);
+[[nodiscard]] CommandResult<openpgp::KeyringEntry> openpgp_key(const Client& client,
+                                                               const ceremony::EpochRecord& record);
+[[nodiscard]] CommandResult<minisign::PublicKey> minisign_key(const Client& client,
+                                                              const ceremony::EpochRecord& record);
 // `option` is --key-name.
-[[nodiscard]] Outcome<std::string> nix_key_name(const Client& client,
-                                                const ceremony::EpochRecord& record,
-                                                const std::string& option);
+[[nodiscard]] CommandResult<std::string> nix_key_name(const Client& client,
+                                                      const ceremony::EpochRecord& record,
+                                                      const std::string& option);
 
 // Writes roots/NAME.public for a key that was just imported. `text` is empty where its file had none of these formats.
-[[nodiscard]] Outcome<Done> keep_public_file(const Client& client,
-                                             const ceremony::EpochRecord& record, std::string text);
+[[nodiscard]] CommandResult<Done> keep_public_file(const Client& client,
+                                                   const ceremony::EpochRecord& record,
+                                                   std::string text);
 
 // All self-signatures that members hold, verified. Fails where fewer than the threshold answer.
-[[nodiscard]] Outcome<openpgp::Certificate> fetch_self_signatures(
+[[nodiscard]] CommandResult<openpgp::Certificate> fetch_self_signatures(
     Client& client, const ceremony::EpochRecord& record, driver::Milliseconds timeout);
 // openpgp_key() with those.
-[[nodiscard]] Outcome<openpgp::KeyringEntry> certified_key(Client& client,
-                                                           const ceremony::EpochRecord& record,
-                                                           driver::Milliseconds timeout);
+[[nodiscard]] CommandResult<openpgp::KeyringEntry> certified_key(
+    Client& client, const ceremony::EpochRecord& record, driver::Milliseconds timeout);
 
 // `root show --format openpgp`, `minisign`, `tauri` or `nix`. `usage` for a root of another purpose.
-[[nodiscard]] Outcome<std::string> release_key_text(Client& client,
-                                                    const ceremony::EpochRecord& record,
-                                                    const std::string& format,
-                                                    const std::string& key_name);
+[[nodiscard]] CommandResult<std::string> release_key_text(Client& client,
+                                                          const ceremony::EpochRecord& record,
+                                                          const std::string& format,
+                                                          const std::string& key_name);
 
 }  // namespace quorate::cli

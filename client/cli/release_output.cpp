@@ -26,7 +26,7 @@ std::string shell_word(const std::string& text) {
 }
 
 // --beside: the same text by the user's gpg, in the same form, so that both fit into one armour.
-Outcome<openpgp::Packets> sign_with_gpg(std::string_view text, const std::string& key) {
+CommandResult<openpgp::Packets> sign_with_gpg(std::string_view text, const std::string& key) {
   const OpenFile in(::memfd_create("text", MFD_CLOEXEC));
   const OpenFile out(::memfd_create("signature", MFD_CLOEXEC));
   QUORATE_CHECK(key_file::write_whole(in.number(), bytes_of(text)));
@@ -38,10 +38,10 @@ Outcome<openpgp::Packets> sign_with_gpg(std::string_view text, const std::string
   if (spawning.run(
           {"gpg", "--textmode", "--digest-algo", "SHA512", "--local-user", key, "--detach-sign"},
           child) != 0) {
-    return trouble({Code::tool_failed, "--beside needs gpg, which does not start"});
+    return command_error({Code::tool_failed, "--beside needs gpg, which does not start"});
   }
   if (process::wait_for(child) != 0)
-    return trouble(
+    return command_error(
         {Code::tool_failed, "gpg did not sign with " + key + "; its own message is above"});
   QUORATE_TRY(const std::string made,
               home::read_file("/proc/self/fd/" + std::to_string(out.number()),
@@ -62,7 +62,7 @@ class ReleaseWriter {
         file_(std::move(file)),
         options_(std::move(options)) {}
 
-  Outcome<Done> prepare() {
+  CommandResult<Done> prepare() {
     const bool is_amended = statement_.kind == Kind::rpm || statement_.kind == Kind::nix;
     for (const Path& output : {target(), inline_target().value_or("")}) {
       std::error_code ignored;
@@ -90,7 +90,7 @@ class ReleaseWriter {
     return Done{};
   }
 
-  Outcome<Delivered> operator()(const Signature& signature) const {
+  CommandResult<Delivered> operator()(const Signature& signature) const {
     if (statement_.kind == Kind::rpm) return write_package(signature);
     if (statement_.kind == Kind::nix) return write_narinfo(signature);
     if (const auto* hashed = std::get_if<minisign::File>(&statement_.body)) {
@@ -158,18 +158,18 @@ class ReleaseWriter {
                  " && sha256sum --check --ignore-missing " + list + "\n";
   }
 
-  Outcome<Delivered> write_text(const Signature& signature, std::string text) const {
+  CommandResult<Delivered> write_text(const Signature& signature, std::string text) const {
     return write_out(client_, record_, statement_, signature, {std::move(text)}, target(),
                      overwrite());
   }
 
-  tl::unexpected<Trouble> changed() const {
-    return trouble({Code::io, file_.string() + " was changed meanwhile, and is left alone"});
+  tl::unexpected<CommandError> changed() const {
+    return command_error({Code::io, file_.string() + " was changed meanwhile, and is left alone"});
   }
 
   // With the file's own permissions, and where it is a link, behind that.
-  Outcome<Delivered> write_amended(const Signature& signature,
-                                   std::initializer_list<std::string_view> parts) const {
+  CommandResult<Delivered> write_amended(const Signature& signature,
+                                         std::initializer_list<std::string_view> parts) const {
     struct stat about {};
     std::error_code failed;
     const Path behind = weakly_canonical(target(), failed);
@@ -181,7 +181,7 @@ class ReleaseWriter {
     return written_to(target(), record_, statement_, signature);
   }
 
-  Outcome<Delivered> write_package(const Signature& signature) const {
+  CommandResult<Delivered> write_package(const Signature& signature) const {
     using quorate::text_of;
     QUORATE_TRY(const home::MappedFile mapped, home::MappedFile::open(file_));
     const auto package = release::split_rpm(mapped.bytes());
@@ -191,7 +191,7 @@ class ReleaseWriter {
                          {text_of(start), text_of(package->header), text_of(package->payload)});
   }
 
-  Outcome<Delivered> write_narinfo(const Signature& signature) const {
+  CommandResult<Delivered> write_narinfo(const Signature& signature) const {
     QUORATE_TRY(std::string text, home::read_file(file_, statement::largest_statement));
     const auto narinfo = nix::parse_narinfo(text);
     if (!narinfo || narinfo->info != std::get<nix::PathInfo>(statement_.body)) return changed();
@@ -221,7 +221,7 @@ void add_release_options(CLI::App& command, ReleaseOptions& options) {
            Need::optional, options.key_name);
 }
 
-Outcome<Done> check_release_options(const ReleaseOptions& options, statement::Kind kind) {
+CommandResult<Done> check_release_options(const ReleaseOptions& options, statement::Kind kind) {
   using statement::Kind;
   if (options.inline_output && kind != Kind::apt)
     return usage("--inline is for a root of purpose apt");
@@ -234,17 +234,19 @@ Outcome<Done> check_release_options(const ReleaseOptions& options, statement::Ki
   return Done{};
 }
 
-Outcome<WriteRelease> prepare_release(const Client& client, const ceremony::EpochRecord& record,
-                                      const statement::Statement& statement, const Path& file,
-                                      const ReleaseOptions& options) {
+CommandResult<WriteRelease> prepare_release(const Client& client,
+                                            const ceremony::EpochRecord& record,
+                                            const statement::Statement& statement, const Path& file,
+                                            const ReleaseOptions& options) {
   ReleaseWriter writer(client, record, statement, file, options);
   QUORATE_CHECK(writer.prepare());
   return WriteRelease(std::move(writer));
 }
 
-Trouble with_file_to_finish(Trouble trouble, const Path& file, const ReleaseOptions& options) {
-  if (trouble.code != "pending") return trouble;
-  std::string line = "quorate request sign " + shell_word(trouble.file);
+CommandError with_file_to_finish(CommandError problem, const Path& file,
+                                 const ReleaseOptions& options) {
+  if (problem.code != "pending") return problem;
+  std::string line = "quorate request sign " + shell_word(problem.file);
   if (file != "-") line += " --file " + shell_word(file);
   if (options.output || file == "-") line += " -o " + shell_word(options.output.value_or(file));
   if (options.inline_output) line += " --inline " + shell_word(*options.inline_output);
@@ -252,9 +254,9 @@ Trouble with_file_to_finish(Trouble trouble, const Path& file, const ReleaseOpti
   if (!options.key_name.empty()) line += " --key-name " + shell_word(options.key_name);
   if (options.is_for_tauri) line += " --tauri";
   if (options.is_forced) line += " --force";
-  trouble.next = "those whom the nodes name run `quorate approve --file THEIR-OWN " +
-                 shell_word(trouble.file) + "`, then `" + line + "`";
-  return trouble;
+  problem.next = "those whom the nodes name run `quorate approve --file THEIR-OWN " +
+                 shell_word(problem.file) + "`, then `" + line + "`";
+  return problem;
 }
 
 }  // namespace quorate::cli

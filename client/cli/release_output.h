@@ -24,20 +24,21 @@ struct ReleaseOptions {
 // --inline, --beside, --tauri, --key-name.
 void add_release_options(CLI::App& command, ReleaseOptions& options);
 // `usage` for one that is not for this kind.
-[[nodiscard]] Outcome<Done> check_release_options(const ReleaseOptions& options,
-                                                  statement::Kind kind);
+[[nodiscard]] CommandResult<Done> check_release_options(const ReleaseOptions& options,
+                                                        statement::Kind kind);
 
 // Writes the files, and says so.
-using WriteRelease = std::function<Outcome<Delivered>(const Signature&)>;
+using WriteRelease = std::function<CommandResult<Delivered>(const Signature&)>;
 
 // Does first all that can fail without a signature, so that none is made for nothing. Client and record outlive the result.
-[[nodiscard]] Outcome<WriteRelease> prepare_release(const Client& client,
-                                                    const ceremony::EpochRecord& record,
-                                                    const statement::Statement& statement,
-                                                    const Path& file,
-                                                    const ReleaseOptions& options);
+[[nodiscard]] CommandResult<WriteRelease> prepare_release(const Client& client,
+                                                          const ceremony::EpochRecord& record,
+                                                          const statement::Statement& statement,
+                                                          const Path& file,
+                                                          const ReleaseOptions& options);
 
 // Where a request waits for approvals, the command that finishes it must name the file again.
-Trouble with_file_to_finish(Trouble trouble, const Path& file, const ReleaseOptions& options);
+CommandError with_file_to_finish(CommandError problem, const Path& file,
+                                 const ReleaseOptions& options);
 
 }  // namespace quorate::cli

@@ -17,7 +17,8 @@ ReleaseSignature signature_over(ByteView message, ByteView signature) {
   return {Bytes(message.begin(), message.end()), Bytes(signature.begin(), signature.end())};
 }
 
-Outcome<ReleaseSignatures> openpgp_signatures(const openpgp::Packets& packets, ByteView data) {
+CommandResult<ReleaseSignatures> openpgp_signatures(const openpgp::Packets& packets,
+                                                    ByteView data) {
   if (packets.size() > most_traced_signatures) return usage("it has more than 256 signatures");
   std::vector<ReleaseSignature> all;
   for (const openpgp::Packet& packet : packets) {
@@ -30,7 +31,7 @@ Outcome<ReleaseSignatures> openpgp_signatures(const openpgp::Packets& packets, B
 
 }  // namespace
 
-Outcome<ReleaseSignatures> package_signatures(const Path& file) {
+CommandResult<ReleaseSignatures> package_signatures(const Path& file) {
   if (!home::is_there(file)) return std::nullopt;
   const auto mapped = home::MappedFile::open(file);
   if (!mapped || !release::is_rpm(mapped->bytes())) return std::nullopt;
@@ -39,8 +40,8 @@ Outcome<ReleaseSignatures> package_signatures(const Path& file) {
   return openpgp_signatures(packets, package.header);
 }
 
-Outcome<ReleaseSignatures> release_signatures(std::string_view content, const Path& file,
-                                              const std::optional<Path>& of) {
+CommandResult<ReleaseSignatures> release_signatures(std::string_view content, const Path& file,
+                                                    const std::optional<Path>& of) {
   const Path signed_file = of.value_or(Path(file).replace_extension());
   const auto missing = [](const Error& error) {
     return usage(error.message, "--file names the file that was signed");

@@ -18,10 +18,10 @@ using ReleaseSignatures =
     std::optional<std::vector<ReleaseSignature>>;  // none: a file of another format
 
 // Of an rpm package, whatever its size.
-[[nodiscard]] Outcome<ReleaseSignatures> package_signatures(const Path& file);
+[[nodiscard]] CommandResult<ReleaseSignatures> package_signatures(const Path& file);
 // Of InRelease, a tag, a .narinfo; or a detached signature of `of`, else of the file's name less its extension.
-[[nodiscard]] Outcome<ReleaseSignatures> release_signatures(std::string_view content,
-                                                            const Path& file,
-                                                            const std::optional<Path>& of);
+[[nodiscard]] CommandResult<ReleaseSignatures> release_signatures(std::string_view content,
+                                                                  const Path& file,
+                                                                  const std::optional<Path>& of);
 
 }  // namespace quorate::cli

@@ -22,8 +22,8 @@ bool is_called_retired(const ceremony::EpochRecord& record,
 }
 
 // Whether one had to be signed.
-Outcome<bool> renew_crl(Client& client, const home::HeldTrust& held,
-                        const ceremony::EpochRecord& record, const CrlWish& wish) {
+CommandResult<bool> renew_crl(Client& client, const home::HeldTrust& held,
+                              const ceremony::EpochRecord& record, const CrlParams& params) {
   const bool has_own = home::is_there(held.folder().root_certificate(record.root));
   if (const auto own = fetch_x509_root(
           client, record, has_own ? root_certificate_wait : client.common().timeout())) {
@@ -32,11 +32,11 @@ Outcome<bool> renew_crl(Client& client, const home::HeldTrust& held,
     client.console().explain(own.error());
   }
   if (current_crl(held.folder(), record, held)) return false;
-  const statement::Crl body{wish.list_root, held.lists()->number(),
+  const statement::Crl body{params.list_root, held.lists()->number(),
                             statement::list_document(held.lists()->envelopes().front().payload)};
   QUORATE_TRY(const statement::Statement asked,
-              new_statement(record, {statement::Kind::crl, wish.profile, usual_life_s, body}));
-  QUORATE_TRY(const Signature signature, sign(client, record, asked, wish.credentials));
+              new_statement(record, {statement::Kind::crl, params.profile, usual_life_s, body}));
+  QUORATE_TRY(const Signature signature, sign(client, record, asked, params.credentials));
   note_others(client.console(), signature);
   QUORATE_CHECK(
       write_crl(held.folder(), record,
@@ -44,36 +44,36 @@ Outcome<bool> renew_crl(Client& client, const home::HeldTrust& held,
   return true;
 }
 
-bool is_refused_with(Code code, const Trouble& trouble) {
-  return trouble.exit == Exit::refused &&
-         std::ranges::count(trouble.nodes, name(code), &NodeTrouble::code) > 0;
+bool is_refused_with(Code code, const CommandError& problem) {
+  return problem.exit == Exit::refused &&
+         std::ranges::count(problem.nodes, name(code), &NodeOutcome::code) > 0;
 }
 
 bool is_crl_relied_on(const home::HeldTrust& held, const ceremony::EpochRecord& record,
-                      const CrlWish& wish) {
+                      const CrlParams& params) {
   if (home::is_there(held.folder().crl(record.root))) return true;
-  return std::ranges::any_of(wish.added, [&](const statement::RevocationEntry& entry) {
+  return std::ranges::any_of(params.added, [&](const statement::RevocationEntry& entry) {
     const auto revoked = certificate_in(entry);
     return revoked && revoked->root_id == record.root_id();
   });
 }
 
-Trouble without_crl(Trouble trouble, const std::string& root) {
-  trouble.what =
-      "the revocation list stands, but the root " + root + " has NO CRL of it: " + trouble.what;
-  if (is_refused_with(Code::requester_not_allowed, trouble)) {
-    trouble.next =
+CommandError without_crl(CommandError problem, const std::string& root) {
+  problem.what =
+      "the revocation list stands, but the root " + root + " has NO CRL of it: " + problem.what;
+  if (is_refused_with(Code::requester_not_allowed, problem)) {
+    problem.next =
         "`quorate revoke --renew`, by somebody whom a profile with statement = \"crl\" allows it "
         "(docs/reference/policy.md)";
-  } else if (is_refused_with(Code::profile_unknown, trouble)) {
-    trouble.next = "`quorate revoke --renew --crl-profile NAME`";
+  } else if (is_refused_with(Code::profile_unknown, problem)) {
+    problem.next = "`quorate revoke --renew --crl-profile NAME`";
   }
-  return trouble;
+  return problem;
 }
 
 }  // namespace
 
-Outcome<std::vector<ceremony::EpochRecord>> x509_roots(
+CommandResult<std::vector<ceremony::EpochRecord>> x509_roots(
     const Client& client, const std::vector<driver::NodeDescription>& answers) {
   QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, client.roots());
   std::erase_if(roots, [&](const ceremony::EpochRecord& record) {
@@ -82,16 +82,17 @@ Outcome<std::vector<ceremony::EpochRecord>> x509_roots(
   return roots;
 }
 
-Outcome<RenewedCrls> renew_crls(Client& client, const home::HeldTrust& held, const CrlWish& wish) {
-  const home::TrustFolder target = wish.to ? home::TrustFolder(*wish.to) : held.folder();
+CommandResult<RenewedCrls> renew_crls(Client& client, const home::HeldTrust& held,
+                                      const CrlParams& params) {
+  const home::TrustFolder target = params.to ? home::TrustFolder(*params.to) : held.folder();
   RenewedCrls out;
-  std::optional<Trouble> failed;
-  for (const ceremony::EpochRecord& record : wish.roots) {
-    const Outcome<bool> is_new = renew_crl(client, held, record, wish);
+  std::optional<CommandError> failed;
+  for (const ceremony::EpochRecord& record : params.roots) {
+    const CommandResult<bool> is_new = renew_crl(client, held, record, params);
     if (!is_new) {
-      Trouble why = without_crl(is_new.error(), record.root);
+      CommandError why = without_crl(is_new.error(), record.root);
       const bool counts = !is_refused_with(Code::requester_not_allowed, why) ||
-                          is_crl_relied_on(held, record, wish);
+                          is_crl_relied_on(held, record, params);
       if (counts && !failed) {
         failed = std::move(why);
       } else {
@@ -108,8 +109,8 @@ Outcome<RenewedCrls> renew_crls(Client& client, const home::HeldTrust& held, con
         {{"root", record.root}, {"entries", count}, {"renewed", *is_new}, {"written", file}});
     out.has_new |= *is_new;
   }
-  if (wish.to)
-    QUORATE_CHECK(copy_crls({held.folder(), target}, wish.roots, held, client.console()));
+  if (params.to)
+    QUORATE_CHECK(copy_crls({held.folder(), target}, params.roots, held, client.console()));
   if (failed) return tl::unexpected(*std::move(failed));
   return out;
 }

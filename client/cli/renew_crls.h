@@ -10,13 +10,13 @@
 namespace quorate::cli {
 
 // Those that are pinned here and have terms, unless a threshold of members call them retired.
-[[nodiscard]] Outcome<std::vector<ceremony::EpochRecord>> x509_roots(
+[[nodiscard]] CommandResult<std::vector<ceremony::EpochRecord>> x509_roots(
     const Client& client, const std::vector<driver::NodeDescription>& answers);
 
 // For a root's own certificate, which revoking can do without: a node that hangs must not hold that up for each root.
 inline constexpr driver::Milliseconds root_certificate_wait{2000};
 
-struct CrlWish {
+struct CrlParams {
   std::vector<ceremony::EpochRecord> roots;
   statement::RootId list_root;                    // that `held` follows
   std::vector<statement::RevocationEntry> added;  // to its list, by this command
@@ -34,7 +34,7 @@ struct RenewedCrls {
 // Asks for each CRL that the home lacks, and writes it with the root's certificate into the home's trust folder and `to`. One that
 // fails keeps no other from being written. Whom no profile lets ask, in a home that never had that CRL and added nothing to it,
 // is only warned: a timer for SSH goes on when somebody makes a root for TLS.
-[[nodiscard]] Outcome<RenewedCrls> renew_crls(Client& client, const home::HeldTrust& held,
-                                              const CrlWish& wish);
+[[nodiscard]] CommandResult<RenewedCrls> renew_crls(Client& client, const home::HeldTrust& held,
+                                                    const CrlParams& params);
 
 }  // namespace quorate::cli

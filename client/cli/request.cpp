@@ -2,10 +2,10 @@
 
 #include "client/cli/artifact.h"
 #include "client/cli/client.h"
+#include "client/cli/format_request.h"
 #include "client/cli/release_input.h"
 #include "client/cli/release_output.h"
 #include "client/cli/request_signature.h"
-#include "client/cli/request_words.h"
 #include "client/cli/revocation_root.h"
 #include "client/cli/root_certify.h"
 #include "client/cli/x509_root.h"
@@ -22,19 +22,19 @@ struct ShowArguments {
   Path file;
 };
 
-Outcome<Exit> show(const ShowArguments& arguments, const Console& console) {
+CommandResult<Exit> show(const ShowArguments& arguments, const Console& console) {
   QUORATE_TRY(const LoadedRequest loaded, load_request(arguments.file));
   const Fields fields = fields_of(loaded, now_s());
   Json list = Json::array();
   for (const auto& [name, value] : fields) list.push_back({{"name", name}, {"value", value}});
-  console.result(in_words(fields),
+  console.result(formatted(fields),
                  {{"request", to_hex(statement::request_id(loaded.request.statement))},
                   {"nonce", statement::token_nonce(loaded.statement)},
                   {"fields", list}});
   return Exit::done;
 }
 
-Outcome<Exit> nonce(const ShowArguments& arguments, const Console& console) {
+CommandResult<Exit> nonce(const ShowArguments& arguments, const Console& console) {
   QUORATE_TRY(const LoadedRequest loaded, load_request(arguments.file));
   const std::string text = statement::token_nonce(loaded.statement);
   console.result(text + "\n", {{"request", to_hex(statement::request_id(loaded.request.statement))},
@@ -42,7 +42,7 @@ Outcome<Exit> nonce(const ShowArguments& arguments, const Console& console) {
   return Exit::done;
 }
 
-Outcome<Exit> audience(const ShowArguments& arguments, const Console& console) {
+CommandResult<Exit> audience(const ShowArguments& arguments, const Console& console) {
   QUORATE_TRY(const LoadedRequest loaded, load_request(arguments.file));
   const std::string text = statement::token_audience(statement::token_nonce(loaded.statement));
   console.result(text + "\n", {{"request", to_hex(statement::request_id(loaded.request.statement))},
@@ -76,8 +76,8 @@ Path target_of(const Path& file, const statement::Statement& statement) {
 }
 
 // What is added stays in the file: a token counts from when a node first saw these very bytes.
-Outcome<Done> complete(const Client& client, const SendArguments& arguments,
-                       LoadedRequest& loaded) {
+CommandResult<Done> complete(const Client& client, const SendArguments& arguments,
+                             LoadedRequest& loaded) {
   const bool has_evidence = !loaded.request.evidence.empty();
   const bool is_to_add = arguments.credentials.key || arguments.credentials.token || !has_evidence;
   if (!is_to_add) return Done{};
@@ -88,16 +88,16 @@ Outcome<Done> complete(const Client& client, const SendArguments& arguments,
   return Done{};
 }
 
-Outcome<Signature> complete_and_sign(Client& client, const ceremony::EpochRecord& record,
-                                     const SendArguments& arguments, LoadedRequest& loaded) {
+CommandResult<Signature> complete_and_sign(Client& client, const ceremony::EpochRecord& record,
+                                           const SendArguments& arguments, LoadedRequest& loaded) {
   QUORATE_CHECK(complete(client, arguments, loaded));
   return sign(client, record, loaded.statement, loaded.request,
               arguments.file == "-" ? std::nullopt : std::optional(arguments.file));
 }
 
 // The file beside or into which the signature goes. The repository may have moved on while the request waited.
-Outcome<Path> signed_file_of(const SendArguments& arguments,
-                             const statement::Statement& statement) {
+CommandResult<Path> signed_file_of(const SendArguments& arguments,
+                                   const statement::Statement& statement) {
   using statement::Kind;
   const Path file = arguments.signed_file.value_or(target_of(arguments.file, statement));
   const bool is_there = home::is_there(file);
@@ -120,12 +120,12 @@ Outcome<Path> signed_file_of(const SendArguments& arguments,
   return file;
 }
 
-Outcome<Exit> send_release(Client& client, const ceremony::EpochRecord& record,
-                           const SendArguments& arguments, LoadedRequest& loaded) {
+CommandResult<Exit> send_release(Client& client, const ceremony::EpochRecord& record,
+                                 const SendArguments& arguments, LoadedRequest& loaded) {
   QUORATE_TRY(const Path file, signed_file_of(arguments, loaded.statement));
   QUORATE_TRY(const WriteRelease write,
               prepare_release(client, record, loaded.statement, file, arguments.written));
-  Outcome<Signature> signature = complete_and_sign(client, record, arguments, loaded);
+  CommandResult<Signature> signature = complete_and_sign(client, record, arguments, loaded);
   if (!signature) {
     return tl::unexpected(arguments.signed_file
                               ? with_file_to_finish(signature.error(), file, arguments.written)
@@ -136,7 +136,8 @@ Outcome<Exit> send_release(Client& client, const ceremony::EpochRecord& record,
   return Exit::done;
 }
 
-Outcome<Exit> send(const SendArguments& arguments, const Common& common, const Console& console) {
+CommandResult<Exit> send(const SendArguments& arguments, const Common& common,
+                         const Console& console) {
   QUORATE_TRY(LoadedRequest loaded, load_request(arguments.file));
   const statement::Statement& statement = loaded.statement;
   if (statement.kind == statement::Kind::access) {
@@ -155,7 +156,7 @@ Outcome<Exit> send(const SendArguments& arguments, const Common& common, const C
     QUORATE_CHECK(check_target(target, overwrite));
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(statement.root));
   if (record.root_id() != statement.root_id) {
-    return trouble(
+    return command_error(
         Error{Code::unknown_root, "the request is for another root that is called " +
                                       statement.root + ": its key is " + to_hex(statement.root_id)},
         "make the request again, for the root that `quorate root show " + statement.root +

@@ -5,12 +5,12 @@
 
 #include "client/cli/blame.h"
 #include "client/cli/crl_files.h"
+#include "client/cli/format_request.h"
+#include "client/cli/format_verdict.h"
 #include "client/cli/krl_from_home.h"
 #include "client/cli/refusal_advice.h"
-#include "client/cli/request_words.h"
 #include "client/cli/token.h"
 #include "client/cli/validity.h"
-#include "client/cli/verdict_words.h"
 #include "client/driver/showing.h"
 #include "client/driver/signing.h"
 #include "client/home/request_file.h"
@@ -39,11 +39,11 @@ Result<Bytes> bytes_to_sign(const Client& client, const ceremony::EpochRecord& r
 
 // A statement that our own rules refuse never left this machine: the command line was wrong.
 template <typename T>
-Outcome<T> ours(Result<T> result) {
+CommandResult<T> ours(Result<T> result) {
   if (result) return *std::move(result);
-  Trouble what = trouble(std::move(result).error()).value();
+  CommandError what = command_error(std::move(result).error()).value();
   what.exit = Exit::usage;
-  return tl::unexpected<Trouble>(std::move(what));
+  return tl::unexpected<CommandError>(std::move(what));
 }
 
 Result<ssh_keygen::SshKeygen> start_evidence(const Client& client, const Bytes& statement,
@@ -65,8 +65,8 @@ std::string issuer_of(const request::Evidence& token) {
 
 // A newer token takes the place of what its provider issued before: nodes judge each that is there,
 // and refuse the whole request for one that has expired.
-Outcome<Done> add_token(const Client& client, const statement::Statement& statement,
-                        const TokenSource& source, request::Request& request) {
+CommandResult<Done> add_token(const Client& client, const statement::Statement& statement,
+                              const TokenSource& source, request::Request& request) {
   if (source.file) {  // whoever fetches it must know what it has to say
     client.console().note("the token's nonce must be " + statement::token_nonce(statement));
   } else {
@@ -81,7 +81,7 @@ Outcome<Done> add_token(const Client& client, const statement::Statement& statem
   return Done{};
 }
 
-NodeTrouble node_trouble(const coordinator::NodeReport& node) {
+NodeOutcome node_outcome(const coordinator::NodeReport& node) {
   std::string code(coordinator::name(node.conduct));
   if (node.conduct == coordinator::Conduct::refused) {
     const std::optional<Code> known = code_of_number(node.code);
@@ -118,14 +118,14 @@ void name_the_others(const Client& client, const ceremony::EpochRecord& record,
 
 bool is_anybody_not_pinned(const driver::NodeConnections& quorum) {
   return std::ranges::any_of(quorum.links(), [](const auto& link) {
-    return link->trouble() && link->trouble()->code == Code::not_pinned;
+    return link->problem() && link->problem()->code == Code::not_pinned;
   });
 }
 
-Trouble explain(Client& client, const ceremony::EpochRecord& record,
-                const driver::NodeConnections& quorum, coordinator::Report report) {
+CommandError explain(Client& client, const ceremony::EpochRecord& record,
+                     const driver::NodeConnections& quorum, coordinator::Report report) {
   name_the_others(client, record, report.nodes);
-  Trouble out = trouble_of(report);
+  CommandError out = error_of(report);
   std::string unlisted;
   for (const ceremony::Member& member : record.members.members) {
     if (client.roster().find(member.identity) != nullptr) continue;
@@ -172,8 +172,9 @@ void show_to_the_rest(const Client& client, driver::NodeConnections& quorum,
 }
 
 // Who can complete it, the nodes' reasons say.
-Outcome<Trouble> explain_waiting(const Client& client, const Underway& underway,
-                                 const statement::Statement& statement, Trouble out) {
+CommandResult<CommandError> explain_waiting(const Client& client, const Underway& underway,
+                                            const statement::Statement& statement,
+                                            CommandError out) {
   const std::string id = to_hex(statement::request_id(underway.request.statement));
   const Path file =
       underway.file.value_or(client.home().requests() / (id.substr(0, 16) + ".request"));
@@ -203,16 +204,17 @@ std::set<frost::Identifier> honest(const coordinator::Failed& failed) {
   return members;
 }
 
-void add_evidence_files(const std::map<std::string, Path>& files, std::vector<NodeTrouble>& nodes) {
-  for (NodeTrouble& node : nodes) {
+void add_evidence_files(const std::map<std::string, Path>& files, std::vector<NodeOutcome>& nodes) {
+  for (NodeOutcome& node : nodes) {
     const auto file = files.find(node.node);
     if (file != files.end()) node.evidence = file->second.string();
   }
 }
 
-Outcome<Signature> gather_signature(Client& client, std::optional<driver::Signing>& signing,
-                                    const Underway& underway, const statement::Statement& statement,
-                                    Bytes to_be_signed) {
+CommandResult<Signature> gather_signature(Client& client, std::optional<driver::Signing>& signing,
+                                          const Underway& underway,
+                                          const statement::Statement& statement,
+                                          Bytes to_be_signed) {
   statement::RequestId id = statement::request_id(underway.request.statement);
   if (!underway.first.empty()) id = statement::comment_request_id(id, underway.first);
   coordinator::Task task{underway.record, client.roster().quorum, signing->names(), id,
@@ -249,12 +251,12 @@ Outcome<Signature> gather_signature(Client& client, std::optional<driver::Signin
     const auto files =
         keep_evidence(client, record, failed->report.nodes, honest(*failed), certificate);
     if (is_waiting) show_to_the_rest(client, *quorum, task, underway.request, failed->report);
-    Trouble out = explain(client, record, *quorum, std::move(failed->report));
+    CommandError out = explain(client, record, *quorum, std::move(failed->report));
     add_evidence_files(files, out.nodes);
     if (is_waiting) {
       QUORATE_TRY(out, explain_waiting(client, underway, statement, std::move(out)));
     }
-    return tl::unexpected<Trouble>(std::move(out));
+    return tl::unexpected<CommandError>(std::move(out));
   }
   const auto& finished = std::get<coordinator::Finished>(end);
   std::set<frost::Identifier> signers;
@@ -269,17 +271,17 @@ Outcome<Signature> gather_signature(Client& client, std::optional<driver::Signin
         node.conduct != coordinator::Conduct::not_asked &&
         (node.conduct != coordinator::Conduct::silent || task.asks_everybody);
     const bool has_signed = finished.verdicts.contains(node.node);
-    if (has_signed) signature.signers.push_back(node_trouble(node));
+    if (has_signed) signature.signers.push_back(node_outcome(node));
     if (node.evidence || (is_worth_a_word && !has_signed))
-      signature.other_nodes.push_back(node_trouble(node));
+      signature.other_nodes.push_back(node_outcome(node));
   }
   add_evidence_files(files, signature.other_nodes);
   return signature;
 }
 
-Outcome<Signature> finish(Client& client, std::optional<driver::Signing>& signing,
-                          Underway underway, const statement::Statement& statement,
-                          Bytes to_be_signed) {
+CommandResult<Signature> finish(Client& client, std::optional<driver::Signing>& signing,
+                                Underway underway, const statement::Statement& statement,
+                                Bytes to_be_signed) {
   QUORATE_TRY(Signature signature,
               gather_signature(client, signing, underway, statement, std::move(to_be_signed)));
   const auto* file = std::get_if<minisign::File>(&statement.body);
@@ -291,8 +293,8 @@ Outcome<Signature> finish(Client& client, std::optional<driver::Signing>& signin
               gather_signature(client, signing, underway, statement,
                                minisign::commented(underway.first, file->comment)));
   signature.second = second.signature;
-  for (const NodeTrouble& node : second.other_nodes) {
-    if (std::ranges::count(signature.other_nodes, node.node, &NodeTrouble::node) == 0)
+  for (const NodeOutcome& node : second.other_nodes) {
+    if (std::ranges::count(signature.other_nodes, node.node, &NodeOutcome::node) == 0)
       signature.other_nodes.push_back(node);
   }
   return signature;
@@ -300,7 +302,7 @@ Outcome<Signature> finish(Client& client, std::optional<driver::Signing>& signin
 
 }  // namespace
 
-Outcome<std::uint64_t> life_of(const std::string& option, Sent sent) {
+CommandResult<std::uint64_t> life_of(const std::string& option, Sent sent) {
   if (option.empty()) return sent == Sent::now ? usual_life_s : saved_life_s;
   QUORATE_TRY(const std::uint64_t life_s, parse_period(option));
   if (life_s == 0 || life_s > statement::longest_life_s) {
@@ -309,17 +311,22 @@ Outcome<std::uint64_t> life_of(const std::string& option, Sent sent) {
   return life_s;
 }
 
-Outcome<statement::Statement> new_statement(const ceremony::EpochRecord& record,
-                                            StatementWish wish) {
-  if (!fits_purpose(wish.kind, record.purpose)) {
+CommandResult<statement::Statement> new_statement(const ceremony::EpochRecord& record,
+                                                  StatementParams params) {
+  if (!fits_purpose(params.kind, record.purpose)) {
     return usage("the root " + record.root + " has the purpose " + record.purpose + ", and " +
-                     std::string(statement::title(wish.kind)) + " needs one of the purpose " +
-                     std::string(statement::purpose(wish.kind)),
+                     std::string(statement::title(params.kind)) + " needs one of the purpose " +
+                     std::string(statement::purpose(params.kind)),
                  "`quorate root list` shows the roots and their purposes");
   }
-  statement::Statement statement{
-      wish.kind,    record.root_id(),           record.root,         std::move(wish.profile), {},
-      wish.begin_s, wish.begin_s + wish.life_s, std::move(wish.body)};
+  statement::Statement statement{params.kind,
+                                 record.root_id(),
+                                 record.root,
+                                 std::move(params.profile),
+                                 {},
+                                 params.begin_s,
+                                 params.begin_s + params.life_s,
+                                 std::move(params.body)};
   SystemEntropy().fill(statement.nonce);
   return statement;
 }
@@ -360,8 +367,8 @@ void add_saving(CLI::App& command, std::optional<Path>& save, std::string& life,
            credentials.is_left_out);
 }
 
-Outcome<Done> add_evidence(const Client& client, const statement::Statement& statement,
-                           const Credentials& credentials, request::Request& request) {
+CommandResult<Done> add_evidence(const Client& client, const statement::Statement& statement,
+                                 const Credentials& credentials, request::Request& request) {
   if (credentials.token) {
     QUORATE_CHECK(add_token(client, statement, credentials.token, request));
   }
@@ -372,8 +379,8 @@ Outcome<Done> add_evidence(const Client& client, const statement::Statement& sta
   return Done{};
 }
 
-Outcome<Done> add_key_evidence(const Client& client, const Credentials& credentials,
-                               std::vector<request::Request>& requests) {
+CommandResult<Done> add_key_evidence(const Client& client, const Credentials& credentials,
+                                     std::vector<request::Request>& requests) {
   if (!credentials.wants_key() || requests.empty()) return Done{};
   QUORATE_TRY(const Path key, client.home().requester_key(credentials.key));
   std::vector<Bytes> statements;
@@ -387,16 +394,18 @@ Outcome<Done> add_key_evidence(const Client& client, const Credentials& credenti
   return Done{};
 }
 
-Outcome<request::Request> make_request(const Client& client, const statement::Statement& statement,
-                                       const Credentials& credentials) {
+CommandResult<request::Request> make_request(const Client& client,
+                                             const statement::Statement& statement,
+                                             const Credentials& credentials) {
   QUORATE_TRY(Bytes bytes, ours(statement::compose(statement)));
   request::Request request{std::move(bytes), {}};
   QUORATE_CHECK(add_evidence(client, statement, credentials, request));
   return request;
 }
 
-Outcome<Signature> sign(Client& client, const ceremony::EpochRecord& record,
-                        const statement::Statement& statement, const Credentials& credentials) {
+CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
+                              const statement::Statement& statement,
+                              const Credentials& credentials) {
   if (credentials.is_left_out) return usage("--unsigned is for requests that --save keeps");
   QUORATE_TRY(Bytes bytes, ours(statement::compose(statement)));
   QUORATE_TRY(Bytes to_be_signed, ours(bytes_to_sign(client, record, statement)));
@@ -423,9 +432,9 @@ Outcome<Signature> sign(Client& client, const ceremony::EpochRecord& record,
                 std::move(to_be_signed));
 }
 
-Outcome<Signature> sign(Client& client, const ceremony::EpochRecord& record,
-                        const statement::Statement& statement, const request::Request& request,
-                        const std::optional<Path>& file) {
+CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
+                              const statement::Statement& statement,
+                              const request::Request& request, const std::optional<Path>& file) {
   QUORATE_TRY(Bytes to_be_signed, ours(bytes_to_sign(client, record, statement)));
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::optional<driver::Signing> signing;
@@ -433,23 +442,23 @@ Outcome<Signature> sign(Client& client, const ceremony::EpochRecord& record,
   return finish(client, signing, {record, request, file}, statement, std::move(to_be_signed));
 }
 
-Trouble trouble_of(const coordinator::Report& report) {
+CommandError error_of(const coordinator::Report& report) {
   const bool is_refused = report.outcome == coordinator::Outcome::refused;
-  Trouble out{is_refused ? Exit::refused : Exit::too_few,
-              is_refused ? "refused" : std::string(name(Code::too_few_nodes)),
-              report.summary(),
-              "",
-              {}};
+  CommandError out{is_refused ? Exit::refused : Exit::too_few,
+                   is_refused ? "refused" : std::string(name(Code::too_few_nodes)),
+                   report.summary(),
+                   "",
+                   {}};
   out.next = is_refused ? advice_on_refusals(report)
                         : "start the nodes that are missing, or ask their operators; `quorate "
                           "status` shows them";
-  for (const coordinator::NodeReport& node : report.nodes) out.nodes.push_back(node_trouble(node));
+  for (const coordinator::NodeReport& node : report.nodes) out.nodes.push_back(node_outcome(node));
   return out;
 }
 
-std::string signers_in_words(const Signature& signature) {
+std::string format_signers(const Signature& signature) {
   std::string text;
-  for (const NodeTrouble& signer : signature.signers) {
+  for (const NodeOutcome& signer : signature.signers) {
     text += (text.empty() ? "" : ", ") + signer.node;
   }
   return "signed by " + text + " (" + std::to_string(signature.signers.size()) + " of " +
@@ -459,14 +468,14 @@ std::string signers_in_words(const Signature& signature) {
 Json json_of(const ceremony::EpochRecord& record, const Signature& signature) {
   Json signers = Json::array();
   Json verdicts = Json::array();
-  for (const NodeTrouble& signer : signature.signers) {
+  for (const NodeOutcome& signer : signature.signers) {
     signers.push_back(signer.node);
     Json verdict = {{"node", signer.node}};
     if (signer.verdict) verdict.update(json_of(*signer.verdict));
     verdicts.push_back(std::move(verdict));
   }
   Json others = Json::array();
-  for (const NodeTrouble& node : signature.other_nodes) others.push_back(json_of(node));
+  for (const NodeOutcome& node : signature.other_nodes) others.push_back(json_of(node));
   return {{"root", record.root},
           {"request", to_hex(signature.request_id)},
           {"signers", signers},
@@ -475,10 +484,10 @@ Json json_of(const ceremony::EpochRecord& record, const Signature& signature) {
 }
 
 void note_others(const Console& console, const Signature& signature) {
-  for (const NodeTrouble& node : signature.other_nodes) {
+  for (const NodeOutcome& node : signature.other_nodes) {
     // That a node is away is what a threshold is for; `quorate status` shows it.
     if (node.code == coordinator::name(coordinator::Conduct::unreachable)) continue;
-    console.note("quorate: beside the signature: " + node.node + " " + in_words(node));
+    console.note("quorate: beside the signature: " + node.node + " " + formatted(node));
   }
 }
 

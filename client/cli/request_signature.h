@@ -20,8 +20,8 @@ struct Signature {
   ed25519::Signature signature;
   Bytes to_be_signed;
   statement::RequestId request_id;
-  std::vector<NodeTrouble> signers;               // the nodes that made it, with their verdicts
-  std::vector<NodeTrouble> other_nodes;           // what the rest did, where it is worth a word
+  std::vector<NodeOutcome> signers;               // the nodes that made it, with their verdicts
+  std::vector<NodeOutcome> other_nodes;           // what the rest did, where it is worth a word
   std::size_t members = 0;                        // of the epoch in which it was made
   std::optional<ed25519::Signature> second = {};  // minisign's, over `signature` and the comment
   Bytes rsa_signature{};                          // of an RSA root, in the place of `signature`
@@ -38,9 +38,9 @@ inline constexpr std::uint64_t saved_life_s = std::uint64_t{24} * 60 * 60;
 
 // `--life`, or what is usual. `usage` where it is no period, or longer than seven days.
 enum class Sent { now, later };
-[[nodiscard]] Outcome<std::uint64_t> life_of(const std::string& option, Sent sent);
+[[nodiscard]] CommandResult<std::uint64_t> life_of(const std::string& option, Sent sent);
 
-struct StatementWish {
+struct StatementParams {
   statement::Kind kind;
   std::string profile;
   std::uint64_t life_s;
@@ -50,8 +50,8 @@ struct StatementWish {
 
 // What the command line fills in: the root from the record, a random nonce.
 // `usage` where the root's purpose is not that of the kind.
-[[nodiscard]] Outcome<statement::Statement> new_statement(const ceremony::EpochRecord& record,
-                                                          StatementWish wish);
+[[nodiscard]] CommandResult<statement::Statement> new_statement(const ceremony::EpochRecord& record,
+                                                                StatementParams params);
 
 // By what the requester says who he is.
 struct Credentials {
@@ -71,31 +71,33 @@ void add_saving(CLI::App& command, std::optional<Path>& save, std::string& life,
                 Credentials& credentials);
 
 // The statement with the requester's evidence. Asks no node.
-[[nodiscard]] Outcome<request::Request> make_request(const Client& client,
-                                                     const statement::Statement& statement,
-                                                     const Credentials& credentials);
+[[nodiscard]] CommandResult<request::Request> make_request(const Client& client,
+                                                           const statement::Statement& statement,
+                                                           const Credentials& credentials);
 // Has the requester's key sign each of the requests, and asks for its passphrase once.
-[[nodiscard]] Outcome<Done> add_key_evidence(const Client& client, const Credentials& credentials,
-                                             std::vector<request::Request>& requests);
+[[nodiscard]] CommandResult<Done> add_key_evidence(const Client& client,
+                                                   const Credentials& credentials,
+                                                   std::vector<request::Request>& requests);
 // Adds evidence to a request that somebody made before.
-[[nodiscard]] Outcome<Done> add_evidence(const Client& client,
-                                         const statement::Statement& statement,
-                                         const Credentials& credentials, request::Request& request);
+[[nodiscard]] CommandResult<Done> add_evidence(const Client& client,
+                                               const statement::Statement& statement,
+                                               const Credentials& credentials,
+                                               request::Request& request);
 
 // A request that waits for approvals is kept in `requests/` of the home.
-[[nodiscard]] Outcome<Signature> sign(Client& client, const ceremony::EpochRecord& record,
-                                      const statement::Statement& statement,
-                                      const Credentials& credentials);
+[[nodiscard]] CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
+                                            const statement::Statement& statement,
+                                            const Credentials& credentials);
 // A request that was made before, and the file that it is in, if any.
-[[nodiscard]] Outcome<Signature> sign(Client& client, const ceremony::EpochRecord& record,
-                                      const statement::Statement& statement,
-                                      const request::Request& request,
-                                      const std::optional<Path>& file);
+[[nodiscard]] CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
+                                            const statement::Statement& statement,
+                                            const request::Request& request,
+                                            const std::optional<Path>& file);
 
-Trouble trouble_of(const coordinator::Report& report);
+CommandError error_of(const coordinator::Report& report);
 
 // `signed by alpha, bravo (2 of 3)`
-std::string signers_in_words(const Signature& signature);
+std::string format_signers(const Signature& signature);
 // request, root, signers, nodes: what every signing command answers with.
 Json json_of(const ceremony::EpochRecord& record, const Signature& signature);
 // Says who lied or failed beside a signature that came about all the same.

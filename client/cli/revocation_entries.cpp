@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "client/cli/renew_crls.h"
-#include "client/cli/revocable_things.h"
+#include "client/cli/revocation_targets.h"
 #include "client/cli/revoked_in_ledgers.h"
 #include "client/cli/validity.h"
 #include "client/cli/x509_root.h"
@@ -23,8 +23,8 @@ constexpr std::uint64_t day_s = std::uint64_t{24} * 60 * 60;
 // Somebody whom policies still name must not come back because a list forgot him.
 constexpr std::uint64_t usual_until_s = 3650 * day_s;
 
-Outcome<std::uint64_t> parse_until(const ToRevoke& wanted, const trust::Reading& read,
-                                   std::uint64_t now) {
+CommandResult<std::uint64_t> parse_until(const ToRevoke& wanted, const trust::Reading& read,
+                                         std::uint64_t now) {
   if (!wanted.until.empty()) {
     constexpr std::uint64_t most_days = statement::longest_entry_life_s / day_s;
     const Result<std::uint64_t> until = parse_end(wanted.until, most_days, now);
@@ -44,7 +44,7 @@ Outcome<std::uint64_t> parse_until(const ToRevoke& wanted, const trust::Reading&
 }
 
 // Of the roots that sign certificates: those that this client knows, and those of the bundle.
-Outcome<trust::RootIds> certificate_roots(const Client& client, const home::HeldTrust& held) {
+CommandResult<trust::RootIds> certificate_roots(const Client& client, const home::HeldTrust& held) {
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client.known_roots().list());
   trust::RootIds roots;
   for (const ceremony::EpochRecord& record : known) {
@@ -74,20 +74,21 @@ std::vector<std::string> access_subjects(const std::vector<driver::NodeDescripti
   return subjects;
 }
 
-void warn_of_root_keys(const std::vector<Thing>& things, const trust::RootIds& roots,
+void warn_of_root_keys(const std::vector<RevocationTarget>& things, const trust::RootIds& roots,
                        const Console& console) {
   for (const auto& [name, id] : roots) {
     const Result<ssh::PublicKey> key = statement::ed25519_root(id);
     if (!key) continue;
-    const bool is_revoked = std::ranges::any_of(
-        things, [&](const Thing& thing) { return thing.reading.what.value == key->fingerprint(); });
+    const bool is_revoked = std::ranges::any_of(things, [&](const RevocationTarget& thing) {
+      return thing.reading.what.value == key->fingerprint();
+    });
     if (!is_revoked) continue;
     console.note("quorate: WARNING: this is the key of the root " + name +
                  ": sshd will refuse EVERY certificate that it ever signed");
   }
 }
 
-Outcome<trust::X509Roots> revoking_x509_roots(Client& client) {
+CommandResult<trust::X509Roots> revoking_x509_roots(Client& client) {
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client.roots());
   trust::X509Roots roots;
   for (const ceremony::EpochRecord& record : known) {
@@ -102,8 +103,8 @@ Outcome<trust::X509Roots> revoking_x509_roots(Client& client) {
   return roots;
 }
 
-Outcome<Done> check_what_stays(const Thing& thing, std::uint64_t until, const ToRevoke& wanted,
-                               const Console& console) {
+CommandResult<Done> check_what_stays(const RevocationTarget& thing, std::uint64_t until,
+                                     const ToRevoke& wanted, const Console& console) {
   const trust::Reading& read = thing.reading;
   if (read.what.type == RevocationType::key && !wanted.is_stolen) {
     console.note(
@@ -117,9 +118,9 @@ Outcome<Done> check_what_stays(const Thing& thing, std::uint64_t until, const To
   return Done{};
 }
 
-Outcome<Done> add_stolen_keys(std::vector<Thing>& things) {
-  std::vector<Thing> keys;
-  for (const Thing& thing : things) {
+CommandResult<Done> add_stolen_keys(std::vector<RevocationTarget>& things) {
+  std::vector<RevocationTarget> keys;
+  for (const RevocationTarget& thing : things) {
     if (thing.reading.what.type == RevocationType::key) continue;
     if (thing.reading.key.empty())
       return usage("--stolen revokes the key of a certificate, and " + printable(thing.typed) +
@@ -133,20 +134,20 @@ Outcome<Done> add_stolen_keys(std::vector<Thing>& things) {
 
 }  // namespace
 
-Outcome<std::vector<RevocationEntry>> entries_of(
+CommandResult<std::vector<RevocationEntry>> entries_of(
     Client& client, const home::HeldTrust& held, const ToRevoke& wanted,
     const std::vector<driver::NodeDescription>& answers) {
   if (wanted.things.empty()) return std::vector<RevocationEntry>();
   QUORATE_TRY(const trust::RootIds roots, certificate_roots(client, held));
   QUORATE_TRY(const trust::X509Roots x509_roots, revoking_x509_roots(client));
-  QUORATE_TRY(std::vector<Thing> things,
-              read_things(wanted.things, roots, x509_roots, client.console()));
+  QUORATE_TRY(std::vector<RevocationTarget> things,
+              read_targets(wanted.things, roots, x509_roots, client.console()));
   if (wanted.is_stolen) QUORATE_CHECK(add_stolen_keys(things));
   warn_of_root_keys(things, roots, client.console());
   const std::uint64_t now = now_s();
   std::vector<Revocable> revoked;
   std::vector<RevocationEntry> entries;
-  for (const Thing& thing : things) {
+  for (const RevocationTarget& thing : things) {
     const Revocable& what = thing.reading.what;
     QUORATE_TRY(const std::uint64_t until, parse_until(wanted, thing.reading, now));
     entries.push_back({what.type, until, what.value});
@@ -166,7 +167,7 @@ Outcome<std::vector<RevocationEntry>> entries_of(
   for (const std::string& subject : access_subjects(answers)) found.people.see_subject(subject);
   QUORATE_CHECK(check_names(things, found.people, client.console()));
   for (RevocationEntry& entry : found.certificates) {
-    const bool was_typed = std::ranges::any_of(things, [&](const Thing& thing) {
+    const bool was_typed = std::ranges::any_of(things, [&](const RevocationTarget& thing) {
       return thing.reading.is_x509 && thing.reading.what.value == entry.value;
     });
     if (!was_typed) entries.push_back(std::move(entry));

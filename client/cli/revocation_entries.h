@@ -20,7 +20,7 @@ struct ToRevoke {
 
 // What was typed, in its order, and then the certificates that go with it. `usage` where something
 // may not be what it was meant for: entries can't be taken back.
-[[nodiscard]] Outcome<std::vector<statement::RevocationEntry>> entries_of(
+[[nodiscard]] CommandResult<std::vector<statement::RevocationEntry>> entries_of(
     Client& client, const home::HeldTrust& held, const ToRevoke& wanted,
     const std::vector<driver::NodeDescription>& answers);
 

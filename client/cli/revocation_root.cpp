@@ -22,13 +22,13 @@ const statement::BundleContents* newest_bundle(const home::HeldTrust& held) {
   return &held.chain()->links().back().contents;
 }
 
-Outcome<std::vector<ceremony::EpochRecord>> revocation_roots(const Client& client) {
+CommandResult<std::vector<ceremony::EpochRecord>> revocation_roots(const Client& client) {
   QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, client.known_roots().list());
   std::erase_if(roots, [](const auto& record) { return record.purpose != list_purpose; });
   return roots;
 }
 
-Outcome<ceremony::EpochRecord> choose_list_root(Client& client, const home::HeldTrust& held) {
+CommandResult<ceremony::EpochRecord> choose_list_root(Client& client, const home::HeldTrust& held) {
   QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, revocation_roots(client));
   if (roots.empty()) {
     QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
@@ -55,8 +55,8 @@ Outcome<ceremony::EpochRecord> choose_list_root(Client& client, const home::Held
 
 }  // namespace
 
-Outcome<ceremony::EpochRecord> follow_revocation_root(Client& client, home::HeldTrust& held,
-                                                      const std::string& wanted) {
+CommandResult<ceremony::EpochRecord> follow_revocation_root(Client& client, home::HeldTrust& held,
+                                                            const std::string& wanted) {
   QUORATE_TRY(ceremony::EpochRecord record,
               wanted.empty() ? choose_list_root(client, held) : client.root(wanted));
   if (record.purpose != list_purpose) {
@@ -89,14 +89,15 @@ Envelope envelope_of(const ceremony::EpochRecord& record, const statement::State
   return envelope;
 }
 
-Outcome<std::size_t> finish_list(Client& client, home::HeldTrust& held, const Envelope& envelope) {
+CommandResult<std::size_t> finish_list(Client& client, home::HeldTrust& held,
+                                       const Envelope& envelope) {
   QUORATE_CHECK(held.take_list(envelope));
   return bring(client, envelope);
 }
 
-Outcome<Done> finish_krl(const Client& client, const home::HeldTrust& held,
-                         const ceremony::EpochRecord& record, const statement::Statement& statement,
-                         const Signature& signature) {
+CommandResult<Done> finish_krl(const Client& client, const home::HeldTrust& held,
+                               const ceremony::EpochRecord& record,
+                               const statement::Statement& statement, const Signature& signature) {
   QUORATE_TRY(const Bytes krl, build_krl(client.home(), statement));
   const std::string armour =
       ssh::file_signature("krl", record.group_key(), signature.signature).armour();
@@ -104,9 +105,9 @@ Outcome<Done> finish_krl(const Client& client, const home::HeldTrust& held,
   return Done{};
 }
 
-Outcome<Exit> deliver_trust(Client& client, const ceremony::EpochRecord& record,
-                            const statement::Statement& statement, const Signature& signature,
-                            const Path& target) {
+CommandResult<Exit> deliver_trust(Client& client, const ceremony::EpochRecord& record,
+                                  const statement::Statement& statement, const Signature& signature,
+                                  const Path& target) {
   note_others(client.console(), signature);
   QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
   Path written = held.folder().krl();
@@ -135,7 +136,7 @@ Outcome<Exit> deliver_trust(Client& client, const ceremony::EpochRecord& record,
   json["kind"] = statement::title(statement.kind);
   json["written"] = written.string();
   client.console().result(written.string() + ": " + std::string(statement::title(statement.kind)) +
-                              ", " + signers_in_words(signature) + "\n" + next,
+                              ", " + format_signers(signature) + "\n" + next,
                           json);
   return Exit::done;
 }

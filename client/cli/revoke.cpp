@@ -32,19 +32,19 @@ struct RevokeArguments {
   bool is_confirmed = false;
 };
 
-std::string entry_in_words(const RevocationEntry& entry) {
+std::string format_entry(const RevocationEntry& entry) {
   return "  " + padded(certificate_in(entry) ? "x509" : statement::name(entry.type), 8) +
          entry.value + ", until " + statement::utc(entry.until) + "\n";
 }
 
 // A person at a terminal reads this before it is too late. Scripts are not asked.
-Outcome<Done> let_confirm(const std::vector<RevocationEntry>& entries,
-                          const RevokeArguments& arguments, const Console& console) {
+CommandResult<Done> let_confirm(const std::vector<RevocationEntry>& entries,
+                                const RevokeArguments& arguments, const Console& console) {
   constexpr std::size_t most_shown = 20;
   if (arguments.is_confirmed || console.style() == Style::json || !has_terminal()) return Done{};
   std::string screen = "To be revoked:\n";
   for (std::size_t i = 0; i < std::min(entries.size(), most_shown); ++i) {
-    screen += entry_in_words(entries[i]);
+    screen += format_entry(entries[i]);
   }
   if (entries.size() > most_shown) {
     screen += "  and " + std::to_string(entries.size() - most_shown) + " more\n";
@@ -77,7 +77,7 @@ Json json_of_list(const RevocationContents& list) {
           {"next_update", list.next_update}};
 }
 
-Outcome<Exit> show_list(const home::HeldTrust& held, const Console& console) {
+CommandResult<Exit> show_list(const home::HeldTrust& held, const Console& console) {
   const std::vector<RevocationContents> lists = newest_lists(held);
   if (lists.empty()) {
     console.result("nobody is revoked: there is no list yet\n",
@@ -88,7 +88,7 @@ Outcome<Exit> show_list(const home::HeldTrust& held, const Console& console) {
   std::vector<RevocationEntry> entries;
   for (const RevocationContents& list : lists) {
     words += stands(list) + "\n";
-    for (const RevocationEntry& entry : list.entries) words += entry_in_words(entry);
+    for (const RevocationEntry& entry : list.entries) words += format_entry(entry);
     entries.insert(entries.end(), list.entries.begin(), list.entries.end());
   }
   const bool is_stale = lists.front().next_update <= now_s();
@@ -108,21 +108,21 @@ bool is_fresh(const home::HeldTrust& held) {
   return now_s() < list.issued + (list.next_update - list.issued) / 2;
 }
 
-Outcome<Done> check(const RevokeArguments& arguments) {
-  const int wishes = static_cast<int>(!arguments.what.things.empty()) +
-                     static_cast<int>(arguments.is_to_renew) +
-                     static_cast<int>(arguments.is_to_list);
-  if (wishes == 1) return Done{};
+CommandResult<Done> check(const RevokeArguments& arguments) {
+  const int all_params = static_cast<int>(!arguments.what.things.empty()) +
+                         static_cast<int>(arguments.is_to_renew) +
+                         static_cast<int>(arguments.is_to_list);
+  if (all_params == 1) return Done{};
   return usage("say who or what is to be revoked, or --list, or --renew",
                "`quorate revoke --help` ends with examples");
 }
 
 // Also learns the roots that this client has not met yet. An answer that is wrong must not keep anybody from being revoked.
-Outcome<std::vector<driver::NodeDescription>> ask_nodes(Client& client) {
+CommandResult<std::vector<driver::NodeDescription>> ask_nodes(Client& client) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::vector<driver::NodeDescription> answers =
       driver::describe(*quorum, client.common().timeout(), driver::Patience::first_failure);
-  if (const Outcome<Done> learned = client.learn_roots(answers); !learned) {
+  if (const CommandResult<Done> learned = client.learn_roots(answers); !learned) {
     client.console().note("quorate: " + learned.error().what);
   }
   return answers;
@@ -142,9 +142,10 @@ std::string what_follows(const std::vector<RevocationEntry>& added) {
          "out: docs/reference/lists-and-bundles.md\n";
 }
 
-Outcome<Exit> keep_list(Client& client, const home::HeldTrust& held, const CrlWish& wish) {
-  QUORATE_CHECK(write_copy(held, wish.to));
-  QUORATE_TRY(const RenewedCrls crls, renew_crls(client, held, wish));
+CommandResult<Exit> keep_list(Client& client, const home::HeldTrust& held,
+                              const CrlParams& params) {
+  QUORATE_CHECK(write_copy(held, params.to));
+  QUORATE_TRY(const RenewedCrls crls, renew_crls(client, held, params));
   const RevocationContents list = newest_lists(held).front();
   Json json = json_of_list(list);
   json["renewed"] = false;
@@ -155,44 +156,44 @@ Outcome<Exit> keep_list(Client& client, const home::HeldTrust& held, const CrlWi
 }
 
 // Whoever may not renew the list, or can't now, still needs the CRLs of the one that there is.
-void keep_crls_current(Client& client, const home::HeldTrust& held, const CrlWish& wish) {
+void keep_crls_current(Client& client, const home::HeldTrust& held, const CrlParams& params) {
   const std::vector<RevocationContents> lists = newest_lists(held);
   if (lists.size() != 1 || !check_fresh(lists.front(), now_s())) return;
-  if (const auto crls = renew_crls(client, held, wish); !crls)
+  if (const auto crls = renew_crls(client, held, params); !crls)
     client.console().explain(crls.error());
 }
 
-Outcome<Exit> revoke_or_renew(Client& client, home::HeldTrust& held,
-                              const ceremony::EpochRecord& record, const RevokeArguments& arguments,
-                              std::uint64_t valid_s) {
+CommandResult<Exit> revoke_or_renew(Client& client, home::HeldTrust& held,
+                                    const ceremony::EpochRecord& record,
+                                    const RevokeArguments& arguments, std::uint64_t valid_s) {
   QUORATE_TRY(const auto answers, ask_nodes(client));
   QUORATE_TRY(const auto roots, x509_roots(client, answers));
   QUORATE_TRY(const auto added, entries_of(client, held, arguments.what, answers));
   QUORATE_TRY(auto entries, entries_of_other_lists(client, held, record.root_id(), roots));
-  const CrlWish wish{
+  const CrlParams params{
       roots, record.root_id(), added, arguments.credentials, arguments.crl_profile, arguments.to};
   if (arguments.is_to_renew && entries.empty() && is_fresh(held))
-    return keep_list(client, held, wish);
+    return keep_list(client, held, params);
   if (!entries.empty())
     client.console().note(
         "quorate: certificates that are copied from the lists of other revocation roots: " +
         std::to_string(entries.size()));
   if (!added.empty()) QUORATE_CHECK(let_confirm(added, arguments, client.console()));
   entries.insert(entries.begin(), added.begin(), added.end());
-  const Outcome<MadeList> made =
+  const CommandResult<MadeList> made =
       make_lists(client, held, record,
                  {std::move(entries), arguments.credentials, arguments.profile, valid_s});
   if (!made) {
-    if (arguments.is_to_renew) keep_crls_current(client, held, wish);
+    if (arguments.is_to_renew) keep_crls_current(client, held, params);
     return tl::unexpected(made.error());
   }
   QUORATE_CHECK(write_copy(held, arguments.to));
-  QUORATE_TRY(const RenewedCrls crls, renew_crls(client, held, wish));
+  QUORATE_TRY(const RenewedCrls crls, renew_crls(client, held, params));
 
   const RevocationContents list = newest_lists(held).front();
   std::string words;
-  for (const RevocationEntry& entry : added) words += entry_in_words(entry);
-  words += stands(list) + ", " + signers_in_words(made->signature) + ", held by " +
+  for (const RevocationEntry& entry : added) words += format_entry(entry);
+  words += stands(list) + ", " + format_signers(made->signature) + ", held by " +
            std::to_string(made->holders) + " nodes\n" + crls.words + what_follows(added);
   Json json = json_of(record, made->signature);
   json.update(json_of_list(list));
@@ -205,8 +206,8 @@ Outcome<Exit> revoke_or_renew(Client& client, home::HeldTrust& held,
   return Exit::done;
 }
 
-Outcome<Exit> revoke(const RevokeArguments& arguments, const Common& common,
-                     const Console& console) {
+CommandResult<Exit> revoke(const RevokeArguments& arguments, const Common& common,
+                           const Console& console) {
   QUORATE_CHECK(check(arguments));
   constexpr std::uint64_t most_hours = statement::longest_list_life_s / 3600;
   QUORATE_TRY(const std::uint64_t valid_s, parse_days(arguments.valid, most_hours));

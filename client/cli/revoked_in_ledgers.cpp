@@ -14,12 +14,12 @@ using trust::Revocable;
 
 namespace {
 
-Outcome<Done> fetch_ledgers(Client& client) {
+CommandResult<Done> fetch_ledgers(Client& client) {
   QUORATE_TRY(const PullReport report, pull_ledgers(client));
   for (const PulledNode& node : report.nodes) {
-    if (!node.trouble) continue;
+    if (!node.problem) continue;
     client.console().note("quorate: no certificates were looked up at " + node.node + ": " +
-                          in_words(*node.trouble));
+                          formatted(*node.problem));
   }
   for (const audit::Finding& finding : report.findings) {
     client.console().note("quorate: FOUND " + std::string(audit::name(finding.kind)) + ": " +
@@ -77,9 +77,9 @@ void warn_of(std::size_t nameless, const Console& console) {
 
 }  // namespace
 
-Outcome<InLedgers> look_up_in_ledgers(Client& client, const std::vector<Revocable>& revoked,
-                                      const trust::RootIds& roots,
-                                      const trust::X509Roots& x509_roots) {
+CommandResult<InLedgers> look_up_in_ledgers(Client& client, const std::vector<Revocable>& revoked,
+                                            const trust::RootIds& roots,
+                                            const trust::X509Roots& x509_roots) {
   QUORATE_CHECK(fetch_ledgers(client));
   QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client));
   InLedgers found;

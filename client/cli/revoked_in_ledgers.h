@@ -18,9 +18,8 @@ struct InLedgers {
 
 // Pulls the ledgers first, and notes what can't be seen there: a certificate that only others know
 // of would stay good for sshd. `roots`: those that sign SSH certificates.
-[[nodiscard]] Outcome<InLedgers> look_up_in_ledgers(Client& client,
-                                                    const std::vector<trust::Revocable>& revoked,
-                                                    const trust::RootIds& roots,
-                                                    const trust::X509Roots& x509_roots);
+[[nodiscard]] CommandResult<InLedgers> look_up_in_ledgers(
+    Client& client, const std::vector<trust::Revocable>& revoked, const trust::RootIds& roots,
+    const trust::X509Roots& x509_roots);
 
 }  // namespace quorate::cli

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "client/cli/client.h"
+#include "client/cli/format_root.h"
 #include "client/cli/lead_ceremony.h"
 #include "client/cli/release_key.h"
 #include "client/cli/root_certify.h"
-#include "client/cli/root_words.h"
 #include "client/cli/x509_root.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/status/life.h"
@@ -27,20 +27,20 @@ std::string formatted(const std::string& format, const Client& client,
   if (format == "pem") return pem(record);
   if (format == "jwk") return jwk(record).dump(2) + "\n";
   if (format == "json") return json_of(client, record).dump(2) + "\n";
-  return root_in_words(client, record);
+  return format_root(client, record);
 }
 
-Outcome<std::string> x509_text(Client& client, const ceremony::EpochRecord& record) {
+CommandResult<std::string> x509_text(Client& client, const ceremony::EpochRecord& record) {
   QUORATE_TRY(const HeldCertificate held,
               fetch_x509_root(client, record, client.common().timeout()));
   return x509::pem(x509::certificate_label, held.der);
 }
 
-Outcome<Exit> show(const RootShown& arguments, const Common& common, const Console& console) {
+CommandResult<Exit> show(const RootShown& arguments, const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   // The key alone is the same in every epoch.
   const bool shows_epoch =
-      arguments.format == "words" || arguments.format == "json" || console.style() != Style::words;
+      arguments.format == "words" || arguments.format == "json" || console.style() != Style::text;
   if (shows_epoch && client.known_roots().find(arguments.name)) {
     client.follow_pinned(arguments.name);
   }
@@ -63,7 +63,7 @@ Outcome<Exit> show(const RootShown& arguments, const Common& common, const Conso
 }
 
 // All that is pinned here, and what the nodes that answer know besides.
-Outcome<Exit> list(const Common& common, const Console& console) {
+CommandResult<Exit> list(const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_CHECK(client.learn_roots(

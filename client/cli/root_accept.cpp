@@ -30,8 +30,8 @@ struct Pending {
   Identities open_at{};
 };
 
-Outcome<Pending> find_pending(const Client& client, const Survey& survey,
-                              const std::string& typed) {
+CommandResult<Pending> find_pending(const Client& client, const Survey& survey,
+                                    const std::string& typed) {
   std::map<ceremony::Id, Pending> all;
   std::vector<ceremony::Id> ids;
   Identities asked;
@@ -54,10 +54,10 @@ Outcome<Pending> find_pending(const Client& client, const Survey& survey,
   if (id.error().code == Code::ceremony_unknown && !client.common().nodes.empty()) {
     QUORATE_CHECK(check_present(client, survey, asked, ""));
   }
-  return trouble(id.error(), "`quorate status` shows what waits at which node");
+  return command_error(id.error(), "`quorate status` shows what waits at which node");
 }
 
-Outcome<WaitingFile> fetch_waiting(Client& client, const Pending& pending) {
+CommandResult<WaitingFile> fetch_waiting(Client& client, const Pending& pending) {
   QUORATE_TRY(const auto answers,
               ask_step(client, pending.waits_at, ceremony::ask::Fetch{pending.id}));
   for (const StepAnswer& answer : answers) {
@@ -66,11 +66,11 @@ Outcome<WaitingFile> fetch_waiting(Client& client, const Pending& pending) {
     if (shown && shown->id == pending.id)
       return WaitingFile{answer.known->proposal, answer.known->administrators};
   }
-  return trouble(
+  return command_error(
       {Code::ceremony_unknown, "no node shows what " + ceremony::short_id(pending.id) + " is"});
 }
 
-Outcome<WaitingFile> read_waiting(const Path& path) {
+CommandResult<WaitingFile> read_waiting(const Path& path) {
   QUORATE_TRY(const std::string text,
               home::read_file(path, ssh::armour_limit(ceremony::waiting_file_limit)));
   Result<WaitingFile> file = ceremony::decode_waiting_file(text);
@@ -81,8 +81,8 @@ Outcome<WaitingFile> read_waiting(const Path& path) {
 }
 
 // Without --nodes it is enough that one node takes it: the others have operators of their own.
-Outcome<Exit> tell_nodes(Client& client, const ceremony::Id& id, const Identities& nodes,
-                         const ceremony::Ask& ask, const std::string& done) {
+CommandResult<Exit> tell_nodes(Client& client, const ceremony::Id& id, const Identities& nodes,
+                               const ceremony::Ask& ask, const std::string& done) {
   QUORATE_TRY(const std::vector<StepAnswer> answers, ask_step(client, nodes, ask));
   std::string words;
   Json agreed = Json::array();
@@ -98,7 +98,8 @@ Outcome<Exit> tell_nodes(Client& client, const ceremony::Id& id, const Identitie
   return Exit::done;
 }
 
-Outcome<Done> add_word(const Client& client, const AcceptArguments& arguments, WaitingFile& file) {
+CommandResult<Done> add_word(const Client& client, const AcceptArguments& arguments,
+                             WaitingFile& file) {
   QUORATE_TRY(const ceremony::Shown shown,
               ceremony::show(file.body, file.administrators, known_names(client)));
   if (!file.operator_word.empty() && !arguments.key) return Done{};
@@ -108,10 +109,10 @@ Outcome<Done> add_word(const Client& client, const AcceptArguments& arguments, W
   return Done{};
 }
 
-Outcome<Exit> save_waiting(const Console& console, const WaitingFile& file, const ceremony::Id& id,
-                           const Path& path) {
+CommandResult<Exit> save_waiting(const Console& console, const WaitingFile& file,
+                                 const ceremony::Id& id, const Path& path) {
   // It may be written over the file that it was read from, and over no other.
-  const Outcome<WaitingFile> before = path == "-" ? usage("") : read_waiting(path);
+  const CommandResult<WaitingFile> before = path == "-" ? usage("") : read_waiting(path);
   const bool is_the_same = before && before->body == file.body;
   QUORATE_CHECK(home::write_file(path, armour(file), 0644,
                                  is_the_same ? home::Existing::replace : home::Existing::refuse));
@@ -125,8 +126,8 @@ Outcome<Exit> save_waiting(const Console& console, const WaitingFile& file, cons
   return Exit::done;
 }
 
-Outcome<Exit> run_accept(const AcceptArguments& arguments, const Common& common,
-                         const Console& console) {
+CommandResult<Exit> run_accept(const AcceptArguments& arguments, const Common& common,
+                               const Console& console) {
   if (arguments.ceremony.empty() && !arguments.from) {
     return usage("name the ceremony", "`quorate status` shows what waits at which node");
   }
@@ -162,8 +163,8 @@ Outcome<Exit> run_accept(const AcceptArguments& arguments, const Common& common,
   return tell_nodes(client, pending.id, pending.waits_at, ask_of(file), "accepted");
 }
 
-Outcome<Exit> run_reject(const AcceptArguments& arguments, const Common& common,
-                         const Console& console) {
+CommandResult<Exit> run_reject(const AcceptArguments& arguments, const Common& common,
+                               const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const Survey survey, take_survey(client));
   QUORATE_TRY(const Pending pending, find_pending(client, survey, arguments.ceremony));

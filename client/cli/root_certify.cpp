@@ -23,8 +23,8 @@ struct CertifyArguments {
   bool is_confirmed = false;
 };
 
-Outcome<openpgp::SelfSignature> wish_revocation(const CertifyArguments& arguments,
-                                                openpgp::SelfSignature self) {
+CommandResult<openpgp::SelfSignature> wish_revocation(const CertifyArguments& arguments,
+                                                      openpgp::SelfSignature self) {
   if (!arguments.user_id.empty() || !arguments.validity.empty())
     return usage("--revoke takes neither a user id nor -V");
   for (const auto reason :
@@ -39,9 +39,9 @@ Outcome<openpgp::SelfSignature> wish_revocation(const CertifyArguments& argument
   return self;
 }
 
-Outcome<openpgp::SelfSignature> wish_self_signature(const CertifyArguments& arguments,
-                                                    openpgp::KeyringEntry entry,
-                                                    const openpgp::Certificate& held) {
+CommandResult<openpgp::SelfSignature> wish_self_signature(const CertifyArguments& arguments,
+                                                          openpgp::KeyringEntry entry,
+                                                          const openpgp::Certificate& held) {
   entry.add(held);
   const std::uint64_t now = now_s();
   openpgp::SelfSignature self{.time = now, .created = entry.key().created};
@@ -64,8 +64,8 @@ Outcome<openpgp::SelfSignature> wish_self_signature(const CertifyArguments& argu
   return self;
 }
 
-Outcome<Exit> certify_root(const CertifyArguments& arguments, const Common& common,
-                           const Console& console) {
+CommandResult<Exit> certify_root(const CertifyArguments& arguments, const Common& common,
+                                 const Console& console) {
   if (arguments.output) QUORATE_CHECK(check_target(*arguments.output, Overwrite::no));
   QUORATE_TRY(Client client, Client::open(common, console));
   client.follow_pinned(arguments.name);
@@ -90,13 +90,13 @@ Outcome<Exit> certify_root(const CertifyArguments& arguments, const Common& comm
                                      std::max(self.time, now_s())}));
   Credentials credentials;
   QUORATE_TRY(credentials.key, client.home().administrator_key(arguments.key));
-  Outcome<Signature> signature = sign(client, record, asked, credentials);
+  CommandResult<Signature> signature = sign(client, record, asked, credentials);
   if (signature)
     return deliver_certificate(client, record, asked, *signature, arguments.output, Overwrite::no);
   return tl::unexpected(for_administrators(std::move(signature).error(), arguments.output));
 }
 
-Outcome<Done> publish_again(Client& client, const ceremony::EpochRecord& record) {
+CommandResult<Done> publish_again(Client& client, const ceremony::EpochRecord& record) {
   if (!record.terms.empty()) {
     QUORATE_TRY(const HeldCertificate held,
                 fetch_x509_root(client, record, client.common().timeout()));
@@ -111,15 +111,15 @@ Outcome<Done> publish_again(Client& client, const ceremony::EpochRecord& record)
 
 }  // namespace
 
-Trouble for_administrators(Trouble why, const std::optional<Path>& output) {
+CommandError for_administrators(CommandError why, const std::optional<Path>& output) {
   if (why.code == "refused")
     why.next = "--admin-key names the key of an administrator in the members' node.toml";
   if (why.code == "pending" && output) why.next += " with -o FILE: without that it is published";
   return why;
 }
 
-Outcome<Done> publish_certificate(Client& client, const ceremony::EpochRecord& record,
-                                  std::string_view type, const Bytes& certificate) {
+CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRecord& record,
+                                        std::string_view type, const Bytes& certificate) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::vector<home::RosterNode> members;
   for (const auto& link : quorum->links()) {
@@ -136,13 +136,15 @@ Outcome<Done> publish_certificate(Client& client, const ceremony::EpochRecord& r
     }
   }
   if (taken >= record.members.threshold) return Done{};
-  return trouble({Code::too_few_nodes, "too few members took the certificate of " + record.root},
-                 "give the command again, or with -o FILE");
+  return command_error(
+      {Code::too_few_nodes, "too few members took the certificate of " + record.root},
+      "give the command again, or with -o FILE");
 }
 
-Outcome<Exit> deliver_certificate(Client& client, const ceremony::EpochRecord& record,
-                                  const statement::Statement& statement, const Signature& signature,
-                                  const std::optional<Path>& output, Overwrite overwrite) {
+CommandResult<Exit> deliver_certificate(Client& client, const ceremony::EpochRecord& record,
+                                        const statement::Statement& statement,
+                                        const Signature& signature,
+                                        const std::optional<Path>& output, Overwrite overwrite) {
   const auto& self = std::get<openpgp::SelfSignature>(statement.body);
   QUORATE_TRY(openpgp::KeyringEntry entry, openpgp_key(client, record));
   QUORATE_TRY(openpgp::Certificate all,
@@ -165,7 +167,7 @@ Outcome<Exit> deliver_certificate(Client& client, const ceremony::EpochRecord& r
           ? "revoked as " + std::string(name(self.revoked))
           : self.user_id + (self.expires == 0 ? ", does not expire"
                                               : ", expires " + statement::utc(self.expires));
-  client.console().result(all.key.name() + ": " + what + ", " + signers_in_words(signature) +
+  client.console().result(all.key.name() + ": " + what + ", " + format_signers(signature) +
                               "\n  next: give users what `quorate root show " + record.root +
                               " --format openpgp` writes\n",
                           json);
@@ -173,7 +175,7 @@ Outcome<Exit> deliver_certificate(Client& client, const ceremony::EpochRecord& r
 }
 
 void hand_certificate_on(Client& client, const ceremony::EpochRecord& record) {
-  const Outcome<Done> published = publish_again(client, record);
+  const CommandResult<Done> published = publish_again(client, record);
   if (!published)
     client.console().note(
         "quorate: newcomers lack the root's certificate until the next `quorate root certify`: " +

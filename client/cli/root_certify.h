@@ -9,18 +9,18 @@ namespace quorate::cli {
 void add_root_certify(CLI::App& root, Chosen& chosen);
 
 // Why a root's own certificate was not signed, with the next step.
-Trouble for_administrators(Trouble why, const std::optional<Path>& output);
+CommandError for_administrators(CommandError why, const std::optional<Path>& output);
 
 // To the members. `too_few_nodes` unless a threshold of them take it.
-[[nodiscard]] Outcome<Done> publish_certificate(Client& client, const ceremony::EpochRecord& record,
-                                                std::string_view type, const Bytes& certificate);
+[[nodiscard]] CommandResult<Done> publish_certificate(Client& client,
+                                                      const ceremony::EpochRecord& record,
+                                                      std::string_view type,
+                                                      const Bytes& certificate);
 
 // Adds the self-signature to those that the members hold, and publishes all; with `output` it only writes that file.
-[[nodiscard]] Outcome<Exit> deliver_certificate(Client& client, const ceremony::EpochRecord& record,
-                                                const statement::Statement& statement,
-                                                const Signature& signature,
-                                                const std::optional<Path>& output,
-                                                Overwrite overwrite);
+[[nodiscard]] CommandResult<Exit> deliver_certificate(
+    Client& client, const ceremony::EpochRecord& record, const statement::Statement& statement,
+    const Signature& signature, const std::optional<Path>& output, Overwrite overwrite);
 
 // After a reshare or repair: newcomers get what the others hold. What fails is only noted.
 void hand_certificate_on(Client& client, const ceremony::EpochRecord& record);

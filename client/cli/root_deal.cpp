@@ -1,7 +1,7 @@
 // quorate root deal: a new RSA key, whole on one machine for some minutes, becomes a root.
 
 #include "client/cli/dealing.h"
-#include "client/cli/root_words.h"
+#include "client/cli/format_root.h"
 #include "crypto/base/system_entropy.h"
 
 namespace quorate::cli {
@@ -15,36 +15,38 @@ struct DealArguments : DealingOptions {
 };
 
 // Nothing: it waits for a dealer without a network.
-Outcome<std::optional<EpochRecord>> deal_new_root(Client& client, const DealArguments& arguments) {
+CommandResult<std::optional<EpochRecord>> deal_new_root(Client& client,
+                                                        const DealArguments& arguments) {
   const Console& console = client.console();
-  QUORATE_TRY(RootWish wish, root_wish(arguments));
-  if (wish.purpose != x509::root_purpose)
+  QUORATE_TRY(RootParams params, root_params(arguments));
+  if (params.purpose != x509::root_purpose)
     return usage("only a root of purpose x509-ca is dealt",
                  "`quorate root create` makes the others, and nobody ever has their key");
-  if (client.known_roots().find(wish.name)) {
-    return usage("there is a root " + wish.name + " already",
-                 "if it lacks its certificate: `quorate root certify " + wish.name +
+  if (client.known_roots().find(params.name)) {
+    return usage("there is a root " + params.name + " already",
+                 "if it lacks its certificate: `quorate root certify " + params.name +
                      "`; else choose another name");
   }
-  QUORATE_TRY(wish.terms, terms_of(arguments.terms, wish.purpose));
-  QUORATE_TRY(const Identities members, identities_of(client.roster(), wish.members, "--members"));
+  QUORATE_TRY(params.terms, terms_of(arguments.terms, params.purpose));
+  QUORATE_TRY(const Identities members,
+              identities_of(client.roster(), params.members, "--members"));
   std::optional<ed25519::SigningKey> own;
   if (arguments.dealer.empty()) {
-    QUORATE_TRY(own, local_dealer(client, wish.name));
+    QUORATE_TRY(own, local_dealer(client, params.name));
   }
   QUORATE_TRY(const ed25519::Point dealer,
               own ? own->public_key() : typed_dealer(arguments.dealer));
   SystemEntropy entropy;
   const auto bits = static_cast<std::uint16_t>(std::stoi(arguments.algorithm.substr(4)));
   QUORATE_TRY(const ceremony::Proposal proposal,
-              ceremony_leader::propose_rsa({wish.name, wish.purpose, wish.threshold, members,
-                                            ceremony_leader::operators_life_s, wish.terms},
+              ceremony_leader::propose_rsa({params.name, params.purpose, params.threshold, members,
+                                            ceremony_leader::operators_life_s, params.terms},
                                            {bits, dealer}, {}, now_s(), entropy));
-  announce_terms(console, wish.terms);
+  announce_terms(console, params.terms);
 
   QUORATE_TRY(const Survey survey, take_survey(client));
   QUORATE_CHECK(check_present(client, survey, members, "dealing needs every member"));
-  if (!own) return lead_to_dealer(client, survey, proposal, wish.signers);
+  if (!own) return lead_to_dealer(client, survey, proposal, params.signers);
 
   console.note(
       "quorate: the key will be whole on this machine for a moment, and whoever is in it then has "
@@ -54,24 +56,24 @@ Outcome<std::optional<EpochRecord>> deal_new_root(Client& client, const DealArgu
     return ceremony_leader::deal_rsa({led, messages}, {*own, nullptr, prime_progress(console)},
                                      entropy);
   };
-  QUORATE_TRY(EpochRecord record, lead_and_deal(client, survey, proposal, wish.signers, deal));
+  QUORATE_TRY(EpochRecord record, lead_and_deal(client, survey, proposal, params.signers, deal));
   return std::optional(std::move(record));
 }
 
-Outcome<Exit> run_deal(const DealArguments& arguments, const Common& common,
-                       const Console& console) {
+CommandResult<Exit> run_deal(const DealArguments& arguments, const Common& common,
+                             const Console& console) {
   if (!arguments.dealt && arguments.dealer.empty()) QUORATE_CHECK(protect_secrets(console));
   QUORATE_TRY(Client client, Client::open(common, console));
   std::optional<EpochRecord> record;
   if (arguments.dealt) {
     QUORATE_TRY(record,
-                lead_dealt(client, arguments.wish.name, ceremony::Kind::deal, *arguments.dealt));
+                lead_dealt(client, arguments.params.name, ceremony::Kind::deal, *arguments.dealt));
   } else {
     QUORATE_TRY(record, deal_new_root(client, arguments));
   }
   if (!record) return Exit::done;
-  QUORATE_CHECK(certify_new_root(client, *record, arguments.wish.signers));
-  console.result(root_in_words(client, *record), json_of(client, *record));
+  QUORATE_CHECK(certify_new_root(client, *record, arguments.params.signers));
+  console.result(format_root(client, *record), json_of(client, *record));
   return Exit::done;
 }
 

@@ -54,10 +54,11 @@ Status extend_history(const Client& client, driver::NodeConnections& quorum,
 
 }  // namespace
 
-Outcome<Done> fetch_root_histories(Client& client, const std::vector<driver::Link*>& nodes) {
+CommandResult<Done> fetch_root_histories(Client& client, const std::vector<driver::Link*>& nodes) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   const auto answers = describe_only(*quorum, nodes, client.common().timeout());
-  Outcome<Done> learned = client.learn_roots(answers);  // one root's trouble is not the others'
+  CommandResult<Done> learned =
+      client.learn_roots(answers);  // one root's trouble is not the others'
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   for (const ceremony::EpochRecord& root : roots) {
     QUORATE_CHECK(extend_history(client, *quorum, root, answers));
@@ -65,7 +66,7 @@ Outcome<Done> fetch_root_histories(Client& client, const std::vector<driver::Lin
   return learned;
 }
 
-Outcome<std::vector<ceremony::EpochRecord>> known_epochs(const Client& client) {
+CommandResult<std::vector<ceremony::EpochRecord>> known_epochs(const Client& client) {
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   std::vector<ceremony::EpochRecord> all = roots;
   for (const ceremony::EpochRecord& root : roots) {

@@ -10,10 +10,10 @@ namespace quorate::cli {
 
 // Learns and follows the roots that these nodes describe, and walks each one's certificates back as
 // far as the home lacks them.
-[[nodiscard]] Outcome<Done> fetch_root_histories(Client& client,
-                                                 const std::vector<driver::Link*>& nodes);
+[[nodiscard]] CommandResult<Done> fetch_root_histories(Client& client,
+                                                       const std::vector<driver::Link*>& nodes);
 
 // A record for every epoch of every root that the home has; of each root the newest comes first.
-[[nodiscard]] Outcome<std::vector<ceremony::EpochRecord>> known_epochs(const Client& client);
+[[nodiscard]] CommandResult<std::vector<ceremony::EpochRecord>> known_epochs(const Client& client);
 
 }  // namespace quorate::cli

@@ -4,15 +4,15 @@
 
 #include "client/ceremony_leader/holder.h"
 #include "client/cli/confirm.h"
+#include "client/cli/format_root.h"
 #include "client/cli/old_ca.h"
 #include "client/cli/release_key.h"
 #include "client/cli/root_refresh.h"
-#include "client/cli/root_words.h"
 #include "client/home/proposals.h"
 #include "client/key_file/destroy.h"
 #include "client/key_file/key_file.h"
 #include "crypto/base/system_entropy.h"
-#include "proto/ceremony/words.h"
+#include "proto/ceremony/format.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/statement/release.h"
 
@@ -33,7 +33,7 @@ struct ImportArguments : DealingOptions {
 };
 
 // Two imports of one key that both come alive are two quorums, and nothing orders them.
-Outcome<Done> check_earlier_imports(Client& client, const ceremony::Proposal& proposal) {
+CommandResult<Done> check_earlier_imports(Client& client, const ceremony::Proposal& proposal) {
   QUORATE_TRY(const auto earlier, home::Proposals(client.home()).dealt());
   for (const home::Proposals::Dealt& first : earlier) {
     if (first.proposal.root_id() != proposal.root_id() ||
@@ -46,7 +46,7 @@ Outcome<Done> check_earlier_imports(Client& client, const ceremony::Proposal& pr
     for (const StepAnswer& answer : answers)
       aborts.insert(aborts.end(), answer.evidence.begin(), answer.evidence.end());
     if (ceremony_leader::may_import_again(first.proposal, aborts, proposal)) continue;
-    return trouble(
+    return command_error(
         {Code::root_exists, "this key was dealt to " + names_of(client.roster(), members) +
                                 " before, who may be able to sign with it"},
         "finish that import, then reshare; or end it: quorate root reject " +
@@ -57,7 +57,7 @@ Outcome<Done> check_earlier_imports(Client& client, const ceremony::Proposal& pr
 
 // What is asked for, and what the nodes said before anything was done.
 struct Import {
-  RootWish wish;
+  RootParams params;
   Identities members;
   std::optional<OldCa> ca;
   Survey survey;
@@ -68,31 +68,32 @@ struct Import {
 
 // `dealer` is the key itself, unless that is RSA. Old revocations come first: from the root's first
 // second on, whoever may ask for a CRL gets one.
-Outcome<ceremony::Proposal> prepare_import(Client& client, const Import& job,
-                                           const ed25519::Point& dealer) {
-  const RootWish& wish = job.wish;
+CommandResult<ceremony::Proposal> prepare_import(Client& client, const Import& job,
+                                                 const ed25519::Point& dealer) {
+  const RootParams& params = job.params;
   const ceremony_leader::NewRoot root{
-      wish.name, wish.purpose, wish.threshold, job.members, ceremony_leader::operators_life_s,
-      wish.terms};
-  const ceremony_leader::Beyond beyond = job.survey.beyond(wish.name, job.members);
+      params.name, params.purpose, params.threshold, job.members, ceremony_leader::operators_life_s,
+      params.terms};
+  const ceremony_leader::ProposalBounds beyond = job.survey.beyond(params.name, job.members);
   SystemEntropy entropy;
   QUORATE_TRY(ceremony::Proposal proposal,
               job.is_rsa() ? propose_rsa(root, {job.ca->modulus_bits, dealer, job.ca->root_id},
                                          beyond, now_s(), entropy)
                            : propose_import(root, dealer, beyond, now_s(), entropy));
   if (job.ca && job.ca->root_id != proposal.root_id()) return usage(not_its_key);
-  if (job.known && (job.known->root_id() != proposal.root_id() || job.known->terms != wish.terms)) {
-    return usage("there is a root " + wish.name + " already, with another key" +
+  if (job.known &&
+      (job.known->root_id() != proposal.root_id() || job.known->terms != params.terms)) {
+    return usage("there is a root " + params.name + " already, with another key" +
                      (job.ca ? " or other terms" : ""),
                  "choose another name");
   }
   QUORATE_TRY(const std::vector<EpochRecord> all, client.known_roots().list());
   for (const EpochRecord& other : all) {
     if (!job.known && other.root_id() == proposal.root_id())
-      return trouble({Code::root_exists, "this key is the root " + other.root + " already"});
+      return command_error({Code::root_exists, "this key is the root " + other.root + " already"});
   }
   if (!job.known) QUORATE_CHECK(check_earlier_imports(client, proposal));
-  announce_terms(client.console(), wish.terms);
+  announce_terms(client.console(), params.terms);
 
   if (job.ca && !job.ca->revoked.serials.empty()) {
     OldRevocations revoked = job.ca->revoked;
@@ -102,35 +103,36 @@ Outcome<ceremony::Proposal> prepare_import(Client& client, const Import& job,
   return proposal;
 }
 
-Outcome<Done> import_rsa_file(Client& client, const Import& job, const key_file::Source& source) {
+CommandResult<Done> import_rsa_file(Client& client, const Import& job,
+                                    const key_file::Source& source) {
   QUORATE_TRY(const std::optional<rsa::PrivateKey> key, key_file::read_rsa(source));
   if (!key || ceremony::rsa_root_id(key->modulus()) != job.ca->root_id) return usage(not_its_key);
   SystemEntropy entropy;
-  QUORATE_TRY(const ed25519::SigningKey dealer,
-              job.known ? ed25519::SigningKey::draw(entropy) : local_dealer(client, job.wish.name));
+  QUORATE_TRY(const ed25519::SigningKey dealer, job.known ? ed25519::SigningKey::draw(entropy)
+                                                          : local_dealer(client, job.params.name));
   QUORATE_TRY(const ceremony::Proposal proposal, prepare_import(client, job, dealer.public_key()));
   const auto deal = [&](const ceremony::Proposal& led,
                         const std::vector<layout::Signed>& messages) {
     return ceremony_leader::deal_rsa({led, messages}, {dealer, &*key}, entropy);
   };
   if (!job.known)
-    QUORATE_CHECK(lead_and_deal(client, job.survey, proposal, job.wish.signers, deal));
+    QUORATE_CHECK(lead_and_deal(client, job.survey, proposal, job.params.signers, deal));
   return Done{};
 }
 
 // The members' randomness takes the place of the importer's, and each shows that it can open its share.
 // Returns only when every member that was asked for has said, on its own channel, that it has one.
-Outcome<EpochRecord> settle_import(Client& client, const Import& job,
-                                   const ImportArguments& arguments) {
-  const RootWish& wish = job.wish;
+CommandResult<EpochRecord> settle_import(Client& client, const Import& job,
+                                         const ImportArguments& arguments) {
+  const RootParams& params = job.params;
   const Identities& members = job.members;
   QUORATE_TRY(Survey survey, take_survey(client));
-  QUORATE_TRY(const ceremony_leader::Base base, find_base(client, survey, wish.name));
-  if (!base.is_imported || base.record.purpose != wish.purpose ||
-      !has_members(base.record.members, wish.threshold, members)) {
+  QUORATE_TRY(const ceremony_leader::Base base, find_base(client, survey, params.name));
+  if (!base.is_imported || base.record.purpose != params.purpose ||
+      !has_members(base.record.members, params.threshold, members)) {
     return usage(
-        "there is a root " + wish.name + " already, of another purpose, threshold or members",
-        "`quorate root show " + wish.name + "` shows it");
+        "there is a root " + params.name + " already, of another purpose, threshold or members",
+        "`quorate root show " + params.name + "` shows it");
   }
   const bool is_settled = std::ranges::all_of(members, [&](const auto& node) {
     return survey.has_share(node, base.record) &&
@@ -138,18 +140,18 @@ Outcome<EpochRecord> settle_import(Client& client, const Import& job,
             (survey.root_at(node, base.record)->life.kind & ceremony::imported_bit) != 0);
   });
   if (is_settled) return base.record;
-  Outcome<EpochRecord> refreshed = refresh_root(client, survey, base, std::nullopt);
+  CommandResult<EpochRecord> refreshed = refresh_root(client, survey, base, std::nullopt);
   if (!refreshed) {
     refreshed.error().next =
-        "the root signs, and the key file is untouched: `quorate root refresh " + wish.name +
+        "the root signs, and the key file is untouched: `quorate root refresh " + params.name +
         "`, then the same command once more";
     if (base.record.rsa) refreshed.error().next += "; or --no-refresh, where it can't be refreshed";
   }
   return refreshed;
 }
 
-Outcome<Done> introduce_key(const Console& console, const ImportArguments& arguments,
-                            const key_file::Key& key) {
+CommandResult<Done> introduce_key(const Console& console, const ImportArguments& arguments,
+                                  const key_file::Key& key) {
   const std::string file = arguments.source.file.string();
   console.note("quorate: " + file + " holds the " + key.format + " key " +
                (key.name.empty() ? "" : key.name + ", ") +
@@ -158,11 +160,11 @@ Outcome<Done> introduce_key(const Console& console, const ImportArguments& argum
     return usage(file + " holds other secret keys too, which would be destroyed with it",
                  "say --keep-key, and delete this one key with its own tool afterwards");
   }
-  return check_past(arguments.wish.purpose, key.format);
+  return check_past(arguments.params.purpose, key.format);
 }
 
-Outcome<Done> import_ed25519_file(Client& client, const Import& job,
-                                  const ImportArguments& arguments) {
+CommandResult<Done> import_ed25519_file(Client& client, const Import& job,
+                                        const ImportArguments& arguments) {
   QUORATE_TRY(const key_file::Key key, key_file::read(arguments.source));
   QUORATE_CHECK(introduce_key(client.console(), arguments, key));
   QUORATE_TRY(const ceremony::Proposal proposal, prepare_import(client, job, key.public_key));
@@ -170,9 +172,9 @@ Outcome<Done> import_ed25519_file(Client& client, const Import& job,
     SystemEntropy entropy;
     return ceremony_leader::deal_key(led, hellos, ed25519::SigningKey(key.seed), entropy);
   };
-  QUORATE_TRY(
-      const EpochRecord dealt,
-      job.known ? *job.known : lead_and_deal(client, job.survey, proposal, job.wish.signers, deal));
+  QUORATE_TRY(const EpochRecord dealt,
+              job.known ? *job.known
+                        : lead_and_deal(client, job.survey, proposal, job.params.signers, deal));
   QUORATE_CHECK(keep_public_file(client, dealt, key.public_file));
   return Done{};
 }
@@ -182,8 +184,8 @@ std::filesystem::file_time_type written_at(const Path& file) {
   return std::filesystem::last_write_time(file, ignored);
 }
 
-Outcome<bool> end_key_file(const Console& console, const ImportArguments& arguments,
-                           std::filesystem::file_time_type read_at) {
+CommandResult<bool> end_key_file(const Console& console, const ImportArguments& arguments,
+                                 std::filesystem::file_time_type read_at) {
   const std::string file = arguments.source.file.string();
   if (file.empty()) {
     console.note(
@@ -199,8 +201,8 @@ Outcome<bool> end_key_file(const Console& console, const ImportArguments& argume
     return false;
   }
   if (written_at(file) != read_at) {
-    return trouble({Code::io, file + " was changed meanwhile, and is left alone"},
-                   "the root signs; the same command reads the file again");
+    return command_error({Code::io, file + " was changed meanwhile, and is left alone"},
+                         "the root signs; the same command reads the file again");
   }
   QUORATE_TRY(const key_file::Destroyed destroyed, key_file::destroy(arguments.source.file));
   console.note("quorate: " + destroyed.file.string() + " is overwritten and removed" +
@@ -211,7 +213,7 @@ Outcome<bool> end_key_file(const Console& console, const ImportArguments& argume
   return true;
 }
 
-Outcome<Done> check_key_source(const ImportArguments& arguments) {
+CommandResult<Done> check_key_source(const ImportArguments& arguments) {
   const bool is_here = !arguments.source.file.empty();
   if (is_here == (arguments.dealt || !arguments.dealer.empty()))
     return usage("say where the key is",
@@ -225,27 +227,27 @@ Outcome<Done> check_key_source(const ImportArguments& arguments) {
   return Done{};
 }
 
-Outcome<Import> plan_import(Client& client, const ImportArguments& arguments) {
+CommandResult<Import> plan_import(Client& client, const ImportArguments& arguments) {
   Import job{};
-  QUORATE_TRY(job.wish, root_wish(arguments));
-  QUORATE_TRY(job.members, identities_of(client.roster(), job.wish.members, "--members"));
+  QUORATE_TRY(job.params, root_params(arguments));
+  QUORATE_TRY(job.members, identities_of(client.roster(), job.params.members, "--members"));
   QUORATE_TRY(job.ca, read_old_ca(client.console(), arguments.old_ca, arguments));
-  if (job.ca) job.wish.terms = job.ca->terms;
+  if (job.ca) job.params.terms = job.ca->terms;
   QUORATE_TRY(job.survey, take_survey(client));
   QUORATE_CHECK(check_present(client, job.survey, job.members,
                               "an import needs every member; the key file is untouched"));
   QUORATE_CHECK(client.learn_roots(job.survey.answers));
-  if (auto known = client.known_roots().find(job.wish.name)) job.known = *std::move(known);
+  if (auto known = client.known_roots().find(job.params.name)) job.known = *std::move(known);
   return job;
 }
 
 // Until the members have their shares. Nothing: it waits for a dealer without a network.
-Outcome<std::optional<Import>> share_key(Client& client, const ImportArguments& arguments) {
+CommandResult<std::optional<Import>> share_key(Client& client, const ImportArguments& arguments) {
   if (arguments.dealt) {
-    QUORATE_TRY(const EpochRecord dealt,
-                lead_dealt(client, arguments.wish.name, ceremony::Kind::import, *arguments.dealt));
+    QUORATE_TRY(const EpochRecord dealt, lead_dealt(client, arguments.params.name,
+                                                    ceremony::Kind::import, *arguments.dealt));
     return std::optional(
-        Import{{dealt.root, dealt.purpose, dealt.members.threshold, {}, arguments.wish.signers},
+        Import{{dealt.root, dealt.purpose, dealt.members.threshold, {}, arguments.params.signers},
                identities_of(dealt.members),
                {},
                {},
@@ -256,7 +258,7 @@ Outcome<std::optional<Import>> share_key(Client& client, const ImportArguments& 
     QUORATE_TRY(const ed25519::Point dealer, typed_dealer(arguments.dealer));
     QUORATE_TRY(const ceremony::Proposal proposal, prepare_import(client, job, dealer));
     if (!job.known) {
-      QUORATE_TRY(job.known, lead_to_dealer(client, job.survey, proposal, job.wish.signers));
+      QUORATE_TRY(job.known, lead_to_dealer(client, job.survey, proposal, job.params.signers));
     }
     if (!job.known) return std::optional<Import>();
   } else if (!job.known || !key_file::is_overwritten(arguments.source.file)) {
@@ -266,22 +268,22 @@ Outcome<std::optional<Import>> share_key(Client& client, const ImportArguments& 
   return std::optional(std::move(job));
 }
 
-Outcome<Exit> run_import(const ImportArguments& arguments, const Common& common,
-                         const Console& console) {
+CommandResult<Exit> run_import(const ImportArguments& arguments, const Common& common,
+                               const Console& console) {
   QUORATE_CHECK(check_key_source(arguments));
   if (!arguments.source.file.empty()) QUORATE_CHECK(protect_secrets(console));
   QUORATE_TRY(Client client, Client::open(common, console));
   const auto read_at = written_at(arguments.source.file);
   QUORATE_TRY(const std::optional<Import> job, share_key(client, arguments));
   if (!job) return Exit::done;
-  const RootWish& wish = job->wish;
+  const RootParams& params = job->params;
   QUORATE_TRY(const EpochRecord record, settle_import(client, *job, arguments));
-  QUORATE_CHECK(certify_new_root(client, record, wish.signers));
-  console.note("quorate: each member signs once its policy.toml has a profile for " + wish.name);
+  QUORATE_CHECK(certify_new_root(client, record, params.signers));
+  console.note("quorate: each member signs once its policy.toml has a profile for " + params.name);
   QUORATE_TRY(const bool is_destroyed, end_key_file(console, arguments, read_at));
   Json json = json_of(client, record);
   json["key_destroyed"] = is_destroyed;
-  console.result(root_in_words(client, record), json);
+  console.result(format_root(client, record), json);
   return Exit::done;
 }
 

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "client/cli/root_words.h"
+#include "client/cli/format_root.h"
 #include "crypto/base/system_entropy.h"
+#include "proto/ceremony/format.h"
 #include "proto/ceremony/limits.h"
-#include "proto/ceremony/words.h"
 
 namespace quorate::cli {
 
@@ -23,8 +23,8 @@ struct RefreshArguments {
   Signers signers;
 };
 
-Outcome<Done> check_all_have_shares(const Client& client, const Survey& survey,
-                                    const EpochRecord& record) {
+CommandResult<Done> check_all_have_shares(const Client& client, const Survey& survey,
+                                          const EpochRecord& record) {
   const Identities members = identities_of(record.members);
   QUORATE_CHECK(check_present(client, survey, members,
                               "a refresh needs every member, and signing goes on meanwhile; "
@@ -35,9 +35,9 @@ Outcome<Done> check_all_have_shares(const Client& client, const Survey& survey,
   const std::string node = node_name(client.roster(), *lost);
   const driver::DescribedRoot* root = survey.root_at(*lost, record);
   if (root != nullptr && root->state == "retired") {
-    return trouble({Code::root_retired, record.root + " is retired at " + node});
+    return command_error({Code::root_retired, record.root + " is retired at " + node});
   }
-  return trouble(
+  return command_error(
       {Code::share_missing, node + " has no share of " + record.root + " in its present epoch"},
       "`quorate root repair " + record.root + " --lost " + node + "` gives every member a new one");
 }
@@ -85,7 +85,7 @@ struct TimersRun {
 TimersRun run_timer(Client& client, Survey& survey, const std::string& name,
                     const RefreshArguments& arguments) {
   if (std::ranges::count(arguments.excepted, name) > 0) return {"no_timer", "left out by --except"};
-  const Outcome<ceremony_leader::Base> base = find_base(client, survey, name);
+  const CommandResult<ceremony_leader::Base> base = find_base(client, survey, name);
   if (!base) return {"overdue", base.error().what};
   const EpochRecord& record = base->record;
 
@@ -99,24 +99,24 @@ TimersRun run_timer(Client& client, Survey& survey, const std::string& name,
     return {"no_timer", "no member has a share and `refresh_every` in its node.toml"};
   if (now_s() < schedule.due && !schedule.is_under_way) {
     return {schedule.is_overdue ? late : "not_due",
-            "all members take part from " + ceremony::minute_in_words(schedule.due)};
+            "all members take part from " + ceremony::format_minute(schedule.due)};
   }
   if (!schedule.unwilling.empty()) {
     return {late, "no `refresh_every` in the node.toml of " +
                       names_of(client.roster(), schedule.unwilling)};
   }
   // A client that stays old on purpose would else stop it for good.
-  const Outcome<Done> clients = check_old_clients(survey, record, arguments.left_behind);
+  const CommandResult<Done> clients = check_old_clients(survey, record, arguments.left_behind);
   if (!clients && !schedule.is_overdue_at_all) return {late, clients.error().what};
-  const Outcome<EpochRecord> next = refresh_root(client, survey, *base, std::nullopt);
+  const CommandResult<EpochRecord> next = refresh_root(client, survey, *base, std::nullopt);
   if (!next) return {late, next.error().what};
   if (!clients)
     client.console().note("quorate: warning: waited no longer, though " + clients.error().what);
   return {"refreshed", "epoch " + std::to_string(next->members.epoch)};
 }
 
-Outcome<Exit> refresh_what_is_due(Client& client, Survey& survey,
-                                  const RefreshArguments& arguments) {
+CommandResult<Exit> refresh_what_is_due(Client& client, Survey& survey,
+                                        const RefreshArguments& arguments) {
   std::vector<EpochRecord> roots;
   if (arguments.name.empty()) {
     QUORATE_CHECK(client.learn_roots(survey.answers));
@@ -125,7 +125,7 @@ Outcome<Exit> refresh_what_is_due(Client& client, Survey& survey,
     QUORATE_TRY(roots.emplace_back(), client.root(arguments.name));
   }
   if (roots.empty())
-    return trouble({Code::too_few_nodes, "no root is known here, and the nodes show none"});
+    return command_error({Code::too_few_nodes, "no root is known here, and the nodes show none"});
   std::string words;
   Json runs = Json::array();
   Exit exit = Exit::done;
@@ -139,8 +139,8 @@ Outcome<Exit> refresh_what_is_due(Client& client, Survey& survey,
   return exit;
 }
 
-Outcome<Exit> run_refresh(const RefreshArguments& arguments, const Common& common,
-                          const Console& console) {
+CommandResult<Exit> run_refresh(const RefreshArguments& arguments, const Common& common,
+                                const Console& console) {
   if (arguments.name.empty() && !arguments.only_due) {
     return usage("name the root to refresh, or say --due", "`quorate root list` shows the roots");
   }
@@ -151,14 +151,15 @@ Outcome<Exit> run_refresh(const RefreshArguments& arguments, const Common& commo
   QUORATE_CHECK(check_all_have_shares(client, survey, base.record));
   QUORATE_CHECK(check_old_clients(survey, base.record, arguments.left_behind));
   QUORATE_TRY(const EpochRecord record, refresh_root(client, survey, base, arguments.signers));
-  console.result(root_in_words(client, record), json_of(client, record));
+  console.result(format_root(client, record), json_of(client, record));
   return Exit::done;
 }
 
 }  // namespace
 
-Outcome<EpochRecord> refresh_root(Client& client, const Survey& survey, ceremony_leader::Base base,
-                                  const std::optional<Signers>& signers) {
+CommandResult<EpochRecord> refresh_root(Client& client, const Survey& survey,
+                                        ceremony_leader::Base base,
+                                        const std::optional<Signers>& signers) {
   QUORATE_CHECK(check_all_have_shares(client, survey, base.record));
   base.beyond = survey.beyond(base.record.root, identities_of(base.record.members));
   const auto propose =

@@ -7,8 +7,8 @@
 namespace quorate::cli {
 
 // Without `signers` as a timer does it. Every member must answer, and have its share.
-[[nodiscard]] Outcome<ceremony::EpochRecord> refresh_root(Client& client, const Survey& survey,
-                                                          ceremony_leader::Base base,
-                                                          const std::optional<Signers>& signers);
+[[nodiscard]] CommandResult<ceremony::EpochRecord> refresh_root(
+    Client& client, const Survey& survey, ceremony_leader::Base base,
+    const std::optional<Signers>& signers);
 
 }  // namespace quorate::cli

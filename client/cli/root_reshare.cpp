@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
+#include "client/cli/format_root.h"
 #include "client/cli/lead_ceremony.h"
 #include "client/cli/root_certify.h"
-#include "client/cli/root_words.h"
 #include "client/cli/trust_sync.h"
 #include "client/driver/holdings.h"
 #include "client/home/proposals.h"
@@ -30,8 +30,8 @@ struct ReshareArguments {
 };
 
 // Whoever answers; and a machine that has taken a lost one's name in the roster.
-Outcome<Identities> members_after_repair(const Client& client, const Survey& survey,
-                                         const EpochRecord& record, const Identities& lost) {
+CommandResult<Identities> members_after_repair(const Client& client, const Survey& survey,
+                                               const EpochRecord& record, const Identities& lost) {
   // Who is away only now is not dropped from a repair that operators have accepted.
   QUORATE_TRY(const std::vector<Bytes> begun, home::Proposals(client.home()).unfinished());
   Identities members;
@@ -63,8 +63,8 @@ Outcome<Identities> members_after_repair(const Client& client, const Survey& sur
   return members;
 }
 
-Outcome<Done> check_who_leaves(const Client& client, const Survey& survey,
-                               const ceremony::Proposal& proposal) {
+CommandResult<Done> check_who_leaves(const Client& client, const Survey& survey,
+                                     const ceremony::Proposal& proposal) {
   Identities old;
   for (const Point& node : identities_of(proposal.base)) {
     if (survey.of(node) != nullptr && why_absent(client, survey, node)) old.push_back(node);
@@ -76,7 +76,8 @@ Outcome<Done> check_who_leaves(const Client& client, const Survey& survey,
 }
 
 // A newcomer that does not know who is revoked would sign for them, and sign lists without them.
-Outcome<Done> hand_over_trust(Client& client, const std::vector<home::RosterNode>& newcomers) {
+CommandResult<Done> hand_over_trust(Client& client,
+                                    const std::vector<home::RosterNode>& newcomers) {
   QUORATE_TRY(home::HeldTrust held, open_held(client.common()));
   if (check_has_chain(held)) QUORATE_CHECK(sync_bundles(client, held));
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
@@ -117,14 +118,14 @@ void welcome(Client& client, const EpochRecord& before, const EpochRecord& recor
   if (newcomers.empty()) return;
   client.console().note("quorate: a new member signs once its policy.toml has a profile for " +
                         record.root + ", for clients that have it in their roster.toml");
-  if (const Outcome<Done> told = hand_over_trust(client, newcomers); !told) {
+  if (const CommandResult<Done> told = hand_over_trust(client, newcomers); !told) {
     client.console().note("quorate: warning: new members may not know who is revoked (" +
                           told.error().what + "): run `quorate trust update`");
   }
 }
 
-Outcome<Exit> run_reshare(const ReshareArguments& arguments, const Common& common,
-                          const Console& console) {
+CommandResult<Exit> run_reshare(const ReshareArguments& arguments, const Common& common,
+                                const Console& console) {
   const bool is_repair = !arguments.lost.empty();
   if (is_repair && !common.nodes.empty())
     return usage("a repair asks all nodes: whoever is not asked would lose its share");
@@ -160,7 +161,7 @@ Outcome<Exit> run_reshare(const ReshareArguments& arguments, const Common& commo
     QUORATE_TRY(survey, take_survey(client));
     (void)find_base(client, survey, record.root);
   }
-  console.result(root_in_words(client, record), json_of(client, record));
+  console.result(format_root(client, record), json_of(client, record));
   return Exit::done;
 }
 

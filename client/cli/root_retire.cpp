@@ -47,7 +47,8 @@ struct Retiring {
   Word& word(const Retirement& one) { return words.try_emplace(id(one), Word{one}).first->second; }
 };
 
-Outcome<Done> add_words_of(Client& client, const driver::NodeDescription& answer, Retiring& root) {
+CommandResult<Done> add_words_of(Client& client, const driver::NodeDescription& answer,
+                                 Retiring& root) {
   const ed25519::Point& node = answer.node.identity;
   std::size_t words = 0;
   for (const driver::DescribedRoot& held : answer.description->roots) {
@@ -86,7 +87,7 @@ void warn_of_unfinished(const Console& console, const driver::NodeDescription& a
                " retirement destroys: reshare to the present members before the root is gone");
 }
 
-Outcome<Retiring> find_retiring(Client& client, const std::string& name) {
+CommandResult<Retiring> find_retiring(Client& client, const std::string& name) {
   QUORATE_TRY(Survey survey, take_survey(client));
   QUORATE_TRY(EpochRecord record, client.newest_root(name, survey.answers));
   Retiring root{std::move(record)};
@@ -117,8 +118,8 @@ Outcome<Retiring> find_retiring(Client& client, const std::string& name) {
 
 // The one that is under way, else a new one. Times that this home has not chosen are signed only
 // where a threshold of operators have agreed to them.
-Outcome<Retirement> choose_retirement(const RetireArguments& arguments, const Retiring& root,
-                                      const Console& console) {
+CommandResult<Retirement> choose_retirement(const RetireArguments& arguments, const Retiring& root,
+                                            const Console& console) {
   const auto what = arguments.is_drill ? Retirement::What::drill : Retirement::What::retire;
   const std::uint64_t now = now_s();
   for (const auto& [id, word] : root.words) {
@@ -127,8 +128,8 @@ Outcome<Retirement> choose_retirement(const RetireArguments& arguments, const Re
       continue;
     if (!word.is_ours && word.nodes.size() < root.record.members.threshold) continue;
     if (!arguments.from.empty() || !arguments.until.empty()) {
-      return usage("one is under way, from " + ceremony::minute_in_words(word.retirement.from) +
-                       " until " + ceremony::minute_in_words(word.retirement.until),
+      return usage("one is under way, from " + ceremony::format_minute(word.retirement.from) +
+                       " until " + ceremony::format_minute(word.retirement.until),
                    "without --from and --until this command goes on with it; for other times, "
                    "--take-back first");
     }
@@ -150,13 +151,13 @@ Outcome<Retirement> choose_retirement(const RetireArguments& arguments, const Re
   return next;
 }
 
-std::string turned_away_in_words(const Retiring& root) {
+std::string format_turned_away(const Retiring& root) {
   std::string names;
   for (const std::string& name : root.turned_away) names += (names.empty() ? "" : ", ") + name;
   return "clients that were turned away: " + (names.empty() ? "none so far" : names) + "\n";
 }
 
-Outcome<Exit> turn_off(Client& client, const RetireArguments& arguments, Retiring root) {
+CommandResult<Exit> turn_off(Client& client, const RetireArguments& arguments, Retiring root) {
   QUORATE_TRY(const Retirement word, choose_retirement(arguments, root, client.console()));
   const ceremony::Id id = ceremony::id(word);
   if (!root.words.contains(id)) root.turned_away.clear();  // by an earlier one
@@ -192,7 +193,7 @@ Outcome<Exit> turn_off(Client& client, const RetireArguments& arguments, Retirin
     return tl::unexpected(*std::move(refused));
   }
   proposals.forget(id);
-  client.console().result(count + "\n" + turned_away_in_words(root) +
+  client.console().result(count + "\n" + format_turned_away(root) +
                               "`quorate status` shows who is, and `quorate root retire " +
                               arguments.name + " --take-back` turns it on again\n",
                           {{"name", arguments.name},
@@ -204,7 +205,8 @@ Outcome<Exit> turn_off(Client& client, const RetireArguments& arguments, Retirin
   return Exit::done;
 }
 
-Outcome<Exit> take_back(Client& client, const RetireArguments& arguments, const Retiring& root) {
+CommandResult<Exit> take_back(Client& client, const RetireArguments& arguments,
+                              const Retiring& root) {
   std::vector<StepAnswer> answers;
   Json ended = Json::array();
   for (const auto& [id, word] : root.words) {
@@ -229,13 +231,13 @@ Outcome<Exit> take_back(Client& client, const RetireArguments& arguments, const 
   }
   client.console().result(
       (ended.empty() ? "there is nothing to take back at " : "taken back at ") +
-          names_of(client.roster(), root.present) + "\n" + turned_away_in_words(root),
+          names_of(client.roster(), root.present) + "\n" + format_turned_away(root),
       {{"name", arguments.name}, {"taken_back", ended}, {"turned_away", root.turned_away}});
   return Exit::done;
 }
 
-Outcome<Exit> run_retire(const RetireArguments& arguments, const Common& common,
-                         const Console& console) {
+CommandResult<Exit> run_retire(const RetireArguments& arguments, const Common& common,
+                               const Console& console) {
   if (arguments.takes_back && (!arguments.from.empty() || !arguments.until.empty())) {
     return usage("--take-back ends every drill and retirement of the root, and takes no times");
   }

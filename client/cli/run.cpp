@@ -52,7 +52,7 @@ void add_commands(CLI::App& program, Chosen& chosen) {
 // A line that is wrong has said its --json all the same.
 Style style_of(int argc, const char* const* argv) {
   const bool wants_json = std::find(argv, argv + argc, std::string_view("--json")) != argv + argc;
-  return wants_json ? Style::json : Style::words;
+  return wants_json ? Style::json : Style::text;
 }
 
 int run_command(int argc, const char* const* argv) {
@@ -66,9 +66,9 @@ int run_command(int argc, const char* const* argv) {
     return ended->exit;
   }
   const Common common = chosen.common ? *chosen.common : Common{};
-  const Console console(common.wants_json ? Style::json : Style::words,
+  const Console console(common.wants_json ? Style::json : Style::text,
                         common.wants_progress ? ShowProgress::always : ShowProgress::automatic);
-  const Outcome<Exit> outcome = chosen.run(common, console);
+  const CommandResult<Exit> outcome = chosen.run(common, console);
   if (outcome) return static_cast<int>(*outcome);
   console.failed(outcome.error());
   return static_cast<int>(outcome.error().exit);

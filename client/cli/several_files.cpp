@@ -12,17 +12,17 @@ class Results {
       : console_(console), files_(files), list_(files.size()), exits_(files.size(), Exit::done) {}
 
   void done(std::size_t file, const Delivered& delivered) {
-    if (console_.style() == Style::words) console_.result(delivered.words, {});
+    if (console_.style() == Style::text) console_.result(delivered.words, {});
     put(file, delivered.json);
   }
 
-  void failed(std::size_t file, Trouble trouble) {
-    exits_[file] = trouble.exit;
-    if (trouble.what.find(files_[file]) == std::string::npos) {
-      trouble.what = files_[file] + ": " + trouble.what;
+  void failed(std::size_t file, CommandError problem) {
+    exits_[file] = problem.exit;
+    if (problem.what.find(files_[file]) == std::string::npos) {
+      problem.what = files_[file] + ": " + problem.what;
     }
-    console_.explain(trouble);
-    put(file, json_of(trouble));
+    console_.explain(problem);
+    put(file, json_of(problem));
   }
 
   Exit finish() const {
@@ -45,13 +45,13 @@ class Results {
 
 }  // namespace
 
-Outcome<Delivered> sign_wanted(Client& client, const ceremony::EpochRecord& record,
-                               const Credentials& credentials, const Wanted& wanted,
-                               request::Request& request, Overwrite overwrite) {
+CommandResult<Delivered> sign_wanted(Client& client, const ceremony::EpochRecord& record,
+                                     const Credentials& credentials, const Wanted& wanted,
+                                     request::Request& request, Overwrite overwrite) {
   Credentials token = credentials;  // and no key
   token.is_left_out = true;
   QUORATE_CHECK(add_evidence(client, wanted.statement, token, request));
-  Outcome<Signature> outcome = sign(client, record, wanted.statement, request, std::nullopt);
+  CommandResult<Signature> outcome = sign(client, record, wanted.statement, request, std::nullopt);
   if (wanted.conclude) return wanted.conclude(std::move(outcome));
   QUORATE_TRY(const Signature signature, std::move(outcome));
   return write_out(client, record, wanted.statement, signature,
@@ -59,8 +59,8 @@ Outcome<Delivered> sign_wanted(Client& client, const ceremony::EpochRecord& reco
                    overwrite);
 }
 
-Outcome<Done> check_several(const std::vector<std::string>& files,
-                            const std::vector<ForOneFile>& options) {
+CommandResult<Done> check_several(const std::vector<std::string>& files,
+                                  const std::vector<ForOneFile>& options) {
   if (files.size() < 2) return Done{};
   for (const ForOneFile& option : options) {
     if (!option.is_given) continue;
@@ -71,8 +71,8 @@ Outcome<Done> check_several(const std::vector<std::string>& files,
   return usage("-, standard input, stands alone", "give the command once for it");
 }
 
-Outcome<Exit> sign_several(Client& client, const ceremony::EpochRecord& record,
-                           const Credentials& credentials, const SeveralFiles& several) {
+CommandResult<Exit> sign_several(Client& client, const ceremony::EpochRecord& record,
+                                 const Credentials& credentials, const SeveralFiles& several) {
   if (credentials.is_left_out) return usage("--unsigned is for requests that --save keeps");
   Results results(client.console(), several.files);
   Credentials nothing;
@@ -81,12 +81,12 @@ Outcome<Exit> sign_several(Client& client, const ceremony::EpochRecord& record,
   std::vector<Wanted> all_wanted;
   std::vector<request::Request> requests;
   for (std::size_t i = 0; i < several.files.size(); ++i) {
-    Outcome<Wanted> wanted = several.prepare(several.files[i]);
+    CommandResult<Wanted> wanted = several.prepare(several.files[i]);
     if (!wanted) {
       results.failed(i, std::move(wanted).error());
       continue;
     }
-    Outcome<request::Request> request = make_request(client, wanted->statement, nothing);
+    CommandResult<request::Request> request = make_request(client, wanted->statement, nothing);
     if (!request) {
       results.failed(i, std::move(request).error());
       continue;
@@ -97,7 +97,7 @@ Outcome<Exit> sign_several(Client& client, const ceremony::EpochRecord& record,
   }
   QUORATE_CHECK(add_key_evidence(client, credentials, requests));
   for (std::size_t i = 0; i < places.size(); ++i) {
-    Outcome<Delivered> delivered =
+    CommandResult<Delivered> delivered =
         sign_wanted(client, record, credentials, all_wanted[i], requests[i], several.overwrite);
     if (delivered) {
       results.done(places[i], *delivered);

@@ -18,12 +18,12 @@ struct Wanted {
   Path target;
   std::string comment = {};  // at the end of a certificate's line
   // Of releases: takes the place of writing an artifact to `target`.
-  std::function<Outcome<Delivered>(Outcome<Signature>)> conclude = {};
+  std::function<CommandResult<Delivered>(CommandResult<Signature>)> conclude = {};
 };
 
 struct SeveralFiles {
   std::vector<std::string> files;
-  std::function<Outcome<Wanted>(const Path& file)> prepare;
+  std::function<CommandResult<Wanted>(const Path& file)> prepare;
   Overwrite overwrite;
 };
 
@@ -32,20 +32,22 @@ struct ForOneFile {
   std::string option;  // "--save"
   bool is_given;
 };
-[[nodiscard]] Outcome<Done> check_several(const std::vector<std::string>& files,
-                                          const std::vector<ForOneFile>& options);
+[[nodiscard]] CommandResult<Done> check_several(const std::vector<std::string>& files,
+                                                const std::vector<ForOneFile>& options);
 
 // Of one of them, whose request has the key's evidence: the token, the signature, the output.
-[[nodiscard]] Outcome<Delivered> sign_wanted(Client& client, const ceremony::EpochRecord& record,
-                                             const Credentials& credentials, const Wanted& wanted,
-                                             request::Request& request, Overwrite overwrite);
+[[nodiscard]] CommandResult<Delivered> sign_wanted(Client& client,
+                                                   const ceremony::EpochRecord& record,
+                                                   const Credentials& credentials,
+                                                   const Wanted& wanted, request::Request& request,
+                                                   Overwrite overwrite);
 
 // The requester's key signs all requests in one go, then the root signs each. A token is fetched
 // just before that: it may last for minutes only. With --json the answer
 // is {"files": [...]}: each with its name in `file`, and the fields that it has alone, or `error`.
 // Ends as the first file that failed would have.
-[[nodiscard]] Outcome<Exit> sign_several(Client& client, const ceremony::EpochRecord& record,
-                                         const Credentials& credentials,
-                                         const SeveralFiles& several);
+[[nodiscard]] CommandResult<Exit> sign_several(Client& client, const ceremony::EpochRecord& record,
+                                               const Credentials& credentials,
+                                               const SeveralFiles& several);
 
 }  // namespace quorate::cli

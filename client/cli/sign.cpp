@@ -38,9 +38,9 @@ std::function<void(std::uint64_t)> hashing_progress(const Console& console, cons
   };
 }
 
-Outcome<statement::Statement> file_statement(const SignArguments& arguments, const Path& file,
-                                             const ceremony::EpochRecord& record,
-                                             const FileDigest& digest) {
+CommandResult<statement::Statement> file_statement(const SignArguments& arguments, const Path& file,
+                                                   const ceremony::EpochRecord& record,
+                                                   const FileDigest& digest) {
   QUORATE_TRY(const std::uint64_t life_s,
               life_of(arguments.life, arguments.save ? Sent::later : Sent::now));
   return new_statement(
@@ -48,8 +48,8 @@ Outcome<statement::Statement> file_statement(const SignArguments& arguments, con
                statement::File{arguments.name_space, digest.hash, digest.size, label_of(file)}});
 }
 
-Outcome<Exit> sign_file(Client& client, const ceremony::EpochRecord& record,
-                        const SignArguments& arguments) {
+CommandResult<Exit> sign_file(Client& client, const ceremony::EpochRecord& record,
+                              const SignArguments& arguments) {
   const Path file = arguments.files.front();
   const Path target = arguments.save.value_or(signature_file(arguments, file));
   QUORATE_CHECK(check_target(target, arguments.overwrite()));
@@ -67,8 +67,9 @@ Outcome<Exit> sign_file(Client& client, const ceremony::EpochRecord& record,
 }
 
 // A mistake in the files goes before nodes that don't answer: a script must not try that again.
-Outcome<ceremony::EpochRecord> root_to_sign_with(Client& client, const SignArguments& arguments) {
-  Outcome<ceremony::EpochRecord> record = client.root(arguments.root);
+CommandResult<ceremony::EpochRecord> root_to_sign_with(Client& client,
+                                                       const SignArguments& arguments) {
+  CommandResult<ceremony::EpochRecord> record = client.root(arguments.root);
   if (record || arguments.files.size() > 1 || !arguments.written.key_name.empty()) return record;
   const Path file = arguments.files.front();
   QUORATE_CHECK(check_target(arguments.save.value_or(signature_file(arguments, file)),
@@ -77,8 +78,8 @@ Outcome<ceremony::EpochRecord> root_to_sign_with(Client& client, const SignArgum
   return record;
 }
 
-Outcome<Exit> sign_files(const SignArguments& arguments, const Common& common,
-                         const Console& console) {
+CommandResult<Exit> sign_files(const SignArguments& arguments, const Common& common,
+                               const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_CHECK(life_of(arguments.life, Sent::now));
   QUORATE_TRY(const ceremony::EpochRecord record, root_to_sign_with(client, arguments));
@@ -90,7 +91,7 @@ Outcome<Exit> sign_files(const SignArguments& arguments, const Common& common,
   if (is_release(kind)) return sign_release(client, record, arguments);
   if (arguments.files.size() == 1) return sign_file(client, record, arguments);
   QUORATE_CHECK(check_several(arguments.files, arguments.for_one_file(common)));
-  const auto prepare = [&](const Path& file) -> Outcome<Wanted> {
+  const auto prepare = [&](const Path& file) -> CommandResult<Wanted> {
     const Path target = signature_file(arguments, file);
     QUORATE_CHECK(check_target(target, arguments.overwrite()));
     QUORATE_TRY(const FileDigest digest, digest_file(file, hashing_progress(console, file)));
@@ -127,7 +128,7 @@ void add_sign(CLI::App& program, Chosen& chosen) {
   add_recording(command, *common);
   add_saving(command, arguments->save, arguments->life, arguments->credentials);
   add_flag(command, {"--force", "overwrite what is there"}, arguments->written.is_forced);
-  add_elsewhere(
+  add_foreign_flags(
       command, {{"-Y", "this command signs, and `ssh-keygen -Y verify` checks what it makes"},
                 {"-f", "the root's nodes sign, which --root NAME says; --key is the key that asks"},
                 {"--format", "the purpose of the root says it"},

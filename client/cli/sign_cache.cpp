@@ -20,7 +20,7 @@ constexpr std::size_t most_lanes = 4;
 // A node gives one person 6,000 signatures in any minute.
 constexpr std::size_t groups_a_minute = 11;
 
-Outcome<std::vector<Path>> find_narinfos(const std::vector<std::string>& places) {
+CommandResult<std::vector<Path>> find_narinfos(const std::vector<std::string>& places) {
   std::vector<Path> files;
   for (const std::string& place : places) {
     const Path path = place.starts_with("file://") ? place.substr(7) : place;
@@ -37,7 +37,7 @@ Outcome<std::vector<Path>> find_narinfos(const std::vector<std::string>& places)
          at.increment(failed)) {
       if (at->path().extension() == ".narinfo") files.push_back(at->path());
     }
-    if (failed) return trouble({Code::io, "can't list " + place + ": " + failed.message()});
+    if (failed) return command_error({Code::io, "can't list " + place + ": " + failed.message()});
   }
   std::ranges::sort(files);
   files.erase(std::unique(files.begin(), files.end()), files.end());
@@ -58,7 +58,7 @@ class CacheSigner {
   CacheSigner(Client& client, const ceremony::EpochRecord& record, const SignArguments& arguments)
       : client_(client), record_(record), arguments_(arguments) {}
 
-  Outcome<Done> sign_all(std::span<const Path> files) {
+  CommandResult<Done> sign_all(std::span<const Path> files) {
     QUORATE_TRY(driver::NodeConnections* const quorum, client_.quorum());
     while (lanes_.size() + 1 < std::min(most_lanes, files.size())) {
       QUORATE_TRY(Client lane, Client::open(client_.common(), client_.console()));
@@ -94,7 +94,7 @@ class CacheSigner {
   }
 
  private:
-  void note_failure(const Path& file, Trouble what) {
+  void note_failure(const Path& file, CommandError what) {
     if (what.what.find(file.string()) == std::string::npos)
       what.what.insert(0, file.string() + ": ");
     client_.console().explain(what);
@@ -103,7 +103,7 @@ class CacheSigner {
     failed_.back()["file"] = file.string();
   }
 
-  Outcome<Done> add(const Path& file) {
+  CommandResult<Done> add(const Path& file) {
     QUORATE_TRY(ReleaseInput input, read_release(statement::Kind::nix, file));
     QUORATE_TRY(Wanted wanted, want_release(client_, record_, arguments_, std::move(input)));
     QUORATE_TRY(
@@ -115,19 +115,20 @@ class CacheSigner {
   }
 
   // Whether it would be the same for every other path.
-  static bool concerns_all(const Trouble& what) {
+  static bool concerns_all(const CommandError& what) {
     return what.code != "pending" &&
-           std::ranges::count(what.nodes, name(Code::field_not_allowed), &NodeTrouble::code) == 0;
+           std::ranges::count(what.nodes, name(Code::field_not_allowed), &NodeOutcome::code) == 0;
   }
 
-  Outcome<Done> sign_group(std::span<const Path> files) {
+  CommandResult<Done> sign_group(std::span<const Path> files) {
     wanted_.clear();
     requests_.clear();
     for (const Path& file : files) {
-      if (Outcome<Done> added = add(file); !added) note_failure(file, std::move(added).error());
+      if (CommandResult<Done> added = add(file); !added)
+        note_failure(file, std::move(added).error());
     }
     QUORATE_CHECK(add_key_evidence(client_, arguments_.credentials, requests_));
-    std::vector<std::optional<Outcome<Delivered>>> outcomes(wanted_.size());
+    std::vector<std::optional<CommandResult<Delivered>>> outcomes(wanted_.size());
     std::atomic<std::size_t> next = 0;
     const auto work = [&](Client& lane) {
       for (std::size_t i = next++; i < wanted_.size() && !is_hopeless_; i = next++) {
@@ -167,8 +168,8 @@ class CacheSigner {
 
 }  // namespace
 
-Outcome<Exit> sign_cache(Client& client, const ceremony::EpochRecord& record,
-                         const SignArguments& arguments) {
+CommandResult<Exit> sign_cache(Client& client, const ceremony::EpochRecord& record,
+                               const SignArguments& arguments) {
   if (arguments.credentials.is_left_out)
     return usage("--unsigned is for requests that --save keeps");
   QUORATE_TRY(const std::string key_name, nix_key_name(client, record, arguments.written.key_name));

@@ -12,8 +12,8 @@ std::vector<ForOneFile> SignArguments::for_one_file(const Common& common) const 
           {"--record", common.record.has_value()}};
 }
 
-Outcome<Wanted> want_release(const Client& client, const ceremony::EpochRecord& record,
-                             const SignArguments& arguments, ReleaseInput input) {
+CommandResult<Wanted> want_release(const Client& client, const ceremony::EpochRecord& record,
+                                   const SignArguments& arguments, ReleaseInput input) {
   if (auto* hashed = std::get_if<minisign::File>(&input.body);
       hashed != nullptr && !arguments.comment.empty())
     hashed->comment = arguments.comment;
@@ -27,7 +27,7 @@ Outcome<Wanted> want_release(const Client& client, const ceremony::EpochRecord& 
   QUORATE_TRY(WriteRelease write,
               prepare_release(client, record, wanted.statement, input.file, arguments.written));
   wanted.conclude = [write = std::move(write), file = input.file,
-                     &arguments](Outcome<Signature> signature) -> Outcome<Delivered> {
+                     &arguments](CommandResult<Signature> signature) -> CommandResult<Delivered> {
     if (signature) return write(*signature);
     return tl::unexpected(
         with_file_to_finish(std::move(signature).error(), file, arguments.written));
@@ -35,8 +35,8 @@ Outcome<Wanted> want_release(const Client& client, const ceremony::EpochRecord& 
   return wanted;
 }
 
-Outcome<Exit> sign_release(Client& client, const ceremony::EpochRecord& record,
-                           const SignArguments& arguments) {
+CommandResult<Exit> sign_release(Client& client, const ceremony::EpochRecord& record,
+                                 const SignArguments& arguments) {
   using statement::Kind;
   const Kind kind = *statement::release_kind(record.purpose);
   const std::vector<std::string>& files = arguments.files;
@@ -57,7 +57,7 @@ Outcome<Exit> sign_release(Client& client, const ceremony::EpochRecord& record,
     if (!home::is_there(files.front())) return usage(given->option + " is for one .narinfo file");
   }
   if (kind != Kind::sums && files.size() > 1) {
-    const auto prepare = [&](const Path& file) -> Outcome<Wanted> {
+    const auto prepare = [&](const Path& file) -> CommandResult<Wanted> {
       QUORATE_TRY(ReleaseInput one, read_release(kind, file));
       return want_release(client, record, arguments, std::move(one));
     };

@@ -23,16 +23,17 @@ struct SignArguments {
   std::vector<ForOneFile> for_one_file(const Common& common) const;
 };
 
-[[nodiscard]] Outcome<Exit> sign_release(Client& client, const ceremony::EpochRecord& record,
-                                         const SignArguments& arguments);
+[[nodiscard]] CommandResult<Exit> sign_release(Client& client, const ceremony::EpochRecord& record,
+                                               const SignArguments& arguments);
 
 // The statement, and what becomes of its signature.
-[[nodiscard]] Outcome<Wanted> want_release(const Client& client,
-                                           const ceremony::EpochRecord& record,
-                                           const SignArguments& arguments, ReleaseInput input);
+[[nodiscard]] CommandResult<Wanted> want_release(const Client& client,
+                                                 const ceremony::EpochRecord& record,
+                                                 const SignArguments& arguments,
+                                                 ReleaseInput input);
 
 // sign_cache.cpp: every .narinfo of these files and folders that the root has not signed.
-[[nodiscard]] Outcome<Exit> sign_cache(Client& client, const ceremony::EpochRecord& record,
-                                       const SignArguments& arguments);
+[[nodiscard]] CommandResult<Exit> sign_cache(Client& client, const ceremony::EpochRecord& record,
+                                             const SignArguments& arguments);
 
 }  // namespace quorate::cli

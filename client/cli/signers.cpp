@@ -25,9 +25,11 @@ void add_operator_key(CLI::App& command, Signers& signers) {
       signers.operator_key);
 }
 
-Outcome<std::vector<Bytes>> sign_as_administrators(const Client& client, const Signers& signers,
-                                                   std::string_view name_space, const Bytes& body,
-                                                   const std::vector<Bytes>& known) {
+CommandResult<std::vector<Bytes>> sign_as_administrators(const Client& client,
+                                                         const Signers& signers,
+                                                         std::string_view name_space,
+                                                         const Bytes& body,
+                                                         const std::vector<Bytes>& known) {
   std::map<ssh::PublicKey, Bytes> by_key;
   for (const std::string& file : signers.administrator_signatures) {
     QUORATE_TRY(const std::string text,
@@ -65,8 +67,9 @@ Outcome<std::vector<Bytes>> sign_as_administrators(const Client& client, const S
   return blobs;
 }
 
-Outcome<Bytes> sign_id(const home::Home& home, const std::optional<Path>& key,
-                       std::string_view flag, std::string_view name_space, const ceremony::Id& id) {
+CommandResult<Bytes> sign_id(const home::Home& home, const std::optional<Path>& key,
+                             std::string_view flag, std::string_view name_space,
+                             const ceremony::Id& id) {
   const Result<Path> file = key ? *key : home.administrator_key({});
   if (!file) {
     return usage("this takes the key of the node's operator",
@@ -78,8 +81,8 @@ Outcome<Bytes> sign_id(const home::Home& home, const std::optional<Path>& key,
   return word.blob();
 }
 
-Outcome<Bytes> sign_as_operator(const Client& client, const Signers& signers,
-                                const ceremony::Id& id) {
+CommandResult<Bytes> sign_as_operator(const Client& client, const Signers& signers,
+                                      const ceremony::Id& id) {
   if (!signers.operator_key && !client.home().administrator_key({})) return Bytes();
   return sign_id(client.home(), signers.operator_key, "--operator-key",
                  ceremony::operator_namespace, id);

@@ -40,7 +40,7 @@ Path certificate_path(const Path& subject) {
   return stem.string() + "-cert.pub";
 }
 
-Outcome<ssh::Line> read_subject(const Path& path) {
+CommandResult<ssh::Line> read_subject(const Path& path) {
   QUORATE_TRY(const std::string text, home::read_file(path, ssh::key_text_limit));
   Result<ssh::Line> line = ssh::read_key_line(text);
   if (line) return *std::move(line);
@@ -73,16 +73,16 @@ void note_capitals(const CertificateArguments& arguments, const ceremony::EpochR
   }
 }
 
-Outcome<CertificateOptions> options_for(ssh::CertificateType type,
-                                        const std::vector<std::string>& words) {
+CommandResult<CertificateOptions> options_for(ssh::CertificateType type,
+                                              const std::vector<std::string>& words) {
   QUORATE_TRY(CertificateOptions options, parse_options(words, type));
   const bool has_any = !options.critical.empty() || !options.extensions.empty();
   if (type == ssh::CertificateType::user || !has_any) return options;
   return usage("a host's certificate has no options: leave -O out");
 }
 
-Outcome<statement::Statement> ask_for(const CertificateArguments& arguments,
-                                      const ceremony::EpochRecord& record, Bytes subject) {
+CommandResult<statement::Statement> ask_for(const CertificateArguments& arguments,
+                                            const ceremony::EpochRecord& record, Bytes subject) {
   const statement::Kind kind = kind_of(arguments, record);
   const auto type =
       kind == statement::Kind::ssh_user ? ssh::CertificateType::user : ssh::CertificateType::host;
@@ -100,8 +100,8 @@ Outcome<statement::Statement> ask_for(const CertificateArguments& arguments,
                now});
 }
 
-Outcome<Exit> issue(const CertificateArguments& arguments, const Path& file, const Common& common,
-                    const Console& console) {
+CommandResult<Exit> issue(const CertificateArguments& arguments, const Path& file,
+                          const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(ssh::Line subject, read_subject(file));
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(arguments.root));
@@ -122,8 +122,8 @@ Outcome<Exit> issue(const CertificateArguments& arguments, const Path& file, con
                  arguments.output.value_or(certificate_path(file)), Overwrite::yes);
 }
 
-Outcome<Exit> issue_each(const CertificateArguments& arguments, const Common& common,
-                         const Console& console) {
+CommandResult<Exit> issue_each(const CertificateArguments& arguments, const Common& common,
+                               const Console& console) {
   if (arguments.subjects.size() == 1) {
     return issue(arguments, arguments.subjects.front(), common, console);
   }
@@ -135,7 +135,7 @@ Outcome<Exit> issue_each(const CertificateArguments& arguments, const Common& co
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(arguments.root));
   note_capitals(arguments, record, console);
-  const auto prepare = [&](const Path& file) -> Outcome<Wanted> {
+  const auto prepare = [&](const Path& file) -> CommandResult<Wanted> {
     QUORATE_TRY(ssh::Line subject, read_subject(file));
     QUORATE_TRY(statement::Statement statement,
                 ask_for(arguments, record, std::move(subject.blob)));
@@ -147,7 +147,7 @@ Outcome<Exit> issue_each(const CertificateArguments& arguments, const Common& co
 
 // ssh-keygen's, for `-s`, that have another name here or nothing to do.
 void add_ssh_keygens_flags(CLI::App& command) {
-  add_elsewhere(
+  add_foreign_flags(
       command,
       {{"-s", "the root's nodes sign, which --root NAME says, and no file has the CA's key"},
        {"-U", "the root's nodes sign; --key is the key that asks, also one that an agent holds"},

@@ -3,8 +3,8 @@
 
 #include "client/cli/blame.h"
 #include "client/cli/client.h"
+#include "client/cli/format_status.h"
 #include "client/cli/root_certify.h"
-#include "client/cli/status_words.h"
 #include "client/cli/x509_root.h"
 #include "client/home/file.h"
 #include "client/status/shown.h"
@@ -39,7 +39,7 @@ void add_certificate_ends(Client& client, status::StatusReport& report) {
   }
 }
 
-Outcome<Exit> look(Client& client, const std::optional<Path>& page) {
+CommandResult<Exit> look(Client& client, const std::optional<Path>& page) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_CHECK(client.known_roots().list());  // a damaged pin is not passed over in silence
   const driver::UpdatedRoots seen =
@@ -50,7 +50,7 @@ Outcome<Exit> look(Client& client, const std::optional<Path>& page) {
                     status::see_heads(client.home(), client.roster(), seen.answers), blames);
   add_certificate_ends(client, report);
   if (page) QUORATE_CHECK(write_page(client, report, *page));
-  std::string words = in_words(report);
+  std::string words = formatted(report);
   Json json = json_of(client.roster(), report);
   for (const std::string& line : expiring_keys(client)) {
     words += line + "\n";
@@ -61,10 +61,10 @@ Outcome<Exit> look(Client& client, const std::optional<Path>& page) {
 }
 
 // Until somebody presses ctrl-C. As JSON it is one object after the other.
-Outcome<Exit> watch(Client& client, const std::optional<Path>& page) {
+CommandResult<Exit> watch(Client& client, const std::optional<Path>& page) {
   while (true) {
-    if (client.console().style() == Style::words) client.console().clear();
-    if (Outcome<Exit> looked = look(client, page); !looked) return looked;
+    if (client.console().style() == Style::text) client.console().clear();
+    if (CommandResult<Exit> looked = look(client, page); !looked) return looked;
     QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
     quorum->run_for(between_looks);
   }
@@ -85,7 +85,7 @@ void add_status(CLI::App& program, Chosen& chosen) {
   add_flag(command, {"--watch", "look again every two seconds"}, *is_watching);
   add_path(command, {"--page", "write it as a web page, too", "FILE"}, *page);
   choose(command, chosen, common,
-         [is_watching, page](const Common& all, const Console& console) -> Outcome<Exit> {
+         [is_watching, page](const Common& all, const Console& console) -> CommandResult<Exit> {
            QUORATE_TRY(Client client, Client::open(all, console));
            return *is_watching ? watch(client, *page) : look(client, *page);
          });

@@ -41,8 +41,9 @@ bool Survey::has_share(const Point& node, const EpochRecord& record) const {
   return root != nullptr && (root->state == "active" || root->state == "retiring");
 }
 
-ceremony_leader::Beyond Survey::beyond(const std::string& root, const Identities& receivers) const {
-  ceremony_leader::Beyond most;
+ceremony_leader::ProposalBounds Survey::beyond(const std::string& root,
+                                               const Identities& receivers) const {
+  ceremony_leader::ProposalBounds most;
   for (const Point& node : receivers) {
     const driver::Description* said = of(node);
     if (said == nullptr) continue;
@@ -57,13 +58,14 @@ ceremony_leader::Beyond Survey::beyond(const std::string& root, const Identities
   return most;
 }
 
-Outcome<Survey> take_survey(Client& client) {
+CommandResult<Survey> take_survey(Client& client) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   return Survey{
       driver::describe(*quorum, patience_for_a_node(client), driver::Patience::first_failure)};
 }
 
-Outcome<ceremony_leader::Base> find_base(Client& client, Survey& survey, const std::string& name) {
+CommandResult<ceremony_leader::Base> find_base(Client& client, Survey& survey,
+                                               const std::string& name) {
   QUORATE_TRY(EpochRecord record, client.newest_root(name, survey.answers));
   return ceremony_leader::Base{std::move(record), client.is_imported(name)};
 }
@@ -80,8 +82,9 @@ Identities identities_of(const home::Roster& roster) {
   return nodes;
 }
 
-Outcome<Identities> identities_of(const home::Roster& roster, const std::vector<std::string>& names,
-                                  const std::string& flag) {
+CommandResult<Identities> identities_of(const home::Roster& roster,
+                                        const std::vector<std::string>& names,
+                                        const std::string& flag) {
   const auto unknown =
       std::ranges::find_if(names, [&](const auto& name) { return roster.find(name) == nullptr; });
   if (unknown != names.end()) {
@@ -103,27 +106,27 @@ std::string names_of(const home::Roster& roster, const Identities& nodes) {
   return names;
 }
 
-std::optional<NodeTrouble> why_absent(const Client& client, const Survey& survey,
+std::optional<NodeOutcome> why_absent(const Client& client, const Survey& survey,
                                       const Point& node) {
   const std::string called = node_name(client.roster(), node);
   for (const driver::NodeDescription& answer : survey.answers) {
     if (answer.node.identity != node) continue;
     if (!answer.description) {
       const Error& error = answer.description.error();
-      return NodeTrouble{called, std::string(name(error.code)), error.message};
+      return NodeOutcome{called, std::string(name(error.code)), error.message};
     }
     if (answer.description->protocol != layout::Protocol::v1) return std::nullopt;
-    return NodeTrouble{called, std::string(name(Code::unknown_kind)),
+    return NodeOutcome{called, std::string(name(Code::unknown_kind)),
                        "it is of an older release: upgrade it first"};
   }
-  return NodeTrouble{called, std::string(name(Code::unreachable)),
+  return NodeOutcome{called, std::string(name(Code::unreachable)),
                      "it is not in roster.toml, or not in --nodes"};
 }
 
-Outcome<Done> check_present(const Client& client, const Survey& survey, const Identities& nodes,
-                            const std::string& next) {
+CommandResult<Done> check_present(const Client& client, const Survey& survey,
+                                  const Identities& nodes, const std::string& next) {
   Identities absent;
-  std::vector<NodeTrouble> reasons;
+  std::vector<NodeOutcome> reasons;
   for (const Point& node : nodes) {
     if (auto why = why_absent(client, survey, node)) {
       absent.push_back(node);
@@ -131,10 +134,10 @@ Outcome<Done> check_present(const Client& client, const Survey& survey, const Id
     }
   }
   if (absent.empty()) return Done{};
-  Trouble missing = trouble({Code::too_few_nodes,
-                             "this can't be done without " + names_of(client.roster(), absent)},
-                            next)
-                        .value();
+  CommandError missing = command_error({Code::too_few_nodes, "this can't be done without " +
+                                                                 names_of(client.roster(), absent)},
+                                       next)
+                             .value();
   missing.nodes = std::move(reasons);
   return tl::unexpected(std::move(missing));
 }
@@ -145,8 +148,8 @@ void add_leave_behind(CLI::App& command, std::vector<std::string>& names) {
            Need::optional, names);
 }
 
-Outcome<Done> check_old_clients(const Survey& survey, const EpochRecord& record,
-                                const std::vector<std::string>& left_behind) {
+CommandResult<Done> check_old_clients(const Survey& survey, const EpochRecord& record,
+                                      const std::vector<std::string>& left_behind) {
   std::set<std::string> old;
   for (const ceremony::Member& member : record.members.members) {
     const driver::DescribedRoot* root = survey.root_at(member.identity, record);
@@ -160,15 +163,15 @@ Outcome<Done> check_old_clients(const Survey& survey, const EpochRecord& record,
   }
   std::string names;
   for (const std::string& name : old) names += (names.empty() ? "" : ",") + name;
-  return trouble(
+  return command_error(
       {Code::epoch_ahead, "new shares of " + record.root +
                               " would leave clients of an older release behind: " + names},
       "upgrade them; `--leave-behind " + names +
           "` goes on now, and does no harm to one that is upgraded");
 }
 
-Outcome<std::vector<StepAnswer>> ask_step(Client& client, const Identities& nodes,
-                                          const ceremony::Ask& ask) {
+CommandResult<std::vector<StepAnswer>> ask_step(Client& client, const Identities& nodes,
+                                                const ceremony::Ask& ask) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::vector<driver::Question> questions;
   std::vector<StepAnswer> out;
@@ -202,12 +205,12 @@ Outcome<std::vector<StepAnswer>> ask_step(Client& client, const Identities& node
   return out;
 }
 
-std::optional<Trouble> refusals_of(const std::vector<StepAnswer>& answers,
-                                   const std::string& what) {
-  std::optional<Trouble> out;
+std::optional<CommandError> refusals_of(const std::vector<StepAnswer>& answers,
+                                        const std::string& what) {
+  std::optional<CommandError> out;
   for (const StepAnswer& answer : answers) {
     if (!answer.refusal) continue;
-    if (!out) out = trouble({answer.refusal->code, what}).value();
+    if (!out) out = command_error({answer.refusal->code, what}).value();
     out->nodes.push_back(
         {answer.node, std::string(name(answer.refusal->code)), answer.refusal->message});
   }

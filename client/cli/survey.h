@@ -22,37 +22,38 @@ struct Survey {
                                        const ceremony::EpochRecord& record) const;
   bool has_share(const ed25519::Point& node, const ceremony::EpochRecord& record) const;
 
-  ceremony_leader::Beyond beyond(const std::string& root, const Identities& receivers) const;
+  ceremony_leader::ProposalBounds beyond(const std::string& root,
+                                         const Identities& receivers) const;
 };
 
-[[nodiscard]] Outcome<Survey> take_survey(Client& client);
+[[nodiscard]] CommandResult<Survey> take_survey(Client& client);
 
 // The root as it is now, after nodes that were behind have been brought its certificates.
-[[nodiscard]] Outcome<ceremony_leader::Base> find_base(Client& client, Survey& survey,
-                                                       const std::string& name);
+[[nodiscard]] CommandResult<ceremony_leader::Base> find_base(Client& client, Survey& survey,
+                                                             const std::string& name);
 
 Identities identities_of(const ceremony::Side& side);
 Identities identities_of(const home::Roster& roster);
 // `usage`, naming `flag`, for a name that the roster does not have.
-[[nodiscard]] Outcome<Identities> identities_of(const home::Roster& roster,
-                                                const std::vector<std::string>& names,
-                                                const std::string& flag);
+[[nodiscard]] CommandResult<Identities> identities_of(const home::Roster& roster,
+                                                      const std::vector<std::string>& names,
+                                                      const std::string& flag);
 bool has_members(const ceremony::Side& side, std::uint16_t threshold, const Identities& members);
 // `alpha, bravo`
 std::string names_of(const home::Roster& roster, const Identities& nodes);
 
 // That it answers, and knows more than creating roots; else why not.
-std::optional<NodeTrouble> why_absent(const Client& client, const Survey& survey,
+std::optional<NodeOutcome> why_absent(const Client& client, const Survey& survey,
                                       const ed25519::Point& node);
 // Of all of them. `next`: what to do about one that is away.
-[[nodiscard]] Outcome<Done> check_present(const Client& client, const Survey& survey,
-                                          const Identities& nodes, const std::string& next);
+[[nodiscard]] CommandResult<Done> check_present(const Client& client, const Survey& survey,
+                                                const Identities& nodes, const std::string& next);
 
 // Clients that pin the whole record stop signing with the next epoch: refuses, unless they are named.
 void add_leave_behind(CLI::App& command, std::vector<std::string>& names);
-[[nodiscard]] Outcome<Done> check_old_clients(const Survey& survey,
-                                              const ceremony::EpochRecord& record,
-                                              const std::vector<std::string>& left_behind);
+[[nodiscard]] CommandResult<Done> check_old_clients(const Survey& survey,
+                                                    const ceremony::EpochRecord& record,
+                                                    const std::vector<std::string>& left_behind);
 
 // One step of a ceremony, asked of those of the nodes that are in the roster.
 struct StepAnswer {
@@ -62,9 +63,11 @@ struct StepAnswer {
   std::string state{};
   std::vector<layout::Signed> evidence{};
 };
-[[nodiscard]] Outcome<std::vector<StepAnswer>> ask_step(Client& client, const Identities& nodes,
-                                                        const ceremony::Ask& ask);
+[[nodiscard]] CommandResult<std::vector<StepAnswer>> ask_step(Client& client,
+                                                              const Identities& nodes,
+                                                              const ceremony::Ask& ask);
 // With the code of the first refusal, and every node's; none where all agreed.
-std::optional<Trouble> refusals_of(const std::vector<StepAnswer>& answers, const std::string& what);
+std::optional<CommandError> refusals_of(const std::vector<StepAnswer>& answers,
+                                        const std::string& what);
 
 }  // namespace quorate::cli

@@ -19,15 +19,15 @@ namespace {
 // With what may stand around a token; the token itself is limited where it is added.
 constexpr std::size_t file_limit = token_source_limit;
 
-Outcome<std::string> read_standard_input() {
+CommandResult<std::string> read_standard_input() {
   std::string content;
   char buffer[4096];
   while (content.size() <= file_limit) {
     const ssize_t got = ::read(STDIN_FILENO, buffer, sizeof buffer);
     if (got < 0 && errno == EINTR) continue;
     if (got < 0) {
-      return trouble(Error{Code::io, "can't read the token from standard input: " +
-                                         std::generic_category().message(errno)});
+      return command_error(Error{Code::io, "can't read the token from standard input: " +
+                                               std::generic_category().message(errno)});
     }
     if (got == 0) return content;
     content.append(buffer, static_cast<std::size_t>(got));
@@ -58,7 +58,7 @@ std::vector<std::string> audiences_in(const nlohmann::json& claims) {
   return out;
 }
 
-Outcome<std::string> read_file_or_input(const Path& source) {
+CommandResult<std::string> read_file_or_input(const Path& source) {
   if (source == "-") return read_standard_input();
   QUORATE_TRY(std::string content, home::read_file(source, file_limit));
   return content;
@@ -103,8 +103,8 @@ std::optional<TokenClaims> claims_of(std::string_view token) {
   return out;
 }
 
-Outcome<std::string> read_token(const TokenSource& source, const std::string& nonce,
-                                const std::string& next) {
+CommandResult<std::string> read_token(const TokenSource& source, const std::string& nonce,
+                                      const std::string& next) {
   if (source.file && !source.command.empty()) {
     return usage("--token and --token-command both bring a token: give one of them");
   }
@@ -128,8 +128,8 @@ Outcome<std::string> read_token(const TokenSource& source, const std::string& no
                next);
 }
 
-Outcome<request::Evidence> read_token(const TokenSource& source,
-                                      const statement::Statement& statement) {
+CommandResult<request::Evidence> read_token(const TokenSource& source,
+                                            const statement::Statement& statement) {
   QUORATE_TRY(const std::string token,
               read_token(source, statement::token_nonce(statement),
                          "have the provider issue a token with the nonce that `quorate request "

@@ -43,10 +43,11 @@ std::optional<TokenClaims> claims_of(std::string_view token);
 // Reads the token, or has the command fetch it; alone, or in the JSON object that providers answer
 // with (`value`, `id_token`). It must be bound to the statement; `usage` otherwise, with what it
 // must carry.
-[[nodiscard]] Outcome<request::Evidence> read_token(const TokenSource& source,
-                                                    const statement::Statement& statement);
+[[nodiscard]] CommandResult<request::Evidence> read_token(const TokenSource& source,
+                                                          const statement::Statement& statement);
 // The same for whoever knows the nonce. `next` says how to come by a token that has it.
-[[nodiscard]] Outcome<std::string> read_token(const TokenSource& source, const std::string& nonce,
-                                              const std::string& next);
+[[nodiscard]] CommandResult<std::string> read_token(const TokenSource& source,
+                                                    const std::string& nonce,
+                                                    const std::string& next);
 
 }  // namespace quorate::cli

@@ -40,8 +40,8 @@ std::vector<std::string> environment_for(const std::string& nonce) {
   return out;
 }
 
-tl::unexpected<Trouble> failed(const std::string& how) {
-  return trouble(Error{Code::tool_failed, "the command of --token-command " + how});
+tl::unexpected<CommandError> failed(const std::string& how) {
+  return command_error(Error{Code::tool_failed, "the command of --token-command " + how});
 }
 
 // 0, or why it did not start.
@@ -68,7 +68,7 @@ std::string read_all(const OpenFile& source) {
 
 }  // namespace
 
-Outcome<std::string> run_token_command(const std::string& command, const std::string& nonce) {
+CommandResult<std::string> run_token_command(const std::string& command, const std::string& nonce) {
   int ends[2];
   if (::pipe2(ends, O_CLOEXEC) != 0) {
     return failed("can't be started: " + std::generic_category().message(errno));

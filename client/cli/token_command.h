@@ -17,7 +17,7 @@ namespace quorate::cli {
 
 // What the command wrote, without checking that it is a token. `tool_failed`: it did not start, or
 // ended with anything but 0; `usage`: it wrote far too much.
-[[nodiscard]] Outcome<std::string> run_token_command(const std::string& command,
-                                                     const std::string& nonce);
+[[nodiscard]] CommandResult<std::string> run_token_command(const std::string& command,
+                                                           const std::string& nonce);
 
 }  // namespace quorate::cli

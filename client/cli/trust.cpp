@@ -33,7 +33,7 @@ std::string type_name(const statement::TrustRoot& root) {
   return {};
 }
 
-std::string trust_root_in_words(const statement::TrustRoot& root, std::size_t width) {
+std::string format_trust_root(const statement::TrustRoot& root, std::size_t width) {
   std::string out = "  " + padded(root.name, width) + "  " + padded(type_name(root), 7) + "  " +
                     (root.key ? root.key->fingerprint() : root.issuer) + "  " + root.operator_name;
   if (root.threshold > 0) {
@@ -43,7 +43,7 @@ std::string trust_root_in_words(const statement::TrustRoot& root, std::size_t wi
 }
 
 // Whose list a reader of this bundle goes by, and how old the one is that is held.
-std::string list_in_words(const HeldTrust& held, const statement::BundleContents& bundle) {
+std::string format_list(const HeldTrust& held, const statement::BundleContents& bundle) {
   std::string out = "  revocation list " + bundle.revocation_list + ", signed by " +
                     bundle.revocation_root + ": ";
   if (!held.lists() || held.lists()->number() == 0) return out + "none was seen yet\n";
@@ -71,13 +71,13 @@ Shown shown(const HeldTrust& held, const TrustChain::Link& link) {
   for (const auto& root : bundle.roots) width = std::max(width, root.name.size());
   Json roots = Json::array();
   for (const statement::TrustRoot& root : bundle.roots) {
-    words += trust_root_in_words(root, width);
+    words += format_trust_root(root, width);
     roots.push_back({{"name", root.name},
                      {"type", type_name(root)},
                      {"operator", root.operator_name},
                      {"key", root.key ? root.key->fingerprint() : root.issuer}});
   }
-  words += list_in_words(held, bundle);
+  words += format_list(held, bundle);
   Json json = {{"version", bundle.version},
                {"sha256", to_hex(link.hash)},
                {"issued", bundle.issued},
@@ -94,11 +94,11 @@ Shown shown(const HeldTrust& held, const TrustChain::Link& link) {
 }
 
 // The list counts while the bundle does; what stands in an expired one is shown all the same.
-Outcome<Exit> report(HeldTrust& held, const Console& console) {
+CommandResult<Exit> report(HeldTrust& held, const Console& console) {
   QUORATE_CHECK(check_has_chain(held));
-  const Outcome<const statement::TrustRoot*> followed = follow_bundle(held);
+  const CommandResult<const statement::TrustRoot*> followed = follow_bundle(held);
   if (!followed && followed.error().code != "bundle_expired") {
-    return tl::unexpected<Trouble>(followed.error());
+    return tl::unexpected<CommandError>(followed.error());
   }
   const Shown out = shown(held, held.chain()->links().back());
   console.result(out.words, out.json);
@@ -106,12 +106,12 @@ Outcome<Exit> report(HeldTrust& held, const Console& console) {
 }
 
 // From a folder, or from the nodes; those that are behind are brought what they lack.
-Outcome<Done> fetch(const TrustArguments& arguments, const Common& common, const Console& console,
-                    HeldTrust& held) {
+CommandResult<Done> fetch(const TrustArguments& arguments, const Common& common,
+                          const Console& console, HeldTrust& held) {
   if (arguments.from) return take_folder(console, held, home::TrustFolder(*arguments.from));
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_CHECK(sync_bundles(client, held));
-  const Outcome<const statement::TrustRoot*> root = follow_bundle(held);
+  const CommandResult<const statement::TrustRoot*> root = follow_bundle(held);
   if (!root) return Done{};  // the report says why
   const auto id = (*root)->root_id();
   if (id) QUORATE_CHECK(sync_lists(client, held, *id));
@@ -119,8 +119,8 @@ Outcome<Done> fetch(const TrustArguments& arguments, const Common& common, const
 }
 
 // CRLs come from --from alone: nodes keep none.
-Outcome<Done> copy_folders(const TrustArguments& arguments, const Common& common,
-                           const Console& console, const HeldTrust& held) {
+CommandResult<Done> copy_folders(const TrustArguments& arguments, const Common& common,
+                                 const Console& console, const HeldTrust& held) {
   QUORATE_CHECK(write_copy(held, arguments.to));
   QUORATE_TRY(const home::Home home,
               home::Home::locate(common.home, home::Environment::of_process()));
@@ -134,7 +134,8 @@ Outcome<Done> copy_folders(const TrustArguments& arguments, const Common& common
   return Done{};
 }
 
-Outcome<Exit> init(const TrustArguments& arguments, const Common& common, const Console& console) {
+CommandResult<Exit> init(const TrustArguments& arguments, const Common& common,
+                         const Console& console) {
   const auto hash = from_hex_exactly<32>(arguments.sha256);
   if (!hash) {
     return usage("--sha256 has 64 hex digits, and is the hash of a trust bundle's payload",
@@ -143,19 +144,19 @@ Outcome<Exit> init(const TrustArguments& arguments, const Common& common, const 
   QUORATE_TRY(HeldTrust held, open_held(common));
   const bool is_new = !held.chain();
   QUORATE_CHECK(held.begin(*hash));
-  if (const Outcome<Done> fetched = fetch(arguments, common, console, held); !fetched) {
+  if (const CommandResult<Done> fetched = fetch(arguments, common, console, held); !fetched) {
     // A hash that nobody knows must not stand in the way of the right one.
     std::error_code ignored;
     const bool is_empty = held.chain()->links().empty() && !held.chain()->split();
     if (is_new && is_empty) std::filesystem::remove(held.folder().folder() / "first", ignored);
-    return tl::unexpected<Trouble>(fetched.error());
+    return tl::unexpected<CommandError>(fetched.error());
   }
   QUORATE_CHECK(copy_folders(arguments, common, console, held));
   return report(held, console);
 }
 
-Outcome<Exit> update(const TrustArguments& arguments, const Common& common,
-                     const Console& console) {
+CommandResult<Exit> update(const TrustArguments& arguments, const Common& common,
+                           const Console& console) {
   QUORATE_TRY(HeldTrust held, open_held(common));
   QUORATE_CHECK(check_has_chain(held));
   QUORATE_CHECK(fetch(arguments, common, console, held));
@@ -163,21 +164,21 @@ Outcome<Exit> update(const TrustArguments& arguments, const Common& common,
   return report(held, console);
 }
 
-Outcome<Exit> show_trust(const Common& common, const Console& console) {
+CommandResult<Exit> show_trust(const Common& common, const Console& console) {
   QUORATE_TRY(HeldTrust held, open_held(common));
   return report(held, console);
 }
 
 // Whether a bundle or a list is what its file says, by the chain of this home. Changes nothing.
-Outcome<Exit> verify(const TrustArguments& arguments, const Common& common,
-                     const Console& console) {
+CommandResult<Exit> verify(const TrustArguments& arguments, const Common& common,
+                           const Console& console) {
   QUORATE_TRY(HeldTrust held, open_held(common));
   QUORATE_CHECK(follow_bundle(held));
   const auto bundle = home::read_envelope(*arguments.file, attestation::bundle_form);
   if (bundle) {
     TrustChain chain = *held.chain();
     const auto taken = chain.take(*bundle);
-    if (!taken) return trouble(taken.error(), "`quorate trust update` fetches those between");
+    if (!taken) return command_error(taken.error(), "`quorate trust update` fetches those between");
     const bool is_next = *taken == TrustChain::Taken::taken;
     console.result(arguments.file->string() +
                        (is_next ? ": the next trust bundle, signed as it must be\n"

@@ -16,13 +16,13 @@ using home::HeldTrust;
 // Of a chain that somebody joins. A node that makes them up must not keep us for ever.
 constexpr std::uint64_t most_versions = 4096;
 
-Outcome<std::vector<NodeHolding>> ask(Client& client, const driver::WantedHolding& wanted) {
+CommandResult<std::vector<NodeHolding>> ask(Client& client, const driver::WantedHolding& wanted) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   return driver::ask_what_is_held(*quorum, wanted, client.common().timeout());
 }
 
-Trouble split_trouble(const HeldTrust& held, const Error& error) {
-  Trouble out{Exit::refused, "split", error.message, "", {}};
+CommandError split_problem(const HeldTrust& held, const Error& error) {
+  CommandError out{Exit::refused, "split", error.message, "", {}};
   out.next =
       "ask those who sign the bundles which one is right; the proof, for everybody who "
       "follows this chain, is in " +
@@ -31,14 +31,14 @@ Trouble split_trouble(const HeldTrust& held, const Error& error) {
 }
 
 // Whether it was new. Nonsense that somebody gave changes nothing, and is noted.
-Outcome<bool> take(const Console& console, HeldTrust& held, const std::string& from,
-                   const Envelope& envelope) {
+CommandResult<bool> take(const Console& console, HeldTrust& held, const std::string& from,
+                         const Envelope& envelope) {
   const bool had_begun = held.chain() && !held.chain()->links().empty();
   const auto taken = held.take_bundle(envelope);
   if (taken) return *taken == HeldTrust::Taken::taken;
   const Error& error = taken.error();
   if (error.code == Code::equivocation) {
-    return tl::unexpected<Trouble>(split_trouble(held, error));
+    return tl::unexpected<CommandError>(split_problem(held, error));
   }
   if (error.code == Code::io) return tl::unexpected<Error>(error);
   if (had_begun) {
@@ -47,7 +47,7 @@ Outcome<bool> take(const Console& console, HeldTrust& held, const std::string& f
   return false;
 }
 
-Outcome<bool> take_version(Client& client, HeldTrust& held, std::uint64_t version) {
+CommandResult<bool> take_version(Client& client, HeldTrust& held, std::uint64_t version) {
   QUORATE_TRY(const std::vector<NodeHolding> answers,
               ask(client, {std::string(statement::bundle_type), {}, version, 0}));
   bool is_new = false;
@@ -71,7 +71,7 @@ Outcome<bool> take_version(Client& client, HeldTrust& held, std::uint64_t versio
 }
 
 // The newest is what people are told the hash of; else it is one of those before.
-Outcome<Done> find_first(Client& client, HeldTrust& held) {
+CommandResult<Done> find_first(Client& client, HeldTrust& held) {
   for (std::uint64_t version = 0; version <= most_versions; ++version) {
     QUORATE_CHECK(take_version(client, held, version));
     if (!held.chain()->links().empty()) return Done{};
@@ -82,15 +82,15 @@ Outcome<Done> find_first(Client& client, HeldTrust& held) {
     });
     if (!is_there) break;
   }
-  Trouble missing{Exit::refused,
-                  "unknown_bundle",
-                  "no node has the trust bundle " + to_hex(held.chain()->first()),
-                  "",
-                  {}};
+  CommandError missing{Exit::refused,
+                       "unknown_bundle",
+                       "no node has the trust bundle " + to_hex(held.chain()->first()),
+                       "",
+                       {}};
   missing.next =
       "compare the hash with who gave it to you; `--from DIR` reads a trust folder "
       "instead of asking nodes";
-  return tl::unexpected<Trouble>(std::move(missing));
+  return tl::unexpected<CommandError>(std::move(missing));
 }
 
 void note_refusal(const Client& client, const driver::NodeTaken& answer, const std::string& what) {
@@ -101,7 +101,7 @@ void note_refusal(const Client& client, const driver::NodeTaken& answer, const s
                         error.message);
 }
 
-Outcome<Done> bring_bundles(Client& client, const HeldTrust& held) {
+CommandResult<Done> bring_bundles(Client& client, const HeldTrust& held) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(const std::vector<NodeHolding> answers,
               ask(client, {std::string(statement::bundle_type), {}, 0, 0}));
@@ -122,14 +122,14 @@ Outcome<Done> bring_bundles(Client& client, const HeldTrust& held) {
 
 }  // namespace
 
-Outcome<HeldTrust> open_held(const Common& common) {
+CommandResult<HeldTrust> open_held(const Common& common) {
   QUORATE_TRY(const home::Home home,
               home::Home::locate(common.home, home::Environment::of_process()));
   QUORATE_TRY(HeldTrust held, HeldTrust::open(home));
   return held;
 }
 
-Outcome<Done> check_has_chain(const HeldTrust& held) {
+CommandResult<Done> check_has_chain(const HeldTrust& held) {
   if (held.chain()) return Done{};
   return usage("this client follows no chain of trust bundles yet",
                "`quorate trust init --sha256 …` begins with a bundle that somebody you trust gave "
@@ -137,7 +137,7 @@ Outcome<Done> check_has_chain(const HeldTrust& held) {
                "one of a quorum");
 }
 
-Outcome<Done> sync_bundles(Client& client, HeldTrust& held) {
+CommandResult<Done> sync_bundles(Client& client, HeldTrust& held) {
   QUORATE_CHECK(check_has_chain(held));
   if (held.chain()->links().empty()) QUORATE_CHECK(find_first(client, held));
   // The newest of ours again: another one of that version would be a split.
@@ -150,7 +150,7 @@ Outcome<Done> sync_bundles(Client& client, HeldTrust& held) {
   return bring_bundles(client, held);
 }
 
-Outcome<Done> sync_lists(Client& client, HeldTrust& held, const statement::RootId& root_id) {
+CommandResult<Done> sync_lists(Client& client, HeldTrust& held, const statement::RootId& root_id) {
   const Bytes root(root_id.begin(), root_id.end());
   std::vector<NodeHolding> first;
   std::uint32_t count = 1;
@@ -188,15 +188,15 @@ Outcome<Done> sync_lists(Client& client, HeldTrust& held, const statement::RootI
   return Done{};
 }
 
-Outcome<Done> take_folder(const Console& console, HeldTrust& held,
-                          const home::TrustFolder& folder) {
+CommandResult<Done> take_folder(const Console& console, HeldTrust& held,
+                                const home::TrustFolder& folder) {
   QUORATE_CHECK(check_has_chain(held));
   QUORATE_TRY(const std::vector<Envelope> bundles, folder.bundles());
   for (const Envelope& envelope : bundles) {
     QUORATE_CHECK(take(console, held, folder.folder().string(), envelope));
   }
   if (held.chain()->links().empty()) {
-    return trouble(
+    return command_error(
         Error{Code::unknown_root, folder.folder().string() + " does not have the trust bundle " +
                                       to_hex(held.chain()->first())},
         "compare the hash with who gave it to you");
@@ -211,22 +211,22 @@ Outcome<Done> take_folder(const Console& console, HeldTrust& held,
   return Done{};
 }
 
-Outcome<const statement::TrustRoot*> follow_bundle(HeldTrust& held) {
+CommandResult<const statement::TrustRoot*> follow_bundle(HeldTrust& held) {
   QUORATE_CHECK(check_has_chain(held));
   const auto trusted = held.chain()->trusted(now_s());
   if (!trusted) {
     const Error& error = trusted.error();
     if (error.code == Code::equivocation) {
-      return tl::unexpected<Trouble>(split_trouble(held, error));
+      return tl::unexpected<CommandError>(split_problem(held, error));
     }
-    Trouble out{Exit::refused, std::string(name(error.code)), error.message, "", {}};
+    CommandError out{Exit::refused, std::string(name(error.code)), error.message, "", {}};
     if (error.code == Code::expired) {
       out.code = "bundle_expired";
       out.next =
           "`quorate trust update` fetches the next one; where there is none, those who sign "
           "bundles make it with `quorate trust propose`";
     }
-    return tl::unexpected<Trouble>(std::move(out));
+    return tl::unexpected<CommandError>(std::move(out));
   }
   const statement::BundleContents& bundle = (*trusted)->contents;
   const statement::TrustRoot* const root = bundle.find(bundle.revocation_root);
@@ -234,7 +234,7 @@ Outcome<const statement::TrustRoot*> follow_bundle(HeldTrust& held) {
   return root;
 }
 
-Outcome<std::size_t> bring(Client& client, const Envelope& envelope) {
+CommandResult<std::size_t> bring(Client& client, const Envelope& envelope) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::vector<home::RosterNode> nodes;
   for (const auto& link : quorum->links()) nodes.push_back(link->node());
@@ -250,7 +250,7 @@ Outcome<std::size_t> bring(Client& client, const Envelope& envelope) {
   return holders;
 }
 
-Outcome<Done> write_copy(const HeldTrust& held, const std::optional<Path>& to) {
+CommandResult<Done> write_copy(const HeldTrust& held, const std::optional<Path>& to) {
   if (!to) return Done{};
   const home::TrustFolder target(*to);
   if (held.chain()) {

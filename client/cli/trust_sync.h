@@ -12,31 +12,33 @@
 namespace quorate::cli {
 
 // Of the home that --home names, or the usual one.
-[[nodiscard]] Outcome<home::HeldTrust> open_held(const Common& common);
+[[nodiscard]] CommandResult<home::HeldTrust> open_held(const Common& common);
 
 // `usage`, with the next step, where nothing says yet which bundle to begin with.
-[[nodiscard]] Outcome<Done> check_has_chain(const home::HeldTrust& held);
+[[nodiscard]] CommandResult<Done> check_has_chain(const home::HeldTrust& held);
 
 // Takes what the nodes have of the chain and this home lacks, then brings each node what it lacks.
 // What some node gives or refuses wrongly is a note; two bundles of one version end everything.
-[[nodiscard]] Outcome<Done> sync_bundles(Client& client, home::HeldTrust& held);
+[[nodiscard]] CommandResult<Done> sync_bundles(Client& client, home::HeldTrust& held);
 // The same for the lists that `held` follows, of the root with this id.
-[[nodiscard]] Outcome<Done> sync_lists(Client& client, home::HeldTrust& held,
-                                       const statement::RootId& root_id);
+[[nodiscard]] CommandResult<Done> sync_lists(Client& client, home::HeldTrust& held,
+                                             const statement::RootId& root_id);
 // Takes what lies in another trust folder; the list as follow_bundle() does.
-[[nodiscard]] Outcome<Done> take_folder(const Console& console, home::HeldTrust& held,
-                                        const home::TrustFolder& folder);
+[[nodiscard]] CommandResult<Done> take_folder(const Console& console, home::HeldTrust& held,
+                                              const home::TrustFolder& folder);
 
 // The bundle says whose list counts. `expired` where it says nothing any more.
-[[nodiscard]] Outcome<const statement::TrustRoot*> follow_bundle(home::HeldTrust& held);
+[[nodiscard]] CommandResult<const statement::TrustRoot*> follow_bundle(home::HeldTrust& held);
 
 // Brings this bundle or list to all nodes of --nodes, and notes who would not have it. How many
 // hold it now.
-[[nodiscard]] Outcome<std::size_t> bring(Client& client, const attestation::Envelope& envelope);
+[[nodiscard]] CommandResult<std::size_t> bring(Client& client,
+                                               const attestation::Envelope& envelope);
 
 // --to: writes the folder that gateways and web servers read. KRL and list are left out where there
 // are none.
-[[nodiscard]] Outcome<Done> write_copy(const home::HeldTrust& held, const std::optional<Path>& to);
+[[nodiscard]] CommandResult<Done> write_copy(const home::HeldTrust& held,
+                                             const std::optional<Path>& to);
 void add_copy(CLI::App& command, std::optional<Path>& to);
 
 }  // namespace quorate::cli

@@ -51,66 +51,70 @@ bool has_same_base(const Proposal& one, const Proposal& wished) {
          has_same_terms(one, wished);
 }
 
-bool may_go_on_with(const Proposal& one, const CeremonyWish& wish, Reached reached) {
-  const Proposal& wished = wish.proposal;
+bool may_go_on_with(const Proposal& one, const CeremonyParams& params, Reached reached) {
+  const Proposal& wished = params.proposal;
   if (reached == Reached::nothing || !has_same_target(one, wished) || !has_same_base(one, wished))
     return false;
   // Administrators who want new shares now get them: not a timer's, nor those of long ago.
-  const bool wants_fresh = wish.signers && (one.kind == Kind::refresh || one.kind == Kind::reshare);
+  const bool wants_fresh =
+      params.signers && (one.kind == Kind::refresh || one.kind == Kind::reshare);
   if (wants_fresh && one.target.epoch == one.base.epoch + 1) return false;
   const std::uint64_t now = now_s();
   return one.not_before <= now &&
          (now < one.not_after || (reached >= Reached::confirmed && !wants_fresh));
 }
 
-Outcome<std::optional<Proposal>> find_in_home(const Client& client, const CeremonyWish& wish) {
+CommandResult<std::optional<Proposal>> find_in_home(const Client& client,
+                                                    const CeremonyParams& params) {
   const home::Proposals proposals(client.home());
   QUORATE_TRY(const std::vector<Bytes> bodies, proposals.unfinished());
   for (const Bytes& body : bodies) {
     const Result<Proposal> one = ceremony::decode_proposal(body);
-    if (!one || !wish.signers) continue;
+    if (!one || !params.signers) continue;
     // Certified, and other clients have brought it to some members: the round is finished.
-    const bool is_present_epoch = one->kind == Kind::reshare && one->target == wish.proposal.base &&
-                                  has_same_target(*one, wish.proposal) &&
-                                  wish.without_share.empty();
-    if (is_present_epoch || may_go_on_with(*one, wish, Reached::open)) return std::optional(*one);
+    const bool is_present_epoch =
+        one->kind == Kind::reshare && one->target == params.proposal.base &&
+        has_same_target(*one, params.proposal) && params.without_share.empty();
+    if (is_present_epoch || may_go_on_with(*one, params, Reached::open)) return std::optional(*one);
     const bool is_overtaken =
-        one->root == wish.proposal.root && one->base.epoch < wish.proposal.base.epoch;
+        one->root == params.proposal.root && one->base.epoch < params.proposal.base.epoch;
     if (is_overtaken || now_s() >= one->not_after) proposals.forget(id(*one));
   }
   return std::optional<Proposal>();
 }
 
-Outcome<std::optional<Proposal>> find_at_receivers(Client& client, const Survey& survey,
-                                                   const CeremonyWish& wish) {
+CommandResult<std::optional<Proposal>> find_at_receivers(Client& client, const Survey& survey,
+                                                         const CeremonyParams& params) {
   // What people are to sign has times that an honest node has judged: a threshold of them show it.
   const auto is_witnessed = [&](const ceremony::Id& ceremony) {
-    if (!wish.signers || wish.proposal.kind == Kind::create) return true;
-    return std::ranges::count_if(wish.proposal.target.members, [&](const ceremony::Member& member) {
-             const driver::Description* said = survey.of(member.identity);
-             return said != nullptr &&
-                    (std::ranges::count(said->waiting, ceremony, &ceremony::Waiting::id) > 0 ||
-                     std::ranges::any_of(said->ceremonies, [&](const auto& one) {
-                       return id(one.proposal) == ceremony;
-                     }));
-           }) >= wish.proposal.target.threshold;
+    if (!params.signers || params.proposal.kind == Kind::create) return true;
+    return std::ranges::count_if(
+               params.proposal.target.members, [&](const ceremony::Member& member) {
+                 const driver::Description* said = survey.of(member.identity);
+                 return said != nullptr &&
+                        (std::ranges::count(said->waiting, ceremony, &ceremony::Waiting::id) > 0 ||
+                         std::ranges::any_of(said->ceremonies, [&](const auto& one) {
+                           return id(one.proposal) == ceremony;
+                         }));
+               }) >= params.proposal.target.threshold;
   };
   std::optional<Proposal> best;
   std::tuple<bool, std::uint64_t, Reached> best_rank{};
   const auto consider = [&](const Proposal& one, Reached reached) {
     const std::tuple rank(reached == Reached::active, one.target.epoch, reached);
-    if (rank <= best_rank || !may_go_on_with(one, wish, reached) || !is_witnessed(id(one))) return;
+    if (rank <= best_rank || !may_go_on_with(one, params, reached) || !is_witnessed(id(one)))
+      return;
     best = one;
     best_rank = rank;
   };
   std::set<ceremony::Id> fetched;
-  for (const ed25519::Point& node : identities_of(wish.proposal.target)) {
+  for (const ed25519::Point& node : identities_of(params.proposal.target)) {
     const driver::Description* said = survey.of(node);
     if (said == nullptr) continue;
     for (const driver::DescribedCeremony& one : said->ceremonies)
       consider(one.proposal, reached_in(one.state));
     for (const ceremony::Waiting& waiting : said->waiting) {
-      if (!wish.proposal.needs_operators() || waiting.root != wish.proposal.root ||
+      if (!params.proposal.needs_operators() || waiting.root != params.proposal.root ||
           !is_witnessed(waiting.id) || !fetched.insert(waiting.id).second)
         continue;
       QUORATE_TRY(const auto answers, ask_step(client, {node}, ceremony::ask::Fetch{waiting.id}));
@@ -124,11 +128,11 @@ Outcome<std::optional<Proposal>> find_at_receivers(Client& client, const Survey&
 
 }  // namespace
 
-Outcome<std::optional<Unfinished>> find_unfinished(Client& client, const Survey& survey,
-                                                   const CeremonyWish& wish) {
-  QUORATE_TRY(std::optional<Proposal> proposal, find_in_home(client, wish));
+CommandResult<std::optional<Unfinished>> find_unfinished(Client& client, const Survey& survey,
+                                                         const CeremonyParams& params) {
+  QUORATE_TRY(std::optional<Proposal> proposal, find_in_home(client, params));
   if (!proposal) {
-    QUORATE_TRY(proposal, find_at_receivers(client, survey, wish));
+    QUORATE_TRY(proposal, find_at_receivers(client, survey, params));
   }
   if (!proposal) return std::optional<Unfinished>();
   Unfinished found{*std::move(proposal)};

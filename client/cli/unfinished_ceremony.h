@@ -16,8 +16,7 @@ struct Unfinished {
 // That of this home; else one that receivers show, the newest and then the farthest. It differs
 // from the wish in nonce, times, epoch and indices at most: a node might show a proposal of its own
 // making, to have it signed.
-[[nodiscard]] Outcome<std::optional<Unfinished>> find_unfinished(Client& client,
-                                                                 const Survey& survey,
-                                                                 const CeremonyWish& wish);
+[[nodiscard]] CommandResult<std::optional<Unfinished>> find_unfinished(
+    Client& client, const Survey& survey, const CeremonyParams& params);
 
 }  // namespace quorate::cli

@@ -45,7 +45,7 @@ attestation::Fact<std::string> fact(const std::string& text) {
   return text;
 }
 
-Outcome<Done> check_not_demanded(const VerifyArguments& arguments) {
+CommandResult<Done> check_not_demanded(const VerifyArguments& arguments) {
   for (const std::string& fact : arguments.not_demanded) {
     if (fact == fact_of_bundle || fact == fact_of_revocation) continue;
     return usage("--not-demanded takes `bundle` and `revocation`, as gateway.toml does, not " +
@@ -56,19 +56,19 @@ Outcome<Done> check_not_demanded(const VerifyArguments& arguments) {
 
 // A list that is missing or overdue is no error here: then everybody is denied, as at the gateway.
 // `known`: where the policy's roots are from it, the trust that was read for them.
-Outcome<TrustFacts> read_trust_facts(const VerifyArguments& arguments, const Common& common,
-                                     std::optional<home::HeldTrust> known) {
+CommandResult<TrustFacts> read_trust_facts(const VerifyArguments& arguments, const Common& common,
+                                           std::optional<home::HeldTrust> known) {
   TrustFacts out;
   if (!arguments.demands(fact_of_bundle) && !arguments.demands(fact_of_revocation)) return out;
-  Outcome<home::HeldTrust> held =
-      known ? Outcome<home::HeldTrust>(*std::move(known)) : trust_for(arguments.policy, common);
+  CommandResult<home::HeldTrust> held = known ? CommandResult<home::HeldTrust>(*std::move(known))
+                                              : trust_for(arguments.policy, common);
   if (!held) {
-    Trouble why = std::move(held).error();
+    CommandError why = std::move(held).error();
     // Not where there is trust, and it says no.
     if (why.code == name(Code::usage)) {
       why.next += "; --not-demanded bundle,revocation judges for a gateway that does without them";
     }
-    return tl::unexpected<Trouble>(std::move(why));
+    return tl::unexpected<CommandError>(std::move(why));
   }
   if (arguments.demands(fact_of_bundle)) out.bundles = held->chain()->recent();
   if (!arguments.demands(fact_of_revocation)) return out;
@@ -82,8 +82,9 @@ Outcome<TrustFacts> read_trust_facts(const VerifyArguments& arguments, const Com
 }
 
 // What only the gateway knows is left out, and said to be.
-Outcome<attestation::Context> context_of(const VerifyArguments& arguments, const TrustFacts& trust,
-                                         const attestation::ProviderKeys& tokens) {
+CommandResult<attestation::Context> context_of(const VerifyArguments& arguments,
+                                               const TrustFacts& trust,
+                                               const attestation::ProviderKeys& tokens) {
   attestation::Context context;
   context.now_s = now_s();
   context.audience = fact(arguments.audience);
@@ -120,7 +121,7 @@ std::string next_step(const Decision& decision) {
   return {};
 }
 
-std::string decision_in_words(const std::string& file, const Decision& decision) {
+std::string format_decision(const std::string& file, const Decision& decision) {
   std::string out = file + ": ";
   if (decision.is_allowed()) {
     out += "holds: " + decision.access->sub_id + " may " + decision.access->act + " " +
@@ -145,16 +146,16 @@ std::string decision_in_words(const std::string& file, const Decision& decision)
   return out + next_step(decision);
 }
 
-Outcome<Decision> judge(const std::string& file, const attestation::Policy& policy,
-                        const attestation::Context& context) {
+CommandResult<Decision> judge(const std::string& file, const attestation::Policy& policy,
+                              const attestation::Context& context) {
   // One byte above the limit is enough to be told that it is too large.
   QUORATE_TRY(const std::string text,
               home::read_file(file, 2 * attestation::access_form.size_limit()));
   return attestation::verify(bytes_of(text), policy, context);
 }
 
-Outcome<Exit> verify_files(const VerifyArguments& arguments, const Common& common,
-                           const Console& console) {
+CommandResult<Exit> verify_files(const VerifyArguments& arguments, const Common& common,
+                                 const Console& console) {
   QUORATE_CHECK(check_not_demanded(arguments));
   QUORATE_TRY(LoadedPolicy loaded, load_policy(arguments.policy, common));
   const attestation::Policy& policy = loaded.policy;
@@ -166,7 +167,7 @@ Outcome<Exit> verify_files(const VerifyArguments& arguments, const Common& commo
   Exit exit = Exit::done;
   for (const std::string& file : arguments.files) {
     QUORATE_TRY(const Decision decision, judge(file, policy, context));
-    words += decision_in_words(file, decision);
+    words += format_decision(file, decision);
     Json json = {{"file", file}};
     json.update(Json::parse(attestation::to_json(decision)));
     decisions.push_back(std::move(json));

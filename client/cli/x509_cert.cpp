@@ -36,7 +36,7 @@ struct X509Arguments {
 };
 
 // Without a key, unless there is a CSR.
-Outcome<x509::Applicant> read_applicant(const X509Subject& subject) {
+CommandResult<x509::Applicant> read_applicant(const X509Subject& subject) {
   if (subject.is_issuing == subject.scope.empty())
     return usage("an issuing CA takes both --issuing and --scope");
   if (subject.is_issuing && (!subject.names.empty() || !subject.usage.empty()))
@@ -67,7 +67,7 @@ Outcome<x509::Applicant> read_applicant(const X509Subject& subject) {
 }
 
 // The file that the command writes: the request, or the certificate.
-Outcome<Path> x509_target(const X509Arguments& arguments) {
+CommandResult<Path> x509_target(const X509Arguments& arguments) {
   const X509Subject& subject = arguments.subject;
   if (arguments.asking.save && subject.output)
     return usage("--save writes no certificate", "give -o to `quorate request sign`");
@@ -78,7 +78,7 @@ Outcome<Path> x509_target(const X509Arguments& arguments) {
   return *subject.csr == "-" ? *subject.csr : Path(*subject.csr).replace_extension(".pem");
 }
 
-Outcome<Path> new_key_file(const Path& target) {
+CommandResult<Path> new_key_file(const Path& target) {
   if (target == "-")
     return usage("a new key is written beside a file, and not to standard output",
                  "name a file, or bring a key with --csr");
@@ -96,11 +96,11 @@ Outcome<Path> new_key_file(const Path& target) {
   return file;
 }
 
-Outcome<Exit> send_or_save(Client& client, const ceremony::EpochRecord& record,
-                           const statement::Statement& asked, const X509Asking& asking,
-                           const Path& target) {
+CommandResult<Exit> send_or_save(Client& client, const ceremony::EpochRecord& record,
+                                 const statement::Statement& asked, const X509Asking& asking,
+                                 const Path& target) {
   if (asking.save) return save_x509_request(client, asked, asking);
-  Outcome<Signature> signature = sign(client, record, asked, asking.credentials);
+  CommandResult<Signature> signature = sign(client, record, asked, asking.credentials);
   if (!signature) {
     if (signature.error().code == "pending")
       signature.error().next += " with -o " + target.string();
@@ -110,7 +110,7 @@ Outcome<Exit> send_or_save(Client& client, const ceremony::EpochRecord& record,
                  target, asking.overwrite());
 }
 
-Outcome<Exit> issue_x509(Client& client, const X509Arguments& arguments) {
+CommandResult<Exit> issue_x509(Client& client, const X509Arguments& arguments) {
   const X509Asking& asking = arguments.asking;
   QUORATE_TRY(x509::Applicant applicant, read_applicant(arguments.subject));
   QUORATE_TRY(const Path target, x509_target(arguments));
@@ -129,7 +129,7 @@ Outcome<Exit> issue_x509(Client& client, const X509Arguments& arguments) {
   // First: no certificate is made for a key that is lost.
   QUORATE_CHECK(home::write_file(key_file, text_of(key->pem.expose()).substr(0, key->size), 0600,
                                  home::Existing::refuse));
-  Outcome<Exit> ended = send_or_save(client, record, asked, asking, target);
+  CommandResult<Exit> ended = send_or_save(client, record, asked, asking, target);
   if (ended || ended.error().code == "pending") {
     client.console().note("quorate: its new key is " + key_file.string());
   } else {
@@ -139,8 +139,8 @@ Outcome<Exit> issue_x509(Client& client, const X509Arguments& arguments) {
   return ended;
 }
 
-Outcome<Exit> run_x509_cert(const X509Arguments& arguments, const Common& common,
-                            const Console& console) {
+CommandResult<Exit> run_x509_cert(const X509Arguments& arguments, const Common& common,
+                                  const Console& console) {
   const auto& [asking, subject, renewal] = arguments;
   if (renewal.file) {
     if (subject != X509Subject())
@@ -179,8 +179,8 @@ void warn_if_root_ends_first(Client& client, const ceremony::EpochRecord& record
                         record.root + " -V +10y` renews it");
 }
 
-Trouble forbidden_by_terms(const Error& error, const statement::Statement& asked) {
-  Trouble why{Exit::usage, std::string(name(error.code)), error.message, ""};
+CommandError forbidden_by_terms(const Error& error, const statement::Statement& asked) {
+  CommandError why{Exit::usage, std::string(name(error.code)), error.message, ""};
   if (error.code == Code::name_not_allowed && asked.kind == statement::Kind::x509)
     why.next =
         "name a server in full; a person has --common-name, without a dot or as a mailbox: "
@@ -214,9 +214,11 @@ void add_x509_subject(CLI::App& command, X509Subject& subject) {
 
 }  // namespace
 
-Outcome<statement::Statement> x509_statement(Client& client, const ceremony::EpochRecord& record,
-                                             const X509Asking& asking, x509::Applicant applicant,
-                                             const x509::Validity& like) {
+CommandResult<statement::Statement> x509_statement(Client& client,
+                                                   const ceremony::EpochRecord& record,
+                                                   const X509Asking& asking,
+                                                   x509::Applicant applicant,
+                                                   const x509::Validity& like) {
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   QUORATE_TRY(const std::uint64_t life_s,
               life_of(asking.life, asking.save ? Sent::later : Sent::now));
@@ -224,13 +226,13 @@ Outcome<statement::Statement> x509_statement(Client& client, const ceremony::Epo
   QUORATE_TRY(const x509::Validity validity, asking.validity.empty()
                                                  ? as_long_as(like, now)
                                                  : x509_validity(asking.validity, now));
-  StatementWish wish{statement::Kind::issuing_ca, asking.profile, life_s,
-                     x509::IssuingCa{applicant.holder, applicant.scope, validity}, now};
+  StatementParams params{statement::Kind::issuing_ca, asking.profile, life_s,
+                         x509::IssuingCa{applicant.holder, applicant.scope, validity}, now};
   if (applicant.scope.empty()) {
-    wish.kind = statement::Kind::x509;
-    QUORATE_TRY(wish.body, x509::make_leaf(applicant, validity));
+    params.kind = statement::Kind::x509;
+    QUORATE_TRY(params.body, x509::make_leaf(applicant, validity));
   }
-  QUORATE_TRY(statement::Statement asked, new_statement(record, std::move(wish)));
+  QUORATE_TRY(statement::Statement asked, new_statement(record, std::move(params)));
   // Also of a request that is saved: nobody is to approve what can't be signed.
   Result<Bytes> checked = statement::compose(asked);
   if (checked) checked = statement::certificate_to_be_signed(asked, issuer);
@@ -244,8 +246,8 @@ Outcome<statement::Statement> x509_statement(Client& client, const ceremony::Epo
   return asked;
 }
 
-Outcome<Exit> save_x509_request(const Client& client, const statement::Statement& statement,
-                                const X509Asking& asking) {
+CommandResult<Exit> save_x509_request(const Client& client, const statement::Statement& statement,
+                                      const X509Asking& asking) {
   QUORATE_CHECK(check_target(*asking.save, asking.overwrite()));
   QUORATE_TRY(const request::Request request, make_request(client, statement, asking.credentials));
   return save_request(client, request, *asking.save, asking.overwrite());

@@ -24,15 +24,13 @@ struct X509Asking {
 
 // Of kind 8, or with a scope 21; `usage` where the root's terms forbid it. Notes what is left out. `like`: without -V it
 // holds for as long as this one did.
-[[nodiscard]] Outcome<statement::Statement> x509_statement(Client& client,
-                                                           const ceremony::EpochRecord& record,
-                                                           const X509Asking& asking,
-                                                           x509::Applicant applicant,
-                                                           const x509::Validity& like = {});
+[[nodiscard]] CommandResult<statement::Statement> x509_statement(
+    Client& client, const ceremony::EpochRecord& record, const X509Asking& asking,
+    x509::Applicant applicant, const x509::Validity& like = {});
 
 // --save
-[[nodiscard]] Outcome<Exit> save_x509_request(const Client& client,
-                                              const statement::Statement& statement,
-                                              const X509Asking& asking);
+[[nodiscard]] CommandResult<Exit> save_x509_request(const Client& client,
+                                                    const statement::Statement& statement,
+                                                    const X509Asking& asking);
 
 }  // namespace quorate::cli

@@ -39,7 +39,7 @@ tl::unexpected<Error> system_failure(const std::string& what, const Path& file) 
                             std::generic_category().message(errno));
 }
 
-Outcome<Installed> read_installed(const Path& file) {
+CommandResult<Installed> read_installed(const Path& file) {
   QUORATE_TRY(std::string content, home::read_file(file, chain_file_limit));
   const auto all = x509::documents_in(x509::certificate_label, bytes_of(content));
   if (!all || all->empty())
@@ -58,8 +58,8 @@ Outcome<Installed> read_installed(const Path& file) {
   return out;
 }
 
-Outcome<ceremony::EpochRecord> root_that_signed(Client& client, const Installed& old,
-                                                const std::string& wanted) {
+CommandResult<ceremony::EpochRecord> root_that_signed(Client& client, const Installed& old,
+                                                      const std::string& wanted) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_CHECK(client.learn_roots(
       driver::describe(*quorum, client.common().timeout(), driver::Patience::first_failure)));
@@ -79,8 +79,8 @@ Outcome<ceremony::EpochRecord> root_that_signed(Client& client, const Installed&
 }
 
 // Nodes see a request for a new certificate: without this a timer would undo a revocation.
-Outcome<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& issuer,
-                             const Installed& old) {
+CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& issuer,
+                                   const Installed& old) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   const std::string entry = statement::entry_value({issuer.root_id(), old.certificate.serial});
@@ -99,20 +99,21 @@ Outcome<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& issuer
     }
     const auto revoked = attestation::Revocations::of(lists.contents());
     if (revoked && revoked->names(statement::RevocationType::person, entry, now_s()))
-      return trouble({Code::revoked, old.file.string() + " is revoked, and is not renewed"},
-                     "ask for a new one, with a new key");
+      return command_error({Code::revoked, old.file.string() + " is revoked, and is not renewed"},
+                           "ask for a new one, with a new key");
     if (answered < issuer.members.threshold)
-      return trouble(
+      return command_error(
           {Code::too_few_nodes, "too few nodes say whether " + old.file.string() + " is revoked"},
           "`quorate status` shows them");
   }
   if (now_s() <
       old.certificate.validity.valid_before + statement::revoked_certificate_stays_s - x509::day_s)
     return Done{};
-  return trouble({Code::expired,
-                  old.file.string() +
-                      " ended more than a week ago: no list tells any more whether it was revoked"},
-                 "ask for a new one, with --name or --csr");
+  return command_error(
+      {Code::expired,
+       old.file.string() +
+           " ended more than a week ago: no list tells any more whether it was revoked"},
+      "ask for a new one, with --name or --csr");
 }
 
 // With the owner and mode of `original`. The timer's unit forbids fchown(), even where it changes nothing.
@@ -144,7 +145,7 @@ Status replace_certificate(const Installed& old, const Bytes& der) {
   return Done{};
 }
 
-Outcome<Done> run_then(const std::string& command, const Path& file) {
+CommandResult<Done> run_then(const std::string& command, const Path& file) {
   const OpenFile errors(::fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0));
   process::Spawning spawning;
   spawning.give_no_input();
@@ -156,7 +157,7 @@ Outcome<Done> run_then(const std::string& command, const Path& file) {
   if (ended != 0) {
     const std::string how = WIFEXITED(ended) ? "ended with " + std::to_string(WEXITSTATUS(ended))
                                              : "did not come to its end";
-    return trouble(
+    return command_error(
         {Code::tool_failed, file.string() + " is renewed, but the command of --then " + how},
         "mend that; each run gives it again until it succeeds");
   }
@@ -165,8 +166,8 @@ Outcome<Done> run_then(const std::string& command, const Path& file) {
   return Done{};
 }
 
-Outcome<std::uint64_t> renewal_time(const Console& console, const x509::Validity& validity,
-                                    const std::string& before) {
+CommandResult<std::uint64_t> renewal_time(const Console& console, const x509::Validity& validity,
+                                          const std::string& before) {
   const std::uint64_t life_s =
       validity.valid_before - std::min(validity.valid_after, validity.valid_before);
   if (before.empty()) return validity.valid_before - life_s / 3;
@@ -179,7 +180,8 @@ Outcome<std::uint64_t> renewal_time(const Console& console, const x509::Validity
 
 }  // namespace
 
-Outcome<Exit> renew_x509(Client& client, const X509Asking& asking, const X509Renewal& renewal) {
+CommandResult<Exit> renew_x509(Client& client, const X509Asking& asking,
+                               const X509Renewal& renewal) {
   std::error_code missing;
   const Path file = std::filesystem::canonical(*renewal.file, missing);
   if (missing)

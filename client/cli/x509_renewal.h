@@ -16,7 +16,7 @@ struct X509Renewal {
 };
 
 // Asks no node while nothing is due.
-[[nodiscard]] Outcome<Exit> renew_x509(Client& client, const X509Asking& asking,
-                                       const X509Renewal& renewal);
+[[nodiscard]] CommandResult<Exit> renew_x509(Client& client, const X509Asking& asking,
+                                             const X509Renewal& renewal);
 
 }  // namespace quorate::cli

@@ -13,8 +13,8 @@ namespace quorate::cli {
 namespace {
 
 // With these nodes alone, a threshold of them: so the last one's share is in the signature.
-Outcome<Signature> sign_with(const Client& client, const ceremony::EpochRecord& record,
-                             const LoadedRequest& asked, std::vector<std::string> nodes) {
+CommandResult<Signature> sign_with(const Client& client, const ceremony::EpochRecord& record,
+                                   const LoadedRequest& asked, std::vector<std::string> nodes) {
   Common common = client.common();
   common.nodes = std::move(nodes);
   common.record.reset();
@@ -24,12 +24,12 @@ Outcome<Signature> sign_with(const Client& client, const ceremony::EpochRecord& 
 }
 
 // Those whose share did not sign.
-std::vector<NodeTrouble> try_other_shares(const Client& client, const ceremony::EpochRecord& record,
+std::vector<NodeOutcome> try_other_shares(const Client& client, const ceremony::EpochRecord& record,
                                           const LoadedRequest& asked, const Signature& first) {
   std::vector<std::string> good;
   good.reserve(record.members.members.size());
-  for (const NodeTrouble& signer : first.signers) good.push_back(signer.node);
-  std::vector<NodeTrouble> failed;
+  for (const NodeOutcome& signer : first.signers) good.push_back(signer.node);
+  std::vector<NodeOutcome> failed;
   for (const ceremony::Member& member : record.members.members) {
     const std::string node = node_name(client.roster(), member.identity);
     if (std::ranges::count(good, node) > 0) continue;
@@ -38,21 +38,21 @@ std::vector<NodeTrouble> try_other_shares(const Client& client, const ceremony::
         good.end() - std::min<std::ptrdiff_t>(std::ssize(good), record.members.threshold - 1),
         good.end());
     nodes.push_back(node);
-    const Outcome<Signature> made = sign_with(client, record, asked, std::move(nodes));
+    const CommandResult<Signature> made = sign_with(client, record, asked, std::move(nodes));
     if (made) {
       good.push_back(node);
       continue;
     }
-    const Trouble& why = made.error();
-    const auto own = std::ranges::find(why.nodes, node, &NodeTrouble::node);
-    failed.push_back(own == why.nodes.end() ? NodeTrouble{node, why.code, why.what} : *own);
+    const CommandError& why = made.error();
+    const auto own = std::ranges::find(why.nodes, node, &NodeOutcome::node);
+    failed.push_back(own == why.nodes.end() ? NodeOutcome{node, why.code, why.what} : *own);
   }
   return failed;
 }
 
 }  // namespace
 
-Outcome<x509::Issuer> x509_issuer(const ceremony::EpochRecord& record) {
+CommandResult<x509::Issuer> x509_issuer(const ceremony::EpochRecord& record) {
   if (record.purpose != x509::root_purpose)
     return usage("the root " + record.root + " has the purpose " + record.purpose +
                      ", and X.509 needs one of the purpose x509-ca",
@@ -65,8 +65,8 @@ Outcome<x509::Issuer> x509_issuer(const ceremony::EpochRecord& record) {
   return issuer;
 }
 
-Outcome<HeldCertificate> fetch_x509_root(Client& client, const ceremony::EpochRecord& record,
-                                         driver::Milliseconds timeout) {
+CommandResult<HeldCertificate> fetch_x509_root(Client& client, const ceremony::EpochRecord& record,
+                                               driver::Milliseconds timeout) {
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   HeldCertificate best;
@@ -88,46 +88,47 @@ Outcome<HeldCertificate> fetch_x509_root(Client& client, const ceremony::EpochRe
   }
   if (!best.der.empty()) return best;
   if (answered < record.members.threshold)
-    return trouble({Code::too_few_nodes, "too few members of " + record.root + " answer"},
-                   "`quorate status` shows them");
-  return trouble({Code::evidence_missing, "the root " + record.root + " has no certificate yet"},
-                 "`quorate root certify " + record.root + "` makes it");
+    return command_error({Code::too_few_nodes, "too few members of " + record.root + " answer"},
+                         "`quorate status` shows them");
+  return command_error(
+      {Code::evidence_missing, "the root " + record.root + " has no certificate yet"},
+      "`quorate root certify " + record.root + "` makes it");
 }
 
-Outcome<Delivered> certify_x509_root(Client& client, const ceremony::EpochRecord& record,
-                                     const X509RootWish& wish) {
+CommandResult<Delivered> certify_x509_root(Client& client, const ceremony::EpochRecord& record,
+                                           const X509RootParams& params) {
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   const std::uint64_t now = now_s();
   x509::RootCertificate body{issuer.terms.validity};
-  if (!wish.validity.empty()) {
-    QUORATE_TRY(body.validity, x509_validity(wish.validity, now));
+  if (!params.validity.empty()) {
+    QUORATE_TRY(body.validity, x509_validity(params.validity, now));
   }
   if (body.validity.valid_before <= now)
     return usage("the times that " + record.root + " was made with are over",
                  "-V +10y gives new ones");
   // It would take the place of the one that holds today.
-  if (body.validity.valid_after > now + statement::clock_skew_s && !wish.output)
+  if (body.validity.valid_after > now + statement::clock_skew_s && !params.output)
     return usage("a certificate that is published holds from now on", "give -V its end alone");
   QUORATE_TRY(const statement::Statement asked,
               new_statement(record, {statement::Kind::x509_root, "", saved_life_s, body, now}));
   Credentials credentials;
-  QUORATE_TRY(credentials.key, client.home().administrator_key(wish.administrator_key));
+  QUORATE_TRY(credentials.key, client.home().administrator_key(params.administrator_key));
   QUORATE_TRY(const request::Request request, make_request(client, asked, credentials));
-  const Outcome<Signature> signature = sign(client, record, asked, request, std::nullopt);
-  if (!signature) return tl::unexpected(for_administrators(signature.error(), wish.output));
-  if (!wish.output) return publish_x509_root(client, record, {request, asked}, *signature);
+  const CommandResult<Signature> signature = sign(client, record, asked, request, std::nullopt);
+  if (!signature) return tl::unexpected(for_administrators(signature.error(), params.output));
+  if (!params.output) return publish_x509_root(client, record, {request, asked}, *signature);
   return write_out(client, record, asked, *signature, artifact_of(record, asked, *signature, ""),
-                   *wish.output, Overwrite::no);
+                   *params.output, Overwrite::no);
 }
 
-Outcome<Delivered> publish_x509_root(Client& client, const ceremony::EpochRecord& record,
-                                     const LoadedRequest& asked, const Signature& signature) {
+CommandResult<Delivered> publish_x509_root(Client& client, const ceremony::EpochRecord& record,
+                                           const LoadedRequest& asked, const Signature& signature) {
   note_others(client.console(), signature);
   Json json = json_of(record, signature);
   Json unproven = Json::array();
-  for (const NodeTrouble& node : try_other_shares(client, record, asked, signature)) {
+  for (const NodeOutcome& node : try_other_shares(client, record, asked, signature)) {
     client.console().note("quorate: warning: the share of " + node.node + " has not signed (" +
-                          in_words(node) + "): when that is mended, `quorate root certify " +
+                          formatted(node) + "): when that is mended, `quorate root certify " +
                           record.root + "` tries again");
     unproven.push_back(json_of(node));
   }

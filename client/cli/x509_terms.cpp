@@ -10,7 +10,7 @@ namespace quorate::cli {
 
 namespace {
 
-Outcome<Bytes> finished_terms(x509::Terms terms, const TermsOptions& options) {
+CommandResult<Bytes> finished_terms(x509::Terms terms, const TermsOptions& options) {
   terms.issuing = options.is_issuing;
   terms.crl = options.crl;
   if (const Status form = x509::check_form(terms); !form) return usage(form.error().message);
@@ -40,7 +40,7 @@ void add_terms_options(CLI::App& command, TermsOptions& options) {
            options.is_issuing);
 }
 
-Outcome<Bytes> terms_of(const TermsOptions& options, std::string_view purpose) {
+CommandResult<Bytes> terms_of(const TermsOptions& options, std::string_view purpose) {
   if (purpose != x509::root_purpose) {
     if (options == TermsOptions()) return Bytes();
     return usage("--subject, --scope, -V, --crl and --issuing are for --purpose x509-ca");
@@ -60,7 +60,7 @@ Outcome<Bytes> terms_of(const TermsOptions& options, std::string_view purpose) {
   return finished_terms(std::move(terms), options);
 }
 
-Outcome<Bytes> terms_of(const TermsOptions& options, const x509::ExistingCa& ca) {
+CommandResult<Bytes> terms_of(const TermsOptions& options, const x509::ExistingCa& ca) {
   if (!options.subject.empty() || !options.validity.empty())
     return usage("an imported CA keeps the subject and the times of its certificate",
                  "leave --subject and -V out; `quorate root certify -V` renews it later");
@@ -96,17 +96,17 @@ void announce_terms(const Console& console, ByteView terms) {
       "where they let people in, give those a root of their own");
 }
 
-Outcome<Done> certify_new_root(Client& client, const ceremony::EpochRecord& record,
-                               const Signers& signers) {
+CommandResult<Done> certify_new_root(Client& client, const ceremony::EpochRecord& record,
+                                     const Signers& signers) {
   if (record.terms.empty()) return Done{};
   std::optional<Path> key;
   if (!signers.administrator_keys.empty()) key = signers.administrator_keys.front();
-  Outcome<Delivered> made = certify_x509_root(client, record, {"", key, std::nullopt});
+  CommandResult<Delivered> made = certify_x509_root(client, record, {"", key, std::nullopt});
   if (made) {
     client.console().note("quorate: " + made->words.substr(0, made->words.size() - 1));
     return Done{};
   }
-  Trouble why = std::move(made).error();
+  CommandError why = std::move(made).error();
   why.what = "the root " + record.root + " is made, and lacks its certificate: " + why.what;
   why.next = "`quorate root certify " + record.root + "` finishes it, with an administrator's key";
   return tl::unexpected(std::move(why));

@@ -27,15 +27,17 @@ struct TermsOptions {
 void add_terms_options(CLI::App& command, TermsOptions& options);
 
 // Encoded. Empty for every other purpose, with which none of the options may stand.
-[[nodiscard]] Outcome<Bytes> terms_of(const TermsOptions& options, std::string_view purpose);
+[[nodiscard]] CommandResult<Bytes> terms_of(const TermsOptions& options, std::string_view purpose);
 // For an import: the certificate's, with --crl and --issuing; --scope may narrow its scope.
-[[nodiscard]] Outcome<Bytes> terms_of(const TermsOptions& options, const x509::ExistingCa& ca);
+[[nodiscard]] CommandResult<Bytes> terms_of(const TermsOptions& options,
+                                            const x509::ExistingCa& ca);
 
 // The terms in words, and what can't be changed afterwards. Nothing where there are none.
 void announce_terms(const Console& console, ByteView terms);
 
 // Has every member sign the root's own certificate, and publishes it. Nothing for a root without terms.
-[[nodiscard]] Outcome<Done> certify_new_root(Client& client, const ceremony::EpochRecord& record,
-                                             const Signers& signers);
+[[nodiscard]] CommandResult<Done> certify_new_root(Client& client,
+                                                   const ceremony::EpochRecord& record,
+                                                   const Signers& signers);
 
 }  // namespace quorate::cli

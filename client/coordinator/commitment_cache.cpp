@@ -9,7 +9,7 @@ namespace quorate::coordinator {
 
 void CommitmentCache::put(std::uint64_t now_ms, const RootId& root, std::uint64_t epoch,
                           const ed25519::Point& node, const Fresh& fresh) {
-  Shelf* found = shelf({root, node}, epoch, fresh.boot, now_ms);
+  NodeCommitments* found = shelf({root, node}, epoch, fresh.boot, now_ms);
   if (found == nullptr) return;
   drop_old(now_ms, *found);
   for (const frost::Commitment& commitment : fresh.pairs) {
@@ -46,8 +46,8 @@ void CommitmentCache::give_back(const ceremony::EpochRecord& record,
   for (const Leftover& leftover : leftovers) {
     const ceremony::Member* member = record.members.find(leftover.node);
     if (member == nullptr) continue;
-    Shelf* found = shelf({record.root_id(), member->identity}, record.members.epoch,
-                         leftover.pair.boot, leftover.pair.received_ms);
+    NodeCommitments* found = shelf({record.root_id(), member->identity}, record.members.epoch,
+                                   leftover.pair.boot, leftover.pair.received_ms);
     if (found == nullptr) continue;
     found->remember(leftover.pair.commitment, leftover.pair.received_ms);
     const auto place = std::lower_bound(
@@ -66,20 +66,21 @@ std::size_t CommitmentCache::count(std::uint64_t now_ms, const RootId& root,
   return found->second.pairs.size();
 }
 
-CommitmentCache::Shelf* CommitmentCache::shelf(const Key& key, std::uint64_t epoch,
-                                               const Boot& boot, std::uint64_t received_ms) {
-  Shelf& found = shelves_[key];
+CommitmentCache::NodeCommitments* CommitmentCache::shelf(const Key& key, std::uint64_t epoch,
+                                                         const Boot& boot,
+                                                         std::uint64_t received_ms) {
+  NodeCommitments& found = shelves_[key];
   if (epoch < found.epoch) return nullptr;
   if (epoch > found.epoch || boot != found.boot) {
     // An answer that was under way while the node started anew must not bring the old boot back.
     if (epoch == found.epoch && received_ms < found.newest_ms) return nullptr;
-    found = Shelf{epoch, boot, received_ms, {}, {}};
+    found = NodeCommitments{epoch, boot, received_ms, {}, {}};
   }
   found.newest_ms = std::max(found.newest_ms, received_ms);
   return &found;
 }
 
-void CommitmentCache::drop_old(std::uint64_t now_ms, Shelf& shelf) {
+void CommitmentCache::drop_old(std::uint64_t now_ms, NodeCommitments& shelf) {
   while (!shelf.pairs.empty() &&
          now_ms - shelf.pairs.front().received_ms > signing::commitment_life_ms) {
     shelf.pairs.pop_front();
@@ -94,7 +95,8 @@ void CommitmentCache::drop_old(std::uint64_t now_ms, Shelf& shelf) {
   }
 }
 
-bool CommitmentCache::Shelf::remember(const frost::Commitment& commitment, std::uint64_t now_ms) {
+bool CommitmentCache::NodeCommitments::remember(const frost::Commitment& commitment,
+                                                std::uint64_t now_ms) {
   if (!seen.insert(commitment.hiding.bytes()).second) return false;
   seen_at.emplace_back(now_ms, commitment.hiding.bytes());
   return true;

@@ -40,7 +40,7 @@ class CommitmentCache {
   std::size_t count(std::uint64_t now_ms, const RootId& root, const ed25519::Point& node);
 
  private:
-  struct Shelf {
+  struct NodeCommitments {
     std::uint64_t epoch = 0;
     Boot boot{};
     std::uint64_t newest_ms = 0;                                    // when its last pair came
@@ -55,10 +55,11 @@ class CommitmentCache {
 
   // The node's shelf for pairs of this epoch and boot, emptied where they are newer than what it
   // holds; nullptr where they are older.
-  Shelf* shelf(const Key& key, std::uint64_t epoch, const Boot& boot, std::uint64_t received_ms);
-  static void drop_old(std::uint64_t now_ms, Shelf& shelf);
+  NodeCommitments* shelf(const Key& key, std::uint64_t epoch, const Boot& boot,
+                         std::uint64_t received_ms);
+  static void drop_old(std::uint64_t now_ms, NodeCommitments& shelf);
 
-  std::map<Key, Shelf> shelves_;
+  std::map<Key, NodeCommitments> shelves_;
 };
 
 }  // namespace quorate::coordinator

@@ -46,7 +46,7 @@ struct ReportedVerdict {
   Bytes signed_verdict;                  // record::encode(SignedVerdict)
   std::optional<record::Record> record;  // whose body is a verdict; none where it does not decode
   std::optional<LedgerPlace> in_ledger;  // where there is a receipt
-  std::string trouble;  // what does not hold of signature, record, receipt or reason; else empty
+  std::string problem;  // what does not hold of signature, record, receipt or reason; else empty
 
   const record::Verdict* decided() const {
     return record ? std::get_if<record::Verdict>(&record->body) : nullptr;

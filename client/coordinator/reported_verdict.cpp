@@ -40,7 +40,7 @@ ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& asked
             fit_to_show(decoded.error().message)};
   ReportedVerdict out = report_of(*decoded);
   const Result<record::Verdict> holds = record::check(*decoded, asked, receipts);
-  if (!holds) out.trouble = fit_to_show(holds.error().message);
+  if (!holds) out.problem = fit_to_show(holds.error().message);
   return out;
 }
 
@@ -48,7 +48,7 @@ ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& asked
                              const SaidRefusal& said) {
   ReportedVerdict out = read_verdict(signed_verdict, asked, approval_receipts);
   const record::Verdict* decided = out.decided();
-  if (out.trouble.empty() && decided != nullptr) out.trouble = difference(*decided, said);
+  if (out.problem.empty() && decided != nullptr) out.problem = difference(*decided, said);
   return out;
 }
 

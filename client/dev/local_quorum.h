@@ -31,7 +31,7 @@ using Progress = std::function<void(const std::string&)>;
 
 enum class Custody { pkcs11, file };
 
-struct Wish {
+struct Params {
   std::size_t nodes = 3;
   Custody custody = Custody::pkcs11;
 };
@@ -71,7 +71,7 @@ class Lock {
 
 // The client's home with its keys, the nodes' folders, and the roster, in this order: with the
 // roster it is made. `usage` where an earlier make() broke off, `tool_failed`, `io`.
-[[nodiscard]] Status make(const Place& place, const Wish& wish, Entropy& entropy,
+[[nodiscard]] Status make(const Place& place, const Params& params, Entropy& entropy,
                           const Progress& progress);
 
 // Starts what does not run, and returns when every node answers and has its keys at hand. Another

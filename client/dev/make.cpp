@@ -80,7 +80,7 @@ Status refuse_leftovers(const Place& place) {
 
 }  // namespace
 
-Status make(const Place& place, const Wish& wish, Entropy& entropy, const Progress& progress) {
+Status make(const Place& place, const Params& params, Entropy& entropy, const Progress& progress) {
   QUORATE_CHECK(refuse_leftovers(place));
   std::error_code failed;
   std::filesystem::create_directories(place.nodes(), failed);
@@ -102,12 +102,12 @@ Status make(const Place& place, const Wish& wish, Entropy& entropy, const Progre
   const People people{identity.public_key(), std::move(administrator), std::move(requester),
                       std::move(approver)};
 
-  QUORATE_TRY(const std::vector<std::uint16_t> ports, free_ports(wish.nodes));
+  QUORATE_TRY(const std::vector<std::uint16_t> ports, free_ports(params.nodes));
   home::Roster roster{"dev", {}};
-  for (std::size_t i = 0; i < wish.nodes; ++i) {
+  for (std::size_t i = 0; i < params.nodes; ++i) {
     const std::string name = node_name(i);
     progress("making node " + name + ": its token, its PIN, its keys");
-    QUORATE_TRY(home::RosterNode node, make_node(place, name, ports[i], wish.custody, people));
+    QUORATE_TRY(home::RosterNode node, make_node(place, name, ports[i], params.custody, people));
     roster.nodes.push_back(std::move(node));
   }
   return home::write_file(client.roster(), home::format(roster), 0644, home::Existing::refuse);

@@ -65,7 +65,7 @@ Error not_answering(const Place& place, const driver::NodeDescription& answer,
 }
 
 // Why the node can't sign yet.
-std::optional<std::string> trouble_of(const driver::NodeDescription& answer) {
+std::optional<std::string> problem_of(const driver::NodeDescription& answer) {
   if (!answer.description) return answer.description.error().message;
   if (answer.description->custody_state != "ready") return answer.description->custody_state;
   return std::nullopt;
@@ -81,7 +81,7 @@ Status wait_until_ready(const Place& place, const home::Roster& roster, const St
     std::optional<Error> waiting;
     for (const driver::NodeDescription& answer :
          driver::describe(*quorum, one_look, driver::Patience::until_timeout)) {
-      const std::optional<std::string> why = trouble_of(answer);
+      const std::optional<std::string> why = problem_of(answer);
       if (why) waiting = not_answering(place, answer, *why);
     }
     if (!waiting) return Done{};

@@ -14,7 +14,7 @@ epochs::Search search_of(const NodeConnections& quorum, const ceremony::EpochRec
   epochs::Search search{known, {}, {}, {}, terms.roster_size, terms.history_from};
   for (const auto& link : quorum.links()) {
     search.nodes.push_back(link->node().identity);
-    if (link->trouble()) search.lost.insert(link->node().identity);
+    if (link->problem()) search.lost.insert(link->node().identity);
   }
   for (const NodeDescription& answer : answers) {
     if (answer.description) {

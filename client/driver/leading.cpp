@@ -35,7 +35,7 @@ class Leading {
         absent_.emplace(who, "it is of an older release: upgrade it");
         continue;
       }
-      if (link->trouble()) absent_.emplace(who, link->trouble()->message);
+      if (link->problem()) absent_.emplace(who, link->problem()->message);
       links_.emplace(who, link);
       link->listen({[this, who](const std::string& why) {
                       tell(ceremony_leader::Lost{who, why});

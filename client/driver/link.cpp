@@ -19,13 +19,13 @@ std::chrono::milliseconds jittered(std::chrono::milliseconds pause) {
 }  // namespace
 
 Link::Link(boost::asio::io_context& loop, const channel::Context& context, home::RosterNode node,
-           Pace pace)
+           Backoff backoff)
     : loop_(loop),
       context_(context),
       node_(std::move(node)),
-      pace_(pace),
+      backoff_(backoff),
       pause_timer_(loop),
-      pause_(pace.first_pause),
+      pause_(backoff.first_pause),
       alive_(std::make_shared<Link*>(this)) {}
 
 Link::~Link() {
@@ -42,14 +42,14 @@ auto Link::while_alive(Function function) {
 void Link::connect() {
   state_ = State::connecting;
   Deadlines deadlines;
-  deadlines.connect = pace_.connect;
+  deadlines.connect = backoff_.connect;
   connection_ = Connection::open(
       loop_, context_, Peer{node_.address.host, node_.address.port, node_.identity}, deadlines,
       while_alive([](Link& link, const Status& opened) { link.on_opened(opened); }));
 }
 
 void Link::ask(wire::v1::Ask ask, Answered answered, std::size_t lane) {
-  if (trouble_) return;
+  if (problem_) return;
   open_.insert_or_assign(lane, Question{std::move(ask), std::move(answered), ++questions_});
   if (state_ == State::open) send(lane);
 }
@@ -66,7 +66,7 @@ void Link::on_opened(const Status& opened) {
   }
   state_ = State::open;
   protocol_ = connection_->protocol();
-  const bool was_lost = std::exchange(trouble_, std::nullopt).has_value();
+  const bool was_lost = std::exchange(problem_, std::nullopt).has_value();
   for (const auto& [lane, question] : open_) send(lane);
   if (!was_lost) return;
   for (const auto& [user, listener] : std::map(listeners_)) {  // one may end another
@@ -90,7 +90,7 @@ void Link::on_answer(std::size_t lane, std::uint64_t number,
     if (state_ == State::open) on_lost(answer.error());
     return;
   }
-  pause_ = pace_.first_pause;
+  pause_ = backoff_.first_pause;
   const auto asked = open_.find(lane);
   if (asked == open_.end() || asked->second.number != number) return;  // another took its place
   const Answered answered = std::move(asked->second.answered);
@@ -103,9 +103,9 @@ void Link::on_lost(const Error& why) {
   if (connection_) connection_->close();
   connection_.reset();
   open_.clear();
-  trouble_ = why;
+  problem_ = why;
   pause_timer_.expires_after(jittered(pause_));
-  pause_ = std::min(2 * pause_, pace_.last_pause);
+  pause_ = std::min(2 * pause_, backoff_.last_pause);
   pause_timer_.async_wait(while_alive([](Link& link, boost::system::error_code cancelled) {
     if (!cancelled) link.connect();
   }));

@@ -23,7 +23,7 @@ namespace quorate::driver {
 // How long to wait before each further attempt to connect: doubled from the first to the last, and
 // each time somewhere between half of it and all, at random: clients that lost a node together must
 // not come back together.
-struct Pace {
+struct Backoff {
   std::chrono::milliseconds connect = std::chrono::seconds(5);  // one attempt, handshake included
   std::chrono::milliseconds first_pause = std::chrono::milliseconds(50);
   std::chrono::milliseconds last_pause = std::chrono::seconds(1);
@@ -39,7 +39,7 @@ class Link {
   using Answered = std::function<void(const wire::v1::Answer&)>;
 
   Link(boost::asio::io_context& loop, const channel::Context& context, home::RosterNode node,
-       Pace pace);
+       Backoff backoff);
   ~Link();
   Link(const Link&) = delete;
   Link& operator=(const Link&) = delete;
@@ -62,7 +62,7 @@ class Link {
   bool is_awaited() const { return !open_.empty(); }
   bool is_awaited(std::size_t lane) const { return open_.contains(lane); }
   // Why there is no connection, where there is none.
-  const std::optional<Error>& trouble() const { return trouble_; }
+  const std::optional<Error>& problem() const { return problem_; }
   layout::Protocol protocol() const { return protocol_; }  // of the last connection, if any
 
  private:
@@ -85,7 +85,7 @@ class Link {
   boost::asio::io_context& loop_;
   const channel::Context& context_;
   home::RosterNode node_;
-  Pace pace_;
+  Backoff backoff_;
   std::map<std::size_t, Listener> listeners_;  // by user
   boost::asio::steady_timer pause_timer_;
   std::chrono::milliseconds pause_;
@@ -94,7 +94,7 @@ class Link {
   std::shared_ptr<Connection> connection_;
   std::map<std::size_t, Question> open_;  // by lane
   std::uint64_t questions_ = 0;
-  std::optional<Error> trouble_;
+  std::optional<Error> problem_;
   std::shared_ptr<Link*> alive_;  // gone with the link, while the loop may still hold callbacks
 };
 

@@ -23,29 +23,29 @@ NodeConnections::~NodeConnections() {
 
 Result<std::unique_ptr<NodeConnections>> NodeConnections::make(const ed25519::SigningKey& identity,
                                                                std::vector<home::RosterNode> nodes,
-                                                               Pace pace) {
-  return make_on(nullptr, identity, std::move(nodes), pace);
+                                                               Backoff backoff) {
+  return make_on(nullptr, identity, std::move(nodes), backoff);
 }
 
 Result<std::unique_ptr<NodeConnections>> NodeConnections::make(Loop& loop,
                                                                const ed25519::SigningKey& identity,
                                                                std::vector<home::RosterNode> nodes,
-                                                               Pace pace) {
-  return make_on(&loop, identity, std::move(nodes), pace);
+                                                               Backoff backoff) {
+  return make_on(&loop, identity, std::move(nodes), backoff);
 }
 
 Result<std::unique_ptr<NodeConnections>> NodeConnections::make_on(
     Loop* callers, const ed25519::SigningKey& identity, std::vector<home::RosterNode> nodes,
-    Pace pace) {
+    Backoff backoff) {
   QUORATE_TRY(channel::Context context, channel::Context::make(channel::Side::client, identity));
   std::unique_ptr<NodeConnections> quorum(new NodeConnections(std::move(context), callers));
-  quorum->pace_ = pace;
+  quorum->backoff_ = backoff;
   for (home::RosterNode& node : nodes) quorum->add(std::move(node));
   return quorum;
 }
 
 Link& NodeConnections::add(home::RosterNode node) {
-  links_.push_back(std::make_unique<Link>(loop_, context_, std::move(node), pace_));
+  links_.push_back(std::make_unique<Link>(loop_, context_, std::move(node), backoff_));
   links_.back()->connect();
   return *links_.back();
 }
@@ -96,9 +96,9 @@ void NodeConnections::run_for(Milliseconds time) {
 std::string NodeConnections::awaited() const {
   std::string text;
   for (const auto& link : links_) {
-    if (!link->is_awaited() && !link->trouble()) continue;
+    if (!link->is_awaited() && !link->problem()) continue;
     text += (text.empty() ? "" : ", ") + link->node().name;
-    if (link->trouble()) text += " (" + link->trouble()->message + ")";
+    if (link->problem()) text += " (" + link->problem()->message + ")";
   }
   return text;
 }

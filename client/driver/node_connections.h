@@ -36,12 +36,13 @@ class NodeConnections {
  public:
   // The nodes have identities of their own (a roster's). Fails with `internal` when OpenSSL does.
   [[nodiscard]] static Result<std::unique_ptr<NodeConnections>> make(
-      const ed25519::SigningKey& identity, std::vector<home::RosterNode> nodes, Pace pace = {});
+      const ed25519::SigningKey& identity, std::vector<home::RosterNode> nodes,
+      Backoff backoff = {});
   // On the caller's loop, which outlives it and which nothing here runs. Not to be destroyed from
   // within a callback of its own.
   [[nodiscard]] static Result<std::unique_ptr<NodeConnections>> make(
       boost::asio::io_context& loop, const ed25519::SigningKey& identity,
-      std::vector<home::RosterNode> nodes, Pace pace = {});
+      std::vector<home::RosterNode> nodes, Backoff backoff = {});
   ~NodeConnections();  // NOLINT(bugprone-exception-escape): no handler of ours throws
   NodeConnections(const NodeConnections&) = delete;
   NodeConnections& operator=(const NodeConnections&) = delete;
@@ -84,7 +85,7 @@ class NodeConnections {
   static Result<std::unique_ptr<NodeConnections>> make_on(Loop* callers,
                                                           const ed25519::SigningKey& identity,
                                                           std::vector<home::RosterNode> nodes,
-                                                          Pace pace);
+                                                          Backoff backoff);
 
   channel::Context context_;
   std::unique_ptr<Loop> own_loop_;  // none: it is the caller's
@@ -93,7 +94,7 @@ class NodeConnections {
   coordinator::Latencies latencies_;
   coordinator::CommitmentCache commitments_;
   std::map<ByteArray<32>, ceremony::EpochRecord> followed_;  // by root id
-  Pace pace_;
+  Backoff backoff_;
   std::size_t users_ = 0;
 };
 

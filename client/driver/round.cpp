@@ -22,14 +22,14 @@ Round::~Round() {
 void Round::ask(std::size_t i) {
   Link& link = *questions_[i].link;
   link.listen({[this, i, &link](const std::string&) {
-                 failures_[i] = link.trouble();
+                 failures_[i] = link.problem();
                  look();
                },
                [this, i] {
                  failures_[i].reset();
                  if (!answers_[i]) put_question(i);
                }});
-  failures_[i] = link.trouble();
+  failures_[i] = link.problem();
   put_question(i);
 }
 

@@ -106,7 +106,7 @@ Status Signing::begin(coordinator::Task task, Bytes request, Milliseconds timeou
   for (const auto& [who, pair] : early_) pairs.insert_or_assign(who, pair);
   std::vector<epochs::Lost> lost;
   for (const auto& link : quorum_.links()) {
-    if (link->trouble()) lost.push_back({link->node().identity, link->trouble()->message});
+    if (link->problem()) lost.push_back({link->node().identity, link->problem()->message});
   }
   tell(coordinator::Start{std::move(pairs)});
   for (const epochs::Lost& one : lost) tell(one);

@@ -111,14 +111,14 @@ void UpdatingRoots::keep(const std::string& name) {
   }();
   // Once the key is pinned, a home that can't be written only has to follow again next time.
   if (!kept && (!root.is_pinned || kept.error().code != Code::io)) {
-    root.trouble = kept.error();
+    root.problem = kept.error();
     return;
   }
   root.is_pinned = true;
   quorum_.follow(root.record);
   const auto agreed = home::agreed_record(name, terms_.roster, said);
   if (agreed && !is_same_root(*agreed, root.record)) {
-    if (const Status other = known.pin(*agreed); !other) root.trouble = other.error();
+    if (const Status other = known.pin(*agreed); !other) root.problem = other.error();
   }
 }
 

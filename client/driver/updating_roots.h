@@ -19,7 +19,7 @@ struct UpdatedRoot {
   bool is_imported = false;
   bool is_pinned = false;
   // `not_pinned` where the nodes agree on another root of this name; or why a new one was not pinned.
-  std::optional<Error> trouble{};
+  std::optional<Error> problem{};
   std::vector<ceremony::EpochRecord> candidates{};  // epochs::CatchUp::candidates()
 };
 

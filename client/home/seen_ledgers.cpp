@@ -21,7 +21,7 @@ Result<std::optional<record::Checkpoint>> load(const Path& path, const LedgerOwn
                                        "; if a new machine has taken that name, remove the file");
 }
 
-std::string in_words(const record::Tree& tree) {
+std::string formatted(const record::Tree& tree) {
   return std::to_string(tree.size) + " records with the root " + to_hex(tree.root).substr(0, 16);
 }
 
@@ -41,8 +41,8 @@ Result<record::Checkpoint> SeenLedgers::see(const LedgerOwner& owner,
   QUORATE_TRY(const std::optional<record::Checkpoint> seen, load(path, owner));
   if (seen && (now.tree.size < seen->tree.size ||
                (now.tree.size == seen->tree.size && now.tree.root != seen->tree.root))) {
-    return fail(Code::ledger_rewritten, "it shows " + in_words(now.tree) + ", and has signed " +
-                                            in_words(seen->tree) + " before (kept in " +
+    return fail(Code::ledger_rewritten, "it shows " + formatted(now.tree) + ", and has signed " +
+                                            formatted(seen->tree) + " before (kept in " +
                                             path.string() + ")");
   }
   if (!seen || now.tree.size > seen->tree.size) {

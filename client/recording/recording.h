@@ -36,8 +36,8 @@ struct RecordedTask {
 [[nodiscard]] Result<coordinator::Event> decode_event(ByteView bytes);
 
 // One line for a person: `2  refused: busy (too many asks wait here)`.
-std::string in_words(const coordinator::Task& task, const coordinator::Event& event);
-std::string in_words(const coordinator::Task& task, const coordinator::Action& action);
+std::string formatted(const coordinator::Task& task, const coordinator::Event& event);
+std::string formatted(const coordinator::Task& task, const coordinator::Action& action);
 
 // To a file. What can't be written ends the recording and not the signature: complaint() says why.
 class ClientRecorder {

@@ -18,7 +18,7 @@ void add_ledger(NodeStatus& node, const SeenHeads& heads) {
     return;
   }
   node.is_rewritten = head->second.error().code == Code::ledger_rewritten;
-  node.ledger_trouble = head->second.error().message;
+  node.ledger_problem = head->second.error().message;
 }
 
 NodeStatus node_status(const driver::NodeDescription& answer, const SeenHeads& heads,
@@ -28,7 +28,7 @@ NodeStatus node_status(const driver::NodeDescription& answer, const SeenHeads& h
   node.operator_name = answer.node.operator_name;
   node.address = answer.node.address.text();
   if (!answer.description) {
-    node.trouble = answer.description.error().message;
+    node.problem = answer.description.error().message;
     return node;
   }
   const driver::Description& description = *answer.description;
@@ -41,13 +41,13 @@ NodeStatus node_status(const driver::NodeDescription& answer, const SeenHeads& h
   node.rude = description.rude;
   node.unaccepted = unaccepted_at(node.name, description.waiting, now_s);
   add_ledger(node, heads);
-  if (description.custody_state != "ready") node.trouble = description.custody_state;
-  if (!node.ledger_trouble.empty()) node.trouble = node.ledger_trouble;
+  if (description.custody_state != "ready") node.problem = description.custody_state;
+  if (!node.ledger_problem.empty()) node.problem = node.ledger_problem;
   return node;
 }
 
 // Why this node can't sign with the root now; nothing where it can.
-std::string member_trouble(const ceremony::EpochRecord& record,
+std::string member_problem(const ceremony::EpochRecord& record,
                            const driver::NodeDescription* answer) {
   if (answer == nullptr) return "not in the roster, or not asked";
   if (!answer->description) return answer->description.error().message;
@@ -66,7 +66,7 @@ std::string member_trouble(const ceremony::EpochRecord& record,
 
 Holder holder_of(const ceremony::EpochRecord& record, const driver::NodeDescription& answer) {
   Holder holder{answer.node.name, record.members.find(answer.node.identity) != nullptr,
-                member_trouble(record, &answer)};
+                member_problem(record, &answer)};
   if (!answer.description) return holder;
   holder.refresh_every_s = answer.description->refresh_every_s;
   holder.custody = answer.description->custody;
@@ -93,13 +93,13 @@ RootStatus root_status(const home::Roster& roster, const driver::UpdatedRoot& up
     const auto answer = std::ranges::find_if(answers, [&](const driver::NodeDescription& other) {
       return other.node.identity == member.identity;
     });
-    std::string trouble = member_trouble(record, answer == answers.end() ? nullptr : &*answer);
+    std::string problem = member_problem(record, answer == answers.end() ? nullptr : &*answer);
     if (answer == answers.end()) {
-      holders.push_back({name_of(roster, member.identity), true, trouble});
+      holders.push_back({name_of(roster, member.identity), true, problem});
       holders.back().is_asked = false;
     }
-    const bool is_usable = trouble.empty();
-    root.members.push_back({name_of(roster, member.identity), is_usable, std::move(trouble)});
+    const bool is_usable = problem.empty();
+    root.members.push_back({name_of(roster, member.identity), is_usable, std::move(problem)});
   }
   root.life = life_of(record, updated.is_imported, holders, now_s);
   return root;
@@ -164,7 +164,7 @@ StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
     report.roots.push_back(root_status(roster, root, answers, now_s));
   }
   std::stable_partition(report.nodes.begin(), report.nodes.end(), [](const NodeStatus& node) {
-    return !node.trouble.empty() || !node.blames.empty();
+    return !node.problem.empty() || !node.blames.empty();
   });
   std::ranges::stable_sort(report.roots, {}, [](const RootStatus& root) {
     return std::pair(!root.life.is_in_use(), root.survives());

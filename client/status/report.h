@@ -25,7 +25,7 @@ struct NodeStatus {
   std::string operator_name;
   std::string address;
   bool is_reachable = false;
-  std::string trouble;  // why not; or what the custody says when it is not ready; else empty
+  std::string problem;  // why not; or what the custody says when it is not ready; else empty
   std::string custody;
   std::string custody_state;
   std::string version;
@@ -33,7 +33,7 @@ struct NodeStatus {
   std::string policy_trouble;  // why a newer policy.toml is not in force; else empty
   std::string rude;            // what it did so far, where it was told to be rude; else empty
   std::optional<record::Checkpoint> ledger;  // none where it showed none that holds
-  std::string ledger_trouble;                // what is wrong with it; else empty
+  std::string ledger_problem;                // what is wrong with it; else empty
   bool is_rewritten = false;                 // it is smaller than before, or another
   std::vector<std::string> blames = {};      // files: proofs that it lied to this client
   std::vector<Unaccepted> unaccepted = {};
@@ -42,7 +42,7 @@ struct NodeStatus {
 struct MemberStatus {
   std::string name;
   bool is_usable = false;
-  std::string trouble;  // why it can't sign with this root
+  std::string problem;  // why it can't sign with this root
 };
 
 struct RootStatus {

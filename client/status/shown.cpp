@@ -29,9 +29,9 @@ std::vector<status::Cosigner> cosigners_of(const home::Home& home, const home::R
 }
 
 // What is wrong beside the custody's state, which stands in a place of its own.
-std::string trouble_of(const NodeStatus& node) {
+std::string problem_of(const NodeStatus& node) {
   if (!node.blames.empty()) return "it lied: it signed a wrong partial signature";
-  if (!node.trouble.empty() && node.trouble != node.custody_state) return node.trouble;
+  if (!node.problem.empty() && node.problem != node.custody_state) return node.problem;
   return node.policy_trouble.empty() ? "" : "its newer policy.toml is not in force";
 }
 
@@ -45,7 +45,7 @@ status::Node shown(const NodeStatus& node) {
   out.custody_state = node.custody_state;
   out.is_rewritten = node.is_rewritten;
   out.unaccepted = node.unaccepted;
-  out.trouble = trouble_of(node);
+  out.problem = problem_of(node);
   if (node.ledger) {
     out.ledger = status::Ledger{node.ledger->tree.size, to_hex(node.ledger->tree.root), {}};
   }
@@ -61,7 +61,7 @@ status::Root shown(const RootStatus& root) {
                    {},
                    root.life};
   for (const MemberStatus& member : root.members) {
-    if (!member.is_usable) out.missing.push_back({member.name, member.trouble});
+    if (!member.is_usable) out.missing.push_back({member.name, member.problem});
   }
   return out;
 }

@@ -48,7 +48,7 @@ Status take_provider(Section& section, const ReadFile& read, json& root) {
   return Done{};
 }
 
-Result<json> read_root(Section& section, const Surroundings& surroundings) {
+Result<json> read_root(Section& section, const BundleInputs& surroundings) {
   QUORATE_TRY(const std::string name, section.text("name"));
   QUORATE_TRY(const std::string operator_name, section.text("operator"));
   json root = {{"name", name}, {"operator", operator_name}};
@@ -90,7 +90,7 @@ Result<json> read_root(Section& section, const Surroundings& surroundings) {
   return root;
 }
 
-Result<json> read_roots(Section& file, const Surroundings& surroundings) {
+Result<json> read_roots(Section& file, const BundleInputs& surroundings) {
   QUORATE_TRY(std::vector<Section> sections, file.sections("root"));
   std::vector<json> roots;
   for (Section& section : sections) {
@@ -111,7 +111,7 @@ ceremony::EpochRecord quorum_of_one(ceremony::EpochRecord imported) {
 }
 
 Result<Bytes> next_bundle(std::string_view text, const std::string& file,
-                          const Surroundings& surroundings) {
+                          const BundleInputs& surroundings) {
   QUORATE_TRY(Section section, Section::parse(text, file));
   QUORATE_TRY(const std::uint64_t life_s, section.duration_s_or("life", usual_life_s));
   QUORATE_TRY(const std::string update, section.text("update"));

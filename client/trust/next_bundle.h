@@ -36,7 +36,7 @@ using ReadFile = std::function<Result<std::string>(const std::string& path)>;
 // sign alone, so nodes sign no bundle that promises more.
 ceremony::EpochRecord quorum_of_one(ceremony::EpochRecord imported);
 
-struct Surroundings {
+struct BundleInputs {
   const attestation::TrustChain::Link* before;  // null: this is version 1
   const std::vector<ceremony::EpochRecord>& known;
   ReadFile read;
@@ -45,6 +45,6 @@ struct Surroundings {
 
 // `configuration`, with file and line, where the text is not as above or makes no bundle.
 [[nodiscard]] Result<Bytes> next_bundle(std::string_view text, const std::string& file,
-                                        const Surroundings& surroundings);
+                                        const BundleInputs& surroundings);
 
 }  // namespace quorate::trust

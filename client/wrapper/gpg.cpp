@@ -18,7 +18,7 @@ namespace quorate::wrapper {
 
 namespace {
 
-cli::Outcome<Done> check_call(const GpgCall& call, statement::Kind kind) {
+cli::CommandResult<Done> check_call(const GpgCall& call, statement::Kind kind) {
   if (!call.unknown.empty())
     return cli::usage("a root does not sign with gpg's option " + printable(call.unknown.front()));
   if (call.keys.size() > 1)
@@ -33,8 +33,9 @@ cli::Outcome<Done> check_call(const GpgCall& call, statement::Kind kind) {
   return Done{};
 }
 
-cli::Outcome<Done> sign_for(cli::Client& client, const ceremony::EpochRecord& record,
-                            const openpgp::Key& key, const GpgCall& call, const Asking& asking) {
+cli::CommandResult<Done> sign_for(cli::Client& client, const ceremony::EpochRecord& record,
+                                  const openpgp::Key& key, const GpgCall& call,
+                                  const Asking& asking) {
   const statement::Kind kind = *statement::release_kind(record.purpose);
   QUORATE_CHECK(check_call(call, kind));
   const bool is_clear = call.form == GpgCall::Form::clear;
@@ -72,8 +73,8 @@ cli::Outcome<Done> sign_for(cli::Client& client, const ceremony::EpochRecord& re
 
 }  // namespace
 
-cli::Outcome<bool> sign_as_gpg(cli::Client& client, const std::vector<std::string>& words,
-                               const Asking& asking) {
+cli::CommandResult<bool> sign_as_gpg(cli::Client& client, const std::vector<std::string>& words,
+                                     const Asking& asking) {
   const GpgCall call = parse_gpg_call(words);
   if (call.form == GpgCall::Form::none || call.keys.empty()) return false;
   QUORATE_TRY(const auto roots, client.roots());

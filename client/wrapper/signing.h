@@ -13,11 +13,11 @@ struct Asking {
 };
 
 // False: the call is not for a root, and nothing was read or written.
-[[nodiscard]] cli::Outcome<bool> sign_as_gpg(cli::Client& client,
-                                             const std::vector<std::string>& words,
-                                             const Asking& asking);
-[[nodiscard]] cli::Outcome<bool> sign_as_ssh_keygen(cli::Client& client,
-                                                    const std::vector<std::string>& words,
-                                                    const Asking& asking);
+[[nodiscard]] cli::CommandResult<bool> sign_as_gpg(cli::Client& client,
+                                                   const std::vector<std::string>& words,
+                                                   const Asking& asking);
+[[nodiscard]] cli::CommandResult<bool> sign_as_ssh_keygen(cli::Client& client,
+                                                          const std::vector<std::string>& words,
+                                                          const Asking& asking);
 
 }  // namespace quorate::wrapper

@@ -54,8 +54,9 @@ std::optional<ssh::PublicKey> key_in_file(const cli::Path& file) {
 
 }  // namespace
 
-cli::Outcome<bool> sign_as_ssh_keygen(cli::Client& client, const std::vector<std::string>& words,
-                                      const Asking& asking) {
+cli::CommandResult<bool> sign_as_ssh_keygen(cli::Client& client,
+                                            const std::vector<std::string>& words,
+                                            const Asking& asking) {
   KeygenCall call = parse_keygen_call(words);
   if (call.values['Y'] != "sign") return false;
   const auto key = key_in_file(call.values['f']);

@@ -33,11 +33,12 @@ void leave_path() {
 }
 // NOLINTEND(concurrency-mt-unsafe)
 
-cli::Outcome<bool> sign_if_for_root(const std::string& name, const std::vector<std::string>& words,
-                                    const cli::Console& console) {
+cli::CommandResult<bool> sign_if_for_root(const std::string& name,
+                                          const std::vector<std::string>& words,
+                                          const cli::Console& console) {
   if (sodium_init() < 0)
-    return cli::trouble({Code::internal, "this machine gives no random numbers"});
-  cli::Outcome<cli::Client> client = cli::Client::open({}, console);
+    return cli::command_error({Code::internal, "this machine gives no random numbers"});
+  cli::CommandResult<cli::Client> client = cli::Client::open({}, console);
   if (!client) {
     const auto home = home::Home::locate({}, home::Environment::of_process());
     if (home && home::is_there(home->roster()))
@@ -61,9 +62,10 @@ bool is_wrapped(std::string_view called_as) {
 int run(int argc, char** argv) {
   std::string name = cli::Path(argv[0]).filename();
   leave_path();
-  const cli::Console console(cli::Style::words, cli::ShowProgress::automatic);
+  const cli::Console console(cli::Style::text, cli::ShowProgress::automatic);
   const auto on_broken_pipe = std::signal(SIGPIPE, SIG_IGN);
-  const cli::Outcome<bool> is_signed = sign_if_for_root(name, {argv + 1, argv + argc}, console);
+  const cli::CommandResult<bool> is_signed =
+      sign_if_for_root(name, {argv + 1, argv + argc}, console);
   if (!is_signed) {
     console.failed(is_signed.error());
     return static_cast<int>(is_signed.error().exit);

@@ -1,7 +1,7 @@
 #include "node/ceremony/admission.h"
 
+#include "proto/ceremony/format.h"
 #include "proto/ceremony/limits.h"
-#include "proto/ceremony/words.h"
 
 namespace quorate::node {
 
@@ -106,7 +106,7 @@ Status check_no_rival(store::Store& store, const Proposal& proposal, std::uint64
       return fail(Code::epoch_used, "this node has taken part in the reshare " +
                                         ceremony::short_id(row.id) +
                                         ": finish that, reshare anew, or refresh after " +
-                                        ceremony::minute_in_words(row.not_after));
+                                        ceremony::format_minute(row.not_after));
     }
     if (other.kind == Kind::refresh && other.target.epoch >= proposal.target.epoch) {
       return fail(Code::epoch_used,
@@ -123,7 +123,7 @@ Status check_timed_refresh(const config::NodeConfig& config, const HeldRoot& own
   };
   const std::uint64_t due = own.refresh_due(config.refresh_every_s, now_s);
   if (due == 0) return needed("node.toml has no `refresh_every`");
-  if (now_s < due) return needed("none is due before " + ceremony::minute_in_words(due));
+  if (now_s < due) return needed("none is due before " + ceremony::format_minute(due));
   if (proposal.target.epoch != proposal.base.epoch + 1) return needed("it skips epochs");
   if (proposal.not_after - proposal.not_before != ceremony::timed_refresh_window_s ||
       now_s + ceremony::timed_refresh_window_s / 2 > proposal.not_after) {

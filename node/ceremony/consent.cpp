@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "proto/ceremony/words.h"
+#include "proto/ceremony/format.h"
 #include "proto/ssh/sshsig.h"
 
 namespace quorate::node {

@@ -6,8 +6,8 @@
 #include "crypto/base/probe.h"
 #include "node/ceremony/admission.h"
 #include "node/ceremony/ceremonies.h"
+#include "proto/ceremony/format.h"
 #include "proto/ceremony/rsa_dealing.h"
-#include "proto/ceremony/words.h"
 #include "proto/statement/release.h"
 
 namespace quorate::node {
@@ -86,7 +86,7 @@ Status Ceremonies::check_fits(const Proposal& proposal) {
     return fail(Code::rolled_back,
                 "this node runs on an old copy of its database, and takes no proposal"
                 " that began before its start, " +
-                    ceremony::minute_in_words(started_s_));
+                    ceremony::format_minute(started_s_));
   }
   return Done{};
 }

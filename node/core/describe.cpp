@@ -21,7 +21,7 @@ Answer Core::answer(const Point& /*client*/, const Describe& ask, const Now& now
                      std::string(version),
                      {},
                      parts_.custody.description(),
-                     custody::in_words(parts_.custody.health()),
+                     custody::formatted(parts_.custody.health()),
                      policy_.policies(),
                      policy_trouble_,
                      {},

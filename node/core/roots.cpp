@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "node/core/core.h"
-#include "proto/ceremony/words.h"
+#include "proto/ceremony/format.h"
 
 namespace quorate::node {
 
@@ -16,7 +16,7 @@ constexpr std::uint64_t old_clients_remembered_s = 30 * day_s;
 constexpr std::uint64_t client_noted_every_s = 3600;
 
 std::string why_turned_off(const std::string& root, const ceremony::TakenRetirement& taken) {
-  const std::string ends = ceremony::minute_in_words(taken.ends);
+  const std::string ends = ceremony::format_minute(taken.ends);
   if (taken.retirement.what == ceremony::Retirement::What::drill) {
     return "root " + root + " is turned off for a drill until " + ends +
            ": tell its operators that you rely on it";
@@ -127,9 +127,9 @@ RootLine Core::line_of(const Root& root, std::uint64_t now_s) const {
   RootLine line{ceremony::encode(root.record), std::string(name(root.state)), root.life};
   const auto* in_force = root.turned_off_by(now_s);
   if (root.state == Root::State::active) {
-    const std::string trouble = root.share ? parts_.custody.share_trouble(root.share->key()) : "";
+    const std::string problem = root.share ? parts_.custody.share_problem(root.share->key()) : "";
     if (in_force != nullptr) line.state = "retiring";
-    if (!trouble.empty()) line.state = trouble;
+    if (!problem.empty()) line.state = problem;
   }
   line.life.refresh_due = root.refresh_due(parts_.config.refresh_every_s, now_s);
 

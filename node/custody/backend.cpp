@@ -38,7 +38,7 @@ std::string_view name(WrapMode mode) {
   QUORATE_INVARIANT(false);
 }
 
-std::string in_words(const Health& health) {
+std::string formatted(const Health& health) {
   const std::string state(name(health.state));
   return health.state == State::ready ? state : state + ": " + health.advice;
 }

@@ -57,7 +57,7 @@ struct Health {
 };
 
 // `ready`, or the state and the advice: as a node describes itself.
-std::string in_words(const Health& health);
+std::string formatted(const Health& health);
 
 // How a blob's data key is wrapped; the number stands in the blob. Chosen at `init` and never
 // negotiated later.

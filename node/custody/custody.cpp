@@ -54,16 +54,16 @@ Result<Share> Custody::open_share(const ShareRef& share, const Clocks& clocks) {
   }
   Result<Share> opened = try_share(share);
   if (opened) open_shares_.keep(name, *opened, clocks.monotonic_ms);
-  note_trouble(share.key, opened ? nullptr : &opened.error());
+  note_problem(share.key, opened ? nullptr : &opened.error());
   return opened;
 }
 
-void Custody::note_trouble(const KeyId& key, const Error* error) {
-  const std::lock_guard lock(troubles_mutex_);
+void Custody::note_problem(const KeyId& key, const Error* error) {
+  const std::lock_guard lock(problems_mutex_);
   if (error == nullptr) {
-    troubles_.erase(key);
+    problems_.erase(key);
   } else if (will_last(error->code)) {
-    troubles_[key] = error->message;
+    problems_[key] = error->message;
   }
 }
 
@@ -79,9 +79,9 @@ void Custody::close_shares(const Clocks& clocks) {
 Status Custody::destroy(const KeyId& key) {
   open_shares_.forget(key);
   {
-    const std::lock_guard lock(troubles_mutex_);
+    const std::lock_guard lock(problems_mutex_);
     resident_.erase(key);
-    troubles_.erase(key);
+    problems_.erase(key);
   }
   return backend_.destroy_key(key);
 }
@@ -89,16 +89,16 @@ Status Custody::destroy(const KeyId& key) {
 std::string Custody::description() const {
   const std::string note = backend_.health().note;
   const ResidentShares* token = backend_.resident_shares();
-  const std::lock_guard lock(troubles_mutex_);
+  const std::lock_guard lock(problems_mutex_);
   const bool is_resident = !resident_.empty() || (token != nullptr && token->is_chosen());
   return backend_.description() + (is_resident ? ", RSA shares resident: no proofs" : "") +
          (note.empty() ? "" : " (" + note + ")");
 }
 
-std::string Custody::share_trouble(const KeyId& key) const {
-  const std::lock_guard lock(troubles_mutex_);
-  const auto found = troubles_.find(key);
-  return found == troubles_.end() ? std::string() : found->second;
+std::string Custody::share_problem(const KeyId& key) const {
+  const std::lock_guard lock(problems_mutex_);
+  const auto found = problems_.find(key);
+  return found == problems_.end() ? std::string() : found->second;
 }
 
 Result<Share> Custody::try_share(const ShareRef& share) {

@@ -176,7 +176,7 @@ class Custody {
   void retry_now() { backend_.retry_now(); }
   // Why the share under this key did not open the last time, where that will not pass by itself:
   // damaged, its key missing, or refused by a token that is well otherwise. Else empty.
-  std::string share_trouble(const KeyId& key) const;
+  std::string share_problem(const KeyId& key) const;
 
   // The node's own Ed25519 keys, under its seal key. Purpose is `identity` or `cosigner`.
   [[nodiscard]] Result<Bytes> seal_seed(Purpose purpose, const SecretBytes<32>& seed);
@@ -238,7 +238,7 @@ class Custody {
   [[nodiscard]] Result<RsaCandidate> rsa_combine(const RsaCombineOrder& order,
                                                  const rsa::Sharing& next);
 
-  // That the share opens and gives its verification key. What is wrong shows in share_trouble().
+  // That the share opens and gives its verification key. What is wrong shows in share_problem().
   [[nodiscard]] Status rsa_check(const RsaShareRef& share);
 
   // The partial signature of these bytes, by PKCS#1 v1.5 with SHA-256. Takes milliseconds. Fails with
@@ -278,7 +278,7 @@ class Custody {
   [[nodiscard]] Result<frost::Share> open_share(const ShareRef& share, const Clocks& clocks);
   [[nodiscard]] Result<frost::Share> try_share(const ShareRef& share);
   // Null: it went well.
-  void note_trouble(const KeyId& key, const Error* error);
+  void note_problem(const KeyId& key, const Error* error);
   // ceremony.cpp
   [[nodiscard]] Result<std::map<frost::Identifier, dkg::ReceiveKey>> open_receive_keys(
       const CeremonyId& ceremony, ByteView sealed);
@@ -306,9 +306,9 @@ class Custody {
   mutable std::mutex pool_mutex_;
   NoncePool pool_;
   OpenShares open_shares_;
-  mutable std::mutex troubles_mutex_;
+  mutable std::mutex problems_mutex_;
   // By key, and not by root: RSA work of an epoch that has ended may still be under way.
-  std::map<KeyId, std::string> troubles_;  // of shares that did not open
+  std::map<KeyId, std::string> problems_;  // of shares that did not open
   std::set<KeyId> resident_;  // shares that gave their known answer; under the same mutex
 };
 

@@ -27,13 +27,13 @@ rsa::Share read_share(const RsaShareRef& share, const GuardedMemory& opened) {
   return {share.holder.number(), rsa::SecretInteger(opened.expose())};
 }
 
-tl::unexpected<Error> rsa_trouble(const RsaShareRef& share, Code code, const std::string& what) {
+tl::unexpected<Error> rsa_problem(const RsaShareRef& share, Code code, const std::string& what) {
   return fail(code, "the RSA share of root " + to_hex(share.root) + ": " + what);
 }
 
 tl::unexpected<Error> miscomputed(const RsaShareRef& share) {
   QUORATE_REACHED("custody: wrong partial caught");
-  return rsa_trouble(
+  return rsa_problem(
       share, Code::token_suspect,
       "a wrong result was thrown away; are this machine's memory and its token sound?");
 }
@@ -51,7 +51,7 @@ Status check_known_answer(ResidentShares& token, const RsaShareRef& share) {
   const rsa::Integer base = modulus.power(rsa::Integer(share.sharing.base), rsa::Integer(exponent));
   QUORATE_TRY(const Bytes answer, token.raise(share.key, base.bytes(modulus.size())));
   if (answer == expected.bytes(modulus.size())) return Done{};
-  return rsa_trouble(share, Code::blob_damaged,
+  return rsa_problem(share, Code::blob_damaged,
                      "the token computes wrong numbers with it; this token needs rsa_shares = "
                      "\"sealed\" in node.toml, and a new root");
 }
@@ -178,11 +178,11 @@ Result<RsaCandidate> Custody::keep_rsa_share(RsaShareRef kept, const rsa::Share&
 Result<GuardedMemory> Custody::open_rsa_share(const RsaShareRef& share) {
   const auto open = [&]() -> Result<GuardedMemory> {
     Result<GuardedMemory> opened = open_blob(backend_, rsa_share_place(share), share.sealed);
-    if (!opened) return rsa_trouble(share, opened.error().code, opened.error().message);
+    if (!opened) return rsa_problem(share, opened.error().code, opened.error().message);
     if (!is_resident_mark(*opened)) return opened;
     ResidentShares* token = backend_.resident_shares();
     QUORATE_INVARIANT(token != nullptr);  // it sealed the mark
-    std::unique_lock lock(troubles_mutex_);
+    std::unique_lock lock(problems_mutex_);
     if (resident_.contains(share.key)) return opened;
     lock.unlock();
     QUORATE_CHECK(check_known_answer(*token, share));
@@ -191,7 +191,7 @@ Result<GuardedMemory> Custody::open_rsa_share(const RsaShareRef& share) {
     return opened;
   };
   Result<GuardedMemory> opened = open();
-  note_trouble(share.key, opened ? nullptr : &opened.error());
+  note_problem(share.key, opened ? nullptr : &opened.error());
   return opened;
 }
 
@@ -207,7 +207,7 @@ Result<Bytes> Custody::raise_in_token(const RsaShareRef& share, ByteView base) {
   ResidentShares& token = *backend_.resident_shares();
   Result<Bytes> power = token.raise(share.key, base);
   if (!power) {
-    note_trouble(share.key, &power.error());
+    note_problem(share.key, &power.error());
     return power;
   }
   QUORATE_TRY(const Bytes again, token.raise(share.key, base));

@@ -5,8 +5,8 @@
 #include <map>
 
 #include "node/policy/assignment.h"
+#include "node/policy/format.h"
 #include "node/policy/rules.h"
-#include "node/policy/words.h"
 
 namespace quorate::policy {
 
@@ -86,9 +86,8 @@ Error passed_over(const Approver& approver, const Case& asked) {
   const std::string by = "the approval by " + approver.person;
   for (const ApprovalRule& rule : asked.profile.approvals) {
     if (judge(approver, rule, asked) == Verdict::too_old) {
-      return {Code::approval_expired, by + " is older than the " +
-                                          duration_in_words(rule.within_s) + " that profile " +
-                                          asked.profile.name + " allows"};
+      return {Code::approval_expired, by + " is older than the " + format_duration(rule.within_s) +
+                                          " that profile " + asked.profile.name + " allows"};
     }
   }
   return {Code::approval_missing, by + " does not count, or not once more"};

@@ -41,8 +41,8 @@ Check check_max_validity(const Case& asked) {
   if (end <= begin || end - begin <= longest) return std::nullopt;
   return breach(asked, profile.ssh ? "ssh.max_validity" : "x509.max_validity",
                 Code::validity_not_allowed,
-                "profile " + profile.name + " allows at most " + duration_in_words(longest) +
-                    "; this asks for " + duration_in_words(end - begin));
+                "profile " + profile.name + " allows at most " + format_duration(longest) +
+                    "; this asks for " + format_duration(end - begin));
 }
 
 Check check_subject_key(const Case& asked) {

@@ -111,8 +111,8 @@ Check check_access_life(const Case& asked) {
   if (life_s <= asked.profile.access->max_life_s) return std::nullopt;
   return breach(asked, "access.max_life", Code::validity_not_allowed,
                 "profile " + asked.profile.name + " allows at most " +
-                    duration_in_words(asked.profile.access->max_life_s) + "; this asks for " +
-                    duration_in_words(life_s));
+                    format_duration(asked.profile.access->max_life_s) + "; this asks for " +
+                    format_duration(life_s));
 }
 
 Check check_namespace(const Case& asked) {

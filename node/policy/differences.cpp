@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "node/policy/words.h"
+#include "node/policy/format.h"
 
 namespace quorate::policy {
 

@@ -106,7 +106,7 @@ std::string word(const Decision& decision) {
   return decision.is_pending() ? "pending" : "refuse";
 }
 
-std::string in_words(const Explanation& explanation) {
+std::string formatted(const Explanation& explanation) {
   const Decision& decision = explanation.decision;
   std::string out = line("decision", word(decision));
   if (!decision.status) {

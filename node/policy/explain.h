@@ -31,6 +31,6 @@ Explanation explain(const Policy& policy, const std::map<std::string, std::strin
 // "approve", "pending", "refuse".
 std::string word(const Decision& decision);
 // Lines that end with a line feed.
-std::string in_words(const Explanation& explanation);
+std::string formatted(const Explanation& explanation);
 
 }  // namespace quorate::policy

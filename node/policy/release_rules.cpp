@@ -40,14 +40,14 @@ Check check_apt(const Case& asked, const release::AptRelease& apt) {
   if (Check wrong = check_listed(asked, "origins", apt.field("Origin").value_or(""))) return wrong;
   if (asked.facts.statement.not_before - apt.date > *rules.max_age_s) {
     return not_released(asked, "max_age",
-                        "Date is more than " + duration_in_words(*rules.max_age_s) +
+                        "Date is more than " + format_duration(*rules.max_age_s) +
                             " before the request: make Release anew");
   }
   if (rules.max_validity_s &&
       (!apt.valid_until || *apt.valid_until - apt.date > *rules.max_validity_s)) {
     return not_released(asked, "max_validity",
                         "Release needs a Valid-Until at most " +
-                            duration_in_words(*rules.max_validity_s) + " after its Date");
+                            format_duration(*rules.max_validity_s) + " after its Date");
   }
   return std::nullopt;
 }

@@ -68,9 +68,7 @@ Check needs(const Case& asked, Code code, const std::string& what) {
                     std::string(name(asked.profile.evidence)) + "`: " + what);
 }
 
-std::string wait_in_words(std::uint64_t wait_ms) {
-  return duration_in_words((wait_ms + 999) / 1000);
-}
+std::string format_wait(std::uint64_t wait_ms) { return format_duration((wait_ms + 999) / 1000); }
 
 }  // namespace
 
@@ -90,7 +88,7 @@ std::vector<std::string> texts_of(const std::vector<OptionRule>& options) {
   return texts;
 }
 
-std::string duration_in_words(std::uint64_t seconds) {
+std::string format_duration(std::uint64_t seconds) {
   if (seconds != 0 && seconds % 86'400 == 0) return std::to_string(seconds / 86'400) + " d";
   if (seconds != 0 && seconds % 3600 == 0) return std::to_string(seconds / 3600) + " h";
   if (seconds != 0 && seconds % 60 == 0) return std::to_string(seconds / 60) + " min";
@@ -142,8 +140,8 @@ Check check_life(const Case& asked) {
   if (life_s <= asked.profile.life_s) return std::nullopt;
   return breach(asked, "life", Code::life,
                 "profile " + asked.profile.name + " allows requests that live at most " +
-                    duration_in_words(asked.profile.life_s) + "; this one lives " +
-                    duration_in_words(life_s));
+                    format_duration(asked.profile.life_s) + "; this one lives " +
+                    format_duration(life_s));
 }
 
 Check check_evidence(const Case& asked) {
@@ -188,9 +186,9 @@ Check check_limits(const Case& asked) {
     if (*wait_ms == 0) continue;
     return breach(asked, key, Code::rate_limited,
                   "profile " + asked.profile.name + " allows " + std::to_string(charge.rate.count) +
-                      " in " + duration_in_words(charge.rate.seconds) +
+                      " in " + format_duration(charge.rate.seconds) +
                       (is_person ? " to each requester" : " in all") + "; ask again in " +
-                      wait_in_words(*wait_ms));
+                      format_wait(*wait_ms));
   }
   return std::nullopt;
 }

@@ -36,7 +36,7 @@ std::vector<std::string> texts_of(const std::vector<SubjectKey>& keys);
 // What the name of a principal is made of.
 bool is_in_principals(char c);
 // "8 h", "90 s": as a person says it.
-std::string duration_in_words(std::uint64_t seconds);
+std::string format_duration(std::uint64_t seconds);
 
 // Whether the requester belongs to one of the groups, by name or by what his token says.
 bool is_in(const std::vector<std::string>& groups, const request::Judgement& judgement,

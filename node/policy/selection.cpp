@@ -4,8 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "node/policy/format.h"
 #include "node/policy/rules.h"
-#include "node/policy/words.h"
 
 namespace quorate::policy {
 

@@ -46,25 +46,25 @@ struct SealKey {
   custody::pkcs11::Sealing sealing;
 };
 
-Result<custody::pkcs11::Wish> wish_of(const InitOptions& options) {
-  custody::pkcs11::Wish wish{std::nullopt, options.existing_key};
+Result<custody::pkcs11::Params> params_of(const InitOptions& options) {
+  custody::pkcs11::Params params{std::nullopt, options.existing_key};
   for (const auto mode : {custody::WrapMode::gcm, custody::WrapMode::gcm_device_iv,
                           custody::WrapMode::cbc, custody::WrapMode::rsa_oaep}) {
-    if (options.mode == name(mode)) wish.mode = mode;
+    if (options.mode == name(mode)) params.mode = mode;
   }
-  QUORATE_INVARIANT(options.mode.empty() || wish.mode);
-  if (!wish.existing_key.empty() && options.uri.empty()) {
+  QUORATE_INVARIANT(options.mode.empty() || params.mode);
+  if (!params.existing_key.empty() && options.uri.empty()) {
     return fail(Code::configuration, "an existing key is in an existing token: name that by --uri");
   }
-  if (wish.existing_key.size() > longest_label) {
+  if (params.existing_key.size() > longest_label) {
     return fail(Code::configuration, "the label of an existing key has at most 255 bytes");
   }
-  return wish;
+  return params;
 }
 
 Result<Made> make_token(const InitOptions& options, store::Store& store, Entropy& entropy,
                         std::optional<SealKey>& seal_key) {
-  QUORATE_TRY(const custody::pkcs11::Wish wish, wish_of(options));
+  QUORATE_TRY(const custody::pkcs11::Params params, params_of(options));
   Made made{{CustodySettings::Kind::pkcs11, options.uri, options.pin_file}, {}};
   if (options.uri.empty()) {
     QUORATE_TRY(const auto token,
@@ -79,7 +79,7 @@ Result<Made> make_token(const InitOptions& options, store::Store& store, Entropy
   if (!made.settings.pin_file.empty()) {
     pin.file = custody::pin_file_in(options.directory, made.settings.pin_file);
   }
-  QUORATE_TRY(const auto keys, custody::pkcs11::init_token_keys(uri, pin, entropy, {}, wish));
+  QUORATE_TRY(const auto keys, custody::pkcs11::init_token_keys(uri, pin, entropy, {}, params));
   seal_key = SealKey{uri, pin, keys.sealing};
   made.mode = name(custody::pkcs11::mode_of(keys.sealing.way));
   made.passed_over = keys.passed_over;

@@ -9,7 +9,7 @@
 
 #include "crypto/base/hex.h"
 #include "node/policy/explain.h"
-#include "node/policy/words.h"
+#include "node/policy/format.h"
 #include "node/program/exit.h"
 #include "node/program/policy_files.h"
 #include "node/program/system.h"
@@ -136,7 +136,7 @@ Result<int> PolicyCommands::check() {
   QUORATE_TRY(const PolicyFiles files, read_from(directory_));
   const std::vector<std::string> warnings = policy::warnings(files.policy);
   if (!as_json_) {
-    print(policy::in_words(files.policy));
+    print(policy::formatted(files.policy));
     for (const std::string& warning : warnings) print("\nwarning: " + warning + "\n");
     return exit_done;
   }
@@ -172,7 +172,7 @@ Result<int> PolicyCommands::explain() {
   }
   const int exit = decision.status ? exit_done : exit_refused;
   if (!as_json_) {
-    print(policy::in_words(explanation));
+    print(policy::formatted(explanation));
     return exit;
   }
   json out{{"decision", policy::word(decision)},        {"rule", decision.rule},

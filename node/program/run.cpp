@@ -227,7 +227,7 @@ std::vector<std::optional<wire::v1::Answer>> Node::answer(
     std::span<const server::Worker::Asked> asks) {
   std::vector<std::optional<wire::v1::Answer>> answers(asks.size());
   std::vector<Asked> decoded;
-  std::vector<const server::Worker::Asked*> in_words;  // of the wire
+  std::vector<const server::Worker::Asked*> formatted;  // of the wire
   std::vector<std::size_t> places;
   bool has_ceremony = false;
   std::vector<Result<Ask>> all(asks.size());
@@ -239,14 +239,14 @@ std::vector<std::optional<wire::v1::Answer>> Node::answer(
     if (ask) {
       has_ceremony = has_ceremony || std::holds_alternative<CeremonyAsk>(*ask);
       decoded.push_back({asks[i].client, *std::move(ask), asks[i].protocol});
-      in_words.push_back(&asks[i]);
+      formatted.push_back(&asks[i]);
       places.push_back(i);
     } else {
       answers[i] = server::refusal(ask.error());
     }
   }
   const Now now = read_clocks();
-  recorder_.asks(in_words, now);
+  recorder_.asks(formatted, now);
   const std::int64_t began_us = read_clock_us(CLOCK_MONOTONIC);
   std::vector<RsaWork> deferred;
   const auto said = core_->handle(decoded, now, &deferred);
@@ -322,7 +322,7 @@ server::Service& Node::service() {
   stand_in_ = std::make_unique<server::StandIn>(io_, *rsa_, [this] {
     const custody::Health health = custody_->health();
     const bool are_well = health.state == custody::State::ready && health.note.empty();
-    return server::StandIn::Keys{custody_->description(), custody::in_words(health), are_well};
+    return server::StandIn::Keys{custody_->description(), custody::formatted(health), are_well};
   });
   worker_->post([this] {
     const Answer self = ask_self(Describe{}, read_clocks());
@@ -397,7 +397,7 @@ Status Node::open_window() {
           status_page_.overview(ask_self(Describe{.with_certificates = true}, now), config_.quorum,
                                 started_ms, now.wall_ms);
       // A core whose disk fails can't describe itself.
-      seen.disk_trouble = store_->database().trouble();
+      seen.disk_problem = store_->database().problem();
       tell(std::move(seen));
       say_alarms();
     });

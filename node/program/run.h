@@ -15,7 +15,7 @@ namespace quorate::node {
 enum class AcceptClock { no, yes };
 
 // Where to record what goes into the core, and how long the file may become.
-struct RecordingWish {
+struct RecordingParams {
   std::filesystem::path file;
   std::uint64_t limit_bytes = recording::Writer::usual_limit;
 };
@@ -23,7 +23,7 @@ struct RecordingWish {
 struct RunOptions {
   std::filesystem::path directory;
   AcceptClock accept_clock = AcceptClock::no;
-  std::optional<RecordingWish> record = {};
+  std::optional<RecordingParams> record = {};
   // Only on a loopback address: for clients that are to meet bad days early.
   std::optional<server::Rudeness> rude = {};
   // Only in builds with QUORATE_PLANT, and only on a loopback address.

@@ -13,8 +13,8 @@
 
 #include "node/core/message.h"
 #include "node/store/store.h"
+#include "proto/ceremony/format.h"
 #include "proto/ceremony/waiting_file.h"
-#include "proto/ceremony/words.h"
 
 namespace quorate::node {
 

@@ -47,26 +47,26 @@ RudeService::~RudeService() = default;
 void RudeService::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
   const AskKind kind = kind_of(ask);
   is_in_use_ = is_in_use_ || kind != AskKind::other;
-  Deed what = deed(rudeness_, now_ms(), kind, counts_[kind]++);
+  RudeAction what = action(rudeness_, now_ms(), kind, counts_[kind]++);
   // An RSA root has no nonce to forget.
-  if (what.what == Deed::What::nonce_unknown && ask.sign().commitments().empty())
-    what.what = Deed::What::pass;
+  if (what.what == RudeAction::What::nonce_unknown && ask.sign().commitments().empty())
+    what.what = RudeAction::What::pass;
   ++deeds_[what.what];
   switch (what.what) {
-    case Deed::What::nonce_unknown:
-    case Deed::What::busy:
-    case Deed::What::no_custody: refuse(what, reply); return;
-    case Deed::What::pass:
-    case Deed::What::hold: pass(what, caller, std::move(ask), std::move(reply)); return;
+    case RudeAction::What::nonce_unknown:
+    case RudeAction::What::busy:
+    case RudeAction::What::no_custody: refuse(what, reply); return;
+    case RudeAction::What::pass:
+    case RudeAction::What::hold: pass(what, caller, std::move(ask), std::move(reply)); return;
   }
 }
 
-void RudeService::refuse(const Deed& deed, const Reply& reply) {
-  if (deed.what == Deed::What::nonce_unknown) {
+void RudeService::refuse(const RudeAction& action, const Reply& reply) {
+  if (action.what == RudeAction::What::nonce_unknown) {
     reply(refusal({Code::nonce_unknown, "this rude node pretends to have forgotten the nonce"}));
     return;
   }
-  if (deed.what == Deed::What::no_custody) {
+  if (action.what == RudeAction::What::no_custody) {
     reply(refusal({Code::custody_unavailable,
                    "this rude node pretends that its token is away; it is back in a second"}));
     return;
@@ -77,26 +77,27 @@ void RudeService::refuse(const Deed& deed, const Reply& reply) {
   reply(std::move(answer));
 }
 
-void RudeService::pass(const Deed& deed, const Caller& caller, wire::v1::Ask ask, Reply reply) {
+void RudeService::pass(const RudeAction& action, const Caller& caller, wire::v1::Ask ask,
+                       Reply reply) {
   behind_.ask(
       caller, std::move(ask),
-      [deed, client = caller.identity, reply = std::move(reply), executor = io_.get_executor(),
+      [action, client = caller.identity, reply = std::move(reply), executor = io_.get_executor(),
        weak = std::weak_ptr<RudeService*>(alive_)](Answer answer) {
         boost::asio::post(executor, [=, answer = std::move(answer)]() mutable {
           const auto self = weak.lock();
           if (!self) return;
-          (*self)->on_answer(deed, client, std::move(answer), reply);
+          (*self)->on_answer(action, client, std::move(answer), reply);
         });
       });
 }
 
-void RudeService::on_answer(const Deed& deed, const ed25519::Point& client, Answer answer,
+void RudeService::on_answer(const RudeAction& action, const ed25519::Point& client, Answer answer,
                             const Reply& reply) {
   if (answer.has_description()) answer.mutable_description()->set_rude(summary());
-  if (deed.delay_ms > 0) {
+  if (action.delay_ms > 0) {
     ++late_;
-    send_later(deed.delay_ms, std::move(answer), reply);
-  } else if (deed.what == Deed::What::hold && !held_.contains(client)) {
+    send_later(action.delay_ms, std::move(answer), reply);
+  } else if (action.what == RudeAction::What::hold && !held_.contains(client)) {
     hold(client, std::move(answer), reply);
   } else {
     reply(std::move(answer));
@@ -143,7 +144,7 @@ void RudeService::stop() {
 
 void RudeService::look() {
   if (!changed_) return;
-  const bool is_away = is_in_use_ && spell_at(rudeness_, now_ms()) == Spell::away;
+  const bool is_away = is_in_use_ && spell_at(rudeness_, now_ms()) == Outage::away;
   if (is_away != is_away_) {
     is_away_ = is_away;
     if (is_away) ++absences_;
@@ -158,14 +159,15 @@ void RudeService::look() {
 }
 
 std::string RudeService::summary() const {
-  const auto count = [this](Deed::What what) {
+  const auto count = [this](RudeAction::What what) {
     const auto found = deeds_.find(what);
     return std::to_string(found == deeds_.end() ? 0 : found->second);
   };
   return "seed " + std::to_string(rudeness_.seed) + ": late " + std::to_string(late_) + ", held " +
-         count(Deed::What::hold) + ", nonce refused " + count(Deed::What::nonce_unknown) +
-         ", busy " + count(Deed::What::busy) + ", custody gone " + count(Deed::What::no_custody) +
-         ", away " + std::to_string(absences_);
+         count(RudeAction::What::hold) + ", nonce refused " +
+         count(RudeAction::What::nonce_unknown) + ", busy " + count(RudeAction::What::busy) +
+         ", custody gone " + count(RudeAction::What::no_custody) + ", away " +
+         std::to_string(absences_);
 }
 
 }  // namespace quorate::server

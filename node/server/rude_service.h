@@ -44,9 +44,10 @@ class RudeService : public Service {
   struct Held;
   using Answer = wire::v1::Answer;
 
-  void refuse(const Deed& deed, const Reply& reply);
-  void pass(const Deed& deed, const Caller& caller, wire::v1::Ask ask, Reply reply);
-  void on_answer(const Deed& deed, const ed25519::Point& client, Answer answer, const Reply& reply);
+  void refuse(const RudeAction& action, const Reply& reply);
+  void pass(const RudeAction& action, const Caller& caller, wire::v1::Ask ask, Reply reply);
+  void on_answer(const RudeAction& action, const ed25519::Point& client, Answer answer,
+                 const Reply& reply);
   void send_later(std::uint32_t delay_ms, Answer answer, const Reply& reply);
   void hold(const ed25519::Point& client, Answer answer, const Reply& reply);
   void release(const ed25519::Point& client);
@@ -60,7 +61,7 @@ class RudeService : public Service {
   bool is_away_ = false;
   bool is_in_use_ = false;  // somebody has asked for a signature: until then roots are being made
   std::map<AskKind, std::uint64_t> counts_;
-  std::map<Deed::What, std::uint64_t> deeds_;
+  std::map<RudeAction::What, std::uint64_t> deeds_;
   std::uint64_t late_ = 0;
   std::uint64_t absences_ = 0;
   std::map<ed25519::Point, std::shared_ptr<Held>> held_;  // at most one for each client

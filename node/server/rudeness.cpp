@@ -43,18 +43,19 @@ bool refuses(const Rudeness& rudeness, AskKind kind, std::uint64_t count) {
 
 }  // namespace
 
-Spell spell_at(const Rudeness& rudeness, std::uint64_t time_ms) {
+Outage spell_at(const Rudeness& rudeness, std::uint64_t time_ms) {
   const std::uint64_t turn = time_ms / turn_ms;
-  if (!is_chosen(rudeness, turn)) return Spell::well;
+  if (!is_chosen(rudeness, turn)) return Outage::well;
   const std::uint64_t into = time_ms % turn_ms;
   const std::uint64_t kind = draw(rudeness, Matter::which_spell, turn, rudeness.seat) % 4;
-  if (kind == 0) return Spell::well;  // a day without trouble is part of it
-  if (kind == 1) return into < longest_away_ms ? Spell::away : Spell::well;
-  return into < custody_gone_ms ? Spell::no_custody : Spell::well;
+  if (kind == 0) return Outage::well;  // a day without trouble is part of it
+  if (kind == 1) return into < longest_away_ms ? Outage::away : Outage::well;
+  return into < custody_gone_ms ? Outage::no_custody : Outage::well;
 }
 
-Deed deed(const Rudeness& rudeness, std::uint64_t time_ms, AskKind kind, std::uint64_t count) {
-  using What = Deed::What;
+RudeAction action(const Rudeness& rudeness, std::uint64_t time_ms, AskKind kind,
+                  std::uint64_t count) {
+  using What = RudeAction::What;
   const std::uint64_t about = static_cast<std::uint64_t>(kind) * 1000 + rudeness.seat;
   const std::uint64_t how = draw(rudeness, Matter::how, about, count);
   const std::uint64_t delay = draw(rudeness, Matter::delay, about, count);
@@ -62,7 +63,7 @@ Deed deed(const Rudeness& rudeness, std::uint64_t time_ms, AskKind kind, std::ui
   if (kind == AskKind::other) {
     return {What::pass, static_cast<std::uint32_t>(how % 4 == 0 ? delay % longest_delay_ms : 0)};
   }
-  if (spell_at(rudeness, time_ms) == Spell::no_custody) return {What::no_custody, 0};
+  if (spell_at(rudeness, time_ms) == Outage::no_custody) return {What::no_custody, 0};
   if (refuses(rudeness, kind, count)) {
     const bool forgets = kind == AskKind::sign && how % 4 != 0;
     return {forgets ? What::nonce_unknown : What::busy, 0};

@@ -28,9 +28,9 @@ struct Rudeness {
 enum class AskKind { commit, sign, other };
 
 // For as long as a turn's trouble lasts.
-enum class Spell { well, away, no_custody };
+enum class Outage { well, away, no_custody };
 
-struct Deed {
+struct RudeAction {
   enum class What {
     pass,           // to the node, and the answer `delay_ms` late
     hold,           // the same, and the answer waits for the client's next one, or a while
@@ -41,7 +41,7 @@ struct Deed {
   What what = What::pass;
   std::uint32_t delay_ms = 0;
 
-  friend bool operator==(const Deed&, const Deed&) = default;
+  friend bool operator==(const RudeAction&, const RudeAction&) = default;
 };
 
 inline constexpr std::uint64_t turn_ms = 4000;
@@ -51,10 +51,11 @@ inline constexpr std::uint32_t longest_delay_ms = 400;
 inline constexpr std::uint32_t longest_hold_ms = 250;
 
 // What befalls this node at that time (milliseconds of a clock that all nodes share).
-Spell spell_at(const Rudeness& rudeness, std::uint64_t time_ms);
+Outage spell_at(const Rudeness& rudeness, std::uint64_t time_ms);
 
 // What to do with the `count`-th ask of this kind, from 0, while the node is well or without
 // custody. Two neighbouring asks are never refused: what comes again, passes.
-Deed deed(const Rudeness& rudeness, std::uint64_t time_ms, AskKind kind, std::uint64_t count);
+RudeAction action(const Rudeness& rudeness, std::uint64_t time_ms, AskKind kind,
+                  std::uint64_t count);
 
 }  // namespace quorate::server

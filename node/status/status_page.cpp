@@ -79,7 +79,7 @@ status::Node self_of(const Description& self, const std::string& quorum) {
   node.custody = self.custody;
   node.custody_state = self.custody_state;
   if (!self.policy_trouble.empty()) {
-    node.trouble = "its newer policy.toml is not in force: " + self.policy_trouble;
+    node.problem = "its newer policy.toml is not in force: " + self.policy_trouble;
   }
   const auto identity = ed25519::Point::parse(self.identity);
   if (!identity) return node;
@@ -165,7 +165,7 @@ status::Overview StatusPage::overview(const Answer& answer, const std::string& q
     overview.about = "signer of quorum " + quorum;
     status::Node troubled;
     troubled.name = "this node";
-    troubled.trouble = refused->refusal.error.message;
+    troubled.problem = refused->refusal.error.message;
     overview.nodes.push_back(std::move(troubled));
   }
   for (const auto& [request, held] : waiting_) {

@@ -11,7 +11,7 @@ namespace {
 
 // What the parser says, or stumbled over, and what to do about it.
 struct Remedy {
-  std::string_view trouble;
+  std::string_view problem;
   std::string_view words;
 };
 constexpr std::string_view quotes_remedy = "these quotes are typographic: write \" or '";
@@ -94,7 +94,7 @@ Result<std::string> toml_text(std::string_view text) {
 std::string with_remedy(std::string_view description, std::string_view text, Place place) {
   const std::string_view here = text_from(text, place);
   const auto* const found = std::find_if(remedies.begin(), remedies.end(), [&](const Remedy& one) {
-    return description.find(one.trouble) != std::string_view::npos || here.starts_with(one.trouble);
+    return description.find(one.problem) != std::string_view::npos || here.starts_with(one.problem);
   });
   std::string out(description);
   if (found != remedies.end()) out.append("; ").append(found->words);

@@ -274,7 +274,7 @@ void Database::poison(const std::string& why) {
 }
 
 void Database::alarm(std::string what) {
-  trouble_ = what;
+  problem_ = what;
   alarm_ = std::move(what);
 }
 

@@ -103,7 +103,7 @@ class Database {
   // What the operator must hear of, once: that the file was poisoned, and where its copy is.
   std::optional<std::string> take_alarm() { return std::exchange(alarm_, std::nullopt); }
   // The newest of them, as long as this database is open; empty: the disk never failed.
-  const std::string& trouble() const { return trouble_; }
+  const std::string& problem() const { return problem_; }
 
   // Between begin() and commit() or roll_back(). A statement that fails for want of space or memory
   // makes SQLite roll back by itself: then everything fails with `io` until roll_back(), so that
@@ -149,7 +149,7 @@ class Database {
   std::optional<std::string> poison_;
   std::string why_;  // it was poisoned last
   std::optional<std::string> alarm_;
-  std::string trouble_;
+  std::string problem_;
 };
 
 }  // namespace quorate::store

@@ -22,7 +22,8 @@ std::size_t shared_members(const TrustRoot& a, const TrustRoot& b) {
 // root.
 class Reach {
  public:
-  Reach(const Policy& policy, const std::vector<LeansOn>& leans) : policy_(policy), leans_(leans) {}
+  Reach(const Policy& policy, const std::vector<SoleIssuer>& leans)
+      : policy_(policy), leans_(leans) {}
 
   bool opens(Names held) const {
     while (grow(held)) {
@@ -40,7 +41,7 @@ class Reach {
   }
   bool falls(const TrustRoot& root, const Names& held) const {
     if (root.type == Type::oidc) return held.contains(root.issuer);
-    const bool leans = std::any_of(leans_.begin(), leans_.end(), [&](const LeansOn& one) {
+    const bool leans = std::any_of(leans_.begin(), leans_.end(), [&](const SoleIssuer& one) {
       return one.root == root.name && holds_issuer(held, one.issuer);
     });
     return leans || (root.threshold > 0 && has_members(root, held));
@@ -73,7 +74,7 @@ class Reach {
   }
 
   const Policy& policy_;
-  const std::vector<LeansOn>& leans_;
+  const std::vector<SoleIssuer>& leans_;
 };
 
 // What each operator runs.
@@ -196,9 +197,9 @@ const Root* provider_of(const Policy& policy, const std::string& issuer) {
   return found == policy.roots().end() ? nullptr : &*found;
 }
 
-void note_leaning(const Policy& policy, const std::vector<LeansOn>& leans,
+void note_leaning(const Policy& policy, const std::vector<SoleIssuer>& leans,
                   std::vector<std::string>& notes) {
-  for (const LeansOn& one : leans) {
+  for (const SoleIssuer& one : leans) {
     const Root* provider = provider_of(policy, one.issuer);
     notes.push_back(one.root + " believes the tokens of " +
                     (provider == nullptr
@@ -209,8 +210,8 @@ void note_leaning(const Policy& policy, const std::vector<LeansOn>& leans,
 
 }  // namespace
 
-std::vector<LeansOn> leans_of_browsers(const Policy& policy, const std::string& issuer) {
-  std::vector<LeansOn> out;
+std::vector<SoleIssuer> leans_of_browsers(const Policy& policy, const std::string& issuer) {
+  std::vector<SoleIssuer> out;
   for (const Root& root : policy.roots()) {
     if (root.trust.type == Type::oidc || root.trust.type == Type::ssh) continue;
     out.push_back({root.trust.name, issuer});
@@ -231,8 +232,8 @@ std::vector<std::string> unnamed_persons(const Policy& policy) {
   return out;
 }
 
-std::string browsers_in_words(const Provider& provider, const Policy& policy) {
-  const std::vector<LeansOn> leans = leans_of_browsers(policy, provider.issuer);
+std::string format_browsers(const Provider& provider, const Policy& policy) {
+  const std::vector<SoleIssuer> leans = leans_of_browsers(policy, provider.issuer);
   if (Reach(policy, leans).opens({provider.issuer})) {
     return "browsers: whoever runs " + provider.name +
            " can let anybody in alone. A login shows every root the same token, and nothing "
@@ -242,7 +243,7 @@ std::string browsers_in_words(const Provider& provider, const Policy& policy) {
          ". The policy wants roots that take more than its token.\n";
 }
 
-Lint lint(const Policy& policy, const std::vector<LeansOn>& leans) {
+Lint lint(const Policy& policy, const std::vector<SoleIssuer>& leans) {
   const Reach reach(policy, leans);
   Lint out;
   out.notes = unnamed_persons(policy);
@@ -251,7 +252,7 @@ Lint lint(const Policy& policy, const std::vector<LeansOn>& leans) {
   std::map<std::string, Names> roots;
   for (const std::string& name : policy.rule().names()) roots[name] = {name};
   std::map<std::string, Names> operators = by_operator(policy);
-  for (const LeansOn& one : leans) {
+  for (const SoleIssuer& one : leans) {
     if (provider_of(policy, one.issuer) != nullptr) continue;
     roots[one.issuer] = operators[one.issuer] = {one.issuer};
   }

@@ -12,14 +12,14 @@
 namespace quorate::attestation {
 
 // The root's own profile is convinced by tokens of this issuer, and by nothing besides.
-struct LeansOn {
+struct SoleIssuer {
   std::string root;
   std::string issuer;
 };
 
 // A browser that logs in with this provider shows every root one token, and has nothing else to
 // show. So every quorum and node that lets browsers in leans on the provider.
-std::vector<LeansOn> leans_of_browsers(const Policy& policy, const std::string& issuer);
+std::vector<SoleIssuer> leans_of_browsers(const Policy& policy, const std::string& issuer);
 
 struct Lint {
   enum class Complete { no, yes };
@@ -42,19 +42,19 @@ struct Lint {
 inline constexpr std::size_t lint_set_limit = 64;       // of `smallest`
 inline constexpr std::size_t lint_work_limit = 20'000;  // sets that are looked at for it
 
-[[nodiscard]] Lint lint(const Policy& policy, const std::vector<LeansOn>& leans = {});
+[[nodiscard]] Lint lint(const Policy& policy, const std::vector<SoleIssuer>& leans = {});
 
 // People among the roots of whom the policy does not say who they are: a sentence for each.
 std::vector<std::string> unnamed_persons(const Policy& policy);
 
 // Lines that end with a line feed, the verdict first.
-std::string in_words(const Lint& lint, const Policy& policy);
+std::string formatted(const Lint& lint, const Policy& policy);
 
 struct Provider {
   std::string name;  // as people call it
   std::string issuer;
 };
 // One line: what a policy is worth where people log in with a browser.
-std::string browsers_in_words(const Provider& provider, const Policy& policy);
+std::string format_browsers(const Provider& provider, const Policy& policy);
 
 }  // namespace quorate::attestation

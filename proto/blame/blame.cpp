@@ -81,7 +81,7 @@ Result<frost::Identifier> judge(const WrongPartial& evidence) {
   return sender->index;
 }
 
-Result<Guilt> prove(const WrongPartial& evidence) {
+Result<Conviction> prove(const WrongPartial& evidence) {
   QUORATE_TRY(const frost::Identifier liar, judge(evidence));
   if (!evidence.certificate) {
     return fail(Code::evidence_missing,
@@ -102,8 +102,8 @@ Result<Guilt> prove(const WrongPartial& evidence) {
   const layout::Hash session = evidence.record.rsa
                                    ? signing::decode_rsa_body(body)->context.request_id
                                    : signing::decode_partial(body)->session;
-  return Guilt{*evidence.record.members.find(liar), session,
-               layout::document(evidence.to_be_signed)};
+  return Conviction{*evidence.record.members.find(liar), session,
+                    layout::document(evidence.to_be_signed)};
 }
 
 }  // namespace quorate::blame

@@ -45,7 +45,7 @@ struct WrongPartial {
 // `too_large`, `evidence_missing` (no proof) and `deal_invalid`.
 [[nodiscard]] Result<frost::Identifier> judge(const WrongPartial& evidence);
 
-struct Guilt {
+struct Conviction {
   ceremony::Member liar;
   layout::Hash session;   // of an RSA root: the request id
   layout::Hash document;  // hash("tbs", to-be-signed bytes), as verdicts have it
@@ -55,7 +55,7 @@ struct Guilt {
 //   evidence_missing   there is no certificate
 //   message_differs    it is the certificate of another record
 //   ...                whatever ceremony::verify() says of it
-[[nodiscard]] Result<Guilt> prove(const WrongPartial& evidence);
+[[nodiscard]] Result<Conviction> prove(const WrongPartial& evidence);
 
 inline constexpr std::size_t to_be_signed_limit = std::size_t{1024} * 1024;
 inline constexpr std::size_t size_limit = std::size_t{4} * 1024 * 1024;

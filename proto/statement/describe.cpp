@@ -4,7 +4,7 @@
 
 #include "crypto/base/hex.h"
 #include "proto/layout/sha256.h"
-#include "proto/statement/release_words.h"
+#include "proto/statement/format_release.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/x509.h"
 
@@ -19,14 +19,14 @@ std::string joined(const std::vector<std::string>& texts) {
   return out.empty() ? "none" : out;
 }
 
-std::string key_in_words(ByteView blob) {
+std::string format_key(ByteView blob) {
   const Result<ssh::PublicKey> key = ssh::PublicKey::parse(blob);
   if (!key) return "a key that may not be certified: " + to_hex(blob);
   return std::string(ssh::type_name(key->kind())) + " " + key->fingerprint();
 }
 
 void add(Lines& out, const SshCertificate& certificate) {
-  out.emplace_back("subject key", key_in_words(certificate.subject));
+  out.emplace_back("subject key", format_key(certificate.subject));
   out.emplace_back("key id", certificate.key_id);
   out.emplace_back("principals", joined(certificate.principals));
   out.emplace_back("valid after", utc(certificate.valid_after));
@@ -115,7 +115,7 @@ void add(Lines& out, const nix::PathInfo& info) {
 }
 
 void add(Lines& out, const x509::Holder& holder) {
-  out.emplace_back("subject key", key_in_words(holder.key));
+  out.emplace_back("subject key", format_key(holder.key));
   for (const std::string& organization : holder.organizations)
     out.emplace_back("organization", organization);
   if (!holder.common_name.empty()) out.emplace_back("common name", holder.common_name);

@@ -4,13 +4,13 @@
 #include <map>
 #include <set>
 
+#include "proto/ceremony/format.h"
 #include "proto/ceremony/limits.h"
-#include "proto/ceremony/words.h"
 
 namespace quorate::status {
 namespace {
 
-using ceremony::minute_in_words;
+using ceremony::format_minute;
 using NameSet = std::set<std::string>;
 
 std::string listed(const NameSet& names, const std::string& between = ", ") {
@@ -133,9 +133,9 @@ class LifeJudge {
       for (const ceremony::TakenRetirement& taken : member->life.retirements) {
         has_begun = has_begun || taken.retirement.from <= now_s_;
         if (taken.is_taken_back || taken.ends <= now_s_ || member->state == "retired") continue;
-        const std::string words = " from " + minute_in_words(taken.retirement.from) +
+        const std::string words = " from " + format_minute(taken.retirement.from) +
                                   (is_drill(taken) ? " until " : ", shares destroyed ") +
-                                  minute_in_words(taken.ends);
+                                  format_minute(taken.ends);
         nodes[{is_drill(taken) ? "drill" : "retiring", words}].insert(member->name);
       }
     }
@@ -182,12 +182,12 @@ class LifeJudge {
   }
 
   std::string why_missing(const Holder& member) const {
-    if (!member.trouble.empty() && member.trouble != "retiring") return member.trouble;
+    if (!member.problem.empty() && member.problem != "retiring") return member.problem;
     if (member.is_older_release) return "of an older release";
     if (life_.refresh_every_s == 0) return "";
     if (member.refresh_every_s == 0) return "no refresh_every in its node.toml";
     if (member.refresh_every_s <= life_.refresh_every_s) return "";
-    return "its refresh_every is " + span_in_words(member.refresh_every_s);
+    return "its refresh_every is " + format_span(member.refresh_every_s);
   }
 
   void look_at_age() {
@@ -207,7 +207,7 @@ class LifeJudge {
             : "no member is missing: see to quorate-refresh.timer, or `quorate root refresh " +
                   record_.root + "`";
     say(Weight::worn, "shares_old", "",
-        "shares are " + span_in_words(age_s) + " old; " + (missing.empty() ? otherwise : who));
+        "shares are " + format_span(age_s) + " old; " + (missing.empty() ? otherwise : who));
     if (beyond >= 3) propose_reshare();
   }
 
@@ -217,7 +217,7 @@ class LifeJudge {
     NameSet leaving;
     for (const Holder* member : members_) {
       if (!member->is_asked) return;
-      (member->trouble.empty() && !member->is_older_release ? staying : leaving)
+      (member->problem.empty() && !member->is_older_release ? staying : leaving)
           .insert(member->name);
     }
     const std::size_t threshold = record_.members.threshold;
@@ -286,7 +286,7 @@ void add_certificate_end(Life& life, const std::string& root, std::uint64_t unti
     life.notices.push_back(
         {has_ended ? Weight::broken : Weight::worn, "certificate_ends", "",
          (has_ended ? "its own certificate ENDED on " : "its own certificate ends on ") +
-             minute_in_words(until_s) + ": " + command +
+             format_minute(until_s) + ": " + command +
              " -V +10y` renews it, and every client needs the new one"});
   }
   std::ranges::stable_sort(life.notices, {}, &Notice::weight);

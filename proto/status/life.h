@@ -23,7 +23,7 @@ inline constexpr std::string_view dealt_words =
 struct Holder {
   std::string name;
   bool is_member = false;                         // of the epoch that is shown
-  std::string trouble{};                          // why it can't sign in that epoch
+  std::string problem{};                          // why it can't sign in that epoch
   std::optional<ceremony::EpochRecord> record{};  // none: it is away, or does not have the root
   std::string state{};
   ceremony::RootLife life{};

@@ -184,7 +184,7 @@ std::string metrics(const Overview& overview) {
   families.gauge({}, static_cast<double>(overview.started_ms) / 1000);
   families.begin("quorate_disk_failed", MetricType::Gauge,
                  "Whether a write to its disk failed since it was started");
-  families.gauge({}, truth(!overview.disk_trouble.empty()));
+  families.gauge({}, truth(!overview.disk_problem.empty()));
   families.begin("quorate_decisions_total", MetricType::Counter,
                  "Decisions since the start, by outcome and stable code");
   for (const auto& [key, count] : overview.tally.totals()) {

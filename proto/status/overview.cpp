@@ -14,7 +14,7 @@ std::string counted(std::uint64_t number, const char* one, const char* many) {
   return std::to_string(number) + " " + (number == 1 ? one : many);
 }
 
-void judge(const Root& root, std::vector<Trouble>& found) {
+void judge(const Root& root, std::vector<Problem>& found) {
   for (const Notice& notice : root.life.notices) {
     if (notice.weight == Weight::note) continue;
     found.push_back({notice.weight, "root " + root.name + ": " + notice.words});
@@ -37,22 +37,22 @@ void judge(const Root& root, std::vector<Trouble>& found) {
   }
 }
 
-void judge(const Node& node, std::vector<Trouble>& found) {
+void judge(const Node& node, std::vector<Problem>& found) {
   if (node.is_rewritten) {
     found.push_back({Weight::broken, "the ledger of " + node.name +
                                          " was cut or rewritten: believe nothing it says until its"
                                          " operator explains"});
   }
   if (!node.is_reachable) {
-    found.push_back({Weight::worn, node.name + " does not answer: " + node.trouble});
+    found.push_back({Weight::worn, node.name + " does not answer: " + node.problem});
   } else if (!node.has_custody()) {
     found.push_back({Weight::worn, node.name + " has no keys at hand: " + node.custody_state});
-  } else if (!node.trouble.empty() && !node.is_rewritten) {
-    found.push_back({Weight::worn, node.name + ": " + node.trouble});
+  } else if (!node.problem.empty() && !node.is_rewritten) {
+    found.push_back({Weight::worn, node.name + ": " + node.problem});
   }
 }
 
-void judge(const Document& document, std::uint64_t now_s, std::vector<Trouble>& found) {
+void judge(const Document& document, std::uint64_t now_s, std::vector<Problem>& found) {
   const std::string name =
       (document.kind == Document::Kind::bundle ? "trust bundle " : "revocation list ") +
       std::to_string(document.number);
@@ -60,14 +60,14 @@ void judge(const Document& document, std::uint64_t now_s, std::vector<Trouble>& 
     found.push_back({Weight::broken, name + " is out of date, so nobody is let in"});
   } else if (document.until_s - now_s < soon_s) {
     found.push_back({Weight::worn, name + " is out of date in " +
-                                       span_in_words(document.until_s - now_s) +
+                                       format_span(document.until_s - now_s) +
                                        "; then nobody is let in"});
   }
 }
 
 }  // namespace
 
-std::string span_in_words(std::uint64_t seconds) {
+std::string format_span(std::uint64_t seconds) {
   if (seconds < minute_s) return std::to_string(seconds) + " s";
   if (seconds < hour_s) return std::to_string(seconds / minute_s) + " min";
   if (seconds < 2 * day_s) {
@@ -89,29 +89,29 @@ std::string name(Life::State state) {
   return "active";
 }
 
-std::string in_words(Life::State state) {
+std::string formatted(Life::State state) {
   if (state == Life::State::drill) return "turned off for a drill";
   return state == Life::State::removed ? "this node is no member any more" : name(state);
 }
 
-std::string shares_in_words(const Life& life, std::uint64_t now_s) {
+std::string format_shares(const Life& life, std::uint64_t now_s) {
   std::string out = "epoch " + std::to_string(life.epoch);
   if (life.shares_since_s == 0) return out;
-  out += ", shares " + span_in_words(now_s - std::min(now_s, life.shares_since_s)) + " old";
-  if (life.refresh_every_s != 0) out += ", due every " + span_in_words(life.refresh_every_s);
+  out += ", shares " + format_span(now_s - std::min(now_s, life.shares_since_s)) + " old";
+  if (life.refresh_every_s != 0) out += ", due every " + format_span(life.refresh_every_s);
   return out;
 }
 
-std::string in_words(const Unaccepted& unaccepted, std::uint64_t now_s) {
+std::string formatted(const Unaccepted& unaccepted, std::uint64_t now_s) {
   return "root " + unaccepted.root + ": " + unaccepted.what + " waits for the operator of " +
          unaccepted.node + ", " +
-         span_in_words(unaccepted.until_s - std::min(now_s, unaccepted.until_s)) + " left: `" +
+         format_span(unaccepted.until_s - std::min(now_s, unaccepted.until_s)) + " left: `" +
          unaccepted.command() + "`";
 }
 
-std::vector<Trouble> troubles_of(const Overview& overview) {
-  std::vector<Trouble> found;
-  if (!overview.disk_trouble.empty()) found.push_back({Weight::broken, overview.disk_trouble});
+std::vector<Problem> problems_of(const Overview& overview) {
+  std::vector<Problem> found;
+  if (!overview.disk_problem.empty()) found.push_back({Weight::broken, overview.disk_problem});
   for (const Root& root : overview.roots) judge(root, found);
   for (const Document& document : overview.documents) {
     judge(document, overview.now_ms / 1000, found);
@@ -119,9 +119,9 @@ std::vector<Trouble> troubles_of(const Overview& overview) {
   for (const Node& node : overview.nodes) {
     judge(node, found);
     for (const Unaccepted& one : node.unaccepted)
-      found.push_back({Weight::worn, in_words(one, overview.now_ms / 1000)});
+      found.push_back({Weight::worn, formatted(one, overview.now_ms / 1000)});
   }
-  std::ranges::stable_sort(found, {}, &Trouble::weight);
+  std::ranges::stable_sort(found, {}, &Problem::weight);
   return found;
 }
 

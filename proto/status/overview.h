@@ -57,9 +57,9 @@ struct Life {
   bool is_in_use() const { return state == State::active; }
 };
 std::string name(Life::State state);
-std::string in_words(Life::State state);
+std::string formatted(Life::State state);
 // `epoch 7, shares 3 days old, due every 7 days`
-std::string shares_in_words(const Life& life, std::uint64_t now_s);
+std::string format_shares(const Life& life, std::uint64_t now_s);
 
 // A ceremony or a retirement that lacks only the word of a node's operator.
 struct Unaccepted {
@@ -71,7 +71,7 @@ struct Unaccepted {
 
   std::string command() const { return "quorate root accept " + id + " --nodes " + node; }
 };
-std::string in_words(const Unaccepted& unaccepted, std::uint64_t now_s);
+std::string formatted(const Unaccepted& unaccepted, std::uint64_t now_s);
 
 struct Root {
   std::string name;
@@ -106,7 +106,7 @@ struct Node {
   std::string operator_name;
   std::string version;
   bool is_reachable = false;
-  std::string trouble;        // why not, or what else is wrong with it; empty: nothing
+  std::string problem;        // why not, or what else is wrong with it; empty: nothing
   std::string custody;        // `pkcs11`, `file (not an HSM)`
   std::string custody_state;  // `ready`, or what is wrong and what to do
   std::optional<Ledger> ledger;
@@ -137,7 +137,7 @@ struct Overview {
   std::string version;
   std::uint64_t now_ms = 0;
   std::uint64_t started_ms = 0;  // 0: seen from outside, by a client that decides nothing
-  std::string disk_trouble;      // a write to its own disk failed since then; empty: none did
+  std::string disk_problem;      // a write to its own disk failed since then; empty: none did
   std::vector<Root> roots;
   std::vector<Node> nodes;
   std::vector<Document> documents;
@@ -146,13 +146,13 @@ struct Overview {
 };
 
 // What somebody should do something about, in words, the worst first.
-struct Trouble {
+struct Problem {
   Weight weight;
   std::string words;
 };
-std::vector<Trouble> troubles_of(const Overview& overview);
+std::vector<Problem> problems_of(const Overview& overview);
 
 // `3 min`, `2 h 5 min`, `4 days`: a span of time in the words of the page.
-std::string span_in_words(std::uint64_t seconds);
+std::string format_span(std::uint64_t seconds);
 
 }  // namespace quorate::status

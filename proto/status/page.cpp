@@ -23,17 +23,17 @@ std::string clock_of(std::uint64_t time_ms) {
          two_digits(second % 60);
 }
 
-Html state_of(const std::vector<Trouble>& troubles) {
+Html state_of(const std::vector<Problem>& problems) {
   Html out;
-  if (troubles.empty()) {
+  if (problems.empty()) {
     return out.add("<div class=\"state good\"><p>All is well.</p></div>");
   }
-  out.add(troubles.front().weight <= Weight::broken ? Markup("<div class=\"state bad\"><ul>")
+  out.add(problems.front().weight <= Weight::broken ? Markup("<div class=\"state bad\"><ul>")
                                                     : Markup("<div class=\"state worn\"><ul>"));
-  for (const Trouble& trouble : troubles) {
-    out.add(trouble.weight <= Weight::broken ? Markup("<li class=\"bad\">")
+  for (const Problem& problem : problems) {
+    out.add(problem.weight <= Weight::broken ? Markup("<li class=\"bad\">")
                                              : Markup("<li class=\"worn\">"));
-    out.say(trouble.words).add("</li>");
+    out.say(problem.words).add("</li>");
   }
   return out.add("</ul></div>");
 }
@@ -51,7 +51,7 @@ Html pips(const Root& root, std::uint32_t usable) {
 
 Html words_of(const Root& root) {
   Html out;
-  if (!root.life.is_in_use()) return out.say(in_words(root.life.state));
+  if (!root.life.is_in_use()) return out.say(formatted(root.life.state));
   if (!root.usable) {
     return out.add(root.missing.empty() ? Markup("this node signs")
                                         : Markup("this node does not sign"));
@@ -78,7 +78,7 @@ Html certificates_of(const Root& root, std::uint64_t now_s) {
   Html out;
   if (root.life.certificate_until_s > now_s)
     out.add("<p class=\"quiet\">its certificate is good for ")
-        .say(span_in_words(root.life.certificate_until_s - now_s))
+        .say(format_span(root.life.certificate_until_s - now_s))
         .add("</p>");
   if (root.issued.empty()) return out;
   out.add("<p class=\"quiet\">next to end, unless other nodes renewed them:</p>");
@@ -86,7 +86,7 @@ Html certificates_of(const Root& root, std::uint64_t now_s) {
     const Issued& one = root.issued[i];
     out.add("<p>")
         .say(one.name)
-        .say(one.until_s > now_s ? " in " + span_in_words(one.until_s - now_s) : " has ended")
+        .say(one.until_s > now_s ? " in " + format_span(one.until_s - now_s) : " has ended")
         .add("</p>");
   }
   return out;
@@ -109,7 +109,7 @@ Html roots_of(const Overview& overview) {
     }
     if (root.life.epoch != 0) {
       out.add("<p class=\"quiet\">")
-          .say(shares_in_words(root.life, overview.now_ms / 1000))
+          .say(format_shares(root.life, overview.now_ms / 1000))
           .add("</p>");
     }
     out.add(certificates_of(root, overview.now_ms / 1000));
@@ -142,7 +142,7 @@ Html nodes_of(const Overview& overview) {
   if (overview.nodes.empty()) return out;
   out.add("<h2>Nodes</h2><ul class=\"cards\">");
   for (const Node& node : overview.nodes) {
-    const bool is_well = node.is_reachable && node.has_custody() && node.trouble.empty();
+    const bool is_well = node.is_reachable && node.has_custody() && node.problem.empty();
     out.add("<li><div class=\"top\"><h3>").say(node.name).add("</h3><span class=\"");
     out.add(is_well ? Markup("good") : Markup("bad")).add("\">");
     out.add(node.is_reachable ? Markup("answers") : Markup("does not answer"));
@@ -154,7 +154,7 @@ Html nodes_of(const Overview& overview) {
     }
     if (node.ledger) out.add(ledger_of(*node.ledger));
     out.add("</dl>");
-    if (!node.trouble.empty()) out.add("<p class=\"bad\">").say(node.trouble).add("</p>");
+    if (!node.problem.empty()) out.add("<p class=\"bad\">").say(node.problem).add("</p>");
     out.add("</li>");
   }
   return out.add("</ul>");
@@ -170,10 +170,10 @@ Html documents_of(const Overview& overview) {
     out.say(document.number);
     const std::uint64_t now_s = overview.now_ms / 1000;
     if (document.until_s > now_s) {
-      out.add(", good for ").say(span_in_words(document.until_s - now_s)).add("</dd>");
+      out.add(", good for ").say(format_span(document.until_s - now_s)).add("</dd>");
     } else {
       out.add(", <span class=\"bad\">out of date for ");
-      out.say(span_in_words(now_s - document.until_s)).add("</span></dd>");
+      out.say(format_span(now_s - document.until_s)).add("</span></dd>");
     }
   }
   return out.add("</dl>");
@@ -241,7 +241,7 @@ Html waiting_of(const Overview& overview) {
   const std::uint64_t now_s = overview.now_ms / 1000;
   for (const Waiting& waiting : overview.waiting) {
     const std::uint64_t left_s = waiting.until_s > now_s ? waiting.until_s - now_s : 0;
-    out.add("<li><span>").say(span_in_words(left_s)).add("</span><span class=\"quiet\">left");
+    out.add("<li><span>").say(format_span(left_s)).add("</span><span class=\"quiet\">left");
     out.add("</span><span><code>").say(waiting.request).add("</code></span><span class=\"quiet\">");
     out.say(waiting.about).add("</span></li>");
   }
@@ -261,22 +261,22 @@ std::string source_of(Markup markup) {
 }  // namespace
 
 std::string page(const Overview& overview) {
-  const std::vector<Trouble> troubles = troubles_of(overview);
+  const std::vector<Problem> problems = problems_of(overview);
   Html out;
   out.add(
       "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">"
       "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"><title>");
-  out.add(troubles.empty() ? Markup("") : Markup("(!) ")).say(overview.name);
+  out.add(problems.empty() ? Markup("") : Markup("(!) ")).say(overview.name);
   out.add("</title><link rel=\"icon\" href=\"data:,\"><style>").add(style);
   out.add("</style></head><body><main><h1>").say(overview.name).add("</h1><p class=\"quiet\">");
   out.say(overview.about).add("</p><p class=\"quiet\">version ").say(overview.version);
   if (overview.started_ms != 0) {
     const std::uint64_t up_ms =
         overview.now_ms > overview.started_ms ? overview.now_ms - overview.started_ms : 0;
-    out.add(", up for ").say(span_in_words(up_ms / 1000));
+    out.add(", up for ").say(format_span(up_ms / 1000));
   }
   out.add(", as of ");
-  out.say(clock_of(overview.now_ms)).add(" UTC</p>").add(state_of(troubles));
+  out.say(clock_of(overview.now_ms)).add(" UTC</p>").add(state_of(problems));
   out.add(roots_of(overview)).add(waiting_of(overview)).add(nodes_of(overview));
   out.add(documents_of(overview)).add(decisions_of(overview));
   return out.add("</main><script>").add(script).add("</script></body></html>\n").text();

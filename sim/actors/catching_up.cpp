@@ -16,7 +16,7 @@ class CatchUpJob final : public ClientHost::Job {
     id_ = id;
     tell(epochs::Tick{});
     for (std::size_t node = 0; node < host_.roster().size(); ++node) {
-      if (const auto& trouble = host_.trouble(node)) lost(node, *trouble);
+      if (const auto& problem = host_.problem(node)) lost(node, *problem);
     }
   }
   void lost(std::size_t node, const std::string& why) override {

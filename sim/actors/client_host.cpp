@@ -42,8 +42,8 @@ std::optional<std::size_t> ClientHost::place_of(const ed25519::Point& identity) 
   return std::nullopt;
 }
 
-const std::optional<std::string>& ClientHost::trouble(std::size_t node) const {
-  return links_[node].trouble;
+const std::optional<std::string>& ClientHost::problem(std::size_t node) const {
+  return links_[node].problem;
 }
 
 void ClientHost::connect(std::size_t node) {
@@ -60,7 +60,7 @@ void ClientHost::ask(std::size_t node, std::uint64_t job, wire::v1::Ask ask, Ans
   std::erase_if(link.questions, [&](const auto& entry) {
     return entry.second.job == job && entry.second.lane == lane;
   });
-  if (link.trouble) return;  // dropped: back() makes the core ask again
+  if (link.problem) return;  // dropped: back() makes the core ask again
   const std::uint64_t id = next_ask_++;
   link.questions.emplace(id, Question{job, lane, std::move(answered)});
   if (link.is_open) {
@@ -86,7 +86,7 @@ void ClientHost::opened(ConnectionId connection) {
     for (auto& [id, ask] : std::exchange(link.unsent, {})) {
       if (link.questions.contains(id)) send(node, id, std::move(ask));
     }
-    if (std::exchange(link.trouble, std::nullopt)) {
+    if (std::exchange(link.problem, std::nullopt)) {
       tell_jobs([node](Job& job) { job.back(node); });
     }
     return;
@@ -129,7 +129,7 @@ void ClientHost::closed(ConnectionId connection, const std::string& why) {
     link.is_open = false;
     link.questions.clear();
     link.unsent.clear();
-    link.trouble = why;
+    link.problem = why;
     // As client/driver does: doubled from pause to pause, with jitter.
     const Time pause = std::min<Time>(last_pause, first_pause << std::min(link.attempts, 5U));
     ++link.attempts;
@@ -169,7 +169,7 @@ std::uint64_t ClientHost::begin(std::unique_ptr<Job> job, Time deadline) {
   const std::uint64_t id = next_job_++;
   // Nobody was at work: what begins is a command of its own, with links that nothing is known of.
   if (jobs_.empty()) {
-    for (Link& link : links_) link.trouble.reset();
+    for (Link& link : links_) link.problem.reset();
   }
   jobs_.emplace(id, std::move(job));
   // A link that broke while nobody needed it.

@@ -74,14 +74,14 @@ class ClientHost final : public End {
 
   // --- for jobs
   using Answered = std::function<void(const wire::v1::Answer&)>;
-  struct Ear {
+  struct LinkObserver {
     std::function<void(const std::string& why)> lost;
     std::function<void()> back;
   };
   // By the node's place in the roster. A job's next question to a node replaces the one before it in its lane.
   void ask(std::size_t node, std::uint64_t job, wire::v1::Ask ask, Answered answered,
            std::size_t lane = 0);
-  const std::optional<std::string>& trouble(std::size_t node) const;
+  const std::optional<std::string>& problem(std::size_t node) const;
   const std::vector<RosterLine>& roster() const { return roster_; }
   std::optional<std::size_t> place_of(const ed25519::Point& identity) const;
   World& world() { return world_; }
@@ -116,7 +116,7 @@ class ClientHost final : public End {
     wire::FrameReader reader;
     std::map<std::uint64_t, Question> questions;
     std::vector<std::pair<std::uint64_t, wire::v1::Ask>> unsent;  // while it first connects
-    std::optional<std::string> trouble;
+    std::optional<std::string> problem;
     unsigned attempts = 0;
   };
   void ask(const epochs::Question& question, const ceremony::EpochRecord& root, std::uint64_t job,

@@ -34,7 +34,7 @@ class SigningJob final : public ClientHost::Job {
     if (keeps_pairs_) start.cached = host_.cache_.take(host_.now_ms(), follower_->record_of(0));
     tell(start);
     for (std::size_t node = 0; node < host_.roster().size(); ++node) {
-      if (const auto& trouble = host_.trouble(node)) lost(node, *trouble);
+      if (const auto& problem = host_.problem(node)) lost(node, *problem);
     }
   }
   void lost(std::size_t node, const std::string& why) override {
@@ -146,7 +146,7 @@ class CeremonyJob final : public ClientHost::Job {
     id_ = id;
     tell(ceremony_leader::Start{how});
     for (const auto& [place, member] : nodes_) {
-      if (const auto& trouble = host_.trouble(place)) tell(ceremony_leader::Lost{member, *trouble});
+      if (const auto& problem = host_.problem(place)) tell(ceremony_leader::Lost{member, *problem});
     }
   }
   void lost(std::size_t node, const std::string& why) override {

@@ -10,7 +10,7 @@ double hours_of(Time time) { return static_cast<double>(time) / static_cast<doub
 
 // What is added to each of its absences.
 double people_hours(const Quorum& quorum, const Cause& cause) {
-  return cause.kind == Ailment::loss ? hours_of(quorum.upkeep.repair_takes) : 0;
+  return cause.kind == OutageKind::loss ? hours_of(quorum.upkeep.repair_takes) : 0;
 }
 
 // The mean of max(0, length - x), in hours.
@@ -75,7 +75,7 @@ class Formula {
   }
   void leave_out_shared() {
     for (std::size_t i = 0; i < rates_.size(); ++i) {
-      if (quorum_->causes[i].kind == Ailment::shared) rates_[i] = {0, 1};
+      if (quorum_->causes[i].kind == OutageKind::shared) rates_[i] = {0, 1};
     }
   }
 
@@ -86,8 +86,8 @@ class Formula {
     for (std::size_t i = 0; i < alone.size(); ++i) alone[i] = quorum_->nodes[i].lies ? 0 : 1;
     for (std::size_t i = 0; i < rates_.size(); ++i) {
       const Cause& cause = quorum_->causes[i];
-      if (cause.kind == Ailment::slow) continue;  // it signs all the same
-      if (cause.kind == Ailment::shared) {
+      if (cause.kind == OutageKind::slow) continue;  // it signs all the same
+      if (cause.kind == OutageKind::shared) {
         shared.push_back(i);
       } else {
         alone[cause.nodes.front()] *= i == certain ? certain_away : rates_[i].away;
@@ -113,10 +113,10 @@ class Formula {
     const std::size_t none = rates_.size();
     Analytic made{able(none, 1), 0, 0, true};
     for (std::size_t i = 0; i < rates_.size(); ++i) {
-      const Ailment kind = quorum_->causes[i].kind;
-      made.is_exact = made.is_exact && kind != Ailment::maintenance && kind != Ailment::upgrade &&
-                      kind != Ailment::loss;
-      if (kind != Ailment::slow) {
+      const OutageKind kind = quorum_->causes[i].kind;
+      made.is_exact = made.is_exact && kind != OutageKind::maintenance &&
+                      kind != OutageKind::upgrade && kind != OutageKind::loss;
+      if (kind != OutageKind::slow) {
         made.outages_per_hour += rates_[i].per_hour * (able(i, 1) - able(i, 0));
       }
     }
@@ -159,7 +159,7 @@ Analytic without_shared(const Quorum& quorum) {
 double all_there(const Quorum& quorum) {
   double product = 1;
   for (const Cause& cause : quorum.causes) {
-    if (cause.kind != Ailment::slow) product *= rate_of(quorum, cause).away;
+    if (cause.kind != OutageKind::slow) product *= rate_of(quorum, cause).away;
   }
   return product;
 }
@@ -168,7 +168,7 @@ double older_per_year(const Quorum& quorum, unsigned times) {
   const double every = hours_of(*quorum.upkeep.refresh_every);
   double per_hour = 0;
   for (const Cause& cause : quorum.causes) {
-    if (cause.kind == Ailment::slow || cause.upgrade) continue;
+    if (cause.kind == OutageKind::slow || cause.upgrade) continue;
     const Spread length = cause.breaking ? cause.breaking->down
                                          : Spread{Spread::Shape::fixed, cause.maintenance->lasts};
     const double surely = times * every - people_hours(quorum, cause);
@@ -182,7 +182,7 @@ AnalyticLosses analytic_losses(const Quorum& quorum) {
   std::vector<double> per_year(quorum.nodes.size(), 0);
   std::vector<double> lost(quorum.nodes.size(), 0);  // share of the time
   for (const Cause& cause : quorum.causes) {
-    if (cause.kind != Ailment::loss) continue;
+    if (cause.kind != OutageKind::loss) continue;
     const Rate rate = rate_of(quorum, cause);
     per_year[cause.nodes.front()] = rate.per_hour * hours_per_year;
     lost[cause.nodes.front()] = 1 - rate.away;
@@ -197,7 +197,7 @@ AnalyticLosses analytic_losses(const Quorum& quorum) {
   }
   made.mean_hours /= made.per_year;
   Quorum spared = quorum;
-  std::erase_if(spared.causes, [](const Cause& cause) { return cause.kind == Ailment::loss; });
+  std::erase_if(spared.causes, [](const Cause& cause) { return cause.kind == OutageKind::loss; });
   const double cost = analytic(spared).availability - analytic(quorum).availability;
   made.minutes_down_per_year = std::max(0.0, cost) * hours_per_year * 60;
   return made;

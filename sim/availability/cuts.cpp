@@ -29,13 +29,13 @@ Cuts::Cuts(const Quorum& quorum) : quorum_(&quorum) {
     Part part{name, name, bit(node), {}};
     for (std::size_t cause = 0; cause < quorum.causes.size(); ++cause) {
       const Cause& one = quorum.causes[cause];
-      const bool is_own = one.kind != Ailment::shared && one.kind != Ailment::slow;
+      const bool is_own = one.kind != OutageKind::shared && one.kind != OutageKind::slow;
       if (is_own && one.nodes.front() == node) part.causes.push_back(cause);
     }
     if (!part.causes.empty()) parts_.push_back(std::move(part));
   }
   for (std::size_t cause = 0; cause < quorum.causes.size(); ++cause) {
-    if (quorum.causes[cause].kind != Ailment::shared) continue;
+    if (quorum.causes[cause].kind != OutageKind::shared) continue;
     Part part{quorum.causes[cause].cut_name, quorum.causes[cause].name, 0, {cause}};
     for (const std::size_t node : quorum.causes[cause].nodes) part.kills |= bit(node);
     parts_.push_back(std::move(part));

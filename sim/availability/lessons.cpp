@@ -26,7 +26,7 @@ double minutes_of(const Quorum& quorum) {
 std::string minutes(double value) { return said_figure(value) + " minutes a year"; }
 
 // What the quorum would lose, were there none of one kind of cause.
-double minutes_without(const Quorum& quorum, Ailment kind) {
+double minutes_without(const Quorum& quorum, OutageKind kind) {
   Quorum better = quorum;
   std::erase_if(better.causes, [kind](const Cause& cause) { return cause.kind == kind; });
   return minutes_of(better);
@@ -54,7 +54,7 @@ void tell_single_failures(const ChoiceReport& own, std::vector<std::string>& tol
 void tell_shared(const Quorum& quorum, std::vector<std::string>& told) {
   std::string names;
   for (const Cause& cause : quorum.causes) {
-    if (cause.kind == Ailment::shared) names += (names.empty() ? "" : ", ") + cause.name;
+    if (cause.kind == OutageKind::shared) names += (names.empty() ? "" : ", ") + cause.name;
   }
   if (names.empty()) return;
   const double all = minutes_of(quorum);
@@ -71,12 +71,12 @@ void tell_shared(const Quorum& quorum, std::vector<std::string>& told) {
 
 void tell_costs(const Quorum& quorum, std::vector<std::string>& told) {
   const double all = minutes_of(quorum);
-  constexpr std::array<std::pair<Ailment, const char*>, 3> kinds = {
-      {{Ailment::maintenance, "Maintenance"},
-       {Ailment::hsm, "The HSMs"},
-       {Ailment::upgrade, "Upgrades"}}};
+  constexpr std::array<std::pair<OutageKind, const char*>, 3> kinds = {
+      {{OutageKind::maintenance, "Maintenance"},
+       {OutageKind::hsm, "The HSMs"},
+       {OutageKind::upgrade, "Upgrades"}}};
   for (const auto& [kind, name] : kinds) {
-    const Ailment wanted = kind;
+    const OutageKind wanted = kind;
     const bool is_there =
         std::any_of(quorum.causes.begin(), quorum.causes.end(),
                     [wanted](const Cause& cause) { return cause.kind == wanted; });

@@ -7,23 +7,24 @@ namespace {
 
 void add_own_causes(const Node& node, std::size_t place, const Scenario& scenario, Quorum& quorum) {
   const std::string label = "availability/" + node.name;
-  const auto add = [&](Ailment kind, const std::string& name, const std::string& what) {
+  const auto add = [&](OutageKind kind, const std::string& name, const std::string& what) {
     quorum.causes.push_back(
         {kind, name, node.name, label + "/" + what, {place}, {}, {}, {}, place});
     return &quorum.causes.back();
   };
-  if (node.host) add(Ailment::host, node.name, "host")->breaking = node.host;
-  if (node.hsm) add(Ailment::hsm, node.name + "'s HSM", "hsm")->breaking = node.hsm;
-  if (node.hsm_loss) add(Ailment::loss, node.name + "'s share", "loss")->breaking = node.hsm_loss;
+  if (node.host) add(OutageKind::host, node.name, "host")->breaking = node.host;
+  if (node.hsm) add(OutageKind::hsm, node.name + "'s HSM", "hsm")->breaking = node.hsm;
+  if (node.hsm_loss)
+    add(OutageKind::loss, node.name + "'s share", "loss")->breaking = node.hsm_loss;
   if (node.maintenance) {
-    add(Ailment::maintenance, node.name + "'s maintenance", "maintenance")->maintenance =
+    add(OutageKind::maintenance, node.name + "'s maintenance", "maintenance")->maintenance =
         node.maintenance;
   }
   if (node.slow && node.slow->phases) {
-    add(Ailment::slow, node.name + " is slow", "slow")->breaking = node.slow->phases;
+    add(OutageKind::slow, node.name + " is slow", "slow")->breaking = node.slow->phases;
   }
   if (scenario.upgrade) {
-    add(Ailment::upgrade, node.name + "'s upgrade", "upgrade")->upgrade = scenario.upgrade;
+    add(OutageKind::upgrade, node.name + "'s upgrade", "upgrade")->upgrade = scenario.upgrade;
     quorum.causes.back().label = "availability/upgrade";  // a release is broken for all of them
   }
 }
@@ -54,7 +55,7 @@ Quorum quorum_of(const Scenario& scenario, const Threshold& choice) {
                  [&](std::size_t node) { return node < quorum.nodes.size(); });
     if (nodes.empty()) continue;
     const std::string name = shared.name + " (" + shared.kind + ")";
-    quorum.causes.push_back({Ailment::shared, name, shared.name,
+    quorum.causes.push_back({OutageKind::shared, name, shared.name,
                              "availability/shared/" + shared.name, nodes, shared.breaking});
   }
   return quorum;

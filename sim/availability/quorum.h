@@ -13,11 +13,11 @@
 namespace quorate::sim::availability {
 
 // Why a node is not there, or not as it should be.
-enum class Ailment { host, hsm, loss, maintenance, upgrade, shared, slow };
+enum class OutageKind { host, hsm, loss, maintenance, upgrade, shared, slow };
 
 // Something that comes and goes by itself.
 struct Cause {
-  Ailment kind;
+  OutageKind kind;
   std::string name;                  // `a`, `a's HSM`, `ams (site)`: for people
   std::string cut_name;              // of the failure in a cut set: the node's, or the cause's
   std::string label;                 // of its stream

@@ -50,7 +50,7 @@ class ShareWatch {
   }
 
  private:
-  bool is_loss(std::size_t cause) const { return quorum_.causes[cause].kind == Ailment::loss; }
+  bool is_loss(std::size_t cause) const { return quorum_.causes[cause].kind == OutageKind::loss; }
 
   Time timer_from(Time time) const {
     const auto in_hour = [&](Time number) { return number * hour + timer_.output(number) % hour; };

@@ -27,26 +27,26 @@ std::string when(Time time) {
 
 std::string begins(const Cause& cause) {
   switch (cause.kind) {
-    case Ailment::host: return cause.name + " fails";
-    case Ailment::hsm: return cause.name + " is gone: it answers, and cannot sign";
-    case Ailment::loss: return cause.name + " is lost with its HSM";
-    case Ailment::maintenance: return cause.name + " begins";
-    case Ailment::upgrade: return cause.name + " begins";
-    case Ailment::shared: return cause.name + " fails";
-    case Ailment::slow: return cause.name;
+    case OutageKind::host: return cause.name + " fails";
+    case OutageKind::hsm: return cause.name + " is gone: it answers, and cannot sign";
+    case OutageKind::loss: return cause.name + " is lost with its HSM";
+    case OutageKind::maintenance: return cause.name + " begins";
+    case OutageKind::upgrade: return cause.name + " begins";
+    case OutageKind::shared: return cause.name + " fails";
+    case OutageKind::slow: return cause.name;
   }
   return cause.name;
 }
 
 std::string ends(const Cause& cause) {
   switch (cause.kind) {
-    case Ailment::host: return cause.name + " is back";
-    case Ailment::hsm: return cause.name + " is back";
-    case Ailment::loss: return cause.name + " is made anew";
-    case Ailment::maintenance: return cause.name + " is over";
-    case Ailment::upgrade: return cause.name + " is over";
-    case Ailment::shared: return cause.name + " is back";
-    case Ailment::slow: return cause.nodes.empty() ? cause.name : cause.name + " no longer";
+    case OutageKind::host: return cause.name + " is back";
+    case OutageKind::hsm: return cause.name + " is back";
+    case OutageKind::loss: return cause.name + " is made anew";
+    case OutageKind::maintenance: return cause.name + " is over";
+    case OutageKind::upgrade: return cause.name + " is over";
+    case OutageKind::shared: return cause.name + " is back";
+    case OutageKind::slow: return cause.nodes.empty() ? cause.name : cause.name + " no longer";
   }
   return cause.name;
 }
@@ -90,7 +90,7 @@ class Story {
   Status change(const Conditions& before, const Timeline& timeline) {
     const Cause& cause = quorum_.causes[timeline.latest()];
     if (timeline.was_put_off()) {
-      const std::string of = cause.kind == Ailment::loss ? "the repair of " : "";
+      const std::string of = cause.kind == OutageKind::loss ? "the repair of " : "";
       line(timeline.now(), of + cause.name + " is put off: " + away(timeline.conditions()));
       return Done{};
     }

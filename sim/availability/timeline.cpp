@@ -73,7 +73,7 @@ Timeline::Timeline(const Quorum& quorum, Seed seed)
 void Timeline::plan(std::size_t cause) {
   const Cause& one = quorum_->causes[cause];
   Running& running = running_[cause];
-  if (one.kind == Ailment::loss) {
+  if (one.kind == OutageKind::loss) {
     plan_loss(one, running);
   } else if (one.breaking) {
     const Breaking& breaking = *one.breaking;
@@ -128,8 +128,8 @@ void Timeline::plan_loss(const Cause& cause, Running& running) {
 
 bool Timeline::is_up_but_for_loss(std::size_t node) const {
   return std::none_of(causes_of_[node].begin(), causes_of_[node].end(), [&](std::size_t cause) {
-    const Ailment kind = quorum_->causes[cause].kind;
-    return is_there(cause) && kind != Ailment::loss && kind != Ailment::slow;
+    const OutageKind kind = quorum_->causes[cause].kind;
+    return is_there(cause) && kind != OutageKind::loss && kind != OutageKind::slow;
   });
 }
 
@@ -143,7 +143,7 @@ bool Timeline::can_repair(const Cause& cause) const {
 void Timeline::resume_repairs() {
   for (std::size_t cause = 0; cause < running_.size(); ++cause) {
     const Cause& one = quorum_->causes[cause];
-    if (one.kind == Ailment::loss && running_[cause].next == unplanned && can_repair(one)) {
+    if (one.kind == OutageKind::loss && running_[cause].next == unplanned && can_repair(one)) {
       running_[cause].next =
           now_ + minute;  // not at once: an outage of no length would count twice
     }
@@ -164,7 +164,7 @@ void Timeline::advance() {
   latest_ = upcoming_;
   Running& running = running_[latest_];
   const Cause& cause = quorum_->causes[latest_];
-  const bool is_loss = cause.kind == Ailment::loss;
+  const bool is_loss = cause.kind == OutageKind::loss;
   was_put_off_ = running.is_there ? is_loss && !can_repair(cause) : must_wait(cause);
   if (!was_put_off_) running.is_there = !running.is_there;
   if (is_loss && !was_put_off_)
@@ -187,13 +187,13 @@ Condition Timeline::condition_of(std::size_t node) const {
       if (!hidden) condition.reach = reach;
     };
     switch (quorum_->causes[cause].kind) {
-      case Ailment::host:
-      case Ailment::shared: worse(Reach::silent); break;
-      case Ailment::maintenance:
-      case Ailment::upgrade: worse(Reach::closed); break;
-      case Ailment::hsm:
-      case Ailment::loss: worse(Reach::no_token); break;
-      case Ailment::slow: condition.is_slow = true; break;
+      case OutageKind::host:
+      case OutageKind::shared: worse(Reach::silent); break;
+      case OutageKind::maintenance:
+      case OutageKind::upgrade: worse(Reach::closed); break;
+      case OutageKind::hsm:
+      case OutageKind::loss: worse(Reach::no_token); break;
+      case OutageKind::slow: condition.is_slow = true; break;
     }
   }
   return condition;

@@ -14,7 +14,7 @@ quorate_module(sim/cli
     telling.cpp
     traces.cpp
     mutants.cpp
-    words.cpp
+    format.cpp
   PUBLIC quorate::sim_run
   PRIVATE quorate::client_home quorate::platform_command_line quorate::proto_layout quorate::proto_wire quorate::sim_adversary quorate::sim_availability quorate::sim_gateway quorate::sim_replay quorate::sim_report CLI11::CLI11 nlohmann_json::nlohmann_json
           quorate_version)

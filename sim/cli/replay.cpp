@@ -9,10 +9,10 @@
 
 #include "client/home/file.h"
 #include "sim/cli/commands.h"
+#include "sim/cli/format.h"
 #include "sim/cli/story.h"
 #include "sim/cli/telling.h"
 #include "sim/cli/traces.h"
-#include "sim/cli/words.h"
 #include "sim/replay/replay.h"
 #include "sim/run/shrink.h"
 #include "version.h"

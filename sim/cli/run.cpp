@@ -5,11 +5,11 @@
 
 #include "client/home/file.h"
 #include "sim/cli/commands.h"
+#include "sim/cli/format.h"
 #include "sim/cli/progress.h"
 #include "sim/cli/story.h"
 #include "sim/cli/telling.h"
 #include "sim/cli/traces.h"
-#include "sim/cli/words.h"
 #include "sim/run/case.h"
 #include "sim/run/simulation.h"
 #include "sim/run/swarm.h"

@@ -6,8 +6,8 @@
 
 #include "client/home/file.h"
 #include "sim/cli/commands.h"
+#include "sim/cli/format.h"
 #include "sim/cli/progress.h"
-#include "sim/cli/words.h"
 #include "sim/run/shrink.h"
 
 namespace quorate::sim {

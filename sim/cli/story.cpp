@@ -5,14 +5,14 @@
 #include <sstream>
 #include <vector>
 
+#include "sim/cli/format.h"
 #include "sim/cli/telling.h"
-#include "sim/cli/words.h"
 
 namespace quorate::sim {
 namespace {
 
 constexpr std::size_t most_lines = 24;    // of what it is about
-constexpr std::size_t most_troubles = 8;  // before it
+constexpr std::size_t most_problems = 8;  // before it
 constexpr std::size_t widest = 100;
 
 struct Line {
@@ -22,7 +22,7 @@ struct Line {
 };
 
 // Faults, crashes and starts: what nobody did.
-bool is_trouble(const Line& line) {
+bool is_problem(const Line& line) {
   const auto begins = [&](std::string_view with) { return line.text.starts_with(with); };
   return begins("!!") || begins("**") || begins("up again") || begins("does not start");
 }
@@ -110,22 +110,22 @@ std::string told(const RunPlan& plan, const Violation& violation, const std::vec
   std::vector<Line> about;
   std::set<std::string> hosts;
   for (const Line& line : lines) {
-    if (is_trouble(line) || !is_about(subject, line.host, line.text)) continue;
+    if (is_problem(line) || !is_about(subject, line.host, line.text)) continue;
     about.push_back(line);
     hosts.insert(line.host);
   }
-  std::vector<Line> troubles;
+  std::vector<Line> problems;
   for (const Line& line : lines) {
     const bool is_near = hosts.contains(line.host) || line.host == "world" ||
                          violation.what.find(line.host) != std::string::npos;
-    if (is_trouble(line) && is_near) troubles.push_back(line);
+    if (is_problem(line) && is_near) problems.push_back(line);
   }
-  if (troubles.size() > most_troubles) {
-    troubles.erase(troubles.begin(), troubles.end() - std::ptrdiff_t{most_troubles});
+  if (problems.size() > most_problems) {
+    problems.erase(problems.begin(), problems.end() - std::ptrdiff_t{most_problems});
   }
 
   std::string out = "\n" + violation.property + ": " + about_property(violation.property) + "\n\n";
-  if (!troubles.empty()) out += "what had gone wrong\n" + told(troubles, most_troubles) + "\n";
+  if (!problems.empty()) out += "what had gone wrong\n" + told(problems, most_problems) + "\n";
   out += "what is known of " + subject + "\n" + told(about, most_lines);
   out += "=>" + told({{violation.time, "", violation.what}}, 1).substr(2);
   out += told_of_nodes(plan, subject, about);

@@ -9,8 +9,8 @@
 
 #include <unistd.h>
 
+#include "sim/cli/format.h"
 #include "sim/cli/traces.h"
-#include "sim/cli/words.h"
 
 namespace quorate::sim {
 namespace {

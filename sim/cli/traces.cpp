@@ -8,7 +8,7 @@
 #include "crypto/base/hex.h"
 #include "proto/layout/labelled.h"
 #include "proto/wire/quorate.pb.h"
-#include "sim/cli/words.h"
+#include "sim/cli/format.h"
 
 namespace quorate::sim {
 namespace {

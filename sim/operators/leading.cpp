@@ -88,7 +88,7 @@ void Operators::ended(const Running& running, const std::optional<CeremonyEnd>& 
   }
   if (end) {
     const ceremony_leader::Report& report = std::get<ceremony_leader::Failed>(*end).report;
-    running->trouble = report.error.message;
+    running->problem = report.error.message;
     if (report.is_spoiled || now_s() >= running->proposal->not_after) {
       running->proposal.reset();
       running->holders_deal.reset();

@@ -185,7 +185,7 @@ Operators::Quorum Operators::choose_quorum(Command& command) const {
 }
 
 std::optional<ceremony::Proposal> Operators::propose(Command& command) {
-  ceremony_leader::Beyond beyond;
+  ceremony_leader::ProposalBounds beyond;
   for (const ceremony::Proposal& earlier : proposed_) {
     // Rivals know nothing of each other, and may come to one number.
     if (earlier.root != command.root || command.change.rival == Change::Rival::own_proposal)

@@ -61,7 +61,7 @@ class Operators {
     std::uint64_t steps = 0;
     int attempts = 0;
     bool is_finished = false;
-    std::string trouble{};
+    std::string problem{};
   };
   using Running = std::shared_ptr<Command>;
   struct Quorum {

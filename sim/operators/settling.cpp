@@ -57,7 +57,7 @@ void Operators::repair(const std::string& root) {
   if (!running->is_finished && promises_.violations().empty()) {
     promises_.violate("P5", world_.queue.now(),
                       "all is well again, and root " + root +
-                          " can't be reshared to its honest members: " + running->trouble);
+                          " can't be reshared to its honest members: " + running->problem);
   }
   catch_up();
 }

@@ -15,7 +15,7 @@ quorate_module(sim/oracle
     secrets.cpp
     span.cpp
     theatre.cpp
-    words.cpp
+    format.cpp
   PUBLIC
     quorate::client_ceremony_leader
     quorate::client_coordinator

@@ -12,7 +12,7 @@ namespace {
 // A node judges by its clock, or by its last record where that is up to so much later.
 constexpr std::uint64_t lag_s = node::Journal::largest_lag_ms / 1000 + 1;
 
-std::string epoch_in_words(const ceremony::EpochRecord& record) {
+std::string format_epoch(const ceremony::EpochRecord& record) {
   return "epoch " + std::to_string(record.members.epoch) + " of root " + record.root;
 }
 
@@ -73,10 +73,10 @@ void EpochPromises::look_at(NodeHost& node) {
     const auto record = ceremony::decode_epoch_record(row.record);
     if (!record || !add_epoch(node, row.ceremony, *record)) continue;
     if (record->members.epoch < stored.epoch) {
-      violate("P8", now, node.name() + " went back to " + epoch_in_words(*record));
+      violate("P8", now, node.name() + " went back to " + format_epoch(*record));
     }
     node.world().trace.say(now, node.name(), [&] {
-      return "has the certificate of " + epoch_in_words(*record) +
+      return "has the certificate of " + format_epoch(*record) +
              (row.share ? "" : ", and no share");
     });
     stored = {record->transcript, record->members.epoch, row.ceremony, row.share.has_value()};
@@ -105,7 +105,7 @@ bool EpochPromises::add_epoch(NodeHost& node, const ceremony::Id& id,
   if (keys_.emplace(record.root, record.root_id()).first->second != record.root_id() ||
       first.record.purpose != record.purpose || first.is_imported != epoch.is_imported) {
     violate("P9", now,
-            node.name() + " has " + epoch_in_words(record) +
+            node.name() + " has " + format_epoch(record) +
                 " with another key, purpose or origin than the first");
   }
   const auto had_share = [&](const auto& entry) {
@@ -114,7 +114,7 @@ bool EpochPromises::add_epoch(NodeHost& node, const ceremony::Id& id,
   if (std::ranges::count_if(seen_, had_share) < record.members.threshold) {
     violate(
         "P8", now,
-        node.name() + " took " + epoch_in_words(record) + " on, of which too few ever had a share");
+        node.name() + " took " + format_epoch(record) + " on, of which too few ever had a share");
   }
   const auto is_later = [&](const CertifiedEpoch& other) { return is_newer(other.record, record); };
   all.insert(std::ranges::find_if(all, is_later), epoch);
@@ -241,8 +241,8 @@ void EpochPromises::check_member(NodeHost& node, Time now) {
     const bool is_member = newest.record.members.find(node.identity().public_key()) != nullptr;
     if (!is_member || is_retiring(root) || has_share(node, newest)) continue;
     violate("P8", now,
-            node.name() + " has no share of " + epoch_in_words(newest.record) +
-                "; it is in epoch " + std::to_string(epoch_at(node, root)));
+            node.name() + " has no share of " + format_epoch(newest.record) + "; it is in epoch " +
+                std::to_string(epoch_at(node, root)));
   }
 }
 
@@ -254,7 +254,7 @@ void EpochPromises::check_token(NodeHost& node, Time now) {
       if (keys.erase(epoch.share_key()) == 0 || lives) continue;
       violate("P7", now,
               "the token of " + node.name() + " still has the share key of " +
-                  epoch_in_words(epoch.record));
+                  format_epoch(epoch.record));
     }
   }
   // The others are of ceremonies without a certificate, which an old database can't name.

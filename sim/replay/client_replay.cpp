@@ -40,7 +40,7 @@ Result<Entry> next_of(recording::Reader& reader, ClientEntry kind) {
 
 // One coordinator. Returns the task of the next, where the request went on in another epoch.
 Result<std::optional<Entry>> replay_task(const Entry& first, recording::Reader& reader,
-                                         const Teller& tell, Report& report) {
+                                         const LinePrinter& tell, Report& report) {
   QUORATE_TRY(recording::RecordedTask recorded, recording::decode_task(first.body));
   const coordinator::Task& task = recorded.task;
   QUORATE_TRY(coordinator::AnyCoordinator coordinator,
@@ -58,11 +58,11 @@ Result<std::optional<Entry>> replay_task(const Entry& first, recording::Reader& 
     QUORATE_TRY(const coordinator::Event event, recording::decode_event(entry->body));
     QUORATE_CHECK(order.check(*entry, event));
     const auto actions = coordinator.handle(entry->time_ms, event);
-    const std::string at = time_in_words(entry->time_ms, first.time_ms);
-    const std::string words = recording::in_words(task, event);
+    const std::string at = format_time(entry->time_ms, first.time_ms);
+    const std::string words = recording::formatted(task, event);
     tell((at + "  ").append(words));
     for (const coordinator::Action& action : actions) {
-      tell("               " + recording::in_words(task, action));
+      tell("               " + recording::formatted(task, action));
     }
     QUORATE_TRY(const std::optional<Entry> then, reader.next());
     if (!then) return std::nullopt;  // killed between the two
@@ -78,7 +78,7 @@ Result<std::optional<Entry>> replay_task(const Entry& first, recording::Reader& 
 
 }  // namespace
 
-Status replay_client(recording::Reader& reader, const Teller& tell, Report& report) {
+Status replay_client(recording::Reader& reader, const LinePrinter& tell, Report& report) {
   QUORATE_TRY(std::optional<Entry> task, next_of(reader, ClientEntry::task));
   while (task) {
     QUORATE_TRY(task, replay_task(*task, reader, tell, report));

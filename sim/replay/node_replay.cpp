@@ -28,7 +28,7 @@ Result<node::PolicyFiles> files_of(const recording::PolicyTexts& texts) {
   return read_policy(*texts.policy, texts.pinned_keys);
 }
 
-std::string code_in_words(std::uint32_t code) {
+std::string format_code(std::uint32_t code) {
   const auto known = code_of_number(code);
   return known ? std::string(name(*known)) : "code " + std::to_string(code);
 }
@@ -53,14 +53,14 @@ std::string_view name_of(record::Decision decision) {
   return {};
 }
 
-std::string in_words(const AnswerLine& line) {
+std::string formatted(const AnswerLine& line) {
   std::string text(recording::name(line.kind));
   if (line.kind == AnswerLine::Kind::refused) {
-    text = "refused: " + code_in_words(line.code) + " (" + printable(line.reason) + ")";
+    text = "refused: " + format_code(line.code) + " (" + printable(line.reason) + ")";
   }
   if (const auto verdict = verdict_of(line)) {
     text += ", verdict " + std::string(name_of(verdict->decision));
-    if (verdict->code != 0) text += " " + code_in_words(verdict->code);
+    if (verdict->code != 0) text += " " + format_code(verdict->code);
   }
   return text;
 }
@@ -91,7 +91,7 @@ bool is_same(const AnswerLine& then, const AnswerLine& now) {
 
 class NodeReplay {
  public:
-  NodeReplay(recording::Begin begin, const std::filesystem::path& folder, const Teller& tell,
+  NodeReplay(recording::Begin begin, const std::filesystem::path& folder, const LinePrinter& tell,
              Report& report)
       : begin_(std::move(begin)),
         tell_(tell),
@@ -128,11 +128,11 @@ class NodeReplay {
                                   const AnswerLine& now, bool follows_a_step);
   void learn(const AnswerLine& then, const AnswerLine& now);
   void say(const std::string& what) const {
-    tell_(time_in_words(latest_.wall_ms, begin_.now.wall_ms) + "  " + what);
+    tell_(format_time(latest_.wall_ms, begin_.now.wall_ms) + "  " + what);
   }
 
   recording::Begin begin_;
-  const Teller& tell_;
+  const LinePrinter& tell_;
   Report& report_;
   StreamEntropy entropy_;
   ed25519::SigningKey identity_;
@@ -287,7 +287,7 @@ Status NodeReplay::asks(const Entry& entry, recording::Reader& reader) {
     if (unknown.empty()) {
       compare(reader.count(), who, then[places[k]], now);
     } else {
-      say(who + "  " + in_words(then[places[k]]) + "   not judged: " + std::string(unknown));
+      say(who + "  " + formatted(then[places[k]]) + "   not judged: " + std::string(unknown));
     }
   }
   return Done{};
@@ -326,19 +326,20 @@ void NodeReplay::learn(const AnswerLine& then, const AnswerLine& now) {
 void NodeReplay::compare(std::size_t entry, const std::string& who, const AnswerLine& then,
                          const AnswerLine& now) {
   ++report_.compared;
-  const std::string line = who + "  " + in_words(then);
+  const std::string line = who + "  " + formatted(then);
   if (is_same(then, now)) {
     say(line);
     return;
   }
-  say(line + "   BUT NOW " + in_words(now));
-  differs(report_, entry, "client " + who + ": then " + in_words(then) + "; now " + in_words(now));
+  say(line + "   BUT NOW " + formatted(now));
+  differs(report_, entry,
+          "client " + who + ": then " + formatted(then) + "; now " + formatted(now));
 }
 
 }  // namespace
 
 Status replay_node(recording::Reader& reader, const std::filesystem::path& folder,
-                   const Teller& tell, Report& report) {
+                   const LinePrinter& tell, Report& report) {
   QUORATE_TRY(const std::optional<Entry> first, reader.next());
   if (!first || first->kind != static_cast<std::uint8_t>(NodeEntry::begin)) {
     return fail(Code::malformed, "the recording does not begin with the node's start");

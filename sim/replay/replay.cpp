@@ -4,7 +4,8 @@
 
 namespace quorate::sim::replay {
 
-Result<Report> replay(ByteView recording, const std::filesystem::path& folder, const Teller& tell) {
+Result<Report> replay(ByteView recording, const std::filesystem::path& folder,
+                      const LinePrinter& tell) {
   QUORATE_TRY(recording::Reader reader, recording::Reader::open(recording));
   Report report;
   report.core = reader.core();
@@ -21,7 +22,7 @@ Result<Report> replay(ByteView recording, const std::filesystem::path& folder, c
   return report;
 }
 
-std::string time_in_words(std::uint64_t time_ms, std::uint64_t begin_ms) {
+std::string format_time(std::uint64_t time_ms, std::uint64_t begin_ms) {
   const std::uint64_t since = time_ms >= begin_ms ? time_ms - begin_ms : 0;
   std::string thousandths = std::to_string(since % 1000);
   thousandths.insert(0, 3 - thousandths.size(), '0');

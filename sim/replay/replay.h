@@ -42,11 +42,11 @@ struct Report {
 };
 
 // What happened, a line for each thing: time, who, what, and what the core made of it.
-using Teller = std::function<void(const std::string& line)>;
+using LinePrinter = std::function<void(const std::string& line)>;
 
 // `folder` is empty and takes a node's databases; the caller removes it. Fails with `malformed`
 // where there is no recording at all, and `io`.
 [[nodiscard]] Result<Report> replay(ByteView recording, const std::filesystem::path& folder,
-                                    const Teller& tell);
+                                    const LinePrinter& tell);
 
 }  // namespace quorate::sim::replay

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sim/oracle/epoch_promises.h"
-#include "sim/oracle/words.h"
+#include "sim/oracle/format.h"
 
 namespace quorate::sim {
 
@@ -33,7 +33,7 @@ class Observer : public EpochPromises {
       node.world().trace.say(node.world().queue.now(), node.name(), [&] {
         const std::uint64_t number = number_of(ask->request);
         return (number == 0 ? "the rogue's request" : "#" + std::to_string(number)) + " " +
-               in_words(answer);
+               formatted(answer);
       });
     }
     EpochPromises::leaves(node, asked, answer);

@@ -261,23 +261,23 @@ class Run {
     const auto found = observer_.roots.find(name);
     return found == observer_.roots.end() ? nullptr : &found->second;
   }
-  struct Wish {
+  struct Params {
     const ceremony::EpochRecord& root;
     const statement::Statement& asked;
     const Person& who;
     std::size_t approvers;
     bool is_allowed;
   };
-  Request send(const Ask& ask, const Wish& wish) {
-    Request request =
-        setting_.request(next_request_++, wish.root, wish.asked, wish.who, wish.approvers, now_s());
-    if (wish.is_allowed) {
+  Request send(const Ask& ask, const Params& params) {
+    Request request = setting_.request(next_request_++, params.root, params.asked, params.who,
+                                       params.approvers, now_s());
+    if (params.is_allowed) {
       observer_.may_be_signed(request.statement);
     } else {
       observer_.must_not_be_signed(request.statement);
     }
     clients_[ask.client]->sign(request, patience, ask.keeps_pairs);
-    remember(wish.is_allowed ? approved_ : unapproved_, request);
+    remember(params.is_allowed ? approved_ : unapproved_, request);
     return request;
   }
   void send_with_approvals_of_another(const Ask& ask, const ceremony::EpochRecord& releases,

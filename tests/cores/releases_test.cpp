@@ -25,7 +25,7 @@ class Releasing : public ::testing::Test {
     if (!root_) root_ = world_.create_root("out", purpose);
     return Done{};
   }
-  statement::Statement wish(Kind kind, statement::Body body) {
+  statement::Statement params(Kind kind, statement::Body body) {
     statement::Statement asked = world_.file_statement(*root_);
     asked.kind = kind;
     asked.body = std::move(body);
@@ -34,7 +34,7 @@ class Releasing : public ::testing::Test {
     return asked;
   }
   statement::Statement text(Kind kind, const std::string& all) {
-    return wish(kind, statement::ReleaseText{Bytes(all.begin(), all.end())});
+    return params(kind, statement::ReleaseText{Bytes(all.begin(), all.end())});
   }
   statement::Statement list(char hash, const std::string& name = "app") {
     return text(Kind::sums, std::string(64, hash) + "  " + name + "\n");
@@ -104,7 +104,7 @@ TEST_F(Releasing, AReleaseIsJudgedByOriginAndTimes) {
   world_.clock_ms += 1000;
   EXPECT_EQ(release(week + "Origin: Us\n"), "max_age");
   EXPECT_EQ(ask(list('a')), "unknown_kind");
-  EXPECT_EQ(ask(wish(Kind::minisign, minisign::File{{}, 1, "a digest"})), "unknown_kind");
+  EXPECT_EQ(ask(params(Kind::minisign, minisign::File{{}, 1, "a digest"})), "unknown_kind");
 }
 
 TEST_F(Releasing, RulesThatWouldMeanSomethingElseDoNotLoad) {
@@ -119,14 +119,15 @@ TEST_F(Releasing, RulesThatWouldMeanSomethingElseDoNotLoad) {
 TEST_F(Releasing, TheSecondSignatureNeedsTheFirstAndCostsNothingMore) {
   ASSERT_TRUE(allow(
       "minisign", "comments = ['*']\nmax_size = '1KiB'\n[profile.limits]\nper_requester = '1/1d'"));
-  EXPECT_EQ(ask(wish(Kind::minisign, minisign::File{{1}, 1025, "one"})), "max_size");
-  const auto asked = wish(Kind::minisign, minisign::File{{1}, 1024, "one"});
+  EXPECT_EQ(ask(params(Kind::minisign, minisign::File{{1}, 1025, "one"})), "max_size");
+  const auto asked = params(Kind::minisign, minisign::File{{1}, 1024, "one"});
   Bytes first;
   append(first, std::get<coordinator::Finished>(gather(world_, *root_, asked)).signature);
   EXPECT_EQ(ask(asked, Bytes(64, 1)), "signature_invalid");
   EXPECT_EQ(ask(asked, Bytes(63, 1)), "malformed");
   EXPECT_EQ(ask(asked, first), "signed");
-  EXPECT_EQ(ask(wish(Kind::minisign, minisign::File{{1}, 1024, "another"}), first), "rate_limited");
+  EXPECT_EQ(ask(params(Kind::minisign, minisign::File{{1}, 1024, "another"}), first),
+            "rate_limited");
 }
 
 TEST_F(Releasing, ACertificateTakesAsManyAdministratorsAsACeremony) {
@@ -141,7 +142,7 @@ TEST_F(Releasing, ACertificateTakesAsManyAdministratorsAsACeremony) {
   openpgp::SelfSignature self{.time = world_.now_s(), .user_id = "Us"};
   const auto certify = [&](const Person& requester, const Person& approver) {
     auto both =
-        request::decode(world_.request_for(wish(Kind::openpgp_certificate, self), requester))
+        request::decode(world_.request_for(params(Kind::openpgp_certificate, self), requester))
             .value();
     Bytes data;
     append(data, encode(request::Approval{statement::request_id(both.statement),

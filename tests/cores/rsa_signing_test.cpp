@@ -23,7 +23,7 @@ using coordinator::Finished;
 using rsa::Integer;
 
 // What a node does to its answer. No answer: it is silent.
-using Manner =
+using StatementSettings =
     std::function<std::optional<node::Answer>(Host&, const node::SignAsk&, node::Answer)>;
 
 std::optional<node::Answer> silence(Host&, const node::SignAsk&, const node::Answer&) { return {}; }
@@ -82,7 +82,7 @@ class RsaSigning : public ::testing::Test {
   const rsa::Sharing& sharing() const { return task_.record.rsa->sharing; }
 
   enum class ToProve { tries, sends_none, is_silent, turns_honest };
-  Manner multiplying(std::int64_t factor, ToProve then = ToProve::tries) const {
+  StatementSettings multiplying(std::int64_t factor, ToProve then = ToProve::tries) const {
     return [=, this](Host& host, const node::SignAsk& ask,
                      node::Answer answer) -> std::optional<node::Answer> {
       if (ask.wants_proof && then == ToProve::is_silent) return {};
@@ -102,7 +102,7 @@ class RsaSigning : public ::testing::Test {
   }
 
   // Every event goes through the form that it has in a recording.
-  coordinator::Action gather(const std::map<std::string, Manner>& manners) {
+  coordinator::Action gather(const std::map<std::string, StatementSettings>& manners) {
     coordinator::Gathering gathering(
         recording::decode_task(recording::encode(task_, latencies_)).value().task, latencies_);
     std::deque<coordinator::Event> events = {coordinator::Start{}};
@@ -144,7 +144,7 @@ class RsaSigning : public ::testing::Test {
     }
     return words;
   }
-  std::string signed_despite(const std::map<std::string, Manner>& manners) {
+  std::string signed_despite(const std::map<std::string, StatementSettings>& manners) {
     const auto end = std::get<Finished>(gather(manners));
     EXPECT_EQ(
         rsa::Modulus(Integer(sharing().modulus)).power(Integer(end.rsa_signature), Integer(65537)),
@@ -152,7 +152,7 @@ class RsaSigning : public ::testing::Test {
     EXPECT_EQ(end.verdicts.size(), sharing().threshold);
     return named_in(end.nodes);
   }
-  std::string failed_by(const std::map<std::string, Manner>& manners) {
+  std::string failed_by(const std::map<std::string, StatementSettings>& manners) {
     return named_in(std::get<coordinator::Failed>(gather(manners)).report.nodes);
   }
 
@@ -180,7 +180,7 @@ TEST_F(RsaSigning, ASilentMemberCostsTheHedge) {
 
 TEST_F(RsaSigning, ABusyMemberIsAskedAgainWhenItSaid) {
   deal(2, 2);
-  const Manner busy = [this](Host&, const node::SignAsk&, const node::Answer& answer) {
+  const StatementSettings busy = [this](Host&, const node::SignAsk&, const node::Answer& answer) {
     return took_ms_ < 1000 ? node::Refused{{{Code::busy, "later"}}} : answer;
   };
   EXPECT_EQ(signed_despite({{"alpha", busy}}), "");
@@ -208,7 +208,7 @@ TEST_F(RsaSigning, AZeroAndTwoPartialsConvictButANegatedOneIsRight) {
 
 TEST_F(RsaSigning, WhoNeverProvesHoldsTheSignatureUpOnceAndIsNotBlamed) {
   deal(2, 3);
-  const Manner shy = multiplying(2, ToProve::is_silent);
+  const StatementSettings shy = multiplying(2, ToProve::is_silent);
   EXPECT_EQ(signed_despite({{"alpha", shy}}), "alpha unstable;");
   EXPECT_EQ(signed_despite({{"alpha", shy}}), "");
   EXPECT_EQ(took_ms_, coordinator::proof_patience_ms);
@@ -216,7 +216,8 @@ TEST_F(RsaSigning, WhoNeverProvesHoldsTheSignatureUpOnceAndIsNotBlamed) {
 
 TEST_F(RsaSigning, OneLiarAmongManyIsFoundWithoutAnyProof) {
   deal(6, 11);
-  std::map<std::string, Manner> manners = {{"alpha", multiplying(2, ToProve::is_silent)}};
+  std::map<std::string, StatementSettings> manners = {
+      {"alpha", multiplying(2, ToProve::is_silent)}};
   for (const auto& host : world_->hosts)
     manners.emplace(host->name, multiplying(1, ToProve::sends_none));
   EXPECT_EQ(signed_despite(manners), "alpha unstable;");

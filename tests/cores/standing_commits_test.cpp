@@ -48,7 +48,7 @@ TEST_F(StandingCommits, APolicyWhoseChangeIsRecordedIsInForce) {
   const std::uint64_t before = alpha.records();
   fail_after_the_next_commit(alpha);
   EXPECT_TRUE(alpha.reload(other, world.now()).has_value());
-  EXPECT_NE(alpha.store().database().trouble(), "") << "the disk did not fail";
+  EXPECT_NE(alpha.store().database().problem(), "") << "the disk did not fail";
   disk_.heal();
   const node::Answer described = world.ask(0, node::Describe{});
   EXPECT_EQ(std::get<node::Description>(described).policy_trouble, "");

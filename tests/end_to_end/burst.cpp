@@ -114,14 +114,14 @@ void Burst::keep(Node& node, const wire::v1::Commitments& fresh) {
   }
 }
 
-std::vector<Burst::Node*> Burst::choose(const Wish& wish) {
+std::vector<Burst::Node*> Burst::choose(const Params& params) {
   std::vector<Node*> wanted;
   std::vector<Node*> others;
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     Node& node = *nodes_[(turn_ + i) % nodes_.size()];
     if (!node.is_up) continue;
     if (node.pairs.empty()) ask_for_pairs(node);
-    const bool is_wanted = std::ranges::find(wish.nodes, node.place.name) != wish.nodes.end();
+    const bool is_wanted = std::ranges::find(params.nodes, node.place.name) != params.nodes.end();
     (is_wanted ? wanted : others).push_back(&node);
   }
   // Others take the place of a node that is down, and not of one whose commitments are on their
@@ -138,23 +138,23 @@ std::vector<Burst::Node*> Burst::choose(const Wish& wish) {
 
 void Burst::open_sessions() {
   while (under_way_ < window && !waiting_.empty()) {
-    const std::size_t wish = waiting_.front();
-    const std::vector<Node*> nodes = choose((*wishes_)[wish]);
+    const std::size_t params = waiting_.front();
+    const std::vector<Node*> nodes = choose((*all_params_)[params]);
     if (nodes.empty()) return;  // commitments are on their way
     waiting_.pop_front();
-    open_session(wish, nodes);
+    open_session(params, nodes);
   }
 }
 
-void Burst::open_session(std::size_t wish, const std::vector<Node*>& nodes) {
-  const Wish& wanted = (*wishes_)[wish];
+void Burst::open_session(std::size_t params, const std::vector<Node*>& nodes) {
+  const Params& wanted = (*all_params_)[params];
   std::vector<frost::Commitment> commitments;
   for (Node* node : nodes) {
     commitments.push_back(node->pairs.back());
     node->pairs.pop_back();
   }
   const auto session = std::make_shared<Session>(Session{
-      wish,
+      params,
       or_throw(frost::Package::make(root_.quorum(), to_be_signed(wanted.statement), commitments))});
   ++under_way_;
   for (Node* node : nodes) {
@@ -186,7 +186,7 @@ void Burst::on_partial(Node& node, Session& session, const wire::v1::Partial& an
   if (answer.has_fresh()) keep(node, answer.fresh());
   if (session.is_over) return;
   // What every client does: without a verdict that stands in the node's ledger, no signature.
-  const Bytes statement = statement::encode((*wishes_)[session.wish].statement);
+  const Bytes statement = statement::encode((*all_params_)[session.params].statement);
   const record::Asked asked{node.place.identity, record::origin_of(quorum_, node.place.name),
                             statement::request_id(statement), root_.root_id()};
   const auto verdict = or_throw(record::decode_signed_verdict(bytes_of(answer.verdict())));
@@ -209,7 +209,7 @@ void Burst::finish(Session& session) {
   if (!signature || !ed25519::verifies(root_.group_key(), session.package.message(), *signature)) {
     throw std::runtime_error("the partial signatures do not make a signature");
   }
-  const Bytes statement = statement::encode((*wishes_)[session.wish].statement);
+  const Bytes statement = statement::encode((*all_params_)[session.params].statement);
   outcome_.artifacts.push_back({statement::request_id(statement),
                                 layout::document(session.package.message()), session.signers});
   received_(outcome_.artifacts.size());
@@ -218,14 +218,14 @@ void Burst::finish(Session& session) {
 void Burst::end(Session& session, Next next) {
   if (std::exchange(session.is_over, true)) return;
   --under_way_;
-  if (next == Next::ask_again) waiting_.push_back(session.wish);
+  if (next == Next::ask_again) waiting_.push_back(session.params);
 }
 
-Burst::Outcome Burst::run(const std::vector<Wish>& wishes,
+Burst::Outcome Burst::run(const std::vector<Params>& all_params,
                           const std::function<void(std::size_t)>& received) {
-  wishes_ = &wishes;
+  all_params_ = &all_params;
   received_ = received;
-  for (std::size_t wish = 0; wish < wishes.size(); ++wish) waiting_.push_back(wish);
+  for (std::size_t params = 0; params < all_params.size(); ++params) waiting_.push_back(params);
   open_sessions();
   while (under_way_ > 0 || !waiting_.empty()) {
     io_.restart();

@@ -24,7 +24,7 @@
 
 namespace quorate::testing {
 
-struct Wish {
+struct Params {
   statement::Statement statement;
   Bytes request;  // encoded, with its evidence
   // Asked first, as long as all of them are there; empty: in turns.
@@ -55,7 +55,7 @@ class Burst {
   // Returns when each wish has its artifact, or was refused. `received` hears of each artifact, as
   // the how-many-eth it is. Throws where nothing happens for half a minute.
   Outcome run(
-      const std::vector<Wish>& wishes,
+      const std::vector<Params>& all_params,
       const std::function<void(std::size_t)>& received = [](std::size_t) {});
 
   // From any thread: that node is back.
@@ -73,7 +73,7 @@ class Burst {
     std::vector<frost::Commitment> pairs{};  // the newest is used next: the node drops old ones
   };
   struct Session {
-    std::size_t wish;
+    std::size_t params;
     frost::Package package;
     std::map<frost::Identifier, frost::Partial> partials{};
     std::set<std::string> signers{};
@@ -86,8 +86,8 @@ class Burst {
   void ask_for_pairs(Node& node);
   void keep(Node& node, const wire::v1::Commitments& fresh);
   void open_sessions();
-  std::vector<Node*> choose(const Wish& wish);
-  void open_session(std::size_t wish, const std::vector<Node*>& nodes);
+  std::vector<Node*> choose(const Params& params);
+  void open_session(std::size_t params, const std::vector<Node*>& nodes);
   void on_answer(Node& node, const std::shared_ptr<Session>& session, const Answered& answer);
   void on_partial(Node& node, Session& session, const wire::v1::Partial& answer);
   void finish(Session& session);
@@ -102,7 +102,7 @@ class Burst {
   std::vector<std::unique_ptr<Node>> nodes_;
   std::size_t turn_ = 0;
 
-  const std::vector<Wish>* wishes_ = nullptr;
+  const std::vector<Params>* all_params_ = nullptr;
   std::function<void(std::size_t)> received_;
   std::deque<std::size_t> waiting_;  // wishes that no session is open for
   std::size_t under_way_ = 0;

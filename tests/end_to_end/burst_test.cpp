@@ -78,19 +78,19 @@ class KilledInABurst : public DevQuorum {
                    std::to_string(limit) + "/24h\"\n");
   }
 
-  static Wish wish(const ceremony::EpochRecord& root, const Person& who, std::size_t number) {
+  static Params params(const ceremony::EpochRecord& root, const Person& who, std::size_t number) {
     statement::File file{"file", {}, number, "build-" + std::to_string(number)};
     const Statement asked = statement_for(root, Kind::file, std::move(file));
     return {asked, request_of(asked, {asked_by(who, statement::encode(asked))})};
   }
 
   // Eve's twenty come early, and bravo is asked for each of them.
-  std::vector<Wish> wishes(const ceremony::EpochRecord& root) const {
+  std::vector<Params> all_params(const ceremony::EpochRecord& root) const {
     const std::size_t many = burst_size();
-    std::vector<Wish> all;
+    std::vector<Params> all;
     for (std::size_t i = 0; i < many; ++i) {
       const bool is_eves = i % 8 == 0 && i / 8 < limit;
-      all.push_back(wish(root, is_eves ? eve_.front() : many_[i % many_.size()], i));
+      all.push_back(params(root, is_eves ? eve_.front() : many_[i % many_.size()], i));
       if (is_eves) all.back().nodes = {"alpha", "bravo"};
     }
     return all;
@@ -126,7 +126,7 @@ TEST_F(KilledInABurst, EveryArtifactIsInTheLedgersOfItsSignersTheTreesVerifyAndN
   const std::filesystem::path home = shell().folder() / "d/client";
   RawClient hand(home);
   const ceremony::EpochRecord root = hand.root("files");
-  const std::vector<Wish> all = wishes(root);
+  const std::vector<Params> all = all_params(root);
 
   Burst burst(home, root);
   std::future<Ended> restarted;
@@ -168,9 +168,9 @@ TEST_F(KilledInABurst, EveryArtifactIsInTheLedgersOfItsSignersTheTreesVerifyAndN
   EXPECT_GT(made_with_bravo, all.size() / 4) << "the node that was killed had little to lose";
 
   // Sent again, each of eve's counts once, as before; one more is too many.
-  std::vector<Wish> eves;
+  std::vector<Params> eves;
   std::ranges::copy_if(all, std::back_inserter(eves),
-                       [](const Wish& sent) { return !sent.nodes.empty(); });
+                       [](const Params& sent) { return !sent.nodes.empty(); });
   burst.wait_for_all_nodes();
   const Burst::Outcome again = burst.run(eves);
   EXPECT_TRUE(again.refusals.empty());
@@ -178,7 +178,7 @@ TEST_F(KilledInABurst, EveryArtifactIsInTheLedgersOfItsSignersTheTreesVerifyAndN
   for (const Artifact& artifact : again.artifacts) {
     EXPECT_EQ(artifact.signers, (std::set<std::string>{"alpha", "bravo"}));
   }
-  Wish one_more = wish(root, eve_.front(), all.size());
+  Params one_more = params(root, eve_.front(), all.size());
   one_more.nodes = {"alpha", "bravo"};
   EXPECT_EQ(burst.run({one_more}).refusals, (std::multiset<std::string>{"rate_limited"}));
 
@@ -206,10 +206,10 @@ class OnAFailingDisk : public KilledInABurst {
     ASSERT_EQ(answers.exit, 0) << shown(run("cat charlie.log; quorate status"));
   }
 
-  std::vector<Wish> some(const ceremony::EpochRecord& root, std::size_t count) {
-    std::vector<Wish> all;
+  std::vector<Params> some(const ceremony::EpochRecord& root, std::size_t count) {
+    std::vector<Params> all;
     for (std::size_t i = 0; i < count; ++i) {
-      all.push_back(wish(root, many_[i % many_.size()], ++wished_));
+      all.push_back(params(root, many_[i % many_.size()], ++wished_));
       all.back().nodes = {"bravo", "charlie"};
     }
     return all;

@@ -2,8 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "node/policy/format.h"
 #include "node/policy/policy.h"
-#include "node/policy/words.h"
 #include "proto/statement/canonical_json.h"
 #include "tests/fuzz/promise.h"
 
@@ -15,7 +15,7 @@ void policy(ByteView input) {
   const auto again = policy::Policy::load(text_of(input), "policy.toml");
   QUORATE_INVARIANT(again && again->policies() == policy->policies());
   QUORATE_INVARIANT(policy::differences(*policy, *again).empty());
-  QUORATE_INVARIANT(policy::in_words(*policy) == policy::in_words(*again));
+  QUORATE_INVARIANT(policy::formatted(*policy) == policy::formatted(*again));
   const auto people = statement::parse_canonical(bytes_of(policy->people_json()));
   QUORATE_INVARIANT(people.has_value());
 }

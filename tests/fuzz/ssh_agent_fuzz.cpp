@@ -10,15 +10,15 @@ namespace quorate::fuzz {
 namespace {
 
 void agent_wish(ByteView data, const ssh::PublicKey& root) {
-  const auto wish = agent::read_wish(data, root);
-  if (!wish) {
-    printable(wish.error().message);
-    return refused(wish.error(), {Code::malformed});
+  const auto params = agent::read_params(data, root);
+  if (!params) {
+    printable(params.error().message);
+    return refused(params.error(), {Code::malformed});
   }
-  if (const auto* file = std::get_if<agent::FileWish>(&*wish)) {
+  if (const auto* file = std::get_if<agent::FileParams>(&*params)) {
     return same(ssh::signed_data(file->name_space, file->sha512), data);
   }
-  const auto& asked = std::get<agent::CertificateWish>(*wish);
+  const auto& asked = std::get<agent::CertificateParams>(*params);
   same(ssh::to_be_signed(asked.fields, root, asked.nonce, asked.serial).value(), data);
 }
 

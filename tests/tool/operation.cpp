@@ -31,7 +31,7 @@ Answer perform(std::string_view line) {
   return fail(Code::usage, "no such operation");
 }
 
-json in_words(const Failure& failure) {
+json formatted(const Failure& failure) {
   json error = {{"code", name(failure.error.code)}, {"message", failure.error.message}};
   for (const frost::Identifier guilty : failure.guilty) error["guilty"].push_back(guilty.number());
   return {{"error", error}};
@@ -41,7 +41,7 @@ json in_words(const Failure& failure) {
 
 std::string answer(std::string_view line) {
   const Answer answer = perform(line);
-  return (answer ? *answer : in_words(answer.error()))
+  return (answer ? *answer : formatted(answer.error()))
       .dump(-1, ' ', false, json::error_handler_t::replace);
 }
 

@@ -43,7 +43,7 @@ pollfd watch(const Stream& stream) {
 
 class Server {
  public:
-  Server(Agent& agent, const Surroundings& surroundings, const Listening& listening)
+  Server(Agent& agent, const ServerOptions& surroundings, const Listening& listening)
       : agent_(agent), surroundings_(surroundings), listening_(listening) {}
 
   // Waits for something to happen, and deals with it. False once `stop` is readable.
@@ -146,7 +146,7 @@ class Server {
   }
 
   Agent& agent_;
-  const Surroundings& surroundings_;
+  const ServerOptions& surroundings_;
   const Listening& listening_;
   std::size_t room_ = connections_limit;
   ConnectionId last_id_ = 0;
@@ -156,7 +156,7 @@ class Server {
 
 }  // namespace
 
-Status serve(Agent& agent, const Surroundings& surroundings) {
+Status serve(Agent& agent, const ServerOptions& surroundings) {
   ::prctl(PR_SET_DUMPABLE, 0);  // no core file, and no debugger of the user's reads a key
   sigset_t ending;
   ::sigemptyset(&ending);

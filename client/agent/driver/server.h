@@ -12,7 +12,7 @@ namespace quorate::agent {
 // More wait to be accepted. Each takes two of a process's usual 1024 files.
 inline constexpr std::size_t connections_limit = 400;
 
-struct Surroundings {
+struct ServerOptions {
   std::filesystem::path socket;
   std::filesystem::path upstream;          // the agent behind; empty for none
   std::function<JobEnd(const Job&)> work;  // called in a process of its own
@@ -22,6 +22,6 @@ struct Surroundings {
 };
 
 // Until SIGTERM, SIGINT or SIGHUP; then the socket is removed. Fails as listen_at().
-[[nodiscard]] Status serve(Agent& agent, const Surroundings& surroundings);
+[[nodiscard]] Status serve(Agent& agent, const ServerOptions& surroundings);
 
 }  // namespace quorate::agent

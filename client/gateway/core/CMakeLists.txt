@@ -1,6 +1,6 @@
 # The gateway's mind: what is asked in whichever shape, who is let in, and what the asker is told.
 quorate_module(client/gateway/core
-  SOURCES answer.cpp authzen.cpp challenges.cpp decision_log.cpp judge.cpp knowledge.cpp program_question.cpp proofs.cpp
+  SOURCES answer.cpp authzen.cpp challenges.cpp decision_log.cpp judge.cpp trust_state.cpp program_question.cpp proofs.cpp
     question.cpp ssh_login.cpp tls_clients.cpp
   PUBLIC quorate::crypto_base quorate::client_gateway_config quorate::client_gateway_memory
          quorate::proto_attestation quorate::platform_http quorate::proto_x509

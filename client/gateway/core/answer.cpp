@@ -30,7 +30,7 @@ Answer unavailable() {
 }
 
 // To a person or a proxy.
-Answer in_words(const Question& question, const Verdict& verdict, const std::string& login) {
+Answer formatted(const Question& question, const Verdict& verdict, const std::string& login) {
   const std::string reason(attestation::name(verdict.reason));
   switch (verdict.kind) {
     case Verdict::Kind::allowed: {
@@ -66,7 +66,7 @@ Answer in_words(const Question& question, const Verdict& verdict, const std::str
 Answer answer_of(const Question& question, const Verdict& verdict, const std::string& login) {
   const bool is_json =
       question.endpoint == Endpoint::authzen || question.endpoint == Endpoint::decision;
-  if (!is_json) return in_words(question, verdict, login);
+  if (!is_json) return formatted(question, verdict, login);
   if (verdict.kind == Verdict::Kind::unavailable) return unavailable();
   const bool is_allowed = verdict.kind == Verdict::Kind::allowed;
   const std::string reason = verdict.kind == Verdict::Kind::unshown

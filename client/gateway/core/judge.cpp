@@ -19,12 +19,12 @@ using attestation::Revocations;
 
 // What everything in one question is judged by.
 struct Judge::Moment {
-  const Knowledge& knowledge;
+  const TrustState& trust_state;
   std::uint64_t now_s;
   std::string challenge;  // the open one that the question came with; empty: none
 
   const Revocations* revocations() const {
-    return knowledge.revocations ? &*knowledge.revocations : nullptr;
+    return trust_state.revocations ? &*trust_state.revocations : nullptr;
   }
 };
 
@@ -83,10 +83,10 @@ Judge::Judge(const Config& config, Memory& memory, Entropy& entropy)
       challenges_(draw_key(entropy)),
       tls_clients_(config.tls_roots) {}
 
-Verdict Judge::judge(const Question& question, const Knowledge& knowledge, std::uint64_t now_s) {
+Verdict Judge::judge(const Question& question, const TrustState& trust_state, std::uint64_t now_s) {
   if (question.endpoint == Endpoint::challenge) return give_challenge(now_s);
   const std::string& shown = question.shown.challenge;
-  const Moment moment{knowledge, now_s, challenges_.is_open(shown, now_s) ? shown : ""};
+  const Moment moment{trust_state, now_s, challenges_.is_open(shown, now_s) ? shown : ""};
   switch (question.endpoint) {
     case Endpoint::attestation: return open_session(question, moment);
     case Endpoint::certificate: return keep_certificate(question, moment);
@@ -146,7 +146,7 @@ Verdict Judge::admit(const Question& question, const Moment& moment) {
 }
 
 Verdict Judge::decide(const Question& question, const Case& shown, const Moment& moment) {
-  const Knowledge& knowledge = moment.knowledge;
+  const TrustState& trust_state = moment.trust_state;
   Proofs proofs = prove(question, {config_.name, moment.challenge}, certificates_, moment.now_s);
   proofs.keys.insert(shown.keys.begin(), shown.keys.end());
 
@@ -162,13 +162,13 @@ Verdict Judge::decide(const Question& question, const Case& shown, const Moment&
     context.action = question.action;
   }
   context.held_keys = std::move(proofs.keys);
-  context.bundles = knowledge.bundles;
-  if (!knowledge.needs_revocation) {
+  context.bundles = trust_state.bundles;
+  if (!trust_state.needs_revocation) {
     context.revocations = NotDemanded{};
   } else if (moment.revocations() != nullptr) {
     context.revocations = moment.revocations();
   }
-  context.tokens = &knowledge.tokens;
+  context.tokens = &trust_state.tokens;
   context.missing_lists = &missing_lists_;
   if (shown.sight == Case::Sight::again) {
     context.challenges = NotDemanded{};
@@ -180,7 +180,7 @@ Verdict Judge::decide(const Question& question, const Case& shown, const Moment&
     context.replay = static_cast<attestation::ReplayMemory*>(&memory_);
   }
 
-  Decision decision = attestation::verify(bytes_of(shown.envelope), knowledge.policy, context);
+  Decision decision = attestation::verify(bytes_of(shown.envelope), trust_state.policy, context);
   tls_clients_.restrict_to_holder(decision, question.shown.certificate, moment.revocations(),
                                   moment.now_s);
   if (decision.is_allowed()) use_up(proofs, decision);

@@ -16,10 +16,10 @@
 #include "client/gateway/config/config.h"
 #include "client/gateway/core/challenges.h"
 #include "client/gateway/core/decision_log.h"
-#include "client/gateway/core/knowledge.h"
 #include "client/gateway/core/proofs.h"
 #include "client/gateway/core/question.h"
 #include "client/gateway/core/tls_clients.h"
+#include "client/gateway/core/trust_state.h"
 #include "client/gateway/memory/memory.h"
 #include "crypto/base/entropy.h"
 #include "proto/attestation/missing_lists.h"
@@ -48,7 +48,7 @@ class Judge {
   Judge(const Config& config, Memory& memory, Entropy& entropy);
 
   // Inside a batch of the memory's.
-  [[nodiscard]] Verdict judge(const Question& question, const Knowledge& knowledge,
+  [[nodiscard]] Verdict judge(const Question& question, const TrustState& trust_state,
                               std::uint64_t now_s);
 
  private:

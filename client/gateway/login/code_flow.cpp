@@ -48,8 +48,8 @@ std::string draw_text(Entropy& entropy) {
   return to_base64url(random);
 }
 
-std::string challenge_of(const Trip& trip) {
-  const std::string verifier = to_base64url(trip.verifier.expose());
+std::string challenge_of(const AuthorizationFlow& flow) {
+  const std::string verifier = to_base64url(flow.verifier.expose());
   ByteArray<32> hash;
   crypto_hash_sha256(hash.data(), bytes_of(verifier).data(), verifier.size());
   return to_base64url(hash);
@@ -57,23 +57,25 @@ std::string challenge_of(const Trip& trip) {
 
 }  // namespace
 
-Trip Trip::draw(Entropy& entropy) { return draw(entropy, draw_text(entropy)); }
-
-Trip Trip::draw(Entropy& entropy, std::string nonce) {
-  Trip trip{draw_text(entropy), std::move(nonce), {}};
-  entropy.fill(trip.verifier.writable());
-  return trip;
+AuthorizationFlow AuthorizationFlow::draw(Entropy& entropy) {
+  return draw(entropy, draw_text(entropy));
 }
 
-std::string authorization_url(const std::string& endpoint, const Client& client, const Trip& trip,
-                              const Wanted& wanted) {
+AuthorizationFlow AuthorizationFlow::draw(Entropy& entropy, std::string nonce) {
+  AuthorizationFlow flow{draw_text(entropy), std::move(nonce), {}};
+  entropy.fill(flow.verifier.writable());
+  return flow;
+}
+
+std::string authorization_url(const std::string& endpoint, const Client& client,
+                              const AuthorizationFlow& flow, const Wanted& wanted) {
   Fields fields = {{"response_type", "code"},
                    {"client_id", client.id},
                    {"redirect_uri", client.redirect_uri},
                    {"scope", wanted.scope},
-                   {"state", trip.state},
-                   {"nonce", trip.nonce},
-                   {"code_challenge", challenge_of(trip)},
+                   {"state", flow.state},
+                   {"nonce", flow.nonce},
+                   {"code_challenge", challenge_of(flow)},
                    {"code_challenge_method", "S256"}};
   if (!wanted.prompt.empty()) fields.emplace_back("prompt", wanted.prompt);
   return with_hint(with_query(endpoint, fields), wanted.id_token_hint, longest_redirect);
@@ -103,18 +105,19 @@ Result<Returned> parse_return(std::string_view query) {
 }
 
 // RFC 6749 section 4.1.2.1 gives the names.
-std::string error_in_words(const std::string& error) {
+std::string format_error(const std::string& error) {
   const bool is_plain = std::all_of(error.begin(), error.end(),
                                     [](char c) { return (c >= 'a' && c <= 'z') || c == '_'; });
   return is_plain && error.size() <= 64 ? error : "an error with an invalid name";
 }
 
-std::string exchange_form(const Client& client, const std::string& code, const Trip& trip) {
+std::string exchange_form(const Client& client, const std::string& code,
+                          const AuthorizationFlow& flow) {
   return write_form({{"grant_type", "authorization_code"},
                      {"code", code},
                      {"redirect_uri", client.redirect_uri},
                      {"client_id", client.id},
-                     {"code_verifier", to_base64url(trip.verifier.expose())}});
+                     {"code_verifier", to_base64url(flow.verifier.expose())}});
 }
 
 Result<std::string> id_token_of(unsigned status, std::string_view body) {
@@ -129,7 +132,7 @@ Result<std::string> id_token_of(unsigned status, std::string_view body) {
   const std::string error = text("error");
   return fail(Code::provider_unavailable,
               "the provider gives no ID token for the code: " +
-                  (error.empty() ? "status " + std::to_string(status) : error_in_words(error)));
+                  (error.empty() ? "status " + std::to_string(status) : format_error(error)));
 }
 
 }  // namespace quorate::login

@@ -39,18 +39,18 @@ struct Wanted {
 };
 
 // What one trip to the provider is held to.
-struct Trip {
+struct AuthorizationFlow {
   std::string state;         // comes back with the browser, once
   std::string nonce;         // comes back in the token
   SecretBytes<32> verifier;  // PKCE: who steals the code can't use it
 
   // With a nonce of 256 random bits, or the one that a statement demands.
-  static Trip draw(Entropy& entropy);
-  static Trip draw(Entropy& entropy, std::string nonce);
+  static AuthorizationFlow draw(Entropy& entropy);
+  static AuthorizationFlow draw(Entropy& entropy, std::string nonce);
 };
 
-std::string authorization_url(const std::string& endpoint, const Client& client, const Trip& trip,
-                              const Wanted& wanted);
+std::string authorization_url(const std::string& endpoint, const Client& client,
+                              const AuthorizationFlow& flow, const Wanted& wanted);
 
 // Where the person ends the session at the provider. Some want to see a token of that session, and
 // get it unless it is too long for a URL. `endpoint` may be empty, and then so is this.
@@ -68,9 +68,10 @@ struct Returned {
 [[nodiscard]] Result<Returned> parse_return(std::string_view query);
 
 // The provider's `error` as it may be shown: others' texts are not repeated.
-std::string error_in_words(const std::string& error);
+std::string format_error(const std::string& error);
 
-std::string exchange_form(const Client& client, const std::string& code, const Trip& trip);
+std::string exchange_form(const Client& client, const std::string& code,
+                          const AuthorizationFlow& flow);
 
 // `provider_unavailable` where there is no token in it, with the provider's own code for why.
 [[nodiscard]] Result<std::string> id_token_of(unsigned status, std::string_view body);

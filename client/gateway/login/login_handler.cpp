@@ -106,8 +106,8 @@ std::variant<Answer, Waiter> LoginHandler::visit(const Request& request, Moment 
 std::variant<Answer, Waiter> LoginHandler::start(const Site& site, const Request& request,
                                                  Moment now) {
   Destination page = destination_in(request.query);
-  std::optional<Aim> aim = find_aim_(site, page);
-  if (!aim) {
+  std::optional<LoginTarget> login_target = find_aim_(site, page);
+  if (!login_target) {
     return pages_.failed(site, page.target, {"resource", "Nobody gets to " + page.path}, {});
   }
   // The way back is by GET, and there may be nothing to see where a form was sent to.
@@ -118,7 +118,7 @@ std::variant<Answer, Waiter> LoginHandler::start(const Site& site, const Request
     waiter.browser = thumbprint_of(secret);
     waiter.new_cookie = set_cookie(Cookie::browser, site.transport(), secret);
   }
-  const auto id = logins_.begin({waiter.browser, &site, *std::move(aim), page.target,
+  const auto id = logins_.begin({waiter.browser, &site, *std::move(login_target), page.target,
                                  secret_for(site, request, waiter.browser, now)},
                                 now);
   if (!id) return pages_.failed(site, page.target, failure_of(id.error()), {});

@@ -41,7 +41,8 @@ struct Destination {
 };
 
 // What that takes, by the gateway's routes. None: nobody gets there.
-using FindAim = std::function<std::optional<Aim>(const Site& site, const Destination& wanted)>;
+using FindTarget =
+    std::function<std::optional<LoginTarget>(const Site& site, const Destination& wanted)>;
 
 // Somebody whose login is not as far yet.
 struct Waiter {
@@ -57,7 +58,7 @@ enum class Patience { lasts, ended };
 class LoginHandler {
  public:
   // The settings and the entropy outlive it.
-  LoginHandler(const Settings& settings, FindAim find_aim, Entropy& entropy)
+  LoginHandler(const Settings& settings, FindTarget find_aim, Entropy& entropy)
       : settings_(settings),
         find_aim_(std::move(find_aim)),
         entropy_(entropy),
@@ -99,7 +100,7 @@ class LoginHandler {
   Answer log_out(const Site& site, const Request& request, Moment now);
 
   const Settings& settings_;
-  const FindAim find_aim_;
+  const FindTarget find_aim_;
   Entropy& entropy_;
   Sessions sessions_;
   Logins logins_;

@@ -40,11 +40,11 @@ Result<std::uint64_t> Logins::begin(Beginning beginning, Moment now) {
     return fail(Code::busy, "too many people are logging in at this moment");
   }
   const std::uint64_t id = ++last_id_;
-  Login& login =
-      logins_
-          .emplace(id, Login{std::move(beginning.browser), beginning.site, std::move(beginning.aim),
-                             std::move(beginning.to), std::move(beginning.secret)})
-          .first->second;
+  Login& login = logins_
+                     .emplace(id, Login{std::move(beginning.browser), beginning.site,
+                                        std::move(beginning.login_target), std::move(beginning.to),
+                                        std::move(beginning.secret)})
+                     .first->second;
   const auto known = known_.find(login.browser);
   if (known != known_.end() && now.steady_ms < known->second.until_ms) {
     login.who = known->second.who;
@@ -63,12 +63,12 @@ Result<std::uint64_t> Logins::returned(const std::string& browser, const Site& s
   Login* login = id ? at(*id, Step::away) : nullptr;
   if (login == nullptr || now.steady_ms >= login->until_ms ||
       (login->browser != browser && login->browser_before != browser) || login->site != &site ||
-      !is_same(login->trip.state, returned.state)) {
+      !is_same(login->flow.state, returned.state)) {
     return fail(Code::expired, "no login of this browser waits for this answer");
   }
   QUORATE_TRY(const oidc::Endpoints endpoints, provider_.endpoints(now));
   // Whatever comes next, this state has served.
-  login->trip.state.clear();
+  login->flow.state.clear();
   const bool is_named = returned.issuer.has_value();
   if (is_named ? *returned.issuer != settings_.provider.identifier : endpoints.names_itself) {
     fail_with(*login, {"token_issuer", "the answer is another provider's"}, now);
@@ -78,7 +78,7 @@ Result<std::uint64_t> Logins::returned(const std::string& browser, const Site& s
     go_to(*login, Step::exchanges, limits_.work_ms, now);
     const Client client{settings_.provider.audience, site.redirect_uri()};
     tasks_.emplace_back(
-        AskToken{*id, endpoints.token, exchange_form(client, returned.code, login->trip)});
+        AskToken{*id, endpoints.token, exchange_form(client, returned.code, login->flow)});
   }
   return *id;
 }
@@ -97,7 +97,7 @@ void Logins::on_error(std::uint64_t id, Login& login, const std::string& error, 
             error == "access_denied"
                 ? Failure{"access_denied", name + " did not let you in, or you told it not to"}
                 : Failure{"provider_unavailable",
-                          name + " answers with an error: " + error_in_words(error)},
+                          name + " answers with an error: " + format_error(error)},
             now);
 }
 
@@ -110,7 +110,7 @@ void Logins::exchanged(std::uint64_t id, const Result<std::string>& token, Momen
 }
 
 void Logins::judge(std::uint64_t id, Login& login, Moment now) {
-  auto who = provider_.judge(login.token, login.trip.nonce, now);
+  auto who = provider_.judge(login.token, login.flow.nonce, now);
   if (!who && who.error().code == Code::provider_pending) {
     return go_to(login, Step::waits_for_provider, limits_.work_ms, now);
   }
@@ -127,20 +127,22 @@ void Logins::go_on_with(std::uint64_t id, Login& login, Moment now) {
   const subject::Identity identity =
       subject::identity_of(login.who->person, &*login.who, settings_.provider.email_domains);
   const bool is_bound = !login.token.empty() && login.statement &&
-                        login.trip.nonce == nonce_of(*login.statement) &&
+                        login.flow.nonce == nonce_of(*login.statement) &&
                         login.statement->identity == identity &&
                         now.steady_ms < login.statement->made_ms + limits_.statement_ms;
   const std::string thumbprint = thumbprint_of(login.secret.cookie);
   if (is_bound) {
     go_to(login, Step::gathers, limits_.work_ms, now);
-    tasks_.emplace_back(Gather{id, login.aim, login.statement->payload, login.token, thumbprint});
+    tasks_.emplace_back(
+        Gather{id, login.login_target, login.statement->payload, login.token, thumbprint});
     return;
   }
   go_to(login, Step::composes, limits_.work_ms, now);
   login.token.clear();
   login.statement.reset();
   tasks_.emplace_back(Compose{
-      id, {login.aim, identity, settings_.provider.identifier, thumbprint, settings_.life_s}});
+      id,
+      {login.login_target, identity, settings_.provider.identifier, thumbprint, settings_.life_s}});
 }
 
 void Logins::composed(std::uint64_t id, const Result<Bytes>& payload, Moment now) {
@@ -168,15 +170,15 @@ void Logins::send_away(std::uint64_t id, Login& login, Moment now) {
     return go_to(login, Step::waits_for_provider, limits_.work_ms, now);
   }
   if (!endpoints) return fail_with(login, endpoints.error(), now);
-  if (++login.trips > limits_.trips) {
+  if (++login.flows > limits_.flows) {
     return fail_with(login,
                      {"provider_unavailable",
                       settings_.provider.name + " names somebody else each time it is asked"},
                      now);
   }
-  login.trip =
-      login.statement ? Trip::draw(entropy_, nonce_of(*login.statement)) : Trip::draw(entropy_);
-  login.trip.state = std::to_string(id) + "." + login.trip.state;
+  login.flow = login.statement ? AuthorizationFlow::draw(entropy_, nonce_of(*login.statement))
+                               : AuthorizationFlow::draw(entropy_);
+  login.flow.state = std::to_string(id) + "." + login.flow.state;
   // What the operator wants people to be asked, they are asked once.
   std::string prompt = login.was_shown_a_page ? "" : settings_.prompt;
   if (login.prompt == Prompt::silent) {
@@ -186,7 +188,7 @@ void Logins::send_away(std::uint64_t id, Login& login, Moment now) {
   }
   login.url = authorization_url(endpoints->authorization,
                                 {settings_.provider.audience, login.site->redirect_uri()},
-                                login.trip, {settings_.scope, std::move(prompt), login.hint});
+                                login.flow, {settings_.scope, std::move(prompt), login.hint});
   go_to(login, Step::away, limits_.away_ms, now);
 }
 
@@ -212,7 +214,7 @@ void Logins::gathered(std::uint64_t id, const std::variant<std::string, Failure>
   Login* login = at(id, Step::gathers);
   if (login == nullptr) return;
   if (const auto* failure = std::get_if<Failure>(&outcome)) return fail_with(*login, *failure, now);
-  const Status opened = sessions_.open({thumbprint_of(login->secret.cookie), login->aim},
+  const Status opened = sessions_.open({thumbprint_of(login->secret.cookie), login->login_target},
                                        {std::get<std::string>(outcome), login->browser,
                                         login->statement->person, login->statement->expires_s},
                                        now.unix_s);

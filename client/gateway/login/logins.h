@@ -78,16 +78,16 @@ struct SessionSecret {
 struct Login {
   std::string browser;  // thumbprint_of() its cookie
   const Site* site;
-  Aim aim;
+  LoginTarget login_target;
   std::string to;  // where the person wanted to go: a path of that site
   SessionSecret secret;
   // The browser's cookie until another login of it renewed that: an answer under way may bring it.
   std::string browser_before = {};
   Step step = Step::waits_for_provider;
   std::uint64_t until_ms = 0;  // when this step has taken too long
-  std::uint64_t trips = 0;     // to the provider, so far
+  std::uint64_t flows = 0;     // to the provider, so far
 
-  Trip trip = {};
+  AuthorizationFlow flow = {};
   Prompt prompt = Prompt::usual;
   bool was_shown_a_page = false;  // the provider's
   std::string url = {};
@@ -100,8 +100,8 @@ struct Login {
 };
 
 // What a statement is composed of; the rest is the gateway's knowledge.
-struct Wish {
-  Aim aim;
+struct Params {
+  LoginTarget login_target;
   subject::Identity identity;  // what `sub.id` is made of, by the nodes' template
   std::string issuer;          // `sub.idp`, whose subject is `sub.idp_sub`
   std::string thumbprint;      // `cnf.jkt`
@@ -116,11 +116,11 @@ struct AskToken {  // the provider's token endpoint; then exchanged()
 };
 struct Compose {  // then composed()
   std::uint64_t login;
-  Wish wish;
+  Params params;
 };
 struct Gather {  // heard() any number of times, then gathered()
   std::uint64_t login;
-  Aim aim;
+  LoginTarget login_target;
   Bytes payload;
   std::string token;
   std::string thumbprint;
@@ -136,7 +136,7 @@ class Logins {
     std::uint64_t away_ms = 600'000;  // a person looks for the token that he left at home
     std::uint64_t work_ms = 60'000;
     std::uint64_t statement_ms = 60'000;  // an older one is made anew, before the roots are asked
-    std::uint64_t trips = 5;
+    std::uint64_t flows = 5;
   };
 
   // The settings outlive it.
@@ -153,7 +153,7 @@ class Logins {
   struct Beginning {
     std::string browser;
     const Site* site;
-    Aim aim;
+    LoginTarget login_target;
     std::string to;
     SessionSecret secret;
   };

@@ -115,7 +115,7 @@ Advice advice_for(std::string_view code) {
   return found == advices.end() ? otherwise : *found;
 }
 
-std::string minutes_in_words(std::uint64_t seconds) {
+std::string format_minutes(std::uint64_t seconds) {
   const std::uint64_t minutes = (seconds + 59) / 60;
   return minutes == 1 ? "a minute" : std::to_string(minutes) + " minutes";
 }
@@ -184,8 +184,8 @@ Answer Pages::sessions(const std::vector<std::pair<SessionKey, Session>>& all,
                        std::uint64_t now_s) const {
   std::string list = "<ul>";
   for (const auto& [key, session] : all) {
-    list += "<li class=\"vouched\">" + strong(key.aim.resource) + " <span>" +
-            escape(key.aim.action) + ", for " + minutes_in_words(session.expires_s - now_s) +
+    list += "<li class=\"vouched\">" + strong(key.login_target.resource) + " <span>" +
+            escape(key.login_target.action) + ", for " + format_minutes(session.expires_s - now_s) +
             " more</span></li>";
   }
   return page(200, "You are logged in",

@@ -51,7 +51,7 @@ std::vector<std::pair<SessionKey, Session>> Sessions::all_of(const std::string& 
   std::vector<std::pair<SessionKey, Session>> out;
   for (auto one = sessions_.lower_bound({thumbprint, {site, "", ""}}); one != sessions_.end();
        ++one) {
-    if (one->first.thumbprint != thumbprint || one->first.aim.site != site) break;
+    if (one->first.thumbprint != thumbprint || one->first.login_target.site != site) break;
     if (now_s < one->second.expires_s) out.emplace_back(*one);
   }
   return out;

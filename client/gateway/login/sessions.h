@@ -29,17 +29,17 @@
 namespace quorate::login {
 
 // What the roots vouch for, and where.
-struct Aim {
+struct LoginTarget {
   std::string site;  // its URL
   std::string resource;
   std::string action;
 
-  friend auto operator<=>(const Aim&, const Aim&) = default;
+  friend auto operator<=>(const LoginTarget&, const LoginTarget&) = default;
 };
 
 struct SessionKey {
   std::string thumbprint;
-  Aim aim;
+  LoginTarget login_target;
 
   friend auto operator<=>(const SessionKey&, const SessionKey&) = default;
 };

@@ -1,6 +1,6 @@
 # quorate-gateway: the process around the gateway.
 quorate_module(client/gateway/program
-  SOURCES check_sshd.cpp run.cpp words.cpp
+  SOURCES check_sshd.cpp run.cpp format.cpp
   PUBLIC quorate::crypto_base quorate::client_gateway_config quorate::client_gateway_core
          quorate::client_gateway_server
   PRIVATE quorate::client_gateway_sshd quorate::client_gateway_login_driver quorate::client_gateway_memory quorate::client_gateway_status

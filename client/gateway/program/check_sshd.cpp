@@ -80,7 +80,7 @@ std::string path_of_sshd() {
   return ::access(usual, X_OK) != 0 && ::access(own, X_OK) == 0 ? own : usual;
 }
 
-std::string findings_in_words(const SshdFindings& found, const std::string& about) {
+std::string format_findings(const SshdFindings& found, const std::string& about) {
   std::string out;
   if (found.doors.empty()) {
     out = "sshd lets nobody in" + about + " without asking the gateway.\n";
@@ -118,7 +118,7 @@ Result<SshdChecked> check_sshd(const SshdAsked& asked) {
                           asked.connections.empty() ? SshdReport::About::anybody
                                                     : SshdReport::About::one_connection},
                          command));
-  return SshdChecked{findings_in_words(found, about), found.doors.empty()};
+  return SshdChecked{format_findings(found, about), found.doors.empty()};
 }
 
 }  // namespace quorate::gateway

@@ -14,7 +14,7 @@
 
 #include "client/gateway/core/judge.h"
 #include "client/gateway/login/driver/login_pages.h"
-#include "client/gateway/program/words.h"
+#include "client/gateway/program/format.h"
 #include "client/gateway/server/gateway.h"
 #include "client/gateway/server/refresher.h"
 #include "client/gateway/status/status_page.h"
@@ -122,7 +122,7 @@ Status Process::open_status(const fs::path& folder) {
   if (!config_.status) return Done{};
   QUORATE_TRY(const StatusSettings settings, StatusSettings::read(*config_.status, folder));
   QUORATE_TRY(status_,
-              StatusPage::open(settings, config_.name, [this] { return gateway_->knowledge(); }));
+              StatusPage::open(settings, config_.name, [this] { return gateway_->trust_state(); }));
   gateway_->add(*status_);
   gateway_->add_pages(StatusPage::path, *status_, Guard::rule);
   if (!settings.listen) return Done{};
@@ -188,12 +188,12 @@ Status Process::run(const RunOptions& options) {
                                         2 * attestation::largest_skew_s + 1));
   }
   refresher_ = std::make_unique<Refresher>(config_, folder, write_to_log);
-  QUORATE_TRY(auto knowledge, refresher_->begin(*memory_));
+  QUORATE_TRY(auto trust_state, refresher_->begin(*memory_));
   judge_ = std::make_unique<Judge>(config_, *memory_, entropy_);
   gateway_ = std::make_unique<Gateway>(io_, config_, *judge_, *memory_, unix_time_s);
   gateway_->add(log_);
   gateway_->add(*refresher_);
-  gateway_->learn(std::move(knowledge));
+  gateway_->learn(std::move(trust_state));
   QUORATE_CHECK(open_login(folder));
   QUORATE_CHECK(open_status(folder));
   QUORATE_CHECK(open_servers(folder));
@@ -232,7 +232,7 @@ Result<std::string> check(const fs::path& file) {
   std::string notes;
   Refresher refresher(config, file.parent_path(),
                       [&notes](const std::string& line) { notes += "note: " + line + "\n"; });
-  QUORATE_TRY(const auto knowledge, refresher.peek());
+  QUORATE_TRY(const auto trust_state, refresher.peek());
   if (login) {
     for (const std::string& note : login->notes) notes += "warning: " + note + "\n";
     const oidc::Issuer& provider = login->provider;
@@ -244,9 +244,9 @@ Result<std::string> check(const fs::path& file) {
                (leads_somewhere ? "" : ", and get nowhere: no [[route]] is for that host") + "\n";
     }
     notes +=
-        attestation::browsers_in_words({provider.name, provider.identifier}, knowledge->policy);
+        attestation::format_browsers({provider.name, provider.identifier}, trust_state->policy);
   }
-  return in_words(config, *knowledge, file.parent_path(), unix_time_s()) + notes;
+  return formatted(config, *trust_state, file.parent_path(), unix_time_s()) + notes;
 }
 
 Result<fs::path> socket_of(const fs::path& file) {

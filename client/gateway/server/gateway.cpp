@@ -53,14 +53,14 @@ const Gateway::Pages* Gateway::pages_at(std::string_view path) const {
   return longest;
 }
 
-void Gateway::learn(std::shared_ptr<const Knowledge> knowledge) {
+void Gateway::learn(std::shared_ptr<const TrustState> trust_state) {
   const std::lock_guard lock(mutex_);
-  knowledge_ = std::move(knowledge);
+  trust_state_ = std::move(trust_state);
 }
 
-std::shared_ptr<const Knowledge> Gateway::knowledge() const {
+std::shared_ptr<const TrustState> Gateway::trust_state() const {
   const std::lock_guard lock(mutex_);
-  return knowledge_;
+  return trust_state_;
 }
 
 void Gateway::answer(web::Request request, Reply reply) {
@@ -192,18 +192,18 @@ void Gateway::run() {
       batch.push_back(std::move(waiting_.front()));
       waiting_.pop_front();
     }
-    const std::shared_ptr<const Knowledge> knowledge = knowledge_;
+    const std::shared_ptr<const TrustState> trust_state = trust_state_;
     lock.unlock();
     for (const auto& task : tasks) task();
-    serve(batch, knowledge.get());
+    serve(batch, trust_state.get());
     lock.lock();
   }
 }
 
-void Gateway::serve(const std::vector<Waiting>& batch, const Knowledge* knowledge) {
+void Gateway::serve(const std::vector<Waiting>& batch, const TrustState* trust_state) {
   if (batch.empty()) return;
   std::vector<Verdict> verdicts;
-  if (knowledge != nullptr) verdicts = judge_all(batch, *knowledge);
+  if (trust_state != nullptr) verdicts = judge_all(batch, *trust_state);
   if (const auto alarm = memory_.take_alarm()) {
     for (Witness* witness : witnesses_) witness->alarm(*alarm);
   }
@@ -221,13 +221,13 @@ void Gateway::serve(const std::vector<Waiting>& batch, const Knowledge* knowledg
 
 // None where the memory could not be written: then nobody of them was let in.
 std::vector<Verdict> Gateway::judge_all(const std::vector<Waiting>& batch,
-                                        const Knowledge& knowledge) {
+                                        const TrustState& trust_state) {
   const std::uint64_t now_s = clock_();
   if (!memory_.begin(now_s)) return {};
   std::vector<Verdict> verdicts;
   verdicts.reserve(batch.size());
   for (const Waiting& waiting : batch) {
-    verdicts.push_back(judge_.judge(waiting.question, knowledge, now_s));
+    verdicts.push_back(judge_.judge(waiting.question, trust_state, now_s));
   }
   if (!memory_.commit()) return {};
   return verdicts;

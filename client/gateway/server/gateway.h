@@ -81,8 +81,8 @@ class Gateway final : public web::Service {
 
   // From any thread: the next batch rests on this. What is under way keeps what it began with.
   // Nothing: the door stays shut.
-  void learn(std::shared_ptr<const Knowledge> knowledge);
-  std::shared_ptr<const Knowledge> knowledge() const;
+  void learn(std::shared_ptr<const TrustState> trust_state);
+  std::shared_ptr<const TrustState> trust_state() const;
 
   void answer(web::Request request, Reply reply) override;
 
@@ -118,8 +118,8 @@ class Gateway final : public web::Service {
   void note(const std::string& peer, Endpoint endpoint, const Error& error);
   web::Answer unreadable(const web::Request& request, Endpoint endpoint, const Error& error);
   void run();
-  void serve(const std::vector<Waiting>& batch, const Knowledge* knowledge);
-  std::vector<Verdict> judge_all(const std::vector<Waiting>& batch, const Knowledge& knowledge);
+  void serve(const std::vector<Waiting>& batch, const TrustState* trust_state);
+  std::vector<Verdict> judge_all(const std::vector<Waiting>& batch, const TrustState& trust_state);
   void turn_away(const Judged& judged);
 
   boost::asio::io_context& io_;
@@ -134,7 +134,7 @@ class Gateway final : public web::Service {
 
   mutable std::mutex mutex_;  // guards what follows
   std::condition_variable changed_;
-  std::shared_ptr<const Knowledge> knowledge_;
+  std::shared_ptr<const TrustState> trust_state_;
   std::deque<Waiting> waiting_;
   std::deque<std::function<void()>> tasks_;
   bool is_stopping_ = false;

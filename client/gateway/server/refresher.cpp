@@ -94,10 +94,10 @@ Result<std::string> Refresher::read_beside_policy(const std::string& path) {
   return policy_.files.try_emplace(path, std::move(text)).first->second;
 }
 
-Result<std::shared_ptr<const Knowledge>> Refresher::know() {
+Result<std::shared_ptr<const TrustState>> Refresher::know() {
   const PolicySource source{policy_.text, (folder_ / config_.policy_file).string(),
                             [this](const std::string& path) { return read_beside_policy(path); }};
-  return Knowledge::of(config_, source, trust_ ? &*trust_ : nullptr);
+  return TrustState::of(config_, source, trust_ ? &*trust_ : nullptr);
 }
 
 void Refresher::News::add(News later) {
@@ -172,7 +172,7 @@ Status Refresher::keep(Memory& memory) {
   return Done{};
 }
 
-Result<std::shared_ptr<const Knowledge>> Refresher::begin(Memory& memory) {
+Result<std::shared_ptr<const TrustState>> Refresher::begin(Memory& memory) {
   QUORATE_CHECK(read_policy());
   if (trust_) {
     QUORATE_TRY(const auto bundles, memory.kept(Memory::Trust::bundle));
@@ -189,12 +189,12 @@ Result<std::shared_ptr<const Knowledge>> Refresher::begin(Memory& memory) {
   }
   unkept_ = look();
   QUORATE_CHECK(keep(memory));
-  auto knowledge = know();
-  if (knowledge) warn_of((*knowledge)->policy);
-  return knowledge;
+  auto trust_state = know();
+  if (trust_state) warn_of((*trust_state)->policy);
+  return trust_state;
 }
 
-Result<std::shared_ptr<const Knowledge>> Refresher::peek() {
+Result<std::shared_ptr<const TrustState>> Refresher::peek() {
   QUORATE_CHECK(read_policy());
   look();
   return know();
@@ -250,19 +250,19 @@ void Refresher::warn_of(const attestation::Policy& policy) {
 
 // `before`: the policy to go back to, where there is a new one that does not load.
 void Refresher::learn(Gateway& gateway, const PolicyText* before) {
-  auto knowledge = know();
+  auto trust_state = know();
   const bool is_split = trust_ && trust_->chain().split();
-  if (!knowledge && before != nullptr && !is_split) {
-    log_("reload: the policy before stays in force: " + knowledge.error().message);
+  if (!trust_state && before != nullptr && !is_split) {
+    log_("reload: the policy before stays in force: " + trust_state.error().message);
     policy_ = *before;
-    knowledge = know();  // with the lists and bundles of today
-  } else if (knowledge && before != nullptr) {
+    trust_state = know();  // with the lists and bundles of today
+  } else if (trust_state && before != nullptr) {
     log_("reloaded");
-    warn_of((*knowledge)->policy);
+    warn_of((*trust_state)->policy);
   }
   // What was known before would let in those whom today's trust does not.
-  if (!knowledge) log_("nobody is let in: " + knowledge.error().message);
-  gateway.learn(knowledge ? *std::move(knowledge) : nullptr);
+  if (!trust_state) log_("nobody is let in: " + trust_state.error().message);
+  gateway.learn(trust_state ? *std::move(trust_state) : nullptr);
 }
 
 }  // namespace quorate::gateway

@@ -31,7 +31,7 @@
 #include <thread>
 #include <vector>
 
-#include "client/gateway/core/knowledge.h"
+#include "client/gateway/core/trust_state.h"
 #include "client/gateway/memory/memory.h"
 #include "client/gateway/server/gateway.h"
 
@@ -48,10 +48,10 @@ class Refresher final : public Witness {
   Refresher& operator=(const Refresher&) = delete;
 
   // Takes what the memory kept, and what there is now. `configuration`, `equivocation`, `io`.
-  [[nodiscard]] Result<std::shared_ptr<const Knowledge>> begin(Memory& memory);
+  [[nodiscard]] Result<std::shared_ptr<const TrustState>> begin(Memory& memory);
 
   // The same without a memory: for a look at what there is.
-  [[nodiscard]] Result<std::shared_ptr<const Knowledge>> peek();
+  [[nodiscard]] Result<std::shared_ptr<const TrustState>> peek();
 
   void follow(Gateway& gateway);
   void hurry();
@@ -78,7 +78,7 @@ class Refresher final : public Witness {
   Result<std::string> read_file(const std::string& path) const;
   Result<std::string> read_beside_policy(const std::string& path);
   Result<std::string> read_trust(const std::string& name);
-  Result<std::shared_ptr<const Knowledge>> know();
+  Result<std::shared_ptr<const TrustState>> know();
   Status read_policy();
   News look();
   void look_for_bundles(News& news);

@@ -75,7 +75,7 @@ void Quorums::run() {
     });
     // Not std::ranges': clang 14 does not compile what libstdc++ 12 has there.
     std::stable_partition(seen.nodes.begin(), seen.nodes.end(), [](const status::Node& node) {
-      return !node.is_reachable || !node.has_custody() || !node.trouble.empty();
+      return !node.is_reachable || !node.has_custody() || !node.problem.empty();
     });
     lock.lock();
     seen_ = {std::move(seen.roots), std::move(seen.nodes)};

@@ -18,16 +18,16 @@ std::string joined(const std::set<std::string>& words) {
   return out;
 }
 
-std::vector<status::Document> documents_of(const Knowledge& knowledge) {
+std::vector<status::Document> documents_of(const TrustState& trust_state) {
   std::vector<status::Document> found;
-  const auto* const bundles = std::get_if<attestation::KnownBundles>(&knowledge.bundles);
+  const auto* const bundles = std::get_if<attestation::KnownBundles>(&trust_state.bundles);
   if (bundles != nullptr && !bundles->hashes.empty()) {
     found.push_back(
         {status::Document::Kind::bundle, bundles->hashes.rbegin()->first, bundles->expires_s});
   }
-  if (knowledge.revocations) {
-    found.push_back({status::Document::Kind::revocation, knowledge.revocations->number(),
-                     knowledge.revocations->next_update()});
+  if (trust_state.revocations) {
+    found.push_back({status::Document::Kind::revocation, trust_state.revocations->number(),
+                     trust_state.revocations->next_update()});
   }
   return found;
 }
@@ -86,7 +86,7 @@ void StatusPage::turned_away() { count({now_ms(), status::Outcome::refused, "una
 // Only its memory raises any.
 void StatusPage::alarm(const std::string& what) {
   const std::lock_guard lock(mutex_);
-  disk_trouble_ = what;
+  disk_problem_ = what;
 }
 
 void StatusPage::count(status::Decision decision) {
@@ -101,7 +101,7 @@ status::Overview StatusPage::overview() const {
   overview.version = std::string(version);
   overview.now_ms = now_ms();
   overview.started_ms = started_ms_;
-  if (const auto knowledge = knows_()) overview.documents = documents_of(*knowledge);
+  if (const auto trust_state = knows_()) overview.documents = documents_of(*trust_state);
   if (quorums_) {
     Quorums::Seen seen = quorums_->seen();
     overview.roots = std::move(seen.roots);
@@ -109,7 +109,7 @@ status::Overview StatusPage::overview() const {
   }
   const std::lock_guard lock(mutex_);
   overview.tally = tally_;
-  overview.disk_trouble = disk_trouble_;
+  overview.disk_problem = disk_problem_;
   return overview;
 }
 

@@ -21,7 +21,7 @@
 #include <optional>
 #include <string>
 
-#include "client/gateway/core/knowledge.h"
+#include "client/gateway/core/trust_state.h"
 #include "client/gateway/server/gateway.h"
 #include "client/gateway/status/quorums.h"
 #include "client/home/roster.h"
@@ -42,7 +42,7 @@ struct StatusSettings {
 
 class StatusPage final : public web::Service, public Witness {
  public:
-  using Knows = std::function<std::shared_ptr<const Knowledge>()>;
+  using Knows = std::function<std::shared_ptr<const TrustState>()>;
   static constexpr const char* path = "/status";
 
   // Fails as Quorums::watch() does.
@@ -69,7 +69,7 @@ class StatusPage final : public web::Service, public Witness {
   const std::uint64_t started_ms_;
   mutable std::mutex mutex_;  // guards what follows
   status::Tally tally_;
-  std::string disk_trouble_;
+  std::string disk_problem_;
   status::Endpoint endpoint_;
 };
 

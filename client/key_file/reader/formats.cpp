@@ -13,7 +13,7 @@ constexpr const char* new_root =
 
 }  // namespace
 
-Result<Key> key_of(const Halves& halves, std::string format, std::string name) {
+Result<Key> key_of(const KeyParts& halves, std::string format, std::string name) {
   SecretBytes<32> seed;
   if (halves.seed.size() != 32) return damaged("the private key has not 32 bytes");
   std::copy(halves.seed.begin(), halves.seed.end(), seed.writable().begin());

@@ -25,12 +25,12 @@ using Passphrase = std::optional<Wiped>;
 [[nodiscard]] Result<Wiped> read_rsa_der(ByteView bytes, const std::string& dek_info,
                                          const Passphrase& passphrase);
 
-struct Halves {
+struct KeyParts {
   ByteView seed;
   std::optional<ByteView> public_key;  // none where the format has none
 };
 // The one way to a Key: refuses halves that do not belong together.
-[[nodiscard]] Result<Key> key_of(const Halves& halves, std::string format, std::string name = "");
+[[nodiscard]] Result<Key> key_of(const KeyParts& halves, std::string format, std::string name = "");
 
 // Passes over line ends, blanks, and the > of a quoted mail.
 std::optional<Wiped> secret_from_base64(std::string_view text);

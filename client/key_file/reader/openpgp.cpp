@@ -136,7 +136,7 @@ Result<ByteView> next_mpi(ssh::Reader& in) {
 }
 
 // Of a secret key packet without protection (sections 4.2 and 5.5.3). librnp has no call for them.
-Result<Halves> numbers_in(ByteView packet) {
+Result<KeyParts> numbers_in(ByteView packet) {
   ssh::Reader in(packet);
   // It is shorter than 192 bytes, so that either form of header has two.
   QUORATE_CHECK(in.raw(2 + 1 + 4 + 1, "header, version, time and algorithm"));
@@ -149,7 +149,7 @@ Result<Halves> numbers_in(ByteView packet) {
   if (protection != 0 || point.size() != 33 || seed.size() > 32) {
     return fail(Code::malformed, "its numbers are not those of Ed25519");
   }
-  return Halves{seed, point.subspan(1)};
+  return KeyParts{seed, point.subspan(1)};
 }
 
 Result<Wiped> open_packet(const Listed& key, const Passphrase& passphrase) {
@@ -207,7 +207,7 @@ Result<Key> read_openpgp(ByteView bytes, const Passphrase& passphrase, std::stri
   }
   QUORATE_TRY(const Listed* const chosen, chosen_of(keys, choice));
   QUORATE_TRY(const Wiped packet, open_packet(*chosen, passphrase));
-  const Result<Halves> numbers = numbers_in(packet.expose());
+  const Result<KeyParts> numbers = numbers_in(packet.expose());
   if (!numbers) return damaged(numbers.error().message);
   SecretBytes<32> seed;  // as a number it has lost its leading zeros
   std::copy_backward(numbers->seed.begin(), numbers->seed.end(), seed.writable().end());

@@ -20,7 +20,7 @@ class JobFor final : public Job {
   JobFor(Step step, Code declined, std::chrono::milliseconds patience)
       : step_(std::move(step)), declined_(declined), patience_(patience) {}
 
-  std::optional<Trouble> attempt(Session& session) override {
+  std::optional<Problem> attempt(Session& session) override {
     Answer<T> answer = step_(session);
     if (!answer) return std::move(answer).error();
     result_ = *std::move(answer);
@@ -114,7 +114,7 @@ class TokenBackend final : public Backend, private ResidentShares {
       this_engine->connection().forget_handles();
       const auto left = session.find_all(key);
       if (!left) return tl::unexpected(left.error());
-      if (!left->empty()) return trouble(Remedy::report, "a destroyed key is still in the token");
+      if (!left->empty()) return problem(Remedy::report, "a destroyed key is still in the token");
       return Done{};
     }));
     // Nobody asks for it again: a power cut must not bring it back.
@@ -160,7 +160,7 @@ class TokenBackend final : public Backend, private ResidentShares {
         [key, base = Bytes(base.begin(), base.end())](Session& session) -> Answer<Bytes> {
           QUORATE_TRY(const auto found, session.find_resident(key));
           if (found.empty())
-            return trouble(Remedy::missing, "the token has lost this root's RSA share");
+            return problem(Remedy::missing, "the token has lost this root's RSA share");
           return session.raise(found.front(), base);
         });
   }
@@ -171,7 +171,7 @@ class TokenBackend final : public Backend, private ResidentShares {
     for (const ObjectHandle handle : found) QUORATE_CHECK(session.destroy(handle));
     QUORATE_TRY(const auto left, session.find_resident(key));
     if (!left.empty())
-      return trouble(Remedy::report, "a destroyed RSA share is still in the token");
+      return problem(Remedy::report, "a destroyed RSA share is still in the token");
     return !found.empty();
   }
 
@@ -198,7 +198,7 @@ class TokenBackend final : public Backend, private ResidentShares {
   // and so does a process without file descriptors. Only a token that opens the canary is believed.
   static Answer<Done> check_presence(Engine& engine, Session& session) {
     const auto well = engine.connection().check_canary(session);
-    if (!well) return trouble(Remedy::suspect, well.error().text);
+    if (!well) return problem(Remedy::suspect, well.error().text);
     return Done{};
   }
 

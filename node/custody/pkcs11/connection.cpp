@@ -10,9 +10,9 @@ namespace {
 
 constexpr std::size_t most_handles = 1024;
 
-Health suspect(const Trouble& trouble) {
+Health suspect(const Problem& problem) {
   return {State::suspect,
-          "the token answers " + trouble.text + "; the node keeps trying, look at the device"};
+          "the token answers " + problem.text + "; the node keeps trying, look at the device"};
 }
 
 // Of a token that we are logged in to.
@@ -32,7 +32,7 @@ Health ready(PinState pin) {
   return health;
 }
 
-Error error_of(const Trouble& trouble) { return {Code::token_suspect, trouble.text}; }
+Error error_of(const Problem& problem) { return {Code::token_suspect, problem.text}; }
 
 State state_of(Code code) {
   if (code == Code::token_wrong) return State::wrong_token;
@@ -114,7 +114,7 @@ Health Connection::link(const Module::Use& use) {
   if (const Answer<Done> opened = check_canary(*session); !opened) return suspect(opened.error());
   const auto took = std::chrono::steady_clock::now() - began;
   if (took > config_.deadline) {
-    return {State::suspect, "the token takes " + seconds_in_words(took) +
+    return {State::suspect, "the token takes " + format_seconds(took) +
                                 " for an operation, and nobody waits so long for it"};
   }
   // The work is done in other sessions than this one.
@@ -160,14 +160,14 @@ std::optional<Health> Connection::log_in(const Session& session, PinState pin_st
   return refused(*pin, done.error());
 }
 
-Health Connection::refused(const Pin& pin, const Trouble& trouble) {
+Health Connection::refused(const Pin& pin, const Problem& problem) {
   if (const Status remembered = refused_pin_.remember(pin); !remembered) {
     log(remembered.error().message);
   }
-  refused_state_ = trouble.code == CKR_PIN_LOCKED ? State::pin_locked : State::pin_refused;
+  refused_state_ = problem.code == CKR_PIN_LOCKED ? State::pin_locked : State::pin_refused;
   return {refused_state_, refused_state_ == State::pin_locked
                               ? std::string(pin_is_locked) + ", then write " + pin.origin + " anew"
-                              : "the token refused " + pin.origin + " (" + trouble.text +
+                              : "the token refused " + pin.origin + " (" + problem.text +
                                     "); it is not tried again until it changes" +
                                     advice_on_marks(pin, config_.pin_text)};
 }
@@ -176,7 +176,7 @@ Answer<Session> Connection::open_session(const Module::Use& use) {
   const std::lock_guard lock(link_mutex_);
   if (generation_ != use.generation() || !anchor_) {
     if (const Health health = link(use); health.state != State::ready) {
-      return trouble(Remedy::suspect, health.advice);
+      return problem(Remedy::suspect, health.advice);
     }
   }
   Answer<Session> session = Session::open(functions_, *slot_, generation_, sealing_);
@@ -187,7 +187,7 @@ Answer<Session> Connection::open_session(const Module::Use& use) {
   if (!*logged_in) {
     forget_handles();  // they died with the login
     if (const auto unwell = log_in(*session, PinState::good)) {
-      return trouble(Remedy::suspect, unwell->advice);
+      return problem(Remedy::suspect, unwell->advice);
     }
   }
   return session;
@@ -217,7 +217,7 @@ Answer<Done> Connection::check_canary(const Session& session) const {
   if (!key) return tl::unexpected(key.error());
   SessionWrapper wrapper(session, *key, sealing_->way);
   if (const Status opened = open_canary(wrapper, seal_key(), sealing_->canary); !opened) {
-    return trouble(Remedy::suspect, "the canary does not open: " + opened.error().message);
+    return problem(Remedy::suspect, "the canary does not open: " + opened.error().message);
   }
   return Done{};
 }

@@ -62,7 +62,7 @@ class Connection {
  private:
   Health link(const Module::Use& use);
   std::optional<Health> log_in(const Session& session, PinState pin_state);
-  Health refused(const Pin& pin, const Trouble& trouble);
+  Health refused(const Pin& pin, const Problem& problem);
   void drop_anchor(const Module::Use& use);
   void log(const std::string& sentence) const;
 

@@ -66,7 +66,7 @@ Health Engine::health() const {
   const Pulse::Span silence = pulse_.silence(Clock::now());
   if (silence > connection_.config().longest_silence) {
     return {State::suspect,
-            "the token has not answered for " + seconds_in_words(silence) + "; look at the device"};
+            "the token has not answered for " + format_seconds(silence) + "; look at the device"};
   }
   const std::string slow = pulse_.note();
   if (!slow.empty()) now.note += (now.note.empty() ? "" : "; ") + slow;
@@ -76,7 +76,7 @@ Health Engine::health() const {
 void Engine::retry_now() {
   const std::lock_guard lock(mutex_);
   if (health_.state == State::ready) return;
-  wish_ = Wish::at_once;
+  reconnect_ = Reconnect::at_once;
   keeper_.notify_all();
 }
 
@@ -151,7 +151,7 @@ void Engine::settle(const std::shared_ptr<Job>& job, Outcome outcome, std::uint6
     --lost_;  // the caller is gone, but the worker is back
     pulse_.hear(Clock::now());
     if (health_.state != State::ready) {
-      wish_ = Wish::at_once;
+      reconnect_ = Reconnect::at_once;
       keeper_.notify_all();
     }
     return;
@@ -184,16 +184,16 @@ Engine::Outcome Engine::perform(Job& job, std::optional<Session>& session) {
     reconnect(use.error().message);
     return {tl::unexpected(use.error())};
   }
-  std::optional<Trouble> trouble = attempt(job, session, *use);
-  if (trouble && (trouble->remedy == Remedy::renew || trouble->remedy == Remedy::missing)) {
+  std::optional<Problem> problem = attempt(job, session, *use);
+  if (problem && (problem->remedy == Remedy::renew || problem->remedy == Remedy::missing)) {
     connection_.forget_handles();
-    trouble = attempt(job, session, *use);
+    problem = attempt(job, session, *use);
   }
-  if (!trouble) return {Done{}};
-  return judge(job, *trouble, *use);
+  if (!problem) return {Done{}};
+  return judge(job, *problem, *use);
 }
 
-std::optional<Trouble> Engine::attempt(Job& job, std::optional<Session>& session,
+std::optional<Problem> Engine::attempt(Job& job, std::optional<Session>& session,
                                        const Module::Use& use) {
   if (session && session->generation() != use.generation()) {
     session->abandon();
@@ -204,44 +204,44 @@ std::optional<Trouble> Engine::attempt(Job& job, std::optional<Session>& session
     if (!opened) return std::move(opened).error();
     session = *std::move(opened);
   }
-  std::optional<Trouble> trouble = job.attempt(*session);
-  if (trouble) session.reset();  // some tokens leave it stuck in the middle of an operation
-  return trouble;
+  std::optional<Problem> problem = job.attempt(*session);
+  if (problem) session.reset();  // some tokens leave it stuck in the middle of an operation
+  return problem;
 }
 
-Engine::Outcome Engine::judge(Job& job, const Trouble& trouble, const Module::Use& use) {
-  switch (trouble.remedy) {
+Engine::Outcome Engine::judge(Job& job, const Problem& problem, const Module::Use& use) {
+  switch (problem.remedy) {
     case Remedy::wait:
-      return {fail(Code::token_busy, "the token has no session to give (" + trouble.text +
+      return {fail(Code::token_busy, "the token has no session to give (" + problem.text +
                                          "): does another program hold them all?"),
               true};
     case Remedy::stop_login:
-      reconnect(trouble.text);
-      return {fail(Code::pin_refused, trouble.text)};
-    case Remedy::renew: reconnect(trouble.text); return {fail(Code::token_suspect, trouble.text)};
+      reconnect(problem.text);
+      return {fail(Code::pin_refused, problem.text)};
+    case Remedy::renew: reconnect(problem.text); return {fail(Code::token_suspect, problem.text)};
     case Remedy::missing:
     case Remedy::report:
     case Remedy::suspect: break;
   }
   Answer<Session> fresh = connection_.open_session(use);
   bool well = fresh && connection_.check_canary(*fresh);
-  if (well && trouble.remedy == Remedy::suspect && !job.is_long()) {
+  if (well && problem.remedy == Remedy::suspect && !job.is_long()) {
     // One device error may pass: damaged is only what a token that is well refuses again.
-    const std::optional<Trouble> again = job.attempt(*fresh);
+    const std::optional<Problem> again = job.attempt(*fresh);
     if (!again) return {Done{}};
     well = again->remedy == Remedy::suspect;
   }
-  if (well && trouble.remedy == Remedy::missing) return {fail(Code::key_missing, trouble.text)};
-  if (well && trouble.remedy == Remedy::report) {
-    complain(trouble.text + ": a mistake of ours, or of `quorate-node init`");
-    return {fail(Code::internal, trouble.text)};
+  if (well && problem.remedy == Remedy::missing) return {fail(Code::key_missing, problem.text)};
+  if (well && problem.remedy == Remedy::report) {
+    complain(problem.text + ": a mistake of ours, or of `quorate-node init`");
+    return {fail(Code::internal, problem.text)};
   }
   if (well) {
-    complain(trouble.text + ", while the token opens its canary");
-    return {fail(job.declined(), trouble.text + ", while the token opens its canary")};
+    complain(problem.text + ", while the token opens its canary");
+    return {fail(job.declined(), problem.text + ", while the token opens its canary")};
   }
-  reconnect(trouble.text);
-  return {fail(Code::token_suspect, trouble.text)};
+  reconnect(problem.text);
+  return {fail(Code::token_suspect, problem.text)};
 }
 
 void Engine::discard(std::optional<Session>& session) {
@@ -270,14 +270,14 @@ void Engine::complain(const std::string& what) {
 void Engine::request_reconnect(const std::string& why) {
   if (health_.state != State::ready) return;  // under way already
   set_health({State::suspect, why + "; the node is reconnecting"});
-  wish_ = Wish::reconnect;
+  reconnect_ = Reconnect::reconnect;
   keeper_.notify_all();
 }
 
 void Engine::set_health(Health health) {
   if (health.state != health_.state || health.note != health_.note) {
     if (const auto& log = connection_.config().log) {
-      log("custody: " + in_words(health) + (health.note.empty() ? "" : "; but " + health.note));
+      log("custody: " + formatted(health) + (health.note.empty() ? "" : "; but " + health.note));
     }
   }
   health_ = std::move(health);
@@ -293,7 +293,7 @@ void Engine::set_health(Health health) {
 // Nobody may ask for hours, and a device that is pulled meanwhile is to be seen.
 void Engine::watch(std::unique_lock<std::mutex>& lock) {
   const milliseconds every = connection_.config().look_every;
-  const auto is_over = [&] { return life_ == Life::stopping || wish_ != Wish::none; };
+  const auto is_over = [&] { return life_ == Life::stopping || reconnect_ != Reconnect::none; };
   while (!keeper_.wait_for(lock, every, is_over)) {
     const auto began = Clock::now();
     if (long_jobs_ > 0 || began - pulse_.heard() < every) continue;
@@ -315,7 +315,7 @@ void Engine::keep() {
   milliseconds wait = config.first_wait;
   std::unique_lock lock(mutex_);
   while (life_ != Life::stopping) {
-    wish_ = Wish::none;
+    reconnect_ = Reconnect::none;
     lock.unlock();
     Health health = connection_.connect();
     lock.lock();
@@ -331,8 +331,9 @@ void Engine::keep() {
       if (Clock::now() - tried > config.first_wait) wait = config.first_wait;
     }
     if (health_.state != State::ready && Clock::now() - tried < wait) {
-      keeper_.wait_until(lock, tried + jittered(wait),
-                         [&] { return life_ == Life::stopping || wish_ == Wish::at_once; });
+      keeper_.wait_until(lock, tried + jittered(wait), [&] {
+        return life_ == Life::stopping || reconnect_ == Reconnect::at_once;
+      });
       wait = std::min(2 * wait, config.longest_wait);
     }
   }

@@ -37,7 +37,7 @@ class Job {
   virtual ~Job() = default;
 
   // On a worker's thread, three times at most. Nothing when it went well.
-  virtual std::optional<Trouble> attempt(Session& session) = 0;
+  virtual std::optional<Problem> attempt(Session& session) = 0;
   // What it means when the token is well (the canary opens) and still fails this job.
   virtual Code declined() const { return Code::token_suspect; }
   // How long it may run where that is longer than the deadline.
@@ -81,8 +81,8 @@ class Engine : public std::enable_shared_from_this<Engine> {
   void work();
   void keep();
   Outcome perform(Job& job, std::optional<Session>& session);
-  Outcome judge(Job& job, const Trouble& trouble, const Module::Use& use);
-  std::optional<Trouble> attempt(Job& job, std::optional<Session>& session, const Module::Use& use);
+  Outcome judge(Job& job, const Problem& problem, const Module::Use& use);
+  std::optional<Problem> attempt(Job& job, std::optional<Session>& session, const Module::Use& use);
   void discard(std::optional<Session>& session);
   void settle(const std::shared_ptr<Job>& job, Outcome outcome, std::uint64_t& rests_during);
   void give_up(const std::shared_ptr<Job>& job);
@@ -114,7 +114,7 @@ class Engine : public std::enable_shared_from_this<Engine> {
   std::size_t lost_ = 0;        // workers in a call that was given up
   std::size_t resting_ = 0;     // workers without a session until the next connection
   std::size_t ended_ = 0;       // threads
-  enum class Wish : unsigned char { none, reconnect, at_once } wish_ = Wish::none;
+  enum class Reconnect : unsigned char { none, reconnect, at_once } reconnect_ = Reconnect::none;
   enum class Life : unsigned char { running, stopping } life_ = Life::running;
   std::vector<std::thread> threads_;
 };

@@ -76,7 +76,7 @@ const Known* find(ReturnValue code) {
 
 }  // namespace
 
-Trouble trouble_of(std::string_view call, ReturnValue code) {
+Problem problem_of(std::string_view call, ReturnValue code) {
   std::string text = std::string(call) + ": " + name(code);
   if (code != CKR_DEVICE_MEMORY) return {remedy_of(code), code, std::move(text)};
   // Some say so of sessions, too.

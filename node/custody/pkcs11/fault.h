@@ -21,27 +21,27 @@ enum class Remedy : unsigned char {
   report,      // our mistake or a wrong `init`: say it, never retry
 };
 
-struct Trouble {
+struct Problem {
   Remedy remedy;
   ReturnValue code;  // CKR_OK where the trouble is not a return value's
   std::string text;  // "C_Decrypt: CKR_DEVICE_ERROR"
 };
 
 template <typename T>
-using Answer = tl::expected<T, Trouble>;
+using Answer = tl::expected<T, Problem>;
 
 Remedy remedy_of(ReturnValue code);
 std::string name(ReturnValue code);
 // What a call answered, `C_Decrypt`: some codes mean another thing there than elsewhere.
-Trouble trouble_of(std::string_view call, ReturnValue code);
+Problem problem_of(std::string_view call, ReturnValue code);
 
-inline tl::unexpected<Trouble> trouble(const char* call, ReturnValue code) {
-  return tl::unexpected<Trouble>(trouble_of(call, code));
+inline tl::unexpected<Problem> problem(const char* call, ReturnValue code) {
+  return tl::unexpected<Problem>(problem_of(call, code));
 }
 
 // For a condition that is no return value.
-inline tl::unexpected<Trouble> trouble(Remedy remedy, std::string text) {
-  return tl::unexpected<Trouble>(Trouble{remedy, 0, std::move(text)});
+inline tl::unexpected<Problem> problem(Remedy remedy, std::string text) {
+  return tl::unexpected<Problem>(Problem{remedy, 0, std::move(text)});
 }
 
 }  // namespace quorate::custody::pkcs11

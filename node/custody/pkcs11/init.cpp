@@ -26,16 +26,16 @@ struct Site {
   }
 };
 
-tl::unexpected<Error> refused(const Trouble& trouble, const TokenUri& token) {
-  if (trouble.code == CKR_PIN_LOCKED) return fail(Code::pin_locked, pin_is_locked);
-  if (trouble.code == CKR_USER_PIN_NOT_INITIALIZED) {
+tl::unexpected<Error> refused(const Problem& problem, const TokenUri& token) {
+  if (problem.code == CKR_PIN_LOCKED) return fail(Code::pin_locked, pin_is_locked);
+  if (problem.code == CKR_USER_PIN_NOT_INITIALIZED) {
     return fail(Code::pin_missing, no_user_pin(token));
   }
-  if (trouble.remedy == Remedy::stop_login) {
-    return fail(Code::pin_refused, "the token refused the PIN (" + trouble.text + ")");
+  if (problem.remedy == Remedy::stop_login) {
+    return fail(Code::pin_refused, "the token refused the PIN (" + problem.text + ")");
   }
-  const Code code = trouble.remedy == Remedy::report ? Code::configuration : Code::token_suspect;
-  return fail(code, "the token answers " + trouble.text);
+  const Code code = problem.remedy == Remedy::report ? Code::configuration : Code::token_suspect;
+  return fail(code, "the token answers " + problem.text);
 }
 
 Result<Site> log_in(void* functions, const TokenUri& token, const Pin& pin, const Module::Use& use,
@@ -107,16 +107,16 @@ struct Chosen {
   std::string refused_attributes;
 };
 
-Attempt<Chosen> try_mode(const Site& site, const std::vector<Way>& ways, const Wish& wish) {
+Attempt<Chosen> try_mode(const Site& site, const std::vector<Way>& ways, const Params& params) {
   Sealing sealing;
   sealing.way = ways.front();
-  sealing.existing_key = wish.existing_key;
+  sealing.existing_key = params.existing_key;
   site.entropy->fill(sealing.seal_key);
   const KeyId seal_key{KeyKind::seal, sealing.seal_key};
   const Answer<Session> session = site.session(sealing);
   if (!session) return tl::unexpected(session.error().text);
   Session::Generated key{};
-  if (wish.existing_key.empty()) {
+  if (params.existing_key.empty()) {
     Answer<Session::Generated> made = session->generate(seal_key);
     if (!made) return tl::unexpected(made.error().text);
     key = *std::move(made);
@@ -132,7 +132,7 @@ Attempt<Chosen> try_mode(const Site& site, const std::vector<Way>& ways, const W
     if (works) return Chosen{*std::move(works), key.refused_attributes};
     why = works.error();
   }
-  if (wish.existing_key.empty()) {
+  if (params.existing_key.empty()) {
     if (const auto gone = session->destroy(key.handle); !gone) {
       why += ", and the key of this trial stays in the token (" + gone.error().text + ")";
     }
@@ -164,7 +164,7 @@ std::optional<std::string> why_no_share_keys(const Site& site, const Sealing& se
   return std::nullopt;
 }
 
-Result<TokenKeys> choose(const Site& site, const Wish& wish) {
+Result<TokenKeys> choose(const Site& site, const Params& params) {
   constexpr WrapMode modes[] = {WrapMode::gcm, WrapMode::gcm_device_iv, WrapMode::cbc,
                                 WrapMode::rsa_oaep};
   const auto mechanisms = mechanisms_of(site);
@@ -173,11 +173,11 @@ Result<TokenKeys> choose(const Site& site, const Wish& wish) {
   };
   TokenKeys keys;
   for (const WrapMode mode : modes) {
-    if (wish.mode && mode != *wish.mode) continue;
+    if (params.mode && mode != *params.mode) continue;
     const std::vector<Way> ways = ways_of(mode);
     Attempt<Chosen> works = tl::unexpected<std::string>("the token does not offer it");
-    if (wish.mode || std::any_of(ways.begin(), ways.end(), is_named)) {
-      works = try_mode(site, ways, wish);
+    if (params.mode || std::any_of(ways.begin(), ways.end(), is_named)) {
+      works = try_mode(site, ways, params);
     }
     if (works) {
       keys.sealing = std::move(works->sealing);
@@ -190,9 +190,9 @@ Result<TokenKeys> choose(const Site& site, const Wish& wish) {
     keys.passed_over += std::string(name(mode)) + ": " + works.error();
   }
   return fail(Code::configuration,
-              (wish.existing_key.empty()
+              (params.existing_key.empty()
                    ? "this token can't seal the node's secrets ("
-                   : "the key \"" + wish.existing_key + "\" can't be the node's seal key (") +
+                   : "the key \"" + params.existing_key + "\" can't be the node's seal key (") +
                   keys.passed_over + ")");
 }
 
@@ -215,8 +215,8 @@ Status look_again(const Site& site, const Sealing& sealing) {
 }
 
 Status remove_key(const Site& site, const Sealing& sealing) {
-  const auto failed = [](const Trouble& trouble) {
-    return fail(Code::token_suspect, trouble.text);
+  const auto failed = [](const Problem& problem) {
+    return fail(Code::token_suspect, problem.text);
   };
   const Answer<Session> session = site.session(sealing);
   if (!session) return failed(session.error());
@@ -231,7 +231,7 @@ Status remove_key(const Site& site, const Sealing& sealing) {
 }  // namespace
 
 Result<TokenKeys> init_token_keys(const TokenUri& token, const PinSource& pin_source,
-                                  Entropy& entropy, const Shim& shim, const Wish& wish) {
+                                  Entropy& entropy, const Shim& shim, const Params& params) {
   QUORATE_TRY(const Pin pin, read_pin(pin_source));
   QUORATE_TRY(const std::shared_ptr<Module> module, Module::load(token.module_path));
   void* functions = shim ? shim(module->functions()) : module->functions();
@@ -244,7 +244,7 @@ Result<TokenKeys> init_token_keys(const TokenUri& token, const PinSource& pin_so
     QUORATE_TRY(const Module::Use use, module->use(patience));
     generation = use.generation();
     QUORATE_TRY(const Site site, log_in(functions, token, pin, use, &entropy));
-    QUORATE_TRY(keys, choose(site, wish));
+    QUORATE_TRY(keys, choose(site, params));
     if (const auto why = why_no_share_keys(site, keys.sealing)) {
       keys.sealing.shares = Sealing::Shares::seal_key;
       keys.note = "all shares are sealed under one key (" + *why +

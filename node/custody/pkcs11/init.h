@@ -11,7 +11,7 @@
 namespace quorate::custody::pkcs11 {
 
 // What an operator may settle; else it is found out.
-struct Wish {
+struct Params {
   std::optional<WrapMode> mode;
   // The label of an AES or RSA key that the maker's tool made, to be the seal key.
   std::string existing_key;
@@ -33,7 +33,7 @@ struct TokenKeys {
 // token_wrong, pin_missing, pin_refused, pin_locked, token_suspect. A wrong PIN is tried once.
 [[nodiscard]] Result<TokenKeys> init_token_keys(const TokenUri& token, const PinSource& pin,
                                                 Entropy& entropy, const Shim& shim = {},
-                                                const Wish& wish = {});
+                                                const Params& params = {});
 
 // Takes it back, for an `init` that fails later. A key that was there before stays.
 [[nodiscard]] Status remove_token_keys(const TokenUri& token, const PinSource& pin,

@@ -49,13 +49,13 @@ CK_ATTRIBUTE attribute(CK_ATTRIBUTE_TYPE type, ByteView value) {
 Answer<std::vector<ObjectHandle>> find_objects(CK_FUNCTION_LIST& token, CK_SESSION_HANDLE session,
                                                std::vector<CK_ATTRIBUTE> wanted) {
   CK_RV code = token.C_FindObjectsInit(session, wanted.data(), wanted.size());
-  if (code != CKR_OK) return trouble("C_FindObjectsInit", code);
+  if (code != CKR_OK) return problem("C_FindObjectsInit", code);
   std::vector<ObjectHandle> found(8);
   CK_ULONG count = 0;
   code = token.C_FindObjects(session, found.data(), found.size(), &count);
   const CK_RV end = token.C_FindObjectsFinal(session);
-  if (code != CKR_OK) return trouble("C_FindObjects", code);
-  if (end != CKR_OK) return trouble("C_FindObjectsFinal", end);
+  if (code != CKR_OK) return problem("C_FindObjects", code);
+  if (end != CKR_OK) return problem("C_FindObjectsFinal", end);
   found.resize(count);
   return found;
 }
@@ -67,7 +67,7 @@ Answer<Bytes> value_of(CK_FUNCTION_LIST& token, CK_SESSION_HANDLE session, Objec
   CK_ATTRIBUTE asked{type, value.data(), static_cast<CK_ULONG>(value.size())};
   const CK_RV code = token.C_GetAttributeValue(session, object, &asked, 1);
   if (code == CKR_ATTRIBUTE_TYPE_INVALID || code == CKR_ATTRIBUTE_SENSITIVE) return Bytes{};
-  if (code != CKR_OK) return trouble("C_GetAttributeValue", code);
+  if (code != CKR_OK) return problem("C_GetAttributeValue", code);
   // "Not available" is the largest number.
   value.resize(asked.ulValueLen > value.size() ? 0 : asked.ulValueLen);
   return value;
@@ -181,9 +181,9 @@ Answer<ObjectHandle> Session::find_one(const KeyId& asked) const {
       is_existing(key) ? (wrap_mode() == WrapMode::rsa_oaep ? "RSA key \"" : "AES key \"") +
                              sealing_->existing_key + "\""
                        : "key " + std::string(label_of(key.kind)) + " " + to_hex(key.id);
-  if (found->empty()) return trouble(Remedy::missing, "the token has no " + title);
+  if (found->empty()) return problem(Remedy::missing, "the token has no " + title);
   if (found->size() > 1) {
-    return trouble(Remedy::report, "the token has more than one " + title);
+    return problem(Remedy::report, "the token has more than one " + title);
   }
   if (const auto checked = check_attributes(found->front()); !checked) {
     return tl::unexpected(checked.error());
@@ -208,7 +208,7 @@ Answer<Done> Session::check_attributes(ObjectHandle key) const {
     const Answer<Bytes> told = value_of(table(functions_), handle_, key, demand.type);
     if (!told) return tl::unexpected(told.error());
     if (told->size() == sizeof(CK_BBOOL) && told->front() != demand.value) {
-      return trouble(Remedy::report,
+      return problem(Remedy::report,
                      std::string("the key is not what we make: it ") + demand.otherwise);
     }
   }
@@ -247,7 +247,7 @@ Answer<Session::Generated> Session::generate(const KeyId& key) const {
     made.refused_attributes.clear();
     code = make({attribute(CKA_LABEL, bytes_of(label)), attribute(cka_kms_algorithm, algorithm)});
   }
-  if (code != CKR_OK) return trouble(is_pair ? "C_GenerateKeyPair" : "C_GenerateKey", code);
+  if (code != CKR_OK) return problem(is_pair ? "C_GenerateKeyPair" : "C_GenerateKey", code);
   if (auto checked = check_attributes(made.handle); !checked) {
     if (const auto gone = destroy(made.handle); !gone) {
       checked.error().text += ", and it stays in the token (" + gone.error().text + ")";
@@ -266,7 +266,7 @@ Answer<Done> Session::destroy(ObjectHandle key) const {
     public_halves = *std::move(found);
   }
   const CK_RV code = token.C_DestroyObject(handle_, key);
-  if (code != CKR_OK) return trouble("C_DestroyObject", code);
+  if (code != CKR_OK) return problem("C_DestroyObject", code);
   // Some tokens took them along.
   for (const ObjectHandle half : public_halves) (void)token.C_DestroyObject(handle_, half);
   return Done{};
@@ -299,7 +299,7 @@ Answer<RsaPublicKey> Session::public_key_of(ObjectHandle key) const {
     if (!halves) return tl::unexpected(halves.error());
     tellers.insert(tellers.end(), halves->begin(), halves->end());
   }
-  return trouble(Remedy::report, "the token does not tell the public half of the key pair");
+  return problem(Remedy::report, "the token does not tell the public half of the key pair");
 }
 
 Answer<std::vector<ObjectHandle>> Session::find_resident(const KeyId& key) const {
@@ -330,7 +330,7 @@ Answer<Done> Session::create_resident(const KeyId& key, ByteView modulus, ByteVi
                         attribute(CKA_VALUE, share)};
   ObjectHandle made = 0;
   const CK_RV code = table(functions_).C_CreateObject(handle_, wanted.data(), wanted.size(), &made);
-  if (code != CKR_OK) return trouble("C_CreateObject", code);
+  if (code != CKR_OK) return problem("C_CreateObject", code);
   return Done{};
 }
 
@@ -349,10 +349,10 @@ Answer<Bytes> Session::raise(ObjectHandle share, ByteView base) const {
   ObjectHandle derived = 0;
   CK_RV code =
       token.C_DeriveKey(handle_, &derivation, share, wanted.data(), wanted.size(), &derived);
-  if (code != CKR_OK) return trouble("C_DeriveKey", code);
+  if (code != CKR_OK) return problem("C_DeriveKey", code);
   Answer<Bytes> power = value_of(token, handle_, derived, CKA_VALUE);
   code = token.C_DestroyObject(handle_, derived);
-  if (code != CKR_OK) return trouble("C_DestroyObject", code);
+  if (code != CKR_OK) return problem("C_DestroyObject", code);
   if (power && power->size() < base.size())
     power->insert(power->begin(), base.size() - power->size(), 0);
   return power;

@@ -26,10 +26,10 @@ Pulse::Span Pulse::silence(Time now) const {
 
 std::string Pulse::note() const {
   if (pace_ <= slow) return {};
-  return "slow: it takes " + seconds_in_words(pace_) + " for an operation";
+  return "slow: it takes " + format_seconds(pace_) + " for an operation";
 }
 
-std::string seconds_in_words(Pulse::Span span) {
+std::string format_seconds(Pulse::Span span) {
   const auto tenths = std::chrono::duration_cast<std::chrono::milliseconds>(span).count() / 100;
   const std::string whole = std::to_string(tenths / 10);
   return (tenths < 100 ? whole + "." + std::to_string(tenths % 10) : whole) + " s";

@@ -35,6 +35,6 @@ class Pulse {
 };
 
 // `0.5 s`, `12 s`.
-std::string seconds_in_words(Pulse::Span span);
+std::string format_seconds(Pulse::Span span);
 
 }  // namespace quorate::custody::pkcs11

@@ -71,7 +71,7 @@ Answer<Session> Session::open(void* functions, SlotId slot, std::uint64_t genera
   CK_SESSION_HANDLE handle = 0;
   const CK_RV code = table(functions).C_OpenSession(slot, CKF_SERIAL_SESSION | CKF_RW_SESSION,
                                                     nullptr, nullptr, &handle);
-  if (code != CKR_OK) return trouble("C_OpenSession", code);
+  if (code != CKR_OK) return problem("C_OpenSession", code);
   return Session(functions, slot, handle, generation, std::move(sealing));
 }
 
@@ -102,7 +102,7 @@ Session::~Session() {
 Answer<bool> Session::is_logged_in() const {
   CK_SESSION_INFO info{};
   const CK_RV code = table(functions_).C_GetSessionInfo(handle_, &info);
-  if (code != CKR_OK) return trouble("C_GetSessionInfo", code);
+  if (code != CKR_OK) return problem("C_GetSessionInfo", code);
   return info.state == CKS_RW_USER_FUNCTIONS;
 }
 
@@ -110,7 +110,7 @@ Answer<Done> Session::log_in(ByteView pin) const {
   const CK_RV code =
       table(functions_)
           .C_Login(handle_, CKU_USER, unconst(pin.data()), static_cast<CK_ULONG>(pin.size()));
-  if (code != CKR_OK && code != CKR_USER_ALREADY_LOGGED_IN) return trouble("C_Login", code);
+  if (code != CKR_OK && code != CKR_USER_ALREADY_LOGGED_IN) return problem("C_Login", code);
   return Done{};
 }
 

@@ -101,12 +101,12 @@ ByteArray<mac_size> mac(const DataKey& key, ByteView aad, ByteView ciphertext) {
 
 Answer<Bytes> encrypt_to(const RsaPublicKey& key, Way way, const DataKey& data_key) {
   if (key.modulus.size() < shortest_modulus) {
-    return trouble(Remedy::report, "the RSA key has less than 2048 bits");
+    return problem(Remedy::report, "the RSA key has less than 2048 bits");
   }
   std::optional<Bytes> encrypted =
       oaep_encrypt(key, way == Way::oaep_sha1 ? OaepHash::sha1 : OaepHash::sha256, data_key);
   if (!encrypted) {
-    return trouble(Remedy::report, "nothing can be encrypted to the public half of the key pair");
+    return problem(Remedy::report, "nothing can be encrypted to the public half of the key pair");
   }
   return *std::move(encrypted);
 }
@@ -161,7 +161,7 @@ Answer<DataKey> Session::unwrap(ObjectHandle key, ByteView wrapped, ByteView aad
   const ByteView ciphertext = wrapped.first(wrapped.size() - mac_size);
   if (sodium_memcmp(mac(**secret, aad, ciphertext).data(), wrapped.last(mac_size).data(),
                     mac_size) != 0) {
-    return trouble(Remedy::suspect, "the wrapped data key is none of ours");
+    return problem(Remedy::suspect, "the wrapped data key is none of ours");
   }
   Answer<DataKey> data_key = decrypt_oaep(key, ciphertext);
   // Nobody else made this, so whatever is wrong, it is the token.
@@ -179,16 +179,16 @@ Answer<Bytes> Session::encrypt(ObjectHandle key, ByteView iv, const DataKey& dat
   if (way == Way::gcm_iv_in_buffer) used_iv.resize(gcm_iv_size);
   Mechanism mechanism(way, used_iv, aad);
   CK_RV code = table(functions_).C_EncryptInit(handle_, mechanism.pointer(), key);
-  if (code != CKR_OK) return trouble("C_EncryptInit", code);
+  if (code != CKR_OK) return problem("C_EncryptInit", code);
   Bytes out(data_key_size + gcm_tag_size + appended_iv_size);
   CK_ULONG size = out.size();
   code =
       table(functions_)
           .C_Encrypt(handle_, unconst(data_key.expose().data()), data_key_size, out.data(), &size);
-  if (code != CKR_OK) return trouble("C_Encrypt", code);
+  if (code != CKR_OK) return problem("C_Encrypt", code);
   const std::size_t appended = way == Way::gcm_iv_appended ? appended_iv_size : 0;
   if (size != ciphertext_size(way) + appended) {
-    return trouble(Remedy::report, "C_Encrypt gave " + std::to_string(size) + " bytes");
+    return problem(Remedy::report, "C_Encrypt gave " + std::to_string(size) + " bytes");
   }
   const ByteView ciphertext = ByteView(out).first(ciphertext_size(way));
   if (appended > 0) {
@@ -197,7 +197,7 @@ Answer<Bytes> Session::encrypt(ObjectHandle key, ByteView iv, const DataKey& dat
   }
   // With one IV for all, GCM is worth nothing.
   if (mode_of(way) == WrapMode::gcm_device_iv && sodium_is_zero(used_iv.data(), used_iv.size())) {
-    return trouble(Remedy::report, "the token drew no IV");
+    return problem(Remedy::report, "the token drew no IV");
   }
   append(used_iv, ciphertext);
   return used_iv;
@@ -208,16 +208,16 @@ Answer<DataKey> Session::decrypt(ObjectHandle key, ByteView iv, ByteView ciphert
   Bytes own_iv(iv.begin(), iv.end());
   Mechanism mechanism(sealing_->way, own_iv, aad);
   CK_RV code = table(functions_).C_DecryptInit(handle_, mechanism.pointer(), key);
-  if (code != CKR_OK) return trouble("C_DecryptInit", code);
+  if (code != CKR_OK) return problem("C_DecryptInit", code);
   // Room for what some tokens write before they look at the tag.
   SecretBytes<data_key_size + gcm_tag_size> opened;
   CK_ULONG size = data_key_size + gcm_tag_size;
   code = table(functions_)
              .C_Decrypt(handle_, unconst(ciphertext.data()),
                         static_cast<CK_ULONG>(ciphertext.size()), opened.writable().data(), &size);
-  if (code != CKR_OK) return trouble("C_Decrypt", code);
+  if (code != CKR_OK) return problem("C_Decrypt", code);
   if (size != data_key_size) {
-    return trouble(Remedy::suspect, "C_Decrypt gave " + std::to_string(size) + " bytes");
+    return problem(Remedy::suspect, "C_Decrypt gave " + std::to_string(size) + " bytes");
   }
   return DataKey(opened.writable().first<data_key_size>());
 }
@@ -225,21 +225,21 @@ Answer<DataKey> Session::decrypt(ObjectHandle key, ByteView iv, ByteView ciphert
 Answer<DataKey> Session::decrypt_oaep(ObjectHandle key, ByteView ciphertext) const {
   Mechanism mechanism(sealing_->way, {}, {});
   CK_RV code = table(functions_).C_DecryptInit(handle_, mechanism.pointer(), key);
-  if (code != CKR_OK) return trouble("C_DecryptInit", code);
+  if (code != CKR_OK) return problem("C_DecryptInit", code);
   SecretBytes<longest_modulus> opened;
   CK_ULONG size = longest_modulus;
   code = table(functions_)
              .C_Decrypt(handle_, unconst(ciphertext.data()),
                         static_cast<CK_ULONG>(ciphertext.size()), opened.writable().data(), &size);
-  if (code != CKR_OK) return trouble("C_Decrypt", code);
+  if (code != CKR_OK) return problem("C_Decrypt", code);
   if (sealing_->way == Way::oaep_here && size <= longest_modulus) {
     std::optional<DataKey> data_key =
         oaep_remove(ByteView(opened.expose()).first(size), ciphertext.size());
-    if (!data_key) return trouble(Remedy::suspect, "what C_Decrypt gave is no padded data key");
+    if (!data_key) return problem(Remedy::suspect, "what C_Decrypt gave is no padded data key");
     return *std::move(data_key);
   }
   if (size != data_key_size) {
-    return trouble(Remedy::suspect, "C_Decrypt gave " + std::to_string(size) + " bytes");
+    return problem(Remedy::suspect, "C_Decrypt gave " + std::to_string(size) + " bytes");
   }
   return DataKey(opened.writable().first<data_key_size>());
 }

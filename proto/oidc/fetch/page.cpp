@@ -25,13 +25,13 @@ void set(CURL* handle, CURLoption option, T value) {
   QUORATE_INVARIANT((curl_easy_setopt)(handle, option, value) == CURLE_OK);
 }
 
-struct Basket {
+struct BodyBuffer {
   std::string& body;
   std::size_t most;
 };
 
 std::size_t take(char* data, std::size_t size, std::size_t count, void* target) {
-  const Basket& basket = *static_cast<const Basket*>(target);
+  const BodyBuffer& basket = *static_cast<const BodyBuffer*>(target);
   const std::size_t bytes = size * count;
   if (bytes > basket.most - basket.body.size()) return 0;  // which ends the transfer
   basket.body.append(data, bytes);
@@ -97,7 +97,7 @@ Result<unsigned> Connection::perform(const std::string& url, std::string& body, 
   set(curl, CURLOPT_URL, url.c_str());
   set(curl, CURLOPT_TIMEOUT_MS, static_cast<long>(left.count()));
   set(curl, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(left.count()));
-  Basket basket{body, most};
+  BodyBuffer basket{body, most};
   set(curl, CURLOPT_WRITEDATA, static_cast<void*>(&basket));
   set(curl, CURLOPT_MAXFILESIZE, static_cast<long>(most));
   handle_->complaint.front() = '\0';

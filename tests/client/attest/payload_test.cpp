@@ -15,8 +15,8 @@ Terms terms() {
   return {"staff", std::string(64, 'a'), "{person}", 600, "people", 3, 2, std::string(64, 'b')};
 }
 
-Wish wish() {
-  Wish out;
+Params params() {
+  Params out;
   out.audience = {"https://gw.example"};
   out.resource = "wiki/home";
   out.action = "read";
@@ -25,17 +25,17 @@ Wish wish() {
   return out;
 }
 
-Result<Bytes> composed(const Wish& of) {
+Result<Bytes> composed(const Params& of) {
   testing::SeededEntropy entropy(1);
   return compose(of, terms(), now, entropy);
 }
 
 TEST(Payload, SaysWhatWasWishedAndWhatTheNodesDemand) {
-  const auto payload = composed(wish());
+  const auto payload = composed(params());
   ASSERT_TRUE(payload.has_value()) << payload.error().message;
   const auto read = statement::parse_access(*payload);
   ASSERT_TRUE(read.has_value()) << read.error().message;
-  EXPECT_EQ(read->aud, wish().audience);
+  EXPECT_EQ(read->aud, params().audience);
   EXPECT_EQ(read->sub_id, "alice");
   EXPECT_EQ(read->pol_sha256, terms().profile_sha256);
   EXPECT_EQ(read->rev_number, 3U);
@@ -45,7 +45,7 @@ TEST(Payload, SaysWhatWasWishedAndWhatTheNodesDemand) {
 }
 
 TEST(Payload, LivesNoLongerThanTheProfileAllows) {
-  Wish long_lived = wish();
+  Params long_lived = params();
   long_lived.life_s = 601;
   const auto refused = composed(long_lived);
   ASSERT_FALSE(refused.has_value());
@@ -55,7 +55,7 @@ TEST(Payload, LivesNoLongerThanTheProfileAllows) {
 }
 
 TEST(Payload, OfTextThatIsNoTextIsRefused) {
-  Wish broken = wish();
+  Params broken = params();
   broken.resource = "wiki/\xff";
   const auto refused = composed(broken);
   ASSERT_FALSE(refused.has_value());
@@ -63,14 +63,14 @@ TEST(Payload, OfTextThatIsNoTextIsRefused) {
 }
 
 TEST(Payload, ComesBackFromWhatTheRootsSign) {
-  const Bytes payload = composed(wish()).value();
+  const Bytes payload = composed(params()).value();
   const auto back = without_req(statement::with_req(payload));
   ASSERT_TRUE(back.has_value()) << back.error().message;
   EXPECT_EQ(*back, payload);
 }
 
 TEST(Payload, WithTheHashOfAnotherIsRefused) {
-  Bytes signed_payload = statement::with_req(composed(wish()).value());
+  Bytes signed_payload = statement::with_req(composed(params()).value());
   const std::string_view text = text_of(signed_payload);
   const std::size_t action = text.find("read");
   ASSERT_NE(action, std::string_view::npos);

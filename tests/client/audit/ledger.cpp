@@ -78,7 +78,7 @@ audit::Page Ledger::page(const audit::HistoryAsk& ask) const {
 Pulled pull_all(const Ledger& from, audit::Held held) {
   Pulled out{audit::Pull(from.node(), std::move(held)), {}, {}};
   while (const auto ask = out.pull.next()) {
-    const Result<audit::Grown> grown = out.pull.take(from.page(*ask));
+    const Result<audit::NewLeaves> grown = out.pull.take(from.page(*ask));
     if (!grown) break;
     out.leaves.insert(out.leaves.end(), grown->leaves.begin(), grown->leaves.end());
     out.texts.insert(out.texts.end(), grown->texts.begin(), grown->texts.end());

@@ -63,7 +63,7 @@ TEST_F(TracedTest, FindsTheDocumentOfACertificate) {
   const Traced traced = read_traced(file, std::nullopt).value();
   EXPECT_EQ(traced.document, layout::document(to_be_signed));
   EXPECT_EQ(traced.root_id, root.public_key().bytes());
-  EXPECT_EQ(traced.trouble, "");
+  EXPECT_EQ(traced.problem, "");
   EXPECT_FALSE(traced.request_id);
 }
 
@@ -73,7 +73,7 @@ TEST_F(TracedTest, SaysThatACertificatesSignatureDoesNotHold) {
   signature[0] ^= 1;
   const Bytes blob = ssh::certificate(to_be_signed, ssh::ed25519_signature_blob(signature));
   const auto file = folder.write("key-cert.pub", ssh::to_line(blob, "alice") + "\n");
-  EXPECT_THAT(read_traced(file, std::nullopt)->trouble, HasSubstr("is NOT valid"));
+  EXPECT_THAT(read_traced(file, std::nullopt)->problem, HasSubstr("is NOT valid"));
 }
 
 TEST_F(TracedTest, FindsTheDocumentOfAFilesSignature) {
@@ -85,10 +85,10 @@ TEST_F(TracedTest, FindsTheDocumentOfAFilesSignature) {
       ssh::file_signature("file", root.public_key(), root.sign(to_be_signed)).armour());
   const Traced traced = read_traced(signature, std::nullopt).value();
   EXPECT_EQ(traced.document, layout::document(to_be_signed));
-  EXPECT_EQ(traced.trouble, "");
+  EXPECT_EQ(traced.problem, "");
 
   const auto other = folder.write("other.txt", "something else\n");
-  EXPECT_THAT(read_traced(signature, other)->trouble, HasSubstr("NOT a signature of"));
+  EXPECT_THAT(read_traced(signature, other)->problem, HasSubstr("NOT a signature of"));
   std::filesystem::remove(file);
   EXPECT_EQ(read_traced(signature, std::nullopt).error().exit, Exit::usage);
 }
@@ -100,7 +100,7 @@ TEST_F(TracedTest, FindsTheSameHoweverTheSignatureWasSaved) {
       ssh::file_signature("file", root.public_key(), signature).armour(), testing::Blanks::separate,
       [&](const std::string& text) {
         const auto traced = read_traced(folder.write("note.txt.sig", text), std::nullopt);
-        return traced ? to_hex(traced->document) + traced->trouble
+        return traced ? to_hex(traced->document) + traced->problem
                       : "refused: " + traced.error().what;
       });
 }

@@ -1,8 +1,8 @@
-#include "client/cli/status_words.h"
+#include "client/cli/format_status.h"
 
 #include <gmock/gmock.h>
 
-#include "client/cli/root_words.h"
+#include "client/cli/format_root.h"
 #include "tests/support/dealer.h"
 
 namespace quorate::cli {
@@ -94,8 +94,8 @@ TEST_F(StatusTest, CountsTheFailuresThatARootStillSurvives) {
   const StatusReport report = judged({root});
   EXPECT_EQ(report.roots[0].survives(), -1);
   EXPECT_EQ(exit_of(report), Exit::too_few);
-  EXPECT_NE(in_words(report).find("can't sign: 1 more needed"), std::string::npos);
-  EXPECT_NE(in_words(report).find("not charlie: Connection refused"), std::string::npos);
+  EXPECT_NE(formatted(report).find("can't sign: 1 more needed"), std::string::npos);
+  EXPECT_NE(formatted(report).find("not charlie: Connection refused"), std::string::npos);
 }
 
 TEST_F(StatusTest, DoesNotCountANodeWhoseTokenOrShareIsGone) {
@@ -107,8 +107,8 @@ TEST_F(StatusTest, DoesNotCountANodeWhoseTokenOrShareIsGone) {
   const StatusReport report = judged({root});
   EXPECT_EQ(report.roots[0].usable(), 1u);
   EXPECT_EQ(exit_of(report), Exit::too_few);
-  EXPECT_EQ(report.roots[0].members[1].trouble, "share_missing");
-  EXPECT_EQ(report.roots[0].members[2].trouble, "token absent: put it back");
+  EXPECT_EQ(report.roots[0].members[1].problem, "share_missing");
+  EXPECT_EQ(report.roots[0].members[2].problem, "token absent: put it back");
 }
 
 TEST_F(StatusTest, DoesNotCountANodeThatDescribesAnotherRootOfTheName) {
@@ -138,8 +138,8 @@ TEST_F(StatusTest, PutsWhatIsWorstOnTop) {
 TEST_F(StatusTest, ShowsHowFarEachLedgerReaches) {
   heads.emplace("bravo", record::Checkpoint{"test/bravo", {52, {0xab}}});
   const StatusReport report = judged({});
-  EXPECT_NE(in_words(report).find("ledger 52 records, root ab00000000000000"), std::string::npos)
-      << in_words(report);
+  EXPECT_NE(formatted(report).find("ledger 52 records, root ab00000000000000"), std::string::npos)
+      << formatted(report);
   const Json json = json_of(roster(), report);
   EXPECT_EQ(json["nodes"][1]["ledger"]["size"], 52);
   EXPECT_TRUE(json["nodes"][0]["ledger"].is_null());
@@ -152,21 +152,21 @@ TEST_F(StatusTest, SaysLoudlyThatALedgerWasCut) {
   const StatusReport report = judged({root});
   EXPECT_EQ(exit_of(report), Exit::refused);
   EXPECT_EQ(report.nodes[0].name, "charlie");
-  EXPECT_NE(in_words(report).find("ITS LEDGER WAS CUT OR REWRITTEN: it shows 3 records"),
+  EXPECT_NE(formatted(report).find("ITS LEDGER WAS CUT OR REWRITTEN: it shows 3 records"),
             std::string::npos);
   EXPECT_EQ(json_of(roster(), report)["nodes"][0]["ledger_rewritten"], true);
 }
 
 TEST_F(StatusTest, SaysThatABrokenPolicyIsNotInForce) {
   answers[0].description->policy_trouble = "policy.toml:7: expected a group";
-  EXPECT_NE(in_words(judged({})).find("not in force: policy.toml:7: expected a group"),
+  EXPECT_NE(formatted(judged({})).find("not in force: policy.toml:7: expected a group"),
             std::string::npos);
 }
 
 TEST_F(StatusTest, NamesTheNodesWhosePoliciesDiffer) {
-  EXPECT_EQ(in_words(judged({})).find("policies differ"), std::string::npos);
+  EXPECT_EQ(formatted(judged({})).find("policies differ"), std::string::npos);
   answers[1].description->policies[0] = 0x77;
-  const std::string words = in_words(judged({}));
+  const std::string words = formatted(judged({}));
   EXPECT_NE(words.find("0000000000000000  alpha charlie\n  7700000000000000  bravo\n"),
             std::string::npos)
       << words;
@@ -187,13 +187,13 @@ TEST_F(StatusTest, SaysMoreTheOlderSharesGet) {
   told(0).life.not_before *= 2;  // a liar
   lose(2);
   time_s += 2UL * 86'400;
-  EXPECT_THAT(in_words(judged({root})), Not(HasSubstr("shares are")));
+  EXPECT_THAT(formatted(judged({root})), Not(HasSubstr("shares are")));
   time_s += 86'400;
-  EXPECT_THAT(in_words(judged({root})),
+  EXPECT_THAT(formatted(judged({root})),
               HasSubstr("shares are 3 days old; missing from the refresh: charlie"));
-  EXPECT_THAT(in_words(judged({root})), Not(HasSubstr("reshare")));
+  EXPECT_THAT(formatted(judged({root})), Not(HasSubstr("reshare")));
   time_s += 1;
-  EXPECT_THAT(in_words(judged({root})),
+  EXPECT_THAT(formatted(judged({root})),
               HasSubstr("`quorate root reshare files --threshold 2 --members alpha,bravo`"));
 }
 
@@ -212,10 +212,11 @@ TEST_F(StatusTest, NamesWhoIsBehindAndWhoKeepsAShareThoughLeftOut) {
   root.members.epoch = 7;
   root.members.members.pop_back();
   told(0).record = root;
-  EXPECT_THAT(in_words(judged({root})), HasSubstr("not bravo: it is behind, in epoch 1"));
-  EXPECT_THAT(in_words(judged({root})), HasSubstr("charlie was left out, and still has its share"));
+  EXPECT_THAT(formatted(judged({root})), HasSubstr("not bravo: it is behind, in epoch 1"));
+  EXPECT_THAT(formatted(judged({root})),
+              HasSubstr("charlie was left out, and still has its share"));
   told(2).state = "removed";
-  EXPECT_THAT(in_words(judged({root})), Not(HasSubstr("left out")));
+  EXPECT_THAT(formatted(judged({root})), Not(HasSubstr("left out")));
 }
 
 TEST_F(StatusTest, NamesWhatANewEpochWaitsFor) {
@@ -224,7 +225,7 @@ TEST_F(StatusTest, NamesWhatANewEpochWaitsFor) {
   answers[1].description->waiting = {{{0xab}, "reshare", "files", time_s + 60},
                                      {{0xcd}, "drill", "files", time_s}};
   answers[2].description->protocol = layout::Protocol::v1;
-  const std::string words = in_words(judged({root}));
+  const std::string words = formatted(judged({root}));
   EXPECT_THAT(words, HasSubstr("would leave behind: ci"));
   EXPECT_THAT(words, HasSubstr("`quorate root accept ab000000 --nodes bravo`"));
   EXPECT_THAT(words, Not(HasSubstr("cd000000")));

@@ -54,7 +54,7 @@ class ReportedVerdictTest : public ::testing::Test {
 
 TEST_F(ReportedVerdictTest, HoldsWhereAllOfItDoes) {
   const ReportedVerdict verdict = read(logged(refusal()), said);
-  EXPECT_EQ(verdict.trouble, "");
+  EXPECT_EQ(verdict.problem, "");
   ASSERT_NE(verdict.decided(), nullptr);
   EXPECT_EQ(*verdict.decided(), refusal());
   EXPECT_EQ(verdict.in_ledger->size, 1u);
@@ -62,46 +62,46 @@ TEST_F(ReportedVerdictTest, HoldsWhereAllOfItDoes) {
 
 TEST_F(ReportedVerdictTest, MayHaveNoReceiptWhereItRefuses) {
   const ReportedVerdict verdict = read(made(refusal()), said);
-  EXPECT_EQ(verdict.trouble, "");
+  EXPECT_EQ(verdict.problem, "");
   EXPECT_FALSE(verdict.in_ledger);
 }
 
 TEST_F(ReportedVerdictTest, MustHaveAReceiptWhereItApproves) {
-  EXPECT_EQ(read_verdict(record::encode(logged(approval())), asked(), approval_receipts).trouble,
+  EXPECT_EQ(read_verdict(record::encode(logged(approval())), asked(), approval_receipts).problem,
             "");
-  EXPECT_NE(read_verdict(record::encode(made(approval())), asked(), approval_receipts).trouble, "");
+  EXPECT_NE(read_verdict(record::encode(made(approval())), asked(), approval_receipts).problem, "");
 }
 
 TEST_F(ReportedVerdictTest, SaysWhatDoesNotHold) {
   SaidRefusal other = said;
   other.code = number(Code::rate_limited);
-  EXPECT_NE(read(logged(refusal()), other).trouble, "");
+  EXPECT_NE(read(logged(refusal()), other).problem, "");
   other = said;
   other.reason = "another reason";
-  EXPECT_NE(read(logged(refusal()), other).trouble, "");
+  EXPECT_NE(read(logged(refusal()), other).problem, "");
   other = said;
   other.salt[0] ^= 1;
-  EXPECT_NE(read(logged(refusal()), other).trouble, "");
+  EXPECT_NE(read(logged(refusal()), other).problem, "");
 
   record::SignedVerdict forged = logged(refusal());
   forged.signature[0] ^= 1;
-  EXPECT_NE(read(forged, said).trouble, "");
+  EXPECT_NE(read(forged, said).problem, "");
   record::Verdict elsewhere = refusal();
   elsewhere.request_id[0] ^= 1;
-  EXPECT_NE(read(logged(elsewhere), said).trouble, "");
+  EXPECT_NE(read(logged(elsewhere), said).problem, "");
   record::SignedVerdict unlogged = logged(refusal());
   unlogged.receipt = logged(approval()).receipt;
-  EXPECT_NE(read(unlogged, said).trouble, "");
+  EXPECT_NE(read(unlogged, said).problem, "");
 
   const ReportedVerdict broken = read_verdict(Bytes{1, 2, 3}, asked(), said);
-  EXPECT_NE(broken.trouble, "");
+  EXPECT_NE(broken.problem, "");
   EXPECT_EQ(broken.decided(), nullptr);
 }
 
 // An approval that could not be followed by a signature: the token was away.
 TEST_F(ReportedVerdictTest, MayApproveWhereTheNodeThenCouldNotSign) {
   const SaidRefusal away{number(Code::custody_unavailable), "the token is away", {}};
-  EXPECT_EQ(read(logged(approval()), away).trouble, "");
+  EXPECT_EQ(read(logged(approval()), away).problem, "");
 }
 
 }  // namespace

@@ -43,7 +43,7 @@ FakeNode::FakeNode(frost::Share share, ceremony::EpochRecord record, ed25519::Si
       entropy_(seed) {}
 
 void FakeNode::ask(const server::Caller&, wire::v1::Ask ask, Reply reply) {
-  if (manner == Manner::silent) return;
+  if (manner == StatementSettings::silent) return;
   if (ask.has_describe()) {
     reply(describe());
   } else if (ask.has_commit()) {
@@ -110,20 +110,20 @@ wire::v1::Answer FakeNode::wait_for_approval(const statement::Statement& stateme
 }
 
 wire::v1::Answer FakeNode::sign(const wire::v1::SignRequest& message) {
-  if (manner == Manner::refuses) {
+  if (manner == StatementSettings::refuses) {
     return refusal(Code::requester_not_allowed, "nobody asks \x07 this node");
   }
   const auto request = request::decode(wire::view(message.request())).value();
   const auto statement = statement::parse(request.statement).value();
   ++signs;
-  if (manner == Manner::waits) return wait_for_approval(statement);
+  if (manner == StatementSettings::waits) return wait_for_approval(statement);
   const Bytes bytes =
       statement::to_be_signed(statement, ssh::PublicKey::of(record_.group_key())).value();
   const auto commitments = wire::decode(message.commitments()).value();
   const auto package = frost::Package::make(record_.quorum(), bytes, commitments).value();
   auto pair = pool_.extract(package.find(share_.holder)->hiding);
   frost::Partial partial = frost::sign(share_, std::move(pair.mapped()), package).value();
-  if (manner == Manner::lies) partial.value = partial.value + ed25519::Scalar::of(1);
+  if (manner == StatementSettings::lies) partial.value = partial.value + ed25519::Scalar::of(1);
 
   const Bytes body = signing::encode({signing::session(record_.root_id(), package), partial});
   wire::v1::Answer answer;

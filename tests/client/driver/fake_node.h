@@ -24,7 +24,7 @@
 
 namespace quorate::testing {
 
-enum class Manner { honest, refuses, waits, lies, silent };
+enum class StatementSettings { honest, refuses, waits, lies, silent };
 
 class FakeNode final : public server::Service {
  public:
@@ -36,7 +36,7 @@ class FakeNode final : public server::Service {
   const ed25519::SigningKey& identity() const { return identity_; }
 
   // Read by the node's thread: set before it is asked.
-  std::atomic<Manner> manner = Manner::honest;
+  std::atomic<StatementSettings> manner = StatementSettings::honest;
   // While it is above 0 each `sign` ends the connection instead of being answered.
   std::atomic<int> drops = 0;
   std::atomic<int> commits = 0;  // how often it was asked for commitments

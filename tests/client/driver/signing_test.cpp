@@ -14,12 +14,12 @@ namespace quorate::driver {
 namespace {
 
 using testing::FakeQuorum;
-using testing::Manner;
+using testing::StatementSettings;
 
 constexpr Milliseconds patience(30'000);
 constexpr Milliseconds impatience(300);
 // Tests wait for what must happen, never for time to pass: connecting again is quick.
-constexpr Pace quick{Milliseconds(30'000), Milliseconds(1), Milliseconds(10)};
+constexpr Backoff quick{Milliseconds(30'000), Milliseconds(1), Milliseconds(10)};
 
 struct Wanted {
   statement::Statement statement;
@@ -108,13 +108,13 @@ TEST_F(DriverSigning, AsksNobodyTwiceForCommitmentsThatWereFetchedAhead) {
 }
 
 TEST_F(DriverSigning, GoesOnWithOthersWhenANodeRefuses) {
-  nodes_.node(0).manner = Manner::refuses;
+  nodes_.node(0).manner = StatementSettings::refuses;
   expect_signature(sign());
 }
 
 TEST_F(DriverSigning, NamesTheNodeThatLies) {
-  nodes_.node(1).manner = Manner::lies;
-  nodes_.node(2).manner = Manner::refuses;
+  nodes_.node(1).manner = StatementSettings::lies;
+  nodes_.node(2).manner = StatementSettings::refuses;
   const SigningEnd end = sign();
   const auto* failed = std::get_if<coordinator::Failed>(&end);
   ASSERT_NE(failed, nullptr);
@@ -123,7 +123,7 @@ TEST_F(DriverSigning, NamesTheNodeThatLies) {
 }
 
 TEST_F(DriverSigning, SignsWithTheOthersWhenANodeLies) {
-  nodes_.node(1).manner = Manner::lies;
+  nodes_.node(1).manner = StatementSettings::lies;
   expect_signature(sign());
 }
 
@@ -144,7 +144,7 @@ TEST_F(DriverSigning, WaitsForANodeThatComesBack) {
   Signing signing(*quorum_, nodes_.record());
   signing.fetch_commitments();
   Link* const bravo = quorum_->find(nodes_.node(1).identity().public_key());
-  quorum_->run_until([&] { return bravo->trouble().has_value(); });
+  quorum_->run_until([&] { return bravo->problem().has_value(); });
   nodes_.start(1);
   expect_signature(sign(signing));
 }
@@ -154,7 +154,7 @@ TEST_F(DriverSigning, EndsAtTheDeadlineAndSaysWhoWasOutOfReachAndWhoWasSilent) {
   reconnect();
   // Who is there is connected by then, however long that takes.
   ASSERT_EQ(heard(describe(*quorum_, patience, Patience::first_failure)).size(), 2u);
-  nodes_.node(2).manner = Manner::silent;
+  nodes_.node(2).manner = StatementSettings::silent;
   const SigningEnd end = sign(impatience);
   const auto* failed = std::get_if<coordinator::Failed>(&end);
   ASSERT_NE(failed, nullptr);
@@ -164,7 +164,7 @@ TEST_F(DriverSigning, EndsAtTheDeadlineAndSaysWhoWasOutOfReachAndWhoWasSilent) {
 }
 
 TEST_F(DriverSigning, SaysWhyTheNodesRefused) {
-  for (std::size_t i = 0; i < 3; ++i) nodes_.node(i).manner = Manner::refuses;
+  for (std::size_t i = 0; i < 3; ++i) nodes_.node(i).manner = StatementSettings::refuses;
   const SigningEnd end = sign();
   const auto* failed = std::get_if<coordinator::Failed>(&end);
   ASSERT_NE(failed, nullptr);
@@ -197,7 +197,7 @@ TEST_F(DriverSigning, WaitsForADescriptionFromANodeThatIsStillStarting) {
   nodes_.stop(1);
   reconnect();
   Link* const bravo = quorum_->links()[1].get();
-  quorum_->run_until([&] { return bravo->trouble().has_value(); });
+  quorum_->run_until([&] { return bravo->problem().has_value(); });
   nodes_.start(1);
   const auto answers = describe(*quorum_, patience, Patience::until_timeout);
   EXPECT_TRUE(answers[1].description.has_value());
@@ -224,7 +224,7 @@ TEST_F(DriverSigning, ReportsEveryMemberOfACeremonyThatRefuses) {
 // A token counts from when a node first saw it, so a request that waits comes to every node at
 // once.
 TEST_F(DriverSigning, ShowsARequestThatWaitsToTheNodesThatDidNotSeeItYet) {
-  for (std::size_t i = 0; i < 3; ++i) nodes_.node(i).manner = Manner::waits;
+  for (std::size_t i = 0; i < 3; ++i) nodes_.node(i).manner = StatementSettings::waits;
   coordinator::Report report;
   {
     Signing signing(*quorum_, nodes_.record());
@@ -240,7 +240,7 @@ TEST_F(DriverSigning, ShowsARequestThatWaitsToTheNodesThatDidNotSeeItYet) {
     }
     EXPECT_EQ(node.code, number(Code::approval_missing));
     ASSERT_TRUE(node.verdict.has_value());
-    EXPECT_EQ(node.verdict->trouble, "");
+    EXPECT_EQ(node.verdict->problem, "");
     EXPECT_EQ(node.verdict->decided()->decision, record::Decision::pending);
   }
   ASSERT_EQ(rest.size(), 1u);
@@ -259,7 +259,7 @@ TEST_F(DriverSigning, ShowsARequestThatWaitsToTheNodesThatDidNotSeeItYet) {
   EXPECT_EQ(shown[0].code, number(Code::approval_missing));
   EXPECT_EQ(shown[0].reason, "1 more of release-managers");
   ASSERT_TRUE(shown[0].verdict.has_value());
-  EXPECT_EQ(shown[0].verdict->trouble, "");
+  EXPECT_EQ(shown[0].verdict->problem, "");
   EXPECT_TRUE(shown[0].verdict->in_ledger.has_value());
   for (std::size_t i = 0; i < 3; ++i) EXPECT_EQ(nodes_.node(i).signs, 1) << i;
 }

@@ -163,7 +163,7 @@ TEST(CustodySigning, SaysOfAShareThatItDoesNotOpenAndNothingOfATokenThatIsAway) 
   const ShareRef share = session.quorum.share(0);
   node.backend.set_state(State::absent);
   EXPECT_FALSE(session.sign(0));
-  EXPECT_EQ(node.custody.share_trouble(share.key), "");
+  EXPECT_EQ(node.custody.share_problem(share.key), "");
   node.backend.set_state(State::ready);
 
   Bytes damaged(share.sealed.begin(), share.sealed.end());
@@ -171,9 +171,9 @@ TEST(CustodySigning, SaysOfAShareThatItDoesNotOpenAndNothingOfATokenThatIsAway) 
   ShareRef broken = share;
   broken.sealed = damaged;
   EXPECT_FALSE(node.custody.frost_nonces(broken, gateway, 1, noon));
-  EXPECT_THAT(node.custody.share_trouble(share.key), HasSubstr("the share of root"));
+  EXPECT_THAT(node.custody.share_problem(share.key), HasSubstr("the share of root"));
   EXPECT_TRUE(session.sign(0));
-  EXPECT_EQ(node.custody.share_trouble(share.key), "");
+  EXPECT_EQ(node.custody.share_problem(share.key), "");
 }
 
 TEST(CustodySigning, DoesNotOpenTheShareForANonceItDoesNotHave) {

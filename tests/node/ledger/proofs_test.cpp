@@ -12,10 +12,10 @@ using testing::NodeOfOne;
 using testing::TemporaryFolder;
 
 // A ledger of many leaves, grown once, with what an independent tree says of it.
-struct Grown {
+struct NewLeaves {
   static constexpr std::uint64_t most = 300;
 
-  Grown() {
+  NewLeaves() {
     QUORATE_INVARIANT(node.open().has_value());
     auto transaction = node.store().begin();
     for (std::uint64_t i = 0; i < most; ++i) {
@@ -35,8 +35,8 @@ struct Grown {
   std::vector<Tree> trees;  // at each size
 };
 
-Grown& grown() {
-  static Grown one;
+NewLeaves& grown() {
+  static NewLeaves one;
   return one;
 }
 
@@ -52,7 +52,7 @@ TEST(Rows, AreInTheOrderInWhichSubtreesAreCompleted) {
 }
 
 TEST(Proofs, RootIsThePlainTreesAtEverySize) {
-  for (std::uint64_t size = 0; size <= Grown::most; ++size) {
+  for (std::uint64_t size = 0; size <= NewLeaves::most; ++size) {
     const Tree expected{size, record::tree_root(std::span(grown().leaves).first(size))};
     ASSERT_EQ(grown().trees[size], expected) << size;
   }
@@ -79,7 +79,7 @@ TEST(Proofs, ConsistencyIsThePlainTreesOfAnyTwoSmallTrees) {
 }
 
 TEST(Proofs, InclusionHoldsForEachLeafAtEverySize) {
-  for (std::uint64_t size = 1; size <= Grown::most; ++size) {
+  for (std::uint64_t size = 1; size <= NewLeaves::most; ++size) {
     for (std::uint64_t index = size % 3; index < size; index += 3) {
       const auto path = grown().node.ledger().inclusion_path(index, size).value();
       ASSERT_TRUE(record::includes(grown().trees[size], index, grown().leaves[index], path))
@@ -89,7 +89,7 @@ TEST(Proofs, InclusionHoldsForEachLeafAtEverySize) {
 }
 
 TEST(Proofs, ConsistencyHoldsBetweenAnyTwoSizes) {
-  for (std::uint64_t size = 1; size <= Grown::most; ++size) {
+  for (std::uint64_t size = 1; size <= NewLeaves::most; ++size) {
     for (std::uint64_t earlier = 1; earlier <= size; ++earlier) {
       const auto path = grown().node.ledger().consistency_path(earlier, size).value();
       ASSERT_TRUE(record::extends(grown().trees[size], grown().trees[earlier], path))

@@ -66,7 +66,7 @@ TEST_F(Explain, PendingNamesWhoCanCompleteItAndTheRule) {
   const Explanation explanation = explained();
   EXPECT_TRUE(explanation.decision.is_pending());
   EXPECT_EQ(explanation.requester, "alice");
-  EXPECT_THAT(in_words(explanation),
+  EXPECT_THAT(formatted(explanation),
               AllOf(StartsWith("decision       pending\n"
                                "code           220 approval_missing\n"
                                "reason         profile release-files needs 1 approval by carol, "
@@ -120,7 +120,7 @@ TEST_F(Explain, ATokenWhoseKeysAreNotAtHandIsTakenAtItsWordAndThatIsSaid) {
   policy_ = load(with("requester = { groups = [\"engineers\"] }",
                       "requester = { groups = [\"engineers\"], evidence = \"oidc\" }"));
   const Explanation explanation = explained();
-  EXPECT_EQ(explanation.requester, "alice") << in_words(explanation);
+  EXPECT_EQ(explanation.requester, "alice") << formatted(explanation);
   EXPECT_TRUE(explanation.decision.is_pending());
   EXPECT_THAT(explanation.not_looked_at,
               Contains(HasSubstr("the token's signature: the keys of corp")));

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "node/policy/words.h"
+#include "node/policy/format.h"
 #include "tests/node/policy/example.h"
 
 namespace quorate::policy {
@@ -86,8 +86,8 @@ TEST(Jobs, AreNobodyWhoApproves) {
 
 TEST(Jobs, StandInTheReviewWithWhatChoosesThem) {
   const Policy policy = load(for_jobs(tags_of_app));
-  EXPECT_THAT(in_words(policy), HasSubstr("any job of ci whose ref is refs/tags/v* and repository "
-                                          "is octo/app, each with an ID token\n"));
+  EXPECT_THAT(formatted(policy), HasSubstr("any job of ci whose ref is refs/tags/v* and repository "
+                                           "is octo/app, each with an ID token\n"));
   EXPECT_THAT(differences(policy, load(for_jobs(R"({ issuer = "ci", claims = { ref = "**" } })"))),
               ElementsAre(HasSubstr("group release-jobs.oidc: ")));
 }

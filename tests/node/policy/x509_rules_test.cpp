@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "node/policy/words.h"
+#include "node/policy/format.h"
 #include "tests/node/policy/example.h"
 
 namespace quorate::policy {
@@ -176,7 +176,7 @@ TEST(X509Rules, EveryKeyIsInTheHashAndInWords) {
     const auto before_hash = [](const std::string& words) {
       return words.substr(0, words.rfind("hash"));
     };
-    EXPECT_NE(before_hash(in_words(other)), before_hash(in_words(plain))) << more;
+    EXPECT_NE(before_hash(formatted(other)), before_hash(formatted(plain))) << more;
   }
   EXPECT_EQ(load(tls_profile("crl", "")).policies(),
             load(tls_profile("crl", "[profile.limits]\nper_requester = '100/1d'")).policies());

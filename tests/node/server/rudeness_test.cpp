@@ -11,7 +11,7 @@
 namespace quorate::server {
 namespace {
 
-using What = Deed::What;
+using What = RudeAction::What;
 
 struct Quorum {
   std::uint64_t seed;
@@ -22,7 +22,7 @@ struct Quorum {
   std::size_t unwell_at(std::uint64_t time_ms) const {
     std::size_t count = 0;
     for (std::uint16_t i = 0; i < nodes; ++i) {
-      count += spell_at(seat(i), time_ms) == Spell::well ? 0 : 1;
+      count += spell_at(seat(i), time_ms) == Outage::well ? 0 : 1;
     }
     return count;
   }
@@ -53,7 +53,7 @@ RC_GTEST_PROP(Rudeness, NeverRefusesTwoAsksOfAKindInARow, ()) {
   for (const AskKind kind : {AskKind::commit, AskKind::sign}) {
     bool was_refused = false;
     for (std::uint64_t count = 0; count < 200; ++count) {
-      const Deed now = deed(rude, rest, kind, count);
+      const RudeAction now = action(rude, rest, kind, count);
       const bool is_refused = now.what != What::pass && now.what != What::hold;
       RC_ASSERT(!(is_refused && was_refused));
       RC_ASSERT(now.delay_ms < longest_delay_ms);
@@ -64,16 +64,16 @@ RC_GTEST_PROP(Rudeness, NeverRefusesTwoAsksOfAKindInARow, ()) {
 
 RC_GTEST_PROP(Rudeness, LetsCeremoniesAndDescriptionsThroughHoweverLate, ()) {
   const Rudeness rude{*rc::gen::arbitrary<std::uint64_t>(), 1, 3, 1};
-  const Deed what = deed(rude, *rc::gen::inRange<std::uint64_t>(0, 1'000'000), AskKind::other,
-                         *rc::gen::inRange<std::uint64_t>(0, 1000));
+  const RudeAction what = action(rude, *rc::gen::inRange<std::uint64_t>(0, 1'000'000),
+                                 AskKind::other, *rc::gen::inRange<std::uint64_t>(0, 1000));
   RC_ASSERT(what.what == What::pass);
 }
 
 TEST(Rudeness, IsTheSameForTheSameSeedAndAnotherForAnother) {
   const auto schedule = [](std::uint64_t seed) {
-    std::vector<Deed> deeds;
+    std::vector<RudeAction> deeds;
     for (std::uint64_t i = 0; i < 64; ++i) {
-      deeds.push_back(deed({seed, 0, 3, 1}, i * 100, AskKind::sign, i));
+      deeds.push_back(action({seed, 0, 3, 1}, i * 100, AskKind::sign, i));
     }
     return deeds;
   };
@@ -85,16 +85,16 @@ TEST(Rudeness, HasEveryFaultAndEveryNodeInItsTurn) {
   const Quorum quorum{1, 3, 1};
   std::map<What, int> seen;
   for (std::uint16_t seat = 0; seat < 3; ++seat) {
-    std::map<Spell, int> spells;
+    std::map<Outage, int> spells;
     for (std::uint64_t turn = 0; turn < 100; ++turn) {
       ++spells[spell_at(quorum.seat(seat), turn * turn_ms)];
       for (const AskKind kind : {AskKind::commit, AskKind::sign}) {
-        ++seen[deed(quorum.seat(seat), turn * turn_ms, kind, turn).what];
+        ++seen[action(quorum.seat(seat), turn * turn_ms, kind, turn).what];
       }
     }
-    EXPECT_GT(spells[Spell::away], 2) << seat;
-    EXPECT_GT(spells[Spell::no_custody], 2) << seat;
-    EXPECT_GT(spells[Spell::well], 40) << seat;
+    EXPECT_GT(spells[Outage::away], 2) << seat;
+    EXPECT_GT(spells[Outage::no_custody], 2) << seat;
+    EXPECT_GT(spells[Outage::well], 40) << seat;
   }
   for (const What what :
        {What::pass, What::hold, What::nonce_unknown, What::busy, What::no_custody}) {

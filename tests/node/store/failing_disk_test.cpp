@@ -126,11 +126,11 @@ TEST_F(FailingDiskTest, ASyncThatSqliteMakesByItselfPoisonsLikeOurs) {
   EXPECT_TRUE(store_->database().take_alarm().has_value());
   disk_.heal();
   ASSERT_TRUE(put(3));
-  EXPECT_NE(store_->database().trouble().find("node.db.moved-2"), std::string::npos);
+  EXPECT_NE(store_->database().problem().find("node.db.moved-2"), std::string::npos);
   reopen();
   EXPECT_EQ(value(), Bytes{3});
   EXPECT_EQ(store_->fact("much").value(), Bytes(much, 7)) << "it was durable in the log";
-  EXPECT_EQ(store_->database().trouble(), "");
+  EXPECT_EQ(store_->database().problem(), "");
 }
 
 TEST_F(FailingDiskTest, ATransactionWhoseLogCouldNotBeEmptiedStandsInTheCopy) {

@@ -64,7 +64,7 @@ TEST(Lint, SaysWhoCanOpenTheDoorTogether) {
   EXPECT_EQ(result.complete, Lint::Complete::yes);
   EXPECT_TRUE(result.indispensable.empty());
   EXPECT_EQ(
-      in_words(result, policy),
+      formatted(result, policy),
       "no single root can grant access; corp-idp + eu, corp-idp + us and eu + us together can\n"
       "no single operator can grant access; ops-corp-idp + ops-eu, ops-corp-idp + ops-us and "
       "ops-eu + ops-us together can\n"
@@ -78,7 +78,7 @@ TEST(Lint, NamesTheQuorumThatFallsWithItsProvider) {
   const Lint result = lint(policy, {{"eu", "https://login.example"}});
   EXPECT_EQ(result.single_roots, (std::vector<std::string>{"corp-idp"}));
   EXPECT_TRUE(result.pairs.empty());
-  EXPECT_EQ(in_words(result, policy),
+  EXPECT_EQ(formatted(result, policy),
             "corp-idp can grant access alone\n"
             "ops-corp-idp can grant access alone\n"
             "at least 2 of 2 roots must vouch\n"
@@ -99,13 +99,13 @@ TEST(Lint, NamesTheProviderThatBrowsersLogInWith) {
                 "eu believes the tokens of https://login.example, and falls with it.",
                 "us believes the tokens of https://login.example, and falls with it."}));
   EXPECT_EQ(
-      browsers_in_words({"corp", issuer}, policy),
+      format_browsers({"corp", issuer}, policy),
       "browsers: whoever runs corp can let anybody in alone. A login shows every root the same "
       "token, and nothing else.\n");
 
   const Policy with_provider =
       Written{quorum("eu") + provider_root(), "rule = \"2 of (eu, corp-idp)\"\n"}.load();
-  EXPECT_THAT(browsers_in_words({"corp", issuer}, with_provider), HasSubstr("anybody in alone"));
+  EXPECT_THAT(format_browsers({"corp", issuer}, with_provider), HasSubstr("anybody in alone"));
 }
 
 TEST(Lint, SaysWhereALoginIsNotEnough) {
@@ -116,7 +116,7 @@ TEST(Lint, SaysWhereALoginIsNotEnough) {
   const Lint result = lint(policy, leans_of_browsers(policy, issuer));
   EXPECT_TRUE(result.single_roots.empty());
   EXPECT_EQ(result.pairs, (std::vector<Set>{{"carol", "eu"}, {"carol", issuer}}));
-  EXPECT_THAT(browsers_in_words({"corp", issuer}, policy), HasSubstr("nobody gets in by a login"));
+  EXPECT_THAT(format_browsers({"corp", issuer}, policy), HasSubstr("nobody gets in by a login"));
 }
 
 TEST(Lint, WarnsOfPeopleWhoMayVouchForThemselves) {

@@ -10,13 +10,13 @@ namespace quorate::blame {
 namespace {
 
 Code why_not(const WrongPartial& evidence) {
-  const Result<Guilt> guilt = prove(evidence);
+  const Result<Conviction> guilt = prove(evidence);
   return guilt ? Code::internal : guilt.error().code;
 }
 
 TEST(Blame, NamesTheLiarTheSessionAndTheDocument) {
   const Lie made = lie();
-  const Guilt guilt = prove(made.evidence).value();
+  const Conviction guilt = prove(made.evidence).value();
   EXPECT_EQ(guilt.liar.index, made.whole.index(made.liar));
   EXPECT_EQ(guilt.liar.identity, made.whole.identities[made.liar].public_key());
   EXPECT_EQ(guilt.document, layout::document(made.evidence.to_be_signed));

@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "proto/ceremony/words.h"
+#include "proto/ceremony/format.h"
 #include "tests/proto/ceremony/create_vector.h"
 #include "tests/proto/ceremony/whole_ceremony.h"
 

@@ -25,9 +25,9 @@ Overview node_in_state(const std::string& state, std::uint64_t forgotten_epoch =
   return overview;
 }
 
-TEST(RootLife, OldSharesAreATroubleAndAMetric) {
+TEST(RootLife, OldSharesAreAProblemAndAMetric) {
   const Overview overview = node_in_state("active");
-  EXPECT_THAT(troubles_of(overview).at(0).words, HasSubstr("shares are 30 days old"));
+  EXPECT_THAT(problems_of(overview).at(0).words, HasSubstr("shares are 30 days old"));
   EXPECT_THAT(metrics(overview),
               HasSubstr("quorate_root_shares_timestamp_seconds{root=\"files\"} 1764676800"));
   EXPECT_THAT(metrics(overview),
@@ -37,7 +37,7 @@ TEST(RootLife, OldSharesAreATroubleAndAMetric) {
 TEST(RootLife, RemovedAndRetiredGiveNoAlertAnythingToFireOn) {
   for (const std::string state : {"removed", "retired"}) {
     Overview overview = node_in_state(state);
-    EXPECT_TRUE(troubles_of(overview).empty()) << state;
+    EXPECT_TRUE(problems_of(overview).empty()) << state;
     EXPECT_THAT(metrics(overview), Not(HasSubstr("quorate_root_share")));
     overview.roots[0].usable = 0;
     EXPECT_THAT(metrics(overview), Not(HasSubstr("quorate_root_spare_nodes")));
@@ -46,8 +46,8 @@ TEST(RootLife, RemovedAndRetiredGiveNoAlertAnythingToFireOn) {
 
 TEST(RootLife, AForgottenEpochComesBeforeEverythingElse) {
   Overview overview = node_in_state("rolled_back", 9);
-  overview.disk_trouble = "the disk is full";
-  EXPECT_THAT(troubles_of(overview).at(0).words, HasSubstr("DOES NOT REMEMBER"));
+  overview.disk_problem = "the disk is full";
+  EXPECT_THAT(problems_of(overview).at(0).words, HasSubstr("DOES NOT REMEMBER"));
   EXPECT_THAT(page(overview), HasSubstr("database: `quorate root repair files --lost alpha`"));
   EXPECT_THAT(metrics(overview), HasSubstr("code=\"forgotten_epoch\",node=\"alpha\"} 1"));
 }

@@ -20,7 +20,7 @@ Overview saying(const std::string& text) {
   overview.name = overview.about = overview.version = text;
   overview.roots = {{text, text, 2, 3, 2, {{text, text}}}, {text, text, 2, 3, std::nullopt, {}}};
   Node& node = overview.nodes.front();
-  node.name = node.operator_name = node.version = node.trouble = text;
+  node.name = node.operator_name = node.version = node.problem = text;
   node.custody = node.custody_state = text;
   node.ledger = Ledger{1, text, {{text, 1}, {text, 2}}};
   overview.waiting = {{text, text, noon_ms / 1000 + 60}};

@@ -195,7 +195,7 @@ TEST(Timeline, CarefulMaintenanceWaitsWhileAnotherNodeIsAway) {
   while (timeline.now() < 50 * year) {
     timeline.advance();
     const Cause& cause = quorum.causes[timeline.latest()];
-    if (cause.kind != Ailment::maintenance) continue;
+    if (cause.kind != OutageKind::maintenance) continue;
     const Conditions& now = timeline.conditions();
     const bool other_away = now[0].reach != Reach::up || now[2].reach != Reach::up;
     if (timeline.was_put_off()) {
@@ -223,7 +223,7 @@ TEST(Timeline, ABotchedReleaseTakesOnlyThoseWhomItReachesBeforeItIsNoticed) {
   while (timeline.now() < 10 * year) {
     timeline.advance();
     const Cause& cause = quorum.causes[timeline.latest()];
-    if (cause.kind != Ailment::upgrade) continue;
+    if (cause.kind != OutageKind::upgrade) continue;
     const std::size_t node = cause.nodes.front();
     away[node] += timeline.is_there(timeline.latest()) ? Time{0} - timeline.now() : timeline.now();
   }

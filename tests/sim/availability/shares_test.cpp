@@ -107,7 +107,7 @@ TEST(Repairs, WaitForTheMachineAndForAThresholdOfShares) {
   while (timeline.next() < 50 * year) {
     const bool was_lost = timeline.is_root_lost();
     timeline.advance();
-    if (quorum.causes[timeline.latest()].kind != Ailment::loss) continue;
+    if (quorum.causes[timeline.latest()].kind != OutageKind::loss) continue;
     if (timeline.was_put_off()) ++put_off;
     if (was_lost || timeline.is_there(timeline.latest())) continue;
     ++repaired;

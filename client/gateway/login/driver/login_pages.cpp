@@ -19,11 +19,11 @@ Moment now() {
           static_cast<std::uint64_t>(duration_cast<std::chrono::milliseconds>(steady).count())};
 }
 
-FindAim aims_of(const gateway::Config& config) {
-  return [&config](const Site& site, const Destination& wanted) -> std::optional<Aim> {
+FindTarget aims_of(const gateway::Config& config) {
+  return [&config](const Site& site, const Destination& wanted) -> std::optional<LoginTarget> {
     const auto route = config.route(wanted.method, site.host, wanted.path);
     if (!route) return std::nullopt;
-    return Aim{site.url, (*route)->resource, (*route)->action};
+    return LoginTarget{site.url, (*route)->resource, (*route)->action};
   };
 }
 
@@ -76,7 +76,7 @@ LoginPages::LoginPages(boost::asio::io_context& io, const gateway::Config& confi
       handler_(settings_, aims_of(config), entropy),
       roots_(
           io, std::move(homes), {config.name, settings_.profile},
-          [&gateway] { return gateway.knowledge(); }, now, entropy),
+          [&gateway] { return gateway.trust_state(); }, now, entropy),
       fetcher_(
           [this](std::uint64_t ticket, const Result<oidc::Documents>& answer) {
             boost::asio::post(io_, [this, ticket, answer] {
@@ -141,7 +141,7 @@ void LoginPages::perform(const AskToken& task) {
 }
 
 void LoginPages::perform(const Compose& task) {
-  roots_.compose(task.wish, [this, id = task.login](const Result<Bytes>& payload) {
+  roots_.compose(task.params, [this, id = task.login](const Result<Bytes>& payload) {
     boost::asio::post(io_, [this, id, payload] {
       if (!payload) log_("login: no statement: " + payload.error().message);
       handler_.logins().composed(id, payload, now());
@@ -169,8 +169,8 @@ void LoginPages::perform(const Gather& task) {
 void LoginPages::admit(const Gather& task, const std::string& envelope) {
   gateway::Question question;
   question.endpoint = gateway::Endpoint::page;
-  question.resource = task.aim.resource;
-  question.action = task.aim.action;
+  question.resource = task.login_target.resource;
+  question.action = task.login_target.action;
   question.browser =
       gateway::BrowserSession{envelope,
                               {statement::AccessPayload::Confirmation::jkt, task.thumbprint},

@@ -29,23 +29,23 @@ Root root_of(const RootOutcome& outcome) {
   return {outcome.root, state_of(outcome.kind), outcome.code, outcome.reason};
 }
 
-Result<Bytes> write(const Wish& wish, const std::string& audience, const attest::Terms& terms,
+Result<Bytes> write(const Params& params, const std::string& audience, const attest::Terms& terms,
                     std::uint64_t now_s, Entropy& entropy) {
   const auto subject = subject::Template::parse(terms.subject);
   if (!subject) {
     return fail(Code::malformed, "the nodes write people as " + terms.subject +
                                      ", which this gateway does not understand");
   }
-  attest::Wish out;
-  QUORATE_TRY(out.person, subject->fill(wish.identity));
+  attest::Params out;
+  QUORATE_TRY(out.person, subject->fill(params.identity));
   out.audience = {audience};
-  out.resource = wish.aim.resource;
-  out.action = wish.aim.action;
-  out.issuer = wish.issuer;
-  out.subject = wish.identity.subject.text;
-  out.key_kind = attest::Wish::Confirmation::jkt;
-  out.key = wish.thumbprint;
-  out.life_s = std::min(wish.life_s, terms.max_life_s);
+  out.resource = params.login_target.resource;
+  out.action = params.login_target.action;
+  out.issuer = params.issuer;
+  out.subject = params.identity.subject.text;
+  out.key_kind = attest::Params::Confirmation::jkt;
+  out.key = params.thumbprint;
+  out.life_s = std::min(params.life_s, terms.max_life_s);
   return attest::compose(out, terms, now_s, entropy);
 }
 
@@ -54,17 +54,17 @@ Result<Bytes> write(const Wish& wish, const std::string& audience, const attest:
 struct Roots::Gathering {
   Gather order;
   Listener listener;
-  std::shared_ptr<const gateway::Knowledge> knowledge = {};  // its keys judge tokens meanwhile
+  std::shared_ptr<const gateway::TrustState> trust_state = {};  // its keys judge tokens meanwhile
   std::vector<Root> roots = {};
   std::unique_ptr<attest::Gathering> work = {};
 };
 
-Roots::Roots(boost::asio::io_context& io, attest::QuorumHomes homes, Manner manner,
-             KnowledgeNow knowledge, Clock clock, Entropy& entropy, Limits limits)
+Roots::Roots(boost::asio::io_context& io, attest::QuorumHomes homes, StatementSettings manner,
+             CurrentTrustState trust_state, Clock clock, Entropy& entropy, Limits limits)
     : io_(io),
       homes_(std::move(homes)),
       manner_(std::move(manner)),
-      knowledge_(std::move(knowledge)),
+      trust_state_(std::move(trust_state)),
       clock_(std::move(clock)),
       entropy_(entropy),
       limits_(limits) {}
@@ -73,18 +73,19 @@ Roots::~Roots() = default;
 
 // One round trip to every node serves all who ask in the next seconds.
 void Roots::inquire(Known known) {
-  const auto knowledge = knowledge_();
-  if (!knowledge) return known(nullptr);
+  const auto trust_state = trust_state_();
+  if (!trust_state) return known(nullptr);
   const std::uint64_t now_ms = clock_().steady_ms;
-  if (facts_ && facts_->knowledge == knowledge && now_ms < facts_->since_ms + limits_.fresh_ms) {
+  if (facts_ && facts_->trust_state == trust_state &&
+      now_ms < facts_->since_ms + limits_.fresh_ms) {
     return known(&*facts_);
   }
   asking_.push_back(std::move(known));
   if (discovery_) return;
   discovery_ = std::make_unique<attest::Discovery>(
-      io_, homes_, knowledge->policy, std::chrono::seconds(5),
-      [this, knowledge](attest::Found found) {
-        facts_ = Facts{knowledge, std::move(found), clock_().steady_ms};
+      io_, homes_, trust_state->policy, std::chrono::seconds(5),
+      [this, trust_state](attest::Found found) {
+        facts_ = Facts{trust_state, std::move(found), clock_().steady_ms};
         // It calls us, so it must not go before that has ended.
         boost::asio::post(io_,
                           [old = std::shared_ptr<attest::Discovery>(std::move(discovery_))] {});
@@ -92,11 +93,11 @@ void Roots::inquire(Known known) {
       });
 }
 
-void Roots::compose(const Wish& wish, std::function<void(Result<Bytes>)> done) {
-  inquire([this, wish, done = std::move(done)](const Facts* facts) {
+void Roots::compose(const Params& params, std::function<void(Result<Bytes>)> done) {
+  inquire([this, params, done = std::move(done)](const Facts* facts) {
     if (facts == nullptr) return done(fail(Code::busy, "this gateway has only just started"));
     const auto terms = attest::agree(facts->found.said, manner_.profile);
-    if (terms) return done(write(wish, manner_.audience, *terms, clock_().unix_s, entropy_));
+    if (terms) return done(write(params, manner_.audience, *terms, clock_().unix_s, entropy_));
     // Whoever is away may have said what is missing.
     const auto& missing = facts->found.missing;
     const bool is_nobody_there = facts->found.said.empty() && !missing.empty();
@@ -126,16 +127,16 @@ void Roots::start_waiting() {
 }
 
 void Roots::start(Gathering& gathering, const Facts& facts) {
-  gathering.knowledge = facts.knowledge;
-  const attestation::Policy& policy = facts.knowledge->policy;
+  gathering.trust_state = facts.trust_state;
+  const attestation::Policy& policy = facts.trust_state->policy;
   for (const attestation::Root& root : policy.roots()) {
     gathering.roots.push_back({root.trust.name, Root::State::awaited});
   }
   gathering.listener.heard(gathering.roots);
 
-  attest::Means means;
+  attest::EvidenceSources means;
   means.token = gathering.order.token;
-  means.tokens = &facts.knowledge->tokens;
+  means.tokens = &facts.trust_state->tokens;
   means.who_asks = [token = gathering.order.token](const Bytes& /*statement*/) {
     const ByteView bytes = bytes_of(token);
     return std::vector<request::Evidence>{{request::oidc, Bytes(bytes.begin(), bytes.end())}};

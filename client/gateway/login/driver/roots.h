@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "client/attest/gather.h"
-#include "client/gateway/core/knowledge.h"
+#include "client/gateway/core/trust_state.h"
 #include "client/gateway/login/logins.h"
 #include "crypto/base/entropy.h"
 
@@ -31,25 +31,26 @@ class Roots {
     std::size_t waiting = 256;
     std::uint64_t fresh_ms = 5'000;  // how long what the nodes demand is taken for what they demand
   };
-  using KnowledgeNow = std::function<std::shared_ptr<const gateway::Knowledge>()>;
+  using CurrentTrustState = std::function<std::shared_ptr<const gateway::TrustState>()>;
   using Clock = std::function<Moment()>;
 
   // What statements are written with.
-  struct Manner {
+  struct StatementSettings {
     std::string audience;
     std::string profile;  // of the nodes; may be empty
   };
 
   // All of them outlive it.
-  Roots(boost::asio::io_context& io, attest::QuorumHomes homes, Manner manner,
-        KnowledgeNow knowledge, Clock clock, Entropy& entropy, Limits limits = default_limits());
+  Roots(boost::asio::io_context& io, attest::QuorumHomes homes, StatementSettings manner,
+        CurrentTrustState trust_state, Clock clock, Entropy& entropy,
+        Limits limits = default_limits());
   ~Roots();
   Roots(const Roots&) = delete;
   Roots& operator=(const Roots&) = delete;
   static Limits default_limits() { return {}; }
 
   // Answers are given by the loop, once. What fails fails as attest::agree() and compose() do.
-  void compose(const Wish& wish, std::function<void(Result<Bytes>)> done);
+  void compose(const Params& params, std::function<void(Result<Bytes>)> done);
 
   struct Listener {
     std::function<void(std::vector<Root>)> heard;
@@ -61,7 +62,7 @@ class Roots {
  private:
   // What the nodes have said, and the policy that they were asked for.
   struct Facts {
-    std::shared_ptr<const gateway::Knowledge> knowledge;
+    std::shared_ptr<const gateway::TrustState> trust_state;
     attest::Found found;
     std::uint64_t since_ms;
   };
@@ -75,8 +76,8 @@ class Roots {
 
   boost::asio::io_context& io_;
   const attest::QuorumHomes homes_;
-  const Manner manner_;
-  const KnowledgeNow knowledge_;
+  const StatementSettings manner_;
+  const CurrentTrustState trust_state_;
   const Clock clock_;
   Entropy& entropy_;
   const Limits limits_;

@@ -282,12 +282,12 @@ TEST_F(Endpoints, TakeABrowsersSessionForTheKeyThatItsCookieIs) {
   question->browser = {envelope(),
                        {statement::AccessPayload::Confirmation::jkt, std::string(43, 'A')}};
   ASSERT_TRUE(memory_->begin(now));
-  EXPECT_EQ(judge_->judge(*question, *knowledge_, now).kind, Verdict::Kind::allowed);
-  EXPECT_EQ(judge_->judge(*question, *knowledge_, now).kind, Verdict::Kind::allowed);
+  EXPECT_EQ(judge_->judge(*question, *trust_state_, now).kind, Verdict::Kind::allowed);
+  EXPECT_EQ(judge_->judge(*question, *trust_state_, now).kind, Verdict::Kind::allowed);
   const std::uint64_t over = person_.statement["exp"].get<std::uint64_t>() + config_->skew_s;
-  EXPECT_EQ(judge_->judge(*question, *knowledge_, over).reason, attestation::Reason::expired);
+  EXPECT_EQ(judge_->judge(*question, *trust_state_, over).reason, attestation::Reason::expired);
   question->browser->key.thumbprint = std::string(43, 'B');
-  EXPECT_EQ(judge_->judge(*question, *knowledge_, now).reason, attestation::Reason::possession);
+  EXPECT_EQ(judge_->judge(*question, *trust_state_, now).reason, attestation::Reason::possession);
   ASSERT_TRUE(memory_->commit());
 }
 

@@ -154,7 +154,7 @@ TEST_F(ProofsOfPossession, BySshAreNotPushedOutByWhoAsksForManyChallenges) {
   http::Request request = shown();
   sign(request, challenge());
   for (std::size_t i = 0; i < 70'000; ++i) {
-    ASSERT_EQ(judge_->judge({Endpoint::challenge}, *knowledge_, now).kind, Verdict::Kind::given);
+    ASSERT_EQ(judge_->judge({Endpoint::challenge}, *trust_state_, now).kind, Verdict::Kind::given);
   }
   EXPECT_EQ(reason(ask(request)), "allowed") << last_.record->decision.why;
 }

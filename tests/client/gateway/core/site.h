@@ -51,9 +51,9 @@ class Site : public ::testing::Test {
                               [](const std::string&) -> Result<std::string> {
                                 return testing::Roots::instance().jwks();
                               }};
-    auto knowledge = Knowledge::of(*config_, policy, trust_ ? &*trust_ : nullptr);
-    ASSERT_TRUE(knowledge) << knowledge.error().message;
-    knowledge_ = *std::move(knowledge);
+    auto trust_state = TrustState::of(*config_, policy, trust_ ? &*trust_ : nullptr);
+    ASSERT_TRUE(trust_state) << trust_state.error().message;
+    trust_state_ = *std::move(trust_state);
   }
 
   http::Answer ask(const http::Request& request, std::uint64_t now_s = now) {
@@ -62,7 +62,7 @@ class Site : public ::testing::Test {
     const auto question = read_question(request, *endpoint, *config_);
     if (!question) return answer_of(question.error(), *endpoint);
     EXPECT_TRUE(memory_->begin(now_s));
-    const Verdict verdict = judge_->judge(*question, *knowledge_, now_s);
+    const Verdict verdict = judge_->judge(*question, *trust_state_, now_s);
     EXPECT_TRUE(memory_->commit());
     last_ = verdict;
     return answer_of(*question, verdict, "");
@@ -125,7 +125,7 @@ class Site : public ::testing::Test {
   std::unique_ptr<Memory> memory_;
   std::unique_ptr<Judge> judge_;
   std::optional<TrustKeeper> trust_;
-  std::shared_ptr<const Knowledge> knowledge_;
+  std::shared_ptr<const TrustState> trust_state_;
   Verdict last_;
 
  private:

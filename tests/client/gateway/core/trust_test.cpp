@@ -64,12 +64,12 @@ class Trust : public Site {
 
 TEST_F(Trust, IsMissingWithoutARevocationList) {
   EXPECT_EQ(outcome(), "revocation_stale");
-  EXPECT_EQ(knowledge_->open_until_s(), 0U);
+  EXPECT_EQ(trust_state_->open_until_s(), 0U);
   EXPECT_EQ(take_list(1, now + 60), Taken::news);
   EXPECT_EQ(take_list(1, now + 60), Taken::nothing);
   learn();
   EXPECT_EQ(outcome(), "allowed") << last_.record->decision.why;
-  EXPECT_EQ(knowledge_->open_until_s(), now + 60);
+  EXPECT_EQ(trust_state_->open_until_s(), now + 60);
 }
 
 TEST_F(Trust, EndsWhereAListShouldHaveBeenFollowedByAnother) {
@@ -156,7 +156,7 @@ TEST_F(Trust, EndsWithTheBundle) {
 // Else the roots of a bundle would count whose end nobody looks at.
 TEST_F(Trust, IsNotTakenFromABundleThatIsNotDemanded) {
   config_->needs_bundle = false;
-  const auto known = Knowledge::of(*config_, {"[require]\nrule = \"eu\"\n", "p", {}}, &*trust_);
+  const auto known = TrustState::of(*config_, {"[require]\nrule = \"eu\"\n", "p", {}}, &*trust_);
   ASSERT_FALSE(known);
   EXPECT_EQ(known.error().code, Code::configuration);
 }
@@ -167,7 +167,7 @@ TEST_F(Trust, IsOverWhereTwoBundlesOfOneVersionAreSigned) {
   other.expires += 1;
   take(one);
   EXPECT_FALSE(trust_->take(Kind::bundle, attestation::write(other.by({"eu", "us"}))));
-  const auto known = Knowledge::of(*config_, {"[require]\nrule = \"eu\"\n", "p", {}}, &*trust_);
+  const auto known = TrustState::of(*config_, {"[require]\nrule = \"eu\"\n", "p", {}}, &*trust_);
   ASSERT_FALSE(known);
   EXPECT_EQ(known.error().code, Code::equivocation);
 }

@@ -133,7 +133,7 @@ TEST_F(LoginAttacks, AStatementThatLayAroundIsMadeAnew) {
   now.unix_s += 120;
   const Answer second = get(victim, log_in_at_provider(header(first, "Location"), "00u1x7"));
   EXPECT_TRUE(gathered.empty());
-  EXPECT_EQ(wishes.size(), 2U);
+  EXPECT_EQ(all_params.size(), 2U);
   get(victim, log_in_at_provider(header(second, "Location"), "00u1x7"));
   EXPECT_EQ(gathered.size(), 1U);
   EXPECT_TRUE(session_of(victim));

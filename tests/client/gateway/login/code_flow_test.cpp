@@ -16,15 +16,16 @@ SecretBytes<32> secret_of(const std::string& base64url) {
 }
 
 TEST(CodeFlow, TheChallengeIsThatOfRfc7636AppendixB) {
-  Trip trip{"state", "nonce", secret_of("dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk")};
+  AuthorizationFlow flow{"state", "nonce",
+                         secret_of("dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk")};
   const Client client{"quorate", "https://wiki.example.com/quorate/callback"};
-  const std::string url = authorization_url("https://id.example.com/auth", client, trip, {});
+  const std::string url = authorization_url("https://id.example.com/auth", client, flow, {});
   const auto fields = http::parse_form(url.substr(url.find('?') + 1)).value();
   EXPECT_EQ(fields.at("code_challenge"), "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM");
   EXPECT_EQ(fields.at("code_challenge_method"), "S256");
   EXPECT_EQ(fields.at("redirect_uri"), client.redirect_uri);
   EXPECT_FALSE(fields.contains("prompt"));
-  EXPECT_NE(exchange_form(client, "c", trip)
+  EXPECT_NE(exchange_form(client, "c", flow)
                 .find("code_verifier=dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk"),
             std::string::npos);
 }
@@ -36,8 +37,8 @@ TEST(CodeFlow, TheSessionsKeyHasTheThumbprintOfRfc8037AppendixA3) {
 
 TEST(CodeFlow, NoTwoTripsHaveAnythingInCommon) {
   testing::SeededEntropy entropy(1);
-  const Trip one = Trip::draw(entropy);
-  const Trip two = Trip::draw(entropy);
+  const AuthorizationFlow one = AuthorizationFlow::draw(entropy);
+  const AuthorizationFlow two = AuthorizationFlow::draw(entropy);
   EXPECT_EQ(one.state.size(), 43U);
   EXPECT_NE(one.state, two.state);
   EXPECT_NE(one.nonce, two.nonce);
@@ -46,8 +47,9 @@ TEST(CodeFlow, NoTwoTripsHaveAnythingInCommon) {
 
 TEST(CodeFlow, AnEndpointKeepsTheQueryItHas) {
   testing::SeededEntropy entropy(1);
-  const std::string url = authorization_url("https://id.example.com/auth?tenant=7", {"q", "r"},
-                                            Trip::draw(entropy), {"openid", "none", "a&b"});
+  const std::string url =
+      authorization_url("https://id.example.com/auth?tenant=7", {"q", "r"},
+                        AuthorizationFlow::draw(entropy), {"openid", "none", "a&b"});
   EXPECT_TRUE(url.starts_with("https://id.example.com/auth?tenant=7&response_type=code&")) << url;
   EXPECT_TRUE(url.ends_with("&prompt=none&id_token_hint=a%26b")) << url;
 }
@@ -56,7 +58,8 @@ TEST(CodeFlow, AnEndpointKeepsTheQueryItHas) {
 TEST(CodeFlow, AHintThatMakesTheUrlTooLongIsLeftOut) {
   testing::SeededEntropy entropy(1);
   const auto url = [&](std::size_t size) {
-    return authorization_url("https://id.example.com/auth", {"q", "r"}, Trip::draw(entropy),
+    return authorization_url("https://id.example.com/auth", {"q", "r"},
+                             AuthorizationFlow::draw(entropy),
                              {"openid", "none", std::string(size, 'x')});
   };
   EXPECT_NE(url(1'500).find("id_token_hint="), std::string::npos);

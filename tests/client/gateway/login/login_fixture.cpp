@@ -44,12 +44,12 @@ Settings settings_of(const std::string& toml) {
   return read_settings(file.section("login").value()).value();
 }
 
-std::optional<Aim> aim_at(const Site& site, const Destination& wanted) {
+std::optional<LoginTarget> aim_at(const Site& site, const Destination& wanted) {
   const std::string& path = wanted.path;
   if (path.starts_with("/nobody")) return std::nullopt;
-  if (wanted.method == "POST") return Aim{site.url, "wiki/writing", "use"};
+  if (wanted.method == "POST") return LoginTarget{site.url, "wiki/writing", "use"};
   if (path.starts_with("/only-for-forms")) return std::nullopt;
-  return Aim{site.url, path.starts_with("/admin") ? "wiki/admin" : "wiki", "use"};
+  return LoginTarget{site.url, path.starts_with("/admin") ? "wiki/admin" : "wiki", "use"};
 }
 
 std::string header(const Answer& answer, const std::string& name) {
@@ -139,7 +139,7 @@ std::string LoginFixture::log_in_at_provider(const std::string& authorization_ur
 
 Answer LoginFixture::log_in(Browser& browser, const std::string& to, const std::string& subject) {
   Answer answer = get(browser, "/quorate/start?to=" + to);
-  for (int trip = 0; trip < 9; ++trip) {
+  for (int flow = 0; flow < 9; ++flow) {
     const std::string where = header(answer, "Location");
     if (!where.starts_with("https://id.example.com/auth?")) return answer;
     answer = get(browser, log_in_at_provider(where, subject));
@@ -198,23 +198,23 @@ void LoginFixture::perform(const AskToken& task) {
 }
 
 void LoginFixture::perform(const Compose& task) {
-  wishes.push_back(task.wish);
-  const json payload = {{"act", task.wish.aim.action},
+  all_params.push_back(task.params);
+  const json payload = {{"act", task.params.login_target.action},
                         {"aud", {"gw.example"}},
                         {"bundle", {{"sha256", std::string(64, '1')}, {"version", 7}}},
-                        {"cnf", {{"jkt", task.wish.thumbprint}}},
+                        {"cnf", {{"jkt", task.params.thumbprint}}},
                         {"ev", json::array()},
-                        {"exp", now.unix_s + task.wish.life_s},
+                        {"exp", now.unix_s + task.params.life_s},
                         {"iat", now.unix_s},
                         {"jti", std::string(32, 'a')},
                         {"nbf", now.unix_s},
                         {"pol", {{"name", "browser"}, {"sha256", std::string(64, '2')}}},
-                        {"res", task.wish.aim.resource},
+                        {"res", task.params.login_target.resource},
                         {"rev", {{"list", "people"}, {"number", 3}}},
                         {"sub",
-                         {{"id", task.wish.identity.person},
-                          {"idp", task.wish.issuer},
-                          {"idp_sub", task.wish.identity.subject.text}}},
+                         {{"id", task.params.identity.person},
+                          {"idp", task.params.issuer},
+                          {"idp_sub", task.params.identity.subject.text}}},
                         {"v", 1}};
   const std::string text = statement::canonical(payload);
   handler.logins().composed(task.login, Bytes(text.begin(), text.end()), now);

@@ -38,7 +38,7 @@ class Browser {
 };
 
 // Of the gateway's routes.
-std::optional<Aim> aim_at(const Site& site, const Destination& wanted);
+std::optional<LoginTarget> aim_at(const Site& site, const Destination& wanted);
 
 std::string header(const Answer& answer, const std::string& name);
 // What stands in a URL's query.
@@ -76,7 +76,7 @@ class LoginFixture : public ::testing::Test {
   bool does_gather = true;
 
   std::vector<Gather> gathered;  // what the roots were asked
-  std::vector<Wish> wishes;
+  std::vector<Params> all_params;
   std::vector<std::string> forms;  // to the token endpoint
 
   Settings settings;

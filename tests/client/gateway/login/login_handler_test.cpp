@@ -78,14 +78,14 @@ TEST_F(DeskTest, AProgramIsToldThatItIsNotLetIn) {
 
 TEST_F(DeskTest, TheStatementNamesThePersonAndTheKeyInTheCookie) {
   log_in(browser);
-  ASSERT_EQ(wishes.size(), 1U);
-  EXPECT_EQ(wishes[0].identity.person, "alice");
-  EXPECT_EQ(wishes[0].identity.subject.text, "00u1x7");
-  EXPECT_EQ(wishes[0].issuer, "https://id.example.com");
-  EXPECT_EQ(wishes[0].aim.resource, "wiki");
+  ASSERT_EQ(all_params.size(), 1U);
+  EXPECT_EQ(all_params[0].identity.person, "alice");
+  EXPECT_EQ(all_params[0].identity.subject.text, "00u1x7");
+  EXPECT_EQ(all_params[0].issuer, "https://id.example.com");
+  EXPECT_EQ(all_params[0].login_target.resource, "wiki");
   const auto cookie = read_cookie(browser.get("/"), Cookie::session, Transport::tls);
   ASSERT_TRUE(cookie);
-  EXPECT_EQ(wishes[0].thumbprint, thumbprint_of(*cookie));
+  EXPECT_EQ(all_params[0].thumbprint, thumbprint_of(*cookie));
 }
 
 TEST_F(DeskTest, TheRootsGetATokenMadeForTheirStatement) {
@@ -217,7 +217,7 @@ TEST_F(DeskTest, WhoeverTheProviderNamesInTheEndIsWhoTheStatementIsAbout) {
   EXPECT_EQ(gathered.size(), 1U);  // nobody was asked about bob with alice's statement
   answer = get(browser, log_in_at_provider(header(answer, "Location"), "00u2bob"));
   ASSERT_EQ(gathered.size(), 2U);
-  EXPECT_EQ(wishes.back().identity.person, "corp:00u2bob");
+  EXPECT_EQ(all_params.back().identity.person, "corp:00u2bob");
   EXPECT_EQ(session_of(browser)->session->person, "corp:00u2bob");
 }
 

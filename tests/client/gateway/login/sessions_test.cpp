@@ -5,8 +5,8 @@
 namespace quorate::login {
 namespace {
 
-const Aim wiki{"https://wiki.example.com", "wiki", "use"};
-const Aim shop{"https://shop.example.com", "shop", "buy"};
+const LoginTarget wiki{"https://wiki.example.com", "wiki", "use"};
+const LoginTarget shop{"https://shop.example.com", "shop", "buy"};
 
 Session session_of(const std::string& person, const std::string& browser, std::uint64_t expires_s) {
   return {std::string(100, 'e'), browser, person, expires_s};

@@ -23,7 +23,7 @@ class AuthZen : public Site {
     person_.statement["act"] = "read";
     Site::SetUp();
     gateway_ = std::make_unique<Gateway>(io_, *config_, *judge_, *memory_, [] { return now; });
-    gateway_->learn(knowledge_);
+    gateway_->learn(trust_state_);
   }
   void TearDown() override { gateway_.reset(); }
 

@@ -73,7 +73,7 @@ class Doorkeeper : public Site {
 
 TEST_F(Doorkeeper, KeepsTheDoorShutUntilItHasLearnedSomething) {
   EXPECT_EQ(tell(nginx_with_attestation()).status, 503U);
-  gateway_->learn(knowledge_);
+  gateway_->learn(trust_state_);
   EXPECT_EQ(tell(nginx_with_attestation()).status, 200U);
   EXPECT_EQ(tell(nginx()).status, 401U);
   gateway_->learn(nullptr);
@@ -84,7 +84,7 @@ TEST_F(Doorkeeper, KeepsTheDoorShutUntilItHasLearnedSomething) {
 
 TEST_F(Doorkeeper, TurnsAwayAtOnceWhenTooManyWait) {
   start({2, 1});
-  gateway_->learn(knowledge_);
+  gateway_->learn(trust_state_);
   std::promise<void> release;
   std::promise<void> busy;
   std::thread holder([&] {
@@ -105,7 +105,7 @@ TEST_F(Doorkeeper, TurnsAwayAtOnceWhenTooManyWait) {
 }
 
 TEST_F(Doorkeeper, LetsOneOfManyInWhoShowTheSameAttestation) {
-  gateway_->learn(knowledge_);
+  gateway_->learn(trust_state_);
   const http::Request request = nginx_with_attestation();
   std::vector<std::future<http::Answer>> answers;
   for (int i = 0; i < 100; ++i) answers.push_back(begin(request));
@@ -115,7 +115,7 @@ TEST_F(Doorkeeper, LetsOneOfManyInWhoShowTheSameAttestation) {
 }
 
 TEST_F(Doorkeeper, ShowsPagesToWhomTheirGuardLetsIn) {
-  gateway_->learn(knowledge_);
+  gateway_->learn(trust_state_);
   http::Request request = status();
   EXPECT_EQ(tell(request).body, "the page");
   EXPECT_EQ(tell(request).status, 403U);  // a replay
@@ -128,7 +128,7 @@ TEST_F(Doorkeeper, ShowsPagesToWhomTheirGuardLetsIn) {
 }
 
 TEST_F(Doorkeeper, AnswersWhoeverWaitsWhenItStops) {
-  gateway_->learn(knowledge_);
+  gateway_->learn(trust_state_);
   std::vector<std::future<http::Answer>> answers;
   for (int i = 0; i < 16; ++i) answers.push_back(begin(nginx_with_attestation()));
   gateway_->stop();

@@ -48,7 +48,7 @@ class TrustFolder : public Site {
                                        [this](const std::string& line) { log_ += line + "\n"; });
   }
   // What a gateway that starts now would know.
-  Result<std::shared_ptr<const Knowledge>> begin() { return refresher()->begin(*memory_); }
+  Result<std::shared_ptr<const TrustState>> begin() { return refresher()->begin(*memory_); }
   // A gateway that has read this folder; from follow() on it sees what changes there.
   struct Running {
     explicit Running(TrustFolder& site)
@@ -66,13 +66,13 @@ class TrustFolder : public Site {
     }
 
     std::unique_ptr<Refresher> refresher;
-    Result<std::shared_ptr<const Knowledge>> known;
+    Result<std::shared_ptr<const TrustState>> known;
     boost::asio::io_context io;
     Judge judge;
     Gateway gateway;
   };
-  static std::uint64_t version(const Knowledge& knowledge) {
-    return std::get<attestation::KnownBundles>(knowledge.bundles).hashes.rbegin()->first;
+  static std::uint64_t version(const TrustState& trust_state) {
+    return std::get<attestation::KnownBundles>(trust_state.bundles).hashes.rbegin()->first;
   }
 
   Bundle first_;
@@ -118,19 +118,19 @@ TEST_F(TrustFolder, IsReadWhileTheGatewayRuns) {
   ASSERT_TRUE(running.known) << log_;
   running.follow();
   publish_list(2);
-  while (running.gateway.knowledge()->revocations->number() != 2) std::this_thread::yield();
+  while (running.gateway.trust_state()->revocations->number() != 2) std::this_thread::yield();
   folder_.write("policy.toml", "[require]\nrule = \"1 of (eu, us)\"\n");
   running.refresher->hurry();
-  while (!running.gateway.knowledge()->policy.is_met({"eu"})) std::this_thread::yield();
+  while (!running.gateway.trust_state()->policy.is_met({"eu"})) std::this_thread::yield();
   folder_.write("policy.toml", "[require]\nrule = \"nonsense\"\n");
   publish_list(3);  // counts though the policy does not load
   running.refresher->hurry();
-  while (running.gateway.knowledge()->revocations->number() != 3) std::this_thread::yield();
-  EXPECT_TRUE(running.gateway.knowledge()->policy.is_met({"eu"}));
+  while (running.gateway.trust_state()->revocations->number() != 3) std::this_thread::yield();
+  EXPECT_TRUE(running.gateway.trust_state()->policy.is_met({"eu"}));
   Bundle split = first_;
   split.expires += 1;
   publish(split, "bundle.json");
-  while (running.gateway.knowledge() != nullptr) std::this_thread::yield();
+  while (running.gateway.trust_state() != nullptr) std::this_thread::yield();
   running.refresher->stop();
   running.gateway.stop();
   reopen_memory();
@@ -151,7 +151,7 @@ TEST_F(TrustFolder, IsReadAtOnceForAListThatAStatementNames) {
   running.refresher->saw(record);  // nobody vouched for anything
   record.decision.access.emplace().rev_number = 2;
   running.refresher->saw(record);
-  while (running.gateway.knowledge()->revocations->number() != 2) std::this_thread::yield();
+  while (running.gateway.trust_state()->revocations->number() != 2) std::this_thread::yield();
   running.refresher->stop();
 }
 
@@ -175,10 +175,10 @@ TEST_F(TrustFolder, ShutsTheDoorWhereThePolicyDoesNotFitIt) {
   without_us.roots = {"asia", "eu"};
   without_us.update = "asia and eu";
   folder_.write("trust/bundle.json", attestation::write(without_us.by({"asia", "eu", "us"})));
-  while (running.gateway.knowledge() != nullptr) std::this_thread::yield();
+  while (running.gateway.trust_state() != nullptr) std::this_thread::yield();
   folder_.write("policy.toml", "[require]\nrule = \"asia and eu\"\n");
   running.refresher->hurry();
-  while (running.gateway.knowledge() == nullptr) std::this_thread::yield();
+  while (running.gateway.trust_state() == nullptr) std::this_thread::yield();
   running.refresher->stop();
   EXPECT_THAT(log_, ::testing::HasSubstr("nobody is let in: "));
 }
@@ -196,10 +196,10 @@ TEST_F(TrustFolder, IsFollowedWithThePolicysFilesAsTheyWereRead) {
   folder_.write("corp.json", "{\"keys\": [");
   running.follow();
   publish_list(2);
-  while (running.gateway.knowledge() == *running.known) std::this_thread::yield();
+  while (running.gateway.trust_state() == *running.known) std::this_thread::yield();
   running.refresher->stop();
-  ASSERT_NE(running.gateway.knowledge(), nullptr) << log_;
-  EXPECT_EQ(running.gateway.knowledge()->revocations->number(), 2U);
+  ASSERT_NE(running.gateway.trust_state(), nullptr) << log_;
+  EXPECT_EQ(running.gateway.trust_state()->revocations->number(), 2U);
 }
 
 TEST_F(TrustFolder, IsFollowedThoughTheDiskFails) {
@@ -212,7 +212,7 @@ TEST_F(TrustFolder, IsFollowedThoughTheDiskFails) {
   disk.fail_syncs();
   running.follow();
   publish_list(2);
-  while (running.gateway.knowledge()->revocations->number() != 2) std::this_thread::yield();
+  while (running.gateway.trust_state()->revocations->number() != 2) std::this_thread::yield();
   running.refresher->stop();
   EXPECT_THAT(log_, ::testing::HasSubstr("not kept yet"));
 }

@@ -27,8 +27,8 @@ class MakersTest : public TokenTest {
  protected:
   void TearDown() override { set_maker(Maker::softhsm); }
 
-  Result<TokenKeys> init(const Wish& wish = {}) {
-    return init_token_keys(token_, {folder_ / "pin"}, entropy_, with_maker_rules, wish);
+  Result<TokenKeys> init(const Params& params = {}) {
+    return init_token_keys(token_, {folder_ / "pin"}, entropy_, with_maker_rules, params);
   }
   std::unique_ptr<Backend> backend(const Sealing& sealing) {
     Config config = quick();

@@ -57,7 +57,7 @@ TEST_F(RsaShares, ASealedOneSignsAndProvesInItsOwnEpochAlone) {
   EXPECT_TRUE(custody_->rsa_prove(share, message_, {}).value().proof);
   share.epoch = frost::Epoch{2};
   EXPECT_THAT(custody_->rsa_partial(share, message_), FailsWith(Code::blob_damaged));
-  EXPECT_THAT(custody_->share_trouble(share.key), HasSubstr("RSA share"));
+  EXPECT_THAT(custody_->share_problem(share.key), HasSubstr("RSA share"));
 }
 
 TEST_F(RsaShares, OneThatDoesNotFitIsNotAccepted) {
@@ -97,7 +97,7 @@ TEST_F(RsaShares, ATokenThatFailsTheKnownAnswerNeitherSignsNorAccepts) {
   const custody::RsaShareRef share = accept().value();
   config_.shim = miscomputing;
   EXPECT_THAT(restart().rsa_partial(share, message_), FailsWith(Code::blob_damaged));
-  EXPECT_THAT(custody_->share_trouble(share.key), HasSubstr("computes wrong numbers"));
+  EXPECT_THAT(custody_->share_problem(share.key), HasSubstr("computes wrong numbers"));
   EXPECT_THAT(accept(), FailsWith(Code::blob_damaged));
 }
 

@@ -1,0 +1,225 @@
+#include "client/cli/format_status.h"
+
+#include <algorithm>
+
+#include "client/cli/format_root.h"
+#include "crypto/base/hex.h"
+
+namespace quorate::cli {
+namespace {
+
+using status::MemberStatus;
+using status::NodeStatus;
+using status::RootStatus;
+using status::StatusReport;
+
+std::string format_failures(const RootStatus& root) {
+  if (!root.life.is_in_use()) return status::formatted(root.life.state);
+  const long survives = root.survives();
+  if (survives < 0) return "can't sign: " + std::to_string(-survives) + " more needed";
+  if (survives == 0) return "signs, and survives no failure";
+  return "survives " + std::to_string(survives) + (survives == 1 ? " failure" : " failures");
+}
+
+std::size_t widest(const std::vector<std::string>& texts) {
+  std::size_t width = 0;
+  for (const std::string& text : texts) width = std::max(width, text.size());
+  return width;
+}
+
+std::string format_blames(const NodeStatus& node) {
+  if (node.blames.empty()) return {};
+  return "    IT LIED: it signed a wrong partial signature, and is asked last until `quorate blame "
+         "clear " +
+         node.name + "`\n    `quorate audit verify --blame " + node.blames.front() +
+         "` shows the proof to anybody\n";
+}
+
+std::string format_nodes(const std::vector<NodeStatus>& nodes) {
+  std::vector<std::string> names;
+  std::vector<std::string> operators;
+  for (const NodeStatus& node : nodes) {
+    names.push_back(node.name);
+    operators.push_back(node.operator_name);
+  }
+  std::string out = "nodes\n";
+  for (const NodeStatus& node : nodes) {
+    out += "  " + padded(node.name, widest(names)) + "  " +
+           padded(node.operator_name, widest(operators)) + "  ";
+    if (!node.is_reachable) {
+      out += "does not answer: " + node.problem + "\n" + format_blames(node);
+      continue;
+    }
+    out += "answers  custody " + node.custody + ": " + node.custody_state;
+    if (node.ledger) {
+      out += "  ledger " + std::to_string(node.ledger->tree.size) + " records, root " +
+             to_hex(node.ledger->tree.root).substr(0, 16);
+    }
+    out += "\n" + format_blames(node);
+    if (!node.rude.empty()) out += "    RUDE, as it was told to be; " + node.rude + "\n";
+    if (!node.policy_trouble.empty()) {
+      out += "    its newer policy.toml is not in force: " + node.policy_trouble + "\n";
+    }
+    if (node.is_rewritten) {
+      out += "    ITS LEDGER WAS CUT OR REWRITTEN: " + node.ledger_problem +
+             "\n    believe nothing it says until its operator explains; `quorate audit pull` "
+             "keeps the proof\n";
+    } else if (!node.ledger_problem.empty()) {
+      out += "    its ledger: " + node.ledger_problem + "\n";
+    }
+  }
+  return out;
+}
+
+// Only where they differ.
+std::string format_policies(const StatusReport& report) {
+  const auto policies = report.policies();
+  if (policies.size() < 2) return {};
+  std::string out = "policies differ: these nodes do not allow the same\n";
+  for (const auto& [hash, nodes] : policies) {
+    out += "  " + hash.substr(0, 16) + " ";
+    for (const std::string& node : nodes) out += " " + node;
+    out += "\n";
+  }
+  return out;
+}
+
+std::string format_alarms(const StatusReport& report) {
+  std::string out;
+  for (const RootStatus& root : report.roots) {
+    for (const status::Notice& notice : root.life.notices) {
+      if (notice.weight != status::Weight::alarm) continue;
+      out += "ALARM: root " + root.record.root + ": " + notice.words + "\n";
+    }
+  }
+  return out;
+}
+
+std::string format_unaccepted(const StatusReport& report) {
+  std::string out;
+  for (const NodeStatus& node : report.nodes) {
+    for (const status::Unaccepted& one : node.unaccepted)
+      out += "  " + status::formatted(one, report.now_s) + "\n";
+  }
+  return out.empty() ? out : "waiting for operators\n" + out;
+}
+
+Json unaccepted_json(const NodeStatus& node) {
+  Json out = Json::array();
+  for (const status::Unaccepted& one : node.unaccepted) {
+    out.push_back({{"id", one.id},
+                   {"what", one.what},
+                   {"root", one.root},
+                   {"until", one.until_s},
+                   {"command", one.command()}});
+  }
+  return out;
+}
+
+Json life_json(const status::Life& life) {
+  Json missing = Json::array();
+  for (const status::Missing& one : life.missing_from_refresh) missing.push_back(one.node);
+  Json notices = Json::array();
+  for (const status::Notice& one : life.notices) {
+    notices.push_back({{"code", one.code}, {"node", one.node}, {"text", one.words}});
+  }
+  const auto or_null = [](std::uint64_t value) { return value == 0 ? Json() : Json(value); };
+  return {{"state", status::name(life.state)},
+          {"epoch", life.epoch},
+          {"imported", life.is_imported},
+          {"shares_since", or_null(life.shares_since_s)},
+          {"refresh_every_s", or_null(life.refresh_every_s)},
+          {"certificate_until", or_null(life.certificate_until_s)},
+          {"missing_from_refresh", missing},
+          {"notices", notices}};
+}
+
+std::string format_roots(const std::vector<RootStatus>& roots, std::uint64_t now_s) {
+  std::vector<std::string> names;
+  names.reserve(roots.size());
+  for (const RootStatus& root : roots) names.push_back(root.record.root);
+  std::string out = "roots\n";
+  for (const RootStatus& root : roots) {
+    out += "  " + padded(root.record.root, widest(names)) + "  " + padded(root.record.purpose, 11) +
+           "  " + std::to_string(root.record.members.threshold) + " of " +
+           std::to_string(root.members.size()) + ", " + std::to_string(root.usable()) +
+           " usable: " + format_failures(root) + "\n";
+    for (const MemberStatus& member : root.members) {
+      if (member.is_usable || !root.life.is_in_use()) continue;
+      out += "    not " + member.name + ": " + member.problem + "\n";
+    }
+    out += "    " + status::format_shares(root.life, now_s) + "\n";
+    for (const status::Notice& notice : root.life.notices) {
+      if (notice.weight != status::Weight::alarm) out += "    " + notice.words + "\n";
+    }
+  }
+  if (roots.empty()) out += "  none yet: `quorate root create --help` shows how to make one\n";
+  return out;
+}
+
+}  // namespace
+
+Exit exit_of(const StatusReport& report) {
+  if (std::ranges::any_of(report.nodes, &NodeStatus::is_rewritten)) return Exit::refused;
+  if (!format_alarms(report).empty()) return Exit::refused;
+  const bool has_dead_root = std::ranges::any_of(report.roots, [](const RootStatus& root) {
+    return root.life.is_in_use() && root.survives() < 0;
+  });
+  const bool has_node = std::ranges::any_of(report.nodes, &NodeStatus::is_reachable);
+  return has_dead_root || !has_node ? Exit::too_few : Exit::done;
+}
+
+std::string formatted(const StatusReport& report) {
+  return format_alarms(report) + format_roots(report.roots, report.now_s) +
+         format_unaccepted(report) + format_nodes(report.nodes) + format_policies(report) +
+         "this client\n  identity " + report.client + "\n";
+}
+
+Json json_of(const home::Roster& roster, const StatusReport& report) {
+  Json roots = Json::array();
+  for (const RootStatus& root : report.roots) {
+    Json members = Json::array();
+    for (const MemberStatus& member : root.members) {
+      members.push_back(
+          {{"name", member.name}, {"usable", member.is_usable}, {"trouble", member.problem}});
+    }
+    roots.push_back({{"name", root.record.root},
+                     {"purpose", root.record.purpose},
+                     {"threshold", root.record.members.threshold},
+                     {"usable", root.usable()},
+                     {"survives", root.survives()},
+                     {"pinned", root.is_pinned},
+                     {"members", members}});
+    roots.back().update(life_json(root.life));
+  }
+  Json nodes = Json::array();
+  for (const NodeStatus& node : report.nodes) {
+    Json ledger = nullptr;
+    if (node.ledger) {
+      ledger = {{"size", node.ledger->tree.size}, {"root", to_hex(node.ledger->tree.root)}};
+    }
+    nodes.push_back({{"name", node.name},
+                     {"operator", node.operator_name},
+                     {"address", node.address},
+                     {"reachable", node.is_reachable},
+                     {"trouble", node.problem},
+                     {"custody", node.custody},
+                     {"custody_state", node.custody_state},
+                     {"version", node.version},
+                     {"policies", node.policies},
+                     {"policy_trouble", node.policy_trouble},
+                     {"rude", node.rude},
+                     {"ledger", ledger},
+                     {"ledger_trouble", node.ledger_problem},
+                     {"ledger_rewritten", node.is_rewritten},
+                     {"waiting", unaccepted_json(node)},
+                     {"blames", node.blames}});
+  }
+  return {{"quorum", roster.quorum},
+          {"client", report.client},
+          {"roots", roots},
+          {"nodes", nodes},
+          {"policies_agree", report.policies().size() < 2}};
+}
+
+}  // namespace quorate::cli

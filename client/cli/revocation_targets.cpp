@@ -1,0 +1,207 @@
+#include "client/cli/revocation_targets.h"
+
+#include <algorithm>
+
+#include "client/home/file.h"
+#include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
+#include "platform/command_line/nearest.h"
+#include "proto/request/request.h"
+#include "proto/x509/read.h"
+
+namespace quorate::cli {
+
+using statement::RevocationType;
+using trust::KnownPeople;
+using trust::Reading;
+using Form = trust::Reading::Form;
+
+namespace {
+
+constexpr std::string_view public_suffix = ".pub";
+constexpr std::size_t revocable_file_limit = std::size_t{1024} * 1024;
+
+bool is_file(const std::string& path) {
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(path, ignored);
+}
+
+// Fails as read_public_text() does, where it holds no request either.
+Result<Reading> read_thing_in(const std::string& file, const trust::RootIds& roots) {
+  QUORATE_TRY(const std::string text, home::read_file(file, revocable_file_limit));
+  if (!request::is_armour(text)) return trust::read_public_text(text, roots);
+  QUORATE_TRY(const request::Request request, request::decode_armour(text));
+  return Reading{{RevocationType::request, to_hex(statement::request_id(request.statement))}};
+}
+
+// `old.pub`, `key:old.pub`.
+CommandResult<Reading> read_public_file(const std::string& typed, const trust::RootIds& roots) {
+  const bool has_word = typed.starts_with("key:") || typed.starts_with("serial:");
+  const std::string file = has_word ? typed.substr(typed.find(':') + 1) : typed;
+  const Result<Reading> read = read_thing_in(file, roots);
+  if (!read && read.error().code == Code::io) return tl::unexpected<Error>(read.error());
+  if (!read) return usage(file + ": " + read.error().message);
+  const bool is_key = read->what.type == RevocationType::key;
+  if (has_word && is_key != typed.starts_with("key:")) {
+    return usage(file + " holds a " + (is_key ? "key" : "certificate") + ": name the file alone");
+  }
+  return *read;
+}
+
+// `./bob` where there is a key in it, or bob.pub beside it. What is found is said; where nothing is,
+// the doubt says what lies there.
+CommandResult<Reading> look_into_files(const std::string& typed, Reading doubtful,
+                                       const trust::RootIds& roots, const Console& console) {
+  for (const std::string& file : {typed, typed + std::string(public_suffix)}) {
+    if (!is_file(file)) continue;
+    const Result<Reading> read = read_thing_in(file, roots);
+    if (read) {
+      const RevocationType type = read->what.type;
+      console.note("quorate: " + printable(typed) + " is taken for the " +
+                   std::string(type == RevocationType::serial ? "certificate" : name(type)) +
+                   " in " + printable(file));
+      return *read;
+    }
+    if (read.error().code == Code::usage) return usage(file + ": " + read.error().message);
+    doubtful.doubt = "is no name: " + printable(file) + " is a file, and " + read.error().message;
+  }
+  return doubtful;
+}
+
+// `alice@example.com.pem` is nobody's address.
+bool has_certificate_suffix(const std::string& typed) {
+  const Path suffix = Path(typed).extension();
+  return (suffix == ".pem" || suffix == ".crt" || suffix == ".cer" || suffix == ".der") &&
+         !typed.starts_with("person:");
+}
+
+// None: it is something else. A file that is called as a person may be does not stand in for them.
+Result<std::optional<Reading>> read_x509_thing(const std::string& typed,
+                                               const trust::X509Roots& roots) {
+  if (has_certificate_suffix(typed)) {
+    if (!is_file(typed)) return fail(Code::usage, "there is no file " + printable(typed));
+  } else {
+    const Result<Reading> as_word = trust::read_revocable(typed, {});
+    if (!is_file(typed) || (as_word && as_word->form != Form::doubtful))
+      return trust::read_x509_serial(typed, roots, now_s());
+  }
+  const auto in_file = [&](const Error& error) {
+    return fail(Code::usage, printable(typed) + ": " + error.message);
+  };
+  const std::string text = home::read_file(typed, revocable_file_limit).value_or("");
+  const auto certificates = x509::documents_in(x509::certificate_label, bytes_of(text));
+  if (!certificates) return in_file(certificates.error());
+  if (certificates->empty()) return std::nullopt;
+  const Result<Reading> read = trust::read_x509_file(*certificates, roots);
+  if (!read) return in_file(read.error());
+  return *read;
+}
+
+std::string quoted_name(const std::string& text) { return "\"" + printable(text) + "\""; }
+
+std::string how_to_say_it(const std::string& typed) {
+  const std::string file = typed + std::string(public_suffix);
+  const std::string beside =
+      is_file(file) ? "`quorate revoke " + printable(file) + "` revokes the key in that file; "
+                    : "";
+  return beside +
+         "a key is named by its .pub file or SHA256:..., a certificate by its file or "
+         "ROOT:SERIAL. If somebody is really called so, write person:" +
+         printable(typed);
+}
+
+// Of somebody's name, or of the address that begins with it.
+std::string meant_by(const std::string& name, const KnownPeople& people) {
+  const std::vector<std::string> known(people.names().begin(), people.names().end());
+  std::string near = command_line::nearest(name, known);
+  if (near.empty()) near = command_line::nearest(name.substr(0, name.find('@')), known);
+  return near.empty() ? near : ". Did you mean " + near + "?";
+}
+
+void note_what_is_odd(const std::string& name, const KnownPeople& people, const Console& console) {
+  if (people.is_job(name)) {
+    console.note("quorate: " + quoted_name(name) +
+                 " names the jobs of one branch or tag, where the provider's `sub` has it: the "
+                 "others of that repository may go on. To stop them all, take the repository out "
+                 "of the policy of every node");
+  }
+  if (people.is_of_the_past(name)) {
+    console.note("quorate: WARNING: no node's policy has " + quoted_name(name) +
+                 " any more: only older policies or records do. Whoever has another name now is "
+                 "not revoked by this one");
+  }
+}
+
+}  // namespace
+
+CommandResult<std::vector<RevocationTarget>> read_targets(const std::vector<std::string>& typed,
+                                                          const trust::RootIds& roots,
+                                                          const trust::X509Roots& x509_roots,
+                                                          const Console& console) {
+  std::vector<RevocationTarget> things;
+  for (const std::string& one : typed) {
+    if (one.ends_with(public_suffix) && !one.starts_with("person:")) {
+      QUORATE_TRY(Reading read, read_public_file(one, roots));
+      things.push_back({one, std::move(read)});
+      continue;
+    }
+    QUORATE_TRY(std::optional<Reading> certificate, read_x509_thing(one, x509_roots));
+    if (certificate) {
+      things.push_back({one, *std::move(certificate)});
+      continue;
+    }
+    QUORATE_TRY(Reading read, trust::read_revocable(one, roots));
+    if (read.form == Form::name && has_certificate_suffix(one)) read.form = Form::doubtful;
+    if (read.form == Form::doubtful) {
+      QUORATE_TRY(read, look_into_files(one, std::move(read), roots, console));
+    }
+    things.push_back({one, std::move(read)});
+  }
+  return things;
+}
+
+CommandResult<Done> check_names(const std::vector<RevocationTarget>& things,
+                                const KnownPeople& people, const Console& console) {
+  const bool names_somebody = std::ranges::any_of(things, [&](const RevocationTarget& thing) {
+    return thing.reading.what.type == RevocationType::person &&
+           people.knows(thing.reading.what.value);
+  });
+  for (const RevocationTarget& thing : things) {
+    const Reading& read = thing.reading;
+    const std::string& name = read.what.value;
+    if (read.what.type == RevocationType::person) note_what_is_odd(name, people, console);
+    if (read.form == Form::certain || people.knows(name)) continue;
+    if (const std::string person = people.person_behind(name); !person.empty()) {
+      return usage("nodes call them " + person + ", and compare with that alone: " +
+                       quoted_name(name) + " would revoke nobody",
+                   "`quorate revoke " + person +
+                       "`; for certificates from before they had that "
+                       "name, add person:" +
+                       printable(name));
+    }
+    if (read.form == Form::doubtful) {
+      return usage(quoted_name(name) + " " + read.doubt, how_to_say_it(name));
+    }
+    if (people.could_be(name)) {
+      if (people.knows(name.substr(0, name.find('@')))) continue;
+      console.note("quorate: a provider may vouch for " + quoted_name(name) +
+                   ", and no node can tell" + meant_by(name, people));
+      continue;
+    }
+    const bool is_address = name.find('@') != std::string::npos;
+    if (!people.can_tell()) {
+      console.note("quorate: nobody could tell whether there is a person called " +
+                   quoted_name(name));
+    } else if (is_address && names_somebody) {
+      // Other quorums may write attestations for the same gateways.
+      console.note("quorate: no node here calls anybody " + quoted_name(name) +
+                   ": it counts only where a gateway does");
+    } else {
+      return usage("no node knows anybody called " + quoted_name(name) + meant_by(name, people),
+                   how_to_say_it(name));
+    }
+  }
+  return Done{};
+}
+
+}  // namespace quorate::cli
