@@ -1,15 +1,15 @@
 # `quorate`: what people type, and what they read.
 quorate_module(client/cli
-  SOURCES access_policy.cpp approve.cpp arguments.cpp artifact.cpp attest.cpp attest_waiting.cpp format_attest.cpp audit.cpp audit_show.cpp audit_trace.cpp
-    audit_verify.cpp format_audit.cpp blame.cpp certificate_options.cpp client.cpp confirm.cpp console.cpp dev.cpp
-    exit.cpp file_digest.cpp introduce.cpp krl.cpp krl_from_home.cpp lead_ceremony.cpp ledgers.cpp policy_lint.cpp pull_ledgers.cpp
+  SOURCES access_policy.cpp approve.cpp artifact.cpp attest.cpp attest_waiting.cpp format_attest.cpp audit.cpp audit_show.cpp audit_trace.cpp
+    audit_verify.cpp format_audit.cpp blame.cpp certificate_options.cpp dev.cpp
+    file_digest.cpp introduce.cpp krl.cpp lead_ceremony.cpp ledgers.cpp policy_lint.cpp pull_ledgers.cpp
     request.cpp format_request.cpp revocation_targets.cpp revocation_entries.cpp revocation_root.cpp
-    carried_revocations.cpp crl_files.cpp make_lists.cpp renew_crls.cpp
+    carried_revocations.cpp make_lists.cpp renew_crls.cpp
     revoke.cpp revoked_in_ledgers.cpp root.cpp root_create.cpp format_root.cpp run.cpp
-    several_files.cpp sign.cpp request_signature.cpp
-    ssh_cert.cpp status.cpp format_status.cpp token.cpp token_command.cpp read_artifact.cpp trust.cpp
-    propose_bundle.cpp trust_sync.cpp validity.cpp
-    refusal_advice.cpp root_history.cpp format_verdict.cpp verify.cpp voucher.cpp
+    several_files.cpp sign.cpp
+    ssh_cert.cpp status.cpp format_status.cpp read_artifact.cpp trust.cpp
+    propose_bundle.cpp trust_sync.cpp
+    root_history.cpp verify.cpp voucher.cpp
     root_accept.cpp root_import.cpp root_refresh.cpp root_reshare.cpp root_retire.cpp signers.cpp survey.cpp
     unfinished_ceremony.cpp audit_statement.cpp release_input.cpp release_key.cpp release_output.cpp release_signatures.cpp
     x509_cert.cpp x509_renewal.cpp x509_root.cpp x509_terms.cpp

@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "client/cli/arguments.h"
+#include "client/cli/base/arguments.h"
 #include "client/home/held_trust.h"
 #include "proto/attestation/policy.h"
 #include "proto/attestation/verify.h"

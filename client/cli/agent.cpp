@@ -7,8 +7,8 @@
 #include "client/agent/driver/server.h"
 #include "client/cli/agent_jobs.h"
 #include "client/cli/certificate_options.h"
-#include "client/cli/validity.h"
 #include "client/home/file.h"
+#include "client/operations/base/validity.h"
 #include "crypto/base/system_entropy.h"
 #include "proto/ssh/key_text.h"
 

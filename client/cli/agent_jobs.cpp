@@ -1,7 +1,7 @@
 #include "client/cli/agent_jobs.h"
 
-#include "client/cli/validity.h"
 #include "client/home/request_file.h"
+#include "client/operations/base/validity.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 

@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "client/cli/artifact.h"
-#include "client/cli/client.h"
-#include "client/cli/confirm.h"
+#include "client/cli/base/confirm.h"
 #include "client/cli/format_request.h"
 #include "client/cli/release_input.h"
-#include "client/cli/validity.h"
 #include "client/cli/voucher.h"
+#include "client/operations/base/client.h"
+#include "client/operations/base/validity.h"
 #include "crypto/base/hex.h"
 #include "proto/request/approval.h"
 #include "proto/ssh/sshsig.h"

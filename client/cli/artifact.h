@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "client/cli/arguments.h"
-#include "client/cli/request_signature.h"
+#include "client/cli/base/arguments.h"
+#include "client/operations/signing/request_signature.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/statement/statement.h"
 

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "client/attest/gather.h"
-#include "client/cli/arguments.h"
+#include "client/cli/base/arguments.h"
 #include "client/home/home.h"
 
 namespace quorate::cli {

@@ -4,9 +4,9 @@
 #include <charconv>
 
 #include "client/cli/audit_commands.h"
-#include "client/cli/format_verdict.h"
+#include "client/cli/base/format_verdict.h"
 #include "client/cli/ledgers.h"
-#include "client/cli/validity.h"
+#include "client/operations/base/validity.h"
 
 namespace quorate::cli {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "client/audit/approvals.h"
 #include "client/cli/audit_commands.h"
-#include "client/cli/format_verdict.h"
+#include "client/cli/base/format_verdict.h"
 #include "client/cli/ledgers.h"
 #include "client/cli/read_artifact.h"
 #include "client/cli/root_history.h"

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "client/cli/client.h"
 #include "client/coordinator/report.h"
 #include "client/home/blames.h"
+#include "client/operations/base/client.h"
 
 namespace quorate::cli {
 

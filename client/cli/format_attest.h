@@ -3,8 +3,8 @@
 #pragma once
 
 #include "client/attest/gather.h"
-#include "client/cli/console.h"
-#include "client/cli/exit.h"
+#include "client/cli/base/console.h"
+#include "client/operations/base/error.h"
 
 namespace quorate::cli {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "client/cli/format_verdict.h"
+#include "client/cli/base/format_verdict.h"
 #include "crypto/base/hex.h"
 #include "proto/request/request.h"
 #include "proto/statement/describe.h"

@@ -8,7 +8,7 @@
 
 #include "client/audit/finding.h"
 #include "client/audit/texts.h"
-#include "client/cli/console.h"
+#include "client/cli/base/console.h"
 #include "proto/record/record.h"
 
 namespace quorate::cli {

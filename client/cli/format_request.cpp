@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "client/cli/console.h"
-#include "client/cli/token.h"
+#include "client/cli/base/console.h"
 #include "client/home/request_file.h"
+#include "client/operations/signing/token.h"
 #include "crypto/base/hex.h"
 #include "proto/request/approval.h"
 #include "proto/ssh/sshsig.h"

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/cli/arguments.h"
+#include "client/cli/base/arguments.h"
 #include "proto/request/request.h"
 #include "proto/statement/statement.h"
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "client/cli/client.h"
+#include "client/operations/base/client.h"
 #include "proto/ceremony/epoch_record.h"
 
 namespace quorate::cli {

@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "client/cli/console.h"
-#include "client/cli/exit.h"
+#include "client/cli/base/console.h"
 #include "client/home/roster.h"
+#include "client/operations/base/error.h"
 #include "client/status/report.h"
 
 namespace quorate::cli {

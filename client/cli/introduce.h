@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "client/cli/arguments.h"
+#include "client/cli/base/arguments.h"
 
 namespace quorate::cli {
 

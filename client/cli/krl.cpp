@@ -4,8 +4,8 @@
 
 #include "client/cli/revocation_root.h"
 #include "client/cli/trust_sync.h"
-#include "client/cli/validity.h"
 #include "client/dev/process.h"
+#include "client/operations/base/validity.h"
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/krl.h"
 #include "proto/ssh/sshd_word.h"

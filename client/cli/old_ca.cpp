@@ -1,6 +1,6 @@
 #include "client/cli/old_ca.h"
 
-#include "client/cli/validity.h"
+#include "client/operations/base/validity.h"
 #include "crypto/rsa/primes.h"
 #include "proto/ssh/key_fields.h"
 #include "proto/statement/x509.h"

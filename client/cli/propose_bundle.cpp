@@ -5,7 +5,7 @@
 #include <set>
 
 #include "client/cli/artifact.h"
-#include "client/cli/confirm.h"
+#include "client/cli/base/confirm.h"
 #include "client/cli/revocation_root.h"
 #include "client/cli/trust_sync.h"
 #include "client/trust/draft.h"

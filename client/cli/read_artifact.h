@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "client/cli/arguments.h"
+#include "client/cli/base/arguments.h"
 #include "client/cli/release_signatures.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/record/record.h"

@@ -3,7 +3,7 @@
 
 #pragma once
 
-#include "client/cli/arguments.h"
+#include "client/cli/base/arguments.h"
 #include "crypto/base/bytes.h"
 
 namespace quorate::cli {

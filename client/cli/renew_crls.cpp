@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "client/cli/crl_files.h"
 #include "client/cli/x509_root.h"
+#include "client/operations/signing/crl_files.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::cli {

@@ -1,15 +1,15 @@
 // quorate request: requests that were saved, shown in words or sent.
 
 #include "client/cli/artifact.h"
-#include "client/cli/client.h"
 #include "client/cli/format_request.h"
 #include "client/cli/release_input.h"
 #include "client/cli/release_output.h"
-#include "client/cli/request_signature.h"
 #include "client/cli/revocation_root.h"
 #include "client/cli/root_certify.h"
 #include "client/cli/x509_root.h"
 #include "client/home/request_file.h"
+#include "client/operations/base/client.h"
+#include "client/operations/signing/request_signature.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/release.h"
 #include "proto/statement/to_be_signed.h"

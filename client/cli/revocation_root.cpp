@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "client/cli/crl_files.h"
-#include "client/cli/krl_from_home.h"
 #include "client/cli/renew_crls.h"
 #include "client/cli/trust_sync.h"
+#include "client/operations/signing/crl_files.h"
+#include "client/operations/signing/krl_from_home.h"
 #include "crypto/base/hex.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/x509/build.h"

@@ -2,14 +2,14 @@
 
 #include <algorithm>
 
+#include "client/cli/base/confirm.h"
 #include "client/cli/carried_revocations.h"
-#include "client/cli/confirm.h"
 #include "client/cli/make_lists.h"
 #include "client/cli/renew_crls.h"
 #include "client/cli/revocation_entries.h"
 #include "client/cli/revocation_root.h"
 #include "client/cli/trust_sync.h"
-#include "client/cli/validity.h"
+#include "client/operations/base/validity.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
 

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "client/cli/client.h"
 #include "client/cli/format_root.h"
 #include "client/cli/lead_ceremony.h"
 #include "client/cli/release_key.h"
 #include "client/cli/root_certify.h"
 #include "client/cli/x509_root.h"
+#include "client/operations/base/client.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/status/life.h"
 #include "proto/x509/build.h"

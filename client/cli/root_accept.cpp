@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "client/cli/confirm.h"
+#include "client/cli/base/confirm.h"
 #include "client/cli/lead_ceremony.h"
 #include "client/home/proposals.h"
 #include "crypto/base/hex.h"

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "client/cli/client.h"
 #include "client/cli/format_root.h"
 #include "client/cli/lead_ceremony.h"
 #include "client/cli/x509_terms.h"
+#include "client/operations/base/client.h"
 #include "crypto/base/printable.h"
 #include "proto/statement/release.h"
 

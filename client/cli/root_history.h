@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "client/cli/client.h"
+#include "client/operations/base/client.h"
 
 namespace quorate::cli {
 

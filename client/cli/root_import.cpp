@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "client/ceremony_leader/holder.h"
-#include "client/cli/confirm.h"
+#include "client/cli/base/confirm.h"
 #include "client/cli/format_root.h"
 #include "client/cli/old_ca.h"
 #include "client/cli/release_key.h"

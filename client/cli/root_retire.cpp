@@ -4,8 +4,8 @@
 #include <map>
 
 #include "client/cli/lead_ceremony.h"
-#include "client/cli/validity.h"
 #include "client/home/proposals.h"
+#include "client/operations/base/validity.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::cli {

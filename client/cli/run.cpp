@@ -8,7 +8,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "client/cli/arguments.h"
+#include "client/cli/base/arguments.h"
 #include "client/cli/dealing.h"
 #include "client/cli/introduce.h"
 #include "client/cli/x509_cert.h"

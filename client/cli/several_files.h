@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/cli/artifact.h"
-#include "client/cli/request_signature.h"
+#include "client/operations/signing/request_signature.h"
 
 namespace quorate::cli {
 

@@ -4,10 +4,10 @@
 #include <algorithm>
 
 #include "client/cli/artifact.h"
-#include "client/cli/client.h"
 #include "client/cli/file_digest.h"
 #include "client/cli/several_files.h"
 #include "client/cli/sign_release.h"
+#include "client/operations/base/client.h"
 #include "proto/statement/release.h"
 
 namespace quorate::cli {

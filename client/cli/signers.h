@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "client/cli/client.h"
+#include "client/operations/base/client.h"
 
 namespace quorate::cli {
 

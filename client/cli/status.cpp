@@ -2,11 +2,11 @@
 // What it prints, in words and as JSON, is status_words.cpp.
 
 #include "client/cli/blame.h"
-#include "client/cli/client.h"
 #include "client/cli/format_status.h"
 #include "client/cli/root_certify.h"
 #include "client/cli/x509_root.h"
 #include "client/home/file.h"
+#include "client/operations/base/client.h"
 #include "client/status/shown.h"
 #include "proto/status/life.h"
 #include "proto/status/page.h"

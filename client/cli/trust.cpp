@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "client/cli/crl_files.h"
 #include "client/cli/trust_sync.h"
+#include "client/operations/signing/crl_files.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/describe.h"
 

@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "client/cli/arguments.h"
+#include "client/cli/base/arguments.h"
 #include "proto/attestation/policy.h"
 
 namespace quorate::cli {

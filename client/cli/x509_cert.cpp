@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "client/cli/validity.h"
 #include "client/cli/x509_renewal.h"
 #include "client/cli/x509_root.h"
+#include "client/operations/base/validity.h"
 #include "client/x509/new_key.h"
 #include "client/x509/typed.h"
 #include "proto/ssh/armour.h"

@@ -7,8 +7,8 @@
 #include <unistd.h>
 #include <algorithm>
 
-#include "client/cli/validity.h"
 #include "client/driver/holdings.h"
+#include "client/operations/base/validity.h"
 #include "platform/process/spawning.h"
 #include "proto/attestation/held_lists.h"
 #include "proto/attestation/revocations.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "client/cli/root_certify.h"
-#include "client/cli/validity.h"
 #include "client/driver/holdings.h"
+#include "client/operations/base/validity.h"
 #include "proto/statement/describe.h"
 #include "proto/x509/read.h"
 

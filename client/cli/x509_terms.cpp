@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "client/cli/validity.h"
 #include "client/cli/x509_root.h"
+#include "client/operations/base/validity.h"
 #include "client/x509/typed.h"
 
 namespace quorate::cli {

@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "client/cli/request_signature.h"
+#include "client/operations/signing/request_signature.h"
 
 namespace quorate::wrapper {
 

@@ -5,8 +5,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "client/cli/client.h"
 #include "client/home/request_file.h"
+#include "client/operations/base/client.h"
 #include "crypto/base/hex.h"
 #include "proto/request/approval.h"
 #include "proto/ssh/sshsig.h"

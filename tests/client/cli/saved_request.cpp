@@ -2,9 +2,9 @@
 
 #include <cstdlib>
 
-#include "client/cli/client.h"
 #include "client/home/known_roots.h"
 #include "client/home/request_file.h"
+#include "client/operations/base/client.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh_keygen/ssh_keygen.h"
 #include "tests/support/dealer.h"

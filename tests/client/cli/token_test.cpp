@@ -1,9 +1,9 @@
-#include "client/cli/token.h"
+#include "client/operations/signing/token.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "client/cli/token_command.h"
+#include "client/operations/signing/token_command.h"
 #include "proto/statement/to_be_signed.h"
 #include "tests/client/cli/saved_request.h"
 #include "tests/support/temporary_folder.h"

@@ -1,4 +1,4 @@
-#include "client/cli/validity.h"
+#include "client/operations/base/validity.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "client/cli/confirm.h"
+#include "client/cli/base/confirm.h"
 
 #include <unistd.h>
 #include <fstream>

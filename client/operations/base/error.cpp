@@ -1,4 +1,4 @@
-#include "client/cli/exit.h"
+#include "client/operations/base/error.h"
 
 #include <utility>
 

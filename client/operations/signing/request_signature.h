@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "client/cli/client.h"
-#include "client/cli/token.h"
 #include "client/coordinator/report.h"
+#include "client/operations/base/client.h"
+#include "client/operations/signing/token.h"
 #include "crypto/ed25519/signing_key.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/request/request.h"

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "client/cli/console.h"
+#include "client/cli/base/console.h"
 #include "client/coordinator/report.h"
 
 namespace quorate::cli {

@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "client/cli/console.h"
-#include "client/cli/exit.h"
+#include "client/cli/base/console.h"
+#include "client/operations/base/error.h"
 
 namespace CLI {
 class App;

@@ -1,4 +1,4 @@
-#include "client/cli/crl_files.h"
+#include "client/operations/signing/crl_files.h"
 
 #include "proto/statement/x509.h"
 #include "proto/x509/read.h"

@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "client/cli/console.h"
+#include "client/cli/base/console.h"
 #include "client/home/held_trust.h"
 #include "proto/ceremony/epoch_record.h"
 

@@ -1,4 +1,4 @@
-#include "client/cli/console.h"
+#include "client/cli/base/console.h"
 
 #include <unistd.h>
 #include <algorithm>
@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <system_error>
 
-#include "client/cli/format_verdict.h"
+#include "client/cli/base/format_verdict.h"
 
 namespace quorate::cli {
 namespace {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "client/cli/arguments.h"
+#include "client/cli/base/arguments.h"
 #include "proto/request/request.h"
 #include "proto/statement/statement.h"
 

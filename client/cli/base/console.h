@@ -10,7 +10,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "client/cli/exit.h"
+#include "client/operations/base/error.h"
 
 namespace quorate::cli {
 

@@ -1,4 +1,4 @@
-#include "client/cli/client.h"
+#include "client/operations/base/client.h"
 
 #include <algorithm>
 #include <set>

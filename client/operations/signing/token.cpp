@@ -1,4 +1,4 @@
-#include "client/cli/token.h"
+#include "client/operations/signing/token.h"
 
 #include <unistd.h>
 #include <algorithm>
@@ -7,8 +7,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "client/cli/token_command.h"
 #include "client/home/file.h"
+#include "client/operations/signing/token_command.h"
 #include "crypto/base/base64url.h"
 #include "crypto/base/printable.h"
 #include "proto/statement/to_be_signed.h"

@@ -1,19 +1,19 @@
-#include "client/cli/request_signature.h"
+#include "client/operations/signing/request_signature.h"
 
 #include <algorithm>
 #include <set>
 
+#include "client/cli/base/format_verdict.h"
 #include "client/cli/blame.h"
-#include "client/cli/crl_files.h"
 #include "client/cli/format_request.h"
-#include "client/cli/format_verdict.h"
-#include "client/cli/krl_from_home.h"
-#include "client/cli/refusal_advice.h"
-#include "client/cli/token.h"
-#include "client/cli/validity.h"
 #include "client/driver/showing.h"
 #include "client/driver/signing.h"
 #include "client/home/request_file.h"
+#include "client/operations/base/validity.h"
+#include "client/operations/signing/crl_files.h"
+#include "client/operations/signing/krl_from_home.h"
+#include "client/operations/signing/refusal_advice.h"
+#include "client/operations/signing/token.h"
 #include "client/recording/recording.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"

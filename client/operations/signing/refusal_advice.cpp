@@ -1,4 +1,4 @@
-#include "client/cli/refusal_advice.h"
+#include "client/operations/signing/refusal_advice.h"
 
 namespace quorate::cli {
 

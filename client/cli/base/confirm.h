@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "client/cli/exit.h"
+#include "client/operations/base/error.h"
 
 namespace quorate::cli {
 

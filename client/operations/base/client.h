@@ -7,14 +7,14 @@
 #include <string>
 #include <vector>
 
-#include "client/cli/arguments.h"
-#include "client/cli/console.h"
-#include "client/cli/exit.h"
+#include "client/cli/base/arguments.h"
+#include "client/cli/base/console.h"
 #include "client/driver/description.h"
 #include "client/driver/node_connections.h"
 #include "client/home/home.h"
 #include "client/home/known_roots.h"
 #include "client/home/roster.h"
+#include "client/operations/base/error.h"
 #include "proto/ceremony/epoch_record.h"
 
 namespace quorate::cli {

@@ -1,4 +1,4 @@
-#include "client/cli/token_command.h"
+#include "client/operations/signing/token_command.h"
 
 #include <fcntl.h>
 #include <sys/wait.h>
@@ -8,7 +8,7 @@
 #include <system_error>
 #include <vector>
 
-#include "client/cli/token.h"
+#include "client/operations/signing/token.h"
 #include "platform/open_file/open_file.h"
 #include "platform/process/spawning.h"
 #include "proto/statement/to_be_signed.h"

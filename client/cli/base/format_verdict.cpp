@@ -1,4 +1,4 @@
-#include "client/cli/format_verdict.h"
+#include "client/cli/base/format_verdict.h"
 
 #include "crypto/base/code.h"
 #include "crypto/base/hex.h"

@@ -1,4 +1,4 @@
-#include "client/cli/krl_from_home.h"
+#include "client/operations/signing/krl_from_home.h"
 
 #include "client/home/held_trust.h"
 #include "proto/statement/build_krl.h"
