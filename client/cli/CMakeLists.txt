@@ -1,3 +1,5 @@
+add_subdirectory(base)
+
 # `quorate`: what people type, and what they read.
 quorate_module(client/cli
   SOURCES access_policy.cpp approve.cpp artifact.cpp attest.cpp attest_waiting.cpp format_attest.cpp audit.cpp audit_show.cpp audit_trace.cpp
@@ -15,7 +17,7 @@ quorate_module(client/cli
     x509_cert.cpp x509_renewal.cpp x509_root.cpp x509_terms.cpp
     root_certify.cpp sign_cache.cpp sign_release.cpp agent.cpp agent_jobs.cpp
     dealer.cpp dealing.cpp old_ca.cpp root_deal.cpp
-  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony
+  PUBLIC quorate::client_cli_base quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony
          quorate::proto_ssh quorate::proto_request quorate::proto_statement
          quorate::proto_blame quorate::proto_record quorate::proto_attestation
          quorate::proto_attestation_possession quorate::client_attest quorate::client_audit quorate::client_home

@@ -52,8 +52,8 @@ CommandResult<agent::ServerOptions> sockets_of(const AgentArguments& arguments,
   };
   if (out.upstream == "none") out.upstream.clear();
   if (!out.upstream.empty() && resolved(out.upstream) == resolved(out.socket)) {
-    client.console().note("quorate agent: " + out.upstream.string() +
-                          " is this agent, so none stands behind it: --upstream names yours");
+    client.observer().note("quorate agent: " + out.upstream.string() +
+                           " is this agent, so none stands behind it: --upstream names yours");
     out.upstream.clear();
   }
   // ssh-keygen, which signs our requests, must not come back to us. Empty is none.
@@ -84,8 +84,8 @@ CommandResult<std::optional<ceremony::EpochRecord>> root_if_known(Client& client
   CommandResult<ceremony::EpochRecord> record = client.root(root);
   if (record) return *std::move(record);
   if (record.error().exit != Exit::too_few) return tl::unexpected(std::move(record).error());
-  client.console().note("quorate agent: " + root +
-                        " is not pinned yet, and its nodes do not answer: " + otherwise);
+  client.observer().note("quorate agent: " + root +
+                         " is not pinned yet, and its nodes do not answer: " + otherwise);
   return std::nullopt;
 }
 

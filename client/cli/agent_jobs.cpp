@@ -55,7 +55,7 @@ CommandResult<agent::JobEnd> run_job(Client& client, const AgentJobs& /*jobs*/,
     file.reset();
   }
   QUORATE_TRY(const Signature signature, sign(client, record, statement, request, file));
-  note_others(client.console(), signature);
+  note_others(client.observer(), signature);
   return agent::JobEnd{agent::Ending::done,
                        statement.root + ": " + std::string(statement::title(statement.kind)) +
                            ", " + format_signers(signature) + ", request " + id,

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "client/agent/action.h"
-#include "client/operations/signing/request_signature.h"
+#include "client/cli/base/signing.h"
 
 namespace quorate::cli {
 

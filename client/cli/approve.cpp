@@ -3,11 +3,10 @@
 #include <algorithm>
 
 #include "client/cli/artifact.h"
-#include "client/cli/base/confirm.h"
+#include "client/cli/base/arguments.h"
 #include "client/cli/format_request.h"
 #include "client/cli/release_input.h"
 #include "client/cli/voucher.h"
-#include "client/operations/base/client.h"
 #include "client/operations/base/validity.h"
 #include "crypto/base/hex.h"
 #include "proto/request/approval.h"
@@ -84,7 +83,8 @@ CommandResult<Exit> approve(const ApproveArguments& arguments, const Common& com
   const std::string screen =
       screen_of(loaded, approval, known ? "the key " + known->fingerprint() : key.string());
   // What is written there is what the approver signs to have seen.
-  QUORATE_CHECK(confirm({screen, "approve", arguments.is_confirmed, arguments.file == "-"}));
+  QUORATE_CHECK(
+      console.confirm({screen, "approve", arguments.is_confirmed, arguments.file == "-"}));
 
   approval.shown = request::shown_hash(screen);
   const auto encoded = request::encode(approval);

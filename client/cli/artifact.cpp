@@ -125,9 +125,9 @@ CommandResult<Delivered> write_out(const Client& client, const ceremony::EpochRe
                                    const statement::Statement& statement,
                                    const Signature& signature, const Artifact& artifact,
                                    const Path& target, Overwrite overwrite) {
-  note_others(client.console(), signature);
+  note_others(client.observer(), signature);
   const bool is_to_standard_output = target == "-";
-  if (!is_to_standard_output || client.console().style() == Style::text) {
+  if (!is_to_standard_output || console_of(client).style() == Style::text) {
     QUORATE_CHECK(write_artifact(artifact, target, overwrite));
   }
   Delivered out = written_to(target, record, statement, signature);
@@ -153,7 +153,7 @@ Delivered written_to(const Path& target, const ceremony::EpochRecord& record,
 CommandResult<Exit> deliver(const Client& client, const ceremony::EpochRecord& record,
                             const statement::Statement& statement, const Signature& signature,
                             const Artifact& artifact, const Path& target, Overwrite overwrite) {
-  return tell(client.console(),
+  return tell(console_of(client),
               write_out(client, record, statement, signature, artifact, target, overwrite));
 }
 
@@ -167,8 +167,8 @@ CommandResult<Exit> save_request(const Client& client, const request::Request& r
                                  const Path& file, Overwrite overwrite) {
   const std::string id = to_hex(statement::request_id(request.statement));
   Json json = {{"request", id}};
-  QUORATE_CHECK(put_request(client.console(), request, file, overwrite, json));
-  client.console().result(
+  QUORATE_CHECK(put_request(console_of(client), request, file, overwrite, json));
+  console_of(client).result(
       file == "-" ? "" : file.string() + ": request " + id + ", sent to nobody yet\n", json);
   return Exit::done;
 }

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "client/cli/base/arguments.h"
-#include "client/operations/signing/request_signature.h"
+#include "client/cli/base/signing.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/statement/statement.h"
 

@@ -195,7 +195,7 @@ CommandResult<std::vector<audit::Finding>> pull_first(Client& client) {
   QUORATE_TRY(const PullReport report, pull_ledgers(client));
   for (const PulledNode& node : report.nodes) {
     if (node.problem) {
-      client.console().note("quorate: not pulled: " + node.node + ": " + formatted(*node.problem));
+      client.observer().warn("not pulled: " + node.node + ": " + formatted(*node.problem));
     }
   }
   return report.findings;

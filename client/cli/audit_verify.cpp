@@ -100,8 +100,8 @@ class Verifying {
       if (!leaf) return Done{};
       check.take(*leaf);
       if (index % 65'536 == 0) {
-        client_.console().progress("verifying " + replica.node() + ": " + std::to_string(index) +
-                                   " of " + std::to_string(size) + " records");
+        client_.observer().progress("verifying " + replica.node() + ": " + std::to_string(index) +
+                                    " of " + std::to_string(size) + " records");
       }
     }
   }

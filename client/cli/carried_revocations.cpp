@@ -60,7 +60,7 @@ CommandResult<Done> bring_to_all(Client& client, const attestation::HeldLists& l
       "names it; then give the command again"};
   for (const attestation::Envelope& list : lists.envelopes()) {
     for (const auto& [node, newest] :
-         driver::publish(*quorum, nodes, list, client.common().timeout())) {
+         driver::publish(*quorum, nodes, list, client.options().timeout())) {
       if (!newest)
         lacking.nodes.push_back(
             {node.name, std::string(name(newest.error().code)), newest.error().message});
@@ -86,9 +86,9 @@ CommandResult<std::vector<RevocationEntry>> entries_of_other_lists(
     const driver::WantedHolding wanted{std::string(statement::revocation_type),
                                        Bytes(id.begin(), id.end())};
     for (const auto& [node, holding] :
-         ask_what_is_held(*quorum, wanted, client.common().timeout())) {
+         ask_what_is_held(*quorum, wanted, client.options().timeout())) {
       if (holding && holding->envelope && !theirs.take(*holding->envelope))
-        client.console().note("quorate: " + node.name + " has a revocation list that is not valid");
+        client.observer().warn(node.name + " has a revocation list that is not valid");
     }
     for (const auto& [value, until] : certificates_on(theirs)) {
       RevocationEntry entry{statement::RevocationType::person, until, value};

@@ -61,7 +61,7 @@ ceremony::ToDealer await_proposal(const Console& console, const Path& folder,
       if (asked && asked->proposal.dealers().find(dealer) != nullptr) return *std::move(asked);
       const std::string why = printable(
           it->path().string() + ": " + (asked ? "it names another dealer" : asked.error().message));
-      if (told.insert(why).second) console.note("quorate: passing over " + why);
+      if (told.insert(why).second) console.warn("passing over " + why);
     }
   }
 }
@@ -117,8 +117,7 @@ CommandResult<Done> write_dealt(const Path& file, const ceremony::FromDealer& de
 CommandResult<Exit> run_dealer(const DealerArguments& arguments, const Console& console) {
   QUORATE_CHECK(protect_secrets(console));
   if (std::ranges::count(home::read_file("/proc/swaps", 65'536).value_or(""), '\n') > 1)
-    console.note(
-        "quorate: warning: this machine has swap, where parts of a key can stay: `swapoff -a`");
+    console.warn("warning: this machine has swap, where parts of a key can stay: `swapoff -a`");
   if (std::error_code ignored; !is_directory(arguments.folder, ignored))
     return usage(arguments.folder.string() + " is no folder",
                  "mount the stick, and name its folder");
@@ -127,11 +126,11 @@ CommandResult<Exit> run_dealer(const DealerArguments& arguments, const Console& 
   const std::string shown = ceremony::in_groups(keys.identity.public_key().bytes());
   QUORATE_CHECK(home::write_file(arguments.folder / "dealer.pub", shown + "\n", 0644,
                                  home::Existing::replace));
-  console.note(
-      "quorate: administrators and operators compare this dealer's key, which is in dealer.pub "
+  console.warn(
+      "administrators and operators compare this dealer's key, which is in dealer.pub "
       "too:\n  " +
       shown);
-  console.note("quorate: waiting for NAME.to-dealer in " + arguments.folder.string() +
+  console.warn("waiting for NAME.to-dealer in " + arguments.folder.string() +
                "; keep this running");
 
   const ceremony::ToDealer asked =

@@ -70,8 +70,8 @@ CommandResult<Done> protect_secrets(const Console& console) {
   if (::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) != 0)
     return command_error({Code::internal, "can't keep the key out of core dumps"});
   if (!rsa::lock_secrets())
-    console.note(
-        "quorate: warning: memory can't be locked, so the key may reach swap: raise `ulimit -l`, "
+    console.warn(
+        "warning: memory can't be locked, so the key may reach swap: raise `ulimit -l`, "
         "or switch swap off");
   return Done{};
 }
@@ -79,7 +79,7 @@ CommandResult<Done> protect_secrets(const Console& console) {
 std::function<void(const rsa::Progress&)> prime_progress(const Console& console) {
   return [&console](const rsa::Progress& progress) {
     if (progress.candidates == 1)
-      console.note("quorate: looking for two safe primes: seconds to minutes, as luck has it");
+      console.warn("looking for two safe primes: seconds to minutes, as luck has it");
     if (progress.candidates % 500 != 0) return;
     console.progress(std::to_string(progress.primes) + " of 2 found among " +
                      std::to_string(progress.candidates) + " candidates");
@@ -132,7 +132,7 @@ CommandResult<std::optional<EpochRecord>> lead_to_dealer(Client& client, const S
   const std::string file = proposal.root + ".to-dealer";
   QUORATE_CHECK(home::write_file(Path(".") / file, armour(*asked), 0600, home::Existing::replace));
   const ceremony::Id ceremony = id(asked->proposal);
-  client.console().result(
+  console_of(client).result(
       "carry " + file +
           " to the dealer, and tell him the ceremony's id as another machine shows it:\n  " +
           ceremony::in_groups(ceremony) + "\nthen, before " +

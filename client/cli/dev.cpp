@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "client/cli/base/arguments.h"
 #include "client/cli/lead_ceremony.h"
 #include "client/dev/gateway_policy.h"
 #include "client/dev/local_quorum.h"
-#include "client/operations/base/client.h"
 #include "crypto/base/system_entropy.h"
 
 namespace quorate::cli {

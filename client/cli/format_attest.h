@@ -4,7 +4,6 @@
 
 #include "client/attest/gather.h"
 #include "client/cli/base/console.h"
-#include "client/operations/base/error.h"
 
 namespace quorate::cli {
 

@@ -71,19 +71,6 @@ Field format_evidence(const request::Evidence& evidence, const LoadedRequest& lo
   }
 }
 
-std::string period(std::uint64_t seconds) {
-  constexpr std::uint64_t minute = 60;
-  constexpr std::uint64_t hour = 60 * minute;
-  constexpr std::uint64_t day = 24 * hour;
-  if (seconds >= 2 * day) return std::to_string(seconds / day) + " days";
-  if (seconds >= hour) {
-    return std::to_string(seconds / hour) + " h " + std::to_string(seconds % hour / minute) +
-           " min";
-  }
-  if (seconds >= minute) return std::to_string(seconds / minute) + " min";
-  return std::to_string(seconds) + " s";
-}
-
 }  // namespace
 
 CommandResult<LoadedRequest> load_request(const Path& file) {
@@ -121,10 +108,6 @@ std::string formatted(const Fields& fields) {
   std::string words;
   for (const auto& [name, value] : fields) words += padded(name, width) + "  " + value + "\n";
   return words;
-}
-
-std::string relative(std::uint64_t time_s, std::uint64_t now_s) {
-  return time_s >= now_s ? "in " + period(time_s - now_s) : period(now_s - time_s) + " ago";
 }
 
 }  // namespace quorate::cli

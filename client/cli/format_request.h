@@ -30,7 +30,4 @@ Fields fields_of(const LoadedRequest& loaded, std::uint64_t now_s);
 // One line for each field, the names in a column.
 std::string formatted(const Fields& fields);
 
-// `in 3 h 12 min`, `17 s ago`.
-std::string relative(std::uint64_t time_s, std::uint64_t now_s);
-
 }  // namespace quorate::cli

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "client/operations/base/client.h"
+#include "client/cli/base/arguments.h"
 #include "proto/ceremony/epoch_record.h"
 
 namespace quorate::cli {

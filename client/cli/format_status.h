@@ -6,7 +6,6 @@
 
 #include "client/cli/base/console.h"
 #include "client/home/roster.h"
-#include "client/operations/base/error.h"
 #include "client/status/report.h"
 
 namespace quorate::cli {

@@ -55,8 +55,8 @@ CommandResult<driver::CeremonyEnd> lead_once(Client& client, const CeremonyParam
   if (params.signers && proposal.needs_operators()) {
     QUORATE_TRY(const ceremony::Shown shown,
                 ceremony::show(plan.proposal, {}, known_names(client)));
-    client.console().note(shown.text + "  each node's operator agrees with: quorate root accept " +
-                          ceremony::short_id(shown.id));
+    client.observer().note(shown.text + "  each node's operator agrees with: quorate root accept " +
+                           ceremony::short_id(shown.id));
   }
   if (params.signers) {
     QUORATE_TRY(plan.administrators,
@@ -75,7 +75,7 @@ CommandResult<driver::CeremonyEnd> lead_once(Client& client, const CeremonyParam
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(ceremony_leader::Leader leader, ceremony_leader::Leader::make(std::move(plan)));
   driver::CeremonyEnd end =
-      driver::lead(*quorum, std::move(leader), begin, client.common().timeout(), client.progress(),
+      driver::lead(*quorum, std::move(leader), begin, client.options().timeout(), client.progress(),
                    params.holder);
   const auto* failed = std::get_if<ceremony_leader::Failed>(&end);
   if (failed != nullptr && failed->report.is_spoiled) {
@@ -90,13 +90,13 @@ void warn_of(const Console& console, const ceremony_leader::Finished& finished) 
   std::size_t kept = 0;
   for (const ceremony_leader::MemberReport& remark : finished.remarks) {
     const bool has_cheated = remark.conduct == ceremony_leader::Conduct::guilty;
-    console.note("quorate: warning: " + text(remark) +
+    console.warn("warning: " + text(remark) +
                  (has_cheated ? "; its deal was left out" : "; it has not given its old share up"));
     if (!has_cheated) ++kept;
   }
   if (kept > 0) {
-    console.note(
-        "quorate: old shares are worth something only to who has the old threshold of them; a node "
+    console.warn(
+        "old shares are worth something only to who has the old threshold of them; a node "
         "that is back"
         " destroys its own at the next `quorate root list`");
   }
@@ -108,15 +108,15 @@ CommandResult<ceremony::EpochRecord> lead_ceremony(Client& client, const Survey&
                                                    const CeremonyParams& params) {
   const ceremony::Side& target = params.proposal.target;
   if (params.proposal.needs_operators() && target.members.size() == target.threshold)
-    client.console().note(no_spare_member);
+    client.observer().note(no_spare_member);
   QUORATE_TRY(const std::optional<Unfinished> unfinished, find_unfinished(client, survey, params));
   Unfinished led = unfinished.value_or(Unfinished{params.proposal});
   QUORATE_TRY(driver::CeremonyEnd end,
               lead_once(client, params, led, unfinished ? Begin::resume : Begin::anew));
   const auto* failed = std::get_if<ceremony_leader::Failed>(&end);
   if (led.proposal != params.proposal && failed != nullptr && failed->report.is_spoiled) {
-    client.console().note("quorate: proposing anew, since the ceremony before is over: " +
-                          failed->report.error.message);
+    client.observer().warn("proposing anew, since the ceremony before is over: " +
+                           failed->report.error.message);
     led = {params.proposal};
     QUORATE_TRY(end, lead_once(client, params, led, Begin::anew));
     failed = std::get_if<ceremony_leader::Failed>(&end);
@@ -125,7 +125,7 @@ CommandResult<ceremony::EpochRecord> lead_ceremony(Client& client, const Survey&
     return tl::unexpected(problem_with(client, failed->report, params, led.proposal));
 
   const auto& finished = std::get<ceremony_leader::Finished>(end);
-  warn_of(client.console(), finished);
+  warn_of(console_of(client), finished);
   QUORATE_CHECK(client.known_roots().pin(finished.certificate));
   home::Proposals(client.home()).forget(id(led.proposal));
   return finished.record;

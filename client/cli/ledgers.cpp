@@ -28,7 +28,7 @@ audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node)
 }
 
 CommandResult<std::vector<audit::Replica>> open_replicas(const Client& client) {
-  const std::vector<std::string>& names = client.common().nodes;
+  const std::vector<std::string>& names = client.options().nodes;
   std::vector<audit::Replica> replicas;
   for (const home::RosterNode& node : client.roster().nodes) {
     if (!names.empty() && std::ranges::find(names, node.name) == names.end()) continue;

@@ -11,8 +11,8 @@
 #include "client/audit/node.h"
 #include "client/audit/replica.h"
 #include "client/audit/texts.h"
+#include "client/cli/base/arguments.h"
 #include "client/cli/format_audit.h"
-#include "client/operations/base/client.h"
 
 namespace quorate::cli {
 

@@ -27,7 +27,7 @@ class Attempt {
     for (const RevocationEntry& entry : list->entries) {
       if (entry.until > now) waiting.push_back(entry);
     }
-    console.note("quorate: the list that did not come about last time is taken up again");
+    console.warn("the list that did not come about last time is taken up again");
   }
   Status begin(ByteView payload) const {
     return home::write_file(file_, text_of(payload), 0600, home::Existing::replace);
@@ -54,7 +54,7 @@ CommandResult<MadeList> make_list(Client& client, home::HeldTrust& held,
   statement.not_before = issued;  // a list says when it was asked for, and nodes compare
   statement.not_after = issued + usual_life_s;
   QUORATE_TRY(Signature signature, sign(client, record, statement, credentials));
-  note_others(client.console(), signature);
+  note_others(client.observer(), signature);
   QUORATE_TRY(const std::size_t holders,
               finish_list(client, held, envelope_of(record, statement, signature)));
   return MadeList{std::move(signature), holders};
@@ -71,7 +71,7 @@ std::vector<RevocationContents> newest_lists(const home::HeldTrust& held) {
 CommandResult<MadeList> make_lists(Client& client, home::HeldTrust& held,
                                    const ceremony::EpochRecord& record, ListParams params) {
   Attempt attempt(held);
-  attempt.add_to(params.entries, now_s(), client.console());
+  attempt.add_to(params.entries, now_s(), console_of(client));
   while (true) {
     const std::uint64_t issued = now_s();
     QUORATE_TRY(const Bytes payload,

@@ -51,7 +51,7 @@ CommandResult<std::optional<OldCa>> read_old_ca(const Console& console, const Ol
   if (!options.certificate) {
     if (!options.crl.empty() || !options.leaves_end.empty() || dealing.terms != TermsOptions())
       return usage("the import of a CA needs its certificate", "--certificate ca.pem");
-    if (is_ca) console.note("quorate: warning: without --certificate this root will sign nothing");
+    if (is_ca) console.warn("warning: without --certificate this root will sign nothing");
     return std::optional<OldCa>();
   }
   if (!is_ca) return usage("--certificate is for --purpose x509-ca");
@@ -61,7 +61,7 @@ CommandResult<std::optional<OldCa>> read_old_ca(const Console& console, const Ol
   QUORATE_TRY(const std::string certificate, home::read_file(*options.certificate, old_file_limit));
   const Result<x509::ExistingCa> existing = x509::read_existing_ca(bytes_of(certificate), now_s());
   if (!existing) return usage(options.certificate->string() + ": " + existing.error().message);
-  for (const std::string& note : existing->notes) console.note("quorate: " + note);
+  for (const std::string& note : existing->notes) console.warn(note);
   QUORATE_TRY(Bytes terms, terms_of(dealing.terms, *existing));
   QUORATE_TRY(OldCa ca, with_root_id(existing->issuer.key, std::move(terms)));
   if (options.crl == "none") return std::optional(std::move(ca));

@@ -5,7 +5,6 @@
 #include <set>
 
 #include "client/cli/artifact.h"
-#include "client/cli/base/confirm.h"
 #include "client/cli/revocation_root.h"
 #include "client/cli/trust_sync.h"
 #include "client/trust/draft.h"
@@ -146,7 +145,7 @@ class Making {
                 new_statement(record, {statement::Kind::bundle, profile_, usual_life_s,
                                        statement::Bundle{envelope_.payload}}));
     QUORATE_TRY(const Signature signature, cli::sign(client_, record, statement, credentials_));
-    note_others(client_.console(), signature);
+    note_others(client_.observer(), signature);
     return add(envelope_of(record, statement, signature).signatures.front());
   }
 
@@ -281,7 +280,7 @@ CommandResult<Exit> sign_file(const MakingArguments& arguments, const Common& co
   } else if (contents.version != 1) {
     QUORATE_CHECK(check_has_chain(held));
   }
-  QUORATE_CHECK(confirm({screen_of(envelope, contents), "sign", arguments.is_confirmed}));
+  QUORATE_CHECK(console.confirm({screen_of(envelope, contents), "sign", arguments.is_confirmed}));
   Making making(client, held, arguments.credentials, arguments.profile, arguments.file,
                 std::move(envelope), std::move(contents), Writer::somebody);
   return finish(making, held, arguments, console);

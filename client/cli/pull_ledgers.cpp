@@ -53,7 +53,7 @@ class Pulling {
   using Answers = std::vector<Result<wire::v1::Answer>>;
 
   Answers ask(std::vector<driver::Question> questions) {
-    return driver::ask_all(quorum_, std::move(questions), client_.common().timeout(),
+    return driver::ask_all(quorum_, std::move(questions), client_.options().timeout(),
                            driver::Patience::first_failure);
   }
 
@@ -91,9 +91,9 @@ class Pulling {
     const auto now = std::chrono::steady_clock::now();
     if (now - told_ < std::chrono::seconds(1)) return;
     told_ = now;
-    client_.console().progress("pulling " + puller.node.name + ": " +
-                               std::to_string(puller.pull.reached()) + " of " +
-                               std::to_string(puller.pull.target_size()) + " records");
+    client_.observer().progress("pulling " + puller.node.name + ": " +
+                                std::to_string(puller.pull.reached()) + " of " +
+                                std::to_string(puller.pull.target_size()) + " records");
   }
 
   Status keep(Puller& puller) {
@@ -169,7 +169,7 @@ class Pulling {
       if (!puller.report.problem) answering.push_back(puller.link);
     }
     const CommandResult<Done> fetched = fetch_root_histories(client_, answering);
-    if (!fetched) client_.console().note("quorate: " + fetched.error().what);
+    if (!fetched) client_.observer().warn(fetched.error().what);
   }
 
   // In rounds, in each of which every node is asked about one other.

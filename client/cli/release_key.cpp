@@ -84,8 +84,8 @@ CommandResult<Done> keep_public_file(const Client& client, const ceremony::Epoch
                              : nix::named_text(record.root, record.root_id());
   const Path file = public_file_of(client, record);
   QUORATE_CHECK(home::write_file(file, text, 0644, home::Existing::replace));
-  client.console().note("quorate: every home that signs with " + record.root + " needs a copy of " +
-                        file.string());
+  client.observer().warn("every home that signs with " + record.root + " needs a copy of " +
+                         file.string());
   return Done{};
 }
 
@@ -115,8 +115,8 @@ CommandResult<openpgp::Certificate> fetch_self_signatures(Client& client,
     const auto held = openpgp::verify_certificate(holding->envelope->payload, record.group_key());
     const Status merged = held ? all.merge(*held) : tl::unexpected(held.error());
     if (!merged)
-      client.console().note("quorate: the certificate of " + node.name +
-                            " is left out: " + merged.error().message);
+      client.observer().warn("the certificate of " + node.name +
+                             " is left out: " + merged.error().message);
   }
   if (answered < record.members.threshold) return tl::unexpected(std::move(few));
   return all;
@@ -138,7 +138,7 @@ CommandResult<std::string> release_key_text(Client& client, const ceremony::Epoc
     client.follow_pinned(record.root);
     QUORATE_TRY(const ceremony::EpochRecord newest, client.root(record.root));
     QUORATE_TRY(const openpgp::KeyringEntry entry,
-                certified_key(client, newest, client.common().timeout()));
+                certified_key(client, newest, client.options().timeout()));
     if (!entry.user_id().empty()) return entry.text();
     return usage("the root " + record.root + " has no OpenPGP certificate yet",
                  "an administrator runs: quorate root certify " + record.root + " \"NAME <MAIL>\"");

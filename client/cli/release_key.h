@@ -4,7 +4,7 @@
 
 #pragma once
 
-#include "client/operations/base/client.h"
+#include "client/cli/base/arguments.h"
 #include "proto/release/minisign.h"
 #include "proto/release/openpgp_keyring.h"
 

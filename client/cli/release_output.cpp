@@ -177,7 +177,7 @@ class ReleaseWriter {
     QUORATE_CHECK(home::write_parts(
         behind, parts, about.st_mode & 0777,
         overwrite() == Overwrite::yes ? home::Existing::replace : home::Existing::refuse));
-    note_others(client_.console(), signature);
+    note_others(client_.observer(), signature);
     return written_to(target(), record_, statement_, signature);
   }
 

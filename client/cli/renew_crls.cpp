@@ -26,10 +26,10 @@ CommandResult<bool> renew_crl(Client& client, const home::HeldTrust& held,
                               const ceremony::EpochRecord& record, const CrlParams& params) {
   const bool has_own = home::is_there(held.folder().root_certificate(record.root));
   if (const auto own = fetch_x509_root(
-          client, record, has_own ? root_certificate_wait : client.common().timeout())) {
-    QUORATE_CHECK(write_root_certificate(held.folder(), record, own->der, client.console()));
+          client, record, has_own ? root_certificate_wait : client.options().timeout())) {
+    QUORATE_CHECK(write_root_certificate(held.folder(), record, own->der, console_of(client)));
   } else if (!has_own) {
-    client.console().explain(own.error());
+    client.observer().explain(own.error());
   }
   if (current_crl(held.folder(), record, held)) return false;
   const statement::Crl body{params.list_root, held.lists()->number(),
@@ -37,7 +37,7 @@ CommandResult<bool> renew_crl(Client& client, const home::HeldTrust& held,
   QUORATE_TRY(const statement::Statement asked,
               new_statement(record, {statement::Kind::crl, params.profile, usual_life_s, body}));
   QUORATE_TRY(const Signature signature, sign(client, record, asked, params.credentials));
-  note_others(client.console(), signature);
+  note_others(client.observer(), signature);
   QUORATE_CHECK(
       write_crl(held.folder(), record,
                 x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes())));
@@ -96,7 +96,7 @@ CommandResult<RenewedCrls> renew_crls(Client& client, const home::HeldTrust& hel
       if (counts && !failed) {
         failed = std::move(why);
       } else {
-        client.console().explain(why);
+        client.observer().explain(why);
       }
       continue;
     }
@@ -110,7 +110,7 @@ CommandResult<RenewedCrls> renew_crls(Client& client, const home::HeldTrust& hel
     out.has_new |= *is_new;
   }
   if (params.to)
-    QUORATE_CHECK(copy_crls({held.folder(), target}, params.roots, held, client.console()));
+    QUORATE_CHECK(copy_crls({held.folder(), target}, params.roots, held, console_of(client)));
   if (failed) return tl::unexpected(*std::move(failed));
   return out;
 }

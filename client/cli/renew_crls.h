@@ -4,8 +4,8 @@
 
 #include <vector>
 
+#include "client/cli/base/signing.h"
 #include "client/home/held_trust.h"
-#include "client/operations/signing/request_signature.h"
 
 namespace quorate::cli {
 

@@ -1,6 +1,8 @@
 // quorate request: requests that were saved, shown in words or sent.
 
 #include "client/cli/artifact.h"
+#include "client/cli/base/arguments.h"
+#include "client/cli/base/signing.h"
 #include "client/cli/format_request.h"
 #include "client/cli/release_input.h"
 #include "client/cli/release_output.h"
@@ -8,8 +10,6 @@
 #include "client/cli/root_certify.h"
 #include "client/cli/x509_root.h"
 #include "client/home/request_file.h"
-#include "client/operations/base/client.h"
-#include "client/operations/signing/request_signature.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/release.h"
 #include "proto/statement/to_be_signed.h"
@@ -132,7 +132,7 @@ CommandResult<Exit> send_release(Client& client, const ceremony::EpochRecord& re
                               : signature.error());
   }
   QUORATE_TRY(const Delivered delivered, write(*signature));
-  client.console().result(delivered.words, delivered.json);
+  console_of(client).result(delivered.words, delivered.json);
   return Exit::done;
 }
 

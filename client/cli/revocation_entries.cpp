@@ -83,7 +83,7 @@ void warn_of_root_keys(const std::vector<RevocationTarget>& things, const trust:
       return thing.reading.what.value == key->fingerprint();
     });
     if (!is_revoked) continue;
-    console.note("quorate: WARNING: this is the key of the root " + name +
+    console.warn("WARNING: this is the key of the root " + name +
                  ": sshd will refuse EVERY certificate that it ever signed");
   }
 }
@@ -107,14 +107,14 @@ CommandResult<Done> check_what_stays(const RevocationTarget& thing, std::uint64_
                                      const ToRevoke& wanted, const Console& console) {
   const trust::Reading& read = thing.reading;
   if (read.what.type == RevocationType::key && !wanted.is_stolen) {
-    console.note(
-        "quorate: TLS certificates that were asked for with this key have keys of their own, and "
+    console.warn(
+        "TLS certificates that were asked for with this key have keys of their own, and "
         "stay valid: revoke them, or their owner");
   }
   if (!read.is_x509 || wanted.until.empty() || until >= *read.valid_before) return Done{};
   const std::string what = printable(thing.typed) + " may be valid again after --until";
   if (wanted.is_stolen) return usage(what, "leave --until out");
-  console.note("quorate: WARNING: " + what);
+  console.warn("WARNING: " + what);
   return Done{};
 }
 
@@ -141,9 +141,9 @@ CommandResult<std::vector<RevocationEntry>> entries_of(
   QUORATE_TRY(const trust::RootIds roots, certificate_roots(client, held));
   QUORATE_TRY(const trust::X509Roots x509_roots, revoking_x509_roots(client));
   QUORATE_TRY(std::vector<RevocationTarget> things,
-              read_targets(wanted.things, roots, x509_roots, client.console()));
+              read_targets(wanted.things, roots, x509_roots, console_of(client)));
   if (wanted.is_stolen) QUORATE_CHECK(add_stolen_keys(things));
-  warn_of_root_keys(things, roots, client.console());
+  warn_of_root_keys(things, roots, console_of(client));
   const std::uint64_t now = now_s();
   std::vector<Revocable> revoked;
   std::vector<RevocationEntry> entries;
@@ -153,7 +153,7 @@ CommandResult<std::vector<RevocationEntry>> entries_of(
     entries.push_back({what.type, until, what.value});
     revoked.push_back(what);
     if (!x509_roots.empty())
-      QUORATE_CHECK(check_what_stays(thing, until, wanted, client.console()));
+      QUORATE_CHECK(check_what_stays(thing, until, wanted, console_of(client)));
   }
   const bool has_certificates = std::ranges::any_of(revoked, [&](const Revocable& what) {
     // A KRL can name a key; a CRL only its certificates.
@@ -165,7 +165,7 @@ CommandResult<std::vector<RevocationEntry>> entries_of(
     QUORATE_TRY(found, look_up_in_ledgers(client, revoked, roots, x509_roots));
   }
   for (const std::string& subject : access_subjects(answers)) found.people.see_subject(subject);
-  QUORATE_CHECK(check_names(things, found.people, client.console()));
+  QUORATE_CHECK(check_names(things, found.people, console_of(client)));
   for (RevocationEntry& entry : found.certificates) {
     const bool was_typed = std::ranges::any_of(things, [&](const RevocationTarget& thing) {
       return thing.reading.is_x509 && thing.reading.what.value == entry.value;

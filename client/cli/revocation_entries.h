@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "client/cli/base/arguments.h"
 #include "client/home/held_trust.h"
-#include "client/operations/base/client.h"
 #include "proto/statement/revocation_list.h"
 
 namespace quorate::cli {

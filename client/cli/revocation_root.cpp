@@ -33,7 +33,7 @@ CommandResult<ceremony::EpochRecord> choose_list_root(Client& client, const home
   if (roots.empty()) {
     QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
     QUORATE_CHECK(client.learn_roots(
-        driver::describe(*quorum, client.common().timeout(), driver::Patience::first_failure)));
+        driver::describe(*quorum, client.options().timeout(), driver::Patience::first_failure)));
     QUORATE_TRY(roots, revocation_roots(client));
   }
   if (roots.empty()) {
@@ -108,7 +108,7 @@ CommandResult<Done> finish_krl(const Client& client, const home::HeldTrust& held
 CommandResult<Exit> deliver_trust(Client& client, const ceremony::EpochRecord& record,
                                   const statement::Statement& statement, const Signature& signature,
                                   const Path& target) {
-  note_others(client.console(), signature);
+  note_others(client.observer(), signature);
   QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
   Path written = held.folder().krl();
   std::string next;
@@ -135,9 +135,10 @@ CommandResult<Exit> deliver_trust(Client& client, const ceremony::EpochRecord& r
   Json json = json_of(record, signature);
   json["kind"] = statement::title(statement.kind);
   json["written"] = written.string();
-  client.console().result(written.string() + ": " + std::string(statement::title(statement.kind)) +
-                              ", " + format_signers(signature) + "\n" + next,
-                          json);
+  console_of(client).result(written.string() + ": " +
+                                std::string(statement::title(statement.kind)) + ", " +
+                                format_signers(signature) + "\n" + next,
+                            json);
   return Exit::done;
 }
 

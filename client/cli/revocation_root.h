@@ -4,9 +4,9 @@
 
 #include <string>
 
+#include "client/cli/base/arguments.h"
+#include "client/cli/base/signing.h"
 #include "client/home/held_trust.h"
-#include "client/operations/base/client.h"
-#include "client/operations/signing/request_signature.h"
 #include "proto/ceremony/epoch_record.h"
 
 namespace quorate::cli {

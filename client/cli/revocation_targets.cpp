@@ -57,7 +57,7 @@ CommandResult<Reading> look_into_files(const std::string& typed, Reading doubtfu
     const Result<Reading> read = read_thing_in(file, roots);
     if (read) {
       const RevocationType type = read->what.type;
-      console.note("quorate: " + printable(typed) + " is taken for the " +
+      console.warn(printable(typed) + " is taken for the " +
                    std::string(type == RevocationType::serial ? "certificate" : name(type)) +
                    " in " + printable(file));
       return *read;
@@ -120,13 +120,13 @@ std::string meant_by(const std::string& name, const KnownPeople& people) {
 
 void note_what_is_odd(const std::string& name, const KnownPeople& people, const Console& console) {
   if (people.is_job(name)) {
-    console.note("quorate: " + quoted_name(name) +
+    console.warn(quoted_name(name) +
                  " names the jobs of one branch or tag, where the provider's `sub` has it: the "
                  "others of that repository may go on. To stop them all, take the repository out "
                  "of the policy of every node");
   }
   if (people.is_of_the_past(name)) {
-    console.note("quorate: WARNING: no node's policy has " + quoted_name(name) +
+    console.warn("WARNING: no node's policy has " + quoted_name(name) +
                  " any more: only older policies or records do. Whoever has another name now is "
                  "not revoked by this one");
   }
@@ -184,17 +184,16 @@ CommandResult<Done> check_names(const std::vector<RevocationTarget>& things,
     }
     if (people.could_be(name)) {
       if (people.knows(name.substr(0, name.find('@')))) continue;
-      console.note("quorate: a provider may vouch for " + quoted_name(name) +
-                   ", and no node can tell" + meant_by(name, people));
+      console.warn("a provider may vouch for " + quoted_name(name) + ", and no node can tell" +
+                   meant_by(name, people));
       continue;
     }
     const bool is_address = name.find('@') != std::string::npos;
     if (!people.can_tell()) {
-      console.note("quorate: nobody could tell whether there is a person called " +
-                   quoted_name(name));
+      console.warn("nobody could tell whether there is a person called " + quoted_name(name));
     } else if (is_address && names_somebody) {
       // Other quorums may write attestations for the same gateways.
-      console.note("quorate: no node here calls anybody " + quoted_name(name) +
+      console.warn("no node here calls anybody " + quoted_name(name) +
                    ": it counts only where a gateway does");
     } else {
       return usage("no node knows anybody called " + quoted_name(name) + meant_by(name, people),

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "client/operations/base/client.h"
+#include "client/cli/base/arguments.h"
 #include "client/trust/known_people.h"
 #include "client/trust/revocable_x509.h"
 

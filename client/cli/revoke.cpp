@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "client/cli/base/confirm.h"
 #include "client/cli/carried_revocations.h"
 #include "client/cli/make_lists.h"
 #include "client/cli/renew_crls.h"
@@ -52,7 +51,7 @@ CommandResult<Done> let_confirm(const std::vector<RevocationEntry>& entries,
   screen +=
       "Nobody can take this back before that time: nodes sign no list that lacks an entry.\n"
       "If you are not sure, begin with --until 1d: an entry may become longer.\n";
-  return confirm({screen, "revoke", false});
+  return console.confirm({screen, "revoke", false});
 }
 
 Json json_of_list(const std::vector<RevocationEntry>& entries) {
@@ -121,9 +120,9 @@ CommandResult<Done> check(const RevokeArguments& arguments) {
 CommandResult<std::vector<driver::NodeDescription>> ask_nodes(Client& client) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::vector<driver::NodeDescription> answers =
-      driver::describe(*quorum, client.common().timeout(), driver::Patience::first_failure);
+      driver::describe(*quorum, client.options().timeout(), driver::Patience::first_failure);
   if (const CommandResult<Done> learned = client.learn_roots(answers); !learned) {
-    client.console().note("quorate: " + learned.error().what);
+    client.observer().warn(learned.error().what);
   }
   return answers;
 }
@@ -150,7 +149,7 @@ CommandResult<Exit> keep_list(Client& client, const home::HeldTrust& held,
   Json json = json_of_list(list);
   json["renewed"] = false;
   json["crls"] = crls.json;
-  client.console().result(
+  console_of(client).result(
       stands(list) + (crls.has_new ? "\n" : ": nothing to do yet\n") + crls.words, json);
   return Exit::done;
 }
@@ -160,7 +159,7 @@ void keep_crls_current(Client& client, const home::HeldTrust& held, const CrlPar
   const std::vector<RevocationContents> lists = newest_lists(held);
   if (lists.size() != 1 || !check_fresh(lists.front(), now_s())) return;
   if (const auto crls = renew_crls(client, held, params); !crls)
-    client.console().explain(crls.error());
+    client.observer().explain(crls.error());
 }
 
 CommandResult<Exit> revoke_or_renew(Client& client, home::HeldTrust& held,
@@ -175,10 +174,10 @@ CommandResult<Exit> revoke_or_renew(Client& client, home::HeldTrust& held,
   if (arguments.is_to_renew && entries.empty() && is_fresh(held))
     return keep_list(client, held, params);
   if (!entries.empty())
-    client.console().note(
-        "quorate: certificates that are copied from the lists of other revocation roots: " +
+    client.observer().warn(
+        "certificates that are copied from the lists of other revocation roots: " +
         std::to_string(entries.size()));
-  if (!added.empty()) QUORATE_CHECK(let_confirm(added, arguments, client.console()));
+  if (!added.empty()) QUORATE_CHECK(let_confirm(added, arguments, console_of(client)));
   entries.insert(entries.begin(), added.begin(), added.end());
   const CommandResult<MadeList> made =
       make_lists(client, held, record,
@@ -202,7 +201,7 @@ CommandResult<Exit> revoke_or_renew(Client& client, home::HeldTrust& held,
   json["holders"] = made->holders;
   json["written"] = held.list_of(record.root_id()).string();
   json["crls"] = crls.json;
-  client.console().result(words, json);
+  console_of(client).result(words, json);
   return Exit::done;
 }
 

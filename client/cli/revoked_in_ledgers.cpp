@@ -18,12 +18,11 @@ CommandResult<Done> fetch_ledgers(Client& client) {
   QUORATE_TRY(const PullReport report, pull_ledgers(client));
   for (const PulledNode& node : report.nodes) {
     if (!node.problem) continue;
-    client.console().note("quorate: no certificates were looked up at " + node.node + ": " +
-                          formatted(*node.problem));
+    client.observer().warn("no certificates were looked up at " + node.node + ": " +
+                           formatted(*node.problem));
   }
   for (const audit::Finding& finding : report.findings) {
-    client.console().note("quorate: FOUND " + std::string(audit::name(finding.kind)) + ": " +
-                          finding.what);
+    client.observer().warn("FOUND " + std::string(audit::name(finding.kind)) + ": " + finding.what);
   }
   return Done{};
 }
@@ -46,18 +45,18 @@ Certificates::Known known_of(const record::Verdict& verdict, const audit::Texts&
 void note_what_is_left_out(const Certificates& certificates, const Certificates::Entries& entries,
                            const Console& console) {
   if (certificates.of_unknown_roots() > 0) {
-    console.note("quorate: " + std::to_string(certificates.of_unknown_roots()) +
+    console.warn(std::to_string(certificates.of_unknown_roots()) +
                  " certificates in the ledgers are left out: they name roots that neither this "
                  "client nor its trust bundle knows, and no KRL could be made of such a list");
   }
   if (entries.without_serial > 0) {
-    console.note(
-        "quorate: WARNING: " + std::to_string(entries.without_serial) +
+    console.warn(
+        "WARNING: " + std::to_string(entries.without_serial) +
         " certificates are left out whose serials were chosen with `ssh-keygen -z`, and erased "
         "from the ledgers. sshd GOES ON TAKING them: revoke them by file or serial");
   }
   for (const auto& [node, count] : entries.left_out) {
-    console.note("quorate: WARNING: " + std::to_string(count) +
+    console.warn("WARNING: " + std::to_string(count) +
                  " certificates are left out that "
                  "only the ledger of " +
                  node + " has, beside " + std::to_string(trust::entries_of_one_ledger) +
@@ -68,8 +67,8 @@ void note_what_is_left_out(const Certificates& certificates, const Certificates:
 
 void warn_of(std::size_t nameless, const Console& console) {
   if (nameless == 0) return;
-  console.note(
-      "quorate: WARNING: nobody can say whose " + std::to_string(nameless) +
+  console.warn(
+      "WARNING: nobody can say whose " + std::to_string(nameless) +
       " certificates are: the names in the ledgers were erased. If one is of a person that "
       "you revoke now, sshd GOES ON TAKING IT. Revoke it by its file or serial: `quorate "
       "revoke alice-cert.pub`, `quorate revoke ROOT:SERIAL`");
@@ -104,18 +103,18 @@ CommandResult<InLedgers> look_up_in_ledgers(Client& client, const std::vector<Re
   Certificates::Entries entries = certificates.entries(found.people);
   if (entries.names_roots_own) return trust::refuse_roots_own();
   for (const std::string& serial : entries.of_same_keys)
-    client.console().note(
-        "quorate: WARNING: this does not revoke " + serial +
+    client.observer().warn(
+        "WARNING: this does not revoke " + serial +
         ", which is for the same key, as a renewal is: name it too, or say --stolen");
-  note_what_is_left_out(certificates, entries, client.console());
+  note_what_is_left_out(certificates, entries, console_of(client));
   for (const std::string& names : entries.servers)
-    client.console().note("quorate: this revokes a certificate that servers may use: " + names);
+    client.observer().warn("this revokes a certificate that servers may use: " + names);
   found.certificates = std::move(entries.list);
   const bool is_of_people = std::ranges::any_of(revoked, [](const Revocable& one) {
     return one.type == statement::RevocationType::person &&
            !one.value.starts_with(statement::revoked_certificate_prefix);
   });
-  if (is_of_people) warn_of(certificates.nameless(), client.console());
+  if (is_of_people) warn_of(certificates.nameless(), console_of(client));
   return found;
 }
 

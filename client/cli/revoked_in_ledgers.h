@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "client/operations/base/client.h"
+#include "client/cli/base/arguments.h"
 #include "client/trust/certificates.h"
 #include "client/trust/known_people.h"
 

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "client/cli/base/arguments.h"
 #include "client/cli/format_root.h"
 #include "client/cli/lead_ceremony.h"
 #include "client/cli/release_key.h"
 #include "client/cli/root_certify.h"
 #include "client/cli/x509_root.h"
-#include "client/operations/base/client.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/status/life.h"
 #include "proto/x509/build.h"
@@ -21,8 +21,8 @@ struct RootShown {
   std::string key_name;
 };
 
-std::string formatted(const std::string& format, const Client& client,
-                      const ceremony::EpochRecord& record) {
+std::string format_root_as(const std::string& format, const Client& client,
+                           const ceremony::EpochRecord& record) {
   if (format == "ssh") return ssh_line(record) + "\n";
   if (format == "pem") return pem(record);
   if (format == "jwk") return jwk(record).dump(2) + "\n";
@@ -32,7 +32,7 @@ std::string formatted(const std::string& format, const Client& client,
 
 CommandResult<std::string> x509_text(Client& client, const ceremony::EpochRecord& record) {
   QUORATE_TRY(const HeldCertificate held,
-              fetch_x509_root(client, record, client.common().timeout()));
+              fetch_x509_root(client, record, client.options().timeout()));
   return x509::pem(x509::certificate_label, held.der);
 }
 
@@ -58,7 +58,7 @@ CommandResult<Exit> show(const RootShown& arguments, const Common& common, const
     console.result(text, json);
     return Exit::done;
   }
-  console.result(formatted(format, client, record), json_of(client, record));
+  console.result(format_root_as(format, client, record), json_of(client, record));
   return Exit::done;
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <map>
 
-#include "client/cli/base/confirm.h"
 #include "client/cli/lead_ceremony.h"
 #include "client/home/proposals.h"
 #include "crypto/base/hex.h"
@@ -51,7 +50,7 @@ CommandResult<Pending> find_pending(const Client& client, const Survey& survey,
   }
   const Result<ceremony::Id> id = ceremony::id_as_typed(typed, ids);
   if (id) return all.at(*id);
-  if (id.error().code == Code::ceremony_unknown && !client.common().nodes.empty()) {
+  if (id.error().code == Code::ceremony_unknown && !client.options().nodes.empty()) {
     QUORATE_CHECK(check_present(client, survey, asked, ""));
   }
   return command_error(id.error(), "`quorate status` shows what waits at which node");
@@ -92,9 +91,9 @@ CommandResult<Exit> tell_nodes(Client& client, const ceremony::Id& id, const Ide
   }
   auto refused = refusals_of(
       answers, ceremony::short_id(id) + " is not " + done + " at every node that was asked");
-  if (refused && (agreed.empty() || !client.common().nodes.empty()))
+  if (refused && (agreed.empty() || !client.options().nodes.empty()))
     return tl::unexpected(*std::move(refused));
-  client.console().result(words, {{"ceremony", to_hex(id)}, {done, agreed}});
+  console_of(client).result(words, {{"ceremony", to_hex(id)}, {done, agreed}});
   return Exit::done;
 }
 
@@ -103,7 +102,8 @@ CommandResult<Done> add_word(const Client& client, const AcceptArguments& argume
   QUORATE_TRY(const ceremony::Shown shown,
               ceremony::show(file.body, file.administrators, known_names(client)));
   if (!file.operator_word.empty() && !arguments.key) return Done{};
-  QUORATE_CHECK(confirm({shown.text, "accept", arguments.is_answered, arguments.from == "-"}));
+  QUORATE_CHECK(
+      console.confirm({shown.text, "accept", arguments.is_answered, arguments.from == "-"}));
   QUORATE_TRY(file.operator_word, sign_id(client.home(), arguments.key, "--key",
                                           ceremony::operator_namespace, shown.id));
   return Done{};

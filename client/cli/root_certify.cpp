@@ -1,6 +1,5 @@
 #include "client/cli/root_certify.h"
 
-#include "client/cli/base/confirm.h"
 #include "client/cli/release_key.h"
 #include "client/cli/x509_root.h"
 #include "client/driver/holdings.h"
@@ -24,6 +23,7 @@ struct CertifyArguments {
 };
 
 CommandResult<openpgp::SelfSignature> wish_revocation(const CertifyArguments& arguments,
+                                                      const Observer& console,
                                                       openpgp::SelfSignature self) {
   if (!arguments.user_id.empty() || !arguments.validity.empty())
     return usage("--revoke takes neither a user id nor -V");
@@ -33,19 +33,20 @@ CommandResult<openpgp::SelfSignature> wish_revocation(const CertifyArguments& ar
   }
   if (arguments.output) return self;
   QUORATE_CHECK(
-      confirm({"Whoever fetches the key of " + arguments.name +
-                   " from now on takes no new signature of it. That can't be taken back.\n",
-               "revoke", arguments.is_confirmed}));
+      console.confirm({"Whoever fetches the key of " + arguments.name +
+                           " from now on takes no new signature of it. That can't be taken back.\n",
+                       "revoke", arguments.is_confirmed}));
   return self;
 }
 
 CommandResult<openpgp::SelfSignature> wish_self_signature(const CertifyArguments& arguments,
+                                                          const Observer& console,
                                                           openpgp::KeyringEntry entry,
                                                           const openpgp::Certificate& held) {
   entry.add(held);
   const std::uint64_t now = now_s();
   openpgp::SelfSignature self{.time = now, .created = entry.key().created};
-  if (!arguments.reason.empty()) return wish_revocation(arguments, self);
+  if (!arguments.reason.empty()) return wish_revocation(arguments, console, self);
   if (entry.user_id().empty()) {
     self.time = self.created;  // sqv refuses what was signed before the first
     if (arguments.user_id.empty())
@@ -84,7 +85,7 @@ CommandResult<Exit> certify_root(const CertifyArguments& arguments, const Common
   QUORATE_TRY(const openpgp::Certificate held,
               fetch_self_signatures(client, record, common.timeout()));
   QUORATE_TRY(const openpgp::SelfSignature self,
-              wish_self_signature(arguments, std::move(entry), held));
+              wish_self_signature(arguments, client.observer(), std::move(entry), held));
   QUORATE_TRY(const statement::Statement asked,
               new_statement(record, {statement::Kind::openpgp_certificate, "", saved_life_s, self,
                                      std::max(self.time, now_s())}));
@@ -99,12 +100,12 @@ CommandResult<Exit> certify_root(const CertifyArguments& arguments, const Common
 CommandResult<Done> publish_again(Client& client, const ceremony::EpochRecord& record) {
   if (!record.terms.empty()) {
     QUORATE_TRY(const HeldCertificate held,
-                fetch_x509_root(client, record, client.common().timeout()));
+                fetch_x509_root(client, record, client.options().timeout()));
     return publish_certificate(client, record, x509::certificate_type, held.der);
   }
   if (!fits_purpose(statement::Kind::openpgp_certificate, record.purpose)) return Done{};
   QUORATE_TRY(const openpgp::Certificate held,
-              fetch_self_signatures(client, record, client.common().timeout()));
+              fetch_self_signatures(client, record, client.options().timeout()));
   if (held.signatures.empty()) return Done{};
   return publish_certificate(client, record, openpgp::certificate_type, encode(held.packets()));
 }
@@ -127,12 +128,12 @@ CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRec
   }
   std::size_t taken = 0;
   for (const auto& [node, newest] : driver::publish(
-           *quorum, members, {std::string(type), certificate, {}}, client.common().timeout())) {
+           *quorum, members, {std::string(type), certificate, {}}, client.options().timeout())) {
     if (newest) {
       ++taken;
     } else {
-      client.console().note("quorate: " + node.name +
-                            " did not take the certificate: " + newest.error().message);
+      client.observer().warn(node.name +
+                             " did not take the certificate: " + newest.error().message);
     }
   }
   if (taken >= record.members.threshold) return Done{};
@@ -148,7 +149,7 @@ CommandResult<Exit> deliver_certificate(Client& client, const ceremony::EpochRec
   const auto& self = std::get<openpgp::SelfSignature>(statement.body);
   QUORATE_TRY(openpgp::KeyringEntry entry, openpgp_key(client, record));
   QUORATE_TRY(openpgp::Certificate all,
-              fetch_self_signatures(client, record, client.common().timeout()));
+              fetch_self_signatures(client, record, client.options().timeout()));
   QUORATE_CHECK(all.check_fits(self));
   all.signatures.emplace(self, signature.signature);
   entry.add(all);
@@ -156,7 +157,7 @@ CommandResult<Exit> deliver_certificate(Client& client, const ceremony::EpochRec
     return deliver(client, record, statement, signature, {entry.text()}, *output, overwrite);
   QUORATE_CHECK(
       publish_certificate(client, record, openpgp::certificate_type, encode(all.packets())));
-  note_others(client.console(), signature);
+  note_others(client.observer(), signature);
   Json json = json_of(record, signature);
   json.update({{"openpgp_fingerprint", all.key.name()},
                {"user_id", all.user_id()},
@@ -167,18 +168,18 @@ CommandResult<Exit> deliver_certificate(Client& client, const ceremony::EpochRec
           ? "revoked as " + std::string(name(self.revoked))
           : self.user_id + (self.expires == 0 ? ", does not expire"
                                               : ", expires " + statement::utc(self.expires));
-  client.console().result(all.key.name() + ": " + what + ", " + format_signers(signature) +
-                              "\n  next: give users what `quorate root show " + record.root +
-                              " --format openpgp` writes\n",
-                          json);
+  console_of(client).result(all.key.name() + ": " + what + ", " + format_signers(signature) +
+                                "\n  next: give users what `quorate root show " + record.root +
+                                " --format openpgp` writes\n",
+                            json);
   return Exit::done;
 }
 
 void hand_certificate_on(Client& client, const ceremony::EpochRecord& record) {
   const CommandResult<Done> published = publish_again(client, record);
   if (!published)
-    client.console().note(
-        "quorate: newcomers lack the root's certificate until the next `quorate root certify`: " +
+    client.observer().warn(
+        "newcomers lack the root's certificate until the next `quorate root certify`: " +
         published.error().what);
 }
 
@@ -188,7 +189,7 @@ std::vector<std::string> expiring_keys(Client& client) {
   for (const ceremony::EpochRecord& record :
        client.roots().value_or(std::vector<ceremony::EpochRecord>())) {
     const auto entry = certified_key(
-        client, record, std::min(client.common().timeout(), driver::Milliseconds(2000)));
+        client, record, std::min(client.options().timeout(), driver::Milliseconds(2000)));
     const std::uint64_t end = entry ? entry->expires() : 0;
     if (end == 0 || end > now_s() + ahead_s) continue;
     lines.push_back("the OpenPGP key of " + record.root +

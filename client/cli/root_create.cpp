@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "client/cli/base/arguments.h"
 #include "client/cli/format_root.h"
 #include "client/cli/lead_ceremony.h"
 #include "client/cli/x509_terms.h"
-#include "client/operations/base/client.h"
 #include "crypto/base/printable.h"
 #include "proto/statement/release.h"
 
@@ -52,8 +52,8 @@ CommandResult<Exit> create(const CreateArguments& arguments, const Common& commo
   if (params.members.size() <= params.threshold) console.note(no_spare_member);
   const auto kind = statement::release_kind(params.purpose);
   if (kind && has_names(*kind) && params.threshold <= params.members.size() / 2) {
-    console.note(
-        "quorate: warning: final_after protects what is released only where the threshold is more "
+    console.warn(
+        "warning: final_after protects what is released only where the threshold is more "
         "than half of the members");
   }
   QUORATE_TRY(const ceremony::EpochRecord record, create_root(client, params));

@@ -17,7 +17,7 @@ struct DealArguments : DealingOptions {
 // Nothing: it waits for a dealer without a network.
 CommandResult<std::optional<EpochRecord>> deal_new_root(Client& client,
                                                         const DealArguments& arguments) {
-  const Console& console = client.console();
+  const Console& console = console_of(client);
   QUORATE_TRY(RootParams params, root_params(arguments));
   if (params.purpose != x509::root_purpose)
     return usage("only a root of purpose x509-ca is dealt",
@@ -48,8 +48,8 @@ CommandResult<std::optional<EpochRecord>> deal_new_root(Client& client,
   QUORATE_CHECK(check_present(client, survey, members, "dealing needs every member"));
   if (!own) return lead_to_dealer(client, survey, proposal, params.signers);
 
-  console.note(
-      "quorate: the key will be whole on this machine for a moment, and whoever is in it then has "
+  console.warn(
+      "the key will be whole on this machine for a moment, and whoever is in it then has "
       "the key for ever; `quorate dealer` deals without a network");
   const auto deal = [&](const ceremony::Proposal& led,
                         const std::vector<layout::Signed>& messages) {

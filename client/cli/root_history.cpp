@@ -40,7 +40,7 @@ Status extend_history(const Client& client, driver::NodeConnections& quorum,
     if (history.is_whole && is_newer(root, record)) from = std::max(from, record.members.epoch);
   }
   driver::CatchingUp fetching(quorum, root, answers,
-                              {client.common().timeout(), client.roster().nodes.size(), from});
+                              {client.options().timeout(), client.roster().nodes.size(), from});
   fetching.run();
   const epochs::Chain chain = fetching.found().certificates().chain(root, from);
   for (const epochs::Certified* link : chain.links) {
@@ -56,7 +56,7 @@ Status extend_history(const Client& client, driver::NodeConnections& quorum,
 
 CommandResult<Done> fetch_root_histories(Client& client, const std::vector<driver::Link*>& nodes) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  const auto answers = describe_only(*quorum, nodes, client.common().timeout());
+  const auto answers = describe_only(*quorum, nodes, client.options().timeout());
   CommandResult<Done> learned =
       client.learn_roots(answers);  // one root's trouble is not the others'
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());

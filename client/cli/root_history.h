@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "client/operations/base/client.h"
+#include "client/cli/base/arguments.h"
 
 namespace quorate::cli {
 

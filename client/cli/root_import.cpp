@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "client/ceremony_leader/holder.h"
-#include "client/cli/base/confirm.h"
 #include "client/cli/format_root.h"
 #include "client/cli/old_ca.h"
 #include "client/cli/release_key.h"
@@ -93,7 +92,7 @@ CommandResult<ceremony::Proposal> prepare_import(Client& client, const Import& j
       return command_error({Code::root_exists, "this key is the root " + other.root + " already"});
   }
   if (!job.known) QUORATE_CHECK(check_earlier_imports(client, proposal));
-  announce_terms(client.console(), params.terms);
+  announce_terms(console_of(client), params.terms);
 
   if (job.ca && !job.ca->revoked.serials.empty()) {
     OldRevocations revoked = job.ca->revoked;
@@ -153,7 +152,7 @@ CommandResult<EpochRecord> settle_import(Client& client, const Import& job,
 CommandResult<Done> introduce_key(const Console& console, const ImportArguments& arguments,
                                   const key_file::Key& key) {
   const std::string file = arguments.source.file.string();
-  console.note("quorate: " + file + " holds the " + key.format + " key " +
+  console.warn(file + " holds the " + key.format + " key " +
                (key.name.empty() ? "" : key.name + ", ") +
                ssh::PublicKey::of(key.public_key).fingerprint());
   if (key.holds_other_keys && !arguments.keeps_key) {
@@ -166,7 +165,7 @@ CommandResult<Done> introduce_key(const Console& console, const ImportArguments&
 CommandResult<Done> import_ed25519_file(Client& client, const Import& job,
                                         const ImportArguments& arguments) {
   QUORATE_TRY(const key_file::Key key, key_file::read(arguments.source));
-  QUORATE_CHECK(introduce_key(client.console(), arguments, key));
+  QUORATE_CHECK(introduce_key(console_of(client), arguments, key));
   QUORATE_TRY(const ceremony::Proposal proposal, prepare_import(client, job, key.public_key));
   const auto deal = [&](const ceremony::Proposal& led, const std::vector<layout::Signed>& hellos) {
     SystemEntropy entropy;
@@ -188,16 +187,15 @@ CommandResult<bool> end_key_file(const Console& console, const ImportArguments& 
                                  std::filesystem::file_time_type read_at) {
   const std::string file = arguments.source.file.string();
   if (file.empty()) {
-    console.note(
-        "quorate: the key at the dealer's still signs alone: destroy it, and switch the old signer "
+    console.warn(
+        "the key at the dealer's still signs alone: destroy it, and switch the old signer "
         "off");
     return false;
   }
   if (arguments.keeps_key ||
-      !confirm({"Every member has its share: " + file + " is not needed any more.\n", "destroy",
-                arguments.destroys_key})) {
-    console.note("quorate: " + file +
-                 " is kept, and signs alone; the same command with --destroy-key ends that");
+      !console.confirm({"Every member has its share: " + file + " is not needed any more.\n",
+                        "destroy", arguments.destroys_key})) {
+    console.warn(file + " is kept, and signs alone; the same command with --destroy-key ends that");
     return false;
   }
   if (written_at(file) != read_at) {
@@ -205,7 +203,7 @@ CommandResult<bool> end_key_file(const Console& console, const ImportArguments& 
                          "the root signs; the same command reads the file again");
   }
   QUORATE_TRY(const key_file::Destroyed destroyed, key_file::destroy(arguments.source.file));
-  console.note("quorate: " + destroyed.file.string() + " is overwritten and removed" +
+  console.warn(destroyed.file.string() + " is overwritten and removed" +
                (destroyed.other_links > 0 ? "; its other hard links hold zeros now" : "") +
                ". Out of reach are copies, backups, an agent or keyring that has the key, and old "
                "blocks of a flash"
@@ -231,7 +229,7 @@ CommandResult<Import> plan_import(Client& client, const ImportArguments& argumen
   Import job{};
   QUORATE_TRY(job.params, root_params(arguments));
   QUORATE_TRY(job.members, identities_of(client.roster(), job.params.members, "--members"));
-  QUORATE_TRY(job.ca, read_old_ca(client.console(), arguments.old_ca, arguments));
+  QUORATE_TRY(job.ca, read_old_ca(console_of(client), arguments.old_ca, arguments));
   if (job.ca) job.params.terms = job.ca->terms;
   QUORATE_TRY(job.survey, take_survey(client));
   QUORATE_CHECK(check_present(client, job.survey, job.members,
@@ -279,7 +277,7 @@ CommandResult<Exit> run_import(const ImportArguments& arguments, const Common& c
   const RootParams& params = job->params;
   QUORATE_TRY(const EpochRecord record, settle_import(client, *job, arguments));
   QUORATE_CHECK(certify_new_root(client, record, params.signers));
-  console.note("quorate: each member signs once its policy.toml has a profile for " + params.name);
+  console.warn("each member signs once its policy.toml has a profile for " + params.name);
   QUORATE_TRY(const bool is_destroyed, end_key_file(console, arguments, read_at));
   Json json = json_of(client, record);
   json["key_destroyed"] = is_destroyed;

@@ -110,8 +110,7 @@ TimersRun run_timer(Client& client, Survey& survey, const std::string& name,
   if (!clients && !schedule.is_overdue_at_all) return {late, clients.error().what};
   const CommandResult<EpochRecord> next = refresh_root(client, survey, *base, std::nullopt);
   if (!next) return {late, next.error().what};
-  if (!clients)
-    client.console().note("quorate: warning: waited no longer, though " + clients.error().what);
+  if (!clients) client.observer().warn("warning: waited no longer, though " + clients.error().what);
   return {"refreshed", "epoch " + std::to_string(next->members.epoch)};
 }
 
@@ -135,7 +134,7 @@ CommandResult<Exit> refresh_what_is_due(Client& client, Survey& survey,
     words += padded(root.root, 12) + " " + padded(run.state, 10) + " " + run.reason + "\n";
     runs.push_back({{"name", root.root}, {"state", run.state}, {"reason", run.reason}});
   }
-  client.console().result(words, {{"roots", runs}});
+  console_of(client).result(words, {{"roots", runs}});
   return exit;
 }
 

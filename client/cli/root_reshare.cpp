@@ -78,7 +78,7 @@ CommandResult<Done> check_who_leaves(const Client& client, const Survey& survey,
 // A newcomer that does not know who is revoked would sign for them, and sign lists without them.
 CommandResult<Done> hand_over_trust(Client& client,
                                     const std::vector<home::RosterNode>& newcomers) {
-  QUORATE_TRY(home::HeldTrust held, open_held(client.common()));
+  QUORATE_TRY(home::HeldTrust held, open_held(client.options()));
   if (check_has_chain(held)) QUORATE_CHECK(sync_bundles(client, held));
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(const std::vector<EpochRecord> roots, client.known_roots().list());
@@ -101,9 +101,9 @@ CommandResult<Done> hand_over_trust(Client& client,
     }
     for (const home::RosterNode& node : newcomers) {
       if (brought.empty() || informed.contains(node.name)) continue;
-      client.console().note("quorate: warning: " + node.name +
-                            " does not know who is revoked: make it a member of " + root.root +
-                            " too, or have it trust the bundle (`quorate-node bundle trust`)");
+      client.observer().warn("warning: " + node.name +
+                             " does not know who is revoked: make it a member of " + root.root +
+                             " too, or have it trust the bundle (`quorate-node bundle trust`)");
     }
   }
   return Done{};
@@ -116,11 +116,11 @@ void welcome(Client& client, const EpochRecord& before, const EpochRecord& recor
     if (before.members.find(node) == nullptr) newcomers.push_back(*client.roster().find(node));
   }
   if (newcomers.empty()) return;
-  client.console().note("quorate: a new member signs once its policy.toml has a profile for " +
-                        record.root + ", for clients that have it in their roster.toml");
+  client.observer().warn("a new member signs once its policy.toml has a profile for " +
+                         record.root + ", for clients that have it in their roster.toml");
   if (const CommandResult<Done> told = hand_over_trust(client, newcomers); !told) {
-    client.console().note("quorate: warning: new members may not know who is revoked (" +
-                          told.error().what + "): run `quorate trust update`");
+    client.observer().warn("warning: new members may not know who is revoked (" +
+                           told.error().what + "): run `quorate trust update`");
   }
 }
 

@@ -82,7 +82,7 @@ void warn_of_unfinished(const Console& console, const driver::NodeDescription& a
                (one.state == "confirmed" || one.state == "spoiled");
       });
   if (!holds_a_part || record.members.find(answer.node.identity) != nullptr) return;
-  console.note("quorate: warning: " + answer.node.name +
+  console.warn("warning: " + answer.node.name +
                " has a share from a reshare that was not finished, which no"
                " retirement destroys: reshare to the present members before the root is gone");
 }
@@ -91,7 +91,7 @@ CommandResult<Retiring> find_retiring(Client& client, const std::string& name) {
   QUORATE_TRY(Survey survey, take_survey(client));
   QUORATE_TRY(EpochRecord record, client.newest_root(name, survey.answers));
   Retiring root{std::move(record)};
-  const std::vector<std::string>& only = client.common().nodes;
+  const std::vector<std::string>& only = client.options().nodes;
   for (const ed25519::Point& node : identities_of(root.record.members)) {
     if (!only.empty() && std::ranges::count(only, node_name(client.roster(), node)) == 0) continue;
     if (const auto why = why_absent(client, survey, node)) {
@@ -103,7 +103,7 @@ CommandResult<Retiring> find_retiring(Client& client, const std::string& name) {
   if (root.present.empty() && root.absent.empty())
     return usage("--nodes names no member of " + name);
   for (const driver::NodeDescription& answer : survey.answers) {
-    if (answer.description) warn_of_unfinished(client.console(), answer, root.record);
+    if (answer.description) warn_of_unfinished(console_of(client), answer, root.record);
     if (std::ranges::count(root.present, answer.node.identity) > 0)
       QUORATE_CHECK(add_words_of(client, answer, root));
   }
@@ -133,7 +133,7 @@ CommandResult<Retirement> choose_retirement(const RetireArguments& arguments, co
                    "without --from and --until this command goes on with it; for other times, "
                    "--take-back first");
     }
-    console.note("quorate: going on with the one that is under way");
+    console.warn("going on with the one that is under way");
     return word.retirement;
   }
   Retirement next{what, root.record.root_id(), now, 0};
@@ -158,13 +158,13 @@ std::string format_turned_away(const Retiring& root) {
 }
 
 CommandResult<Exit> turn_off(Client& client, const RetireArguments& arguments, Retiring root) {
-  QUORATE_TRY(const Retirement word, choose_retirement(arguments, root, client.console()));
+  QUORATE_TRY(const Retirement word, choose_retirement(arguments, root, console_of(client)));
   const ceremony::Id id = ceremony::id(word);
   if (!root.words.contains(id)) root.turned_away.clear();  // by an earlier one
   ceremony::ask::Retire ask{encode(word), {}};
   const home::Proposals proposals(client.home());
   QUORATE_TRY(const ceremony::Shown shown, ceremony::show(ask.retirement, {}, known_names(client)));
-  client.console().note(shown.text.substr(0, shown.text.size() - 1));
+  client.observer().note(shown.text.substr(0, shown.text.size() - 1));
   QUORATE_TRY(ask.administrators,
               sign_as_administrators(client, arguments.signers, ceremony::retire_namespace,
                                      ask.retirement));
@@ -193,15 +193,15 @@ CommandResult<Exit> turn_off(Client& client, const RetireArguments& arguments, R
     return tl::unexpected(*std::move(refused));
   }
   proposals.forget(id);
-  client.console().result(count + "\n" + format_turned_away(root) +
-                              "`quorate status` shows who is, and `quorate root retire " +
-                              arguments.name + " --take-back` turns it on again\n",
-                          {{"name", arguments.name},
-                           {"what", name(word.what)},
-                           {"ceremony", to_hex(id)},
-                           {"from", word.from},
-                           {"until", word.until},
-                           {"turned_away", root.turned_away}});
+  console_of(client).result(count + "\n" + format_turned_away(root) +
+                                "`quorate status` shows who is, and `quorate root retire " +
+                                arguments.name + " --take-back` turns it on again\n",
+                            {{"name", arguments.name},
+                             {"what", name(word.what)},
+                             {"ceremony", to_hex(id)},
+                             {"from", word.from},
+                             {"until", word.until},
+                             {"turned_away", root.turned_away}});
   return Exit::done;
 }
 
@@ -229,7 +229,7 @@ CommandResult<Exit> take_back(Client& client, const RetireArguments& arguments,
         "--operator-key KEY";
     return tl::unexpected(*std::move(refused));
   }
-  client.console().result(
+  console_of(client).result(
       (ended.empty() ? "there is nothing to take back at " : "taken back at ") +
           names_of(client.roster(), root.present) + "\n" + format_turned_away(root),
       {{"name", arguments.name}, {"taken_back", ended}, {"turned_away", root.turned_away}});

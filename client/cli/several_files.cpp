@@ -74,7 +74,7 @@ CommandResult<Done> check_several(const std::vector<std::string>& files,
 CommandResult<Exit> sign_several(Client& client, const ceremony::EpochRecord& record,
                                  const Credentials& credentials, const SeveralFiles& several) {
   if (credentials.is_left_out) return usage("--unsigned is for requests that --save keeps");
-  Results results(client.console(), several.files);
+  Results results(console_of(client), several.files);
   Credentials nothing;
   nothing.is_left_out = true;
   std::vector<std::size_t> places;  // on the line, of those that can be asked for

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/cli/artifact.h"
-#include "client/operations/signing/request_signature.h"
+#include "client/cli/base/signing.h"
 
 namespace quorate::cli {
 

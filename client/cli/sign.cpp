@@ -4,10 +4,10 @@
 #include <algorithm>
 
 #include "client/cli/artifact.h"
+#include "client/cli/base/arguments.h"
 #include "client/cli/file_digest.h"
 #include "client/cli/several_files.h"
 #include "client/cli/sign_release.h"
-#include "client/operations/base/client.h"
 #include "proto/statement/release.h"
 
 namespace quorate::cli {
@@ -53,7 +53,8 @@ CommandResult<Exit> sign_file(Client& client, const ceremony::EpochRecord& recor
   const Path file = arguments.files.front();
   const Path target = arguments.save.value_or(signature_file(arguments, file));
   QUORATE_CHECK(check_target(target, arguments.overwrite()));
-  QUORATE_TRY(const FileDigest digest, digest_file(file, hashing_progress(client.console(), file)));
+  QUORATE_TRY(const FileDigest digest,
+              digest_file(file, hashing_progress(console_of(client), file)));
   QUORATE_TRY(const statement::Statement statement,
               file_statement(arguments, file, record, digest));
   if (arguments.save) {

@@ -61,12 +61,12 @@ class CacheSigner {
   CommandResult<Done> sign_all(std::span<const Path> files) {
     QUORATE_TRY(driver::NodeConnections* const quorum, client_.quorum());
     while (lanes_.size() + 1 < std::min(most_lanes, files.size())) {
-      QUORATE_TRY(Client lane, Client::open(client_.common(), client_.console()));
+      QUORATE_TRY(Client lane, Client::open(client_.options(), client_.observer()));
       lanes_.push_back(std::move(lane));
     }
     std::vector<std::uint64_t> ended_ms;
     while (!files.empty() && !is_hopeless_) {
-      client_.console().progress(std::to_string(files.size()) + " store paths left");
+      client_.observer().progress(std::to_string(files.size()) + " store paths left");
       if (ended_ms.size() >= groups_a_minute) {
         const std::uint64_t ago_ms =
             driver::NodeConnections::now_ms() - ended_ms[ended_ms.size() - groups_a_minute];
@@ -82,14 +82,14 @@ class CacheSigner {
 
   Exit report(std::size_t wanted, std::size_t before) const {
     const std::size_t left = wanted - signed_;
-    client_.console().result("store paths: " + std::to_string(signed_) + " signed, " +
-                                 std::to_string(before) + " signed before" +
-                                 (left == 0 ? "\n" : ", " + std::to_string(left) + " NOT signed\n"),
-                             {{"root", record_.root},
-                              {"signed", signed_},
-                              {"signed_before", before},
-                              {"not_signed", left},
-                              {"failed", failed_}});
+    console_of(client_).result(
+        "store paths: " + std::to_string(signed_) + " signed, " + std::to_string(before) +
+            " signed before" + (left == 0 ? "\n" : ", " + std::to_string(left) + " NOT signed\n"),
+        {{"root", record_.root},
+         {"signed", signed_},
+         {"signed_before", before},
+         {"not_signed", left},
+         {"failed", failed_}});
     return exit_;
   }
 
@@ -97,7 +97,7 @@ class CacheSigner {
   void note_failure(const Path& file, CommandError what) {
     if (what.what.find(file.string()) == std::string::npos)
       what.what.insert(0, file.string() + ": ");
-    client_.console().explain(what);
+    client_.observer().explain(what);
     if (exit_ == Exit::done) exit_ = what.exit;
     failed_.push_back(json_of(what));
     failed_.back()["file"] = file.string();

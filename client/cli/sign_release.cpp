@@ -49,7 +49,7 @@ CommandResult<Exit> sign_release(Client& client, const ceremony::EpochRecord& re
     return usage("a request does not keep how its signature is to be written",
                  "say that to `quorate request sign`, not with --save");
   }
-  const std::vector<ForOneFile> singular = arguments.for_one_file(client.common());
+  const std::vector<ForOneFile> singular = arguments.for_one_file(client.options());
   if (kind != Kind::sums) QUORATE_CHECK(check_several(files, singular));
   if (kind == Kind::nix) {
     const auto given = std::ranges::find(singular, true, &ForOneFile::is_given);
@@ -75,7 +75,7 @@ CommandResult<Exit> sign_release(Client& client, const ceremony::EpochRecord& re
   }
   QUORATE_TRY(const Delivered delivered,
               wanted.conclude(sign(client, record, wanted.statement, arguments.credentials)));
-  client.console().result(delivered.words, delivered.json);
+  console_of(client).result(delivered.words, delivered.json);
   return Exit::done;
 }
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "client/operations/base/client.h"
+#include "client/cli/base/arguments.h"
 
 namespace quorate::cli {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "client/cli/artifact.h"
+#include "client/cli/base/arguments.h"
 #include "client/cli/certificate_options.h"
 #include "client/cli/several_files.h"
 #include "client/home/file.h"
-#include "client/operations/base/client.h"
 #include "client/operations/base/validity.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/key_text.h"

@@ -1,12 +1,12 @@
 // quorate status: which nodes answer, and how many more failures each root survives.
 // What it prints, in words and as JSON, is status_words.cpp.
 
+#include "client/cli/base/arguments.h"
 #include "client/cli/blame.h"
 #include "client/cli/format_status.h"
 #include "client/cli/root_certify.h"
 #include "client/cli/x509_root.h"
 #include "client/home/file.h"
-#include "client/operations/base/client.h"
 #include "client/status/shown.h"
 #include "proto/status/life.h"
 #include "proto/status/page.h"
@@ -32,7 +32,7 @@ void add_certificate_ends(Client& client, status::StatusReport& report) {
   for (status::RootStatus& root : report.roots) {
     if (root.record.terms.empty()) continue;
     const auto held = fetch_x509_root(
-        client, root.record, std::min(client.common().timeout(), driver::Milliseconds(2000)));
+        client, root.record, std::min(client.options().timeout(), driver::Milliseconds(2000)));
     if (!held && held.error().code != name(Code::evidence_missing)) continue;
     status::add_certificate_end(root.life, root.record.root, held ? held->validity.valid_before : 0,
                                 report.now_s);
@@ -43,7 +43,7 @@ CommandResult<Exit> look(Client& client, const std::optional<Path>& page) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_CHECK(client.known_roots().list());  // a damaged pin is not passed over in silence
   const driver::UpdatedRoots seen =
-      status::look_at(*quorum, client.home(), client.roster(), client.common().timeout());
+      status::look_at(*quorum, client.home(), client.roster(), client.options().timeout());
   QUORATE_TRY(const BlameFiles blames, blame_files(client));
   status::StatusReport report =
       status::judge(quorum->identity(), client.roster(), seen, now_s(),
@@ -56,14 +56,14 @@ CommandResult<Exit> look(Client& client, const std::optional<Path>& page) {
     words += line + "\n";
     json["expiring_keys"].push_back(line);
   }
-  client.console().result(words, json);
+  console_of(client).result(words, json);
   return exit_of(report);
 }
 
 // Until somebody presses ctrl-C. As JSON it is one object after the other.
 CommandResult<Exit> watch(Client& client, const std::optional<Path>& page) {
   while (true) {
-    if (client.console().style() == Style::text) client.console().clear();
+    if (console_of(client).style() == Style::text) console_of(client).clear();
     if (CommandResult<Exit> looked = look(client, page); !looked) return looked;
     QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
     quorum->run_for(between_looks);

@@ -17,7 +17,7 @@ namespace {
 
 // A ceremony's --timeout may be hours, for people; a node that says nothing is not worth them.
 driver::Milliseconds patience_for_a_node(const Client& client) {
-  return std::min<driver::Milliseconds>(client.common().timeout(), std::chrono::seconds(20));
+  return std::min<driver::Milliseconds>(client.options().timeout(), std::chrono::seconds(20));
 }
 
 }  // namespace
@@ -186,7 +186,7 @@ CommandResult<std::vector<StepAnswer>> ask_step(Client& client, const Identities
   const bool only_reads = std::holds_alternative<ceremony::ask::Fetch>(ask);
   const driver::Answers answers =
       driver::ask_all(*quorum, std::move(questions),
-                      only_reads ? patience_for_a_node(client) : client.common().timeout(),
+                      only_reads ? patience_for_a_node(client) : client.options().timeout(),
                       driver::Patience::first_failure);
   for (std::size_t i = 0; i < answers.size(); ++i) {
     if (!answers[i]) {

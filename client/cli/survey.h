@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "client/ceremony_leader/proposal.h"
-#include "client/operations/base/client.h"
+#include "client/cli/base/arguments.h"
 #include "proto/ceremony/ask.h"
 
 namespace quorate::cli {

@@ -18,7 +18,7 @@ constexpr std::uint64_t most_versions = 4096;
 
 CommandResult<std::vector<NodeHolding>> ask(Client& client, const driver::WantedHolding& wanted) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  return driver::ask_what_is_held(*quorum, wanted, client.common().timeout());
+  return driver::ask_what_is_held(*quorum, wanted, client.options().timeout());
 }
 
 CommandError split_problem(const HeldTrust& held, const Error& error) {
@@ -42,7 +42,7 @@ CommandResult<bool> take(const Console& console, HeldTrust& held, const std::str
   }
   if (error.code == Code::io) return tl::unexpected<Error>(error);
   if (had_begun) {
-    console.note("quorate: " + from + " has a trust bundle that is not valid: " + error.message);
+    console.warn(from + " has a trust bundle that is not valid: " + error.message);
   }
   return false;
 }
@@ -55,7 +55,7 @@ CommandResult<bool> take_version(Client& client, HeldTrust& held, std::uint64_t 
   for (const NodeHolding& answer : answers) {
     if (!answer.holding || !answer.holding->envelope) continue;
     QUORATE_TRY(const bool was_new,
-                take(client.console(), held, answer.node.name, *answer.holding->envelope));
+                take(console_of(client), held, answer.node.name, *answer.holding->envelope));
     is_new = is_new || was_new;
     most = std::max(most, answer.holding->count);
   }
@@ -65,7 +65,7 @@ CommandResult<bool> take_version(Client& client, HeldTrust& held, std::uint64_t 
               ask(client, {std::string(statement::bundle_type), {}, version, 1}));
   for (const NodeHolding& answer : others) {
     if (!answer.holding || !answer.holding->envelope) continue;
-    QUORATE_CHECK(take(client.console(), held, answer.node.name, *answer.holding->envelope));
+    QUORATE_CHECK(take(console_of(client), held, answer.node.name, *answer.holding->envelope));
   }
   return is_new;
 }
@@ -97,8 +97,7 @@ void note_refusal(const Client& client, const driver::NodeTaken& answer, const s
   const Error& error = answer.newest.error();
   // That a node is away `quorate status` says; it is brought everything next time.
   if (error.code == Code::unreachable || error.code == Code::timed_out) return;
-  client.console().note("quorate: " + answer.node.name + " did not take " + what + ": " +
-                        error.message);
+  client.observer().warn(answer.node.name + " did not take " + what + ": " + error.message);
 }
 
 CommandResult<Done> bring_bundles(Client& client, const HeldTrust& held) {
@@ -110,7 +109,7 @@ CommandResult<Done> bring_bundles(Client& client, const HeldTrust& held) {
     for (const TrustChain::Link& link : held.chain()->links()) {
       if (link.contents.version <= answer.holding->newest) continue;
       const auto taken =
-          driver::publish(*quorum, {answer.node}, link.envelope, client.common().timeout());
+          driver::publish(*quorum, {answer.node}, link.envelope, client.options().timeout());
       if (taken.front().newest) continue;
       note_refusal(client, taken.front(),
                    "version " + std::to_string(link.contents.version) + " of the trust bundle");
@@ -165,8 +164,8 @@ CommandResult<Done> sync_lists(Client& client, HeldTrust& held, const statement:
       const auto taken = held.take_list(*answer.holding->envelope);
       if (taken) continue;
       if (taken.error().code == Code::io) return tl::unexpected<Error>(taken.error());
-      client.console().note("quorate: " + answer.node.name +
-                            " has a revocation list that is not valid: " + taken.error().message);
+      client.observer().warn(answer.node.name +
+                             " has a revocation list that is not valid: " + taken.error().message);
     }
     if (place == 0) first = std::move(answers);
   }
@@ -181,7 +180,7 @@ CommandResult<Done> sync_lists(Client& client, HeldTrust& held, const statement:
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   for (const Envelope& envelope : held.lists()->envelopes()) {
     for (const driver::NodeTaken& answer :
-         driver::publish(*quorum, behind, envelope, client.common().timeout())) {
+         driver::publish(*quorum, behind, envelope, client.options().timeout())) {
       if (!answer.newest) note_refusal(client, answer, "the revocation list");
     }
   }
@@ -206,7 +205,7 @@ CommandResult<Done> take_folder(const Console& console, HeldTrust& held,
   QUORATE_CHECK(follow_bundle(held));
   if (const auto taken = held.take_list(*list); !taken) {
     if (taken.error().code == Code::io) return tl::unexpected<Error>(taken.error());
-    console.note("quorate: the revocation list there is not valid: " + taken.error().message);
+    console.warn("the revocation list there is not valid: " + taken.error().message);
   }
   return Done{};
 }
@@ -240,7 +239,7 @@ CommandResult<std::size_t> bring(Client& client, const Envelope& envelope) {
   for (const auto& link : quorum->links()) nodes.push_back(link->node());
   std::size_t holders = 0;
   for (const driver::NodeTaken& answer :
-       driver::publish(*quorum, nodes, envelope, client.common().timeout())) {
+       driver::publish(*quorum, nodes, envelope, client.options().timeout())) {
     if (answer.newest) {
       ++holders;
     } else {

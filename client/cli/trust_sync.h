@@ -5,8 +5,8 @@
 
 #include <string>
 
+#include "client/cli/base/arguments.h"
 #include "client/home/held_trust.h"
-#include "client/operations/base/client.h"
 #include "proto/ceremony/epoch_record.h"
 
 namespace quorate::cli {

@@ -4,8 +4,8 @@
 #include <memory>
 
 #include "client/cli/access_policy.h"
+#include "client/cli/base/arguments.h"
 #include "client/home/file.h"
-#include "client/operations/base/client.h"
 #include "proto/attestation/provider_keys.h"
 #include "proto/statement/describe.h"
 

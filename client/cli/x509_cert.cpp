@@ -131,7 +131,7 @@ CommandResult<Exit> issue_x509(Client& client, const X509Arguments& arguments) {
                                  home::Existing::refuse));
   CommandResult<Exit> ended = send_or_save(client, record, asked, asking, target);
   if (ended || ended.error().code == "pending") {
-    client.console().note("quorate: its new key is " + key_file.string());
+    client.observer().warn("its new key is " + key_file.string());
   } else {
     std::error_code ignored;  // then the next try says that it is there
     std::filesystem::remove(key_file, ignored);
@@ -172,11 +172,11 @@ x509::Validity as_long_as(const x509::Validity& old, std::uint64_t now) {
 void warn_if_root_ends_first(Client& client, const ceremony::EpochRecord& record,
                              std::uint64_t end_s) {
   const auto root = fetch_x509_root(
-      client, record, std::min(client.common().timeout(), driver::Milliseconds(2000)));
+      client, record, std::min(client.options().timeout(), driver::Milliseconds(2000)));
   if (!root || root->validity.valid_before >= end_s) return;
-  client.console().note("quorate: warning: the root's own certificate ends first, on " +
-                        statement::utc(root->validity.valid_before) + ": `quorate root certify " +
-                        record.root + " -V +10y` renews it");
+  client.observer().warn("warning: the root's own certificate ends first, on " +
+                         statement::utc(root->validity.valid_before) + ": `quorate root certify " +
+                         record.root + " -V +10y` renews it");
 }
 
 CommandError forbidden_by_terms(const Error& error, const statement::Statement& asked) {
@@ -240,7 +240,7 @@ CommandResult<statement::Statement> x509_statement(Client& client,
   std::string left_out;
   for (const std::string& one : applicant.left_out)
     left_out += (left_out.empty() ? "" : ", ") + one;
-  if (!left_out.empty()) client.console().note("quorate: not taken over: " + left_out);
+  if (!left_out.empty()) client.observer().warn("not taken over: " + left_out);
   if (!asking.save && validity.valid_before > issuer.terms.validity.valid_before)
     warn_if_root_ends_first(client, record, validity.valid_before);
   return asked;

@@ -62,7 +62,7 @@ CommandResult<ceremony::EpochRecord> root_that_signed(Client& client, const Inst
                                                       const std::string& wanted) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_CHECK(client.learn_roots(
-      driver::describe(*quorum, client.common().timeout(), driver::Patience::first_failure)));
+      driver::describe(*quorum, client.options().timeout(), driver::Patience::first_failure)));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   for (const ceremony::EpochRecord& record : roots) {
     if (record.terms.empty() || (!wanted.empty() && record.root != wanted) ||
@@ -94,7 +94,7 @@ CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& 
          ask_what_is_held(*quorum,
                           {std::string(statement::revocation_type),
                            Bytes(record.root_id().begin(), record.root_id().end())},
-                          client.common().timeout())) {
+                          client.options().timeout())) {
       if (holding && (!holding->envelope || lists.take(*holding->envelope))) ++answered;
     }
     const auto revoked = attestation::Revocations::of(lists.contents());
@@ -173,7 +173,7 @@ CommandResult<std::uint64_t> renewal_time(const Console& console, const x509::Va
   if (before.empty()) return validity.valid_before - life_s / 3;
   QUORATE_TRY(const std::uint64_t ahead_s, parse_days(before, 366));
   if (ahead_s + statement::longest_backdating_s >= life_s)
-    console.note("quorate: warning: --before " + before +
+    console.warn("warning: --before " + before +
                  " is all of this certificate's life, so every run renews it");
   return validity.valid_before - std::min(ahead_s, life_s);
 }
@@ -193,7 +193,8 @@ CommandResult<Exit> renew_x509(Client& client, const X509Asking& asking,
   ::flock(folder.number(), LOCK_EX);  // where a file system can't, both renew, which does no harm
   QUORATE_TRY(const Installed old, read_installed(file));
   const x509::Validity& validity = old.certificate.validity;
-  QUORATE_TRY(const std::uint64_t due_s, renewal_time(client.console(), validity, renewal.before));
+  QUORATE_TRY(const std::uint64_t due_s,
+              renewal_time(console_of(client), validity, renewal.before));
   const bool is_due = now_s() >= due_s;
   Delivered said{renewal.file->string() + ": valid until " + statement::utc(validity.valid_before) +
                      ", not due before " + statement::utc(due_s) + "\n",
@@ -213,7 +214,7 @@ CommandResult<Exit> renew_x509(Client& client, const X509Asking& asking,
     if (validity_of(asked)->valid_after > now_s())
       return usage("a renewed certificate holds from now on", "give -V its end alone");
     QUORATE_TRY(const Signature signature, sign(client, record, asked, asking.credentials));
-    note_others(client.console(), signature);
+    note_others(client.observer(), signature);
     if (!renewal.then.empty())
       QUORATE_CHECK(home::write_file(then_marker(file), "", 0644, home::Existing::replace));
     QUORATE_CHECK(replace_certificate(
@@ -225,7 +226,7 @@ CommandResult<Exit> renew_x509(Client& client, const X509Asking& asking,
   const bool runs_then = !renewal.then.empty() && home::is_there(then_marker(file));
   if (runs_then) QUORATE_CHECK(run_then(renewal.then, file));
   said.json.update({{"renewed", is_due}, {"then_ran", runs_then}});
-  return tell(client.console(), said);
+  return tell(console_of(client), said);
 }
 
 }  // namespace quorate::cli

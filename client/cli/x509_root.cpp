@@ -15,11 +15,11 @@ namespace {
 // With these nodes alone, a threshold of them: so the last one's share is in the signature.
 CommandResult<Signature> sign_with(const Client& client, const ceremony::EpochRecord& record,
                                    const LoadedRequest& asked, std::vector<std::string> nodes) {
-  Common common = client.common();
+  Common common = client.options();
   common.nodes = std::move(nodes);
   common.record.reset();
   common.timeout_s = std::min(common.timeout_s, Common().timeout_s);
-  QUORATE_TRY(Client few, Client::open(common, client.console()));
+  QUORATE_TRY(Client few, Client::open(common, client.observer()));
   return sign(few, record, asked.statement, asked.request, std::nullopt);
 }
 
@@ -80,8 +80,8 @@ CommandResult<HeldCertificate> fetch_x509_root(Client& client, const ceremony::E
     if (!holding || !holding->envelope) continue;
     const auto held = x509::verify_root_certificate(holding->envelope->payload, issuer);
     if (!held) {
-      client.console().note("quorate: what " + node.name + " gives is no certificate of " +
-                            record.root + ": " + held.error().message);
+      client.observer().warn("what " + node.name + " gives is no certificate of " + record.root +
+                             ": " + held.error().message);
     } else if (held->validity.valid_before > best.validity.valid_before) {
       best = {holding->envelope->payload, held->validity};
     }
@@ -123,19 +123,19 @@ CommandResult<Delivered> certify_x509_root(Client& client, const ceremony::Epoch
 
 CommandResult<Delivered> publish_x509_root(Client& client, const ceremony::EpochRecord& record,
                                            const LoadedRequest& asked, const Signature& signature) {
-  note_others(client.console(), signature);
+  note_others(client.observer(), signature);
   Json json = json_of(record, signature);
   Json unproven = Json::array();
   for (const NodeOutcome& node : try_other_shares(client, record, asked, signature)) {
-    client.console().note("quorate: warning: the share of " + node.node + " has not signed (" +
-                          formatted(node) + "): when that is mended, `quorate root certify " +
-                          record.root + "` tries again");
+    client.observer().warn("warning: the share of " + node.node + " has not signed (" +
+                           formatted(node) + "): when that is mended, `quorate root certify " +
+                           record.root + "` tries again");
     unproven.push_back(json_of(node));
   }
   HeldCertificate newest{
       x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes()),
       std::get<x509::RootCertificate>(asked.statement.body).validity};
-  const auto held = fetch_x509_root(client, record, client.common().timeout());
+  const auto held = fetch_x509_root(client, record, client.options().timeout());
   const bool is_kept = held && held->validity.valid_before >= newest.validity.valid_before;
   if (is_kept) newest = *held;
   QUORATE_CHECK(publish_certificate(client, record, x509::certificate_type, newest.der));

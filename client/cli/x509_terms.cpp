@@ -88,11 +88,11 @@ void announce_terms(const Console& console, ByteView terms) {
           ? "quorate: without a scope, whoever trusts this root trusts it for every site, for ever"
           : "quorate: the scope is for ever: another domain, or another network, means another "
             "root");
-  console.note(
-      "quorate: a CRL holds for seven days at most: unless a timer runs `quorate revoke --renew`, "
+  console.warn(
+      "a CRL holds for seven days at most: unless a timer runs `quorate revoke --renew`, "
       "a server that checks it refuses everybody on the eighth");
-  console.note(
-      "quorate: slapd and other servers on GnuTLS take a server's certificate for a client's: "
+  console.warn(
+      "slapd and other servers on GnuTLS take a server's certificate for a client's: "
       "where they let people in, give those a root of their own");
 }
 
@@ -103,7 +103,7 @@ CommandResult<Done> certify_new_root(Client& client, const ceremony::EpochRecord
   if (!signers.administrator_keys.empty()) key = signers.administrator_keys.front();
   CommandResult<Delivered> made = certify_x509_root(client, record, {"", key, std::nullopt});
   if (made) {
-    client.console().note("quorate: " + made->words.substr(0, made->words.size() - 1));
+    client.observer().warn(made->words.substr(0, made->words.size() - 1));
     return Done{};
   }
   CommandError why = std::move(made).error();

@@ -53,7 +53,7 @@ cli::CommandResult<Done> sign_for(cli::Client& client, const ceremony::EpochReco
       cli::new_statement(record, {kind, asking.profile, cli::usual_life_s,
                                   statement::ReleaseText{Bytes(text.begin(), text.end())}}));
   QUORATE_TRY(const cli::Signature signature, sign(client, record, asked, asking.credentials));
-  note_others(client.console(), signature);
+  note_others(client.observer(), signature);
   const openpgp::Draft draft = openpgp_draft(asked);
   const openpgp::Packets packets = {signature_packet(draft, key, signature.signature)};
   std::string made = call.is_armoured ? armour(openpgp::signature_label, packets)
@@ -95,8 +95,7 @@ cli::CommandResult<bool> sign_as_gpg(cli::Client& client, const std::vector<std:
     if (call.keys.front().size() >= 8 && fingerprint.ends_with(call.keys.front()))
       doubts.push_back("a root is named by its whole fingerprint, " + fingerprint);
   }
-  for (const std::string& doubt : doubts)
-    client.console().note("quorate: no root is asked: " + doubt);
+  for (const std::string& doubt : doubts) client.observer().warn("no root is asked: " + doubt);
   return false;
 }
 

@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "client/operations/signing/request_signature.h"
+#include "client/cli/base/signing.h"
 
 namespace quorate::wrapper {
 

@@ -42,7 +42,7 @@ cli::CommandResult<bool> sign_if_for_root(const std::string& name,
   if (!client) {
     const auto home = home::Home::locate({}, home::Environment::of_process());
     if (home && home::is_there(home->roster()))
-      console.note("quorate: no root is asked: " + client.error().what);
+      console.warn("no root is asked: " + client.error().what);
     return false;
   }
   Asking asking{{}, variable("QUORATE_PROFILE")};

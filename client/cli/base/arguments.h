@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "client/cli/base/console.h"
-#include "client/operations/base/error.h"
+#include "client/operations/base/client.h"
 
 namespace CLI {
 class App;
@@ -21,20 +21,15 @@ class App;
 
 namespace quorate::cli {
 
-using Path = std::filesystem::path;
-
-struct Common {
-  std::optional<Path> home;
-  double timeout_s = 10;
-  std::vector<std::string> nodes;  // empty: all of the roster
-  std::optional<Path> record;      // to be written: what went into the coordinator
+struct Common : ClientOptions {
   bool wants_json = false;
   bool wants_progress = false;
-
-  std::chrono::milliseconds timeout() const {
-    return std::chrono::milliseconds(static_cast<std::int64_t>(timeout_s * 1000));
-  }
 };
+
+// For code that has not yet been split into an operation and a command.
+inline const Console& console_of(const Client& client) {
+  return dynamic_cast<const Console&>(client.observer());
+}
 
 // The command that the line named, ready to run.
 struct Chosen {

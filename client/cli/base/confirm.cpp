@@ -1,4 +1,6 @@
-#include "client/cli/base/confirm.h"
+// Shows a question on the terminal, and reads the answer.
+
+#include "client/cli/base/console.h"
 
 #include <unistd.h>
 #include <fstream>
@@ -8,7 +10,7 @@ namespace quorate::cli {
 
 bool has_terminal() { return isatty(STDIN_FILENO) == 1 && isatty(STDERR_FILENO) == 1; }
 
-CommandResult<Done> confirm(const Question& question) {
+CommandResult<Done> Console::confirm(const Question& question) const {
   std::cerr << question.screen << std::flush;
   if (question.is_answered) return Done{};
   std::ifstream terminal;

@@ -64,6 +64,8 @@ void Console::progress(std::string_view line) const {
 
 void Console::note(std::string_view line) const { write_line(stderr, line); }
 
+void Console::warn(std::string_view line) const { note("quorate: " + std::string(line)); }
+
 void Console::explain(const CommandError& problem) const {
   std::string text = "quorate: " + problem.what + "\n";
   std::size_t width = 0;
@@ -84,14 +86,6 @@ std::string padded(std::string_view text, std::size_t width) {
   std::string out(text);
   if (out.size() < width) out.append(width - out.size(), ' ');
   return out;
-}
-
-std::string formatted(const NodeOutcome& node) {
-  std::string text = node.reason.empty() ? node.code : node.code + ": " + node.reason;
-  const std::string verdict = node.verdict ? formatted(*node.verdict) : "";
-  if (!verdict.empty()) text += " (" + verdict + ")";
-  if (!node.evidence.empty()) text += "; the proof is in " + node.evidence;
-  return text;
 }
 
 Json json_of(const NodeOutcome& node) {

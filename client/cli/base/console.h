@@ -10,9 +10,11 @@
 
 #include <nlohmann/json.hpp>
 
-#include "client/operations/base/error.h"
+#include "client/operations/base/observer.h"
 
 namespace quorate::cli {
+
+using namespace operations;  // commands are their callers
 
 using Json = nlohmann::ordered_json;
 
@@ -20,7 +22,7 @@ enum class Style { text, json };
 // `automatic`: on a terminal only, and only from the second second on.
 enum class ShowProgress { automatic, always };
 
-class Console {
+class Console final : public Observer {
  public:
   Console(Style style, ShowProgress progress);
 
@@ -33,12 +35,12 @@ class Console {
   void line(const Json& json) const;
   // Empties the terminal's screen; nothing where standard output is not one.
   void clear() const;
-  // One line on what is going on right now.
-  void progress(std::string_view line) const;
-  // A word beside the result that a person should see, such as a warning.
-  void note(std::string_view line) const;
-  // The lines about a failure, for people.
-  void explain(const CommandError& problem) const;
+  // These write to standard error.
+  void progress(std::string_view line) const override;
+  void note(std::string_view line) const override;
+  void warn(std::string_view line) const override;
+  void explain(const CommandError& error) const override;
+  CommandResult<Done> confirm(const Question& question) const override;
   // explain(), and the JSON object that a failed command ends with.
   void failed(const CommandError& problem) const;
 
@@ -49,11 +51,11 @@ class Console {
   std::chrono::steady_clock::time_point started_;
 };
 
+// Whether somebody sits there who could answer.
+bool has_terminal();
+
 // For a column of text: as wide as `width`, with blanks behind it.
 std::string padded(std::string_view text, std::size_t width);
-
-// `refused: the reason`
-std::string formatted(const NodeOutcome& node);
 
 Json json_of(const NodeOutcome& node);
 Json json_of(const CommandError& problem);

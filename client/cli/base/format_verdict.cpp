@@ -5,12 +5,6 @@
 
 namespace quorate::cli {
 
-std::string formatted(const coordinator::ReportedVerdict& verdict) {
-  if (!verdict.problem.empty()) return "its verdict is NOT valid: " + verdict.problem;
-  if (!verdict.in_ledger) return {};
-  return "record " + std::to_string(verdict.in_ledger->index) + " of its ledger";
-}
-
 Json json_of(const coordinator::ReportedVerdict& verdict) {
   Json json = Json::object();
   if (const record::Verdict* const decided = verdict.decided()) {

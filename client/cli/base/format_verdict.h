@@ -9,10 +9,6 @@
 
 namespace quorate::cli {
 
-// `record 17 of its ledger`; what does not hold, where something does not. Empty where there is
-// nothing to say: a refusal that was only counted.
-std::string formatted(const coordinator::ReportedVerdict& verdict);
-
 // decision, code, name, profile, document, revocation, time, receipt, holds, trouble, signed. What
 // does not decode has only the last three.
 Json json_of(const coordinator::ReportedVerdict& verdict);

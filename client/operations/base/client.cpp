@@ -9,7 +9,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 CommandResult<std::vector<home::RosterNode>> chosen_nodes(const home::Roster& roster,
@@ -31,8 +31,8 @@ CommandResult<std::vector<home::RosterNode>> chosen_nodes(const home::Roster& ro
 
 }  // namespace
 
-CommandResult<Client> Client::open(const Common& common, const Console& console) {
-  QUORATE_TRY(home::Home home, home::Home::locate(common.home, home::Environment::of_process()));
+CommandResult<Client> Client::open(const ClientOptions& options, const Observer& observer) {
+  QUORATE_TRY(home::Home home, home::Home::locate(options.home, home::Environment::of_process()));
   Result<home::Roster> roster = home::load_roster(home.roster());
   if (!roster) {
     return command_error(
@@ -40,20 +40,20 @@ CommandResult<Client> Client::open(const Common& common, const Console& console)
         "QUORATE_HOME or --home names the folder with roster.toml; `quorate dev up` makes "
         "a quorum to try, with a home");
   }
-  QUORATE_TRY(std::vector<home::RosterNode> asked, chosen_nodes(*roster, common.nodes));
-  return Client(std::move(home), *std::move(roster), std::move(asked), common, console);
+  QUORATE_TRY(std::vector<home::RosterNode> asked, chosen_nodes(*roster, options.nodes));
+  return Client(std::move(home), *std::move(roster), std::move(asked), options, observer);
 }
 
 Client::Client(home::Home home, home::Roster roster, std::vector<home::RosterNode> asked,
-               Common common, const Console& console)
+               ClientOptions options, const Observer& observer)
     : home_(std::move(home)),
       roster_(std::move(roster)),
       asked_(std::move(asked)),
-      common_(std::move(common)),
-      console_(console) {}
+      options_(std::move(options)),
+      observer_(&observer) {}
 
 driver::Progress Client::progress() const {
-  return [console = console_](const std::string& line) { console.progress(line); };
+  return [observer = observer_](const std::string& line) { observer->progress(line); };
 }
 
 CommandResult<driver::NodeConnections*> Client::quorum() {
@@ -72,7 +72,7 @@ CommandResult<ceremony::EpochRecord> Client::root(const std::string& name) {
   if (known.error().code != Code::unknown_root) return tl::unexpected(std::move(known).error());
   QUORATE_TRY(driver::NodeConnections* const nodes, quorum());
   std::vector<driver::NodeDescription> answers =
-      driver::describe(*nodes, common_.timeout(), driver::Patience::first_failure);
+      driver::describe(*nodes, options_.timeout(), driver::Patience::first_failure);
   return newest_root(name, answers);
 }
 
@@ -92,7 +92,7 @@ CommandResult<Done> Client::update_roots(
     std::vector<driver::NodeDescription>& answers) {
   QUORATE_TRY(driver::NodeConnections* const nodes, quorum());
   driver::UpdatedRoots updated = driver::update_roots(
-      *nodes, {known_roots(), roster_, common_.timeout(), driver::NewRoots::pin, is_wanted},
+      *nodes, {known_roots(), roster_, options_.timeout(), driver::NewRoots::pin, is_wanted},
       std::move(answers));
   answers = std::move(updated.answers);
   for (const auto& [its_name, one] : updated.roots) {
@@ -129,14 +129,14 @@ CommandResult<ceremony::EpochRecord> Client::newest_root(
 void Client::follow_pinned(const std::string& name) {
   constexpr driver::Milliseconds longest_look = std::chrono::seconds(2);
   const CommandResult<driver::NodeConnections*> nodes = quorum();
-  if (!nodes) return console_.note("quorate: " + nodes.error().what);
-  auto answers = driver::describe(**nodes, std::min(common_.timeout(), longest_look),
+  if (!nodes) return observer_->warn(nodes.error().what);
+  auto answers = driver::describe(**nodes, std::min(options_.timeout(), longest_look),
                                   driver::Patience::first_failure);
   const auto is_wanted = [&](const ceremony::EpochRecord& one) {
     return (name.empty() || one.root == name) && known_roots().find(one.root).has_value();
   };
   const CommandResult<Done> updated = update_roots(is_wanted, answers);
-  if (!updated) console_.note("quorate: " + updated.error().what);
+  if (!updated) observer_->warn(updated.error().what);
 }
 
 CommandResult<Done> Client::learn_roots(const std::vector<driver::NodeDescription>& answers) {
@@ -154,4 +154,4 @@ std::uint64_t now_s() {
       std::chrono::duration_cast<std::chrono::seconds>(since).count());
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -2,33 +2,50 @@
 
 #pragma once
 
+#include <chrono>
+#include <filesystem>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "client/cli/base/arguments.h"
-#include "client/cli/base/console.h"
 #include "client/driver/description.h"
 #include "client/driver/node_connections.h"
 #include "client/home/home.h"
 #include "client/home/known_roots.h"
 #include "client/home/roster.h"
 #include "client/operations/base/error.h"
+#include "client/operations/base/observer.h"
 #include "proto/ceremony/epoch_record.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
+
+using Path = std::filesystem::path;
+
+struct ClientOptions {
+  std::optional<Path> home;
+  double timeout_s = 10;
+  std::vector<std::string> nodes;  // empty: all of the roster
+  std::optional<Path> record;      // to be written: what went into the coordinator
+
+  std::chrono::milliseconds timeout() const {
+    return std::chrono::milliseconds(static_cast<std::int64_t>(timeout_s * 1000));
+  }
+};
 
 class Client {
  public:
-  // `usage` where --nodes names one that the roster does not have.
-  [[nodiscard]] static CommandResult<Client> open(const Common& common, const Console& console);
+  // `usage` where --nodes names one that the roster does not have. `observer` must outlive the client.
+  [[nodiscard]] static CommandResult<Client> open(const ClientOptions& options,
+                                                  const Observer& observer);
 
   const home::Home& home() const { return home_; }
   const home::Roster& roster() const { return roster_; }
   home::KnownRoots known_roots() const { return home::KnownRoots(home_); }
-  const Common& common() const { return common_; }
-  const Console& console() const { return console_; }
+  const ClientOptions& options() const { return options_; }
+  const Observer& observer() const { return *observer_; }
   driver::Progress progress() const;
 
   // Begins to connect to the nodes of --nodes, or all, when first called.
@@ -57,8 +74,8 @@ class Client {
   bool is_imported(const std::string& name) const;
 
  private:
-  Client(home::Home home, home::Roster roster, std::vector<home::RosterNode> asked, Common common,
-         const Console& console);
+  Client(home::Home home, home::Roster roster, std::vector<home::RosterNode> asked,
+         ClientOptions options, const Observer& observer);
   CommandResult<Done> update_roots(
       const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
       std::vector<driver::NodeDescription>& answers);
@@ -66,8 +83,8 @@ class Client {
   home::Home home_;
   home::Roster roster_;
   std::vector<home::RosterNode> asked_;
-  Common common_;
-  Console console_;
+  ClientOptions options_;
+  const Observer* observer_;
   std::unique_ptr<driver::NodeConnections> quorum_;
   std::set<std::string> imported_;
 };
@@ -77,4 +94,4 @@ std::string node_name(const home::Roster& roster, const ed25519::Point& identity
 
 std::uint64_t now_s();
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 bool is_about_reach(Code code) {
@@ -26,6 +26,20 @@ std::string advice(Code code) {
 
 }  // namespace
 
+std::string formatted(const coordinator::ReportedVerdict& verdict) {
+  if (!verdict.problem.empty()) return "its verdict is NOT valid: " + verdict.problem;
+  if (!verdict.in_ledger) return {};
+  return "record " + std::to_string(verdict.in_ledger->index) + " of its ledger";
+}
+
+std::string formatted(const NodeOutcome& node) {
+  std::string text = node.reason.empty() ? node.code : node.code + ": " + node.reason;
+  const std::string verdict = node.verdict ? formatted(*node.verdict) : "";
+  if (!verdict.empty()) text += " (" + verdict + ")";
+  if (!node.evidence.empty()) text += "; the proof is in " + node.evidence;
+  return text;
+}
+
 Exit exit_of(Code code) {
   if (is_about_reach(code)) return Exit::too_few;
   if (code == Code::configuration || code == Code::usage || code == Code::io ||
@@ -46,4 +60,4 @@ tl::unexpected<CommandError> usage(std::string what, std::string next) {
   return command_error(Error{Code::usage, std::move(what)}, std::move(next));
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

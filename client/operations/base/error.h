@@ -1,4 +1,4 @@
-// How `quorate` ends: the exit codes of docs/reference/cli.md, and what a person is told when it is not 0.
+// Why an operation failed: a code, the exit code of docs/reference/cli.md, and what a person can do about it.
 
 #pragma once
 
@@ -11,7 +11,7 @@
 #include "client/coordinator/report.h"
 #include "crypto/base/result.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 enum class Exit : int {
   done = 0,
@@ -40,6 +40,13 @@ struct CommandError {
   std::string file = {};  // a file that the next step needs
 };
 
+// `record 17 of its ledger`; what does not hold, where something does not. Empty where there is
+// nothing to say: a refusal that was only counted.
+std::string formatted(const coordinator::ReportedVerdict& verdict);
+
+// `refused: the reason`
+std::string formatted(const NodeOutcome& node);
+
 Exit exit_of(Code code);
 
 // `next` where the error's own message does not say what to do.
@@ -57,4 +64,4 @@ class [[nodiscard]] CommandResult : public tl::expected<T, CommandError> {
       : tl::expected<T, CommandError>(command_error(std::move(error.value()))) {}
 };
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -9,7 +9,7 @@
 #include "crypto/base/printable.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 // Far beyond every certificate, and far from where sums would wrap.
@@ -128,6 +128,19 @@ Result<std::uint64_t> parse_time(std::string_view text, std::uint64_t now_s) {
   return parse_date(text);
 }
 
+std::string period(std::uint64_t seconds) {
+  constexpr std::uint64_t minute = 60;
+  constexpr std::uint64_t hour = 60 * minute;
+  constexpr std::uint64_t day = 24 * hour;
+  if (seconds >= 2 * day) return std::to_string(seconds / day) + " days";
+  if (seconds >= hour) {
+    return std::to_string(seconds / hour) + " h " + std::to_string(seconds % hour / minute) +
+           " min";
+  }
+  if (seconds >= minute) return std::to_string(seconds / minute) + " min";
+  return std::to_string(seconds) + " s";
+}
+
 }  // namespace
 
 Result<std::uint64_t> parse_period(std::string_view text) {
@@ -215,4 +228,8 @@ Result<x509::Validity> x509_validity(std::string_view text, std::uint64_t now_s)
   return x509::Validity{validity.after, validity.before};
 }
 
-}  // namespace quorate::cli
+std::string relative(std::uint64_t time_s, std::uint64_t now_s) {
+  return time_s >= now_s ? "in " + period(time_s - now_s) : period(now_s - time_s) + " ago";
+}
+
+}  // namespace quorate::operations

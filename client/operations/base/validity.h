@@ -16,7 +16,7 @@
 #include "crypto/base/result.h"
 #include "proto/x509/validity.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 struct Validity {
   std::uint64_t after;
@@ -54,4 +54,7 @@ inline constexpr std::uint64_t backdate_s = 60;
 // from ssh-keygen there, so `+6M` and `+90` are refused.
 [[nodiscard]] Result<x509::Validity> x509_validity(std::string_view text, std::uint64_t now_s);
 
-}  // namespace quorate::cli
+// `in 3 h 12 min`, `17 s ago`.
+std::string relative(std::uint64_t time_s, std::uint64_t now_s);
+
+}  // namespace quorate::operations

@@ -3,7 +3,7 @@
 #include "proto/statement/x509.h"
 #include "proto/x509/read.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 namespace {
 
@@ -51,15 +51,15 @@ Status write_crl(const home::TrustFolder& folder, const ceremony::EpochRecord& r
 }
 
 Status write_root_certificate(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
-                              ByteView der, const Console& console) {
+                              ByteView der, const Observer& observer) {
   QUORATE_TRY(const x509::Certificate brought, as_certificate_of(record, der));
   const home::Path file = folder.root_certificate(record.root);
   if (home::is_there(file)) {
     const auto there = as_certificate_of(record, only_document_in(file, x509::certificate_label));
     if (!there)
-      console.note("quorate: WARNING: " + file.string() +
-                   " holds something else than the certificate of the root " + record.root +
-                   ", and is left as it is");
+      observer.warn("WARNING: " + file.string() +
+                    " holds something else than the certificate of the root " + record.root +
+                    ", and is left as it is");
     if (!there || there->validity.valid_before >= brought.validity.valid_before) return Done{};
   }
   return home::write_file(file, x509::pem(x509::certificate_label, der), 0644,
@@ -67,23 +67,23 @@ Status write_root_certificate(const home::TrustFolder& folder, const ceremony::E
 }
 
 Status copy_crls(const FolderCopy& copy, const std::vector<ceremony::EpochRecord>& roots,
-                 const home::HeldTrust& held, const Console& console) {
+                 const home::HeldTrust& held, const Observer& observer) {
   for (const ceremony::EpochRecord& record : roots) {
     if (record.terms.empty()) continue;
     const Bytes own =
         only_document_in(copy.from.root_certificate(record.root), x509::certificate_label);
     if (as_certificate_of(record, own))
-      QUORATE_CHECK(write_root_certificate(copy.to, record, own, console));
+      QUORATE_CHECK(write_root_certificate(copy.to, record, own, observer));
     if (current_crl(copy.to, record, held)) continue;
     if (const std::optional<Bytes> crl = current_crl(copy.from, record, held)) {
       QUORATE_CHECK(write_crl(copy.to, record, *crl));
     } else if (home::is_there(copy.from.crl(record.root))) {
-      console.note("quorate: " + copy.from.crl(record.root).string() +
-                   " is not the CRL of the newest list, and is not copied: `quorate revoke "
-                   "--renew` makes that");
+      observer.warn(copy.from.crl(record.root).string() +
+                    " is not the CRL of the newest list, and is not copied: `quorate revoke "
+                    "--renew` makes that");
     }
   }
   return Done{};
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

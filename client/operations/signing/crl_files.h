@@ -5,11 +5,11 @@
 
 #include <optional>
 
-#include "client/cli/base/console.h"
 #include "client/home/held_trust.h"
+#include "client/operations/base/observer.h"
 #include "proto/ceremony/epoch_record.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 // What is signed for a statement of kind 9, from the newest list in the home: `field_not_allowed` where it names another.
 [[nodiscard]] Result<Bytes> build_crl(const home::Home& home, const ceremony::EpochRecord& record,
@@ -24,7 +24,7 @@ std::optional<Bytes> current_crl(const home::TrustFolder& folder,
 // Leaves one that lasts as long where it is, and with a warning whatever else has that name.
 [[nodiscard]] Status write_root_certificate(const home::TrustFolder& folder,
                                             const ceremony::EpochRecord& record, ByteView der,
-                                            const Console& console);
+                                            const Observer& observer);
 
 struct FolderCopy {
   home::TrustFolder from;
@@ -33,6 +33,6 @@ struct FolderCopy {
 // Those that count, of the X.509 roots among `roots`. Files that would not change are not touched.
 [[nodiscard]] Status copy_crls(const FolderCopy& copy,
                                const std::vector<ceremony::EpochRecord>& roots,
-                               const home::HeldTrust& held, const Console& console);
+                               const home::HeldTrust& held, const Observer& observer);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -5,7 +5,7 @@
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/root_id.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 // An Ed25519 root is its own key; those of others stand in the trust bundle.
@@ -37,4 +37,4 @@ Result<Bytes> build_krl(const home::Home& home, const statement::Statement& stat
   return statement::krl_of(statement, list->payload, keys);
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

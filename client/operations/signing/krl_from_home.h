@@ -8,11 +8,11 @@
 #include "crypto/base/result.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 // From the newest list of the statement's root in the home's trust folder, which must be the one
 // that the statement names: `field_not_allowed` otherwise, and where a root's key is not known.
 [[nodiscard]] Result<Bytes> build_krl(const home::Home& home,
                                       const statement::Statement& statement);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

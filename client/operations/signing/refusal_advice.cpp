@@ -1,6 +1,6 @@
 #include "client/operations/signing/refusal_advice.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 std::string advice_on_refusals(const coordinator::Report& report) {
   std::uint32_t code = 0;
@@ -47,4 +47,4 @@ std::string advice_on_refusals(const coordinator::Report& report) {
   return "`quorate status` shows which nodes answer, and what is wrong";
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

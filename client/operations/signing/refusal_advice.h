@@ -6,9 +6,9 @@
 
 #include "client/coordinator/report.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 // By what most of the refusals were about: the form, the evidence, the node's list, its state.
 std::string advice_on_refusals(const coordinator::Report& report);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

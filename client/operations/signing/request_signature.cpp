@@ -3,13 +3,11 @@
 #include <algorithm>
 #include <set>
 
-#include "client/cli/base/format_verdict.h"
-#include "client/cli/blame.h"
-#include "client/cli/format_request.h"
 #include "client/driver/showing.h"
 #include "client/driver/signing.h"
 #include "client/home/request_file.h"
 #include "client/operations/base/validity.h"
+#include "client/operations/signing/blame.h"
 #include "client/operations/signing/crl_files.h"
 #include "client/operations/signing/krl_from_home.h"
 #include "client/operations/signing/refusal_advice.h"
@@ -24,7 +22,7 @@
 #include "proto/statement/root_id.h"
 #include "proto/statement/to_be_signed.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 Result<Bytes> bytes_to_sign(const Client& client, const ceremony::EpochRecord& record,
@@ -68,9 +66,9 @@ std::string issuer_of(const request::Evidence& token) {
 CommandResult<Done> add_token(const Client& client, const statement::Statement& statement,
                               const TokenSource& source, request::Request& request) {
   if (source.file) {  // whoever fetches it must know what it has to say
-    client.console().note("the token's nonce must be " + statement::token_nonce(statement));
+    client.observer().note("the token's nonce must be " + statement::token_nonce(statement));
   } else {
-    client.console().progress("waiting for the command of --token-command");
+    client.observer().progress("waiting for the command of --token-command");
   }
   QUORATE_TRY(request::Evidence token, read_token(source, statement));
   const std::string issuer = issuer_of(token);
@@ -164,7 +162,7 @@ void show_to_the_rest(const Client& client, driver::NodeConnections& quorum,
   }
   if (rest.empty()) return;
   const auto shown =
-      driver::show(quorum, task, request::encode(request), rest, client.common().timeout());
+      driver::show(quorum, task, request::encode(request), rest, client.options().timeout());
   for (const coordinator::NodeReport& node : shown) {
     const auto place = std::ranges::find(report.nodes, node.node, &coordinator::NodeReport::node);
     if (place != report.nodes.end()) *place = node;
@@ -224,12 +222,12 @@ CommandResult<Signature> gather_signature(Client& client, std::optional<driver::
   task.asks_everybody = statement.kind == statement::Kind::x509_root;
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::optional<recording::ClientRecorder> recorder;
-  if (const std::optional<Path>& file = client.common().record; file && underway.first.empty()) {
+  if (const std::optional<Path>& file = client.options().record; file && underway.first.empty()) {
     QUORATE_TRY(recorder, recording::ClientRecorder::create(*file, recording::Writer::usual_limit));
     signing->record_to(*recorder);
   }
   QUORATE_TRY(driver::SigningEnd end,
-              signing->finish(task, request::encode(underway.request), client.common().timeout(),
+              signing->finish(task, request::encode(underway.request), client.options().timeout(),
                               client.progress()));
   const epochs::Follower& followed = signing->followed();
   task = followed.task();
@@ -239,12 +237,11 @@ CommandResult<Signature> gather_signature(Client& client, std::optional<driver::
   if (const auto* proven = followed.proven()) {
     // A home that can't be written follows again next time.
     const auto pinned = client.known_roots().pin(proven->certificate);
-    if (!pinned && pinned.error().code != Code::io)
-      client.console().note("quorate: " + pinned.error().message);
+    if (!pinned && pinned.error().code != Code::io) client.observer().warn(pinned.error().message);
   }
   signing.reset();
   if (recorder && !recorder->complaint().empty()) {
-    client.console().note("quorate: " + recorder->complaint());
+    client.observer().warn(recorder->complaint());
   }
   if (auto* failed = std::get_if<coordinator::Failed>(&end)) {
     const bool is_waiting = is_short_of_approvals(failed->report);
@@ -329,42 +326,6 @@ CommandResult<statement::Statement> new_statement(const ceremony::EpochRecord& r
                                  std::move(params.body)};
   SystemEntropy().fill(statement.nonce);
   return statement;
-}
-
-void add_recording(CLI::App& command, Common& common) {
-  add_path(command,
-           {"--record",
-            "write what nodes answered and what came of it to this new file, for `quorate-sim "
-            "replay`",
-            "FILE"},
-           common.record);
-}
-
-void add_credentials(CLI::App& command, Credentials& credentials) {
-  add_path(command, {"--key", "your key; else `requester` in the home", "KEY"}, credentials.key);
-  add_path(command,
-           {"--token",
-            "an ID token in this file, or - for standard input, in place of a key or, with --key, "
-            "beside it",
-            "FILE"},
-           credentials.token.file);
-  add_text(command,
-           {"--token-command",
-            "the same, as `/bin/sh -c CMD` writes it; {audience} or {nonce} in CMD is what the "
-            "token must have",
-            "CMD"},
-           Need::optional, credentials.token.command);
-}
-
-void add_saving(CLI::App& command, std::optional<Path>& save, std::string& life,
-                Credentials& credentials) {
-  add_path(command, {"--save", "write the request to this file, and send nothing", "FILE"}, save);
-  add_text(command,
-           {"--life", "how long the request may be sent: 1h, or 24h with --save; 7d at most", "P"},
-           Need::optional, life);
-  add_flag(command,
-           {"--unsigned", "with --save: without evidence; `quorate request sign` adds it later"},
-           credentials.is_left_out);
 }
 
 CommandResult<Done> add_evidence(const Client& client, const statement::Statement& statement,
@@ -465,30 +426,12 @@ std::string format_signers(const Signature& signature) {
          std::to_string(signature.members) + ")";
 }
 
-Json json_of(const ceremony::EpochRecord& record, const Signature& signature) {
-  Json signers = Json::array();
-  Json verdicts = Json::array();
-  for (const NodeOutcome& signer : signature.signers) {
-    signers.push_back(signer.node);
-    Json verdict = {{"node", signer.node}};
-    if (signer.verdict) verdict.update(json_of(*signer.verdict));
-    verdicts.push_back(std::move(verdict));
-  }
-  Json others = Json::array();
-  for (const NodeOutcome& node : signature.other_nodes) others.push_back(json_of(node));
-  return {{"root", record.root},
-          {"request", to_hex(signature.request_id)},
-          {"signers", signers},
-          {"verdicts", verdicts},
-          {"other_nodes", others}};
-}
-
-void note_others(const Console& console, const Signature& signature) {
+void note_others(const Observer& observer, const Signature& signature) {
   for (const NodeOutcome& node : signature.other_nodes) {
     // That a node is away is what a threshold is for; `quorate status` shows it.
     if (node.code == coordinator::name(coordinator::Conduct::unreachable)) continue;
-    console.note("quorate: beside the signature: " + node.node + " " + formatted(node));
+    observer.warn("beside the signature: " + node.node + " " + formatted(node));
   }
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

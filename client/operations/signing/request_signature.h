@@ -14,7 +14,7 @@
 #include "proto/request/request.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 struct Signature {
   ed25519::Signature signature;
@@ -62,14 +62,6 @@ struct Credentials {
   bool wants_key() const { return !is_left_out && (key || !token); }
 };
 
-// --record: for commands that sign.
-void add_recording(CLI::App& command, Common& common);
-
-void add_credentials(CLI::App& command, Credentials& credentials);
-// --save, --life and --unsigned.
-void add_saving(CLI::App& command, std::optional<Path>& save, std::string& life,
-                Credentials& credentials);
-
 // The statement with the requester's evidence. Asks no node.
 [[nodiscard]] CommandResult<request::Request> make_request(const Client& client,
                                                            const statement::Statement& statement,
@@ -98,9 +90,7 @@ CommandError error_of(const coordinator::Report& report);
 
 // `signed by alpha, bravo (2 of 3)`
 std::string format_signers(const Signature& signature);
-// request, root, signers, nodes: what every signing command answers with.
-Json json_of(const ceremony::EpochRecord& record, const Signature& signature);
 // Says who lied or failed beside a signature that came about all the same.
-void note_others(const Console& console, const Signature& signature);
+void note_others(const Observer& observer, const Signature& signature);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -13,7 +13,7 @@
 #include "crypto/base/printable.h"
 #include "proto/statement/to_be_signed.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 // With what may stand around a token; the token itself is limited where it is added.
@@ -139,4 +139,4 @@ CommandResult<request::Evidence> read_token(const TokenSource& source,
   return request::Evidence{request::oidc, Bytes(bytes.begin(), bytes.end())};
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

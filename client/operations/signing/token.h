@@ -8,11 +8,11 @@
 #include <string_view>
 #include <vector>
 
-#include "client/cli/base/arguments.h"
+#include "client/operations/base/client.h"
 #include "proto/request/request.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 // What a token says of itself. Nothing of it is verified: printable ASCII, whatever stands there.
 struct TokenClaims {
@@ -50,4 +50,4 @@ std::optional<TokenClaims> claims_of(std::string_view token);
                                                     const std::string& nonce,
                                                     const std::string& next);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -13,7 +13,7 @@
 #include "platform/process/spawning.h"
 #include "proto/statement/to_be_signed.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 std::string fill_places(std::string command, const std::string& nonce) {
@@ -97,4 +97,4 @@ CommandResult<std::string> run_token_command(const std::string& command, const s
   return output;
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -13,11 +13,11 @@
 
 #include "client/operations/base/error.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 // What the command wrote, without checking that it is a token. `tool_failed`: it did not start, or
 // ended with anything but 0; `usage`: it wrote far too much.
 [[nodiscard]] CommandResult<std::string> run_token_command(const std::string& command,
                                                            const std::string& nonce);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -1,0 +1,5 @@
+foreach(module
+    base
+    signing)
+  add_subdirectory(${module})
+endforeach()
