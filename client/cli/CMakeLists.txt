@@ -1,15 +1,16 @@
 add_subdirectory(base)
+add_subdirectory(status)
 
 # `quorate`: what people type, and what they read.
 quorate_module(client/cli
   SOURCES access_policy.cpp approve.cpp artifact.cpp attest.cpp attest_waiting.cpp format_attest.cpp audit.cpp audit_show.cpp audit_trace.cpp
-    audit_verify.cpp format_audit.cpp blame.cpp certificate_options.cpp dev.cpp
-    file_digest.cpp introduce.cpp krl.cpp lead_ceremony.cpp ledgers.cpp policy_lint.cpp pull_ledgers.cpp
+    audit_verify.cpp format_audit.cpp certificate_options.cpp dev.cpp
+    file_digest.cpp krl.cpp lead_ceremony.cpp ledgers.cpp policy_lint.cpp pull_ledgers.cpp
     request.cpp format_request.cpp revocation_targets.cpp revocation_entries.cpp revocation_root.cpp
     carried_revocations.cpp make_lists.cpp renew_crls.cpp
     revoke.cpp revoked_in_ledgers.cpp root.cpp root_create.cpp format_root.cpp run.cpp
     several_files.cpp sign.cpp
-    ssh_cert.cpp status.cpp format_status.cpp read_artifact.cpp trust.cpp
+    ssh_cert.cpp status.cpp read_artifact.cpp trust.cpp
     propose_bundle.cpp trust_sync.cpp
     root_history.cpp verify.cpp voucher.cpp
     root_accept.cpp root_import.cpp root_refresh.cpp root_reshare.cpp root_retire.cpp signers.cpp survey.cpp
@@ -22,6 +23,6 @@ quorate_module(client/cli
          quorate::proto_blame quorate::proto_record quorate::proto_attestation
          quorate::proto_attestation_possession quorate::client_attest quorate::client_audit quorate::client_home
          quorate::client_coordinator quorate::client_driver quorate::client_status quorate::client_trust quorate::client_x509
-         nlohmann_json::nlohmann_json
+         quorate::client_cli_status nlohmann_json::nlohmann_json
   PRIVATE quorate::platform_process quorate::platform_command_line quorate::platform_settings quorate::platform_text quorate::platform_open_file quorate::client_ceremony_leader quorate::client_dev quorate::client_key_file quorate::proto_ssh_keygen quorate_version CLI11::CLI11 sodium
           quorate::client_agent_driver OpenSSL::Crypto)

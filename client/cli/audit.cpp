@@ -1,7 +1,7 @@
 // quorate audit: the nodes' ledgers, copied to this disk, checked and read.
 
 #include "client/cli/audit_commands.h"
-#include "client/cli/blame.h"
+#include "client/cli/status/blame.h"
 #include "client/cli/ledgers.h"
 
 namespace quorate::cli {

@@ -10,7 +10,7 @@
 
 #include "client/cli/base/arguments.h"
 #include "client/cli/dealing.h"
-#include "client/cli/introduce.h"
+#include "client/cli/status/introduce.h"
 #include "client/cli/x509_cert.h"
 #include "platform/command_line/parse.h"
 #include "version.h"

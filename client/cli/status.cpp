@@ -2,8 +2,8 @@
 // What it prints, in words and as JSON, is status_words.cpp.
 
 #include "client/cli/base/arguments.h"
-#include "client/cli/blame.h"
-#include "client/cli/format_status.h"
+#include "client/cli/status/blame.h"
+#include "client/cli/status/format_status.h"
 #include "client/cli/root_certify.h"
 #include "client/cli/x509_root.h"
 #include "client/home/file.h"

@@ -1,8 +1,7 @@
-#include "client/cli/format_status.h"
+#include "client/cli/status/format_status.h"
 
 #include <gmock/gmock.h>
 
-#include "client/cli/format_root.h"
 #include "tests/support/dealer.h"
 
 namespace quorate::cli {

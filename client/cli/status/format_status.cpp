@@ -1,8 +1,7 @@
-#include "client/cli/format_status.h"
+#include "client/cli/status/format_status.h"
 
 #include <algorithm>
 
-#include "client/cli/format_root.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::cli {

@@ -1,6 +1,6 @@
 // quorate introduce: what a node's operator adds to node.toml, so that this client may connect.
 
-#include "client/cli/introduce.h"
+#include "client/cli/status/introduce.h"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 // quorate blame: which nodes lied to this client, and the proofs.
 
-#include "client/cli/blame.h"
+#include "client/cli/status/blame.h"
 
 #include <algorithm>
 

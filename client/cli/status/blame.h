@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "client/cli/base/arguments.h"
 #include "client/coordinator/report.h"
 #include "client/home/blames.h"
 #include "client/operations/signing/blame.h"
