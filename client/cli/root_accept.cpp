@@ -102,8 +102,8 @@ CommandResult<Done> add_word(const Client& client, const AcceptArguments& argume
   QUORATE_TRY(const ceremony::Shown shown,
               ceremony::show(file.body, file.administrators, known_names(client)));
   if (!file.operator_word.empty() && !arguments.key) return Done{};
-  QUORATE_CHECK(
-      console.confirm({shown.text, "accept", arguments.is_answered, arguments.from == "-"}));
+  QUORATE_CHECK(client.observer().confirm(
+      {shown.text, "accept", arguments.is_answered, arguments.from == "-"}));
   QUORATE_TRY(file.operator_word, sign_id(client.home(), arguments.key, "--key",
                                           ceremony::operator_namespace, shown.id));
   return Done{};

@@ -4,7 +4,7 @@
 
 namespace quorate::cli {
 
-std::vector<ForOneFile> SignArguments::for_one_file(const Common& common) const {
+std::vector<ForOneFile> SignArguments::for_one_file(const ClientOptions& common) const {
   return {{"-o", written.output.has_value()},
           {"--inline", written.inline_output.has_value()},
           {"--save", save.has_value()},

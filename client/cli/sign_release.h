@@ -20,7 +20,7 @@ struct SignArguments {
   ReleaseOptions written;
 
   Overwrite overwrite() const { return written.is_forced ? Overwrite::yes : Overwrite::no; }
-  std::vector<ForOneFile> for_one_file(const Common& common) const;
+  std::vector<ForOneFile> for_one_file(const ClientOptions& common) const;
 };
 
 [[nodiscard]] CommandResult<Exit> sign_release(Client& client, const ceremony::EpochRecord& record,

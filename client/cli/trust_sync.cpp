@@ -121,7 +121,7 @@ CommandResult<Done> bring_bundles(Client& client, const HeldTrust& held) {
 
 }  // namespace
 
-CommandResult<HeldTrust> open_held(const Common& common) {
+CommandResult<HeldTrust> open_held(const ClientOptions& common) {
   QUORATE_TRY(const home::Home home,
               home::Home::locate(common.home, home::Environment::of_process()));
   QUORATE_TRY(HeldTrust held, HeldTrust::open(home));

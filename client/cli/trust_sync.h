@@ -12,7 +12,7 @@
 namespace quorate::cli {
 
 // Of the home that --home names, or the usual one.
-[[nodiscard]] CommandResult<home::HeldTrust> open_held(const Common& common);
+[[nodiscard]] CommandResult<home::HeldTrust> open_held(const ClientOptions& common);
 
 // `usage`, with the next step, where nothing says yet which bundle to begin with.
 [[nodiscard]] CommandResult<Done> check_has_chain(const home::HeldTrust& held);

@@ -15,7 +15,7 @@ namespace {
 // With these nodes alone, a threshold of them: so the last one's share is in the signature.
 CommandResult<Signature> sign_with(const Client& client, const ceremony::EpochRecord& record,
                                    const LoadedRequest& asked, std::vector<std::string> nodes) {
-  Common common = client.options();
+  ClientOptions common = client.options();
   common.nodes = std::move(nodes);
   common.record.reset();
   common.timeout_s = std::min(common.timeout_s, Common().timeout_s);

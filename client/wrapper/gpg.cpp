@@ -81,7 +81,7 @@ cli::CommandResult<bool> sign_as_gpg(cli::Client& client, const std::vector<std:
   std::vector<std::string> doubts;
   for (const ceremony::EpochRecord& record : roots) {
     if (!fits_purpose(statement::Kind::openpgp_certificate, record.purpose)) continue;
-    const auto entry = openpgp_key(client, record);
+    const auto entry = cli::openpgp_key(client, record);
     if (!entry) {
       doubts.push_back(entry.error().what);
       continue;

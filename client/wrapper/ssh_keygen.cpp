@@ -80,7 +80,7 @@ cli::CommandResult<bool> sign_as_ssh_keygen(cli::Client& client,
                     *record, {statement::Kind::file, asking.profile, cli::usual_life_s, body}));
     QUORATE_TRY(const cli::Signature signature, sign(client, *record, asked, asking.credentials));
     QUORATE_CHECK(write_out(client, *record, asked, signature,
-                            artifact_of(*record, asked, signature, ""), target,
+                            cli::artifact_of(*record, asked, signature, ""), target,
                             cli::Overwrite::no));
   }
   return true;
