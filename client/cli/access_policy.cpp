@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "client/cli/trust_sync.h"
+#include "client/operations/trust/trust_sync.h"
 #include "client/home/file.h"
 #include "proto/attestation/possession/certificate.h"
 #include "proto/ssh/key_text.h"

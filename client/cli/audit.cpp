@@ -2,7 +2,7 @@
 
 #include "client/cli/audit_commands.h"
 #include "client/cli/status/blame.h"
-#include "client/cli/ledgers.h"
+#include "client/operations/audit/ledgers.h"
 
 namespace quorate::cli {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "client/cli/audit_commands.h"
 #include "client/cli/base/format_verdict.h"
-#include "client/cli/ledgers.h"
+#include "client/operations/audit/ledgers.h"
 #include "client/operations/base/validity.h"
 
 namespace quorate::cli {

@@ -2,7 +2,7 @@
 
 #include "client/cli/audit_commands.h"
 #include "client/cli/format_request.h"
-#include "client/cli/ledgers.h"
+#include "client/operations/audit/ledgers.h"
 #include "client/driver/holdings.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/describe.h"

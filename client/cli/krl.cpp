@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "client/cli/revocation_root.h"
-#include "client/cli/trust_sync.h"
+#include "client/operations/revocation/revocation_root.h"
+#include "client/operations/trust/trust_sync.h"
 #include "client/dev/process.h"
 #include "client/operations/base/validity.h"
 #include "proto/ssh/key_text.h"

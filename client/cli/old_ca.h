@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "client/cli/carried_revocations.h"
+#include "client/operations/revocation/carried_revocations.h"
 #include "client/cli/dealing.h"
 
 namespace quorate::cli {

@@ -5,8 +5,8 @@
 #include <set>
 
 #include "client/cli/artifact.h"
-#include "client/cli/revocation_root.h"
-#include "client/cli/trust_sync.h"
+#include "client/operations/revocation/revocation_root.h"
+#include "client/operations/trust/trust_sync.h"
 #include "client/trust/draft.h"
 #include "client/trust/next_bundle.h"
 #include "crypto/base/hex.h"

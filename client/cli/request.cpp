@@ -6,7 +6,7 @@
 #include "client/cli/format_request.h"
 #include "client/cli/release_input.h"
 #include "client/cli/release_output.h"
-#include "client/cli/revocation_root.h"
+#include "client/operations/revocation/revocation_root.h"
 #include "client/cli/root_certify.h"
 #include "client/cli/x509_root.h"
 #include "client/home/request_file.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "client/cli/ledgers.h"
+#include "client/operations/audit/ledgers.h"
 #include "proto/request/request.h"
 #include "proto/statement/x509.h"
 

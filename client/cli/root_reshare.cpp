@@ -6,7 +6,7 @@
 #include "client/cli/format_root.h"
 #include "client/cli/lead_ceremony.h"
 #include "client/cli/root_certify.h"
-#include "client/cli/trust_sync.h"
+#include "client/operations/trust/trust_sync.h"
 #include "client/driver/holdings.h"
 #include "client/home/proposals.h"
 #include "crypto/base/system_entropy.h"

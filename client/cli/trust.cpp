@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "client/cli/trust_sync.h"
+#include "client/operations/trust/trust_sync.h"
 #include "client/operations/signing/crl_files.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/describe.h"

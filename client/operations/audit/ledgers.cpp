@@ -1,4 +1,4 @@
-#include "client/cli/ledgers.h"
+#include "client/operations/audit/ledgers.h"
 
 #include <algorithm>
 

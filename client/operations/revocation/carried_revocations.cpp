@@ -1,11 +1,11 @@
-#include "client/cli/carried_revocations.h"
+#include "client/operations/revocation/carried_revocations.h"
 
 #include <algorithm>
 #include <map>
 
-#include "client/cli/make_lists.h"
-#include "client/cli/revocation_root.h"
-#include "client/cli/trust_sync.h"
+#include "client/operations/revocation/make_lists.h"
+#include "client/operations/revocation/revocation_root.h"
+#include "client/operations/trust/trust_sync.h"
 #include "client/driver/holdings.h"
 #include "proto/statement/x509.h"
 

@@ -1,8 +1,8 @@
-#include "client/cli/make_lists.h"
+#include "client/operations/revocation/make_lists.h"
 
 #include <algorithm>
 
-#include "client/cli/revocation_root.h"
+#include "client/operations/revocation/revocation_root.h"
 #include "client/trust/next_list.h"
 
 namespace quorate::cli {

@@ -5,8 +5,8 @@
 
 #include "client/audit/cosigning.h"
 #include "client/audit/pull.h"
-#include "client/cli/ledgers.h"
-#include "client/cli/root_history.h"
+#include "client/operations/audit/ledgers.h"
+#include "client/operations/audit/root_history.h"
 #include "client/driver/answer.h"
 #include "client/driver/round.h"
 #include "client/home/seen_ledgers.h"

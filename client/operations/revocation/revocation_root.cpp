@@ -1,9 +1,9 @@
-#include "client/cli/revocation_root.h"
+#include "client/operations/revocation/revocation_root.h"
 
 #include <algorithm>
 
 #include "client/cli/renew_crls.h"
-#include "client/cli/trust_sync.h"
+#include "client/operations/trust/trust_sync.h"
 #include "client/operations/signing/crl_files.h"
 #include "client/operations/signing/krl_from_home.h"
 #include "crypto/base/hex.h"

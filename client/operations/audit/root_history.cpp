@@ -1,4 +1,4 @@
-#include "client/cli/root_history.h"
+#include "client/operations/audit/root_history.h"
 
 #include <algorithm>
 

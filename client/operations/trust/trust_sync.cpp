@@ -1,4 +1,4 @@
-#include "client/cli/trust_sync.h"
+#include "client/operations/trust/trust_sync.h"
 
 #include <algorithm>
 
