@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "client/operations/trust/trust_sync.h"
 #include "client/home/file.h"
+#include "client/operations/trust/trust_sync.h"
 #include "proto/attestation/possession/certificate.h"
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/ssh_key.h"

@@ -5,6 +5,7 @@
 
 #include "client/cli/audit_commands.h"
 #include "client/cli/base/format_verdict.h"
+#include "client/cli/format_audit.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/base/validity.h"
 

@@ -2,8 +2,8 @@
 
 #include "client/cli/audit_commands.h"
 #include "client/cli/format_request.h"
-#include "client/operations/audit/ledgers.h"
 #include "client/driver/holdings.h"
+#include "client/operations/audit/ledgers.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/release.h"

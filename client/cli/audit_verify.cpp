@@ -7,9 +7,10 @@
 #include "client/audit/ledger_check.h"
 #include "client/audit/receipts.h"
 #include "client/cli/audit_commands.h"
+#include "client/cli/format_audit.h"
+#include "client/home/seen_ledgers.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/audit/root_history.h"
-#include "client/home/seen_ledgers.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/describe.h"
 

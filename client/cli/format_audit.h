@@ -9,19 +9,14 @@
 #include "client/audit/finding.h"
 #include "client/audit/texts.h"
 #include "client/cli/base/console.h"
-#include "proto/record/record.h"
+#include "client/operations/audit/ledgers.h"
 
 namespace quorate::cli {
 
 std::string formatted(const std::vector<audit::Finding>& findings);
 Json json_of(const std::vector<audit::Finding>& findings);
 
-// A record, and what it takes to say what it means.
-struct ReadRecord {
-  std::string node;
-  std::uint64_t index;
-  record::Record record;
-};
+// What it takes to put names into a record.
 struct Meaning {
   const audit::Texts& texts;
   const std::map<record::Hash, std::string>& roots;  // names by root id

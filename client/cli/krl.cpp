@@ -2,10 +2,11 @@
 
 #include <algorithm>
 
-#include "client/operations/revocation/revocation_root.h"
-#include "client/operations/trust/trust_sync.h"
+#include "client/cli/revoke/deliver_trust.h"
 #include "client/dev/process.h"
 #include "client/operations/base/validity.h"
+#include "client/operations/revocation/revocation_root.h"
+#include "client/operations/trust/trust_sync.h"
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/krl.h"
 #include "proto/ssh/sshd_word.h"

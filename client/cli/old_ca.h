@@ -2,8 +2,9 @@
 
 #pragma once
 
-#include "client/operations/revocation/carried_revocations.h"
+#include "client/cli/base/signing.h"
 #include "client/cli/dealing.h"
+#include "client/operations/revocation/carried_revocations.h"
 
 namespace quorate::cli {
 

@@ -10,17 +10,6 @@ namespace quorate::cli {
 
 namespace {
 
-bool is_called_retired(const ceremony::EpochRecord& record,
-                       const std::vector<driver::NodeDescription>& answers) {
-  const auto says_so = [&](const driver::NodeDescription& answer) {
-    if (!answer.description || record.members.find(answer.node.identity) == nullptr) return false;
-    return std::ranges::any_of(answer.description->roots, [&](const driver::DescribedRoot& root) {
-      return root.record.root_id() == record.root_id() && root.state == "retired";
-    });
-  };
-  return std::ranges::count_if(answers, says_so) >= record.members.threshold;
-}
-
 // Whether one had to be signed.
 CommandResult<bool> renew_crl(Client& client, const home::HeldTrust& held,
                               const ceremony::EpochRecord& record, const CrlParams& params) {
@@ -72,15 +61,6 @@ CommandError without_crl(CommandError problem, const std::string& root) {
 }
 
 }  // namespace
-
-CommandResult<std::vector<ceremony::EpochRecord>> x509_roots(
-    const Client& client, const std::vector<driver::NodeDescription>& answers) {
-  QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, client.roots());
-  std::erase_if(roots, [&](const ceremony::EpochRecord& record) {
-    return record.terms.empty() || is_called_retired(record, answers);
-  });
-  return roots;
-}
 
 CommandResult<RenewedCrls> renew_crls(Client& client, const home::HeldTrust& held,
                                       const CrlParams& params) {

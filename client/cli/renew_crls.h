@@ -6,12 +6,9 @@
 
 #include "client/cli/base/signing.h"
 #include "client/home/held_trust.h"
+#include "client/operations/revocation/revocation_root.h"
 
 namespace quorate::cli {
-
-// Those that are pinned here and have terms, unless a threshold of members call them retired.
-[[nodiscard]] CommandResult<std::vector<ceremony::EpochRecord>> x509_roots(
-    const Client& client, const std::vector<driver::NodeDescription>& answers);
 
 // For a root's own certificate, which revoking can do without: a node that hangs must not hold that up for each root.
 inline constexpr driver::Milliseconds root_certificate_wait{2000};

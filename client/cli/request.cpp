@@ -6,7 +6,7 @@
 #include "client/cli/format_request.h"
 #include "client/cli/release_input.h"
 #include "client/cli/release_output.h"
-#include "client/operations/revocation/revocation_root.h"
+#include "client/cli/revoke/deliver_trust.h"
 #include "client/cli/root_certify.h"
 #include "client/cli/x509_root.h"
 #include "client/home/request_file.h"
@@ -172,7 +172,7 @@ CommandResult<Exit> send(const SendArguments& arguments, const Common& common,
   if (statement::purpose(statement.kind) == "revocation" ||
       (statement.kind == statement::Kind::crl && !arguments.written.output) ||
       statement.kind == statement::Kind::bundle) {
-    return deliver_trust(client, record, statement, signature, target);
+    return deliver_trust(client, console, record, statement, signature, target);
   }
   const auto* certificate = std::get_if<statement::SshCertificate>(&statement.body);
   return deliver(

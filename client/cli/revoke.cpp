@@ -2,13 +2,14 @@
 
 #include <algorithm>
 
-#include "client/operations/revocation/carried_revocations.h"
-#include "client/operations/revocation/make_lists.h"
 #include "client/cli/renew_crls.h"
 #include "client/cli/revocation_entries.h"
+#include "client/cli/revoke/deliver_trust.h"
+#include "client/operations/base/validity.h"
+#include "client/operations/revocation/carried_revocations.h"
+#include "client/operations/revocation/make_lists.h"
 #include "client/operations/revocation/revocation_root.h"
 #include "client/operations/trust/trust_sync.h"
-#include "client/operations/base/validity.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
 

@@ -2,8 +2,9 @@
 
 #include <algorithm>
 
-#include "client/operations/trust/trust_sync.h"
+#include "client/cli/revoke/deliver_trust.h"
 #include "client/operations/signing/crl_files.h"
+#include "client/operations/trust/trust_sync.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/describe.h"
 

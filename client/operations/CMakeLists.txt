@@ -1,5 +1,8 @@
 foreach(module
     base
-    signing)
+    signing
+    audit
+    trust
+    revocation)
   add_subdirectory(${module})
 endforeach()

@@ -4,7 +4,7 @@
 
 #include "proto/record/checkpoint.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 namespace {
 
@@ -70,4 +70,4 @@ Status read_records(const audit::Replica& replica, const TakeRecord& take) {
   }
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

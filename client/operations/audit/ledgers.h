@@ -11,10 +11,10 @@
 #include "client/audit/node.h"
 #include "client/audit/replica.h"
 #include "client/audit/texts.h"
-#include "client/cli/base/arguments.h"
-#include "client/cli/format_audit.h"
+#include "client/operations/base/client.h"
+#include "proto/record/record.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node);
 
@@ -44,8 +44,14 @@ struct PullReport {
 
 [[nodiscard]] CommandResult<audit::Texts> texts_of(const audit::Replica& replica);
 
+struct ReadRecord {
+  std::string node;
+  std::uint64_t index;
+  record::Record record;
+};
+
 // Every record of the copy, in its order; what is not one is passed over (`audit verify` tells).
 using TakeRecord = std::function<void(const ReadRecord&)>;
 [[nodiscard]] Status read_records(const audit::Replica& replica, const TakeRecord& take);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -5,14 +5,14 @@
 
 #include "client/audit/cosigning.h"
 #include "client/audit/pull.h"
-#include "client/operations/audit/ledgers.h"
-#include "client/operations/audit/root_history.h"
 #include "client/driver/answer.h"
 #include "client/driver/round.h"
 #include "client/home/seen_ledgers.h"
+#include "client/operations/audit/ledgers.h"
+#include "client/operations/audit/root_history.h"
 #include "crypto/base/hex.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 // Another carrier may be a little faster, again and again; then it is next time's work.
@@ -287,4 +287,4 @@ CommandResult<PullReport> pull_ledgers(Client& client) {
   return Pulling(client, *quorum, std::move(pullers)).run();
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -4,7 +4,7 @@
 
 #include "client/driver/catching_up.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 // The others have just failed, and are not waited for a second time.
@@ -78,4 +78,4 @@ CommandResult<std::vector<ceremony::EpochRecord>> known_epochs(const Client& cli
   return all;
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -4,9 +4,9 @@
 
 #include <vector>
 
-#include "client/cli/base/arguments.h"
+#include "client/operations/base/client.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 // Learns and follows the roots that these nodes describe, and walks each one's certificates back as
 // far as the home lacks them.
@@ -16,4 +16,4 @@ namespace quorate::cli {
 // A record for every epoch of every root that the home has; of each root the newest comes first.
 [[nodiscard]] CommandResult<std::vector<ceremony::EpochRecord>> known_epochs(const Client& client);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <map>
 
+#include "client/driver/holdings.h"
 #include "client/operations/revocation/make_lists.h"
 #include "client/operations/revocation/revocation_root.h"
 #include "client/operations/trust/trust_sync.h"
-#include "client/driver/holdings.h"
 #include "proto/statement/x509.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 using statement::RevocationEntry;
 
@@ -123,4 +123,4 @@ CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& 
   return bring_to_all(client, *held.lists(), old.members);
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -4,11 +4,11 @@
 
 #include <vector>
 
-#include "client/cli/base/signing.h"
 #include "client/home/held_trust.h"
+#include "client/operations/signing/request_signature.h"
 #include "proto/x509/build.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 // Certificates of `x509_roots` that stand on the lists of other revocation roots, pinned or named by a bundle, and not on
 // that of `list_root`, which `held` follows.
@@ -30,4 +30,4 @@ struct OldRevocations {
 // be called again.
 [[nodiscard]] CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& old);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

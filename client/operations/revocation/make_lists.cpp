@@ -3,9 +3,10 @@
 #include <algorithm>
 
 #include "client/operations/revocation/revocation_root.h"
+#include "client/operations/trust/trust_sync.h"
 #include "client/trust/next_list.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 using statement::RevocationContents;
 using statement::RevocationEntry;
@@ -19,7 +20,7 @@ class Attempt {
   explicit Attempt(const home::HeldTrust& held)
       : file_(held.folder().folder() / "attempted.json") {}
 
-  void add_to(std::vector<RevocationEntry>& waiting, std::uint64_t now, const Console& console) {
+  void add_to(std::vector<RevocationEntry>& waiting, std::uint64_t now, const Observer& observer) {
     const auto text = home::read_file(file_, statement::largest_statement);
     if (!text) return;
     const auto list = statement::parse_revocation(bytes_of(*text));
@@ -27,7 +28,7 @@ class Attempt {
     for (const RevocationEntry& entry : list->entries) {
       if (entry.until > now) waiting.push_back(entry);
     }
-    console.warn("the list that did not come about last time is taken up again");
+    observer.warn("the list that did not come about last time is taken up again");
   }
   Status begin(ByteView payload) const {
     return home::write_file(file_, text_of(payload), 0600, home::Existing::replace);
@@ -71,7 +72,7 @@ std::vector<RevocationContents> newest_lists(const home::HeldTrust& held) {
 CommandResult<MadeList> make_lists(Client& client, home::HeldTrust& held,
                                    const ceremony::EpochRecord& record, ListParams params) {
   Attempt attempt(held);
-  attempt.add_to(params.entries, now_s(), console_of(client));
+  attempt.add_to(params.entries, now_s(), client.observer());
   while (true) {
     const std::uint64_t issued = now_s();
     QUORATE_TRY(const Bytes payload,
@@ -88,4 +89,4 @@ CommandResult<MadeList> make_lists(Client& client, home::HeldTrust& held,
   }
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

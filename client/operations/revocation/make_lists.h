@@ -4,10 +4,10 @@
 
 #include <vector>
 
-#include "client/cli/base/signing.h"
 #include "client/home/held_trust.h"
+#include "client/operations/signing/request_signature.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 // Of the newest number; several where somebody signed two.
 std::vector<statement::RevocationContents> newest_lists(const home::HeldTrust& held);
@@ -30,4 +30,4 @@ struct MadeList {
                                                  const ceremony::EpochRecord& record,
                                                  ListParams params);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -2,15 +2,13 @@
 
 #include <algorithm>
 
-#include "client/cli/renew_crls.h"
-#include "client/operations/trust/trust_sync.h"
 #include "client/operations/signing/crl_files.h"
 #include "client/operations/signing/krl_from_home.h"
-#include "crypto/base/hex.h"
+#include "client/operations/trust/trust_sync.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/x509/build.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 using attestation::Envelope;
@@ -53,7 +51,27 @@ CommandResult<ceremony::EpochRecord> choose_list_root(Client& client, const home
   return usage("several roots sign revocation lists:" + names, "name one with --root");
 }
 
+bool is_called_retired(const ceremony::EpochRecord& record,
+                       const std::vector<driver::NodeDescription>& answers) {
+  const auto says_so = [&](const driver::NodeDescription& answer) {
+    if (!answer.description || record.members.find(answer.node.identity) == nullptr) return false;
+    return std::ranges::any_of(answer.description->roots, [&](const driver::DescribedRoot& root) {
+      return root.record.root_id() == record.root_id() && root.state == "retired";
+    });
+  };
+  return std::ranges::count_if(answers, says_so) >= record.members.threshold;
+}
+
 }  // namespace
+
+CommandResult<std::vector<ceremony::EpochRecord>> x509_roots(
+    const Client& client, const std::vector<driver::NodeDescription>& answers) {
+  QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, client.roots());
+  std::erase_if(roots, [&](const ceremony::EpochRecord& record) {
+    return record.terms.empty() || is_called_retired(record, answers);
+  });
+  return roots;
+}
 
 CommandResult<ceremony::EpochRecord> follow_revocation_root(Client& client, home::HeldTrust& held,
                                                             const std::string& wanted) {
@@ -74,21 +92,6 @@ CommandResult<ceremony::EpochRecord> follow_revocation_root(Client& client, home
   return record;
 }
 
-Envelope envelope_of(const ceremony::EpochRecord& record, const statement::Statement& statement,
-                     const Signature& signature) {
-  Envelope envelope;
-  if (const auto* list = std::get_if<statement::RevocationList>(&statement.body)) {
-    envelope.payload_type = statement::revocation_type;
-    envelope.payload = list->payload;
-  } else {
-    envelope.payload_type = statement::bundle_type;
-    envelope.payload = std::get<statement::Bundle>(statement.body).payload;
-  }
-  envelope.signatures.push_back(
-      {to_hex(record.root_id()), Bytes(signature.signature.begin(), signature.signature.end())});
-  return envelope;
-}
-
 CommandResult<std::size_t> finish_list(Client& client, home::HeldTrust& held,
                                        const Envelope& envelope) {
   QUORATE_CHECK(held.take_list(envelope));
@@ -105,41 +108,28 @@ CommandResult<Done> finish_krl(const Client& client, const home::HeldTrust& held
   return Done{};
 }
 
-CommandResult<Exit> deliver_trust(Client& client, const ceremony::EpochRecord& record,
-                                  const statement::Statement& statement, const Signature& signature,
-                                  const Path& target) {
+CommandResult<Path> finish_trust_request(Client& client, const ceremony::EpochRecord& record,
+                                         const statement::Statement& statement,
+                                         const Signature& signature, const Path& target) {
   note_others(client.observer(), signature);
   QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
-  Path written = held.folder().krl();
-  std::string next;
   if (statement.kind == statement::Kind::krl) {
     QUORATE_CHECK(finish_krl(client, held, record, statement, signature));
-  } else if (statement.kind == statement::Kind::crl) {
+    return held.folder().krl();
+  }
+  if (statement.kind == statement::Kind::crl) {
     QUORATE_CHECK(
         write_crl(held.folder(), record,
                   x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes())));
-    written = held.folder().crl(record.root);
-    next = "`quorate revoke --renew --to DIR` writes it where servers read it\n";
-  } else if (statement.kind == statement::Kind::revocation) {
+    return held.folder().crl(record.root);
+  }
+  if (statement.kind == statement::Kind::revocation) {
     QUORATE_CHECK(follow_revocation_root(client, held, record.root));
     QUORATE_CHECK(finish_list(client, held, envelope_of(record, statement, signature)));
-    written = held.list_of(record.root_id());
-    QUORATE_TRY(const auto with_crls, x509_roots(client, {}));
-    if (!with_crls.empty()) next = "`quorate revoke --renew` makes the CRLs of it\n";
-  } else {
-    QUORATE_CHECK(home::write_envelope(target, envelope_of(record, statement, signature)));
-    written = target;
-    next =
-        "`quorate trust sign " + target.string() + "` publishes it, or says who else must sign\n";
+    return held.list_of(record.root_id());
   }
-  Json json = json_of(record, signature);
-  json["kind"] = statement::title(statement.kind);
-  json["written"] = written.string();
-  console_of(client).result(written.string() + ": " +
-                                std::string(statement::title(statement.kind)) + ", " +
-                                format_signers(signature) + "\n" + next,
-                            json);
-  return Exit::done;
+  QUORATE_CHECK(home::write_envelope(target, envelope_of(record, statement, signature)));
+  return target;
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

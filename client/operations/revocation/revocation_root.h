@@ -4,12 +4,12 @@
 
 #include <string>
 
-#include "client/cli/base/arguments.h"
-#include "client/cli/base/signing.h"
 #include "client/home/held_trust.h"
+#include "client/operations/base/client.h"
+#include "client/operations/signing/request_signature.h"
 #include "proto/ceremony/epoch_record.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 // What a list is called where neither a list nor a bundle says it.
 inline constexpr std::string_view usual_list_name = "revoked";
@@ -18,11 +18,6 @@ inline constexpr std::string_view usual_list_name = "revoked";
 // one that the trust bundle names. `held` follows its lists from then on.
 [[nodiscard]] CommandResult<ceremony::EpochRecord> follow_revocation_root(
     Client& client, home::HeldTrust& held, const std::string& wanted);
-
-// The root's signature over a payload, as an envelope.
-attestation::Envelope envelope_of(const ceremony::EpochRecord& record,
-                                  const statement::Statement& statement,
-                                  const Signature& signature);
 
 // A list that was signed a moment ago: taken here, and brought to the nodes. How many hold it.
 [[nodiscard]] CommandResult<std::size_t> finish_list(Client& client, home::HeldTrust& held,
@@ -34,10 +29,17 @@ attestation::Envelope envelope_of(const ceremony::EpochRecord& record,
                                              const statement::Statement& statement,
                                              const Signature& signature);
 
-// Of a request that waited for approvals: a list, KRL or CRL ends as if it had been signed at once; a
-// bundle is written to `target`, where other roots may still have to sign it.
-[[nodiscard]] CommandResult<Exit> deliver_trust(Client& client, const ceremony::EpochRecord& record,
-                                                const statement::Statement& statement,
-                                                const Signature& signature, const Path& target);
+// Completes a request that had to wait for approvals, and returns the file that it wrote. A list,
+// KRL or CRL is handled as if it had been signed at once. A bundle is only written to `target`,
+// because other roots may still have to sign it.
+[[nodiscard]] CommandResult<Path> finish_trust_request(Client& client,
+                                                       const ceremony::EpochRecord& record,
+                                                       const statement::Statement& statement,
+                                                       const Signature& signature,
+                                                       const Path& target);
 
-}  // namespace quorate::cli
+// Those that are pinned here and have terms, unless a threshold of members call them retired.
+[[nodiscard]] CommandResult<std::vector<ceremony::EpochRecord>> x509_roots(
+    const Client& client, const std::vector<driver::NodeDescription>& answers);
+
+}  // namespace quorate::operations

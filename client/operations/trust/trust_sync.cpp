@@ -5,7 +5,7 @@
 #include "client/driver/holdings.h"
 #include "crypto/base/hex.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 using attestation::Envelope;
@@ -31,7 +31,7 @@ CommandError split_problem(const HeldTrust& held, const Error& error) {
 }
 
 // Whether it was new. Nonsense that somebody gave changes nothing, and is noted.
-CommandResult<bool> take(const Console& console, HeldTrust& held, const std::string& from,
+CommandResult<bool> take(const Observer& observer, HeldTrust& held, const std::string& from,
                          const Envelope& envelope) {
   const bool had_begun = held.chain() && !held.chain()->links().empty();
   const auto taken = held.take_bundle(envelope);
@@ -42,7 +42,7 @@ CommandResult<bool> take(const Console& console, HeldTrust& held, const std::str
   }
   if (error.code == Code::io) return tl::unexpected<Error>(error);
   if (had_begun) {
-    console.warn(from + " has a trust bundle that is not valid: " + error.message);
+    observer.warn(from + " has a trust bundle that is not valid: " + error.message);
   }
   return false;
 }
@@ -55,7 +55,7 @@ CommandResult<bool> take_version(Client& client, HeldTrust& held, std::uint64_t 
   for (const NodeHolding& answer : answers) {
     if (!answer.holding || !answer.holding->envelope) continue;
     QUORATE_TRY(const bool was_new,
-                take(console_of(client), held, answer.node.name, *answer.holding->envelope));
+                take(client.observer(), held, answer.node.name, *answer.holding->envelope));
     is_new = is_new || was_new;
     most = std::max(most, answer.holding->count);
   }
@@ -65,7 +65,7 @@ CommandResult<bool> take_version(Client& client, HeldTrust& held, std::uint64_t 
               ask(client, {std::string(statement::bundle_type), {}, version, 1}));
   for (const NodeHolding& answer : others) {
     if (!answer.holding || !answer.holding->envelope) continue;
-    QUORATE_CHECK(take(console_of(client), held, answer.node.name, *answer.holding->envelope));
+    QUORATE_CHECK(take(client.observer(), held, answer.node.name, *answer.holding->envelope));
   }
   return is_new;
 }
@@ -121,9 +121,9 @@ CommandResult<Done> bring_bundles(Client& client, const HeldTrust& held) {
 
 }  // namespace
 
-CommandResult<HeldTrust> open_held(const ClientOptions& common) {
+CommandResult<HeldTrust> open_held(const ClientOptions& options) {
   QUORATE_TRY(const home::Home home,
-              home::Home::locate(common.home, home::Environment::of_process()));
+              home::Home::locate(options.home, home::Environment::of_process()));
   QUORATE_TRY(HeldTrust held, HeldTrust::open(home));
   return held;
 }
@@ -187,12 +187,12 @@ CommandResult<Done> sync_lists(Client& client, HeldTrust& held, const statement:
   return Done{};
 }
 
-CommandResult<Done> take_folder(const Console& console, HeldTrust& held,
+CommandResult<Done> take_folder(const Observer& observer, HeldTrust& held,
                                 const home::TrustFolder& folder) {
   QUORATE_CHECK(check_has_chain(held));
   QUORATE_TRY(const std::vector<Envelope> bundles, folder.bundles());
   for (const Envelope& envelope : bundles) {
-    QUORATE_CHECK(take(console, held, folder.folder().string(), envelope));
+    QUORATE_CHECK(take(observer, held, folder.folder().string(), envelope));
   }
   if (held.chain()->links().empty()) {
     return command_error(
@@ -205,7 +205,7 @@ CommandResult<Done> take_folder(const Console& console, HeldTrust& held,
   QUORATE_CHECK(follow_bundle(held));
   if (const auto taken = held.take_list(*list); !taken) {
     if (taken.error().code == Code::io) return tl::unexpected<Error>(taken.error());
-    console.warn("the revocation list there is not valid: " + taken.error().message);
+    observer.warn("the revocation list there is not valid: " + taken.error().message);
   }
   return Done{};
 }
@@ -269,10 +269,19 @@ CommandResult<Done> write_copy(const HeldTrust& held, const std::optional<Path>&
   return Done{};
 }
 
-void add_copy(CLI::App& command, std::optional<Path>& to) {
-  add_path(command,
-           {"--to", "write the folder that gateways, web servers and sshd hosts read, too", "DIR"},
-           to);
+Envelope envelope_of(const ceremony::EpochRecord& record, const statement::Statement& statement,
+                     const Signature& signature) {
+  Envelope envelope;
+  if (const auto* list = std::get_if<statement::RevocationList>(&statement.body)) {
+    envelope.payload_type = statement::revocation_type;
+    envelope.payload = list->payload;
+  } else {
+    envelope.payload_type = statement::bundle_type;
+    envelope.payload = std::get<statement::Bundle>(statement.body).payload;
+  }
+  envelope.signatures.push_back(
+      {to_hex(record.root_id()), Bytes(signature.signature.begin(), signature.signature.end())});
+  return envelope;
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -5,11 +5,11 @@
 
 #include <string>
 
-#include "client/cli/base/arguments.h"
 #include "client/home/held_trust.h"
+#include "client/operations/signing/request_signature.h"
 #include "proto/ceremony/epoch_record.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 // Of the home that --home names, or the usual one.
 [[nodiscard]] CommandResult<home::HeldTrust> open_held(const ClientOptions& common);
@@ -24,7 +24,7 @@ namespace quorate::cli {
 [[nodiscard]] CommandResult<Done> sync_lists(Client& client, home::HeldTrust& held,
                                              const statement::RootId& root_id);
 // Takes what lies in another trust folder; the list as follow_bundle() does.
-[[nodiscard]] CommandResult<Done> take_folder(const Console& console, home::HeldTrust& held,
+[[nodiscard]] CommandResult<Done> take_folder(const Observer& observer, home::HeldTrust& held,
                                               const home::TrustFolder& folder);
 
 // The bundle says whose list counts. `expired` where it says nothing any more.
@@ -39,6 +39,10 @@ namespace quorate::cli {
 // are none.
 [[nodiscard]] CommandResult<Done> write_copy(const home::HeldTrust& held,
                                              const std::optional<Path>& to);
-void add_copy(CLI::App& command, std::optional<Path>& to);
 
-}  // namespace quorate::cli
+// A root's signature over the list or bundle in this statement, as an envelope.
+attestation::Envelope envelope_of(const ceremony::EpochRecord& record,
+                                  const statement::Statement& statement,
+                                  const Signature& signature);
+
+}  // namespace quorate::operations

@@ -1,0 +1,4 @@
+# Makes trust bundles, and exchanges bundles and revocation lists with nodes and trust folders.
+quorate_module(client/operations/trust
+  SOURCES trust_sync.cpp
+  PUBLIC quorate::client_operations_signing quorate::client_trust quorate::proto_attestation)
