@@ -1,4 +1,5 @@
 #include "client/dev/process.h"
+#include "platform/process/pidfd.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -6,11 +7,6 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
-
-// glibc 2.36 declares these without saying that they are C.
-extern "C" {
-#include <sys/pidfd.h>
-}
 
 #include <algorithm>
 #include <array>
@@ -236,21 +232,21 @@ std::optional<pid_t> running_node(const Path& dir) {
 }
 
 Result<Stopping> Stopping::of(pid_t process) {
-  OpenFile pidfd(pidfd_open(process, 0));
+  OpenFile pidfd = process::open_pidfd(process);
   if (pidfd.number() >= 0) return Stopping(std::move(pidfd));
   return fail(Code::io,
               "can't watch process " + std::to_string(process) + ": " + message_of(errno));
 }
 
 Status Stopping::ask() const {
-  if (pidfd_send_signal(pidfd_.number(), SIGTERM, nullptr, 0) == 0 || errno == ESRCH) return Done{};
+  if (process::send_signal(pidfd_, SIGTERM) || errno == ESRCH) return Done{};
   return fail(Code::io, "can't stop a process: " + message_of(errno));
 }
 
 Result<Stopped> Stopping::wait(std::chrono::milliseconds patience) {
   pollfd ended{pidfd_.number(), POLLIN, 0};
   if (poll(&ended, 1, static_cast<int>(patience.count())) > 0) return Stopped::on_request;
-  if (pidfd_send_signal(pidfd_.number(), SIGKILL, nullptr, 0) != 0 && errno != ESRCH) {
+  if (!process::send_signal(pidfd_, SIGKILL) && errno != ESRCH) {
     return fail(Code::io, "can't end a process: " + message_of(errno));
   }
   while (poll(&ended, 1, -1) < 0 && errno == EINTR) {

@@ -39,7 +39,7 @@ std::string address_of(const asio::generic::stream_protocol::socket& socket) {
   if (address.is_v6() && address.to_v6().is_v4_mapped()) {
     address = asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
   }
-  return address.to_string(gone);
+  return address.to_string();
 }
 
 void read_fields(const beast::http::fields& fields, Request& request) {

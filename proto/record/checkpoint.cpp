@@ -122,7 +122,7 @@ std::string cosigned_text(const Checkpoint& checkpoint, std::uint64_t time_s) {
   return "cosignature/v1\ntime " + std::to_string(time_s) + "\n" + text(checkpoint);
 }
 
-bool is_control(char c) { return (c >= 0 && c < 0x20 && c != '\n') || c == 0x7f; }
+bool is_control(char c) { return (static_cast<unsigned char>(c) < 0x20 && c != '\n') || c == 0x7f; }
 bool is_line_breaking(char c) { return c == '\n' || is_control(c); }
 
 }  // namespace

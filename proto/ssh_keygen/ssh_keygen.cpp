@@ -6,17 +6,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-// glibc 2.36 forgot to say that this is C.
-extern "C" {
-#include <sys/pidfd.h>
-}
-
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <system_error>
 #include <vector>
 
+#include "platform/process/pidfd.h"
 #include "platform/process/spawning.h"
 
 namespace quorate::ssh_keygen {
@@ -153,7 +149,7 @@ Result<SshKeygen> SshKeygen::start(ToSign to_sign) {
       {to_sign.tool, "-q", "-Y", "sign", "-n", to_sign.name_space, "-f", to_sign.key.string()},
       child);
   if (error != 0) return does_not_start(to_sign.tool, error);
-  OpenFile pidfd(::pidfd_open(child, 0));
+  OpenFile pidfd = process::open_pidfd(child);
   return SshKeygen(std::move(to_sign), child, std::move(pidfd), std::move(out),
                    std::move(complaints));
 }

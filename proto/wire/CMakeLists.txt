@@ -13,7 +13,7 @@ add_custom_command(OUTPUT ${generated}
 add_library(quorate_messages STATIC ${generated})
 target_compile_options(quorate_messages PRIVATE ${QUORATE_CORE_OPTIONS})
 target_include_directories(quorate_messages SYSTEM PUBLIC ${messages})
-target_link_libraries(quorate_messages PUBLIC protobuf::libprotobuf)
+target_link_libraries(quorate_messages PUBLIC protobuf::libprotobuf $<TARGET_NAME_IF_EXISTS:absl::log_globals>)
 
 quorate_module(proto/wire
   SOURCES ceremony.cpp convert.cpp decode.cpp downgrade.cpp frame.cpp shape.cpp

@@ -2,7 +2,11 @@
 
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
+#if GOOGLE_PROTOBUF_VERSION < 4022000
 #include <google/protobuf/stubs/logging.h>
+#else
+#include <absl/log/globals.h>
+#endif
 
 #include "crypto/base/invariant.h"
 #include "proto/wire/frame.h"
@@ -11,14 +15,22 @@
 namespace quorate::wire {
 namespace {
 
+// Protobuf logs what it refuses to standard error, and no peer may fill our log.
+void silence_protobuf() {
+#if GOOGLE_PROTOBUF_VERSION < 4022000
+  google::protobuf::SetLogHandler(nullptr);
+#else
+  absl::SetMinLogLevel(absl::LogSeverityAtLeast::kFatal);
+#endif
+}
+
 template <typename Message>
 Result<Message> decode_strictly(ByteView bytes, std::string_view what) {
   if (bytes.size() > longest_message) {
     return fail(Code::too_large, std::string(what) + " is longer than a frame may be");
   }
   QUORATE_CHECK(check_shape(bytes, *Message::descriptor()));
-  // Protobuf would write to standard error of what it refuses: no peer fills our log.
-  static const bool is_quiet = (google::protobuf::SetLogHandler(nullptr), true);
+  static const bool is_quiet = (silence_protobuf(), true);
   QUORATE_INVARIANT(is_quiet);
   Message message;
   if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {

@@ -20,7 +20,7 @@ constexpr std::uint32_t length_delimited = 2;
 class Walk {
  public:
   explicit Walk(ByteView message) : input_(message.data(), static_cast<int>(message.size())) {
-    input_.PushLimit(static_cast<int>(message.size()));
+    static_cast<void>(input_.PushLimit(static_cast<int>(message.size())));
   }
 
   // All that is left up to the limit in force is one message of this type. Recurses as deep as the
@@ -36,7 +36,9 @@ class Walk {
   std::size_t fields_ = 0;
 };
 
-std::string named(const FieldDescriptor& field) { return "the field " + field.full_name(); }
+std::string named(const FieldDescriptor& field) {
+  return "the field " + std::string(field.full_name());
+}
 
 Status Walk::through(const Descriptor& type) {
   // Proto3 `optional` would count as a oneof, but the schema has none.
@@ -50,7 +52,8 @@ Status Walk::through(const Descriptor& type) {
   }
   for (int i = 0; i < type.oneof_decl_count(); ++i) {
     if ((set >> static_cast<unsigned>(i) & 1U) == 0) {
-      return fail(Code::malformed, "nothing is set in " + type.oneof_decl(i)->full_name());
+      return fail(Code::malformed,
+                  "nothing is set in " + std::string(type.oneof_decl(i)->full_name()));
     }
   }
   return Done{};
@@ -65,7 +68,8 @@ Status Walk::through_field(const Descriptor& type, const FieldDescriptor*& found
   if (!input_.ReadVarint32(&tag)) return fail(Code::malformed, "a field's number ends early");
   found = type.FindFieldByNumber(static_cast<int>(tag >> 3U));
   if (found == nullptr) {
-    return fail(Code::malformed, type.full_name() + " has no field " + std::to_string(tag >> 3U));
+    return fail(Code::malformed,
+                std::string(type.full_name()) + " has no field " + std::to_string(tag >> 3U));
   }
   const bool is_number = found->cpp_type() == FieldDescriptor::CPPTYPE_UINT32 ||
                          found->cpp_type() == FieldDescriptor::CPPTYPE_UINT64;

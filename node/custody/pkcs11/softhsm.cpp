@@ -1,5 +1,7 @@
 #include "node/custody/pkcs11/softhsm.h"
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <system_error>
@@ -23,7 +25,16 @@ namespace {
 using std::filesystem::path;
 
 constexpr std::size_t pin_length = 24;
-constexpr const char* softhsm_module = "/usr/lib/softhsm/libsofthsm2.so";
+
+// Where Debian and Arch, Fedora, and SoftHSM's own `make install` put the module.
+std::string softhsm_module() {
+  constexpr std::array places = {"/usr/lib/softhsm/libsofthsm2.so",
+                                 "/usr/lib64/pkcs11/libsofthsm2.so",
+                                 "/usr/local/lib/softhsm/libsofthsm2.so"};
+  const auto* found =
+      std::ranges::find_if(places, [](const char* place) { return ::access(place, R_OK) == 0; });
+  return found == places.end() ? places.front() : *found;
+}
 
 tl::unexpected<Error> failed(const std::string& what) {
   return fail(Code::io, "can't " + what + ": " + std::generic_category().message(errno));
@@ -162,7 +173,7 @@ Result<TokenUri> make_softhsm_token(const path& directory, const std::string& la
                      "--pin", reinterpret_cast<const char*>(pin.expose().data())},
                     "SOFTHSM2_CONF=" + std::filesystem::absolute(configuration).string()));
   QUORATE_TRY(std::string serial, serial_of_only_token(folder));
-  return TokenUri{label, std::move(serial), softhsm_module, std::nullopt};
+  return TokenUri{label, std::move(serial), softhsm_module(), std::nullopt};
 }
 
 void use_softhsm_configuration(const path& directory) {
