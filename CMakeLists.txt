@@ -1,5 +1,17 @@
 cmake_minimum_required(VERSION 3.25)
+
+# Without a preset this builds the release: the programs alone, optimised and hardened.
+set(CMAKE_BUILD_TYPE Release CACHE STRING "Release, Debug, RelWithDebInfo or None")
+set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG" CACHE STRING "What the release is compiled with")
 project(quorate VERSION 0.1.0 LANGUAGES CXX)
+
+option(QUORATE_TESTS "Build the tests, the simulator and the benchmark" OFF)
+option(QUORATE_WERROR "Stop at a compiler's warning" OFF)
+option(QUORATE_FUZZ "Build the fuzz targets, by clang" OFF)
+
+if(NOT CMAKE_SYSTEM_NAME STREQUAL "Linux" OR NOT CMAKE_SIZEOF_VOID_P EQUAL 8)
+  message(FATAL_ERROR "Quorate runs on 64-bit Linux only: it uses memfd, pidfd, signalfd and /proc.")
+endif()
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -18,32 +30,32 @@ if(CCACHE)
       CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${CCACHE})
 endif()
 
-find_package(PkgConfig REQUIRED)
-find_package(tl-expected REQUIRED)
-find_package(OpenSSL 3 REQUIRED)
-find_package(Protobuf REQUIRED)
-find_package(SQLite3 REQUIRED)
-find_package(Threads REQUIRED)
-find_package(Boost 1.74 REQUIRED)
-find_package(spdlog REQUIRED)
-find_package(CLI11 REQUIRED)
-find_package(nlohmann_json REQUIRED)
-find_package(date REQUIRED)
-pkg_check_modules(sodium REQUIRED IMPORTED_TARGET GLOBAL libsodium)
-pkg_check_modules(tomlplusplus REQUIRED IMPORTED_TARGET GLOBAL tomlplusplus)
-pkg_check_modules(simdjson REQUIRED IMPORTED_TARGET GLOBAL simdjson)
-pkg_check_modules(p11kit REQUIRED IMPORTED_TARGET GLOBAL p11-kit-1)
-pkg_check_modules(prometheus REQUIRED IMPORTED_TARGET GLOBAL prometheus-cpp-core)
-add_library(sodium ALIAS PkgConfig::sodium)
+include(cmake/Libraries.cmake)
+
+if(CMAKE_BUILD_TYPE STREQUAL "Release")
+  add_compile_options(-fstack-protector-strong -D_GLIBCXX_ASSERTIONS)
+  add_link_options(-Wl,-z,relro,-z,now)
+  include(CheckPIESupported)
+  check_pie_supported()
+  # Some distributions set a level themselves, in the compiler or in CXXFLAGS.
+  include(CheckCXXSourceCompiles)
+  set(CMAKE_TRY_COMPILE_CONFIGURATION Release)
+  check_cxx_source_compiles("int main() { return _FORTIFY_SOURCE; }" QUORATE_IS_FORTIFIED)
+  if(NOT QUORATE_IS_FORTIFIED)
+    add_compile_options(-D_FORTIFY_SOURCE=2)
+  endif()
+endif()
 
 # __FILE__ is the path inside the project: no program holds the folder that it was built in, and another
 # clone finds the same objects in the compiler cache.
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 
+include(cmake/Module.cmake)
+
 # What every line of ours is compiled with; foreign and generated headers are SYSTEM and exempt.
 add_library(quorate_warnings INTERFACE)
 target_compile_options(quorate_warnings INTERFACE
-  -Wall -Wextra -Wconversion -Wshadow -Wswitch-enum -Werror)
+  -Wall -Wextra -Wconversion -Wshadow -Wswitch-enum $<$<BOOL:${QUORATE_WERROR}>:-Werror>)
 if(QUORATE_TOGETHER GREATER 1)
   # Files that are compiled as one see each other's names, and may use the same for a variable.
   target_compile_options(quorate_warnings INTERFACE
@@ -59,10 +71,6 @@ endif()
 if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=.*undefined")
   add_compile_options(-fsanitize-blacklist=${PROJECT_SOURCE_DIR}/cmake/foreign_code.txt)
 endif()
-
-set(CMAKE_UNITY_BUILD OFF)  # Module.cmake does it
-option(QUORATE_FUZZ "Build the fuzz targets, by clang" OFF)
-include(cmake/Module.cmake)
 
 # The one place that knows this release's number: include "version.h".
 configure_file(cmake/version.h.in ${PROJECT_BINARY_DIR}/version/version.h @ONLY)
@@ -80,15 +88,13 @@ add_subdirectory(platform)
 add_subdirectory(proto)
 add_subdirectory(node)
 add_subdirectory(client)
-add_subdirectory(sim)
 
 include(cmake/Install.cmake)
 
-option(QUORATE_TESTS "Build the tests, the benchmark and the test tools" ON)
 if(QUORATE_TESTS)
-  find_package(GTest REQUIRED)
-  find_package(rapidcheck REQUIRED)
-  find_package(benchmark REQUIRED)
+  add_subdirectory(sim)
   enable_testing()
   add_subdirectory(tests)
+else()
+  add_subdirectory(tests/tool EXCLUDE_FROM_ALL)  # quorate-primitives needs no test library
 endif()

@@ -1,7 +1,8 @@
 # How many files of a target are compiled as one, so that what each of them includes is compiled once. Names in
 # anonymous namespaces must then differ in a module: script/lint-names. Not CMAKE_UNITY_BUILD, whose files name the
 # folder of this clone, which no other clone finds in the compiler cache.
-set(QUORATE_TOGETHER 1 CACHE STRING "How many files of a target are compiled as one")
+set(CMAKE_UNITY_BUILD OFF)
+set(QUORATE_TOGETHER 20 CACHE STRING "How many files of a target are compiled as one")
 # These are compiled by themselves all the same.
 set(QUORATE_BY_THEMSELVES
   # a class of theirs holds one of the anonymous namespace, which g++ takes from the main file only
@@ -15,9 +16,8 @@ set(QUORATE_BY_THEMSELVES
   # options of its own
   tests/support/places.cpp)
 
-# Where servers and simulated days spend their time. These are optimised (QUORATE_CORE_OPTIONS): in a release more than
-# the rest, and where tests run alone. Optimising all would take half as long again to compile, for programs that wait
-# for people, disks and networks.
+# Where servers and the simulator spend their time. The preset dev optimises these alone (QUORATE_CORE_OPTIONS), so that
+# the tests both compile and run quickly.
 set(QUORATE_CORES
   crypto/base crypto/dkg crypto/ed25519 crypto/frost crypto/rsa
   proto/ceremony proto/ssh proto/layout proto/record proto/request proto/statement platform/sqlite proto/wire

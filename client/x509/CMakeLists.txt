@@ -1,5 +1,4 @@
 # X.509 as people and other programs hand it over, brought into the forms of proto/x509.
-pkg_check_modules(idn2 REQUIRED IMPORTED_TARGET GLOBAL libidn2)
 quorate_module(client/x509
   SOURCES applicant.cpp existing_ca.cpp new_key.cpp openssl_values.cpp typed.cpp
   PUBLIC quorate::crypto_base quorate::proto_x509 quorate::proto_ssh

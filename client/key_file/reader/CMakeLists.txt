@@ -1,6 +1,4 @@
 # `quorate-read-key`: the formats of private keys. Nothing else links these libraries: they wipe little, and load slowly.
-pkg_check_modules(rnp REQUIRED IMPORTED_TARGET GLOBAL librnp)
-pkg_check_modules(libssh REQUIRED IMPORTED_TARGET GLOBAL libssh)
 quorate_module(client/key_file/reader
   SOURCES formats.cpp minisign.cpp openpgp.cpp openssh.cpp pkcs8.cpp recognise.cpp
   PUBLIC quorate::client_key_file
