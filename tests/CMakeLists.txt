@@ -5,7 +5,16 @@
 # under that preset too, and builds nothing else there. ctest runs each suite in a process of its own, and all of
 # a program's TOGETHER where they share what is slow to make. The timeouts are for what hangs: ten times what a slow
 # machine takes.
+#
+# The label heavy is for a test that needs a big program as its judge: a browser, a proxy, an identity provider. Only
+# `script/test --all` installs those, builds the target heavy_tests, and runs such tests.
 add_custom_target(tsan_tests)
+add_custom_target(heavy_tests)
+function(quorate_only_with_heavy_tests)
+  set_target_properties(${ARGN} PROPERTIES EXCLUDE_FROM_ALL ON)
+  add_dependencies(heavy_tests ${ARGN})
+endfunction()
+
 set(QUORATE_TEST_OPTIONS "" CACHE STRING "Further options that test programs, and not the modules, are compiled with")
 function(quorate_test name)
   cmake_parse_arguments(TEST "TOGETHER" "" "SOURCES;LINK;LABELS" ${ARGN})
@@ -19,6 +28,9 @@ function(quorate_test name)
   target_precompile_headers(${name} REUSE_FROM quorate_test_main_pch)
   if("tsan" IN_LIST TEST_LABELS)
     add_dependencies(tsan_tests ${name})
+  endif()
+  if("heavy" IN_LIST TEST_LABELS)
+    quorate_only_with_heavy_tests(${name})
   endif()
   if(TEST_TOGETHER)
     add_test(NAME ${name} COMMAND ${name})

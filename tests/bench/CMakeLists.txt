@@ -26,3 +26,6 @@ endforeach()
 # Keys and ledgers for `script/bench scale`.
 quorate_program(quorate-grow SOURCES grow.cpp LINK quorate::node_program quorate::node_custody_pkcs11 sodium)
 set_target_properties(quorate-grow PROPERTIES EXCLUDE_FROM_ALL ON)
+
+# Built by `script/test --all`, so that they keep compiling.
+quorate_only_with_heavy_tests(quorate-bench quorate-gateway-site)

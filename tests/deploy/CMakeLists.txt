@@ -4,8 +4,9 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(test alerts examples image socket sshd units walkthrough)
   add_test(NAME deploy_${test}_test
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}_test.py ${PROJECT_BINARY_DIR}/bin)
-  set_tests_properties(deploy_${test}_test PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 300 LABELS end_to_end)
+  set_tests_properties(deploy_${test}_test PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 300 LABELS "end_to_end;heavy")
 endforeach()
+set_tests_properties(deploy_sshd_test PROPERTIES LABELS end_to_end)
 add_test(NAME deploy_install_test
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/install_test.py ${PROJECT_BINARY_DIR})
-set_tests_properties(deploy_install_test PROPERTIES TIMEOUT 600 LABELS end_to_end)
+set_tests_properties(deploy_install_test PROPERTIES TIMEOUT 600 LABELS "end_to_end;heavy")

@@ -12,6 +12,7 @@ endfunction()
 
 quorate_device_test(opencryptoki opencryptoki_test.py)
 quorate_device_test(tpm tpm_test.py)
+set_property(TEST devices_opencryptoki_test devices_tpm_test APPEND PROPERTY LABELS heavy)
 foreach(maker cloudhsm luna card google yubihsm)
   quorate_device_test(${maker} makers_test.py $<TARGET_FILE:quorate_maker_module> ${maker})
 endforeach()

@@ -70,7 +70,7 @@ def main() -> int:
         return 0
     missing = [str(file) for file in (MODULE, DAEMON) if not file.exists()]
     if missing:
-        print(f"SKIPPED: opencryptoki is not installed ({missing[0]}): script/setup does it")
+        print(f"SKIPPED: opencryptoki is not installed ({missing[0]}): `script/setup all` installs it")
         return SKIPPED
     if subprocess.run([*OWN_PLACES, "true"], check=False).returncode != 0:
         print("SKIPPED: this machine lends no namespaces, in which opencryptoki could have places of its own")

@@ -67,7 +67,7 @@ def main() -> int:
     missing = [program for program in needed if not shutil.which(program)]
     missing += [str(MODULE)] if not MODULE.exists() else []
     if missing:
-        print(f"SKIPPED: no software TPM here, {missing[0]} is missing: script/setup installs it")
+        print(f"SKIPPED: no software TPM here, {missing[0]} is missing: `script/setup all` installs it")
         return SKIPPED
     with tempfile.TemporaryDirectory() as temporary:
         folder = pathlib.Path(temporary)

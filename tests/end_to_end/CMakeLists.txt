@@ -47,18 +47,18 @@ add_dependencies(end_to_end_tampering_test quorate quorate-node)
 quorate_test(end_to_end_provider_test TOGETHER
   SOURCES main.cpp port.cpp provider.cpp provider_test.cpp shell.cpp
   LINK quorate::crypto_base quorate::proto_oidc_fetch quorate_test_provider_key
-  LABELS end_to_end)
+  LABELS end_to_end heavy)
 
 quorate_test(end_to_end_oidc_test TOGETHER
   SOURCES main.cpp dev_quorum.cpp oidc_test.cpp port.cpp provider.cpp shell.cpp
   LINK quorate::crypto_base quorate::proto_request quorate_test_provider_key
-  LABELS end_to_end)
+  LABELS end_to_end heavy)
 add_dependencies(end_to_end_oidc_test quorate quorate-node)
 
 quorate_test(end_to_end_attest_token_test TOGETHER
   SOURCES main.cpp attest_token_test.cpp dev_quorum.cpp port.cpp provider.cpp shell.cpp
   LINK quorate::crypto_base quorate_test_provider_key
-  LABELS end_to_end)
+  LABELS end_to_end heavy)
 add_dependencies(end_to_end_attest_token_test quorate quorate-node)
 
 # What an operator makes a node and reviews its policy with; no node runs.
@@ -79,15 +79,16 @@ add_dependencies(end_to_end_rude_test quorate quorate-node)
 quorate_test(end_to_end_login_test TOGETHER
   SOURCES main.cpp dev_quorum.cpp example.cpp login_test.cpp port.cpp provider.cpp proxies.cpp server.cpp shell.cpp
   LINK quorate::crypto_base quorate_test_provider_key
-  LABELS end_to_end)
+  LABELS end_to_end heavy)
 add_dependencies(end_to_end_login_test quorate quorate-node quorate-gateway)
 
 # An access gateway before stock proxies and sshd. Its roots' keys are the test's own.
+set(labels_gateway heavy)
 foreach(suite gateway gateway_sshd)
   quorate_test(end_to_end_${suite}_test
     SOURCES main.cpp example.cpp gateway.cpp port.cpp proxies.cpp server.cpp shell.cpp sshd.cpp ${suite}_test.cpp
     LINK quorate::crypto_base quorate::proto_attestation quorate::proto_ssh quorate_test_gateway_fixture
-    LABELS end_to_end)
+    LABELS end_to_end ${labels_${suite}})
   add_dependencies(end_to_end_${suite}_test quorate-gateway)
 endforeach()
 

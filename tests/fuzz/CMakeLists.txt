@@ -31,3 +31,4 @@ target_link_libraries(quorate-fuzz PRIVATE
   quorate::node_policy quorate_test_gateway_fixture quorate::node_recording quorate::client_agent quorate::client_home quorate::client_recording quorate::client_x509 quorate_warnings sodium)
 target_link_options(quorate-fuzz PRIVATE -fsanitize=fuzzer)
 set_target_properties(quorate-fuzz PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
+quorate_only_with_heavy_tests(quorate-fuzz)

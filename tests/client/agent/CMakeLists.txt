@@ -10,4 +10,4 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME agent_stock_tools_test
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/stock_tools_test.py ${PROJECT_BINARY_DIR}/bin
           $<TARGET_FILE:quorate_fido_token>)
-set_tests_properties(agent_stock_tools_test PROPERTIES TIMEOUT 900 LABELS end_to_end)
+set_tests_properties(agent_stock_tools_test PROPERTIES TIMEOUT 900 LABELS "end_to_end;heavy")

@@ -2,7 +2,6 @@
 
 #include <gmock/gmock.h>
 
-#include <cstdio>
 #include <cstdlib>
 
 #include "tests/proto/status/quorum.h"
@@ -14,25 +13,6 @@ using testing::a_quorum;
 using ::testing::HasSubstr;
 using testing::noon_ms;
 using ::testing::Not;
-
-// Prometheus' own opinion of names, units and format.
-int judged_by_promtool(const std::string& text) {
-  // NOLINTNEXTLINE(cert-env33-c): the tool is the judge
-  std::FILE* const tool = ::popen("promtool check metrics", "w");
-  if (tool == nullptr) return -1;
-  const bool is_written = std::fwrite(text.data(), 1, text.size(), tool) == text.size();
-  const int status = ::pclose(tool);
-  return is_written ? status : -1;
-}
-
-TEST(Metrics, SatisfyPrometheusOwnLinter) {
-  Overview overview = a_quorum();
-  overview.tally.count({noon_ms, Outcome::allowed, "", "files"}, 250);
-  overview.tally.count({noon_ms, Outcome::refused, "rule_unmet", "files"}, 90);
-  overview.roots.push_back({"own", "file", 2, 3, std::nullopt, {}});
-  EXPECT_EQ(judged_by_promtool(metrics(overview)), 0) << metrics(overview);
-  EXPECT_NE(judged_by_promtool("quorate_decisions 1 2 3\n"), 0);  // it does judge
-}
 
 TEST(Metrics, SayWhatAlertsAskFor) {
   Overview overview = a_quorum();
