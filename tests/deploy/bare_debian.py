@@ -60,7 +60,7 @@ def try_private_ca(debian: Debian) -> None:
     """With a browser that needs no screen, and whose sandbox can't start in a chroot."""
     began = time.monotonic()
     with open(f"{REPOSITORY}/docs/tutorials/private-ca.md", encoding="utf-8") as page:
-        text = page.read().split("\n## On real machines")[0]
+        text = page.read().split("\n## Move to real machines")[0]
     debian.run("apt-get install -qq -y " + re.findall("`sudo apt install (.*?)`", text)[0] + " >/dev/null")
     installed = time.monotonic()
     shutil.copy(f"{REPOSITORY}/tests/tls/stand-ins/chromium", debian.path("/usr/local/bin"))

@@ -1,31 +1,40 @@
-"""What README.md says to type to try a quorum by hand, for those who hold it to that."""
+"""The commands that README.md and docs/tutorials/first-quorum.md tell a newcomer to type, as a shell script."""
 
 import os
 import re
+import shlex
 
 REPOSITORY = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", ".."))
+PAGES = ("README.md", "docs/tutorials/first-quorum.md")
+CONSOLE_BLOCK = re.compile(r"^```console\n(.*?)^```", re.DOTALL | re.MULTILINE)
+# A line with a prompt, and the first line of the output below it, if the page shows any.
+COMMAND = re.compile(r"^\$ (.*)\n(?!\$ )(.*)|^\$ (.*)", re.MULTILINE)
+# From here on a line of output differs between runs: the nodes that signed, ids, times.
+VARYING = re.compile(r"[,\d]|\.\.\.")
 
-# As ssh-keygen has it, which knows nothing of us.
-VERIFY = """
-echo "files $(quorate root show files --format ssh)" >allowed_signers
-ssh-keygen -Y verify -f allowed_signers -I files -n file -s LICENSE.sig <LICENSE
-"""
+
+def checked(command: str, output: str) -> str:
+    """The command must fail exactly if the page shows an error, and print how the page's output begins."""
+    # Nobody sits at the script's terminal to read what is approved.
+    command = command.replace("quorate approve ", "quorate approve --yes ")
+    if not output:
+        return f"{{ {command}; }} || exit 1"
+    exit_code = 1 if output.startswith("quorate: ") else 0
+    return (f"code=0; said=$({{ {command}; }} 2>&1) || code=$?\n"
+            f"[ $code = {exit_code} ]\n"
+            f'echo "$said" | grep -F -- {shlex.quote(VARYING.split(output)[0])}')
+
+
+def lines_of(page: str) -> list[str]:
+    with open(os.path.join(REPOSITORY, page), encoding="utf-8") as file:
+        text = "".join(CONSOLE_BLOCK.findall(file.read()))
+    assert "$ quorate dev up" in text and "$ quorate dev down" in text, page
+    commands = [(shown or silent, output) for shown, output, silent in COMMAND.findall(text)]
+    # The caller's PATH has the programs that are under test.
+    return [checked(command, output) for command, output in commands if not command.startswith("export PATH=")]
 
 
 def lines_to_try() -> str:
-    """The block that brings up a quorum, as a script, without the lines that build the programs and name them; a
-    stock verifier looks at the signature before the quorum goes down."""
-    with open(os.path.join(REPOSITORY, "README.md"), encoding="utf-8") as file:
-        blocks = re.findall(r"^```\w*\n(.*?)^```", file.read(), re.DOTALL | re.MULTILINE)
-    block = next(block for block in blocks if "quorate dev up" in block and "quorate dev down" in block)
-    lines = [line for line in block.splitlines() if not re.match(r"script/|export PATH=", line)]
-    script = "\n".join(lines).replace("\nquorate dev down", VERIFY + "quorate dev down")
-    assert VERIFY in script, block
-    # Nobody sits at the script's terminal to read what is approved.
-    script = re.sub(r"^quorate approve ", "quorate approve --yes ", script, flags=re.MULTILINE)
-    return f"""set -eux
-ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519
-echo 'What is signed.' >LICENSE
-trap 'quorate dev down --dir ~/quorum' EXIT
-{script}
-"""
+    """Both pages, one after the other, each starting in the home folder."""
+    lines = [line for page in PAGES for line in ("cd", *lines_of(page))]
+    return "\n".join(["set -eux", "trap 'quorate dev down --dir ~/quorum' EXIT", *lines, ""])

@@ -88,7 +88,7 @@ def prepare(machine):
 
 def main():
     programs = os.path.abspath(sys.argv[1])
-    pages = sys.argv[2:] or [os.path.join(REPOSITORY, "docs", page) for page in ("tutorials/deploy.md", "how-to/operations.md")]
+    pages = sys.argv[2:] or [os.path.join(REPOSITORY, page) for page in ("docs/tutorials/deploy.md", "docs/how-to/operations.md")]
     missing = why_not()
     if missing:
         print(f"SKIPPED: this machine can't lend itself to others: {missing}")

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Holds the pages together: what they and the comments name exists, and README.md names every page."""
+"""Holds the pages together: what they and the comments name exists, and docs/README.md names every page."""
 
 import os
 import re
@@ -8,6 +8,7 @@ from collections.abc import Iterator
 
 ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", ".."))
 TOPS = ("client", "cmake", "crypto", "deploy", "docs", "node", "platform", "proto", "script", "sim", "tests")
+INDEX = "docs/README.md"
 CODE_BLOCK = re.compile(r"^```.*?^```", re.DOTALL | re.MULTILINE)
 LINK = re.compile(r"\]\(([^)\s]+)\)")
 # A path in backticks that begins with a folder of ours: `node/core/core.h`, `tests/fuzz/`.
@@ -71,9 +72,10 @@ class Pages(unittest.TestCase):
                 with self.subTest(path=path, page=page):
                     self.assertTrue(exists(page.lstrip("/")) or page in names)
 
-    def test_readme_names_every_page(self) -> None:
-        linked = set(LINK.findall(read("README.md")))
-        found = {page for page in pages() if page.startswith("docs/")}
+    def test_index_names_every_page(self) -> None:
+        self.assertIn(INDEX, LINK.findall(read("README.md")))
+        linked = {os.path.join("docs", link) for link in LINK.findall(read(INDEX))}
+        found = {page for page in pages() if page.startswith("docs/")} - {INDEX}
         self.assertGreater(len(found), 10)
         self.assertEqual(found - linked, set())
 

@@ -58,8 +58,8 @@ def prepare():
     q.make(4)
     q.edit("policy.toml", policy)
     q.start(*q.names())
-    for page, heading in (("apt-repository.md", "The root"), ("project-releases.md", "The roots"), ("nix-cache.md", "The root"),
-                          ("releases.md", "rpm"), ("releases.md", "minisign and Tauri")):
+    for page, heading in (("apt-repository.md", "Create the root"), ("project-releases.md", "Create the roots"), ("nix-cache.md", "Create the root"),
+                          ("releases.md", "Sign rpm packages"), ("releases.md", "Sign for minisign and Tauri")):
         q.run("set -e\n" + blocks(page, "sh", heading))
 
 
@@ -114,7 +114,7 @@ class Case(unittest.TestCase):
 
     def make_release(self, version="1.0"):
         self.make_deb(version)
-        self.sh(blocks("apt-repository.md", "sh", "With apt-ftparchive").split("quorate sign")[0])
+        self.sh(blocks("apt-repository.md", "sh", "Publish with apt-ftparchive").split("quorate sign")[0])
 
     def apt(self, repository=".", keyring="archive.asc", version="1.0", anew=True):
         """A line that holds if apt, which knows no other source, updates and offers the package."""

@@ -9,8 +9,8 @@ from guides import JOB, THREE, TOKEN, WRAPPERS, Case, blocks, q
 class Apt(Case):
     def test_apt_takes_both_files_and_no_changed_bit(self):
         self.make_deb()
-        self.follow("apt-repository.md", "With apt-ftparchive")
-        self.follow("apt-repository.md", "With apt-ftparchive")
+        self.follow("apt-repository.md", "Publish with apt-ftparchive")
+        self.follow("apt-repository.md", "Publish with apt-ftparchive")
         inline = "dists/stable/InRelease"
         self.takes_no_changed_bit(self.apt(), inline, self.find(inline, "Date"), self.find(inline, "\n-----BEGIN PGP SIGNATURE"))
         self.takes_no_changed_bit(self.apt(), inline, -80, -40, count=2)
@@ -22,14 +22,14 @@ class Apt(Case):
     def test_aptly_publishes(self):
         self.make_deb()
         self.sh("aptly repo create example; aptly repo add example pool")
-        self.follow("apt-repository.md", "With aptly")
+        self.follow("apt-repository.md", "Publish with aptly")
         self.sh(self.apt("../.aptly/public"))
         self.sh("rm ../.aptly/public/dists/stable/InRelease\n" + self.apt("../.aptly/public"))
 
     def test_reprepro_publishes(self):
         self.make_deb()
         self.sh("mkdir conf; mv pool in; printf 'Codename: stable\\nArchitectures: amd64\\nComponents: main\\n' >conf/distributions")
-        self.follow("apt-repository.md", "With reprepro")
+        self.follow("apt-repository.md", "Publish with reprepro")
         self.sh("reprepro includedeb stable in/*.deb\n" + self.apt())
         self.sh("rm dists/stable/InRelease\n" + self.apt())
 
@@ -54,7 +54,7 @@ class Apt(Case):
 class Project(Case):
     def test_gpg_gpgv_and_sqv_take_the_list_and_no_changed_bit(self):
         self.sh("mkdir dist; echo 1 >dist/app-1.tar; echo 2 >dist/app-1.zip")
-        line = re.search("users check with: (.*)", self.follow("project-releases.md", "Downloads"))[1]
+        line = re.search("users check with: (.*)", self.follow("project-releases.md", "Sign downloads"))[1]
         self.assertIn("app-1.zip: OK", self.sh(f"cp dist/* .; {line}"))
         self.refused(f"quorate sign --root downloads {TOKEN} dist/*", "--force", 2)
         self.sh(f"quorate sign --root downloads {TOKEN} --force dist/*; cmp SHA256SUMS dist/SHA256SUMS")
@@ -83,7 +83,7 @@ class Project(Case):
 
     def test_git_verifies_a_tag_and_the_users_own_key_still_signs(self):
         self.sh("git init; git commit --allow-empty -m first; gpg --import tags.asc; unset QUORATE_TOKEN_COMMAND\n"
-                + blocks("project-releases.md", "sh", "Tags") + "git verify-tag v1.0; git cat-file tag v1.0 >tag")
+                + blocks("project-releases.md", "sh", "Sign a tag") + "git verify-tag v1.0; git cat-file tag v1.0 >tag")
         judge = "git -c gpg.program=gpg verify-tag $(git hash-object -w --literally -t tag tag)"
         self.takes_no_changed_bit(judge, "tag", 0, self.find("tag", "-----BEGIN"), count=20)
         self.assertEqual(self.traced("- <tag")["what"], "git tag")
@@ -95,7 +95,7 @@ class Project(Case):
 
     def test_git_verifies_commits_and_tags_by_ssh(self):
         self.sh(f"git init; unset QUORATE_TOKEN_COMMAND; PATH={WRAPPERS}:$PATH\n"
-                + blocks("project-releases.md", "sh", "Commits, and tags by SSH") + """
+                + blocks("project-releases.md", "sh", "Sign commits and tags with SSH signatures") + """
             git tag -s -m one one; echo "zoe@example.org $(quorate root show files --format ssh)" >signers
             git config gpg.ssh.allowedSignersFile signers; git verify-tag one; git cat-file commit HEAD >commit""")
         judge = "git -c gpg.ssh.program=ssh-keygen verify-commit $(git hash-object -w --literally -t commit commit)"
@@ -131,7 +131,7 @@ class Others(Case):
     def test_nix_takes_a_closure_and_only_what_is_new_is_signed(self):
         path, narinfo = self.make_store_paths(*(f"hello-{n}" for n in range(9)), "world-1")
         self.assertFalse(self.holds(self.nix(path)))
-        self.assertIn("10 signed", self.sh(f"OUT_PATHS={path}\n" + blocks("nix-cache.md", "sh", "After each build")))
+        self.assertIn("10 signed", self.sh(f"OUT_PATHS={path}\n" + blocks("nix-cache.md", "sh", "Sign after each build")))
         for field in ("NarHash: sha256:", "NarSize: ", "References: ", "org-1:"):
             at = self.find(narinfo, field) + len(field)
             self.takes_no_changed_bit(self.nix(path), narinfo, at, at + 3, count=2)

@@ -8,14 +8,14 @@ class Guide(Case):
 
     def test_it_works_as_it_is_written(self) -> None:
         self.addCleanup(self.sh, "quorate dev down --dir quorum", None)
-        for heading in ("The root", "Certificates", "nginx", "PostgreSQL"):
+        for heading in ("Create the root", "Issue certificates", "Set up nginx", "Set up PostgreSQL"):
             self.type_in(guide(heading))
-        self.type_in(guide("A browser") + guide("A stolen certificate"))
+        self.type_in(guide("Set up a browser") + guide("Revoke a stolen certificate"))
         self.type_in("chromium https://web.corp.localhost:8443/  # prints: 400 The SSL certificate error")
-        self.type_in(guide("Renewal"))
+        self.type_in(guide("Renew a certificate"))
         renewed = (self.folder / "web.pem").read_text()
         self.until(f"curl -sS --cacert tls.pem -w '%{{certs}}' https://web.corp.localhost:{self.ports['8443']}/", renewed)
-        self.type_in(guide("Cleaning up"))
+        self.type_in(guide("Clean up"))
         self.assertNotIn("corp-", self.sh("certutil -d ~/.pki/nssdb -L"))
 
 
@@ -25,9 +25,9 @@ class Ed25519(Case):
             self.issue(host, f"--name {host}.corp.localhost")
         self.issue("requester", "--common-name requester")
         self.sh(f"cp {root('ed')} tls.pem; quorate revoke --renew --to trust; cp trust/ed.crl trust/tls.crl")
-        self.type_in((guide("nginx") + guide("PostgreSQL")).replace("alice", "requester").replace("=require", "=disable"))
+        self.type_in((guide("Set up nginx") + guide("Set up PostgreSQL")).replace("alice", "requester").replace("=require", "=disable"))
         self.until('psql "$DB user=app password=secret" -c "SELECT 1"', "could not find digest", fails=True)
-        self.sh(guide("A browser").split("openssl")[0], None)
+        self.sh(guide("Set up a browser").split("openssl")[0], None)
         port = free_port()
         self.serve("openssl", "s_server", "-quiet", "-www", "-accept", f"127.0.0.1:{port}", "-cert", "web.pem", "-key", "web.key")
         self.until(f"curl -sS --cacert tls.pem https://web.corp.localhost:{port}/", "s_server")

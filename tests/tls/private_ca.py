@@ -56,7 +56,7 @@ def profile(name: str, root: str, statement: str, rules: str = "") -> str:
 def quorum() -> Quorum:
     q = machine()
     q.make(3)
-    policy = guide("Issuing CAs", "toml")
+    policy = guide("Certify an issuing CA", "toml")
     policy += policy.replace("infra", "ed-infra").replace("clusters", "ed-clusters")
     for name in ("ed", "rsa", "short", "infra", "ed-infra"):
         policy += profile("servers", name, "x509", SERVERS) + profile("people", name, "x509", PEOPLE) + profile("crl", name, "crl")
