@@ -5,9 +5,9 @@ add_subdirectory(status)
 # `quorate`: what people type, and what they read.
 quorate_module(client/cli
   SOURCES access_policy.cpp approve.cpp artifact.cpp attest.cpp attest_waiting.cpp format_attest.cpp audit.cpp audit_show.cpp audit_trace.cpp
-    audit_verify.cpp format_audit.cpp certificate_options.cpp dev.cpp
-    file_digest.cpp krl.cpp lead_ceremony.cpp policy_lint.cpp
-    request.cpp format_request.cpp revocation_targets.cpp revocation_entries.cpp
+    audit_verify.cpp format_audit.cpp dev.cpp
+    krl.cpp lead_ceremony.cpp policy_lint.cpp
+    request.cpp revocation_targets.cpp revocation_entries.cpp
     renew_crls.cpp
     revoke.cpp revoked_in_ledgers.cpp root.cpp root_create.cpp format_root.cpp run.cpp
     several_files.cpp sign.cpp
@@ -15,7 +15,7 @@ quorate_module(client/cli
     propose_bundle.cpp
     verify.cpp voucher.cpp
     root_accept.cpp root_import.cpp root_refresh.cpp root_reshare.cpp root_retire.cpp signers.cpp survey.cpp
-    unfinished_ceremony.cpp audit_statement.cpp release_input.cpp release_key.cpp release_output.cpp release_signatures.cpp
+    unfinished_ceremony.cpp audit_statement.cpp release_output.cpp
     x509_cert.cpp x509_renewal.cpp x509_root.cpp x509_terms.cpp
     root_certify.cpp sign_cache.cpp sign_release.cpp agent.cpp agent_jobs.cpp
     dealer.cpp dealing.cpp old_ca.cpp root_deal.cpp

@@ -6,9 +6,9 @@
 
 #include "client/agent/driver/server.h"
 #include "client/cli/agent_jobs.h"
-#include "client/cli/certificate_options.h"
 #include "client/home/file.h"
 #include "client/operations/base/validity.h"
+#include "client/operations/certificates/certificate_options.h"
 #include "crypto/base/system_entropy.h"
 #include "proto/ssh/key_text.h"
 

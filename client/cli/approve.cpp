@@ -4,10 +4,10 @@
 
 #include "client/cli/artifact.h"
 #include "client/cli/base/arguments.h"
-#include "client/cli/format_request.h"
-#include "client/cli/release_input.h"
 #include "client/cli/voucher.h"
 #include "client/operations/base/validity.h"
+#include "client/operations/releases/release_input.h"
+#include "client/operations/signing/saved_request.h"
 #include "crypto/base/hex.h"
 #include "proto/request/approval.h"
 #include "proto/ssh/sshsig.h"

@@ -1,9 +1,9 @@
 // quorate audit statement: what exactly was signed, also where only its victim was shown it.
 
 #include "client/cli/audit_commands.h"
-#include "client/cli/format_request.h"
 #include "client/driver/holdings.h"
 #include "client/operations/audit/ledgers.h"
+#include "client/operations/signing/saved_request.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/release.h"

@@ -1,7 +1,7 @@
 #include "client/cli/format_root.h"
 
 #include "client/cli/base/arguments.h"
-#include "client/cli/release_key.h"
+#include "client/operations/releases/release_key.h"
 #include "crypto/base/base64url.h"
 #include "crypto/base/hex.h"
 #include "proto/ssh/ssh_key.h"

@@ -1,8 +1,8 @@
 #include "client/cli/read_artifact.h"
 
-#include "client/cli/file_digest.h"
-#include "client/cli/format_request.h"
 #include "client/home/file.h"
+#include "client/operations/signing/file_digest.h"
+#include "client/operations/signing/saved_request.h"
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"

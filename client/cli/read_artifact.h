@@ -7,7 +7,7 @@
 #include <string>
 
 #include "client/cli/base/arguments.h"
-#include "client/cli/release_signatures.h"
+#include "client/operations/releases/release_signatures.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/record/record.h"
 #include "proto/statement/statement.h"

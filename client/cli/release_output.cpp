@@ -4,9 +4,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "client/cli/release_key.h"
 #include "client/home/mapped_file.h"
 #include "client/key_file/exchange.h"
+#include "client/operations/releases/release_key.h"
 
 #include "platform/process/spawning.h"
 #include "proto/release/lines.h"

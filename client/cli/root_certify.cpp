@@ -1,9 +1,9 @@
 #include "client/cli/root_certify.h"
 
-#include "client/cli/release_key.h"
 #include "client/cli/x509_root.h"
 #include "client/driver/holdings.h"
 #include "client/operations/base/validity.h"
+#include "client/operations/releases/release_key.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/release.h"
 #include "proto/x509/read.h"

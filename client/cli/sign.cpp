@@ -5,9 +5,9 @@
 
 #include "client/cli/artifact.h"
 #include "client/cli/base/arguments.h"
-#include "client/cli/file_digest.h"
 #include "client/cli/several_files.h"
 #include "client/cli/sign_release.h"
+#include "client/operations/signing/file_digest.h"
 #include "proto/statement/release.h"
 
 namespace quorate::cli {

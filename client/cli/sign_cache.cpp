@@ -5,9 +5,9 @@
 #include <atomic>
 #include <future>
 
-#include "client/cli/release_key.h"
 #include "client/cli/sign_release.h"
 #include "client/home/file.h"
+#include "client/operations/releases/release_key.h"
 
 namespace quorate::cli {
 

@@ -2,9 +2,9 @@
 
 #pragma once
 
-#include "client/cli/release_input.h"
 #include "client/cli/release_output.h"
 #include "client/cli/several_files.h"
+#include "client/operations/releases/release_input.h"
 
 namespace quorate::cli {
 

@@ -4,10 +4,10 @@
 
 #include "client/cli/artifact.h"
 #include "client/cli/base/arguments.h"
-#include "client/cli/certificate_options.h"
 #include "client/cli/several_files.h"
 #include "client/home/file.h"
 #include "client/operations/base/validity.h"
+#include "client/operations/certificates/certificate_options.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/ssh_certificate.h"

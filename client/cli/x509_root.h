@@ -3,7 +3,7 @@
 #pragma once
 
 #include "client/cli/artifact.h"
-#include "client/cli/format_request.h"
+#include "client/operations/signing/saved_request.h"
 #include "proto/x509/terms.h"
 
 namespace quorate::cli {

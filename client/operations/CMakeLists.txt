@@ -1,6 +1,8 @@
 foreach(module
     base
     signing
+    certificates
+    releases
     audit
     trust
     revocation)

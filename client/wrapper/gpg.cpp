@@ -4,8 +4,8 @@
 #include <climits>
 
 #include "client/cli/artifact.h"
-#include "client/cli/release_key.h"
 #include "client/key_file/exchange.h"
+#include "client/operations/releases/release_key.h"
 #include "client/wrapper/gpg_call.h"
 #include "client/wrapper/signing.h"
 #include "crypto/base/hex.h"

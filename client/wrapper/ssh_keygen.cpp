@@ -3,8 +3,8 @@
 #include <map>
 
 #include "client/cli/artifact.h"
-#include "client/cli/file_digest.h"
 #include "client/cli/voucher.h"
+#include "client/operations/signing/file_digest.h"
 #include "client/wrapper/signing.h"
 #include "crypto/base/printable.h"
 #include "proto/ssh/key_text.h"

@@ -1,4 +1,4 @@
-#include "client/cli/certificate_options.h"
+#include "client/operations/certificates/certificate_options.h"
 
 #include <gtest/gtest.h>
 

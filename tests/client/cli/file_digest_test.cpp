@@ -1,4 +1,4 @@
-#include "client/cli/file_digest.h"
+#include "client/operations/signing/file_digest.h"
 
 #include <gtest/gtest.h>
 

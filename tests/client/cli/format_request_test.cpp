@@ -1,4 +1,4 @@
-#include "client/cli/format_request.h"
+#include "client/operations/signing/saved_request.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

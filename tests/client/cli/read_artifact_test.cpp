@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "client/cli/file_digest.h"
+#include "client/operations/signing/file_digest.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/secret_bytes.h"
 #include "crypto/ed25519/signing_key.h"

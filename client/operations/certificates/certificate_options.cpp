@@ -1,4 +1,4 @@
-#include "client/cli/certificate_options.h"
+#include "client/operations/certificates/certificate_options.h"
 
 #include <algorithm>
 #include <array>
@@ -9,7 +9,7 @@
 #include "crypto/base/printable.h"
 #include "proto/ssh/network.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 struct Extension {
@@ -176,4 +176,4 @@ Result<CertificateOptions> parse_options(const std::vector<std::string>& words,
   return parser.result();
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

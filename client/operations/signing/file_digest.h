@@ -9,7 +9,7 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 enum class Hashed { sha512, sha256, blake2b };
 
@@ -24,4 +24,4 @@ struct FileDigest {
                                              const std::function<void(std::uint64_t)>& progress,
                                              Hashed by = Hashed::sha512);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -1,4 +1,4 @@
-#include "client/cli/file_digest.h"
+#include "client/operations/signing/file_digest.h"
 
 #include <fcntl.h>
 #include <openssl/evp.h>
@@ -12,7 +12,7 @@
 #include "crypto/base/owned.h"
 #include "platform/open_file/open_file.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 constexpr std::size_t chunk_size = 1 << 18;
@@ -60,4 +60,4 @@ Result<FileDigest> digest_file(const std::filesystem::path& path,
   return digest;
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -1,12 +1,12 @@
-#include "client/cli/release_signatures.h"
+#include "client/operations/releases/release_signatures.h"
 
-#include "client/cli/file_digest.h"
 #include "client/home/mapped_file.h"
+#include "client/operations/signing/file_digest.h"
 #include "proto/release/openpgp_armour.h"
 #include "proto/release/rpm.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 namespace {
 
@@ -76,4 +76,4 @@ CommandResult<ReleaseSignatures> release_signatures(std::string_view content, co
   return openpgp_signatures(pgp->signatures, bytes_of(*text));
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -3,10 +3,10 @@
 
 #pragma once
 
-#include "client/cli/base/arguments.h"
+#include "client/operations/base/client.h"
 #include "crypto/base/bytes.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 struct ReleaseSignature {
   Bytes message;  // that Ed25519 signed
@@ -24,4 +24,4 @@ using ReleaseSignatures =
                                                                   const Path& file,
                                                                   const std::optional<Path>& of);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -4,11 +4,11 @@
 
 #pragma once
 
-#include "client/cli/base/arguments.h"
+#include "client/operations/base/client.h"
 #include "proto/release/minisign.h"
 #include "proto/release/openpgp_keyring.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 // Ask no node.
 [[nodiscard]] CommandResult<openpgp::KeyringEntry> openpgp_key(const Client& client,
@@ -38,4 +38,4 @@ namespace quorate::cli {
                                                           const std::string& format,
                                                           const std::string& key_name);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

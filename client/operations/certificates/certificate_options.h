@@ -18,7 +18,7 @@
 #include "crypto/base/result.h"
 #include "proto/ssh/ssh_certificate.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 struct CertificateOptions {
   std::vector<ssh::Option> critical;    // ascending by name
@@ -30,4 +30,4 @@ struct CertificateOptions {
 [[nodiscard]] Result<CertificateOptions> parse_options(
     const std::vector<std::string>& words, ssh::CertificateType type = ssh::CertificateType::user);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -6,11 +6,11 @@
 #include <utility>
 #include <vector>
 
-#include "client/cli/base/arguments.h"
+#include "client/operations/base/client.h"
 #include "proto/request/request.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 struct LoadedRequest {
   request::Request request;
@@ -30,4 +30,4 @@ Fields fields_of(const LoadedRequest& loaded, std::uint64_t now_s);
 // One line for each field, the names in a column.
 std::string formatted(const Fields& fields);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -1,9 +1,9 @@
-#include "client/cli/release_input.h"
+#include "client/operations/releases/release_input.h"
 
 #include <algorithm>
 
-#include "client/cli/file_digest.h"
 #include "client/home/mapped_file.h"
+#include "client/operations/signing/file_digest.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "proto/release/lines.h"
@@ -11,7 +11,7 @@
 #include "proto/release/sums.h"
 #include "proto/statement/release.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 namespace {
 
@@ -138,4 +138,4 @@ CommandResult<Done> check_same_content(const statement::Statement& statement, co
   return own.body == statement.body ? Done{} : other_content(file);
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

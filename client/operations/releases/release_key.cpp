@@ -1,4 +1,4 @@
-#include "client/cli/release_key.h"
+#include "client/operations/releases/release_key.h"
 
 #include "client/driver/holdings.h"
 #include "client/home/file.h"
@@ -6,7 +6,7 @@
 #include "platform/text/saved.h"
 #include "proto/statement/release.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 namespace {
 
@@ -155,4 +155,4 @@ CommandResult<std::string> release_key_text(Client& client, const ceremony::Epoc
   return format == "tauri" ? minisign::for_tauri(file_text(key)) + "\n" : file_text(key);
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -2,10 +2,10 @@
 
 #pragma once
 
-#include "client/cli/base/arguments.h"
+#include "client/operations/base/client.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 inline constexpr std::string_view sums_name = "SHA256SUMS";
 
@@ -26,4 +26,4 @@ struct ReleaseInput {
 [[nodiscard]] CommandResult<Done> check_same_content(const statement::Statement& statement,
                                                      const Path& file);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -1,8 +1,7 @@
-#include "client/cli/format_request.h"
+#include "client/operations/signing/saved_request.h"
 
 #include <algorithm>
 
-#include "client/cli/base/console.h"
 #include "client/home/request_file.h"
 #include "client/operations/signing/token.h"
 #include "crypto/base/hex.h"
@@ -11,7 +10,7 @@
 #include "proto/statement/describe.h"
 #include "proto/statement/to_be_signed.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 using Field = std::pair<std::string, std::string>;
@@ -106,8 +105,9 @@ std::string formatted(const Fields& fields) {
   std::size_t width = 0;
   for (const auto& [name, value] : fields) width = std::max(width, name.size());
   std::string words;
-  for (const auto& [name, value] : fields) words += padded(name, width) + "  " + value + "\n";
+  for (const auto& [name, value] : fields)
+    words += name + std::string(width - name.size() + 2, ' ') + value + "\n";
   return words;
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations
