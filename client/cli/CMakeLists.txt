@@ -1,29 +1,36 @@
 add_subdirectory(base)
+add_subdirectory(agent)
+add_subdirectory(sign)
+add_subdirectory(x509_cert)
+add_subdirectory(ssh_cert)
 add_subdirectory(revoke)
 add_subdirectory(status)
 
 # `quorate`: what people type, and what they read.
 quorate_module(client/cli
-  SOURCES access_policy.cpp approve.cpp artifact.cpp attest.cpp attest_waiting.cpp format_attest.cpp audit.cpp audit_show.cpp audit_trace.cpp
+  SOURCES access_policy.cpp approve.cpp attest.cpp attest_waiting.cpp format_attest.cpp audit.cpp audit_show.cpp audit_trace.cpp
     audit_verify.cpp format_audit.cpp dev.cpp
     krl.cpp lead_ceremony.cpp policy_lint.cpp
     request.cpp revocation_targets.cpp revocation_entries.cpp
     renew_crls.cpp
     revoke.cpp revoked_in_ledgers.cpp root.cpp root_create.cpp format_root.cpp run.cpp
-    several_files.cpp sign.cpp
-    ssh_cert.cpp status.cpp read_artifact.cpp trust.cpp
+    status.cpp read_artifact.cpp trust.cpp
     propose_bundle.cpp
     verify.cpp voucher.cpp
     root_accept.cpp root_import.cpp root_refresh.cpp root_reshare.cpp root_retire.cpp signers.cpp survey.cpp
-    unfinished_ceremony.cpp audit_statement.cpp release_output.cpp
-    x509_cert.cpp x509_renewal.cpp x509_root.cpp x509_terms.cpp
-    root_certify.cpp sign_cache.cpp sign_release.cpp agent.cpp agent_jobs.cpp
+    unfinished_ceremony.cpp audit_statement.cpp
+    x509_terms.cpp
+    root_certify.cpp
     dealer.cpp dealing.cpp old_ca.cpp root_deal.cpp
-  PUBLIC quorate::client_cli_revoke quorate::client_cli_base quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony
+  PUBLIC quorate::client_operations_releases
+         quorate::client_cli_revoke quorate::client_cli_base quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony
          quorate::proto_ssh quorate::proto_request quorate::proto_statement
          quorate::proto_blame quorate::proto_record quorate::proto_attestation
          quorate::proto_attestation_possession quorate::client_attest quorate::client_audit quorate::client_home
          quorate::client_coordinator quorate::client_driver quorate::client_status quorate::client_trust quorate::client_x509
          quorate::client_cli_status nlohmann_json::nlohmann_json
-  PRIVATE quorate::platform_process quorate::platform_command_line quorate::platform_settings quorate::platform_text quorate::platform_open_file quorate::client_ceremony_leader quorate::client_dev quorate::client_key_file quorate::proto_ssh_keygen quorate_version CLI11::CLI11 sodium
-          quorate::client_agent_driver OpenSSL::Crypto)
+  PRIVATE quorate::client_cli_agent
+          quorate::client_cli_sign
+          quorate::client_cli_x509_cert
+          quorate::client_cli_ssh_cert
+          quorate::platform_process quorate::platform_command_line quorate::platform_settings quorate::platform_text quorate::platform_open_file quorate::client_ceremony_leader quorate::client_dev quorate::client_key_file quorate::proto_ssh_keygen quorate_version CLI11::CLI11 sodium OpenSSL::Crypto)

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "client/cli/artifact.h"
 #include "client/cli/base/arguments.h"
-#include "client/cli/voucher.h"
+#include "client/cli/base/signing.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/releases/release_input.h"
+#include "client/operations/signing/artifact.h"
 #include "client/operations/signing/saved_request.h"
 #include "crypto/base/hex.h"
 #include "proto/request/approval.h"
@@ -101,12 +101,11 @@ CommandResult<Exit> approve(const ApproveArguments& arguments, const Common& com
                {"time", approval.time},
                {"expires", approval.expires},
                {"shown", to_hex(approval.shown)}};
-  QUORATE_CHECK(put_request(console, loaded.request, target, Overwrite::yes, json));
-  const std::string words = target.string() + ": approved by " + fingerprint + " until " +
-                            statement::utc(approval.expires) + "\n  next: `quorate request sign " +
-                            target.string() + "`\n";
-  console.result(target == "-" ? "" : words, json);
-  return Exit::done;
+  QUORATE_TRY(const SavedRequest saved, save_request({loaded.request, target}, Overwrite::yes));
+  return print(console, saved,
+               "approved by " + fingerprint + " until " + statement::utc(approval.expires) +
+                   "\n  next: `quorate request sign " + target.string() + "`\n",
+               json);
 }
 
 }  // namespace

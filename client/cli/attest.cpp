@@ -4,7 +4,6 @@
 
 #include "client/attest/gather.h"
 #include "client/cli/access_policy.h"
-#include "client/cli/artifact.h"
 #include "client/cli/attest_waiting.h"
 #include "client/cli/base/arguments.h"
 #include "client/cli/base/signing.h"
@@ -12,6 +11,7 @@
 #include "client/cli/voucher.h"
 #include "client/home/file.h"
 #include "client/operations/base/validity.h"
+#include "client/operations/signing/artifact.h"
 #include "client/operations/signing/token.h"
 #include "crypto/base/system_entropy.h"
 #include "proto/attestation/provider_keys.h"
@@ -240,7 +240,7 @@ CommandResult<Gathered> gather(attest::Assignment assignment, const Console& con
 
 CommandResult<Done> write(const attestation::Envelope& envelope, const Path& path,
                           Overwrite overwrite) {
-  return write_artifact({attestation::write(envelope) + "\n"}, path, overwrite);
+  return write_output(attestation::write(envelope) + "\n", path, overwrite);
 }
 
 // Whoever is here vouches, though it will not be enough: others go on from the file.

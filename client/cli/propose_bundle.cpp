@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <set>
 
-#include "client/cli/artifact.h"
 #include "client/cli/revoke/deliver_trust.h"
 #include "client/operations/revocation/revocation_root.h"
+#include "client/operations/signing/artifact.h"
 #include "client/operations/trust/trust_sync.h"
 #include "client/trust/draft.h"
 #include "client/trust/next_bundle.h"

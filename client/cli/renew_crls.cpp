@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "client/cli/x509_root.h"
+#include "client/operations/certificates/x509_root.h"
 #include "client/operations/signing/crl_files.h"
 #include "proto/statement/x509.h"
 
@@ -29,7 +29,7 @@ CommandResult<bool> renew_crl(Client& client, const home::HeldTrust& held,
   note_others(client.observer(), signature);
   QUORATE_CHECK(
       write_crl(held.folder(), record,
-                x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes())));
+                x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes)));
   return true;
 }
 

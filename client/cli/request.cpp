@@ -1,14 +1,15 @@
 // quorate request: requests that were saved, shown in words or sent.
 
-#include "client/cli/artifact.h"
 #include "client/cli/base/arguments.h"
 #include "client/cli/base/signing.h"
-#include "client/cli/release_output.h"
 #include "client/cli/revoke/deliver_trust.h"
 #include "client/cli/root_certify.h"
-#include "client/cli/x509_root.h"
+#include "client/cli/sign/sign.h"
 #include "client/home/request_file.h"
+#include "client/operations/certificates/x509_root.h"
 #include "client/operations/releases/release_input.h"
+#include "client/operations/releases/release_output.h"
+#include "client/operations/signing/artifact.h"
 #include "client/operations/signing/saved_request.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/release.h"
@@ -56,7 +57,9 @@ struct SendArguments {
   Credentials credentials;
   ReleaseOptions written;
 
-  Overwrite overwrite() const { return written.is_forced ? Overwrite::yes : Overwrite::no; }
+  bool is_forced = false;
+
+  Overwrite overwrite() const { return is_forced ? Overwrite::yes : Overwrite::no; }
 };
 
 // release.tar.request: release.tar.sig; alice.request: alice-cert.pub. What came from standard input
@@ -123,17 +126,17 @@ CommandResult<Path> signed_file_of(const SendArguments& arguments,
 CommandResult<Exit> send_release(Client& client, const ceremony::EpochRecord& record,
                                  const SendArguments& arguments, LoadedRequest& loaded) {
   QUORATE_TRY(const Path file, signed_file_of(arguments, loaded.statement));
-  QUORATE_TRY(const WriteRelease write,
-              prepare_release(client, record, loaded.statement, file, arguments.written));
+  QUORATE_TRY(const WriteRelease write, prepare_release(client, record, loaded.statement, file,
+                                                        arguments.written, arguments.overwrite()));
   CommandResult<Signature> signature = complete_and_sign(client, record, arguments, loaded);
   if (!signature) {
-    return tl::unexpected(arguments.signed_file
-                              ? with_file_to_finish(signature.error(), file, arguments.written)
-                              : signature.error());
+    return tl::unexpected(
+        arguments.signed_file
+            ? with_file_to_finish(signature.error(), file, arguments.written, arguments.overwrite())
+            : signature.error());
   }
-  QUORATE_TRY(const Delivered delivered, write(*signature));
-  console_of(client).result(delivered.words, delivered.json);
-  return Exit::done;
+  QUORATE_TRY(const Signed made, write(*signature));
+  return print(console_of(client), made);
 }
 
 CommandResult<Exit> send(const SendArguments& arguments, const Common& common,
@@ -164,8 +167,10 @@ CommandResult<Exit> send(const SendArguments& arguments, const Common& common,
   }
   if (is_signed_release) return send_release(client, record, arguments, loaded);
   QUORATE_TRY(const Signature signature, complete_and_sign(client, record, arguments, loaded));
-  if (is_x509_root && !arguments.written.output)
-    return tell(console, publish_x509_root(client, record, loaded, signature));
+  if (is_x509_root && !arguments.written.output) {
+    QUORATE_TRY(const CertifiedX509Root root, publish_x509_root(client, record, loaded, signature));
+    return print(console, root);
+  }
   if (is_self_signature)
     return deliver_certificate(client, record, statement, signature, arguments.written.output,
                                overwrite);
@@ -175,10 +180,13 @@ CommandResult<Exit> send(const SendArguments& arguments, const Common& common,
     return deliver_trust(client, console, record, statement, signature, target);
   }
   const auto* certificate = std::get_if<statement::SshCertificate>(&statement.body);
-  return deliver(
-      client, record, statement, signature,
-      artifact_of(record, statement, signature, certificate == nullptr ? "" : certificate->key_id),
-      target, overwrite);
+  QUORATE_TRY(const Signed made,
+              write_out(console,
+                        {record, statement, signature, target,
+                         artifact_of(record, statement, signature,
+                                     certificate == nullptr ? "" : certificate->key_id)},
+                        overwrite));
+  return print(console, made);
 }
 
 void add_show_request(CLI::App& request, Chosen& chosen) {
@@ -238,7 +246,7 @@ void add_send(CLI::App& request, Chosen& chosen) {
   add_release_options(command, arguments->written);
   add_credentials(command, arguments->credentials);
   add_recording(command, *common);
-  add_flag(command, {"--force", "overwrite what is there"}, arguments->written.is_forced);
+  add_flag(command, {"--force", "overwrite what is there"}, arguments->is_forced);
   add_path(command, {"FILE", "what --save wrote; - is standard input"}, Need::required,
            arguments->file);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {

@@ -6,7 +6,7 @@
 #include "client/cli/format_root.h"
 #include "client/cli/lead_ceremony.h"
 #include "client/cli/root_certify.h"
-#include "client/cli/x509_root.h"
+#include "client/operations/certificates/x509_root.h"
 #include "client/operations/releases/release_key.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/status/life.h"

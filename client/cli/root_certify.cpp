@@ -1,8 +1,8 @@
 #include "client/cli/root_certify.h"
 
-#include "client/cli/x509_root.h"
 #include "client/driver/holdings.h"
 #include "client/operations/base/validity.h"
+#include "client/operations/certificates/x509_root.h"
 #include "client/operations/releases/release_key.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/release.h"
@@ -75,8 +75,10 @@ CommandResult<Exit> certify_root(const CertifyArguments& arguments, const Common
     if (!arguments.user_id.empty() || !arguments.reason.empty())
       return usage("a user id and --revoke are for OpenPGP",
                    "an X.509 root keeps its subject, and ends where its clients remove it");
-    return tell(console, certify_x509_root(client, record,
-                                           {arguments.validity, arguments.key, arguments.output}));
+    QUORATE_TRY(
+        const X509RootResult result,
+        certify_x509_root(client, record, {arguments.validity, arguments.key, arguments.output}));
+    return print(console, result);
   }
   QUORATE_TRY(openpgp::KeyringEntry entry, openpgp_key(client, record));
   if (entry.is_subkey())
@@ -112,36 +114,6 @@ CommandResult<Done> publish_again(Client& client, const ceremony::EpochRecord& r
 
 }  // namespace
 
-CommandError for_administrators(CommandError why, const std::optional<Path>& output) {
-  if (why.code == "refused")
-    why.next = "--admin-key names the key of an administrator in the members' node.toml";
-  if (why.code == "pending" && output) why.next += " with -o FILE: without that it is published";
-  return why;
-}
-
-CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRecord& record,
-                                        std::string_view type, const Bytes& certificate) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  std::vector<home::RosterNode> members;
-  for (const auto& link : quorum->links()) {
-    if (record.members.find(link->node().identity) != nullptr) members.push_back(link->node());
-  }
-  std::size_t taken = 0;
-  for (const auto& [node, newest] : driver::publish(
-           *quorum, members, {std::string(type), certificate, {}}, client.options().timeout())) {
-    if (newest) {
-      ++taken;
-    } else {
-      client.observer().warn(node.name +
-                             " did not take the certificate: " + newest.error().message);
-    }
-  }
-  if (taken >= record.members.threshold) return Done{};
-  return command_error(
-      {Code::too_few_nodes, "too few members took the certificate of " + record.root},
-      "give the command again, or with -o FILE");
-}
-
 CommandResult<Exit> deliver_certificate(Client& client, const ceremony::EpochRecord& record,
                                         const statement::Statement& statement,
                                         const Signature& signature,
@@ -151,10 +123,14 @@ CommandResult<Exit> deliver_certificate(Client& client, const ceremony::EpochRec
   QUORATE_TRY(openpgp::Certificate all,
               fetch_self_signatures(client, record, client.options().timeout()));
   QUORATE_CHECK(all.check_fits(self));
-  all.signatures.emplace(self, signature.signature);
+  all.signatures.emplace(self, signature.ed25519());
   entry.add(all);
-  if (output)
-    return deliver(client, record, statement, signature, {entry.text()}, *output, overwrite);
+  if (output) {
+    QUORATE_TRY(const Signed made,
+                write_out(client.observer(), {record, statement, signature, *output, entry.text()},
+                          overwrite));
+    return print(console_of(client), made);
+  }
   QUORATE_CHECK(
       publish_certificate(client, record, openpgp::certificate_type, encode(all.packets())));
   note_others(client.observer(), signature);

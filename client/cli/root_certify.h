@@ -2,20 +2,11 @@
 
 #pragma once
 
-#include "client/cli/artifact.h"
+#include "client/cli/base/signing.h"
 
 namespace quorate::cli {
 
 void add_root_certify(CLI::App& root, Chosen& chosen);
-
-// Why a root's own certificate was not signed, with the next step.
-CommandError for_administrators(CommandError why, const std::optional<Path>& output);
-
-// To the members. `too_few_nodes` unless a threshold of them take it.
-[[nodiscard]] CommandResult<Done> publish_certificate(Client& client,
-                                                      const ceremony::EpochRecord& record,
-                                                      std::string_view type,
-                                                      const Bytes& certificate);
 
 // Adds the self-signature to those that the members hold, and publishes all; with `output` it only writes that file.
 [[nodiscard]] CommandResult<Exit> deliver_certificate(

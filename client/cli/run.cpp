@@ -8,10 +8,13 @@
 
 #include <CLI/CLI.hpp>
 
+#include "client/cli/agent/agent.h"
 #include "client/cli/base/arguments.h"
 #include "client/cli/dealing.h"
+#include "client/cli/sign/sign.h"
+#include "client/cli/ssh_cert/ssh_cert.h"
 #include "client/cli/status/introduce.h"
-#include "client/cli/x509_cert.h"
+#include "client/cli/x509_cert/x509_cert.h"
 #include "platform/command_line/parse.h"
 #include "version.h"
 

@@ -2,11 +2,11 @@
 // What it prints, in words and as JSON, is status_words.cpp.
 
 #include "client/cli/base/arguments.h"
+#include "client/cli/root_certify.h"
 #include "client/cli/status/blame.h"
 #include "client/cli/status/format_status.h"
-#include "client/cli/root_certify.h"
-#include "client/cli/x509_root.h"
 #include "client/home/file.h"
+#include "client/operations/certificates/x509_root.h"
 #include "client/status/shown.h"
 #include "proto/status/life.h"
 #include "proto/status/page.h"

@@ -44,15 +44,6 @@ class PublicKeyFile {
 
 }  // namespace
 
-std::optional<ssh::PublicKey> public_half(const Path& key) {
-  const Path file = key.extension() == ".pub" ? key : Path(key.string() + ".pub");
-  const Result<std::string> line = home::read_file(file, ssh::key_text_limit);
-  if (!line) return std::nullopt;
-  Result<ssh::PublicKey> parsed = ssh::read_signing_key(*line);
-  if (!parsed) return std::nullopt;
-  return *std::move(parsed);
-}
-
 Result<Bytes> Voucher::vouch(const attestation::Root& root, ByteView pae) const {
   for (const Path& key : keys_) {
     if (public_half(key) == root.trust.key) return sign_with_key(key, pae);

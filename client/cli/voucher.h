@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "client/cli/base/arguments.h"
+#include "client/cli/base/signing.h"
 #include "proto/attestation/policy.h"
 
 namespace quorate::cli {
@@ -23,8 +23,5 @@ class Voucher {
  private:
   std::vector<Path> keys_;
 };
-
-// The public half: the file itself, or KEY.pub beside it. Nothing where there is none.
-std::optional<ssh::PublicKey> public_half(const Path& key);
 
 }  // namespace quorate::cli

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "client/cli/x509_root.h"
+#include "client/cli/base/signing.h"
 #include "client/operations/base/validity.h"
 #include "client/x509/typed.h"
 
@@ -101,9 +101,10 @@ CommandResult<Done> certify_new_root(Client& client, const ceremony::EpochRecord
   if (record.terms.empty()) return Done{};
   std::optional<Path> key;
   if (!signers.administrator_keys.empty()) key = signers.administrator_keys.front();
-  CommandResult<Delivered> made = certify_x509_root(client, record, {"", key, std::nullopt});
+  CommandResult<X509RootResult> made = certify_x509_root(client, record, {"", key, std::nullopt});
   if (made) {
-    client.observer().warn(made->words.substr(0, made->words.size() - 1));
+    const std::string text = formatted(std::get<CertifiedX509Root>(*made));
+    client.observer().warn(text.substr(0, text.size() - 1));
     return Done{};
   }
   CommandError why = std::move(made).error();

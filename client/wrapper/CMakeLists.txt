@@ -1,8 +1,7 @@
 # `quorate` under the names gpg and ssh-keygen, for programs that call those.
 quorate_module(client/wrapper
   SOURCES gpg.cpp gpg_call.cpp ssh_keygen.cpp wrapper.cpp
-  PUBLIC quorate::client_cli
-  PRIVATE quorate::client_key_file sodium)
+  PRIVATE quorate::client_cli_base quorate::client_operations_releases quorate::client_key_file sodium)
 # Seen from bin/, where they are in an installation.
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/lib/quorate)
 foreach(name gpg ssh-keygen)

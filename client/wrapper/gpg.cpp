@@ -3,7 +3,6 @@
 #include <unistd.h>
 #include <climits>
 
-#include "client/cli/artifact.h"
 #include "client/key_file/exchange.h"
 #include "client/operations/releases/release_key.h"
 #include "client/wrapper/gpg_call.h"
@@ -35,7 +34,7 @@ cli::CommandResult<Done> check_call(const GpgCall& call, statement::Kind kind) {
 
 cli::CommandResult<Done> sign_for(cli::Client& client, const ceremony::EpochRecord& record,
                                   const openpgp::Key& key, const GpgCall& call,
-                                  const Asking& asking) {
+                                  const cli::RequestParams& request) {
   const statement::Kind kind = *statement::release_kind(record.purpose);
   QUORATE_CHECK(check_call(call, kind));
   const bool is_clear = call.form == GpgCall::Form::clear;
@@ -48,18 +47,17 @@ cli::CommandResult<Done> sign_for(cli::Client& client, const ceremony::EpochReco
     return cli::usage(target + " exists", "--yes overwrites it");
 
   QUORATE_TRY(const std::string text, home::read_file(file, statement::largest_statement));
-  QUORATE_TRY(
-      const statement::Statement asked,
-      cli::new_statement(record, {kind, asking.profile, cli::usual_life_s,
-                                  statement::ReleaseText{Bytes(text.begin(), text.end())}}));
-  QUORATE_TRY(const cli::Signature signature, sign(client, record, asked, asking.credentials));
+  QUORATE_TRY(const statement::Statement asked,
+              statement_for(record, request, kind,
+                            statement::ReleaseText{Bytes(text.begin(), text.end())}));
+  QUORATE_TRY(const cli::Signature signature, sign(client, record, asked, request.credentials));
   note_others(client.observer(), signature);
   const openpgp::Draft draft = openpgp_draft(asked);
-  const openpgp::Packets packets = {signature_packet(draft, key, signature.signature)};
+  const openpgp::Packets packets = {signature_packet(draft, key, signature.ed25519())};
   std::string made = call.is_armoured ? armour(openpgp::signature_label, packets)
                                       : std::string(text_of(encode(packets)));
   if (is_clear) made = clear_signed(text, packets);
-  QUORATE_CHECK(write_artifact({made}, target, overwrite));
+  QUORATE_CHECK(cli::write_output(made, target, overwrite));
   if (call.status_fd.empty()) return Done{};
   // git looks for the second line, with a line feed in front of it.
   const std::string lines = "[GNUPG:] BEGIN_SIGNING H10\n[GNUPG:] SIG_CREATED " +
@@ -74,7 +72,7 @@ cli::CommandResult<Done> sign_for(cli::Client& client, const ceremony::EpochReco
 }  // namespace
 
 cli::CommandResult<bool> sign_as_gpg(cli::Client& client, const std::vector<std::string>& words,
-                                     const Asking& asking) {
+                                     const cli::RequestParams& request) {
   const GpgCall call = parse_gpg_call(words);
   if (call.form == GpgCall::Form::none || call.keys.empty()) return false;
   QUORATE_TRY(const auto roots, client.roots());
@@ -89,7 +87,7 @@ cli::CommandResult<bool> sign_as_gpg(cli::Client& client, const std::vector<std:
     // Only by the whole fingerprint: an address or a short id may be of somebody's own key, too.
     const std::string fingerprint = entry->key().name();
     if (std::ranges::count(call.keys, fingerprint) > 0) {
-      QUORATE_CHECK(sign_for(client, record, entry->key(), call, asking));
+      QUORATE_CHECK(sign_for(client, record, entry->key(), call, request));
       return true;
     }
     if (call.keys.front().size() >= 8 && fingerprint.ends_with(call.keys.front()))

@@ -2,13 +2,10 @@
 
 #include <map>
 
-#include "client/cli/artifact.h"
-#include "client/cli/voucher.h"
-#include "client/operations/signing/file_digest.h"
+#include "client/operations/releases/sign_files.h"
 #include "client/wrapper/signing.h"
 #include "crypto/base/printable.h"
 #include "proto/ssh/key_text.h"
-#include "proto/statement/form.h"
 
 namespace quorate::wrapper {
 
@@ -56,7 +53,7 @@ std::optional<ssh::PublicKey> key_in_file(const cli::Path& file) {
 
 cli::CommandResult<bool> sign_as_ssh_keygen(cli::Client& client,
                                             const std::vector<std::string>& words,
-                                            const Asking& asking) {
+                                            const cli::RequestParams& request) {
   KeygenCall call = parse_keygen_call(words);
   if (call.values['Y'] != "sign") return false;
   const auto key = key_in_file(call.values['f']);
@@ -67,21 +64,16 @@ cli::CommandResult<bool> sign_as_ssh_keygen(cli::Client& client,
   if (record == roots.end()) return false;
   if (!call.unknown.empty())
     return cli::usage("a root does not sign with ssh-keygen's option " + printable(call.unknown));
+  const cli::SignParams params{request, call.files, call.values['n']};
   for (const std::string& file : call.files) {
     const std::string target = file == "-" ? file : file + ".sig";
     if (!check_target(target, cli::Overwrite::no))
       return cli::usage(target + " exists", "remove it first");
-    QUORATE_TRY(const cli::FileDigest digest, cli::digest_file(file, {}));
-    const statement::File body{
-        call.values['n'], digest.hash, digest.size,
-        printable(cli::Path(file).filename().string()).substr(0, statement::label_limit)};
-    QUORATE_TRY(const statement::Statement asked,
-                cli::new_statement(
-                    *record, {statement::Kind::file, asking.profile, cli::usual_life_s, body}));
-    QUORATE_TRY(const cli::Signature signature, sign(client, *record, asked, asking.credentials));
-    QUORATE_CHECK(write_out(client, *record, asked, signature,
-                            cli::artifact_of(*record, asked, signature, ""), target,
-                            cli::Overwrite::no));
+    QUORATE_TRY(const cli::SigningJob job, file_job(client, *record, params, file));
+    QUORATE_TRY(const cli::SigningResult result, sign_or_save(client, *record, request, job));
+    if (target == "-")
+      QUORATE_CHECK(
+          cli::write_output(std::get<cli::Signed>(result).artifact, target, job.overwrite));
   }
   return true;
 }

@@ -17,7 +17,7 @@ std::string variable(const char* name) {
   return value == nullptr ? "" : value;
 }
 
-// Else we would find ourselves again, also when ssh-keygen is to sign the evidence.
+// Takes our folder out of PATH. Else we would run ourselves again, also to sign the evidence.
 void leave_path() {
   std::string rest;
   const std::string path = variable("PATH");
@@ -45,11 +45,12 @@ cli::CommandResult<bool> sign_if_for_root(const std::string& name,
       console.warn("no root is asked: " + client.error().what);
     return false;
   }
-  Asking asking{{}, variable("QUORATE_PROFILE")};
-  if (const std::string key = variable("QUORATE_KEY"); !key.empty()) asking.credentials.key = key;
-  asking.credentials.token.command = variable("QUORATE_TOKEN_COMMAND");
-  return name == "gpg" ? sign_as_gpg(*client, words, asking)
-                       : sign_as_ssh_keygen(*client, words, asking);
+  // The calling programs pass none of our options, so these come from the environment.
+  cli::RequestParams request{.profile = variable("QUORATE_PROFILE")};
+  if (const std::string key = variable("QUORATE_KEY"); !key.empty()) request.credentials.key = key;
+  request.credentials.token.command = variable("QUORATE_TOKEN_COMMAND");
+  return name == "gpg" ? sign_as_gpg(*client, words, request)
+                       : sign_as_ssh_keygen(*client, words, request);
 }
 
 }  // namespace

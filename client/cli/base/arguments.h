@@ -99,9 +99,6 @@ void add_foreign_flags(CLI::App& command, const std::vector<ForeignFlag>& flags)
 void add_status(CLI::App& program, Chosen& chosen);
 void add_root(CLI::App& program, Chosen& chosen);
 void add_root_create(CLI::App& root, Chosen& chosen);
-void add_sign(CLI::App& program, Chosen& chosen);
-void add_ssh_cert(CLI::App& program, Chosen& chosen);
-void add_agent(CLI::App& program, Chosen& chosen);
 void add_request(CLI::App& program, Chosen& chosen);
 void add_approve(CLI::App& program, Chosen& chosen);
 void add_audit(CLI::App& program, Chosen& chosen);

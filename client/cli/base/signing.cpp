@@ -1,31 +1,40 @@
 #include "client/cli/base/signing.h"
 
-#include "client/cli/base/format_verdict.h"
-#include "crypto/base/hex.h"
-
 namespace quorate::cli {
+namespace {
+
+CommandResult<std::string> read_token_from_input() {
+  Result<std::string> text = home::read_file("-", token_source_limit);
+  if (text) return *std::move(text);
+  if (text.error().code != Code::too_large) return command_error(text.error());
+  return usage("standard input is too long for an ID token");
+}
+
+}  // namespace
 
 void add_recording(CLI::App& command, Common& common) {
-  add_path(command,
-           {"--record",
-            "write what nodes answered and what came of it to this new file, for `quorate-sim "
-            "replay`",
-            "FILE"},
-           common.record);
+  add_path(
+      command,
+      {"--record", "record the nodes' answers in this new file, for `quorate-sim replay`", "FILE"},
+      common.record);
 }
 
 void add_credentials(CLI::App& command, Credentials& credentials) {
-  add_path(command, {"--key", "your key; else `requester` in the home", "KEY"}, credentials.key);
+  credentials.token.supply = read_token_from_input;
+  add_path(
+      command,
+      {"--key", "the SSH key that signs your request (default: `requester` in the home)", "KEY"},
+      credentials.key);
   add_path(command,
            {"--token",
-            "an ID token in this file, or - for standard input, in place of a key or, with --key, "
-            "beside it",
+            "identify yourself with the ID token in this file (- is standard input); with --key, "
+            "both are sent",
             "FILE"},
            credentials.token.file);
   add_text(command,
            {"--token-command",
-            "the same, as `/bin/sh -c CMD` writes it; {audience} or {nonce} in CMD is what the "
-            "token must have",
+            "run `/bin/sh -c CMD` to get the ID token; {audience} and {nonce} in CMD are replaced "
+            "by the values that it must carry",
             "CMD"},
            Need::optional, credentials.token.command);
 }
@@ -34,29 +43,22 @@ void add_saving(CLI::App& command, std::optional<Path>& save, std::string& life,
                 Credentials& credentials) {
   add_path(command, {"--save", "write the request to this file, and send nothing", "FILE"}, save);
   add_text(command,
-           {"--life", "how long the request may be sent: 1h, or 24h with --save; 7d at most", "P"},
+           {"--life",
+            "how long the request stays valid (default: 1h, or 24h with --save; at most 7d)", "P"},
            Need::optional, life);
   add_flag(command,
-           {"--unsigned", "with --save: without evidence; `quorate request sign` adds it later"},
+           {"--unsigned",
+            "with --save: add no key signature or ID token; `quorate request sign` adds it later"},
            credentials.is_left_out);
 }
 
-Json json_of(const ceremony::EpochRecord& record, const Signature& signature) {
-  Json signers = Json::array();
-  Json verdicts = Json::array();
-  for (const NodeOutcome& signer : signature.signers) {
-    signers.push_back(signer.node);
-    Json verdict = {{"node", signer.node}};
-    if (signer.verdict) verdict.update(json_of(*signer.verdict));
-    verdicts.push_back(std::move(verdict));
-  }
-  Json others = Json::array();
-  for (const NodeOutcome& node : signature.other_nodes) others.push_back(json_of(node));
-  return {{"root", record.root},
-          {"request", to_hex(signature.request_id)},
-          {"signers", signers},
-          {"verdicts", verdicts},
-          {"other_nodes", others}};
+void add_request_params(CLI::App& command, Common& common, Need root, RequestParams& params) {
+  add_text(command, {"--root", "the root to sign with", "NAME"}, root, params.root);
+  add_text(command, {"--profile", "the profile in the nodes' policy, if several apply", "NAME"},
+           Need::optional, params.profile);
+  add_credentials(command, params.credentials);
+  add_recording(command, common);
+  add_saving(command, params.save, params.life, params.credentials);
 }
 
 }  // namespace quorate::cli

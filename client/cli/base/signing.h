@@ -1,21 +1,47 @@
-// The flags and the JSON that all signing commands share.
+// The flags and the output that all signing commands share.
 
 #pragma once
 
 #include "client/cli/base/arguments.h"
-#include "client/operations/signing/request_signature.h"
+#include "client/operations/certificates/x509_root.h"
+#include "client/operations/signing/job.h"
 
 namespace quorate::cli {
 
-// --record: for commands that sign.
+// --record
 void add_recording(CLI::App& command, Common& common);
-
+// --key, --token and --token-command.
 void add_credentials(CLI::App& command, Credentials& credentials);
 // --save, --life and --unsigned.
 void add_saving(CLI::App& command, std::optional<Path>& save, std::string& life,
                 Credentials& credentials);
+// All of those, and --root and --profile.
+void add_request_params(CLI::App& command, Common& common, Need root, RequestParams& params);
 
-// request, root, signers, nodes: what every signing command answers with.
+// Writes a file; "-" is standard output.
+[[nodiscard]] CommandResult<Done> write_output(std::string_view text, const Path& path,
+                                               Overwrite overwrite);
+
+// root, request, signers, verdicts and other_nodes: in the answer of every signing command.
 Json json_of(const ceremony::EpochRecord& record, const Signature& signature);
+Json json_of(const Signed& made);
+// `FILE: what it is, signed by ...`
+std::string formatted(const Signed& made);
+std::string formatted(const CertifiedX509Root& root);
+
+// These print a command's result. What has the target "-" goes to standard output.
+CommandResult<Exit> print(const Console& console, const Signed& made);
+CommandResult<Exit> print(const Console& console, const SavedRequest& saved);
+CommandResult<Exit> print(const Console& console, const CertifiedX509Root& root);
+// Only the JSON: print_each() has printed the lines. The exit code is that of the first failure.
+CommandResult<Exit> print(const Console& console, const std::vector<FileResult>& files);
+OnSigned print_each(const Console& console);
+template <typename... Results>
+CommandResult<Exit> print(const Console& console, const std::variant<Results...>& result) {
+  return std::visit([&](const auto& one) { return print(console, one); }, result);
+}
+// A request's file, with the text and the JSON of the command that wrote it.
+CommandResult<Exit> print(const Console& console, const SavedRequest& saved,
+                          const std::string& text, Json json);
 
 }  // namespace quorate::cli

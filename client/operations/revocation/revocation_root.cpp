@@ -103,7 +103,7 @@ CommandResult<Done> finish_krl(const Client& client, const home::HeldTrust& held
                                const statement::Statement& statement, const Signature& signature) {
   QUORATE_TRY(const Bytes krl, build_krl(client.home(), statement));
   const std::string armour =
-      ssh::file_signature("krl", record.group_key(), signature.signature).armour();
+      ssh::file_signature("krl", record.group_key(), signature.ed25519()).armour();
   QUORATE_CHECK(held.folder().write_krl(text_of(krl), armour));
   return Done{};
 }
@@ -120,7 +120,7 @@ CommandResult<Path> finish_trust_request(Client& client, const ceremony::EpochRe
   if (statement.kind == statement::Kind::crl) {
     QUORATE_CHECK(
         write_crl(held.folder(), record,
-                  x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes())));
+                  x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes)));
     return held.folder().crl(record.root);
   }
   if (statement.kind == statement::Kind::revocation) {

@@ -9,12 +9,13 @@
 #include "client/operations/base/validity.h"
 #include "client/operations/signing/blame.h"
 #include "client/operations/signing/crl_files.h"
+#include "client/operations/signing/failure.h"
 #include "client/operations/signing/krl_from_home.h"
-#include "client/operations/signing/refusal_advice.h"
-#include "client/operations/signing/token.h"
 #include "client/recording/recording.h"
 #include "crypto/base/hex.h"
+#include "crypto/base/invariant.h"
 #include "crypto/base/system_entropy.h"
+#include "proto/ssh/key_text.h"
 #include "proto/ssh_keygen/ssh_keygen.h"
 #include "proto/statement/build_krl.h"
 #include "proto/statement/describe.h"
@@ -35,7 +36,7 @@ Result<Bytes> bytes_to_sign(const Client& client, const ceremony::EpochRecord& r
   return statement::to_be_signed(statement, record.public_key(), record.terms);
 }
 
-// A statement that our own rules refuse never left this machine: the command line was wrong.
+// If the statement breaks the protocol's rules, the caller's parameters were wrong.
 template <typename T>
 CommandResult<T> ours(Result<T> result) {
   if (result) return *std::move(result);
@@ -61,11 +62,11 @@ std::string issuer_of(const request::Evidence& token) {
   return claims ? claims->issuer : "";
 }
 
-// A newer token takes the place of what its provider issued before: nodes judge each that is there,
+// A new ID token replaces earlier ones of the same provider: nodes check every ID token in a request,
 // and refuse the whole request for one that has expired.
 CommandResult<Done> add_token(const Client& client, const statement::Statement& statement,
                               const TokenSource& source, request::Request& request) {
-  if (source.file) {  // whoever fetches it must know what it has to say
+  if (source.file) {  // the person who fetches it needs the nonce
     client.observer().note("the token's nonce must be " + statement::token_nonce(statement));
   } else {
     client.observer().progress("waiting for the command of --token-command");
@@ -79,148 +80,37 @@ CommandResult<Done> add_token(const Client& client, const statement::Statement& 
   return Done{};
 }
 
-NodeOutcome node_outcome(const coordinator::NodeReport& node) {
-  std::string code(coordinator::name(node.conduct));
-  if (node.conduct == coordinator::Conduct::refused) {
-    const std::optional<Code> known = code_of_number(node.code);
-    code = known ? std::string(name(*known)) : "code " + std::to_string(node.code);
-  }
-  return {node.name, std::move(code), node.reason, node.verdict};
-}
-
-bool lacks_approvals(const coordinator::NodeReport& node) {
-  return node.conduct == coordinator::Conduct::refused &&
-         node.code == number(Code::approval_missing);
-}
-
-// Approvals are all that is missing, and enough nodes are left that may sign then.
-bool is_short_of_approvals(const coordinator::Report& report) {
-  const auto against = std::ranges::count_if(report.nodes, [](const auto& node) {
-    return (node.conduct == coordinator::Conduct::refused && !lacks_approvals(node)) ||
-           node.conduct == coordinator::Conduct::lied;
-  });
-  return std::ranges::any_of(report.nodes, lacks_approvals) &&
-         std::ssize(report.nodes) - against >= report.threshold;
-}
-
-// The core knows only the names of whom it may ask.
-void name_the_others(const Client& client, const ceremony::EpochRecord& record,
-                     std::vector<coordinator::NodeReport>& nodes) {
-  for (coordinator::NodeReport& node : nodes) {
-    const ceremony::Member* const member = record.members.find(node.node);
-    if (node.conduct == coordinator::Conduct::not_asked && member != nullptr) {
-      node.name = node_name(client.roster(), member->identity);
-    }
-  }
-}
-
-bool is_anybody_not_pinned(const driver::NodeConnections& quorum) {
-  return std::ranges::any_of(quorum.links(), [](const auto& link) {
-    return link->problem() && link->problem()->code == Code::not_pinned;
-  });
-}
-
-CommandError explain(Client& client, const ceremony::EpochRecord& record,
-                     const driver::NodeConnections& quorum, coordinator::Report report) {
-  name_the_others(client, record, report.nodes);
-  CommandError out = error_of(report);
-  std::string unlisted;
-  for (const ceremony::Member& member : record.members.members) {
-    if (client.roster().find(member.identity) != nullptr) continue;
-    unlisted += (unlisted.empty() ? "" : ", ") + to_hex(member.identity.bytes());
-  }
-  if (!unlisted.empty()) {
-    out.next = (out.exit == Exit::too_few ? "" : out.next + "; also, ") +
-               "the root has members that " + client.home().roster().string() +
-               " lacks: ask their operators for the [[node]] entries with the identities " +
-               unlisted + ", and add them";
-  }
-  if (is_anybody_not_pinned(quorum)) {
-    out.next =
-        "the keys do not fit: the node's operator adds this client's under [[client]] in "
-        "node.toml, or the node's own in roster.toml is wrong";
-  }
-  return out;
-}
-
-// A request on its way: what it asks for, and the file that holds it, where there is one.
+// A request that is being sent.
 struct Underway {
   const ceremony::EpochRecord& record;
+  const statement::Statement& statement;
   const request::Request& request;
-  std::optional<Path> file;
-  ByteView first = {};  // minisign's first signature, where the second is asked for
+  std::optional<Path> file;  // that holds the request, if any
+  ByteView first = {};       // minisign's first signature, while the second is asked for
 };
 
-// Every node that did not see the request yet sees it now: a token that it carries counts from
-// then.
-void show_to_the_rest(const Client& client, driver::NodeConnections& quorum,
-                      const coordinator::Task& task, const request::Request& request,
-                      coordinator::Report& report) {
-  std::set<frost::Identifier> rest;
-  for (const coordinator::NodeReport& node : report.nodes) {
-    if (node.conduct == coordinator::Conduct::answered) rest.insert(node.node);
-  }
-  if (rest.empty()) return;
-  const auto shown =
-      driver::show(quorum, task, request::encode(request), rest, client.options().timeout());
-  for (const coordinator::NodeReport& node : shown) {
-    const auto place = std::ranges::find(report.nodes, node.node, &coordinator::NodeReport::node);
-    if (place != report.nodes.end()) *place = node;
-  }
-}
+// How the nodes answered.
+struct Answers {
+  coordinator::Task task;  // in the epoch that the nodes turned out to be in
+  driver::SigningEnd end;
+  std::optional<ceremony::Certificate> certificate;  // of that epoch, if it was fetched on the way
+};
 
-// Who can complete it, the nodes' reasons say.
-CommandResult<CommandError> explain_waiting(const Client& client, const Underway& underway,
-                                            const statement::Statement& statement,
-                                            CommandError out) {
-  const std::string id = to_hex(statement::request_id(underway.request.statement));
-  const Path file =
-      underway.file.value_or(client.home().requests() / (id.substr(0, 16) + ".request"));
-  if (!underway.file) {
-    QUORATE_CHECK(home::write_request(file, underway.request, home::Existing::replace));
-  }
-  out.exit = Exit::refused;
-  out.code = "pending";
-  out.what = "the request waits for approvals, and can be completed until " +
-             statement::utc(statement.not_after) + " (" + relative(statement.not_after, now_s()) +
-             "); it is kept in " + file.string();
-  out.next = "those whom the nodes name run `quorate approve " + file.string() +
-             "`, then `quorate request sign " + file.string() + "`";
-  out.file = file;
-  return out;
-}
-
-// Whom a certificate may be asked for: who answered, and did not lie.
-std::set<frost::Identifier> honest(const coordinator::Failed& failed) {
-  std::set<frost::Identifier> members;
-  for (const coordinator::NodeReport& node : failed.report.nodes) {
-    if (node.conduct == coordinator::Conduct::answered ||
-        node.conduct == coordinator::Conduct::refused) {
-      members.insert(node.node);
-    }
-  }
-  return members;
-}
-
-void add_evidence_files(const std::map<std::string, Path>& files, std::vector<NodeOutcome>& nodes) {
-  for (NodeOutcome& node : nodes) {
-    const auto file = files.find(node.node);
-    if (file != files.end()) node.evidence = file->second.string();
-  }
-}
-
-CommandResult<Signature> gather_signature(Client& client, std::optional<driver::Signing>& signing,
-                                          const Underway& underway,
-                                          const statement::Statement& statement,
-                                          Bytes to_be_signed) {
+coordinator::Task task_of(const Client& client, const driver::Signing& signing,
+                          const Underway& underway, Bytes to_be_signed) {
   statement::RequestId id = statement::request_id(underway.request.statement);
   if (!underway.first.empty()) id = statement::comment_request_id(id, underway.first);
-  coordinator::Task task{underway.record, client.roster().quorum, signing->names(), id,
-                         to_be_signed};
+  coordinator::Task task{underway.record, client.roster().quorum, signing.names(), id,
+                         std::move(to_be_signed)};
   append(task.first, underway.first);
   task.blamed = blamed_members(client, task.record);
-  task.asks_everybody = statement.kind == statement::Kind::x509_root;
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  task.asks_everybody = underway.statement.kind == statement::Kind::x509_root;
+  return task;
+}
+
+// Ends `signing`, so that the connections are free for other questions.
+CommandResult<Answers> send_request(const Client& client, std::optional<driver::Signing>& signing,
+                                    const Underway& underway, const coordinator::Task& task) {
   std::optional<recording::ClientRecorder> recorder;
   if (const std::optional<Path>& file = client.options().record; file && underway.first.empty()) {
     QUORATE_TRY(recorder, recording::ClientRecorder::create(*file, recording::Writer::usual_limit));
@@ -230,66 +120,130 @@ CommandResult<Signature> gather_signature(Client& client, std::optional<driver::
               signing->finish(task, request::encode(underway.request), client.options().timeout(),
                               client.progress()));
   const epochs::Follower& followed = signing->followed();
-  task = followed.task();
-  const ceremony::EpochRecord& record = task.record;
-  std::optional<ceremony::Certificate> certificate;
-  if (const auto* certified = followed.certified()) certificate = certified->certificate;
+  Answers answers{followed.task(), std::move(end), std::nullopt};
+  if (const auto* certified = followed.certified()) answers.certificate = certified->certificate;
   if (const auto* proven = followed.proven()) {
-    // A home that can't be written follows again next time.
+    // A read-only home follows the root to its new epoch again next time.
     const auto pinned = client.known_roots().pin(proven->certificate);
     if (!pinned && pinned.error().code != Code::io) client.observer().warn(pinned.error().message);
   }
   signing.reset();
-  if (recorder && !recorder->complaint().empty()) {
-    client.observer().warn(recorder->complaint());
+  if (recorder && !recorder->complaint().empty()) client.observer().warn(recorder->complaint());
+  return answers;
+}
+
+std::set<frost::Identifier> nodes_with(const coordinator::Report& report,
+                                       coordinator::Conduct conduct) {
+  std::set<frost::Identifier> members;
+  for (const coordinator::NodeReport& node : report.nodes) {
+    if (node.conduct == conduct) members.insert(node.node);
   }
-  if (auto* failed = std::get_if<coordinator::Failed>(&end)) {
-    const bool is_waiting = is_short_of_approvals(failed->report);
-    const auto files =
-        keep_evidence(client, record, failed->report.nodes, honest(*failed), certificate);
-    if (is_waiting) show_to_the_rest(client, *quorum, task, underway.request, failed->report);
-    CommandError out = explain(client, record, *quorum, std::move(failed->report));
-    add_evidence_files(files, out.nodes);
-    if (is_waiting) {
-      QUORATE_TRY(out, explain_waiting(client, underway, statement, std::move(out)));
-    }
-    return tl::unexpected<CommandError>(std::move(out));
+  return members;
+}
+
+// A node counts an ID token from when it first sees the request, so all see it before it waits.
+void show_to_the_rest(const Client& client, driver::NodeConnections& quorum,
+                      const coordinator::Task& task, const request::Request& request,
+                      coordinator::Report& report) {
+  const auto rest = nodes_with(report, coordinator::Conduct::answered);
+  if (rest.empty()) return;
+  const auto shown =
+      driver::show(quorum, task, request::encode(request), rest, client.options().timeout());
+  for (const coordinator::NodeReport& node : shown) {
+    const auto place = std::ranges::find(report.nodes, node.node, &coordinator::NodeReport::node);
+    if (place != report.nodes.end()) *place = node;
   }
-  const auto& finished = std::get<coordinator::Finished>(end);
-  std::set<frost::Identifier> signers;
-  for (const auto& [who, verdict] : finished.verdicts) signers.insert(who);
-  const auto files = keep_evidence(client, record, finished.nodes, signers, certificate);
-  Signature signature{finished.signature,           std::move(to_be_signed), id, {}, {},
+}
+
+// Keeps the request in a file for its approvers. The nodes' reasons in `out` say who they are.
+tl::unexpected<CommandError> keep_pending(const Client& client, const Underway& underway,
+                                          CommandError out) {
+  const Path file = underway.file.value_or(pending_file(client, underway.request));
+  if (!underway.file) {
+    const Status kept = home::write_request(file, underway.request, home::Existing::replace);
+    if (!kept) return command_error(kept.error());
+  }
+  const std::uint64_t end_s = underway.statement.not_after;
+  out.exit = Exit::refused;
+  out.code = "pending";
+  out.what = "the request waits for approvals, and can be completed until " +
+             statement::utc(end_s) + " (" + relative(end_s, now_s()) + "); it is kept in " +
+             file.string();
+  out.next = "those whom the nodes name run `quorate approve " + file.string() +
+             "`, then `quorate request sign " + file.string() + "`";
+  out.file = file;
+  return tl::unexpected(std::move(out));
+}
+
+void add_evidence_files(const std::map<std::string, Path>& files, std::vector<NodeOutcome>& nodes) {
+  for (NodeOutcome& node : nodes) {
+    const auto file = files.find(node.node);
+    if (file != files.end()) node.evidence = file->second.string();
+  }
+}
+
+tl::unexpected<CommandError> failure_of(Client& client, driver::NodeConnections& quorum,
+                                        const Underway& underway, Answers answers) {
+  coordinator::Report& report = std::get<coordinator::Failed>(answers.end).report;
+  const ceremony::EpochRecord& record = answers.task.record;
+  const bool is_pending = is_short_of_approvals(report);
+  auto honest = nodes_with(report, coordinator::Conduct::answered);
+  honest.merge(nodes_with(report, coordinator::Conduct::refused));
+  const auto files = keep_evidence(client, record, report.nodes, honest, answers.certificate);
+  if (is_pending) show_to_the_rest(client, quorum, answers.task, underway.request, report);
+  CommandError out = explain_failure(client, record, quorum, report);
+  add_evidence_files(files, out.nodes);
+  if (is_pending) return keep_pending(client, underway, std::move(out));
+  return tl::unexpected(std::move(out));
+}
+
+Signature signature_of(Client& client, const coordinator::Task& asked, const Answers& answers) {
+  const auto& finished = std::get<coordinator::Finished>(answers.end);
+  const ceremony::EpochRecord& record = answers.task.record;
+  Signature signature{finished.rsa_signature,       asked.to_be_signed, asked.request_id, {}, {},
                       record.members.members.size()};
-  signature.rsa_signature = finished.rsa_signature;
+  if (signature.bytes.empty()) append(signature.bytes, finished.signature);
+  std::set<frost::Identifier> signers;
   for (const coordinator::NodeReport& node : finished.nodes) {
-    const bool is_worth_a_word =
-        node.conduct != coordinator::Conduct::answered &&
-        node.conduct != coordinator::Conduct::not_asked &&
-        (node.conduct != coordinator::Conduct::silent || task.asks_everybody);
+    const bool is_notable = node.conduct != coordinator::Conduct::answered &&
+                            node.conduct != coordinator::Conduct::not_asked &&
+                            (node.conduct != coordinator::Conduct::silent || asked.asks_everybody);
     const bool has_signed = finished.verdicts.contains(node.node);
-    if (has_signed) signature.signers.push_back(node_outcome(node));
-    if (node.evidence || (is_worth_a_word && !has_signed))
+    if (has_signed) {
+      signers.insert(node.node);
+      signature.signers.push_back(node_outcome(node));
+    }
+    if (node.evidence || (is_notable && !has_signed))
       signature.other_nodes.push_back(node_outcome(node));
   }
-  add_evidence_files(files, signature.other_nodes);
+  add_evidence_files(keep_evidence(client, record, finished.nodes, signers, answers.certificate),
+                     signature.other_nodes);
   return signature;
 }
 
-CommandResult<Signature> finish(Client& client, std::optional<driver::Signing>& signing,
-                                Underway underway, const statement::Statement& statement,
-                                Bytes to_be_signed) {
-  QUORATE_TRY(Signature signature,
-              gather_signature(client, signing, underway, statement, std::move(to_be_signed)));
-  const auto* file = std::get_if<minisign::File>(&statement.body);
-  if (file == nullptr) return signature;
+// `signing` is there already if it fetched commitments while the evidence was made.
+CommandResult<Signature> gather_one(Client& client, std::optional<driver::Signing>& signing,
+                                    const Underway& underway, Bytes to_be_signed) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  signing.emplace(*quorum, underway.record);
-  underway.first = signature.signature;
-  QUORATE_TRY(const Signature second,
-              gather_signature(client, signing, underway, statement,
-                               minisign::commented(underway.first, file->comment)));
-  signature.second = second.signature;
+  if (!signing) signing.emplace(*quorum, underway.record);
+  const coordinator::Task task = task_of(client, *signing, underway, std::move(to_be_signed));
+  QUORATE_TRY(Answers answers, send_request(client, signing, underway, task));
+  if (std::holds_alternative<coordinator::Finished>(answers.end))
+    return signature_of(client, task, answers);
+  return failure_of(client, *quorum, underway, std::move(answers));
+}
+
+// minisign needs a second signature, over the first one and the comment.
+CommandResult<Signature> gather_all(Client& client, std::optional<driver::Signing>& signing,
+                                    Underway underway, Bytes to_be_signed) {
+  QUORATE_TRY(Signature signature, gather_one(client, signing, underway, std::move(to_be_signed)));
+  const auto* file = std::get_if<minisign::File>(&underway.statement.body);
+  if (file == nullptr) return signature;
+  underway.first = signature.bytes;
+  QUORATE_TRY(
+      const Signature second,
+      gather_one(client, signing, underway, minisign::commented(underway.first, file->comment)));
+  append(signature.bytes, second.bytes);
   for (const NodeOutcome& node : second.other_nodes) {
     if (std::ranges::count(signature.other_nodes, node.node, &NodeOutcome::node) == 0)
       signature.other_nodes.push_back(node);
@@ -298,6 +252,27 @@ CommandResult<Signature> finish(Client& client, std::optional<driver::Signing>& 
 }
 
 }  // namespace
+
+ed25519::Signature Signature::ed25519(std::size_t place) const {
+  ed25519::Signature one;
+  QUORATE_INVARIANT(bytes.size() >= (place + 1) * one.size());
+  std::ranges::copy(ByteView(bytes).subspan(place * one.size(), one.size()), one.begin());
+  return one;
+}
+
+std::optional<ssh::PublicKey> public_half(const Path& key) {
+  const Path file = key.extension() == ".pub" ? key : Path(key.string() + ".pub");
+  const Result<std::string> line = home::read_file(file, ssh::key_text_limit);
+  if (!line) return std::nullopt;
+  Result<ssh::PublicKey> parsed = ssh::read_signing_key(*line);
+  if (!parsed) return std::nullopt;
+  return *std::move(parsed);
+}
+
+Path pending_file(const Client& client, const request::Request& request) {
+  const std::string id = to_hex(statement::request_id(request.statement));
+  return client.home().requests() / (id.substr(0, 16) + ".request");
+}
 
 CommandResult<std::uint64_t> life_of(const std::string& option, Sent sent) {
   if (option.empty()) return sent == Sent::now ? usual_life_s : saved_life_s;
@@ -374,7 +349,7 @@ CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& recor
   if (credentials.token) {
     QUORATE_CHECK(add_token(client, statement, credentials.token, request));
   }
-  // The tool first: it takes longest, and works while we connect.
+  // ssh-keygen starts first: it takes longest, and works while the connections open.
   std::optional<ssh_keygen::SshKeygen> evidence;
   if (credentials.wants_key()) {
     QUORATE_TRY(ssh_keygen::SshKeygen started,
@@ -389,32 +364,16 @@ CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& recor
     quorum->run_until_readable(evidence->pidfd());
     QUORATE_CHECK(finish_evidence(*evidence, request));
   }
-  return finish(client, signing, {record, request, std::nullopt}, statement,
-                std::move(to_be_signed));
+  return gather_all(client, signing, {record, statement, request, std::nullopt},
+                    std::move(to_be_signed));
 }
 
 CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
                               const statement::Statement& statement,
                               const request::Request& request, const std::optional<Path>& file) {
   QUORATE_TRY(Bytes to_be_signed, ours(bytes_to_sign(client, record, statement)));
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::optional<driver::Signing> signing;
-  signing.emplace(*quorum, record);
-  return finish(client, signing, {record, request, file}, statement, std::move(to_be_signed));
-}
-
-CommandError error_of(const coordinator::Report& report) {
-  const bool is_refused = report.outcome == coordinator::Outcome::refused;
-  CommandError out{is_refused ? Exit::refused : Exit::too_few,
-                   is_refused ? "refused" : std::string(name(Code::too_few_nodes)),
-                   report.summary(),
-                   "",
-                   {}};
-  out.next = is_refused ? advice_on_refusals(report)
-                        : "start the nodes that are missing, or ask their operators; `quorate "
-                          "status` shows them";
-  for (const coordinator::NodeReport& node : report.nodes) out.nodes.push_back(node_outcome(node));
-  return out;
+  return gather_all(client, signing, {record, statement, request, file}, std::move(to_be_signed));
 }
 
 std::string format_signers(const Signature& signature) {

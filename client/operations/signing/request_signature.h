@@ -1,42 +1,39 @@
-// From a statement to a signature: evidence by the requester's key while connections open and
-// commitments arrive, then the coordinator's work. Two round trips in all.
+// Has a statement signed by its root. The requester's key signs the request while the connections
+// open and the commitments arrive, so a signature takes two round trips in all.
+//
+//   new_statement(), then sign()                    sends the request at once
+//   new_statement(), make_request(), later sign()   for a request that is saved or approved first
 
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "client/coordinator/report.h"
 #include "client/operations/base/client.h"
 #include "client/operations/signing/token.h"
 #include "crypto/ed25519/signing_key.h"
-#include "proto/ceremony/epoch_record.h"
 #include "proto/request/request.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::operations {
 
 struct Signature {
-  ed25519::Signature signature;
+  Bytes bytes;  // in the root's algorithm; for minisign its two signatures, one after the other
   Bytes to_be_signed;
   statement::RequestId request_id;
-  std::vector<NodeOutcome> signers;               // the nodes that made it, with their verdicts
-  std::vector<NodeOutcome> other_nodes;           // what the rest did, where it is worth a word
-  std::size_t members = 0;                        // of the epoch in which it was made
-  std::optional<ed25519::Signature> second = {};  // minisign's, over `signature` and the comment
-  Bytes rsa_signature{};                          // of an RSA root, in the place of `signature`
+  std::vector<NodeOutcome> signers;      // the nodes that made it, with their verdicts
+  std::vector<NodeOutcome> other_nodes;  // those that refused, lied or could not be reached
+  std::size_t members = 0;               // of the epoch in which it was made
 
-  ByteView bytes() const {
-    return rsa_signature.empty() ? ByteView(signature) : ByteView(rsa_signature);
-  }
+  // For formats that know only Ed25519. minisign's second signature has the place 1.
+  ed25519::Signature ed25519(std::size_t place = 0) const;
 };
 
-// How long a request may be sent, in seconds.
+// How long a request may be sent, in seconds. A saved one lives longer: it may wait for approvals.
 inline constexpr std::uint64_t usual_life_s = std::uint64_t{60} * 60;
-// One that is saved may wait for approvals.
 inline constexpr std::uint64_t saved_life_s = std::uint64_t{24} * 60 * 60;
 
-// `--life`, or what is usual. `usage` where it is no period, or longer than seven days.
+// Reads --life, which may be empty. Fails with `usage` unless it is a period of at most seven days.
 enum class Sent { now, later };
 [[nodiscard]] CommandResult<std::uint64_t> life_of(const std::string& option, Sent sent);
 
@@ -48,19 +45,22 @@ struct StatementParams {
   std::uint64_t begin_s = now_s();
 };
 
-// What the command line fills in: the root from the record, a random nonce.
-// `usage` where the root's purpose is not that of the kind.
+// Adds the root and a random nonce. Fails with `usage` if the root has another purpose than the kind needs.
 [[nodiscard]] CommandResult<statement::Statement> new_statement(const ceremony::EpochRecord& record,
                                                                 StatementParams params);
 
-// By what the requester says who he is.
+// How the requester proves who they are.
 struct Credentials {
-  std::optional<Path> key;   // --key; without it, and without a token, `requester` in the home
-  TokenSource token;         // --token, --token-command
+  std::optional<Path> key =
+      {};  // if there is neither a key nor an ID token: `requester` in the home
+  TokenSource token = {};
   bool is_left_out = false;  // --unsigned: evidence is added later
 
   bool wants_key() const { return !is_left_out && (key || !token); }
 };
+
+// Reads the file itself if it ends with .pub, else KEY.pub beside it.
+std::optional<ssh::PublicKey> public_half(const Path& key);
 
 // The statement with the requester's evidence. Asks no node.
 [[nodiscard]] CommandResult<request::Request> make_request(const Client& client,
@@ -76,21 +76,20 @@ struct Credentials {
                                                const Credentials& credentials,
                                                request::Request& request);
 
-// A request that waits for approvals is kept in `requests/` of the home.
+// A request that lacks only approvals fails with the code `pending`, and is kept in pending_file().
 [[nodiscard]] CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
                                             const statement::Statement& statement,
                                             const Credentials& credentials);
-// A request that was made before, and the file that it is in, if any.
+// The same for a request that was made before. If it is in a `file` already, it stays there.
 [[nodiscard]] CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
                                             const statement::Statement& statement,
                                             const request::Request& request,
                                             const std::optional<Path>& file);
-
-CommandError error_of(const coordinator::Report& report);
+Path pending_file(const Client& client, const request::Request& request);
 
 // `signed by alpha, bravo (2 of 3)`
 std::string format_signers(const Signature& signature);
-// Says who lied or failed beside a signature that came about all the same.
+// Warns of the nodes that lied or refused while the others signed.
 void note_others(const Observer& observer, const Signature& signature);
 
 }  // namespace quorate::operations

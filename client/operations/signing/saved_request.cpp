@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/home/request_file.h"
+#include "client/operations/base/validity.h"
 #include "client/operations/signing/token.h"
 #include "crypto/base/hex.h"
 #include "proto/request/approval.h"

@@ -1,9 +1,6 @@
 #include "client/operations/signing/token.h"
 
-#include <unistd.h>
 #include <algorithm>
-#include <cerrno>
-#include <system_error>
 
 #include <nlohmann/json.hpp>
 
@@ -15,25 +12,6 @@
 
 namespace quorate::operations {
 namespace {
-
-// With what may stand around a token; the token itself is limited where it is added.
-constexpr std::size_t file_limit = token_source_limit;
-
-CommandResult<std::string> read_standard_input() {
-  std::string content;
-  char buffer[4096];
-  while (content.size() <= file_limit) {
-    const ssize_t got = ::read(STDIN_FILENO, buffer, sizeof buffer);
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) {
-      return command_error(Error{Code::io, "can't read the token from standard input: " +
-                                               std::generic_category().message(errno)});
-    }
-    if (got == 0) return content;
-    content.append(buffer, static_cast<std::size_t>(got));
-  }
-  return usage("what came on standard input is too long for a token");
-}
 
 std::optional<std::string> decode_part(std::string_view part) {
   const Result<Bytes> bytes = from_base64url(part);
@@ -58,9 +36,13 @@ std::vector<std::string> audiences_in(const nlohmann::json& claims) {
   return out;
 }
 
-CommandResult<std::string> read_file_or_input(const Path& source) {
-  if (source == "-") return read_standard_input();
-  QUORATE_TRY(std::string content, home::read_file(source, file_limit));
+CommandResult<std::string> read_token_source(const TokenSource& source, const std::string& nonce) {
+  if (!source.file) return run_token_command(source.command, nonce);
+  if (*source.file == "-") {
+    if (source.supply) return source.supply();
+    return usage("an ID token can't be read from standard input here", "name a file that holds it");
+  }
+  QUORATE_TRY(std::string content, home::read_file(*source.file, token_source_limit));
   return content;
 }
 
@@ -108,8 +90,7 @@ CommandResult<std::string> read_token(const TokenSource& source, const std::stri
   if (source.file && !source.command.empty()) {
     return usage("--token and --token-command both bring a token: give one of them");
   }
-  QUORATE_TRY(std::string text, source.file ? read_file_or_input(*source.file)
-                                            : run_token_command(source.command, nonce));
+  QUORATE_TRY(std::string text, read_token_source(source, nonce));
   std::string token = taken_out(std::move(text));
   if (token.empty()) return usage("there is no ID token: nothing was written");
   const std::optional<TokenClaims> claims = claims_of(token);

@@ -31,8 +31,10 @@ inline constexpr std::size_t token_source_limit = 4 * request::token_limit;
 
 // Where a token comes from: --token, --token-command, or neither.
 struct TokenSource {
-  std::optional<Path> file;  // "-" is standard input
+  std::optional<Path> file;  // "-": `supply` gives it
   std::string command;       // token_command.h
+  // Called once the nonce has been noted. `quorate` reads its standard input here.
+  std::function<CommandResult<std::string>()> supply = {};
 
   explicit operator bool() const { return file || !command.empty(); }
 };

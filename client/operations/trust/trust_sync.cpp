@@ -279,8 +279,7 @@ Envelope envelope_of(const ceremony::EpochRecord& record, const statement::State
     envelope.payload_type = statement::bundle_type;
     envelope.payload = std::get<statement::Bundle>(statement.body).payload;
   }
-  envelope.signatures.push_back(
-      {to_hex(record.root_id()), Bytes(signature.signature.begin(), signature.signature.end())});
+  envelope.signatures.push_back({to_hex(record.root_id()), signature.bytes});
   return envelope;
 }
 

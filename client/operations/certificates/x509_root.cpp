@@ -1,29 +1,28 @@
-#include "client/cli/x509_root.h"
+#include "client/operations/certificates/x509_root.h"
 
 #include <algorithm>
 
-#include "client/cli/root_certify.h"
 #include "client/driver/holdings.h"
 #include "client/operations/base/validity.h"
 #include "proto/statement/describe.h"
 #include "proto/x509/read.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 namespace {
 
-// With these nodes alone, a threshold of them: so the last one's share is in the signature.
+// Asks exactly a threshold of nodes, so that the share of each is in the signature.
 CommandResult<Signature> sign_with(const Client& client, const ceremony::EpochRecord& record,
                                    const LoadedRequest& asked, std::vector<std::string> nodes) {
-  ClientOptions common = client.options();
-  common.nodes = std::move(nodes);
-  common.record.reset();
-  common.timeout_s = std::min(common.timeout_s, Common().timeout_s);
-  QUORATE_TRY(Client few, Client::open(common, client.observer()));
+  ClientOptions options = client.options();
+  options.nodes = std::move(nodes);
+  options.record.reset();
+  options.timeout_s = std::min(options.timeout_s, ClientOptions().timeout_s);
+  QUORATE_TRY(Client few, Client::open(options, client.observer()));
   return sign(few, record, asked.statement, asked.request, std::nullopt);
 }
 
-// Those whose share did not sign.
+// Returns the nodes whose share did not sign.
 std::vector<NodeOutcome> try_other_shares(const Client& client, const ceremony::EpochRecord& record,
                                           const LoadedRequest& asked, const Signature& first) {
   std::vector<std::string> good;
@@ -33,7 +32,7 @@ std::vector<NodeOutcome> try_other_shares(const Client& client, const ceremony::
   for (const ceremony::Member& member : record.members.members) {
     const std::string node = node_name(client.roster(), member.identity);
     if (std::ranges::count(good, node) > 0) continue;
-    // The newest help: a node signs one request only so many times.
+    // The nodes that signed last help, because a node signs one request only so many times.
     std::vector<std::string> nodes(
         good.end() - std::min<std::ptrdiff_t>(std::ssize(good), record.members.threshold - 1),
         good.end());
@@ -95,8 +94,8 @@ CommandResult<HeldCertificate> fetch_x509_root(Client& client, const ceremony::E
       "`quorate root certify " + record.root + "` makes it");
 }
 
-CommandResult<Delivered> certify_x509_root(Client& client, const ceremony::EpochRecord& record,
-                                           const X509RootParams& params) {
+CommandResult<X509RootResult> certify_x509_root(Client& client, const ceremony::EpochRecord& record,
+                                                const X509RootParams& params) {
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   const std::uint64_t now = now_s();
   x509::RootCertificate body{issuer.terms.validity};
@@ -106,7 +105,7 @@ CommandResult<Delivered> certify_x509_root(Client& client, const ceremony::Epoch
   if (body.validity.valid_before <= now)
     return usage("the times that " + record.root + " was made with are over",
                  "-V +10y gives new ones");
-  // It would take the place of the one that holds today.
+  // It would replace the certificate that is valid today.
   if (body.validity.valid_after > now + statement::clock_skew_s && !params.output)
     return usage("a certificate that is published holds from now on", "give -V its end alone");
   QUORATE_TRY(const statement::Statement asked,
@@ -117,39 +116,61 @@ CommandResult<Delivered> certify_x509_root(Client& client, const ceremony::Epoch
   const CommandResult<Signature> signature = sign(client, record, asked, request, std::nullopt);
   if (!signature) return tl::unexpected(for_administrators(signature.error(), params.output));
   if (!params.output) return publish_x509_root(client, record, {request, asked}, *signature);
-  return write_out(client, record, asked, *signature, artifact_of(record, asked, *signature, ""),
-                   *params.output, Overwrite::no);
+  return write_out(
+      client.observer(),
+      {record, asked, *signature, *params.output, artifact_of(record, asked, *signature)},
+      Overwrite::no);
 }
 
-CommandResult<Delivered> publish_x509_root(Client& client, const ceremony::EpochRecord& record,
-                                           const LoadedRequest& asked, const Signature& signature) {
+CommandResult<CertifiedX509Root> publish_x509_root(Client& client,
+                                                   const ceremony::EpochRecord& record,
+                                                   const LoadedRequest& asked,
+                                                   const Signature& signature) {
   note_others(client.observer(), signature);
-  Json json = json_of(record, signature);
-  Json unproven = Json::array();
-  for (const NodeOutcome& node : try_other_shares(client, record, asked, signature)) {
+  const std::vector<NodeOutcome> not_signed = try_other_shares(client, record, asked, signature);
+  for (const NodeOutcome& node : not_signed) {
     client.observer().warn("warning: the share of " + node.node + " has not signed (" +
                            formatted(node) + "): when that is mended, `quorate root certify " +
                            record.root + "` tries again");
-    unproven.push_back(json_of(node));
   }
   HeldCertificate newest{
-      x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes()),
+      x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes),
       std::get<x509::RootCertificate>(asked.statement.body).validity};
   const auto held = fetch_x509_root(client, record, client.options().timeout());
   const bool is_kept = held && held->validity.valid_before >= newest.validity.valid_before;
   if (is_kept) newest = *held;
   QUORATE_CHECK(publish_certificate(client, record, x509::certificate_type, newest.der));
-  json.update({{"valid_after", newest.validity.valid_after},
-               {"valid_before", newest.validity.valid_before},
-               {"shares_not_signed", unproven}});
-  const std::size_t members = record.members.members.size();
-  return Delivered{
-      record.root + (is_kept ? ": keeps its certificate, valid until " : ": certified until ") +
-          statement::utc(newest.validity.valid_before) + "; " +
-          std::to_string(members - unproven.size()) + " of " + std::to_string(members) +
-          " shares have signed\n  next: give clients what `quorate root show " + record.root +
-          " --format x509` writes\n",
-      std::move(json)};
+  return CertifiedX509Root{record, signature, newest.validity, is_kept, not_signed};
 }
 
-}  // namespace quorate::cli
+CommandError for_administrators(CommandError why, const std::optional<Path>& output) {
+  if (why.code == "refused")
+    why.next = "--admin-key names the key of an administrator in the members' node.toml";
+  if (why.code == "pending" && output) why.next += " with -o FILE: without that it is published";
+  return why;
+}
+
+CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRecord& record,
+                                        std::string_view type, const Bytes& certificate) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  std::vector<home::RosterNode> members;
+  for (const auto& link : quorum->links()) {
+    if (record.members.find(link->node().identity) != nullptr) members.push_back(link->node());
+  }
+  std::size_t taken = 0;
+  for (const auto& [node, newest] : driver::publish(
+           *quorum, members, {std::string(type), certificate, {}}, client.options().timeout())) {
+    if (newest) {
+      ++taken;
+    } else {
+      client.observer().warn(node.name +
+                             " did not take the certificate: " + newest.error().message);
+    }
+  }
+  if (taken >= record.members.threshold) return Done{};
+  return command_error(
+      {Code::too_few_nodes, "too few members took the certificate of " + record.root},
+      "give the command again, or with -o FILE");
+}
+
+}  // namespace quorate::operations

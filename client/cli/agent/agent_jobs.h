@@ -1,4 +1,4 @@
-// What `quorate agent` has done in processes of their own: making a request, and sending it.
+// The two jobs that `quorate agent` runs in child processes: making a request, and sending it.
 
 #pragma once
 

@@ -1,4 +1,4 @@
-#include "client/cli/release_output.h"
+#include "client/operations/releases/release_output.h"
 
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -9,23 +9,15 @@
 #include "client/operations/releases/release_key.h"
 
 #include "platform/process/spawning.h"
-#include "proto/release/lines.h"
 #include "proto/release/openpgp_armour.h"
 #include "proto/release/rpm.h"
 #include "proto/statement/release.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 namespace {
 
-std::string shell_word(const std::string& text) {
-  if (release::is_word(text, text.size(), "._+@%/:=-")) return text;
-  std::string word = "'";
-  for (const char c : text) word += c == '\'' ? "'\\''" : std::string(1, c);
-  return word + "'";
-}
-
-// --beside: the same text by the user's gpg, in the same form, so that both fit into one armour.
+// --beside: the user's gpg signs the same text in the same form, so that both signatures fit into one armour.
 CommandResult<openpgp::Packets> sign_with_gpg(std::string_view text, const std::string& key) {
   const OpenFile in(::memfd_create("text", MFD_CLOEXEC));
   const OpenFile out(::memfd_create("signature", MFD_CLOEXEC));
@@ -55,12 +47,14 @@ class ReleaseWriter {
   using Kind = statement::Kind;
 
   ReleaseWriter(const Client& client, const ceremony::EpochRecord& record,
-                statement::Statement statement, Path file, ReleaseOptions options)
+                statement::Statement statement, Path file, ReleaseOptions options,
+                Overwrite overwrite)
       : client_(client),
         record_(record),
         statement_(std::move(statement)),
         file_(std::move(file)),
-        options_(std::move(options)) {}
+        options_(std::move(options)),
+        overwrite_(overwrite) {}
 
   CommandResult<Done> prepare() {
     const bool is_amended = statement_.kind == Kind::rpm || statement_.kind == Kind::nix;
@@ -90,25 +84,24 @@ class ReleaseWriter {
     return Done{};
   }
 
-  CommandResult<Delivered> operator()(const Signature& signature) const {
+  CommandResult<Signed> operator()(const Signature& signature) const {
     if (statement_.kind == Kind::rpm) return write_package(signature);
     if (statement_.kind == Kind::nix) return write_narinfo(signature);
     if (const auto* hashed = std::get_if<minisign::File>(&statement_.body)) {
-      const std::string text = file_text(minisign::Signature{minisign_.id, signature.signature,
-                                                             hashed->comment, *signature.second});
+      const std::string text = file_text(minisign::Signature{
+          minisign_.id, signature.ed25519(), hashed->comment, signature.ed25519(1)});
       return write_text(signature, options_.is_for_tauri ? minisign::for_tauri(text) : text);
     }
     const std::string text(release_text(statement_));
     const std::string detached = armour(openpgp::signature_label, packets(signature));
     if (statement_.kind == Kind::git) return write_text(signature, text + detached);
-    if (lacks_list()) QUORATE_CHECK(write_artifact({text}, file_, overwrite()));
-    QUORATE_TRY(Delivered out, write_text(signature, detached));
-    if (statement_.kind == Kind::sums && file_ != "-") add_how_to_check(out);
-    if (const std::optional<Path> joined = inline_target()) {
-      QUORATE_CHECK(
-          write_artifact({clear_signed(text, packets(signature))}, *joined, Overwrite::yes));
-      out.json["inline"] = joined->string();
-      if (!out.words.empty()) out.words.insert(0, joined->string() + ", ");
+    if (lacks_list()) QUORATE_CHECK(write_public_file(text, file_, overwrite()));
+    QUORATE_TRY(Signed out, write_text(signature, detached));
+    if (statement_.kind == Kind::sums && file_ != "-") out.list = file_;
+    out.inline_file = inline_target();
+    if (out.inline_file) {
+      QUORATE_CHECK(write_public_file(clear_signed(text, packets(signature)), *out.inline_file,
+                                      Overwrite::yes));
     }
     return out;
   }
@@ -133,8 +126,7 @@ class ReleaseWriter {
   // A repository is signed again with each change, and the old signatures are of no use then.
   Overwrite overwrite() const {
     const bool is_in_place = !options_.output && target() == file_;
-    return options_.is_forced || is_in_place || statement_.kind == Kind::apt ? Overwrite::yes
-                                                                             : Overwrite::no;
+    return is_in_place || statement_.kind == Kind::apt ? Overwrite::yes : overwrite_;
   }
 
   bool lacks_list() const {
@@ -145,31 +137,22 @@ class ReleaseWriter {
 
   openpgp::Packets packets(const Signature& signature) const {
     openpgp::Packets all = beside_;
-    all.push_back(signature_packet(openpgp_draft(statement_), openpgp_, signature.signature));
+    all.push_back(signature_packet(openpgp_draft(statement_), openpgp_, signature.ed25519()));
     return all;
   }
 
-  void add_how_to_check(Delivered& out) const {
-    out.json["list"] = file_.string();
-    if (out.words.empty()) return;
-    const std::string list = shell_word(file_.filename());
-    out.words += "  users check with: sqv --keyring " + record_.root + ".asc " +
-                 shell_word(target().filename()) + " " + list +
-                 " && sha256sum --check --ignore-missing " + list + "\n";
-  }
-
-  CommandResult<Delivered> write_text(const Signature& signature, std::string text) const {
-    return write_out(client_, record_, statement_, signature, {std::move(text)}, target(),
-                     overwrite());
+  CommandResult<Signed> write_text(const Signature& signature, std::string text) const {
+    return write_out(client_.observer(),
+                     {record_, statement_, signature, target(), std::move(text)}, overwrite());
   }
 
   tl::unexpected<CommandError> changed() const {
     return command_error({Code::io, file_.string() + " was changed meanwhile, and is left alone"});
   }
 
-  // With the file's own permissions, and where it is a link, behind that.
-  CommandResult<Delivered> write_amended(const Signature& signature,
-                                         std::initializer_list<std::string_view> parts) const {
+  // Keeps the file's permissions, and follows a symbolic link.
+  CommandResult<Signed> write_amended(const Signature& signature,
+                                      std::initializer_list<std::string_view> parts) const {
     struct stat about {};
     std::error_code failed;
     const Path behind = weakly_canonical(target(), failed);
@@ -178,10 +161,10 @@ class ReleaseWriter {
         behind, parts, about.st_mode & 0777,
         overwrite() == Overwrite::yes ? home::Existing::replace : home::Existing::refuse));
     note_others(client_.observer(), signature);
-    return written_to(target(), record_, statement_, signature);
+    return Signed{record_, statement_, signature, target()};
   }
 
-  CommandResult<Delivered> write_package(const Signature& signature) const {
+  CommandResult<Signed> write_package(const Signature& signature) const {
     using quorate::text_of;
     QUORATE_TRY(const home::MappedFile mapped, home::MappedFile::open(file_));
     const auto package = release::split_rpm(mapped.bytes());
@@ -191,11 +174,11 @@ class ReleaseWriter {
                          {text_of(start), text_of(package->header), text_of(package->payload)});
   }
 
-  CommandResult<Delivered> write_narinfo(const Signature& signature) const {
+  CommandResult<Signed> write_narinfo(const Signature& signature) const {
     QUORATE_TRY(std::string text, home::read_file(file_, statement::largest_statement));
     const auto narinfo = nix::parse_narinfo(text);
     if (!narinfo || narinfo->info != std::get<nix::PathInfo>(statement_.body)) return changed();
-    text += "Sig: " + nix::named_text(options_.key_name, signature.signature) + "\n";
+    text += "Sig: " + nix::named_text(options_.key_name, signature.ed25519()) + "\n";
     return target() == "-" ? write_text(signature, text) : write_amended(signature, {text});
   }
 
@@ -204,22 +187,13 @@ class ReleaseWriter {
   statement::Statement statement_;
   Path file_;
   ReleaseOptions options_;
+  Overwrite overwrite_;
   openpgp::Key openpgp_;
   openpgp::Packets beside_;
   minisign::PublicKey minisign_{};
 };
 
 }  // namespace
-
-void add_release_options(CLI::App& command, ReleaseOptions& options) {
-  add_path(command, {"--inline", "apt: instead of InRelease", "OUT"}, options.inline_output);
-  add_text(command, {"--beside", "apt, sums: gpg signs too, with this key", "KEY"}, Need::optional,
-           options.beside);
-  add_flag(command, {"--tauri", "minisign: FILE.sig, as Tauri's updater reads it"},
-           options.is_for_tauri);
-  add_text(command, {"--key-name", "nix: as in trusted-public-keys; else the root's name", "NAME"},
-           Need::optional, options.key_name);
-}
 
 CommandResult<Done> check_release_options(const ReleaseOptions& options, statement::Kind kind) {
   using statement::Kind;
@@ -237,14 +211,14 @@ CommandResult<Done> check_release_options(const ReleaseOptions& options, stateme
 CommandResult<WriteRelease> prepare_release(const Client& client,
                                             const ceremony::EpochRecord& record,
                                             const statement::Statement& statement, const Path& file,
-                                            const ReleaseOptions& options) {
-  ReleaseWriter writer(client, record, statement, file, options);
+                                            const ReleaseOptions& options, Overwrite overwrite) {
+  ReleaseWriter writer(client, record, statement, file, options, overwrite);
   QUORATE_CHECK(writer.prepare());
   return WriteRelease(std::move(writer));
 }
 
 CommandError with_file_to_finish(CommandError problem, const Path& file,
-                                 const ReleaseOptions& options) {
+                                 const ReleaseOptions& options, Overwrite overwrite) {
   if (problem.code != "pending") return problem;
   std::string line = "quorate request sign " + shell_word(problem.file);
   if (file != "-") line += " --file " + shell_word(file);
@@ -253,10 +227,10 @@ CommandError with_file_to_finish(CommandError problem, const Path& file,
   if (!options.beside.empty()) line += " --beside " + shell_word(options.beside);
   if (!options.key_name.empty()) line += " --key-name " + shell_word(options.key_name);
   if (options.is_for_tauri) line += " --tauri";
-  if (options.is_forced) line += " --force";
+  if (overwrite == Overwrite::yes) line += " --force";
   problem.next = "those whom the nodes name run `quorate approve --file THEIR-OWN " +
                  shell_word(problem.file) + "`, then `" + line + "`";
   return problem;
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

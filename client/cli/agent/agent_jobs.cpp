@@ -1,4 +1,4 @@
-#include "client/cli/agent_jobs.h"
+#include "client/cli/agent/agent_jobs.h"
 
 #include "client/home/request_file.h"
 #include "client/operations/base/validity.h"
@@ -48,7 +48,7 @@ CommandResult<agent::JobEnd> run_job(Client& client, const AgentJobs& /*jobs*/,
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(statement.root));
   const std::string id = to_hex(statement::request_id(request.statement));
   // Where sign() kept it if it lacked approvals, which it may have by now.
-  std::optional<Path> file = client.home().requests() / (id.substr(0, 16) + ".request");
+  std::optional<Path> file = pending_file(client, request);
   if (auto kept = home::read_request(*file); kept && kept->statement == request.statement) {
     request = *std::move(kept);
   } else {
@@ -59,7 +59,7 @@ CommandResult<agent::JobEnd> run_job(Client& client, const AgentJobs& /*jobs*/,
   return agent::JobEnd{agent::Ending::done,
                        statement.root + ": " + std::string(statement::title(statement.kind)) +
                            ", " + format_signers(signature) + ", request " + id,
-                       signature.to_be_signed, ssh::ed25519_signature_blob(signature.signature)};
+                       signature.to_be_signed, ssh::ed25519_signature_blob(signature.ed25519())};
 }
 
 agent::JobEnd failed_job(const CommandError& problem) {

@@ -1,11 +1,10 @@
-// quorate agent: an SSH agent that fetches certificates when logins need them, and through which
-// ssh-keygen asks roots.
+#include "client/cli/agent/agent.h"
 
 #include <algorithm>
 #include <cstdlib>
 
 #include "client/agent/driver/server.h"
-#include "client/cli/agent_jobs.h"
+#include "client/cli/agent/agent_jobs.h"
 #include "client/home/file.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/certificate_options.h"
@@ -77,7 +76,7 @@ CommandResult<std::optional<ssh::PublicKey>> key_in_agent(const Credentials& cre
                "--upstream names that agent's socket, or --key the private key's file");
 }
 
-// A quorum that is away does not keep the agent from starting: other logins go through it.
+// The agent starts even if the quorum is unreachable, because other logins go through it too.
 CommandResult<std::optional<ceremony::EpochRecord>> root_if_known(Client& client,
                                                                   const std::string& root,
                                                                   const std::string& otherwise) {
@@ -108,7 +107,7 @@ CommandResult<Done> set_up_logins(const AgentArguments& arguments, Client& clien
   jobs.login_profile = arguments.profile;
   QUORATE_TRY(const auto record, root_if_known(client, arguments.root, "a login asks again"));
   if (!record) return Done{};
-  // What no node would sign is said now, and not at the first login.
+  // A certificate that no node would sign is reported at the start, not at the first login.
   QUORATE_TRY(const statement::Statement trial, new_statement(*record, jobs.login_params()));
   if (const auto bytes = statement::compose(trial); !bytes) return usage(bytes.error().message);
   return Done{};
@@ -167,26 +166,26 @@ CommandResult<Exit> run_agent(const AgentArguments& arguments, const Common& com
                            arguments.wait_ms.value_or(agent::usual_wait_ms)};
   AgentJobs jobs{common, arguments.credentials};
   QUORATE_TRY(jobs.life_s, life_of(arguments.life, Sent::now));
-  agent::ServerOptions surroundings;
+  agent::ServerOptions server;
   {  // its connections and their threads end before any job is forked
     QUORATE_TRY(Client client, Client::open(common, console));
-    QUORATE_TRY(surroundings, sockets_of(arguments, client));
-    QUORATE_TRY(const auto key, key_in_agent(arguments.credentials, client, surroundings.upstream));
+    QUORATE_TRY(server, sockets_of(arguments, client));
+    QUORATE_TRY(const auto key, key_in_agent(arguments.credentials, client, server.upstream));
     if (key) settings.subject = *key;
     if (!arguments.root.empty()) {
       QUORATE_CHECK(set_up_logins(arguments, client, settings.subject_key(), jobs));
     }
     QUORATE_TRY(settings.roots, set_up_roots(arguments, client, jobs));
   }
-  QUORATE_TRY(surroundings.hosts, hosts_from(arguments.hosts));
-  surroundings.work = [&](const agent::Job& job) { return jobs.work(job); };
-  surroundings.log = [&](const std::string& line) { console.note(line); };
-  surroundings.listening = [&] {
-    const std::string socket = surroundings.socket.string();
+  QUORATE_TRY(server.hosts, hosts_from(arguments.hosts));
+  server.work = [&](const agent::Job& job) { return jobs.work(job); };
+  server.log = [&](const std::string& line) { console.note(line); };
+  server.listening = [&] {
+    const std::string socket = server.socket.string();
     console.result("listening on " + socket + "\n", {{"socket", socket}});
   };
   agent::Agent core(std::move(settings));
-  QUORATE_CHECK(agent::serve(core, surroundings));
+  QUORATE_CHECK(agent::serve(core, server));
   return Exit::done;
 }
 
@@ -199,34 +198,39 @@ void add_agent(CLI::App& program, Chosen& chosen) {
       "  SSH_AUTH_SOCK=~/.ssh/quorate-agent ssh server");
   const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<AgentArguments>();
-  add_text(command, {"--root", "the root whose certificates log you in", "NAME"}, Need::optional,
-           arguments->root);
-  add_text(command, {"--profile", "the nodes' profile, where there are several", "NAME"},
+  add_text(command, {"--root", "the root that issues your login certificates", "NAME"},
+           Need::optional, arguments->root);
+  add_text(command, {"--profile", "the profile in the nodes' policy, if several apply", "NAME"},
            Need::optional, arguments->profile);
   add_list(command, {"-n,--principals", "the names to log in as", "A,B,..."}, Need::optional,
            arguments->principals);
-  add_text(command, {"-I,--id", "what sshd writes into its log; else the first of -n", "ID"},
+  add_text(command, {"-I,--id", "the key ID that sshd logs (default: the first name of -n)", "ID"},
            Need::optional, arguments->key_id);
   add_text(command, {"-V,--validity", "how long each certificate lasts", "V"}, Need::optional,
            arguments->validity);
-  add_repeated(command, {"-O,--option", "as with `quorate ssh-cert`; once for each", "OPTION"},
+  add_repeated(command,
+               {"-O,--option", "an option as for `quorate ssh-cert`; may be repeated", "OPTION"},
                arguments->options);
   add_text(command,
-           {"--hosts", "the hosts that take the certificate, as in known_hosts; or `all`", "FILE"},
+           {"--hosts", "offer the certificate to the hosts in this known_hosts file, or to `all`",
+            "FILE"},
            Need::optional, arguments->hosts);
   add_repeated(
       command,
-      {"--sign", "a root that signs for ssh-keygen and git; once for each", "ROOT[:PROFILE]"},
+      {"--sign", "a root that signs for ssh-keygen and git; may be repeated", "ROOT[:PROFILE]"},
       arguments->signing_roots);
   add_credentials(command, arguments->credentials);
-  add_text(command, {"--life", "how long a request may be sent; else 1h", "P"}, Need::optional,
+  add_text(command, {"--life", "how long a request stays valid (default: 1h)", "P"}, Need::optional,
            arguments->life);
-  add_path(command, {"--socket", "else quorate-agent in $XDG_RUNTIME_DIR, or in the home", "PATH"},
-           arguments->socket);
   add_path(command,
-           {"--upstream", "your own agent's socket, or `none`; else $SSH_AUTH_SOCK", "PATH"},
-           arguments->upstream);
-  add_number(command, {"--wait-ms", "how long a client waits for the quorum; else 1500", "MS"},
+           {"--socket",
+            "where to listen (default: quorate-agent in $XDG_RUNTIME_DIR, or in the home)", "PATH"},
+           arguments->socket);
+  add_path(
+      command,
+      {"--upstream", "the socket of your usual agent, or `none` (default: $SSH_AUTH_SOCK)", "PATH"},
+      arguments->upstream);
+  add_number(command, {"--wait-ms", "how long a client waits for the quorum (default: 1500)", "MS"},
              arguments->wait_ms, {1, 60'000});
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
     return run_agent(*arguments, all, console);

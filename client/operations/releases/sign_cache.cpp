@@ -1,15 +1,15 @@
-// quorate sign over a binary cache of Nix: one request for each store path. Each .narinfo is replaced
-// whole, so a run that broke off goes on where it was.
+// Signs a Nix binary cache, with one request for each store path. Each .narinfo is replaced
+// atomically, so the next run continues one that was interrupted.
 
 #include <algorithm>
 #include <atomic>
 #include <future>
 
-#include "client/cli/sign_release.h"
 #include "client/home/file.h"
 #include "client/operations/releases/release_key.h"
+#include "client/operations/releases/sign_files.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 namespace {
 
@@ -55,8 +55,8 @@ bool has_signature(const Path& file, const std::string& key_name, const ed25519:
 
 class CacheSigner {
  public:
-  CacheSigner(Client& client, const ceremony::EpochRecord& record, const SignArguments& arguments)
-      : client_(client), record_(record), arguments_(arguments) {}
+  CacheSigner(Client& client, const ceremony::EpochRecord& record, const SignParams& params)
+      : client_(client), record_(record), params_(params) {}
 
   CommandResult<Done> sign_all(std::span<const Path> files) {
     QUORATE_TRY(driver::NodeConnections* const quorum, client_.quorum());
@@ -80,60 +80,45 @@ class CacheSigner {
     return Done{};
   }
 
-  Exit report(std::size_t wanted, std::size_t before) const {
-    const std::size_t left = wanted - signed_;
-    console_of(client_).result(
-        "store paths: " + std::to_string(signed_) + " signed, " + std::to_string(before) +
-            " signed before" + (left == 0 ? "\n" : ", " + std::to_string(left) + " NOT signed\n"),
-        {{"root", record_.root},
-         {"signed", signed_},
-         {"signed_before", before},
-         {"not_signed", left},
-         {"failed", failed_}});
-    return exit_;
-  }
+  const SignedCache& result() const { return result_; }
 
  private:
   void note_failure(const Path& file, CommandError what) {
-    if (what.what.find(file.string()) == std::string::npos)
-      what.what.insert(0, file.string() + ": ");
+    what = about_file(file, std::move(what));
     client_.observer().explain(what);
-    if (exit_ == Exit::done) exit_ = what.exit;
-    failed_.push_back(json_of(what));
-    failed_.back()["file"] = file.string();
+    result_.failed.push_back({file, tl::unexpected(std::move(what))});
   }
 
   CommandResult<Done> add(const Path& file) {
     QUORATE_TRY(ReleaseInput input, read_release(statement::Kind::nix, file));
-    QUORATE_TRY(Wanted wanted, want_release(client_, record_, arguments_, std::move(input)));
-    QUORATE_TRY(
-        request::Request request,
-        make_request(client_, wanted.statement, {.key = {}, .token = {}, .is_left_out = true}));
-    wanted_.push_back(std::move(wanted));
+    QUORATE_TRY(SigningJob job, release_job(client_, record_, params_, std::move(input)));
+    QUORATE_TRY(request::Request request,
+                make_request(client_, job.statement, {.is_left_out = true}));
+    jobs_.push_back(std::move(job));
     requests_.push_back(std::move(request));
     return Done{};
   }
 
-  // Whether it would be the same for every other path.
+  // Whether every other path would fail in the same way.
   static bool concerns_all(const CommandError& what) {
     return what.code != "pending" &&
            std::ranges::count(what.nodes, name(Code::field_not_allowed), &NodeOutcome::code) == 0;
   }
 
   CommandResult<Done> sign_group(std::span<const Path> files) {
-    wanted_.clear();
+    jobs_.clear();
     requests_.clear();
     for (const Path& file : files) {
       if (CommandResult<Done> added = add(file); !added)
         note_failure(file, std::move(added).error());
     }
-    QUORATE_CHECK(add_key_evidence(client_, arguments_.credentials, requests_));
-    std::vector<std::optional<CommandResult<Delivered>>> outcomes(wanted_.size());
+    QUORATE_CHECK(add_key_evidence(client_, params_.request.credentials, requests_));
+    std::vector<std::optional<CommandResult<Signed>>> outcomes(jobs_.size());
     std::atomic<std::size_t> next = 0;
     const auto work = [&](Client& lane) {
-      for (std::size_t i = next++; i < wanted_.size() && !is_hopeless_; i = next++) {
-        const auto& outcome = outcomes[i].emplace(sign_wanted(
-            lane, record_, arguments_.credentials, wanted_[i], requests_[i], Overwrite::yes));
+      for (std::size_t i = next++; i < jobs_.size() && !is_hopeless_; i = next++) {
+        const auto& outcome = outcomes[i].emplace(sign_prepared(
+            lane, record_, params_.request.credentials.token, jobs_[i], requests_[i]));
         if (!outcome && concerns_all(outcome.error())) is_hopeless_ = true;
       }
     };
@@ -146,9 +131,9 @@ class CacheSigner {
     for (std::size_t i = 0; i < outcomes.size(); ++i) {
       if (!outcomes[i]) continue;
       if (*outcomes[i]) {
-        ++signed_;
+        ++result_.signed_now;
       } else {
-        note_failure(wanted_[i].target, outcomes[i]->error());
+        note_failure(jobs_[i].target, outcomes[i]->error());
       }
     }
     return Done{};
@@ -156,29 +141,30 @@ class CacheSigner {
 
   Client& client_;
   const ceremony::EpochRecord& record_;
-  const SignArguments& arguments_;
-  std::vector<Client> lanes_;   // beside client_: each has connections and a thread of its own
-  std::vector<Wanted> wanted_;  // of the group under way
+  const SignParams& params_;
+  std::vector<Client> lanes_;     // beside client_: each has connections and a thread of its own
+  std::vector<SigningJob> jobs_;  // of the group under way
   std::vector<request::Request> requests_;
   std::atomic<bool> is_hopeless_ = false;
-  std::size_t signed_ = 0;
-  Json failed_ = Json::array();
-  Exit exit_ = Exit::done;
+  SignedCache result_;
 };
 
 }  // namespace
 
-CommandResult<Exit> sign_cache(Client& client, const ceremony::EpochRecord& record,
-                               const SignArguments& arguments) {
-  if (arguments.credentials.is_left_out)
+CommandResult<SignedCache> sign_cache(Client& client, const ceremony::EpochRecord& record,
+                                      const SignParams& params) {
+  if (params.request.credentials.is_left_out)
     return usage("--unsigned is for requests that --save keeps");
-  QUORATE_TRY(const std::string key_name, nix_key_name(client, record, arguments.written.key_name));
-  QUORATE_TRY(std::vector<Path> files, find_narinfos(arguments.files));
+  QUORATE_TRY(const std::string key_name, nix_key_name(client, record, params.written.key_name));
+  QUORATE_TRY(std::vector<Path> files, find_narinfos(params.files));
   const std::size_t before = std::erase_if(
       files, [&](const Path& file) { return has_signature(file, key_name, record.group_key()); });
-  CacheSigner signer(client, record, arguments);
+  CacheSigner signer(client, record, params);
   if (!files.empty()) QUORATE_CHECK(signer.sign_all(files));
-  return signer.report(files.size(), before);
+  SignedCache out = signer.result();
+  out.signed_before = before;
+  out.not_signed = files.size() - out.signed_now;
+  return out;
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

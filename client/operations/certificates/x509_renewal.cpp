@@ -1,4 +1,4 @@
-#include "client/cli/x509_renewal.h"
+#include "client/operations/certificates/x509_renewal.h"
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -12,12 +12,11 @@
 #include "platform/process/spawning.h"
 #include "proto/attestation/held_lists.h"
 #include "proto/attestation/revocations.h"
-#include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
 #include "proto/x509/read.h"
 #include "proto/x509/subject.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 namespace {
 
@@ -78,7 +77,7 @@ CommandResult<ceremony::EpochRecord> root_that_signed(Client& client, const Inst
                "`quorate status` shows the roots; --name or --csr asks for a first certificate");
 }
 
-// Nodes see a request for a new certificate: without this a timer would undo a revocation.
+// To the nodes a renewal is a new certificate, so without this check a timer would undo a revocation.
 CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& issuer,
                                    const Installed& old) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
@@ -166,26 +165,46 @@ CommandResult<Done> run_then(const std::string& command, const Path& file) {
   return Done{};
 }
 
-CommandResult<std::uint64_t> renewal_time(const Console& console, const x509::Validity& validity,
+CommandResult<std::uint64_t> renewal_time(const Observer& observer, const x509::Validity& validity,
                                           const std::string& before) {
   const std::uint64_t life_s =
       validity.valid_before - std::min(validity.valid_after, validity.valid_before);
   if (before.empty()) return validity.valid_before - life_s / 3;
   QUORATE_TRY(const std::uint64_t ahead_s, parse_days(before, 366));
   if (ahead_s + statement::longest_backdating_s >= life_s)
-    console.warn("warning: --before " + before +
-                 " is all of this certificate's life, so every run renews it");
+    observer.warn("warning: --before " + before +
+                  " is all of this certificate's life, so every run renews it");
   return validity.valid_before - std::min(ahead_s, life_s);
+}
+
+// Has the new certificate signed, or its request saved. Does not touch the old one.
+CommandResult<SigningResult> request_successor(Client& client, const X509Params& params,
+                                               const Installed& old) {
+  const RequestParams& request = params.request;
+  // Writing is tried first: what nodes sign counts as renewed in their metrics, and against their limits.
+  if (!request.save) {
+    QUORATE_TRY(const Path trial, stage_beside(old.file, ""));
+    ::unlink(trial.c_str());
+  }
+  QUORATE_TRY(const ceremony::EpochRecord record, root_that_signed(client, old, request.root));
+  QUORATE_CHECK(refuse_revoked(client, record, old));
+  QUORATE_TRY(x509::Applicant applicant, x509::applicant_of(old.der));
+  QUORATE_TRY(
+      const statement::Statement asked,
+      x509_statement(client, record, params, std::move(applicant), old.certificate.validity));
+  if (!request.save && validity_of(asked)->valid_after > now_s())
+    return usage("a renewed certificate holds from now on", "give -V its end alone");
+  return sign_or_save(client, record, request, {asked, "-", Overwrite::no});
 }
 
 }  // namespace
 
-CommandResult<Exit> renew_x509(Client& client, const X509Asking& asking,
-                               const X509Renewal& renewal) {
+CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params,
+                                        const RenewalParams& renewal) {
   std::error_code missing;
-  const Path file = std::filesystem::canonical(*renewal.file, missing);
+  const Path file = std::filesystem::canonical(renewal.file, missing);
   if (missing)
-    return usage("can't read " + renewal.file->string() + ": " + missing.message(),
+    return usage("can't read " + renewal.file.string() + ": " + missing.message(),
                  "--name or --csr asks for a first certificate");
   // Of two runs at once, the second finds nothing due.
   OpenFile folder(::open(file.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -193,40 +212,24 @@ CommandResult<Exit> renew_x509(Client& client, const X509Asking& asking,
   ::flock(folder.number(), LOCK_EX);  // where a file system can't, both renew, which does no harm
   QUORATE_TRY(const Installed old, read_installed(file));
   const x509::Validity& validity = old.certificate.validity;
-  QUORATE_TRY(const std::uint64_t due_s,
-              renewal_time(console_of(client), validity, renewal.before));
-  const bool is_due = now_s() >= due_s;
-  Delivered said{renewal.file->string() + ": valid until " + statement::utc(validity.valid_before) +
-                     ", not due before " + statement::utc(due_s) + "\n",
-                 {{"valid_before", validity.valid_before}, {"due", due_s}}};
-  if (is_due) {
-    // Tried first: what nodes have signed counts as renewed in their metrics, and against their limits.
-    if (!asking.save) {
-      QUORATE_TRY(const Path trial, stage_beside(file, ""));
-      ::unlink(trial.c_str());
-    }
-    QUORATE_TRY(const ceremony::EpochRecord record, root_that_signed(client, old, asking.root));
-    QUORATE_CHECK(refuse_revoked(client, record, old));
-    QUORATE_TRY(x509::Applicant applicant, x509::applicant_of(old.der));
-    QUORATE_TRY(const statement::Statement asked,
-                x509_statement(client, record, asking, std::move(applicant), validity));
-    if (asking.save) return save_x509_request(client, asked, asking);
-    if (validity_of(asked)->valid_after > now_s())
-      return usage("a renewed certificate holds from now on", "give -V its end alone");
-    QUORATE_TRY(const Signature signature, sign(client, record, asked, asking.credentials));
-    note_others(client.observer(), signature);
+  QUORATE_TRY(const std::uint64_t due_s, renewal_time(client.observer(), validity, renewal.before));
+  Renewal out{renewal.file, validity.valid_before, due_s};
+  if (now_s() >= due_s) {
+    QUORATE_TRY(SigningResult successor, request_successor(client, params, old));
+    if (auto* saved = std::get_if<SavedRequest>(&successor)) return std::move(*saved);
+    Signed& made = out.renewed.emplace(std::get<Signed>(std::move(successor)));
+    made.target = renewal.file;
     if (!renewal.then.empty())
       QUORATE_CHECK(home::write_file(then_marker(file), "", 0644, home::Existing::replace));
-    QUORATE_CHECK(replace_certificate(
-        old, x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes())));
+    QUORATE_CHECK(
+        replace_certificate(old, x509::assemble(made.signature.to_be_signed,
+                                                made.record.public_key(), made.signature.bytes)));
     if (::fsync(folder.number()) != 0) return system_failure("sync", file.parent_path());
-    said = written_to(*renewal.file, record, asked, signature);
   }
   folder.close_now();  // the command may renew a file beside this one
-  const bool runs_then = !renewal.then.empty() && home::is_there(then_marker(file));
-  if (runs_then) QUORATE_CHECK(run_then(renewal.then, file));
-  said.json.update({{"renewed", is_due}, {"then_ran", runs_then}});
-  return tell(console_of(client), said);
+  out.has_run_then = !renewal.then.empty() && home::is_there(then_marker(file));
+  if (out.has_run_then) QUORATE_CHECK(run_then(renewal.then, file));
+  return out;
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -1,0 +1,87 @@
+#include "client/cli/sign/sign.h"
+
+#include "client/cli/base/signing.h"
+#include "client/operations/releases/sign_files.h"
+
+namespace quorate::cli {
+namespace {
+
+Exit print_cache(const Console& console, const std::string& root, const SignedCache& cache) {
+  Json failed = Json::array();
+  for (const auto& [file, result] : cache.failed) {
+    failed.push_back(json_of(result.error()));
+    failed.back()["file"] = file;
+  }
+  console.result(
+      "store paths: " + std::to_string(cache.signed_now) + " signed, " +
+          std::to_string(cache.signed_before) + " signed before" +
+          (cache.not_signed == 0 ? "\n"
+                                 : ", " + std::to_string(cache.not_signed) + " NOT signed\n"),
+      {{"root", root},
+       {"signed", cache.signed_now},
+       {"signed_before", cache.signed_before},
+       {"not_signed", cache.not_signed},
+       {"failed", failed}});
+  return cache.failed.empty() ? Exit::done : cache.failed.front().result.error().exit;
+}
+
+CommandResult<Exit> run_sign(const SignParams& params, const Common& common,
+                             const Console& console) {
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const SignedFiles result, sign_files(client, params, print_each(console)));
+  if (const auto* cache = std::get_if<SignedCache>(&result))
+    return print_cache(console, params.request.root, *cache);
+  return print(console, std::get<SigningResult>(result));
+}
+
+}  // namespace
+
+void add_release_options(CLI::App& command, ReleaseOptions& options) {
+  add_path(command,
+           {"--inline", "apt: where to write the clear-signed file (default: InRelease)", "OUT"},
+           options.inline_output);
+  add_text(command, {"--beside", "apt, sums: add a signature by this key of your gpg", "KEY"},
+           Need::optional, options.beside);
+  add_flag(command, {"--tauri", "minisign: write FILE.sig in the form that Tauri's updater reads"},
+           options.is_for_tauri);
+  add_text(command,
+           {"--key-name", "nix: the key's name in trusted-public-keys (default: the root's name)",
+            "NAME"},
+           Need::optional, options.key_name);
+}
+
+void add_sign(CLI::App& program, Chosen& chosen) {
+  CLI::App& command = add_command(
+      program, "sign", "Sign files or a release with a root",
+      "  quorate sign --root files --namespace file release.tar.gz\n"
+      "  writes release.tar.gz.sig, which `ssh-keygen -Y verify` checks\n"
+      "  quorate sign --root archive dists/stable/Release\n"
+      "  writes InRelease and Release.gpg if the root has the purpose apt; the purposes git,\n"
+      "  sums, rpm, minisign and nix have their own formats");
+  const auto common = add_common(command, Nodes::asked);
+  const auto params = std::make_shared<SignParams>();
+  add_request_params(command, *common, Need::required, params->request);
+  add_text(command,
+           {"-n,--namespace", "the namespace of the SSH signature, such as file or git", "NS"},
+           Need::optional, params->name_space);
+  add_path(command,
+           {"-o,--output", "where to write the signature (default: FILE.sig); - is standard output",
+            "OUT"},
+           params->written.output);
+  add_release_options(command, params->written);
+  add_text(command, {"--comment", "minisign: the trusted comment (default: file:NAME)", "TEXT"},
+           Need::optional, params->comment);
+  add_flag(command, {"--force", "overwrite existing files"}, params->request.is_forced);
+  add_foreign_flags(
+      command, {{"-Y", "this command only signs; check signatures with `ssh-keygen -Y verify`"},
+                {"-f", "name the root that signs with --root NAME, and your own key with --key"},
+                {"--format", "the root's purpose decides the format"},
+                {"-U", "for a key in an agent, give --key its .pub file"},
+                {"-O", "the hash is always sha512, and there are no other options"}});
+  add_files(command, {"FILE", "the files to sign; - is standard input"}, params->files);
+  choose(command, chosen, common, [params](const Common& all, const Console& console) {
+    return run_sign(*params, all, console);
+  });
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,85 @@
+#include "client/cli/ssh_cert/ssh_cert.h"
+
+#include "client/cli/base/signing.h"
+#include "client/operations/certificates/ssh_certificate.h"
+
+namespace quorate::cli {
+namespace {
+
+struct SshCertArguments : SshCertificateParams {
+  std::vector<std::string> files;
+};
+
+CommandResult<Exit> run_ssh_cert(const SshCertArguments& arguments, const Common& common,
+                                 const Console& console) {
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const SigningResult result,
+              certify_ssh_key_files(client, arguments, arguments.files, print_each(console)));
+  return print(console, result);
+}
+
+// Flags of `ssh-keygen -s` that have another name here, or no use.
+void add_ssh_keygens_flags(CLI::App& command) {
+  add_foreign_flags(
+      command, {{"-s", "no file holds the CA's key; name the root with --root NAME"},
+                {"-U", "the root's nodes sign; --key names your own key, which may be in an agent"},
+                {"-D", "the root's nodes sign, each with its own HSM"},
+                {"-z", "the serial number is derived from the request, and --json shows it"},
+                {"-f", "put the key to certify at the end of the line; --key names your own key"},
+                {"-t", "the root's key decides the signature algorithm"},
+                {"-C", "the comment is copied from KEY.pub"},
+                {"-N", "ssh-keygen asks for the passphrase of --key by itself"},
+                {"-P", "ssh-keygen asks for the passphrase of --key by itself"},
+                {"-Y", "`quorate sign` signs files"},
+                {"-q", ">/dev/null hides the line about what was written"},
+                {"-v", "--verbose shows the progress"}});
+}
+
+}  // namespace
+
+void add_ssh_cert(CLI::App& program, Chosen& chosen) {
+  CLI::App& command = add_command(
+      program, "ssh-cert", "Issue an SSH certificate for a user or a host",
+      "  quorate ssh-cert --root ssh-users -I alice@laptop -n alice -V +8h ~/.ssh/id_ed25519.pub\n"
+      "  writes ~/.ssh/id_ed25519-cert.pub, where ssh finds it");
+  const auto common = add_common(command, Nodes::asked);
+  const auto arguments = std::make_shared<SshCertArguments>();
+  add_request_params(command, *common, Need::required, arguments->request);
+  add_text(command, {"-I,--id", "the certificate's key ID, which sshd writes into its log", "ID"},
+           Need::required, arguments->key_id);
+  add_list(command,
+           {"-n,--principals",
+            "the user names it may log in as, or the host's names; unlike in ssh-keygen, several "
+            "-n add up",
+            "A,B,..."},
+           Need::required, arguments->principals);
+  add_text(command,
+           {"-V,--validity",
+            "how long it is valid: +8h, +1d, +30m, or FROM:TO with times like -5m, 20261231 and "
+            "202612312359Z",
+            "V"},
+           Need::required, arguments->validity);
+  add_repeated(command,
+               {"-O,--option",
+                "an option as in ssh-keygen: clear, no-pty, permit-pty, force-command=..., "
+                "source-address=..., verify-required, no-touch-required, extension:NAME=..., "
+                "critical:NAME=...; may be repeated",
+                "OPTION"},
+               arguments->options);
+  add_path(
+      command,
+      {"-o,--output", "where to write it (default: KEY-cert.pub); - is standard output", "OUT"},
+      arguments->output);
+  add_flag(command, {"--force", "overwrite the file that --save names"},
+           arguments->request.is_forced);
+  add_h_flag(command, "issue a host certificate; without KEY.pub, show this help",
+             arguments->is_host);
+  add_ssh_keygens_flags(command);
+  add_files(command, {"KEY.pub", "the public keys to certify; - is standard input"},
+            arguments->files);
+  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
+    return run_ssh_cert(*arguments, all, console);
+  });
+}
+
+}  // namespace quorate::cli

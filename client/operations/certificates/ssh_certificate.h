@@ -1,0 +1,30 @@
+// Issues SSH certificates for users and hosts. The root's purpose decides which of the two.
+
+#pragma once
+
+#include "client/operations/signing/job.h"
+#include "proto/ssh/armour.h"
+
+namespace quorate::operations {
+
+struct SshCertificateParams {
+  RequestParams request;
+  std::string key_id;
+  std::vector<std::string> principals;
+  std::string validity;                   // as in validity.h
+  std::vector<std::string> options = {};  // as in certificate_options.h
+  bool is_host = false;                   // fail unless the root is one for hosts
+  std::optional<Path> output = {};
+};
+
+// Certifies one key. Without `params.output` no file is written: the result holds the certificate.
+[[nodiscard]] CommandResult<SigningResult> issue_ssh_certificate(Client& client,
+                                                                 const SshCertificateParams& params,
+                                                                 const ssh::Line& key);
+
+// Certifies the public key in each file. Without `params.output`, KEY.pub gets KEY-cert.pub.
+[[nodiscard]] CommandResult<SigningResult> certify_ssh_key_files(
+    Client& client, const SshCertificateParams& params, const std::vector<std::string>& files,
+    const OnSigned& on_signed = {});
+
+}  // namespace quorate::operations

@@ -1,0 +1,33 @@
+// Replaces the first certificate in a file by a new one with the same key and names.
+//
+// The key stays, so one rename does it: wherever the process dies, key and certificate match.
+// FILE.then-due exists from before that rename until the command `then` has succeeded; while it
+// exists, each run tries that command again.
+
+#pragma once
+
+#include "client/operations/certificates/x509_certificate.h"
+
+namespace quorate::operations {
+
+struct RenewalParams {
+  Path file;
+  std::string before = {};  // a period before the end; empty: when a third of its life is left
+  std::string then = {};    // a shell command; its output goes to standard error
+};
+
+struct Renewal {
+  Path file;
+  std::uint64_t valid_before;  // of the certificate that was found
+  std::uint64_t due_s;
+  std::optional<Signed> renewed = {};  // none if it was not due
+  bool has_run_then = false;
+};
+using RenewalResult = std::variant<Renewal, SavedRequest>;
+
+// Asks no node while nothing is due. Refuses to renew a certificate that is revoked. If
+// `params.request.root` is empty, the root is the one that signed the old certificate.
+[[nodiscard]] CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params,
+                                                      const RenewalParams& renewal);
+
+}  // namespace quorate::operations

@@ -1,0 +1,56 @@
+// The self-signed certificate of a root of purpose x509-ca. The root's nodes keep it for clients.
+
+#pragma once
+
+#include "client/operations/signing/artifact.h"
+#include "client/operations/signing/saved_request.h"
+#include "proto/x509/terms.h"
+
+namespace quorate::operations {
+
+// Fails with `usage` for a root of another purpose, or one without a subject and a scope.
+[[nodiscard]] CommandResult<x509::Issuer> x509_issuer(const ceremony::EpochRecord& record);
+
+struct HeldCertificate {
+  Bytes der;
+  x509::Validity validity;
+};
+// The certificate that lasts longest, of those that the nodes hold and that verify. Fails with
+// `evidence_missing` if a threshold of members hold none.
+[[nodiscard]] CommandResult<HeldCertificate> fetch_x509_root(Client& client,
+                                                             const ceremony::EpochRecord& record,
+                                                             driver::Milliseconds timeout);
+
+struct CertifiedX509Root {
+  ceremony::EpochRecord record;
+  Signature signature;
+  x509::Validity validity;  // of the certificate that was published
+  bool is_kept;             // the earlier certificate lasts as long, and stays
+  std::vector<NodeOutcome> shares_not_signed;
+};
+// For a request that a threshold has signed: has every other member sign it too, so that each share
+// is seen to work, and publishes the certificate.
+[[nodiscard]] CommandResult<CertifiedX509Root> publish_x509_root(
+    Client& client, const ceremony::EpochRecord& record, const LoadedRequest& asked,
+    const Signature& signature);
+
+struct X509RootParams {
+  std::string validity;  // -V; empty: the times that the root was made with
+  std::optional<Path> administrator_key;
+  std::optional<Path> output;  // write the certificate there, and publish nothing
+};
+using X509RootResult = std::variant<CertifiedX509Root, Signed>;  // Signed: with `output`
+[[nodiscard]] CommandResult<X509RootResult> certify_x509_root(Client& client,
+                                                              const ceremony::EpochRecord& record,
+                                                              const X509RootParams& params);
+
+// Adds the next step to an error about a root's own certificate, X.509 or OpenPGP.
+CommandError for_administrators(CommandError why, const std::optional<Path>& output);
+
+// Sends such a certificate to the members. Fails with `too_few_nodes` unless a threshold of them take it.
+[[nodiscard]] CommandResult<Done> publish_certificate(Client& client,
+                                                      const ceremony::EpochRecord& record,
+                                                      std::string_view type,
+                                                      const Bytes& certificate);
+
+}  // namespace quorate::operations

@@ -1,0 +1,41 @@
+// Writes the signature of a release. What is written depends on the root's purpose:
+//
+//   apt       Release.gpg and InRelease beside it
+//   git       FILE.signed, the whole tag, for `git mktag`
+//   sums      FILE.asc, and the list itself where it is not there
+//   minisign  FILE.minisig; for Tauri FILE.sig
+//   rpm, nix  the package or .narinfo itself, with the signature in it
+
+#pragma once
+
+#include "client/operations/signing/artifact.h"
+
+namespace quorate::operations {
+
+struct ReleaseOptions {
+  std::optional<Path> output;
+  std::optional<Path> inline_output;  // apt: in place of InRelease
+  std::string beside;                 // apt, sums: a key with which gpg signs too
+  bool is_for_tauri = false;
+  std::string key_name;  // nix
+};
+// Fails with `usage` for an option that does not apply to this kind.
+[[nodiscard]] CommandResult<Done> check_release_options(const ReleaseOptions& options,
+                                                        statement::Kind kind);
+
+// Writes the files.
+using WriteRelease = std::function<CommandResult<Signed>(const Signature&)>;
+
+// Does everything that can fail before there is a signature, so that none is made for nothing. `client` and `record` must outlive the result.
+[[nodiscard]] CommandResult<WriteRelease> prepare_release(const Client& client,
+                                                          const ceremony::EpochRecord& record,
+                                                          const statement::Statement& statement,
+                                                          const Path& file,
+                                                          const ReleaseOptions& options,
+                                                          Overwrite overwrite);
+
+// If the request waits for approvals, says how to finish it: that command must name the file again.
+CommandError with_file_to_finish(CommandError problem, const Path& file,
+                                 const ReleaseOptions& options, Overwrite overwrite);
+
+}  // namespace quorate::operations

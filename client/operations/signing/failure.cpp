@@ -1,0 +1,123 @@
+#include "client/operations/signing/failure.h"
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+
+namespace quorate::operations {
+namespace {
+
+std::string advice_on_refusals(const coordinator::Report& report) {
+  std::uint32_t code = 0;
+  for (const coordinator::NodeReport& node : report.nodes) {
+    if (node.conduct == coordinator::Conduct::refused) code = node.code;
+  }
+  if (code == number(Code::expired) || code == number(Code::not_yet)) {
+    return "make the request again; if that does not help, compare this machine's clock with "
+           "theirs";
+  }
+  if (code == number(Code::root_retired)) {
+    return "its operators have turned this root off: tell them that you rely on it, or ask which "
+           "root takes its place";
+  }
+  if (code == number(Code::epoch_ahead)) {
+    return "the root has a newer epoch, which too few nodes of roster.toml vouch for: add its new "
+           "members there; their operators have the [[node]] entries";
+  }
+  if (code == number(Code::life)) {
+    return "make the request again with a shorter --life";
+  }
+  if (code == number(Code::revoked)) {
+    return "`quorate revoke --list` shows who and what is revoked; nothing is signed for them";
+  }
+  if (code >= 100 && code < 200) {
+    return "the request itself is wrong: `quorate request show` lists its fields";
+  }
+  if (code == number(Code::token_expired)) return "have the provider issue another token";
+  if (code == number(Code::provider_unavailable)) {
+    return "ask again when the nodes reach the provider; their logs say what is wrong";
+  }
+  if (code >= number(Code::token_invalid) && code <= number(Code::token_key_unknown)) {
+    return "the nodes say what the token has and what they expect: have the provider issue "
+           "another, or their operators change its [[issuer]] in policy.toml";
+  }
+  if (code >= 200 && code < 300) {
+    return "the nodes don't take this evidence: --key names another key, and their operators add "
+           "keys under [[person]] in policy.toml";
+  }
+  if (code == number(Code::rate_limited)) return "ask again later";
+  if (code >= 300 && code < 400) {
+    return "ask for what the nodes allow, or their operators to change the profile in policy.toml";
+  }
+  return "`quorate status` shows which nodes answer, and what is wrong";
+}
+
+bool lacks_approvals(const coordinator::NodeReport& node) {
+  return node.conduct == coordinator::Conduct::refused &&
+         node.code == number(Code::approval_missing);
+}
+
+CommandError error_of(const coordinator::Report& report) {
+  if (report.outcome == coordinator::Outcome::refused)
+    return {Exit::refused, "refused", report.summary(), advice_on_refusals(report)};
+  return {Exit::too_few, std::string(name(Code::too_few_nodes)), report.summary(),
+          "start the nodes that are missing, or ask their operators; `quorate status` shows them"};
+}
+
+bool is_anybody_not_pinned(const driver::NodeConnections& quorum) {
+  return std::ranges::any_of(quorum.links(), [](const auto& link) {
+    return link->problem() && link->problem()->code == Code::not_pinned;
+  });
+}
+
+}  // namespace
+
+NodeOutcome node_outcome(const coordinator::NodeReport& node) {
+  std::string code(coordinator::name(node.conduct));
+  if (node.conduct == coordinator::Conduct::refused) {
+    const std::optional<Code> known = code_of_number(node.code);
+    code = known ? std::string(name(*known)) : "code " + std::to_string(node.code);
+  }
+  return {node.name, std::move(code), node.reason, node.verdict};
+}
+
+bool is_short_of_approvals(const coordinator::Report& report) {
+  const auto against = std::ranges::count_if(report.nodes, [](const auto& node) {
+    return (node.conduct == coordinator::Conduct::refused && !lacks_approvals(node)) ||
+           node.conduct == coordinator::Conduct::lied;
+  });
+  return std::ranges::any_of(report.nodes, lacks_approvals) &&
+         std::ssize(report.nodes) - against >= report.threshold;
+}
+
+CommandError explain_failure(const Client& client, const ceremony::EpochRecord& record,
+                             const driver::NodeConnections& quorum,
+                             const coordinator::Report& report) {
+  CommandError out = error_of(report);
+  for (const coordinator::NodeReport& node : report.nodes) {
+    out.nodes.push_back(node_outcome(node));
+    // The coordinator knows the names of only those nodes that it may ask.
+    const ceremony::Member* const member = record.members.find(node.node);
+    if (node.conduct == coordinator::Conduct::not_asked && member != nullptr)
+      out.nodes.back().node = node_name(client.roster(), member->identity);
+  }
+  std::string unlisted;
+  for (const ceremony::Member& member : record.members.members) {
+    if (client.roster().find(member.identity) != nullptr) continue;
+    unlisted += (unlisted.empty() ? "" : ", ") + to_hex(member.identity.bytes());
+  }
+  if (!unlisted.empty()) {
+    out.next = (out.exit == Exit::too_few ? "" : out.next + "; also, ") +
+               "the root has members that " + client.home().roster().string() +
+               " lacks: ask their operators for the [[node]] entries with the identities " +
+               unlisted + ", and add them";
+  }
+  if (is_anybody_not_pinned(quorum)) {
+    out.next =
+        "the keys do not fit: the node's operator adds this client's under [[client]] in "
+        "node.toml, or the node's own in roster.toml is wrong";
+  }
+  return out;
+}
+
+}  // namespace quorate::operations

@@ -1,0 +1,80 @@
+// The steps that all signing operations share: ask for a statement and write its artifact, or only
+// save the request; for one file or for several.
+
+#pragma once
+
+#include <functional>
+
+#include "client/operations/signing/artifact.h"
+
+namespace quorate::operations {
+
+// Whom to ask and how, whatever is asked for.
+struct RequestParams {
+  std::string root = {};
+  std::string profile = {};
+  std::string life = {};  // a period; empty for the usual one
+  Credentials credentials = {};
+  std::optional<Path> save = {};  // write the request there, and send nothing
+  bool is_forced = false;
+
+  Overwrite overwrite() const { return is_forced ? Overwrite::yes : Overwrite::no; }
+};
+// new_statement(), with the profile and the life of `params`.
+[[nodiscard]] CommandResult<statement::Statement> statement_for(const ceremony::EpochRecord& record,
+                                                                const RequestParams& params,
+                                                                statement::Kind kind,
+                                                                statement::Body body,
+                                                                std::uint64_t begin_s = now_s());
+
+// A statement, and where its artifact goes.
+struct SigningJob {
+  statement::Statement statement;
+  Path target;
+  Overwrite overwrite;
+  std::string comment = {};  // as for artifact_of()
+  // If set, it writes the artifact in a format of its own.
+  std::function<CommandResult<Signed>(CommandResult<Signature>)> finish = {};
+};
+
+struct FileResult {
+  std::string file;
+  CommandResult<Signed> result;
+};
+using SigningResult = std::variant<Signed, SavedRequest, std::vector<FileResult>>;
+
+// Gives Signed, or with `params.save` a SavedRequest.
+[[nodiscard]] CommandResult<SigningResult> sign_or_save(Client& client,
+                                                        const ceremony::EpochRecord& record,
+                                                        const RequestParams& params,
+                                                        const SigningJob& job);
+// For a request that the requester's key has signed. Its ID token is fetched only now, because
+// it may expire within minutes.
+[[nodiscard]] CommandResult<Signed> sign_prepared(Client& client,
+                                                  const ceremony::EpochRecord& record,
+                                                  const TokenSource& token, const SigningJob& job,
+                                                  request::Request& request);
+
+// The first option in use that works for only one file, or nothing. `output` is "-o" or the like, if given.
+std::string option_for_one_file(const Client& client, const RequestParams& params,
+                                const std::string& output);
+// Fails with `usage` if there are several files and such an option, or standard input among them.
+[[nodiscard]] CommandResult<Done> check_several(const std::vector<std::string>& files,
+                                                const std::string& option);
+// The error, with the file's name in its message.
+CommandError about_file(const std::string& file, CommandError error);
+
+using OnSigned = std::function<void(const Signed&)>;
+struct SeveralFiles {
+  std::vector<std::string> files;
+  std::function<CommandResult<SigningJob>(const Path& file)> prepare;
+  OnSigned on_signed;  // called as soon as a file is written; may be empty
+};
+// Gives a FileResult for each file. The requester's key signs all requests at once. A file that
+// fails is explained to the observer, and the others are still signed.
+[[nodiscard]] CommandResult<SigningResult> sign_several(Client& client,
+                                                        const ceremony::EpochRecord& record,
+                                                        const Credentials& credentials,
+                                                        const SeveralFiles& several);
+
+}  // namespace quorate::operations
