@@ -103,7 +103,7 @@ CommandResult<Done> certify_new_root(Client& client, const ceremony::EpochRecord
   if (!signers.administrator_keys.empty()) key = signers.administrator_keys.front();
   CommandResult<X509RootResult> made = certify_x509_root(client, record, {"", key, std::nullopt});
   if (made) {
-    const std::string text = formatted(std::get<CertifiedX509Root>(*made));
+    const std::string text = format_certified(std::get<CertifiedX509Root>(*made));
     client.observer().warn(text.substr(0, text.size() - 1));
     return Done{};
   }

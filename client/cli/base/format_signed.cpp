@@ -95,7 +95,7 @@ Json json_of(const Signed& made) {
   return json;
 }
 
-std::string formatted(const Signed& made) {
+std::string format_signed(const Signed& made) {
   std::string out = made.inline_file ? made.inline_file->string() + ", " : "";
   out += made.target.string() + ": " + std::string(statement::title(made.statement.kind));
   if (holder_of(made.statement) != nullptr) {
@@ -110,7 +110,7 @@ std::string formatted(const Signed& made) {
          " && sha256sum --check --ignore-missing " + list + "\n";
 }
 
-std::string formatted(const CertifiedX509Root& root) {
+std::string format_certified(const CertifiedX509Root& root) {
   const std::size_t members = root.record.members.members.size();
   return root.record.root +
          (root.is_kept ? ": keeps its certificate, valid until " : ": certified until ") +
@@ -124,7 +124,7 @@ std::string formatted(const CertifiedX509Root& root) {
 CommandResult<Exit> print(const Console& console, const Signed& made) {
   if (made.target == "-" && console.style() == Style::text)
     QUORATE_CHECK(write_output(made.artifact, "-", Overwrite::no));
-  console.result(made.target == "-" ? "" : formatted(made), json_of(made));
+  console.result(made.target == "-" ? "" : format_signed(made), json_of(made));
   return Exit::done;
 }
 
@@ -153,7 +153,7 @@ CommandResult<Exit> print(const Console& console, const CertifiedX509Root& root)
                {"shares_not_signed", Json::array()}});
   for (const NodeOutcome& node : root.shares_not_signed)
     json["shares_not_signed"].push_back(json_of(node));
-  console.result(formatted(root), json);
+  console.result(format_certified(root), json);
   return Exit::done;
 }
 
@@ -171,7 +171,7 @@ CommandResult<Exit> print(const Console& console, const std::vector<FileResult>&
 
 OnSigned print_each(const Console& console) {
   if (console.style() == Style::json) return {};
-  return [&console](const Signed& made) { console.result(formatted(made), {}); };
+  return [&console](const Signed& made) { console.result(format_signed(made), {}); };
 }
 
 }  // namespace quorate::cli

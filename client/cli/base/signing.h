@@ -26,8 +26,8 @@ void add_request_params(CLI::App& command, Common& common, Need root, RequestPar
 Json json_of(const ceremony::EpochRecord& record, const Signature& signature);
 Json json_of(const Signed& made);
 // `FILE: what it is, signed by ...`
-std::string formatted(const Signed& made);
-std::string formatted(const CertifiedX509Root& root);
+std::string format_signed(const Signed& made);
+std::string format_certified(const CertifiedX509Root& root);
 
 // These print a command's result. What has the target "-" goes to standard output.
 CommandResult<Exit> print(const Console& console, const Signed& made);

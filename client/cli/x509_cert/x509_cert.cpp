@@ -97,7 +97,7 @@ Exit print_renewal(const Console& console, const Renewal& renewal) {
   const std::string not_due = renewal.file.string() + ": valid until " +
                               statement::utc(renewal.valid_before) + ", not due before " +
                               statement::utc(renewal.due_s) + "\n";
-  console.result(renewal.renewed ? formatted(*renewal.renewed) : not_due, json);
+  console.result(renewal.renewed ? format_signed(*renewal.renewed) : not_due, json);
   return Exit::done;
 }
 
