@@ -14,7 +14,10 @@ int run_tests(int argc, char** argv) {
   }
   ::testing::InitGoogleTest(&argc, argv);
   ::testing::GTEST_FLAG(death_test_style) = "threadsafe";
-  return RUN_ALL_TESTS();
+  const int result = RUN_ALL_TESTS();
+  const auto& all = *::testing::UnitTest::GetInstance();
+  const bool only_skipped = all.skipped_test_count() > 0 && all.successful_test_count() == 0;
+  return result == 0 && only_skipped ? 77 : result;  // ctest reports 77 as skipped: suites.cmake
 }
 
 }  // namespace quorate::testing

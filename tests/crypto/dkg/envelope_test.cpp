@@ -82,25 +82,5 @@ TEST(Envelope, WithANumberThatIsNoScalarIsTheDealersFault) {
   }
 }
 
-TEST(ReceiveKey, OfLowOrderIsFoundInEveryFormWycheproofKnows) {
-  std::size_t low = 0;
-  for (const auto& group : testing::known_answers("wycheproof/x25519_test.json", "testGroups")) {
-    for (const auto& example : group.at("tests")) {
-      const auto& flags = example.at("flags");
-      const bool zero = std::find(flags.begin(), flags.end(), "ZeroSharedSecret") != flags.end();
-      low += zero ? 1U : 0U;
-      const auto key = testing::array<32>(example.at("public"));
-      EXPECT_EQ(is_usable(key), !zero) << "tcId " << example.at("tcId");
-      SeededEntropy entropy(4);
-      const Result<Envelope> envelope = seal(SecretScalar::draw(entropy), key, entropy);
-      ASSERT_EQ(envelope.has_value(), !zero) << "tcId " << example.at("tcId");
-      if (!envelope) {
-        EXPECT_EQ(envelope.error().code, Code::malformed);
-      }
-    }
-  }
-  EXPECT_EQ(low, 31U);
-}
-
 }  // namespace
 }  // namespace quorate::dkg

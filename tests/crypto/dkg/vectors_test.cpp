@@ -1,11 +1,12 @@
-// A DKG of 2 of 3 by another implementation: commitments, proofs, shares and the joint key. Its
-// proofs have an empty context.
+// A DKG of 2 of 3 by the Zcash Foundation's implementation: commitments, proofs, shares and the
+// joint key. Its proofs have an empty context.
 
 #include <gtest/gtest.h>
 
 #include "crypto/dkg/dealer.h"
 #include "crypto/dkg/receiver.h"
 #include "tests/support/dealer.h"
+#include "tests/support/foreign_vectors.h"
 #include "tests/support/known_answers.h"
 
 namespace quorate::dkg {
@@ -18,9 +19,14 @@ using nlohmann::json;
 using testing::hex_of;
 using testing::identifier;
 
-class DkgVector : public ::testing::Test {
+class ZfDkg : public testing::ForeignVectorTest {
  protected:
-  const json inputs_ = testing::known_answers("frost-ed25519/zf-vectors_dkg.json").at("inputs");
+  void SetUp() override {
+    ForeignVectorTest::SetUp();
+    if (!IsSkipped()) inputs_ = foreign_json("frost-ed25519/zf-vectors_dkg.json").at("inputs");
+  }
+
+  json inputs_;
   const std::vector<Identifier> members_ = {identifier(1), identifier(2), identifier(3)};
 
   const json& of(Identifier member) const { return inputs_.at(std::to_string(member.number())); }
@@ -39,13 +45,13 @@ class DkgVector : public ::testing::Test {
   }
 };
 
-TEST_F(DkgVector, CommitmentsFollowFromTheCoefficients) {
+TEST_F(ZfDkg, CommitmentsFollowFromTheCoefficients) {
   for (const Identifier member : members_) {
     EXPECT_EQ(polynomial(member).commitments(), commitments(member));
   }
 }
 
-TEST_F(DkgVector, ProofsVerifyForTheirDealerOnly) {
+TEST_F(ZfDkg, ProofsVerifyForTheirDealerOnly) {
   for (const Identifier member : members_) {
     const Proof proof = Proof::parse(testing::bytes(of(member).at("proof_of_knowledge"))).value();
     EXPECT_EQ(hex_of(proof), of(member).at("proof_of_knowledge"));
@@ -56,7 +62,7 @@ TEST_F(DkgVector, ProofsVerifyForTheirDealerOnly) {
   }
 }
 
-TEST_F(DkgVector, SharesAndTheKeyComeOut) {
+TEST_F(ZfDkg, SharesAndTheKeyComeOut) {
   for (const Identifier receiver : members_) {
     std::vector<SecretScalar> shares;
     for (const Identifier dealer : members_) {
@@ -80,8 +86,8 @@ TEST_F(DkgVector, SharesAndTheKeyComeOut) {
   }
 }
 
-TEST(DkgSample, ProofOfKnowledgeParses) {
-  const json samples = testing::known_answers("frost-ed25519/zf-samples.json");
+TEST_F(ZfDkg, ProofOfKnowledgeParses) {
+  const json samples = foreign_json("frost-ed25519/zf-samples.json");
   const Proof proof = Proof::parse(testing::bytes(samples.at("proof_of_knowledge"))).value();
   EXPECT_EQ(hex_of(proof), samples.at("proof_of_knowledge"));
   EXPECT_EQ(hex_of(proof.commitment), samples.at("element1"));

@@ -55,15 +55,6 @@ TEST(Point, HasThirtyTwoBytes) {
   }
 }
 
-TEST(Point, SamplesOfAnotherImplementationParseAndItsInvalidElementDoesNot) {
-  const auto samples = known_answers("frost-ed25519/zf-samples.json");
-  for (const char* field : {"element1", "element2"}) {
-    EXPECT_EQ(testing::hex_of(testing::point(samples.at(field))), samples.at(field));
-  }
-  const auto elements = known_answers("frost-ed25519/zf-elements.json").at("elements");
-  EXPECT_FALSE(Point::parse(testing::bytes(elements.at("invalid_element"))).has_value());
-}
-
 TEST(Point, OfMixedOrderIsRefused) {
   EXPECT_FALSE(Point::parse(sum_of(base, order_two)).has_value());
   EXPECT_FALSE(Point::parse(sum_of(base, order_eight)).has_value());

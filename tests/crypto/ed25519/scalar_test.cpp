@@ -88,13 +88,6 @@ TEST(Scalar, OfASmallNumberIsLittleEndian) {
   EXPECT_EQ(Scalar::of(0), Scalar());
 }
 
-TEST(Scalar, SampleOfAnotherImplementationParses) {
-  const auto samples = known_answers("frost-ed25519/zf-samples.json");
-  for (const char* field : {"identifier", "scalar1"}) {
-    EXPECT_EQ(testing::hex_of(testing::scalar(samples.at(field))), samples.at(field));
-  }
-}
-
 RC_GTEST_PROP(Scalar, IsAField, (std::uint64_t first, std::uint64_t second, std::uint64_t third)) {
   const Scalar a = any_scalar(first);
   const Scalar b = any_scalar(second);

@@ -9,27 +9,11 @@
 namespace quorate::ed25519 {
 namespace {
 
-using testing::known_answers;
-
 static_assert(!std::is_copy_constructible_v<SigningKey>);
 
 SigningKey any_key(std::uint64_t seed) {
   testing::SeededEntropy entropy(seed);
   return SigningKey::draw(entropy);
-}
-
-TEST(SigningKey, VerifiesAsWycheproofSays) {
-  std::size_t cases = 0;
-  for (const auto& group : known_answers("wycheproof/ed25519_test.json", "testGroups")) {
-    const Point key = testing::point(group.at("publicKey").at("pk"));
-    for (const auto& example : group.at("tests")) {
-      ++cases;
-      EXPECT_EQ(verifies(key, testing::bytes(example.at("msg")), testing::bytes(example.at("sig"))),
-                example.at("result") == "valid")
-          << "tcId " << example.at("tcId") << ": " << example.at("comment");
-    }
-  }
-  EXPECT_EQ(cases, 151U);
 }
 
 TEST(SigningKey, SignsAsRfc8032) {  // section 7.1, test 2

@@ -7,6 +7,7 @@
 #include "crypto/frost/hash.h"
 #include "crypto/frost/signer.h"
 #include "tests/support/dealer.h"
+#include "tests/support/foreign_vectors.h"
 #include "tests/support/known_answers.h"
 
 namespace quorate::frost {
@@ -26,12 +27,22 @@ const json& entry_of(const json& list, Identifier signer) {
   throw std::out_of_range("no such participant");
 }
 
-class SigningVector : public ::testing::TestWithParam<const char*> {
+class SigningVector : public testing::ForeignVectorTest,
+                      public ::testing::WithParamInterface<const char*> {
  protected:
-  const json vector_ = testing::known_answers(std::string("frost-ed25519/") + GetParam());
-  const json& inputs_ = vector_.at("inputs");
-  const json& round_one_ = vector_.at("round_one_outputs").at("outputs");
-  const json& round_two_ = vector_.at("round_two_outputs").at("outputs");
+  void SetUp() override {
+    const std::string file = GetParam();
+    const bool is_foreign = file.starts_with("zf-");
+    if (is_foreign) ForeignVectorTest::SetUp();
+    if (IsSkipped()) return;
+    const std::string path = "frost-ed25519/" + file + ".json";
+    vector_ = is_foreign ? foreign_json(path) : testing::known_answers(path);
+    inputs_ = vector_.at("inputs");
+    round_one_ = vector_.at("round_one_outputs").at("outputs");
+    round_two_ = vector_.at("round_two_outputs").at("outputs");
+  }
+
+  json vector_, inputs_, round_one_, round_two_;
 
   const json& group_key() const {
     return inputs_.at(inputs_.contains("group_public_key") ? "group_public_key"
@@ -146,15 +157,9 @@ TEST_P(SigningVector, RoundTwoAndTheSignature) {
       0);
 }
 
-std::string name_of(const ::testing::TestParamInfo<const char*>& file) {
-  static constexpr const char* names[] = {"Rfc9591", "Zf", "ZfBigIdentifier"};
-  return names[file.index];
-}
-
-INSTANTIATE_TEST_SUITE_P(Files, SigningVector,
-                         ::testing::Values("rfc9591-vectors.json", "zf-vectors.json",
-                                           "zf-vectors-big-identifier.json"),
-                         name_of);
+INSTANTIATE_TEST_SUITE_P(Rfc9591, SigningVector, ::testing::Values("rfc9591-vectors"));
+INSTANTIATE_TEST_SUITE_P(Zf, SigningVector,
+                         ::testing::Values("zf-vectors", "zf-vectors-big-identifier"));
 
 }  // namespace
 }  // namespace quorate::frost

@@ -1,4 +1,5 @@
 quorate_test(proto_oidc_test
-  SOURCES documents_test.cpp hostile_key_sets_test.cpp hostile_tokens_test.cpp providers_test.cpp verifier_test.cpp
+  SOURCES documents_test.cpp hostile_key_sets_test.cpp hostile_tokens_test.cpp providers_test.cpp
+    rsa_padding_test.cpp verifier_test.cpp
   LINK quorate::proto_oidc quorate_test_provider_key)
 add_subdirectory(fetch)

@@ -4,12 +4,12 @@
 
 #include "tests/proto/record/records.h"
 #include "tests/proto/statement/vectors.h"
+#include "tests/support/foreign_vectors.h"
 
 namespace quorate::record {
 namespace {
 
 using nlohmann::json;
-using testing::known_answers;
 
 std::optional<Hash> hash_of(const json& base64) {
   const auto& text = base64.get_ref<const std::string&>();
@@ -60,14 +60,16 @@ Tree tree_of(std::span<const Hash> leaves) { return {leaves.size(), tree_root(le
 TEST(Merkle, HashesLeavesAndNodesAsRfc6962) {
   EXPECT_EQ(to_hex(leaf_hash({})),
             "6e340b9cffb37a989ca544e6bb780a2c78901d3fb33738768511a30617afa01d");
-  EXPECT_EQ(to_hex(leaf_hash(bytes_of("L123456"))),
-            "395aa064aa4c29f7010acfe3f25db9485bbd4b91897b6ad7ad547639252b4d56");
+  EXPECT_EQ(to_hex(leaf_hash(bytes_of("a leaf"))),  // printf '\0a leaf' | sha256sum
+            "6bea1ff018250a3972bd56eb648b89bf5977abefa715ba37e811821605bc878c");
   EXPECT_EQ(to_hex(tree_root({})),
             "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
 }
 
-TEST(Merkle, JudgesEveryInclusionProofOfTheVectorsRightly) {
-  const json vectors = known_answers("merkle_rfc6962_proofs.json");
+class TransparencyDevProofs : public testing::ForeignVectorTest {};
+
+TEST_F(TransparencyDevProofs, OfInclusionAreJudgedAsThatProjectJudgesThem) {
+  const json vectors = foreign_json("merkle_rfc6962_proofs.json");
   std::size_t accepted = 0;
   for (const json& one : vectors.at("inclusion")) {
     const auto root = root_of(one.at("root"));
@@ -81,8 +83,8 @@ TEST(Merkle, JudgesEveryInclusionProofOfTheVectorsRightly) {
   EXPECT_EQ(accepted, 6u);
 }
 
-TEST(Merkle, JudgesEveryConsistencyProofOfTheVectorsRightly) {
-  const json vectors = known_answers("merkle_rfc6962_proofs.json");
+TEST_F(TransparencyDevProofs, OfConsistencyAreJudgedAsThatProjectJudgesThem) {
+  const json vectors = foreign_json("merkle_rfc6962_proofs.json");
   std::size_t accepted = 0;
   for (const json& one : vectors.at("consistency")) {
     const auto earlier = root_of(one.at("root1"));

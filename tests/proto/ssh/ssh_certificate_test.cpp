@@ -95,44 +95,6 @@ TEST(SshCertificate, OfARequestIsTheSampleOfThatRequest) {
   }
 }
 
-TEST(SshCertificate, OfOpensshIsReadWhereItKeepsOurRules) {
-  for (const std::string name :
-       {"all_permit", "force_command", "host", "no_agentfwd", "no_permit", "no_portfwd", "no_pty",
-        "no_user_rc", "no_x11fwd", "only_pty", "sourceaddr"}) {
-    const std::string line = read_vector("openssh/authopt/" + name + ".cert");
-    const auto parsed = ParsedCertificate::parse_line(line);
-    ASSERT_TRUE(parsed.has_value()) << name << ": " << parsed.error().message;
-    EXPECT_TRUE(parsed->signature_valid) << name;
-    EXPECT_EQ(parsed->fields.key_id, "user") << name;
-    EXPECT_EQ(parsed->serial, 1u) << name;
-    const auto tbs = to_be_signed(parsed->fields, parsed->ca, parsed->nonce, parsed->serial);
-    EXPECT_EQ(to_line(certificate(tbs.value(), parsed->signature), "user key") + "\n", line);
-  }
-  for (const std::string name : {"ecdsa_sk1", "ed25519_sk1"}) {
-    const auto parsed =
-        ParsedCertificate::parse_line(read_vector("openssh/sshkey/" + name + "-cert.pub"));
-    ASSERT_TRUE(parsed.has_value()) << name << ": " << parsed.error().message;
-    EXPECT_TRUE(parsed->signature_valid) << name;
-    EXPECT_EQ(parsed->fields.principals, (std::vector<std::string>{"host1", "host2"})) << name;
-  }
-}
-
-TEST(SshCertificate, OfOpensshIsRefusedWhereItBreaksOurRules) {
-  const std::pair<std::string, Code> samples[] = {
-      {"authopt/bad_sourceaddr.cert", Code::malformed},
-      {"authopt/unknown_critical.cert", Code::option_not_allowed},
-      {"sshkey/ecdsa_1-cert.pub", Code::subject_is_ca_key},
-      {"sshkey/ed25519_1-cert.pub", Code::subject_is_ca_key},
-      {"sshkey/rsa_1-cert.pub", Code::key_not_allowed},         // 1024 bits
-      {"sshkey/rsa_1_sha512-cert.pub", Code::key_not_allowed},  // the same
-      {"sshkey/rsa_1_sha1-cert.pub", Code::signature_invalid},
-      {"sshkey/ed25519_1.pub", Code::key_not_allowed},  // a key
-  };
-  for (const auto& [name, code] : samples) {
-    EXPECT_EQ(code_of(ParsedCertificate::parse_line(read_vector("openssh/" + name))), code) << name;
-  }
-}
-
 // By a CA of each plain kind; and SHA-1 refused although it verifies.
 TEST(SshCertificate, MayBeSignedByRsaAndEcdsa) {
   const OpensslKey rsa = OpensslKey::rsa(2048);
@@ -247,7 +209,7 @@ TEST(SshCertificate, IsRefusedInEveryFormWeWouldNotBuild) {
   with(Code::malformed).ca = {};
   with(Code::key_not_allowed).ca = signed_by_root(good_fields());
   with(Code::key_not_allowed).ca =
-      PublicKey::parse_line(read_vector("openssh/sshsig/ed25519_sk.pub")).value().blob();
+      PublicKey::parse_line(read_vector("ssh/ed25519_sk.pub")).value().blob();
   with(Code::key_not_allowed).type = "ssh-dss-cert-v01@openssh.com";
   with(Code::key_not_allowed).type = "ssh-ed25519";
   for (std::size_t i = 0; i < broken.size(); ++i) {

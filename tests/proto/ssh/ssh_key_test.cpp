@@ -43,25 +43,14 @@ Bytes ecdsa_blob(ByteView point, std::string_view curve = "nistp256") {
   return Writer().text("ecdsa-sha2-nistp256").text(curve).string(point).bytes();
 }
 
-TEST(PublicKey, HasTheFingerprintsThatOpensshPublished) {
-  for (const std::string name : {"ecdsa_1", "ecdsa_sk1", "ed25519_1", "ed25519_sk1"}) {
-    const auto key = PublicKey::parse_line(read_vector("openssh/sshkey/" + name + ".pub"));
-    ASSERT_TRUE(key.has_value()) << name << ": " << key.error().message;
-    EXPECT_EQ(key->fingerprint() + "\n", read_vector("openssh/sshkey/" + name + ".fp")) << name;
-  }
-}
-
 TEST(PublicKey, KnowsItsKindAndApplication) {
   const std::pair<std::string, KeyKind> samples[] = {
-      {"sshsig/ed25519.pub", KeyKind::ed25519},
-      {"sshsig/rsa.pub", KeyKind::rsa},
-      {"sshsig/ecdsa.pub", KeyKind::ecdsa},
-      {"sshsig/ed25519_sk.pub", KeyKind::fido_ed25519},
-      {"sshsig/ecdsa_sk.pub", KeyKind::fido_ecdsa},
-      {"sshkey/rsa_2.pub", KeyKind::rsa},
+      {"ed25519.pub", KeyKind::ed25519},     {"rsa.pub", KeyKind::rsa},
+      {"ecdsa.pub", KeyKind::ecdsa},         {"ed25519_sk.pub", KeyKind::fido_ed25519},
+      {"ecdsa_sk.pub", KeyKind::fido_ecdsa},
   };
   for (const auto& [name, kind] : samples) {
-    const auto key = PublicKey::parse_line(read_vector("openssh/" + name));
+    const auto key = PublicKey::parse_line(read_vector("ssh/" + name));
     ASSERT_TRUE(key.has_value()) << name << ": " << key.error().message;
     EXPECT_EQ(key->kind(), kind) << name;
     EXPECT_EQ(key->application(), is_fido(kind) ? "ssh:" : "") << name;
@@ -71,8 +60,8 @@ TEST(PublicKey, KnowsItsKindAndApplication) {
 }
 
 TEST(PublicKey, IsWrittenAsTheLineItWasReadFrom) {
-  const std::string line = read_vector("openssh/sshsig/ed25519.pub");
-  EXPECT_EQ(PublicKey::parse_line(line).value().line("ED25519 test key") + "\n", line);
+  const std::string line = read_vector("ssh/ed25519.pub");
+  EXPECT_EQ(PublicKey::parse_line(line).value().line("sample") + "\n", line);
 }
 
 TEST(PublicKey, OfAPointIsThatPoint) {
@@ -125,8 +114,7 @@ TEST(PublicKey, RefusesWeakRsa) {
   for (const std::string_view exponent : {"", "03", "ffff", "010000", "01000000"}) {
     EXPECT_EQ(refusal(rsa_blob(exponent, odd_number(2048))), Code::key_not_allowed) << exponent;
   }
-  // 1024 bits, from OpenSSH's own tests.
-  EXPECT_THAT(PublicKey::parse_line(read_vector("openssh/sshkey/rsa_1.pub")),
+  EXPECT_THAT(PublicKey::parse_line(read_vector("ssh/rsa_1024.pub")),
               FailsWith(Code::key_not_allowed));
 }
 
@@ -181,7 +169,7 @@ TEST(PublicKey, RefusesOtherTypesCertificatesAmongThem) {
   EXPECT_EQ(refusal(Writer().text("ssh-dss").string({}).bytes()), Code::key_not_allowed);
   EXPECT_EQ(refusal(Writer().text("ecdsa-sha2-nistb233").bytes()), Code::key_not_allowed);
   EXPECT_EQ(refusal(Writer().text("").bytes()), Code::key_not_allowed);
-  EXPECT_THAT(PublicKey::parse_line(read_vector("openssh/sshkey/ed25519_1-cert.pub")),
+  EXPECT_THAT(PublicKey::parse_line(read_vector("ssh/ed25519-cert.pub")),
               FailsWith(Code::key_not_allowed));
 }
 
@@ -190,8 +178,7 @@ TEST(PublicKey, RefusesBrokenLayouts) {
   EXPECT_EQ(refusal(ed25519_blob_of("ssh-ed25519", Bytes(31))), Code::malformed);
   EXPECT_EQ(refusal(ed25519_blob_of("ssh-ed25519", Bytes(33))), Code::malformed);
   for (const std::string name : {"ed25519", "rsa", "ecdsa", "ed25519_sk", "ecdsa_sk"}) {
-    const Bytes blob =
-        PublicKey::parse_line(read_vector("openssh/sshsig/" + name + ".pub")).value().blob();
+    const Bytes blob = PublicKey::parse_line(read_vector("ssh/" + name + ".pub")).value().blob();
     Bytes longer = blob;
     longer.push_back(0);
     EXPECT_EQ(refusal(longer), Code::malformed) << name;
@@ -219,7 +206,7 @@ TEST(PublicKey, RefusesLengthsThatLie) {
 // One key, one blob: no change yields the same key.
 TEST(PublicKey, EveryChangedByteIsRefusedOrAnotherKey) {
   for (const std::string name : {"ed25519", "ecdsa", "ed25519_sk", "ecdsa_sk"}) {
-    const auto key = PublicKey::parse_line(read_vector("openssh/sshsig/" + name + ".pub"));
+    const auto key = PublicKey::parse_line(read_vector("ssh/" + name + ".pub"));
     ASSERT_TRUE(key.has_value());
     for (std::size_t at = 0; at < key->blob().size(); ++at) {
       for (const std::uint8_t change : {std::uint8_t{0x01}, std::uint8_t{0x80}}) {

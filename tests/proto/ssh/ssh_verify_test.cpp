@@ -9,6 +9,7 @@
 #include "proto/ssh/ssh_buffer.h"
 #include "proto/ssh/ssh_key.h"
 #include "tests/proto/ssh/fixture.h"
+#include "tests/support/rsa_paddings.h"
 
 namespace quorate::ssh {
 namespace {
@@ -98,6 +99,21 @@ TEST(Verify, AcceptsRsaWithBothShaTwoHashesAndNotSha1) {
               FailsWith(Code::signature_invalid));
   const Bytes by_sha1 = signer.sign(EVP_sha1(), message);
   EXPECT_THAT(verify(key, named("ssh-rsa", by_sha1), message), FailsWith(Code::signature_invalid));
+}
+
+TEST(Verify, AcceptsRsaOnlyWithTheCorrectPadding) {
+  const testing::RsaPaddings paddings;
+  const Bytes blob =
+      Writer().text("ssh-rsa").mpint(bytes_of_hex("010001")).mpint(paddings.modulus()).bytes();
+  const PublicKey key = PublicKey::parse(blob).value();
+  for (const auto& [name, hash] :
+       {std::pair("rsa-sha2-256", EVP_sha256()), std::pair("rsa-sha2-512", EVP_sha512())}) {
+    for (const auto& [what, signature, is_valid] : paddings.pkcs1(hash, message)) {
+      EXPECT_EQ(code_of(verify(key, named(name, signature), message)),
+                is_valid ? std::nullopt : std::optional(Code::signature_invalid))
+          << name << ": " << what;
+    }
+  }
 }
 
 TEST(Verify, WantsExactlyTheModulusLengthOfAnRsaSignature) {

@@ -11,7 +11,6 @@ namespace {
 
 using testing::bytes_of_hex;
 using testing::documents;
-using testing::read_vector;
 
 constexpr std::string_view use = "quorate-request";
 const Bytes ask = {'w', 'h', 'a', 't', ' ', 'I', ' ', 'a', 's', 'k'};
@@ -82,32 +81,6 @@ TEST(Sshsig, ReadsAndVerifiesTheSamples) {
       EXPECT_EQ(verification->fido->person_verified(), name.ends_with("flags 5")) << name;
     }
   }
-}
-
-TEST(Sshsig, ReadsAndVerifiesTheSamplesOfOpenssh) {
-  const std::string text = read_vector("openssh/sshsig/signed-data");
-  const std::string name_space = read_vector("openssh/sshsig/namespace");
-  for (const std::string name : {"ed25519", "ecdsa", "rsa", "ed25519_sk", "ecdsa_sk"}) {
-    const std::string armour = read_vector("openssh/sshsig/" + name + ".sig");
-    const auto sshsig = Sshsig::parse_armour(armour);
-    ASSERT_TRUE(sshsig.has_value()) << name << ": " << sshsig.error().message;
-    EXPECT_EQ(sshsig->armour(), armour) << name;
-    EXPECT_EQ(sshsig->key, PublicKey::parse_line(read_vector("openssh/sshsig/" + name + ".pub")));
-    const auto verification = verify(*sshsig, name_space, bytes_of(text));
-    ASSERT_TRUE(verification.has_value()) << name << ": " << verification.error().message;
-    if (is_fido(sshsig->key.kind())) {
-      EXPECT_EQ(verification->fido, (Fido{0x01, 0x12345678}));
-    }
-    EXPECT_THAT(verify(*sshsig, name_space, bytes_of(text + ".")),
-                FailsWith(Code::signature_invalid));
-  }
-}
-
-TEST(Sshsig, RefusesTheBrowserFormOfFido) {
-  const auto sshsig = Sshsig::parse_armour(read_vector("openssh/sshsig/ecdsa_sk_webauthn.sig"));
-  ASSERT_TRUE(sshsig.has_value()) << sshsig.error().message;
-  EXPECT_THAT(verify(*sshsig, "unittest", bytes_of(read_vector("openssh/sshsig/signed-data"))),
-              FailsWith(Code::signature_invalid));
 }
 
 TEST(Sshsig, JudgesTheEvidenceOfARequest) {

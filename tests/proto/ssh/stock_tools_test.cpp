@@ -61,7 +61,7 @@ TEST(StockTools, ShowOurCertificatesForKeysOfEveryKind) {
     fields.critical.clear();
     fields.extensions.clear();
     const PublicKey subject =
-        PublicKey::parse_line(testing::read_vector("openssh/sshsig/" + name + ".pub")).value();
+        PublicKey::parse_line(testing::read_vector("ssh/" + name + ".pub")).value();
     fields.subject = subject.blob();
     folder.write("host-cert.pub", to_line(signed_by_root(fields), ""));
     const auto shown = folder.run("ssh-keygen -L -f host-cert.pub");
