@@ -1,70 +1,139 @@
-"""Opens a quorum that a release stored, with today's programs: it must show what it showed then, and sign.
+"""Opens a quorum that a release stored, with today's programs: it must show what it showed then, and go on working.
 
-    stored_quorum_test.py BIN STORED.tar.xz
+    PYTHONPATH=tests/lifecycle stored_quorum_test.py BIN STORED.tar.xz
 
 An archive holds the folder q of a `quorate dev up` (nodes and client), artifacts that it signed, and what
-commands printed of it as JSON.
+commands printed of it as JSON. From 607dda6 on it also has an RSA root for TLS with a revoked certificate,
+an OpenPGP root, an imported root, and refreshed epochs. The archives age: lists in them become overdue, and
+certificates expire.
 """
 
 import json
-import os
 import pathlib
-import subprocess
 import sys
-import tarfile
-import tempfile
+import time
+
+from earlier_release import unpack_quorum
+from local_quorum import Quorum
 
 PROGRAMS, STORED = sys.argv[1:]
+IS_FIRST_RELEASE = pathlib.Path(STORED).name.startswith("0.1.0-")
 
 
-def run(*command, stdin=None):
-    done = subprocess.run([str(word) for word in command], stdin=stdin, capture_output=True, text=True, check=False, timeout=120)
-    assert done.returncode == 0, f"{command} ended with {done.returncode}:\n{done.stdout}{done.stderr}"
-    return done.stdout
+def stored(quorum, name):
+    return json.loads((quorum.folder / "q" / name).read_text(encoding="utf-8"))
 
 
-def quorate(*arguments):
-    return run(os.path.join(PROGRAMS, "quorate"), *arguments)
+def stored_root(quorum, name):
+    return next(root for root in stored(quorum, "roots.json")["roots"] if root["name"] == name)
 
 
-def judge(place):
-    for tokens in place.glob("nodes/*/softhsm2.conf"):  # SoftHSM's own setting knows no relative path
-        tokens.write_text(f"directories.tokendir = {tokens.parent}/token\nobjectstore.backend = file\n", encoding="utf-8")
-    os.environ["QUORATE_HOME"] = str(place / "client")
-    quorate("dev", "up", "--dir", place)
+def shows_what_it_showed(quorum):
+    roots, revoked, trust = (stored(quorum, name) for name in ("roots.json", "revoked.json", "trust.json"))
+    if IS_FIRST_RELEASE:
+        for root in roots["roots"]:
+            root["imported"] = False  # a field that this release did not have
+    revoked["overdue"] = trust["revocation"]["overdue"] = time.time() > revoked["next_update"]
+    trust["expired"] = time.time() > trust["expires"]
+    for command, expected in (("root list", roots), ("revoke --list", revoked), ("trust show", trust)):
+        shown = quorum.json(command)
+        assert shown == expected, f"`quorate {command}` shows\n{shown}\nand not\n{expected}"
+
+
+def refresh(quorum, root):
+    before = quorum.json(f"root show {root}")["epoch"]
+    quorum.run(f"quorate root refresh {root}")
+    assert quorum.json(f"root show {root}")["epoch"] > before
+
+
+def signs_before_and_after_a_refresh(quorum, root, key):
+    for nodes in ("alpha,bravo", "bravo,charlie"):  # so each stored share is used
+        quorum.signs(root, key, f"--nodes {nodes}")
+    refresh(quorum, root)
+    quorum.signs(root, key)
+
+
+def signs_files_and_ssh_certificates(quorum):
+    signs_before_and_after_a_refresh(quorum, "files", stored_root(quorum, "files")["ssh"])
+    quorum.run("ssh-keygen -Y verify -f files.signers -I files -n file -s q/f1.sig <q/f1")
+    quorum.run("quorate ssh-cert --root ssh-users -I after -n alice -V +1h q/user.pub")
+    shown = quorum.run("ssh-keygen -L -f q/user-cert.pub").stdout
+    assert 'Key ID: "after"' in shown and stored_root(quorum, "ssh-users")["fingerprint"] in shown, shown
+    quorum.run("quorate request show q/pending.request")
+
+
+def imported_root_keeps_its_key(quorum):
+    signs_before_and_after_a_refresh(quorum, "legacy", (quorum.folder / "q/old.pub").read_text().strip())
+    assert quorum.json("root show legacy")["imported"] is True
+
+
+def openpgp_root_signs_for_its_old_certificate(quorum):
+    assert quorum.run("quorate root show downloads --format openpgp").stdout == (quorum.folder / "q/downloads.asc").read_text()
+    quorum.run("cd q && quorate sign --root downloads f1 && sha256sum --check SHA256SUMS")
+    quorum.run("gpg --homedir . --batch --dearmor <q/downloads.asc >downloads.gpg && "
+               "gpgv --homedir . --keyring ./downloads.gpg q/SHA256SUMS.asc q/SHA256SUMS")
+
+
+def is_revoked(quorum, certificate):
+    """OpenSSL's verdict under the stored root certificate and the newest CRL, whether or not the certificate has expired."""
+    done = quorum.run(f"openssl verify -no_check_time -CAfile q/tls.pem -crl_check -CRLfile trust/tls.crl {certificate}", None)
+    assert done.returncode == 0 or "certificate revoked" in done.stderr, done.stderr
+    return done.returncode != 0
+
+
+def crl_number(quorum, file):
+    return int(quorum.run(f"openssl crl -in {file} -noout -crlnumber").stdout.split("=")[1], 16)
+
+
+def rsa_root_issues_and_revokes(quorum):
+    def issue(name, nodes):
+        quorum.run(f"quorate x509-cert --root tls --nodes {nodes} --name {name}.corp.test -V +1d -o {name}.pem && "
+                   f"openssl verify -CAfile q/tls.pem -verify_hostname {name}.corp.test -purpose sslserver {name}.pem")
+
+    assert quorum.run("quorate root show tls --format x509").stdout == (quorum.folder / "q/tls.pem").read_text()
+    issue("kept", "alpha,bravo")
+    issue("stolen", "bravo,charlie")
+    stored_number = crl_number(quorum, "q/client/trust/tls.crl")
+    refresh(quorum, "tls")
+    issue("refreshed", "alpha,charlie")
+    quorum.run("quorate revoke stolen.pem --stolen --to trust")
+    assert crl_number(quorum, "trust/tls.crl") > stored_number
+    assert is_revoked(quorum, "stolen.pem")
+    assert not any(is_revoked(quorum, good) for good in ("q/web.pem", "kept.pem", "refreshed.pem"))
+    entry = next(entry for entry in stored(quorum, "revoked.json")["entries"] if entry["value"].startswith("X509:"))
+    if time.time() < entry["until"]:  # later the list may drop it, since the certificate has expired
+        assert is_revoked(quorum, "q/gone.pem")
+
+
+def list_and_bundle_get_successors(quorum):
+    quorum.run("quorate revoke person:eve --yes && quorate trust draft >trust.toml && quorate trust propose trust.toml")
+    before, after = stored(quorum, "revoked.json"), quorum.json("revoke --list")
+    assert after["number"] > before["number"] and not after["overdue"], after
+    assert all(entry in after["entries"] for entry in before["entries"] if time.time() < entry["until"]), after
+    assert quorum.json("trust show")["version"] == stored(quorum, "trust.json")["version"] + 1
+
+
+def ledgers_lost_nothing(quorum):
+    quorum.run("quorate audit pull && quorate audit verify")
+    before, after = stored(quorum, "records.json")["records"], quorum.json("audit show")["records"]
+    assert before and all(record in after for record in before), "the ledgers lost something"
+
+
+def judge(quorum):
+    shows_what_it_showed(quorum)
+    signs_files_and_ssh_certificates(quorum)
+    if not IS_FIRST_RELEASE:
+        imported_root_keeps_its_key(quorum)
+        openpgp_root_signs_for_its_old_certificate(quorum)
+        rsa_root_issues_and_revokes(quorum)
+    list_and_bundle_get_successors(quorum)
+    ledgers_lost_nothing(quorum)
+
+
+with Quorum(PROGRAMS) as opened:
+    unpack_quorum(opened, STORED)
     try:
-        for command, file in (("root list", "roots.json"), ("revoke --list", "revoked.json"), ("trust show", "trust.json")):
-            shown = json.loads(quorate(*command.split(), "--json"))
-            for root in shown["roots"] if command == "root list" else []:
-                assert root.pop("imported") is False  # a field that the release did not have
-            assert shown == json.loads((place / file).read_text(encoding="utf-8")), f"`quorate {command}` shows something else"
-
-        signers = place / "allowed_signers"
-        signers.write_text("files " + quorate("root", "show", "files", "--format", "ssh"), encoding="utf-8")
-        new = place / "new"
-        new.write_text("signed after the upgrade\n", encoding="utf-8")
-        quorate("sign", "--root", "files", "--namespace", "file", new)
-        for file in (place / "f1", new):
-            with open(file, encoding="utf-8") as text:
-                run("ssh-keygen", "-Y", "verify", "-f", signers, "-I", "files", "-n", "file", "-s", f"{file}.sig", stdin=text)
-        quorate("ssh-cert", "--root", "ssh-users", "-I", "after", "-n", "alice", "-V", "+1h", place / "user.pub")
-        assert "Key ID: \"after\"" in run("ssh-keygen", "-L", "-f", place / "user-cert.pub")
-
-        quorate("root", "refresh", "files")
-        quorate("sign", "--root", "files", "--namespace", "file", "--force", new)
-        with open(new, encoding="utf-8") as text:
-            run("ssh-keygen", "-Y", "verify", "-f", signers, "-I", "files", "-n", "file", "-s", f"{new}.sig", stdin=text)
-        quorate("request", "show", place / "pending.request")
-        quorate("audit", "pull")
-        quorate("audit", "verify")
-        before = json.loads((place / "records.json").read_text(encoding="utf-8"))["records"]
-        now = json.loads(quorate("audit", "show", "--json"))["records"]
-        assert before and all(record in now for record in before), "the ledgers lost something"
+        opened.run("quorate dev up --dir q")
+        judge(opened)
     finally:
-        quorate("dev", "down", "--dir", place)
-
-
-with tempfile.TemporaryDirectory() as folder:
-    with tarfile.open(STORED) as archive:
-        archive.extractall(folder)
-    judge(pathlib.Path(folder) / "q")
+        opened.run("quorate dev down --dir q")

@@ -24,3 +24,15 @@ quorate_lifecycle_test(crashes --rate 10 --together 7 13)
 quorate_lifecycle_test(dealing)
 quorate_lifecycle_test(dealing_crashes 8)
 quorate_lifecycle_test(rsa_liars)
+
+# Earlier releases beside this one. Without their programs, in $QUORATE_SHARED/compat, these are skipped.
+foreach(commit ea80cfe 607dda6)
+  foreach(custody file pkcs11)
+    foreach(test upgrade upgrade_x509)
+      set(name lifecycle_${test}_${commit}_${custody}_test)
+      add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}_test.py
+        ${PROJECT_BINARY_DIR}/bin ${commit} ${custody})
+      set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 900 LABELS "end_to_end;heavy")
+    endforeach()
+  endforeach()
+endforeach()

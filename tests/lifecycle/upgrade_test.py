@@ -1,18 +1,19 @@
-"""A stored quorum is upgraded node by node while old and new clients sign, up to its first refresh.
+"""A stored quorum is upgraded node by node while old and new clients sign, and is then refreshed.
 
-    upgrade_test.py BIN OLD_BIN STORED.tar.xz...
+    upgrade_test.py BIN COMMIT CUSTODY
 
-OLD_BIN holds `quorate` and `quorate-node` of a release that speaks quorate/1 only; so ctest does not run this.
+earlier_release.py says where the programs and the quorum of that commit come from.
 """
 
 import concurrent.futures
-import pathlib
 import sys
 import threading
 
-from local_quorum import Quorum, point_at_own_token
+from earlier_release import speaks_only_first_protocol, unpack_release
+from local_quorum import Quorum
 
-OLD = pathlib.Path(sys.argv[2]).resolve()
+PROGRAMS, COMMIT, CUSTODY = sys.argv[1:]
+EVERYBODY = "alpha,bravo,charlie"
 
 
 def keep_signing(quorum, program, home, is_over):
@@ -24,46 +25,74 @@ def keep_signing(quorum, program, home, is_over):
     return count
 
 
-def upgrade(quorum):
-    quorum.start(*quorum.names(), programs=OLD)
-    key = quorum.json("root show files")["ssh"]
-    quorum.signs("files", key)
-    quorum.run("cp -a q/client old && cp -a q/client new")
-    everybody = ",".join(quorum.names())
+def upgrade_node(quorum, old, name):
+    if speaks_only_first_protocol(COMMIT):
+        assert "older release" in quorum.run("quorate root refresh files", exit=3).stderr
+    for turn, programs in enumerate((None, old, None)):  # the operator may go back, and forward again
+        quorum.kill(name)
+        quorum.start(name, programs=programs)
+        quorum.create(f"by-new-{name}-{turn}", 2, EVERYBODY)
+    quorum.run(f"{old}/quorate root create old-{name} --purpose file --algorithm ed25519 --threshold 2 --members {EVERYBODY}")
+
+
+def upgrade_under_load(quorum, old):
     is_over = threading.Event()
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        loads = [pool.submit(keep_signing, quorum, *who, is_over) for who in ((OLD / "quorate", "old"), ("quorate", "new"))]
+        loads = [pool.submit(keep_signing, quorum, *who, is_over) for who in ((old / "quorate", "old"), ("quorate", "new"))]
         try:
             for name in quorum.names():
-                assert "older release" in quorum.run("quorate root refresh files", exit=3).stderr
-                for turn, programs in enumerate((None, OLD, None)):  # and back, which it can until the first refresh
-                    quorum.kill(name)
-                    quorum.start(name, programs=programs)
-                    quorum.create(f"by-new-{name}-{turn}", 2, everybody)
-                quorum.run(f"{OLD}/quorate root create old-{name} --purpose file --algorithm ed25519 --threshold 2 --members {everybody}")
+                upgrade_node(quorum, old, name)
         finally:
             is_over.set()
         counts = [load.result() for load in loads]
+    assert all(counts), counts
+    print("During the upgrade the old client got {} signatures and the new one {}; none failed.".format(*counts))
 
+
+def old_client_uses_imported_root(quorum, old):
+    quorum.run(f"quorate root import brought --purpose file --threshold 2 --members {EVERYBODY} --from q/client/approver --keep-key")
+    quorum.run(f"{old}/quorate status --home old && {old}/quorate root show brought --home old")
+
+
+def refresh_leaves_old_release_behind(quorum, old, key):
     assert "behind: dev" in quorum.run("quorate root refresh files", exit=1).stderr
-    quorum.run(f"quorate root import brought --purpose file --threshold 2 --members {everybody} --from q/client/approver --keep-key")
-    quorum.run(f"{OLD}/quorate status --home old && {OLD}/quorate root show brought --home old")
-    quorum.signs("files", key, "--home old", OLD / "quorate")
+    old_client_uses_imported_root(quorum, old)
+    quorum.signs("files", key, "--home old", old / "quorate")
     quorum.run("quorate root refresh files --leave-behind dev")
     quorum.signs("files", key, "--home new")
-    assert "epoch_ahead" in quorum.run(f"{OLD}/quorate sign --home old --root files --namespace file --force old.txt", None).stderr
+    assert "epoch_ahead" in quorum.run(f"{old}/quorate sign --home old --root files --namespace file --force old.txt", None).stderr
     quorum.run("rm old/roots/files")
-    quorum.signs("files", key, "--home old", OLD / "quorate")
-    quorum.run(f"{OLD}/quorate audit pull --home old && {OLD}/quorate audit verify --home old")
-    quorum.run("quorate audit pull && quorate audit verify")
+    quorum.signs("files", key, "--home old", old / "quorate")
     quorum.kill("alpha")
-    assert "layout 3" in quorum.run(f"{OLD}/quorate-node run q/nodes/alpha", exit=2).stderr
-    return counts
+    assert "layout 3" in quorum.run(f"{old}/quorate-node run q/nodes/alpha", exit=2).stderr
+    quorum.start("alpha")
 
 
-for archive in sys.argv[3:]:
-    with Quorum(sys.argv[1]) as stored:
-        stored.run(f"tar -xf {pathlib.Path(archive).resolve()}")
-        for settings in stored.folder.glob("q/nodes/*/softhsm2.conf"):
-            point_at_own_token(settings.parent)
-        print("{}: {} signatures by the old client and {} by the new one meanwhile, none failed".format(archive, *upgrade(stored)))
+def old_release_follows_refreshes(quorum, old, key):
+    old_client_uses_imported_root(quorum, old)
+    quorum.run("quorate root refresh files")
+    quorum.kill("alpha")
+    quorum.start("alpha", programs=old)  # with a share that the new release stored
+    quorum.signs("files", key, "--home old --nodes alpha,bravo", old / "quorate")
+    for leader in ("quorate", f"{old}/quorate"):
+        quorum.run(f"{leader} root refresh files")
+    quorum.signs("files", key, "--home old --nodes alpha,charlie", old / "quorate")
+    quorum.signs("files", key, "--home new --nodes alpha,bravo")
+
+
+def play(quorum, old):
+    quorum.start(*quorum.names(), programs=old)
+    key = quorum.json("root show files")["ssh"]
+    quorum.signs("files", key)
+    quorum.run("cp -a q/client old && cp -a q/client new")
+    upgrade_under_load(quorum, old)
+    if speaks_only_first_protocol(COMMIT):
+        refresh_leaves_old_release_behind(quorum, old, key)
+    else:
+        old_release_follows_refreshes(quorum, old, key)
+    quorum.run(f"{old}/quorate audit pull --home old && {old}/quorate audit verify --home old")
+    quorum.run("quorate audit pull && quorate audit verify")
+
+
+with Quorum(PROGRAMS) as stored:
+    play(stored, unpack_release(stored, COMMIT, CUSTODY))

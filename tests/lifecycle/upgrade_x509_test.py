@@ -1,21 +1,21 @@
 """Old clients, auditors and gateways beside the upgraded nodes of a stored quorum, which issue and revoke certificates.
 
-    upgrade_x509_test.py BIN OLD_BIN STORED.tar.xz...
+    upgrade_x509_test.py BIN COMMIT CUSTODY
 
-OLD_BIN holds the programs of a release that speaks quorate/1 only; so ctest does not run this.
+earlier_release.py says where the programs and the quorum of that commit come from.
 """
 
-import pathlib
 import subprocess
 import sys
 
 from certificate_authority import MEMBERS, TERMS, allow_servers, issues
-from local_quorum import Quorum, point_at_own_token
+from earlier_release import speaks_only_first_protocol, unpack_release
+from local_quorum import Quorum
 
-OLD = pathlib.Path(sys.argv[2]).resolve()
+PROGRAMS, COMMIT, CUSTODY = sys.argv[1:]
 
 
-def old_gateway_admits(quorum):
+def old_gateway_admits(quorum, old):
     (quorum.folder / "policy.toml").write_text('[require]\nrule = "access"\n')
     (quorum.folder / "gateway.toml").write_text(f"""
         name = "https://gateway.dev"
@@ -25,10 +25,10 @@ def old_gateway_admits(quorum):
         trust = {{ first = "{(quorum.home / 'trust/first').read_text().strip()}", folder = "trust" }}
         route = [{{ path = "/*", resource = "wiki/home", action = "read" }}]
         """)
-    with subprocess.Popen([OLD / "quorate-gateway", "run", "gateway.toml"], cwd=quorum.folder, stdout=subprocess.DEVNULL) as gateway:
+    with subprocess.Popen([old / "quorate-gateway", "run", "gateway.toml"], cwd=quorum.folder, stdout=subprocess.DEVNULL) as gateway:
         try:
             answer = quorum.run(f"""set -e
-                {OLD}/quorate attest --home old --policy policy.toml --aud https://gateway.dev --res wiki/home --act read -o wiki.json
+                {old}/quorate attest --home old --policy policy.toml --aud https://gateway.dev --res wiki/home --act read -o wiki.json
                 challenge=$(curl -fsS --retry 5 --retry-all-errors --unix-socket socket -X POST http://gateway/quorate/challenge)
                 signature=$(printf '%s\\n' https://gateway.dev "$challenge" |
                     ssh-keygen -q -Y sign -n quorate-possession -f old/requester | grep -v -e ----- | tr -d '\\n')
@@ -40,35 +40,44 @@ def old_gateway_admits(quorum):
     assert '"allow":true' in answer, answer
 
 
-def play(quorum):
-    quorum.run("cp -a q/client old")
+def old_node_holds_up_x509_roots(quorum, old):
     quorum.start("alpha", "bravo")
-    quorum.start("charlie", programs=OLD)
+    quorum.start("charlie", programs=old)
     for command in ("deal", "create --timeout 3"):
         assert "older release" in quorum.run(f"quorate root {command} early {MEMBERS} {TERMS}", exit=3).stderr
     quorum.kill(*quorum.names())
+
+
+def old_client_issues(quorum, old, root):
+    quorum.run(f"{old}/quorate x509-cert --home old --root {root} --nodes alpha,charlie --name old.corp.example -V +1d -o old-{root}.pem"
+               f" && openssl verify -CAfile {root}.pem -purpose sslserver old-{root}.pem")
+
+
+def play(quorum, old):
+    quorum.run("cp -a q/client old")
+    old_knows_x509 = not speaks_only_first_protocol(COMMIT)
+    if not old_knows_x509:
+        old_node_holds_up_x509_roots(quorum, old)
     allow_servers(quorum, "rsa", "ed")
-    quorum.start(*quorum.names())
+    quorum.start("alpha", "bravo")
+    quorum.start("charlie", programs=old if old_knows_x509 else None)
     quorum.run(f"quorate root deal rsa {MEMBERS} {TERMS} --algorithm rsa-2048 && quorate root create ed {MEMBERS} {TERMS}")
     for root in ("rsa", "ed"):
         quorum.run(f"quorate root refresh {root}")
-        issues(quorum, root)
+        issues(quorum, root, options="--nodes bravo,charlie")
         quorum.run("quorate revoke leaf.pem --stolen")
+        if old_knows_x509:
+            old_client_issues(quorum, old, root)
     quorum.run("quorate trust draft >trust.toml && quorate trust propose trust.toml")
 
     for home in ("old", "q/client"):  # the second has pinned the new roots
         for command in ("status", "root list", "trust update", "revoke --renew", "krl make", "audit pull", "audit verify"):
-            quorum.run(f"{OLD}/quorate {command} --home {home}")
-        quorum.signs("files", quorum.json("root show files")["ssh"], f"--home {home}", OLD / "quorate")
+            quorum.run(f"{old}/quorate {command} --home {home}")
+        quorum.signs("files", quorum.json("root show files")["ssh"], f"--home {home}", old / "quorate")
     quorum.run("quorate revoke --renew --to trust")
     assert "certificate revoked" in quorum.run("openssl verify -CAfile ed.pem -crl_check -CRLfile trust/ed.crl leaf.pem", 2).stderr
-    old_gateway_admits(quorum)
+    old_gateway_admits(quorum, old)
 
 
-for archive in sys.argv[3:]:
-    with Quorum(sys.argv[1]) as stored:
-        stored.run(f"tar -xf {pathlib.Path(archive).resolve()}")
-        for settings in stored.folder.glob("q/nodes/*/softhsm2.conf"):
-            point_at_own_token(settings.parent)
-        play(stored)
-        print(f"{archive}: the old client, auditor and gateway go on")
+with Quorum(PROGRAMS) as stored:
+    play(stored, unpack_release(stored, COMMIT, CUSTODY))

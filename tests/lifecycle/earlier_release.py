@@ -1,0 +1,53 @@
+"""What an earlier release left behind: a stored quorum, and its programs.
+
+The programs are not in this repository. For each released commit, $QUORATE_SHARED/compat/COMMIT holds
+programs/{quorate,quorate-node,quorate-gateway}.xz and the stored quorums quorum-{file,pkcs11}.tar.xz.
+"""
+
+import contextlib
+import lzma
+import os
+import pathlib
+import re
+import socket
+import sys
+
+from local_quorum import point_at_own_token
+
+SKIPPED = 77
+
+
+def unpack_quorum(quorum, archive):
+    """Gives its nodes free ports, because other tests may use the same archive at the same time."""
+    quorum.run(f"tar -x --no-same-owner -f '{pathlib.Path(archive).resolve()}'")
+    for settings in quorum.folder.glob("q/nodes/*/softhsm2.conf"):
+        point_at_own_token(settings.parent)
+    roster = quorum.home / "roster.toml"
+    address = re.compile(r'"127\.0\.0\.1:\d+"')
+    moved = {}
+    with contextlib.ExitStack() as probes:
+        for stored in address.findall(roster.read_text()):
+            probe = probes.enter_context(socket.create_server(("127.0.0.1", 0)))
+            moved[stored] = f'"127.0.0.1:{probe.getsockname()[1]}"'
+    for file in (roster, *quorum.folder.glob("q/nodes/*/node.toml")):
+        file.write_text(address.sub(lambda found: moved.get(found[0], found[0]), file.read_text()))
+
+
+def unpack_release(quorum, commit, custody):
+    """Unpacks the release's quorum and programs, and returns the folder of the programs. Skips the test without them."""
+    if not os.environ.get("QUORATE_SHARED"):
+        print("skipped: QUORATE_SHARED is not set")
+        sys.exit(SKIPPED)
+    release = pathlib.Path(os.environ["QUORATE_SHARED"]) / "compat" / commit
+    unpack_quorum(quorum, release / f"quorum-{custody}.tar.xz")
+    programs = quorum.folder / commit
+    programs.mkdir()
+    for name in ("quorate", "quorate-node", "quorate-gateway"):
+        (programs / name).write_bytes(lzma.decompress((release / f"programs/{name}.xz").read_bytes()))
+        (programs / name).chmod(0o755)
+    return programs
+
+
+def speaks_only_first_protocol(commit):
+    """A release that speaks only quorate/1 knows neither epochs nor X.509."""
+    return commit == "ea80cfe"
