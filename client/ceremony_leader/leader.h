@@ -91,7 +91,7 @@ struct Reconnected {
   Identifier member;
 };
 struct Tick {};
-struct Deadline {};  // of the caller: `usual_timeout_s` in client/cli/lead_ceremony.h
+struct Deadline {};  // of the caller: `usual_timeout_s` in client/operations/roots/lead_ceremony.h
 using Event = std::variant<Start, MessageArrived, KnownArrived, StateArrived, Refused,
                            MalformedAnswer, Lost, Reconnected, Tick, Deadline>;
 

@@ -9,19 +9,19 @@ add_subdirectory(status)
 # `quorate`: what people type, and what they read.
 quorate_module(client/cli
   SOURCES access_policy.cpp approve.cpp attest.cpp attest_waiting.cpp format_attest.cpp audit.cpp audit_show.cpp audit_trace.cpp
-    audit_verify.cpp format_audit.cpp dev.cpp
-    krl.cpp lead_ceremony.cpp policy_lint.cpp
+    audit_verify.cpp format_audit.cpp dev/dev.cpp
+    krl.cpp ../operations/roots/lead_ceremony.cpp policy_lint.cpp
     request.cpp revocation_targets.cpp revocation_entries.cpp
     renew_crls.cpp
-    revoke.cpp revoked_in_ledgers.cpp root.cpp root_create.cpp format_root.cpp run.cpp
-    status.cpp read_artifact.cpp trust.cpp
+    revoke.cpp revoked_in_ledgers.cpp root/root.cpp ../operations/roots/create.cpp root/format_root.cpp run.cpp
+    status/status.cpp read_artifact.cpp trust.cpp
     propose_bundle.cpp
     verify.cpp voucher.cpp
-    root_accept.cpp root_import.cpp root_refresh.cpp root_reshare.cpp root_retire.cpp signers.cpp survey.cpp
-    unfinished_ceremony.cpp audit_statement.cpp
-    x509_terms.cpp
-    root_certify.cpp
-    dealer.cpp dealing.cpp old_ca.cpp root_deal.cpp
+    ../operations/roots/accept.cpp ../operations/roots/import.cpp ../operations/roots/refresh.cpp ../operations/roots/reshare.cpp ../operations/roots/retire.cpp ../operations/roots/signers.cpp ../operations/roots/survey.cpp
+    ../operations/roots/unfinished_ceremony.cpp audit_statement.cpp
+    ../operations/roots/terms.cpp
+    ../operations/roots/certify.cpp
+    root/dealer.cpp ../operations/roots/dealing.cpp ../operations/roots/old_ca.cpp ../operations/roots/deal.cpp
   PUBLIC quorate::client_operations_releases
          quorate::client_cli_revoke quorate::client_cli_base quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony
          quorate::proto_ssh quorate::proto_request quorate::proto_statement
@@ -34,3 +34,4 @@ quorate_module(client/cli
           quorate::client_cli_x509_cert
           quorate::client_cli_ssh_cert
           quorate::platform_process quorate::platform_command_line quorate::platform_settings quorate::platform_text quorate::platform_open_file quorate::client_ceremony_leader quorate::client_dev quorate::client_key_file quorate::proto_ssh_keygen quorate_version CLI11::CLI11 sodium OpenSSL::Crypto)
+target_include_directories(quorate_client_cli PUBLIC ${PROJECT_SOURCE_DIR})

@@ -3,7 +3,7 @@
 #include "client/cli/base/arguments.h"
 #include "client/cli/base/signing.h"
 #include "client/cli/revoke/deliver_trust.h"
-#include "client/cli/root_certify.h"
+#include "client/operations/roots/certify.h"
 #include "client/cli/sign/sign.h"
 #include "client/home/request_file.h"
 #include "client/operations/certificates/x509_root.h"

@@ -10,7 +10,7 @@
 
 #include "client/cli/agent/agent.h"
 #include "client/cli/base/arguments.h"
-#include "client/cli/dealing.h"
+#include "client/operations/roots/dealing.h"
 #include "client/cli/sign/sign.h"
 #include "client/cli/ssh_cert/ssh_cert.h"
 #include "client/cli/status/introduce.h"

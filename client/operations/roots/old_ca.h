@@ -3,7 +3,7 @@
 #pragma once
 
 #include "client/cli/base/signing.h"
-#include "client/cli/dealing.h"
+#include "client/operations/roots/dealing.h"
 #include "client/operations/revocation/carried_revocations.h"
 
 namespace quorate::cli {

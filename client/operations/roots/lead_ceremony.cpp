@@ -1,8 +1,8 @@
-#include "client/cli/lead_ceremony.h"
+#include "client/operations/roots/lead_ceremony.h"
 
 #include <algorithm>
 
-#include "client/cli/unfinished_ceremony.h"
+#include "client/operations/roots/unfinished_ceremony.h"
 #include "client/home/proposals.h"
 #include "crypto/base/system_entropy.h"
 

@@ -2,7 +2,7 @@
 // What it prints, in words and as JSON, is status_words.cpp.
 
 #include "client/cli/base/arguments.h"
-#include "client/cli/root_certify.h"
+#include "client/operations/roots/certify.h"
 #include "client/cli/status/blame.h"
 #include "client/cli/status/format_status.h"
 #include "client/home/file.h"

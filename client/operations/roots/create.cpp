@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "client/cli/base/arguments.h"
-#include "client/cli/format_root.h"
-#include "client/cli/lead_ceremony.h"
-#include "client/cli/x509_terms.h"
+#include "client/cli/root/format_root.h"
+#include "client/operations/roots/lead_ceremony.h"
+#include "client/operations/roots/terms.h"
 #include "crypto/base/printable.h"
 #include "proto/statement/release.h"
 

@@ -1,10 +1,10 @@
 // quorate root refresh: by hand, and --due by a timer.
 
-#include "client/cli/root_refresh.h"
+#include "client/operations/roots/refresh.h"
 
 #include <algorithm>
 
-#include "client/cli/format_root.h"
+#include "client/cli/root/format_root.h"
 #include "crypto/base/system_entropy.h"
 #include "proto/ceremony/format.h"
 #include "proto/ceremony/limits.h"

@@ -5,8 +5,8 @@
 #include <optional>
 #include <set>
 
-#include "client/cli/signers.h"
-#include "client/cli/survey.h"
+#include "client/operations/roots/signers.h"
+#include "client/operations/roots/survey.h"
 #include "client/driver/leading.h"
 #include "proto/ceremony/format.h"
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "client/cli/base/arguments.h"
-#include "client/cli/format_root.h"
-#include "client/cli/lead_ceremony.h"
-#include "client/cli/root_certify.h"
+#include "client/cli/root/format_root.h"
+#include "client/operations/roots/lead_ceremony.h"
+#include "client/operations/roots/certify.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/releases/release_key.h"
 #include "proto/ssh/ssh_key.h"

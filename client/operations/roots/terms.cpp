@@ -1,4 +1,4 @@
-#include "client/cli/x509_terms.h"
+#include "client/operations/roots/terms.h"
 
 #include <algorithm>
 

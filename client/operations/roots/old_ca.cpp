@@ -1,4 +1,4 @@
-#include "client/cli/old_ca.h"
+#include "client/operations/roots/old_ca.h"
 
 #include "client/operations/base/validity.h"
 #include "crypto/rsa/primes.h"

@@ -1,7 +1,7 @@
 // quorate root deal: a new RSA key, whole on one machine for some minutes, becomes a root.
 
-#include "client/cli/dealing.h"
-#include "client/cli/format_root.h"
+#include "client/operations/roots/dealing.h"
+#include "client/cli/root/format_root.h"
 #include "crypto/base/system_entropy.h"
 
 namespace quorate::cli {

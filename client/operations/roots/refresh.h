@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "client/cli/lead_ceremony.h"
+#include "client/operations/roots/lead_ceremony.h"
 
 namespace quorate::cli {
 

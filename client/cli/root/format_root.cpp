@@ -1,4 +1,4 @@
-#include "client/cli/format_root.h"
+#include "client/cli/root/format_root.h"
 
 #include "client/cli/base/arguments.h"
 #include "client/operations/releases/release_key.h"

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "client/cli/format_root.h"
-#include "client/cli/lead_ceremony.h"
-#include "client/cli/root_certify.h"
+#include "client/cli/root/format_root.h"
+#include "client/operations/roots/lead_ceremony.h"
+#include "client/operations/roots/certify.h"
 #include "client/driver/holdings.h"
 #include "client/home/proposals.h"
 #include "client/operations/trust/trust_sync.h"

@@ -1,4 +1,4 @@
-#include "client/cli/dealing.h"
+#include "client/operations/roots/dealing.h"
 
 #include <sys/prctl.h>
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "client/ceremony_leader/holder.h"
-#include "client/cli/format_root.h"
-#include "client/cli/old_ca.h"
-#include "client/cli/root_refresh.h"
+#include "client/cli/root/format_root.h"
+#include "client/operations/roots/old_ca.h"
+#include "client/operations/roots/refresh.h"
 #include "client/home/proposals.h"
 #include "client/key_file/destroy.h"
 #include "client/key_file/key_file.h"

@@ -1,4 +1,4 @@
-#include "client/cli/root_certify.h"
+#include "client/operations/roots/certify.h"
 
 #include "client/driver/holdings.h"
 #include "client/operations/base/validity.h"

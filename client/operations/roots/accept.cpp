@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "client/cli/lead_ceremony.h"
+#include "client/operations/roots/lead_ceremony.h"
 #include "client/home/proposals.h"
 #include "crypto/base/hex.h"
 #include "proto/ceremony/waiting_file.h"

@@ -1,4 +1,4 @@
-#include "client/cli/signers.h"
+#include "client/operations/roots/signers.h"
 
 #include <map>
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "client/cli/lead_ceremony.h"
+#include "client/operations/roots/lead_ceremony.h"
 #include "client/home/proposals.h"
 #include "client/operations/base/validity.h"
 #include "crypto/base/hex.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "client/cli/base/arguments.h"
-#include "client/cli/lead_ceremony.h"
+#include "client/operations/roots/lead_ceremony.h"
 #include "client/dev/gateway_policy.h"
 #include "client/dev/local_quorum.h"
 #include "crypto/base/system_entropy.h"

@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "client/ceremony_leader/holder.h"
-#include "client/cli/dealing.h"
+#include "client/operations/roots/dealing.h"
 #include "client/key_file/key_file.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"

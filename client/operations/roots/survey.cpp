@@ -1,4 +1,4 @@
-#include "client/cli/survey.h"
+#include "client/operations/roots/survey.h"
 
 #include <algorithm>
 #include <set>

@@ -8,7 +8,7 @@
 
 #pragma once
 
-#include "client/cli/signers.h"
+#include "client/operations/roots/signers.h"
 #include "client/x509/existing_ca.h"
 
 namespace quorate::cli {

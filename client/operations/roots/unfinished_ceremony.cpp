@@ -1,4 +1,4 @@
-#include "client/cli/unfinished_ceremony.h"
+#include "client/operations/roots/unfinished_ceremony.h"
 
 #include <algorithm>
 #include <tuple>

@@ -4,8 +4,8 @@
 #pragma once
 
 #include "client/ceremony_leader/rsa_dealer.h"
-#include "client/cli/lead_ceremony.h"
-#include "client/cli/x509_terms.h"
+#include "client/operations/roots/lead_ceremony.h"
+#include "client/operations/roots/terms.h"
 
 namespace quorate::cli {
 

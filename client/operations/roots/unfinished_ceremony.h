@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "client/cli/lead_ceremony.h"
+#include "client/operations/roots/lead_ceremony.h"
 
 namespace quorate::cli {
 
