@@ -5,33 +5,30 @@ add_subdirectory(x509_cert)
 add_subdirectory(ssh_cert)
 add_subdirectory(revoke)
 add_subdirectory(status)
+add_subdirectory(root)
+add_subdirectory(dev)
 
 # `quorate`: what people type, and what they read.
 quorate_module(client/cli
   SOURCES access_policy.cpp approve.cpp attest.cpp attest_waiting.cpp format_attest.cpp audit.cpp audit_show.cpp audit_trace.cpp
-    audit_verify.cpp format_audit.cpp dev/dev.cpp
-    krl.cpp ../operations/roots/lead_ceremony.cpp policy_lint.cpp
+    audit_verify.cpp format_audit.cpp
+    krl.cpp policy_lint.cpp
     request.cpp revocation_targets.cpp revocation_entries.cpp
     renew_crls.cpp
-    revoke.cpp revoked_in_ledgers.cpp root/root.cpp ../operations/roots/create.cpp root/format_root.cpp run.cpp
-    status/status.cpp read_artifact.cpp trust.cpp
+    revoke.cpp revoked_in_ledgers.cpp run.cpp
+    read_artifact.cpp trust.cpp
     propose_bundle.cpp
     verify.cpp voucher.cpp
-    ../operations/roots/accept.cpp ../operations/roots/import.cpp ../operations/roots/refresh.cpp ../operations/roots/reshare.cpp ../operations/roots/retire.cpp ../operations/roots/signers.cpp ../operations/roots/survey.cpp
-    ../operations/roots/unfinished_ceremony.cpp audit_statement.cpp
-    ../operations/roots/terms.cpp
-    ../operations/roots/certify.cpp
-    root/dealer.cpp ../operations/roots/dealing.cpp ../operations/roots/old_ca.cpp ../operations/roots/deal.cpp
+    audit_statement.cpp
   PUBLIC quorate::client_operations_releases
          quorate::client_cli_revoke quorate::client_cli_base quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony
          quorate::proto_ssh quorate::proto_request quorate::proto_statement
          quorate::proto_blame quorate::proto_record quorate::proto_attestation
          quorate::proto_attestation_possession quorate::client_attest quorate::client_audit quorate::client_home
          quorate::client_coordinator quorate::client_driver quorate::client_status quorate::client_trust quorate::client_x509
-         quorate::client_cli_status nlohmann_json::nlohmann_json
+         quorate::client_cli_status quorate::client_cli_root quorate::client_cli_dev nlohmann_json::nlohmann_json
   PRIVATE quorate::client_cli_agent
           quorate::client_cli_sign
           quorate::client_cli_x509_cert
           quorate::client_cli_ssh_cert
-          quorate::platform_process quorate::platform_command_line quorate::platform_settings quorate::platform_text quorate::platform_open_file quorate::client_ceremony_leader quorate::client_dev quorate::client_key_file quorate::proto_ssh_keygen quorate_version CLI11::CLI11 sodium OpenSSL::Crypto)
-target_include_directories(quorate_client_cli PUBLIC ${PROJECT_SOURCE_DIR})
+          quorate::platform_process quorate::platform_command_line quorate::platform_settings quorate::platform_text quorate::platform_open_file quorate::client_dev quorate::proto_ssh_keygen quorate_version CLI11::CLI11 sodium OpenSSL::Crypto)

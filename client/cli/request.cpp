@@ -3,7 +3,7 @@
 #include "client/cli/base/arguments.h"
 #include "client/cli/base/signing.h"
 #include "client/cli/revoke/deliver_trust.h"
-#include "client/operations/roots/certify.h"
+#include "client/cli/root/certify.h"
 #include "client/cli/sign/sign.h"
 #include "client/home/request_file.h"
 #include "client/operations/certificates/x509_root.h"
@@ -171,9 +171,12 @@ CommandResult<Exit> send(const SendArguments& arguments, const Common& common,
     QUORATE_TRY(const CertifiedX509Root root, publish_x509_root(client, record, loaded, signature));
     return print(console, root);
   }
-  if (is_self_signature)
-    return deliver_certificate(client, record, statement, signature, arguments.written.output,
-                               overwrite);
+  if (is_self_signature) {
+    QUORATE_TRY(const CertifyResult result,
+                add_self_signature(client, record, statement, signature, arguments.written.output,
+                                   overwrite));
+    return print(console, result);
+  }
   if (statement::purpose(statement.kind) == "revocation" ||
       (statement.kind == statement::Kind::crl && !arguments.written.output) ||
       statement.kind == statement::Kind::bundle) {

@@ -10,10 +10,11 @@
 
 #include "client/cli/agent/agent.h"
 #include "client/cli/base/arguments.h"
-#include "client/operations/roots/dealing.h"
+#include "client/cli/dev/dev.h"
+#include "client/cli/root/root.h"
 #include "client/cli/sign/sign.h"
 #include "client/cli/ssh_cert/ssh_cert.h"
-#include "client/cli/status/introduce.h"
+#include "client/cli/status/status.h"
 #include "client/cli/x509_cert/x509_cert.h"
 #include "platform/command_line/parse.h"
 #include "version.h"

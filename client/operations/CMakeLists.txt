@@ -1,5 +1,6 @@
 foreach(module
     base
+    roots
     signing
     certificates
     releases

@@ -52,6 +52,16 @@ void choose(CLI::App& command, Chosen& chosen, std::shared_ptr<Common> common,
 // nodes are those of several homes.
 enum class Nodes { not_asked, home, of_quorums, asked };
 std::shared_ptr<Common> add_common(CLI::App& command, Nodes nodes, double timeout_s = 10);
+// add_common() and choose() in one. Returns the command's arguments, for its flags to fill in.
+template <typename Arguments>
+Arguments& bind_command(CLI::App& command, Chosen& chosen,
+                        CommandResult<Exit> (*run)(const Arguments&, const Common&, const Console&),
+                        Nodes nodes, double timeout_s = 10) {
+  const auto arguments = std::make_shared<Arguments>();
+  choose(command, chosen, add_common(command, nodes, timeout_s),
+         [=](const Common& all, const Console& console) { return run(*arguments, all, console); });
+  return *arguments;
+}
 
 // "--root", "-o,--output"; or, without a dash, a place on the line: "FILE".
 struct Named {
@@ -96,13 +106,9 @@ struct ForeignFlag {
 };
 void add_foreign_flags(CLI::App& command, const std::vector<ForeignFlag>& flags);
 
-void add_status(CLI::App& program, Chosen& chosen);
-void add_root(CLI::App& program, Chosen& chosen);
-void add_root_create(CLI::App& root, Chosen& chosen);
 void add_request(CLI::App& program, Chosen& chosen);
 void add_approve(CLI::App& program, Chosen& chosen);
 void add_audit(CLI::App& program, Chosen& chosen);
-void add_blame(CLI::App& program, Chosen& chosen);
 void add_attest(CLI::App& program, Chosen& chosen);
 void add_verification(CLI::App& program, Chosen& chosen);
 void add_policy_lint(CLI::App& program, Chosen& chosen);
@@ -110,6 +116,5 @@ void add_revoke(CLI::App& program, Chosen& chosen);
 void add_krl(CLI::App& program, Chosen& chosen);
 void add_trust(CLI::App& program, Chosen& chosen);
 void add_trust_making(CLI::App& trust, Chosen& chosen);
-void add_dev(CLI::App& program, Chosen& chosen);
 
 }  // namespace quorate::cli

@@ -110,17 +110,6 @@ std::string format_signed(const Signed& made) {
          " && sha256sum --check --ignore-missing " + list + "\n";
 }
 
-std::string format_certified(const CertifiedX509Root& root) {
-  const std::size_t members = root.record.members.members.size();
-  return root.record.root +
-         (root.is_kept ? ": keeps its certificate, valid until " : ": certified until ") +
-         statement::utc(root.validity.valid_before) + "; " +
-         std::to_string(members - root.shares_not_signed.size()) + " of " +
-         std::to_string(members) +
-         " shares have signed\n  next: give clients what `quorate root show " + root.record.root +
-         " --format x509` writes\n";
-}
-
 CommandResult<Exit> print(const Console& console, const Signed& made) {
   if (made.target == "-" && console.style() == Style::text)
     QUORATE_CHECK(write_output(made.artifact, "-", Overwrite::no));

@@ -27,7 +27,6 @@ Json json_of(const ceremony::EpochRecord& record, const Signature& signature);
 Json json_of(const Signed& made);
 // `FILE: what it is, signed by ...`
 std::string format_signed(const Signed& made);
-std::string format_certified(const CertifiedX509Root& root);
 
 // These print a command's result. What has the target "-" goes to standard output.
 CommandResult<Exit> print(const Console& console, const Signed& made);

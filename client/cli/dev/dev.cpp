@@ -1,11 +1,10 @@
-// quorate dev: a quorum on this machine, to try.
+#include "client/cli/dev/dev.h"
 
 #include <algorithm>
 
-#include "client/cli/base/arguments.h"
-#include "client/operations/roots/lead_ceremony.h"
 #include "client/dev/gateway_policy.h"
 #include "client/dev/local_quorum.h"
+#include "client/operations/roots/create.h"
 #include "crypto/base/system_entropy.h"
 
 namespace quorate::cli {
@@ -33,59 +32,48 @@ constexpr std::array purposes = {Purpose{"ssh-users", "ssh-user-ca"},  Purpose{"
                                  Purpose{"releases", "file"},          Purpose{"access", "access"},
                                  Purpose{"revocations", "revocation"}, Purpose{"trust", "bundle"}};
 
-CommandResult<Done> check_params(const UpArguments& arguments, const dev::Place& place) {
-  if (dev::is_made(place)) {
-    QUORATE_TRY(const std::vector<std::string> names, place.node_names());
-    if (arguments.nodes && *arguments.nodes != names.size()) {
-      return usage(place.folder().string() + " holds a quorum of " + std::to_string(names.size()) +
-                       " nodes already",
-                   "leave --nodes out, or choose another --dir");
-    }
-    return Done{};
-  }
-  const std::size_t nodes = arguments.nodes.value_or(usual_nodes);
-  const std::size_t threshold = arguments.threshold.value_or(usual_threshold);
-  if (threshold > nodes) {
-    return usage("a threshold of " + std::to_string(threshold) +
-                 " needs as many nodes, and these are " + std::to_string(nodes));
-  }
-  return Done{};
-}
-
 CommandResult<Done> make_if_needed(const UpArguments& arguments, const dev::Place& place,
                                    const dev::Progress& progress) {
-  QUORATE_CHECK(check_params(arguments, place));
-  if (dev::is_made(place)) return Done{};
+  if (dev::is_made(place)) {
+    QUORATE_TRY(const std::vector<std::string> names, place.node_names());
+    if (!arguments.nodes || *arguments.nodes == names.size()) return Done{};
+    return usage(place.folder().string() + " holds a quorum of " + std::to_string(names.size()) +
+                     " nodes already",
+                 "leave --nodes out, or choose another --dir");
+  }
   dev::Params params;
   params.nodes = arguments.nodes.value_or(usual_nodes);
   if (arguments.custody == "file") params.custody = dev::Custody::file;
+  const std::size_t threshold = arguments.threshold.value_or(usual_threshold);
+  if (threshold > params.nodes)
+    return usage("a threshold of " + std::to_string(threshold) +
+                 " needs as many nodes, but there are only " + std::to_string(params.nodes));
   SystemEntropy entropy;
   QUORATE_CHECK(dev::make(place, params, entropy, progress));
   return Done{};
 }
 
-// The client of this home, as the commands have it.
 CommandResult<Client> open_client(const dev::Place& place, const Console& console) {
-  Common common;
-  common.home = place.client();
-  common.timeout_s = patience_for_ceremony_s;
-  return Client::open(common, console);
+  ClientOptions options;
+  options.home = place.client();
+  options.timeout_s = patience_for_ceremony_s;
+  return Client::open(options, console);
 }
 
-CommandResult<std::vector<ceremony::EpochRecord>> create_roots(const UpArguments& arguments,
-                                                               const dev::Place& place,
-                                                               const Console& console) {
+CommandResult<std::vector<EpochRecord>> create_roots(const UpArguments& arguments,
+                                                     const dev::Place& place,
+                                                     const Console& console) {
   QUORATE_TRY(Client client, open_client(place, console));
   std::vector<std::string> members;
   for (const home::RosterNode& node : client.roster().nodes) members.push_back(node.name);
-  std::vector<ceremony::EpochRecord> records;
+  std::vector<EpochRecord> records;
   for (const Purpose& purpose : purposes) {
     const std::uint16_t threshold = arguments.threshold.value_or(usual_threshold);
-    Result<ceremony::EpochRecord> known = client.known_roots().find(purpose.root);
+    Result<EpochRecord> known = client.known_roots().find(purpose.root);
     if (!known) {
       console.progress("creating the root " + std::string(purpose.root));
       QUORATE_TRY(known,
-                  create_root(client, {purpose.root, purpose.purpose, threshold, members, {}}));
+                  lead_creation(client, {purpose.root, purpose.purpose, threshold, members}));
     } else if (arguments.threshold && known->members.threshold != threshold) {
       return usage("the root " + std::string(purpose.root) + " has the threshold " +
                        std::to_string(known->members.threshold) + " already",
@@ -108,39 +96,33 @@ std::string quoted(const Path& path) {
 }
 
 std::string what_next(const dev::Place& place) {
-  const std::string home = quoted(place.client());
   const std::string policy = quoted(dev::gateway_policy_file(place));
-  return "\nWhat to type next:\n"
-         "  export QUORATE_HOME=" +
-         home +
-         "\n"
-         "  quorate status\n"
-         "  date >note.txt && quorate sign --root files --namespace file note.txt\n"
-         "  echo \"files $(quorate root show files --format ssh)\" >allowed_signers\n"
-         "  ssh-keygen -Y verify -f allowed_signers -I files -n file -s note.txt.sig <note.txt\n"
-         "  ssh-keygen -q -t ed25519 -N '' -f alice_key\n"
-         "  quorate ssh-cert --root ssh-users -I alice@laptop -n alice -V +8h alice_key.pub\n"
-         "  ssh-keygen -L -f alice_key-cert.pub\n"
-         "  quorate trust draft >trust.toml && quorate trust propose trust.toml\n"
-         "  quorate revoke --renew\n"
-         "  quorate attest --policy " +
-         policy + " --aud " + std::string(dev::gateway_name) +
-         " \\\n    --res wiki/home --act read -o wiki.json\n"
-         "  quorate verify --policy " +
-         policy +
-         " wiki.json\n"
-         "  quorate dev down --dir " +
-         quoted(place.folder()) + "\n";
+  std::string out =
+      "\nWhat to type next:\n  export QUORATE_HOME=" + quoted(place.client()) + R"text(
+  quorate status
+  date >note.txt && quorate sign --root files --namespace file note.txt
+  echo "files $(quorate root show files --format ssh)" >allowed_signers
+  ssh-keygen -Y verify -f allowed_signers -I files -n file -s note.txt.sig <note.txt
+  ssh-keygen -q -t ed25519 -N '' -f alice_key
+  quorate ssh-cert --root ssh-users -I alice@laptop -n alice -V +8h alice_key.pub
+  ssh-keygen -L -f alice_key-cert.pub
+  quorate trust draft >trust.toml && quorate trust propose trust.toml
+  quorate revoke --renew
+)text";
+  out += "  quorate attest --policy " + policy + " --aud " + std::string(dev::gateway_name) +
+         " \\\n    --res wiki/home --act read -o wiki.json\n";
+  out += "  quorate verify --policy " + policy + " wiki.json\n";
+  return out + "  quorate dev down --dir " + quoted(place.folder()) + "\n";
 }
 
 std::string format_up(const dev::Place& place, const std::vector<dev::LocalNode>& nodes,
-                      const std::vector<ceremony::EpochRecord>& roots) {
+                      const std::vector<EpochRecord>& roots) {
   std::string out = "A quorum is up in " + place.folder().string() + "\n";
   for (const dev::LocalNode& node : nodes) {
     out += "  node " + padded(node.name, 8) + "  " + node.address.text() + "  process " +
            std::to_string(node.process) + (node.was_running ? ", was running" : "") + "\n";
   }
-  for (const ceremony::EpochRecord& record : roots) {
+  for (const EpochRecord& record : roots) {
     out += "  root " + padded(record.root, 11) + "  " + padded(record.purpose, 11) + "  any " +
            std::to_string(record.members.threshold) + " of " +
            std::to_string(record.members.members.size()) + "\n";
@@ -148,17 +130,17 @@ std::string format_up(const dev::Place& place, const std::vector<dev::LocalNode>
   return out + what_next(place);
 }
 
-// As many may be unwell as every root can do without.
+// At most as many nodes fail at once as every root can do without.
 CommandResult<std::optional<dev::Rude>> rudeness(const UpArguments& arguments,
                                                  const dev::Place& place, const Console& console) {
   if (!arguments.is_rude) {
-    if (arguments.seed) return usage("--seed is for --rude: it chooses who is rude when");
+    if (arguments.seed) return usage("--seed needs --rude");
     return std::optional<dev::Rude>();
   }
   QUORATE_TRY(Client client, open_client(place, console));
   std::size_t threshold = arguments.threshold.value_or(usual_threshold);
-  QUORATE_TRY(const std::vector<ceremony::EpochRecord> records, client.known_roots().list());
-  for (const ceremony::EpochRecord& record : records) {
+  QUORATE_TRY(const std::vector<EpochRecord> records, client.known_roots().list());
+  for (const EpochRecord& record : records) {
     threshold = std::max<std::size_t>(threshold, record.members.threshold);
   }
   const std::size_t nodes = client.roster().nodes.size();
@@ -170,22 +152,22 @@ std::string format_rude(const dev::Rude& rude) {
   return "It is RUDE, with seed " + std::to_string(rude.seed) +
          ": nodes answer late and in another order, forget nonces, are busy;\nand at most " +
          std::to_string(rude.unwell) +
-         " at a time stays away or is without its token for a second or two.\n"
+         " at a time stays away or is without its HSM for a second or two.\n"
          "A client that asks again gets its signature. `quorate dev down`, then `dev up` makes it "
          "polite again.\n";
 }
 
-CommandResult<Exit> up(const UpArguments& arguments, const Console& console) {
+CommandResult<Exit> up(const UpArguments& arguments, const Common& /*common*/,
+                       const Console& console) {
   const dev::Place place(arguments.folder);
   const dev::Progress progress = [&console](const std::string& line) { console.progress(line); };
   QUORATE_TRY(const dev::Lock lock, dev::Lock::take(place));
   QUORATE_CHECK(make_if_needed(arguments, place, progress));
   QUORATE_TRY(const std::optional<dev::Rude> rude, rudeness(arguments, place, console));
   QUORATE_TRY(const std::vector<dev::LocalNode> nodes, dev::start(place, rude, progress));
-  QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots,
-              create_roots(arguments, place, console));
+  QUORATE_TRY(const std::vector<EpochRecord> roots, create_roots(arguments, place, console));
 
-  const auto access = std::ranges::find(roots, "access", &ceremony::EpochRecord::root);
+  const auto access = std::ranges::find(roots, "access", &EpochRecord::root);
   if (access != roots.end()) QUORATE_CHECK(dev::write_gateway_policy(place, *access));
 
   Json list = Json::array();
@@ -196,7 +178,7 @@ CommandResult<Exit> up(const UpArguments& arguments, const Console& console) {
                     {"was_running", node.was_running}});
   }
   Json names = Json::array();
-  for (const ceremony::EpochRecord& record : roots) names.push_back(record.root);
+  for (const EpochRecord& record : roots) names.push_back(record.root);
   const std::string manners = rude ? format_rude(*rude) : "";
   console.result(format_up(place, nodes, roots) + manners, {{"dir", place.folder().string()},
                                                             {"home", place.client().string()},
@@ -206,25 +188,18 @@ CommandResult<Exit> up(const UpArguments& arguments, const Console& console) {
   return Exit::done;
 }
 
-std::string format_how(dev::StoppedNode::How how) {
+// In JSON, and for people.
+std::pair<std::string, std::string> format_how(dev::StoppedNode::How how) {
   switch (how) {
-    case dev::StoppedNode::How::was_not_running: return "was not running";
-    case dev::StoppedNode::How::on_request: return "stopped";
-    case dev::StoppedNode::How::by_force: return "killed: it did not stop within ten seconds";
+    case dev::StoppedNode::How::was_not_running: return {"was_not_running", "was not running"};
+    case dev::StoppedNode::How::on_request: return {"stopped", "stopped"};
+    case dev::StoppedNode::How::by_force:
+      return {"killed", "killed: it did not stop within ten seconds"};
   }
   return {};
 }
 
-std::string how_in_json(dev::StoppedNode::How how) {
-  switch (how) {
-    case dev::StoppedNode::How::was_not_running: return "was_not_running";
-    case dev::StoppedNode::How::on_request: return "stopped";
-    case dev::StoppedNode::How::by_force: return "killed";
-  }
-  return {};
-}
-
-CommandResult<Exit> down(const Path& folder, const Console& console) {
+CommandResult<Exit> down(const Path& folder, const Common& /*common*/, const Console& console) {
   const dev::Place place(folder);
   if (!dev::is_made(place)) {
     return usage("there is no quorum in " + place.folder().string(),
@@ -235,8 +210,9 @@ CommandResult<Exit> down(const Path& folder, const Console& console) {
   std::string words;
   Json nodes = Json::array();
   for (const dev::StoppedNode& node : stopped) {
-    words += "  node " + padded(node.name, 8) + "  " + format_how(node.how) + "\n";
-    nodes.push_back({{"name", node.name}, {"state", how_in_json(node.how)}});
+    const auto [state, text] = format_how(node.how);
+    words += "  node " + padded(node.name, 8) + "  " + text + "\n";
+    nodes.push_back({{"name", node.name}, {"state", state}});
   }
   words += "`quorate dev up --dir " + quoted(place.folder()) +
            "` starts them again; to forget the quorum, remove that folder\n";
@@ -246,45 +222,38 @@ CommandResult<Exit> down(const Path& folder, const Console& console) {
 
 void add_up(CLI::App& dev, Chosen& chosen) {
   CLI::App& command =
-      add_command(dev, "up", "Make and start a local quorum, or start what is stopped of it",
+      add_command(dev, "up", "Create and start a local quorum, or restart its stopped nodes",
                   "  quorate dev up --dir /tmp/quorum --nodes 3 --threshold 2");
-  const auto common = add_common(command, Nodes::not_asked);
-  const auto arguments = std::make_shared<UpArguments>();
+  auto& arguments = bind_command(command, chosen, up, Nodes::not_asked);
   const Range range{2, dev::most_nodes};
-  add_path(command, {"--dir", "where everything of it lies", "D"}, Need::optional,
-           arguments->folder);
-  add_number(command, {"--nodes", "how many nodes (3)", "N"}, arguments->nodes, range);
-  add_number(command, {"--threshold", "how many of them must sign (2)", "T"}, arguments->threshold,
-             range);
+  add_path(command, {"--dir", "the folder for the quorum's files", "D"}, Need::optional,
+           arguments.folder);
+  add_number(command, {"--nodes", "how many nodes (default: 3)", "N"}, arguments.nodes, range);
+  add_number(command, {"--threshold", "how many of them must sign (default: 2)", "T"},
+             arguments.threshold, range);
   add_text(command,
-           {"--custody",
-            "where a new quorum's keys are: pkcs11, a SoftHSM token for each node; or file", "C"},
-           Need::optional, arguments->custody, {"pkcs11", "file"});
-  add_flag(
-      command,
-      {"--rude", "nodes that are late, refuse and stay away now and then: for writing clients"},
-      arguments->is_rude);
-  add_number(command, {"--seed", "with --rude: who is rude when (1)", "N"}, arguments->seed,
-             Range{0, 65535});
-  choose(command, chosen, common,
-         [arguments](const Common&, const Console& console) { return up(*arguments, console); });
+           {"--custody", "where new nodes keep their keys: in SoftHSM (pkcs11) or in a file", "C"},
+           Need::optional, arguments.custody, {"pkcs11", "file"});
+  add_flag(command, {"--rude", "make nodes slow, busy or absent now and then, to test a client"},
+           arguments.is_rude);
+  add_number(command,
+             {"--seed", "with --rude: chooses which node misbehaves when (default: 1)", "N"},
+             arguments.seed, Range{0, 65535});
 }
 
 void add_down(CLI::App& dev, Chosen& chosen) {
   CLI::App& command = add_command(dev, "down", "Stop the nodes of a local quorum",
                                   "  quorate dev down --dir /tmp/quorum");
-  const auto common = add_common(command, Nodes::not_asked);
-  const auto folder = std::make_shared<Path>(usual_folder);
+  Path& folder = bind_command(command, chosen, down, Nodes::not_asked);
+  folder = usual_folder;
   add_path(command, {"--dir", "the folder that `quorate dev up` was given", "D"}, Need::optional,
-           *folder);
-  choose(command, chosen, common,
-         [folder](const Common&, const Console& console) { return down(*folder, console); });
+           folder);
 }
 
 }  // namespace
 
 void add_dev(CLI::App& program, Chosen& chosen) {
-  CLI::App& dev = add_group(program, "dev", "A quorum on this machine, to try",
+  CLI::App& dev = add_group(program, "dev", "Run a quorum on this machine, to try Quorate out",
                             "  quorate dev up && quorate dev down");
   add_up(dev, chosen);
   add_down(dev, chosen);

@@ -1,10 +1,9 @@
 #include "client/cli/root/format_root.h"
 
-#include "client/cli/base/arguments.h"
 #include "client/operations/releases/release_key.h"
+#include "client/operations/roots/survey.h"
 #include "crypto/base/base64url.h"
 #include "crypto/base/hex.h"
-#include "proto/ssh/ssh_key.h"
 #include "proto/status/life.h"
 #include "proto/x509/build.h"
 #include "proto/x509/key.h"
@@ -13,27 +12,16 @@
 namespace quorate::cli {
 namespace {
 
-std::string format_algorithm(const ceremony::EpochRecord& record) {
+std::string format_algorithm(const EpochRecord& record) {
   return record.rsa ? "rsa-" + std::to_string(8 * record.rsa->sharing.modulus.size()) : "ed25519";
 }
 
-bool has_origin(const ceremony::EpochRecord& record, ceremony::RsaKey::Origin origin) {
+bool has_origin(const EpochRecord& record, ceremony::RsaKey::Origin origin) {
   return record.rsa && record.rsa->origin == origin;
 }
 
-bool was_imported(const Client& client, const ceremony::EpochRecord& record) {
+bool was_imported(const Client& client, const EpochRecord& record) {
   return client.is_imported(record.root) || has_origin(record, ceremony::RsaKey::Origin::imported);
-}
-
-std::string format_terms(const ceremony::EpochRecord& record) {
-  std::string words;
-  if (const auto terms = x509::decode_terms(record.terms)) {
-    for (const auto& [field, value] : x509::describe(*terms))
-      words += padded(field, 12) + " " + value + "\n";
-  }
-  if (has_origin(record, ceremony::RsaKey::Origin::dealt))
-    words += std::string(status::dealt_words) + "\n";
-  return words;
 }
 
 Json terms_json(const x509::Terms& terms) {
@@ -49,15 +37,13 @@ Json terms_json(const x509::Terms& terms) {
 
 }  // namespace
 
-std::string ssh_line(const ceremony::EpochRecord& record) {
-  return record.public_key().line(record.root);
-}
+std::string ssh_line(const EpochRecord& record) { return record.public_key().line(record.root); }
 
-std::string pem(const ceremony::EpochRecord& record) {
+std::string pem(const EpochRecord& record) {
   return x509::pem("PUBLIC KEY", x509::spki_of(record.public_key()));
 }
 
-Json jwk(const ceremony::EpochRecord& record) {
+Json jwk(const EpochRecord& record) {
   if (record.rsa)
     return {{"kty", "RSA"},
             {"n", to_base64url(record.rsa->sharing.modulus)},
@@ -69,43 +55,37 @@ Json jwk(const ceremony::EpochRecord& record) {
           {"kid", record.root}};
 }
 
-std::string format_root(const Client& client, const ceremony::EpochRecord& record) {
-  std::string members;
-  for (const ceremony::Member& member : record.members.members) {
-    members += (members.empty() ? "" : ", ") + node_name(client.roster(), member.identity);
+std::string format_root(const Client& client, const EpochRecord& record) {
+  const ceremony::Side& side = record.members;
+  std::string text;
+  const auto add = [&](std::string_view field, const std::string& value) {
+    text += padded(field, 12) + " " + value + "\n";
+  };
+  add("root", record.root);
+  add("purpose", record.purpose);
+  add("algorithm", format_algorithm(record));
+  add("threshold", std::to_string(side.threshold) + " of " + std::to_string(side.members.size()));
+  add("members", names_of(client.roster(), identities_of(side)));
+  add("epoch", std::to_string(side.epoch));
+  add("public key", ssh_line(record));
+  add("fingerprint", record.public_key().fingerprint());
+  add("transcript", to_hex(record.transcript));
+  if (const auto entry = openpgp_key(client, record)) add("openpgp", entry->key().name());
+  if (const auto terms = x509::decode_terms(record.terms)) {
+    for (const auto& [field, value] : x509::describe(*terms)) add(field, value);
   }
-  const auto entry = openpgp_key(client, record);
-  return "root         " + record.root +
-         "\n"
-         "purpose      " +
-         record.purpose +
-         "\n"
-         "algorithm    " +
-         format_algorithm(record) +
-         "\n"
-         "threshold    " +
-         std::to_string(record.members.threshold) + " of " +
-         std::to_string(record.members.members.size()) +
-         "\n"
-         "members      " +
-         members +
-         "\n"
-         "epoch        " +
-         std::to_string(record.members.epoch) +
-         "\n"
-         "public key   " +
-         ssh_line(record) +
-         "\n"
-         "fingerprint  " +
-         record.public_key().fingerprint() +
-         "\n"
-         "transcript   " +
-         to_hex(record.transcript) + "\n" +
-         (entry ? "openpgp      " + entry->key().name() + "\n" : "") + format_terms(record) +
-         (was_imported(client, record) ? std::string(status::imported_words) + "\n" : "");
+  if (has_origin(record, ceremony::RsaKey::Origin::dealt))
+    text += std::string(status::dealt_words) + "\n";
+  if (was_imported(client, record)) text += std::string(status::imported_words) + "\n";
+  return text;
 }
 
-Json json_of(const Client& client, const ceremony::EpochRecord& record) {
+Exit print_root(const Console& console, const Client& client, const EpochRecord& record) {
+  console.result(format_root(client, record), json_of(client, record));
+  return Exit::done;
+}
+
+Json json_of(const Client& client, const EpochRecord& record) {
   Json members = Json::array();
   for (const ceremony::Member& member : record.members.members) {
     members.push_back({{"participant", member.index.number()},
@@ -119,7 +99,6 @@ Json json_of(const Client& client, const ceremony::EpochRecord& record) {
                {"members", members},
                {"epoch", record.members.epoch},
                {"imported", was_imported(client, record)},
-
                {"root_id", to_hex(record.root_id())},
                {"ssh", ssh_line(record)},
                {"fingerprint", record.public_key().fingerprint()},

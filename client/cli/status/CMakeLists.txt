@@ -1,5 +1,5 @@
 # `quorate status`, `blame` and `introduce`: how this client and the nodes stand with each other.
 quorate_module(client/cli/status
-  SOURCES blame.cpp format_status.cpp introduce.cpp
+  SOURCES blame.cpp format_status.cpp introduce.cpp status.cpp
   PUBLIC quorate::client_cli_base quorate::client_status
-  PRIVATE quorate::platform_settings quorate::proto_blame)
+  PRIVATE quorate::client_operations_roots quorate::platform_settings quorate::proto_blame quorate_version)

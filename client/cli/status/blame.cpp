@@ -2,10 +2,8 @@
 
 #include "client/cli/status/blame.h"
 
-#include <algorithm>
-
-#include "client/driver/certificates.h"
-#include "client/home/file.h"
+#include "client/cli/status/status.h"
+#include "client/home/blames.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::cli {
@@ -28,7 +26,7 @@ struct Known {
   std::string root_problem;
 };
 
-// What this machine knows beside the file. The proof needs none of it.
+// What this machine knows in addition to the file. The proof does not depend on it.
 Known known_here(const blame::WrongPartial& evidence, const blame::Conviction& guilt,
                  const Common& common) {
   Known known;
@@ -40,7 +38,7 @@ Known known_here(const blame::WrongPartial& evidence, const blame::Conviction& g
   }
   const auto pinned = home::KnownRoots(*home).find(evidence.record.root);
   if (pinned && !is_same_root(*pinned, evidence.record)) {
-    known.root_problem = "the root of this name that is pinned here is another one";
+    known.root_problem = "a different root of this name is pinned here";
   }
   return known;
 }
@@ -56,9 +54,7 @@ std::string format_guilt(const blame::WrongPartial& evidence, const blame::Convi
          std::to_string(guilt.liar.index.number()) + "\n";
   out += (evidence.record.rsa ? "  request  " : "  session  ") + to_hex(guilt.session) + "\n";
   out += "  document " + to_hex(guilt.document) + "\n";
-  out +=
-      "  every member of the root's ceremony signed the record that this was judged by, the guilty "
-      "one too\n";
+  out += "  this was checked against the root's record, which every member signed, this node too\n";
   if (known.node.empty()) out += "  no node of the roster here has that identity\n";
   if (!known.root_problem.empty()) out += "  note: " + known.root_problem + "\n";
   return out;
@@ -78,7 +74,7 @@ CommandResult<Exit> list_blames(const Common& common, const Console& console) {
     const bool is_portable = blame.evidence.certificate.has_value();
     words += node + "  root " + blame.evidence.record.root + ", epoch " +
              std::to_string(blame.evidence.record.members.epoch) + "  " + blame.file.string() +
-             (is_portable ? "" : "  (without the ceremony's certificate: convinces only here)") +
+             (is_portable ? "" : "  (lacks the ceremony certificate, so others can't verify it)") +
              "\n";
     json.push_back({{"node", node},
                     {"identity", to_hex(blame.liar.bytes())},
@@ -134,22 +130,18 @@ CommandResult<Exit> verify_blame(const Path& file, const Common& common, const C
 }
 
 void add_blame(CLI::App& program, Chosen& chosen) {
-  CLI::App& blame = add_group(program, "blame", "Nodes that lied to this client, and the proofs",
-                              "  quorate blame list\n"
-                              "  quorate audit verify --blame ~/.config/quorate/blame/FILE");
+  CLI::App& blame = add_group(
+      program, "blame", "Manage the proofs that nodes sent this client a wrong partial signature",
+      "  quorate blame list\n"
+      "  quorate audit verify --blame ~/.config/quorate/blame/FILE");
   CLI::App& listing =
-      add_command(blame, "list", "Every proof that is kept here", "  quorate blame list");
+      add_command(blame, "list", "List the proofs in this home", "  quorate blame list");
   choose(listing, chosen, add_common(listing, Nodes::home), list_blames);
   CLI::App& clearing =
-      add_command(blame, "clear", "Ask a node like the others again, once it is known why it lied",
+      add_command(blame, "clear", "Stop asking a node last, once you know why it lied",
                   "  quorate blame clear bravo");
-  const auto name = std::make_shared<std::string>();
   add_text(clearing, {"NODE", "its name in the roster, or its identity key"}, Need::required,
-           *name);
-  choose(clearing, chosen, add_common(clearing, Nodes::home),
-         [name](const Common& common, const Console& console) {
-           return clear(*name, common, console);
-         });
+           bind_command(clearing, chosen, clear, Nodes::home));
 }
 
 }  // namespace quorate::cli

@@ -20,12 +20,6 @@ std::string format_failures(const RootStatus& root) {
   return "survives " + std::to_string(survives) + (survives == 1 ? " failure" : " failures");
 }
 
-std::size_t widest(const std::vector<std::string>& texts) {
-  std::size_t width = 0;
-  for (const std::string& text : texts) width = std::max(width, text.size());
-  return width;
-}
-
 std::string format_blames(const NodeStatus& node) {
   if (node.blames.empty()) return {};
   return "    IT LIED: it signed a wrong partial signature, and is asked last until `quorate blame "
@@ -35,16 +29,16 @@ std::string format_blames(const NodeStatus& node) {
 }
 
 std::string format_nodes(const std::vector<NodeStatus>& nodes) {
-  std::vector<std::string> names;
-  std::vector<std::string> operators;
+  std::size_t name_width = 0;
+  std::size_t operator_width = 0;
   for (const NodeStatus& node : nodes) {
-    names.push_back(node.name);
-    operators.push_back(node.operator_name);
+    name_width = std::max(name_width, node.name.size());
+    operator_width = std::max(operator_width, node.operator_name.size());
   }
   std::string out = "nodes\n";
   for (const NodeStatus& node : nodes) {
-    out += "  " + padded(node.name, widest(names)) + "  " +
-           padded(node.operator_name, widest(operators)) + "  ";
+    out += "  " + padded(node.name, name_width) + "  " +
+           padded(node.operator_name, operator_width) + "  ";
     if (!node.is_reachable) {
       out += "does not answer: " + node.problem + "\n" + format_blames(node);
       continue;
@@ -61,7 +55,7 @@ std::string format_nodes(const std::vector<NodeStatus>& nodes) {
     }
     if (node.is_rewritten) {
       out += "    ITS LEDGER WAS CUT OR REWRITTEN: " + node.ledger_problem +
-             "\n    believe nothing it says until its operator explains; `quorate audit pull` "
+             "\n    do not trust it until its operator explains; `quorate audit pull` "
              "keeps the proof\n";
     } else if (!node.ledger_problem.empty()) {
       out += "    its ledger: " + node.ledger_problem + "\n";
@@ -134,13 +128,12 @@ Json life_json(const status::Life& life) {
 }
 
 std::string format_roots(const std::vector<RootStatus>& roots, std::uint64_t now_s) {
-  std::vector<std::string> names;
-  names.reserve(roots.size());
-  for (const RootStatus& root : roots) names.push_back(root.record.root);
+  std::size_t width = 0;
+  for (const RootStatus& root : roots) width = std::max(width, root.record.root.size());
   std::string out = "roots\n";
   for (const RootStatus& root : roots) {
-    out += "  " + padded(root.record.root, widest(names)) + "  " + padded(root.record.purpose, 11) +
-           "  " + std::to_string(root.record.members.threshold) + " of " +
+    out += "  " + padded(root.record.root, width) + "  " + padded(root.record.purpose, 11) + "  " +
+           std::to_string(root.record.members.threshold) + " of " +
            std::to_string(root.members.size()) + ", " + std::to_string(root.usable()) +
            " usable: " + format_failures(root) + "\n";
     for (const MemberStatus& member : root.members) {

@@ -10,8 +10,8 @@
 
 namespace quorate::cli {
 
-// refused: some node shows a smaller ledger than it did before, or another.
-// too_few: some root has fewer usable nodes than it needs, or not one node answers.
+// `refused` if a node's ledger was cut or rewritten, or a root has an alarm.
+// `too_few` if a root has too few usable nodes to sign, or no node answers.
 Exit exit_of(const status::StatusReport& report);
 
 std::string formatted(const status::StatusReport& report);

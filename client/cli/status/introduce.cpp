@@ -1,11 +1,9 @@
 // quorate introduce: what a node's operator adds to node.toml, so that this client may connect.
 
-#include "client/cli/status/introduce.h"
-
 #include <algorithm>
 
+#include "client/cli/status/status.h"
 #include "client/home/file.h"
-#include "client/home/home.h"
 #include "client/home/identity.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
@@ -29,14 +27,14 @@ struct KeyFile {
   std::string option;  // that names it
 };
 
-// The key's line with this comment, or where it is empty with the file's own.
+// The key's line with this comment, or with the file's own comment if this one is empty.
 CommandResult<std::string> key_line(const KeyFile& file, std::string comment) {
   const Result<std::string> text = home::read_file(file.path, ssh::key_text_limit);
   if (!text) return usage(text.error().message);
   const Result<ssh::PublicKey> key = ssh::read_key(*text);
   if (!key) {
     return usage(file.path.string() + " holds no OpenSSH public key: " + key.error().message,
-                 file.option + " names a .pub file as ssh-keygen writes it beside the key");
+                 file.option + " takes the .pub file that ssh-keygen writes beside a key");
   }
   if (comment.empty()) comment = printable(ssh::read_key_line(*text)->comment);
   return key->line(comment);
@@ -59,7 +57,7 @@ CommandResult<Exit> introduce_requester(const IntroduceArguments& arguments,
     return usage(
         "--requester-key prints what goes into policy.toml, and --roles and --admin-key "
         "what goes into node.toml",
-        "give the command twice");
+        "run the command once for each file");
   }
   QUORATE_TRY(const std::string line, key_line({*arguments.requester_key, "--requester-key"}, ""));
   console.result(person(arguments.name, line),
@@ -70,7 +68,7 @@ CommandResult<Exit> introduce_requester(const IntroduceArguments& arguments,
 CommandResult<Exit> introduce(const IntroduceArguments& arguments, const Common& common,
                               const Console& console) {
   if (!layout::is_name(arguments.name)) {
-    return usage("NAME is 1 to 63 of a-z, 0-9 and -, not beginning with -");
+    return usage("NAME has 1 to 63 characters of a-z, 0-9 and -, and does not begin with -");
   }
   if (arguments.requester_key) return introduce_requester(arguments, console);
   const auto is_role = [](const std::string& role) {
@@ -104,28 +102,22 @@ CommandResult<Exit> introduce(const IntroduceArguments& arguments, const Common&
 
 void add_introduce(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
-      program, "introduce", "What a node's operator adds to node.toml, to let this client in",
+      program, "introduce", "Print the lines for node.toml that let this client connect",
       "  quorate introduce alice --roles operator,auditor --admin-key ~/.ssh/id_ed25519.pub\n"
       "  quorate introduce alice --requester-key ~/.ssh/id_ed25519.pub");
-  const auto common = add_common(command, Nodes::home);
-  const auto arguments = std::make_shared<IntroduceArguments>();
-  add_text(command, {"NAME", "what the nodes shall call this client"}, Need::required,
-           arguments->name);
+  auto& arguments = bind_command(command, chosen, introduce, Nodes::home);
+  add_text(command, {"NAME", "this client's name at the nodes"}, Need::required, arguments.name);
   add_list(command,
            {"--roles", "operator: may lead ceremonies; auditor: may read the ledgers", "R,..."},
-           Need::optional, arguments->roles);
+           Need::optional, arguments.roles);
   add_path(command,
-           {"--admin-key", "the public key of the person, who is to sign proposals", "KEY.pub"},
-           arguments->administrator_key);
+           {"--admin-key", "also make the owner of this public key an administrator", "KEY.pub"},
+           arguments.administrator_key);
   add_path(command,
            {"--requester-key",
-            "the public key of the person, who is to ask for signatures: prints the section for "
-            "policy.toml, and nothing else",
+            "print only the section for policy.toml that names this public key as a requester",
             "KEY.pub"},
-           arguments->requester_key);
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return introduce(*arguments, all, console);
-  });
+           arguments.requester_key);
 }
 
 }  // namespace quorate::cli

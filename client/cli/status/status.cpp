@@ -1,14 +1,11 @@
 // quorate status: which nodes answer, and how many more failures each root survives.
-// What it prints, in words and as JSON, is status_words.cpp.
 
-#include "client/cli/base/arguments.h"
-#include "client/operations/roots/certify.h"
-#include "client/cli/status/blame.h"
+#include "client/cli/status/status.h"
+
 #include "client/cli/status/format_status.h"
 #include "client/home/file.h"
-#include "client/operations/certificates/x509_root.h"
+#include "client/operations/roots/status.h"
 #include "client/status/shown.h"
-#include "proto/status/life.h"
 #include "proto/status/page.h"
 #include "version.h"
 
@@ -17,7 +14,12 @@ namespace {
 
 constexpr std::chrono::seconds between_looks(2);
 
-// The same page that a gateway serves, as a file for any web server, or none.
+struct StatusArguments {
+  bool is_watching = false;
+  std::optional<Path> page;
+};
+
+// The same page that a gateway serves, as a file.
 Status write_page(const Client& client, const status::StatusReport& report, const Path& file) {
   status::Overview overview;
   overview.name = client.roster().quorum;
@@ -28,43 +30,22 @@ Status write_page(const Client& client, const status::StatusReport& report, cons
   return home::write_file(file, status::page(overview), 0644, home::Existing::replace);
 }
 
-void add_certificate_ends(Client& client, status::StatusReport& report) {
-  for (status::RootStatus& root : report.roots) {
-    if (root.record.terms.empty()) continue;
-    const auto held = fetch_x509_root(
-        client, root.record, std::min(client.options().timeout(), driver::Milliseconds(2000)));
-    if (!held && held.error().code != name(Code::evidence_missing)) continue;
-    status::add_certificate_end(root.life, root.record.root, held ? held->validity.valid_before : 0,
-                                report.now_s);
-  }
-}
-
-CommandResult<Exit> look(Client& client, const std::optional<Path>& page) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  QUORATE_CHECK(client.known_roots().list());  // a damaged pin is not passed over in silence
-  const driver::UpdatedRoots seen =
-      status::look_at(*quorum, client.home(), client.roster(), client.options().timeout());
-  QUORATE_TRY(const BlameFiles blames, blame_files(client));
-  status::StatusReport report =
-      status::judge(quorum->identity(), client.roster(), seen, now_s(),
-                    status::see_heads(client.home(), client.roster(), seen.answers), blames);
-  add_certificate_ends(client, report);
-  if (page) QUORATE_CHECK(write_page(client, report, *page));
-  std::string words = formatted(report);
-  Json json = json_of(client.roster(), report);
-  for (const std::string& line : expiring_keys(client)) {
-    words += line + "\n";
-    json["expiring_keys"].push_back(line);
-  }
-  console_of(client).result(words, json);
-  return exit_of(report);
-}
-
-// Until somebody presses ctrl-C. As JSON it is one object after the other.
-CommandResult<Exit> watch(Client& client, const std::optional<Path>& page) {
+// With --watch it runs until somebody presses Ctrl-C, and prints one JSON object after another.
+CommandResult<Exit> run_status(const StatusArguments& arguments, const Common& common,
+                               const Console& console) {
+  QUORATE_TRY(Client client, Client::open(common, console));
   while (true) {
-    if (console_of(client).style() == Style::text) console_of(client).clear();
-    if (CommandResult<Exit> looked = look(client, page); !looked) return looked;
+    if (arguments.is_watching && console.style() == Style::text) console.clear();
+    QUORATE_TRY(const status::StatusReport report, check_status(client));
+    if (arguments.page) QUORATE_CHECK(write_page(client, report, *arguments.page));
+    std::string text = formatted(report);
+    Json json = json_of(client.roster(), report);
+    for (const std::string& line : expiring_keys(client)) {
+      text += line + "\n";
+      json["expiring_keys"].push_back(line);
+    }
+    console.result(text, json);
+    if (!arguments.is_watching) return exit_of(report);
     QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
     quorum->run_for(between_looks);
   }
@@ -74,21 +55,13 @@ CommandResult<Exit> watch(Client& client, const std::optional<Path>& page) {
 
 void add_status(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
-      program, "status", "Nodes, their custody, and how many failures each root survives",
+      program, "status", "Show which nodes answer, and how many failures each root survives",
       "  quorate status\n"
-      "  exits with 3 when some root has fewer usable nodes than it needs, and with 1 when a node\n"
-      "  shows a smaller ledger than it did before, or does not remember an epoch that it "
-      "confirmed");
-  const auto common = add_common(command, Nodes::asked);
-  const auto is_watching = std::make_shared<bool>(false);
-  const auto page = std::make_shared<std::optional<Path>>();
-  add_flag(command, {"--watch", "look again every two seconds"}, *is_watching);
-  add_path(command, {"--page", "write it as a web page, too", "FILE"}, *page);
-  choose(command, chosen, common,
-         [is_watching, page](const Common& all, const Console& console) -> CommandResult<Exit> {
-           QUORATE_TRY(Client client, Client::open(all, console));
-           return *is_watching ? watch(client, *page) : look(client, *page);
-         });
+      "  exits with 3 if a root has too few usable nodes to sign, and with 1 if a node shows a\n"
+      "  smaller ledger than before, or has forgotten an epoch that it confirmed");
+  auto& arguments = bind_command(command, chosen, run_status, Nodes::asked);
+  add_flag(command, {"--watch", "look again every two seconds"}, arguments.is_watching);
+  add_path(command, {"--page", "also write the status as a web page", "FILE"}, arguments.page);
 }
 
 }  // namespace quorate::cli

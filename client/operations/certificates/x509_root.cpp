@@ -173,4 +173,15 @@ CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRec
       "give the command again, or with -o FILE");
 }
 
+std::string format_certified(const CertifiedX509Root& root) {
+  const std::size_t members = root.record.members.members.size();
+  return root.record.root +
+         (root.is_kept ? ": keeps its certificate, valid until " : ": certified until ") +
+         statement::utc(root.validity.valid_before) + "; " +
+         std::to_string(members - root.shares_not_signed.size()) + " of " +
+         std::to_string(members) +
+         " shares have signed\n  next: give clients what `quorate root show " + root.record.root +
+         " --format x509` writes\n";
+}
+
 }  // namespace quorate::operations

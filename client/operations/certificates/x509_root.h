@@ -28,6 +28,8 @@ struct CertifiedX509Root {
   bool is_kept;             // the earlier certificate lasts as long, and stays
   std::vector<NodeOutcome> shares_not_signed;
 };
+std::string format_certified(const CertifiedX509Root& root);
+
 // For a request that a threshold has signed: has every other member sign it too, so that each share
 // is seen to work, and publishes the certificate.
 [[nodiscard]] CommandResult<CertifiedX509Root> publish_x509_root(

@@ -1,22 +1,44 @@
-// quorate root certify: a root's OpenPGP certificate is made, renewed or revoked. X.509's: x509_root.h.
+// A root's own certificate, X.509 or OpenPGP: makes, renews or revokes it, and publishes it to the members.
 
 #pragma once
 
-#include "client/cli/base/signing.h"
+#include "client/operations/certificates/x509_root.h"
+#include "client/operations/roots/signers.h"
+#include "client/operations/roots/survey.h"
+#include "proto/release/openpgp_keyring.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
-void add_root_certify(CLI::App& root, Chosen& chosen);
+struct CertifyParams : X509RootParams {
+  std::string name;
+  std::string user_id;        // OpenPGP: needed the first time
+  std::string reason;         // OpenPGP: revokes the key for this reason
+  bool is_confirmed = false;  // revoke without asking
+};
 
-// Adds the self-signature to those that the members hold, and publishes all; with `output` it only writes that file.
-[[nodiscard]] CommandResult<Exit> deliver_certificate(
-    Client& client, const ceremony::EpochRecord& record, const statement::Statement& statement,
+struct CertifiedOpenPgpKey {
+  EpochRecord record;
+  Signature signature;
+  openpgp::SelfSignature self;  // the new one
+  openpgp::Certificate all;
+  std::uint64_t expires;
+};
+using CertifyResult =
+    std::variant<CertifiedX509Root, CertifiedOpenPgpKey, Signed>;  // Signed: with `output`
+
+[[nodiscard]] CommandResult<CertifyResult> certify_root(Client& client,
+                                                        const CertifyParams& params);
+
+// Adds a self-signature to those that the members hold, and publishes them all. With `output` it only writes that file.
+[[nodiscard]] CommandResult<CertifyResult> add_self_signature(
+    Client& client, const EpochRecord& record, const statement::Statement& statement,
     const Signature& signature, const std::optional<Path>& output, Overwrite overwrite);
 
-// After a reshare or repair: newcomers get what the others hold. What fails is only noted.
-void hand_certificate_on(Client& client, const ceremony::EpochRecord& record);
+// Certifies a new X.509 root. Does nothing for a root without terms.
+[[nodiscard]] CommandResult<Done> certify_new_root(Client& client, const EpochRecord& record,
+                                                   const Signers& signers);
 
-// For `status`: a line for each OpenPGP key that expires within 90 days.
-std::vector<std::string> expiring_keys(Client& client);
+// Publishes the certificate that the members hold once more, so that new members get it too.
+[[nodiscard]] CommandResult<Done> publish_again(Client& client, const EpochRecord& record);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

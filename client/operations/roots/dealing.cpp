@@ -1,19 +1,14 @@
 #include "client/operations/roots/dealing.h"
 
-#include <sys/prctl.h>
-
 #include "client/home/identity.h"
 #include "client/home/proposals.h"
+#include "client/operations/roots/certify.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
 #include "platform/text/saved.h"
-#include "proto/ceremony/format.h"
 #include "proto/ssh/armour.h"
-#include "proto/statement/release.h"
 
-namespace quorate::cli {
-
-using ceremony::EpochRecord;
+namespace quorate::operations {
 
 namespace {
 
@@ -34,56 +29,65 @@ driver::Holder dealing_once(const Client& client, const driver::Holder& deal) {
   };
 }
 
+CommandResult<DealingOutcome> deal_new_key(Client& client, const DealingParams& params,
+                                           std::uint16_t modulus_bits) {
+  QUORATE_TRY(ceremony_leader::NewRoot root, root_to_deal(client.roster(), params));
+  if (root.purpose != x509::root_purpose)
+    return usage("only a root of purpose x509-ca is dealt",
+                 "make other roots with `quorate root create`: then nobody ever holds their key");
+  if (client.known_roots().find(root.name))
+    return usage(
+        "there is a root " + root.name + " already",
+        "choose another name; if it only lacks its certificate, run `quorate root certify " +
+            root.name + "`");
+  QUORATE_TRY(root.terms, terms_of(params.terms, root.purpose));
+  std::optional<Dealer> own;
+  if (params.dealer.empty()) {
+    QUORATE_TRY(ed25519::SigningKey identity, local_dealer(client, root.name));
+    own.emplace(Dealer{std::move(identity)});
+  }
+  QUORATE_TRY(const ed25519::Point dealer,
+              own ? own->identity.public_key() : typed_dealer(params.dealer));
+  SystemEntropy entropy;
+  QUORATE_TRY(const ceremony::Proposal proposal,
+              propose_rsa(root, {modulus_bits, dealer}, {}, now_s(), entropy));
+  announce_terms(client.observer(), root.terms);
+
+  QUORATE_TRY(const Survey survey, take_survey(client));
+  QUORATE_CHECK(check_present(client.roster(), survey, root.members, "dealing needs every member"));
+  if (own)
+    client.observer().warn(
+        "the whole key will be on this machine for a moment, and an intruder could copy it then; "
+        "to avoid that, use `quorate dealer` on a machine without a network");
+  return lead_dealing(client, survey, proposal, params.signers, own ? &*own : nullptr);
+}
+
 }  // namespace
 
-void add_dealing_options(CLI::App& command, DealingOptions& options, const std::string& purposes) {
-  add_text(command, {"NAME", "what to call it"}, Need::required, options.params.name);
-  add_text(command, {"--purpose", purposes + ": it signs nothing else", "P"}, Need::optional,
-           options.params.purpose);
-  add_number(command, {"--threshold", "how many nodes must sign", "T"}, options.threshold, {2, 64});
-  add_list(command, {"--members", "the nodes, by their roster's names", "A,B,..."}, Need::optional,
-           options.params.members);
-  add_terms_options(command, options.terms);
-  add_text(command,
-           {"--dealer",
-            "deal without a network: the key that `quorate dealer` shows there, or its dealer.pub",
-            "KEY"},
-           Need::optional, options.dealer);
-  add_path(command, {"--dealt", "go on with the file that `quorate dealer` wrote", "FILE"},
-           options.dealt);
-  add_administrators(command, options.params.signers);
-  add_operator_key(command, options.params.signers);
+CommandResult<DealingOutcome> deal_root(Client& client, const DealingParams& params,
+                                        std::uint16_t modulus_bits) {
+  DealingOutcome outcome;
+  if (params.dealt) {
+    QUORATE_TRY(outcome, lead_dealt(client, params.name, ceremony::Kind::deal, *params.dealt));
+  } else {
+    QUORATE_TRY(outcome, deal_new_key(client, params, modulus_bits));
+  }
+  if (const auto* record = std::get_if<EpochRecord>(&outcome))
+    QUORATE_CHECK(certify_new_root(client, *record, params.signers));
+  return outcome;
 }
 
-CommandResult<RootParams> root_params(const DealingOptions& options) {
-  RootParams params = options.params;
+CommandResult<ceremony_leader::NewRoot> root_to_deal(const home::Roster& roster,
+                                                     const RootParams& params) {
   if (!layout::is_name(params.name))
-    return usage("a root's name has 1 to 63 of a-z, 0-9 and -, and begins with no -");
+    return usage(
+        "a root's name has 1 to 63 characters of a-z, 0-9 and -, and does not begin with -");
   if (params.purpose.empty()) return usage("--purpose is required");
-  if (!options.threshold) return usage("--threshold is required");
+  if (!params.threshold) return usage("--threshold is required");
   if (params.members.empty()) return usage("--members is required");
-  params.threshold = *options.threshold;
-  return params;
-}
-
-CommandResult<Done> protect_secrets(const Console& console) {
-  if (::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) != 0)
-    return command_error({Code::internal, "can't keep the key out of core dumps"});
-  if (!rsa::lock_secrets())
-    console.warn(
-        "warning: memory can't be locked, so the key may reach swap: raise `ulimit -l`, "
-        "or switch swap off");
-  return Done{};
-}
-
-std::function<void(const rsa::Progress&)> prime_progress(const Console& console) {
-  return [&console](const rsa::Progress& progress) {
-    if (progress.candidates == 1)
-      console.warn("looking for two safe primes: seconds to minutes, as luck has it");
-    if (progress.candidates % 500 != 0) return;
-    console.progress(std::to_string(progress.primes) + " of 2 found among " +
-                     std::to_string(progress.candidates) + " candidates");
-  };
+  QUORATE_TRY(Identities members, identities_of(roster, params.members, "--members"));
+  return ceremony_leader::NewRoot{params.name, params.purpose, *params.threshold,
+                                  std::move(members), ceremony_leader::operators_life_s};
 }
 
 CommandResult<ed25519::Point> typed_dealer(const std::string& typed) {
@@ -98,7 +102,7 @@ CommandResult<ed25519::Point> typed_dealer(const std::string& typed) {
   }
   return usage(
       "--dealer is neither a dealer's key nor a file with one",
-      "give all 64 digits that `quorate dealer` shows, or the file dealer.pub that it leaves");
+      "give all 64 digits that `quorate dealer` shows, or the file dealer.pub that it writes");
 }
 
 Result<ed25519::SigningKey> local_dealer(const Client& client, const std::string& root) {
@@ -106,41 +110,23 @@ Result<ed25519::SigningKey> local_dealer(const Client& client, const std::string
   return home::load_or_create_identity(local_dealer_path(client, root), entropy);
 }
 
-CommandResult<EpochRecord> lead_and_deal(Client& client, const Survey& survey,
-                                         const ceremony::Proposal& proposal, const Signers& signers,
-                                         const driver::Holder& deal) {
-  QUORATE_TRY(EpochRecord record,
-              lead_ceremony(client, survey, {proposal, signers, {}, dealing_once(client, deal)}));
-  std::error_code ignored;  // it is good for nothing any more
-  std::filesystem::remove(local_dealer_path(client, record.root), ignored);
-  return record;
-}
-
-CommandResult<std::optional<EpochRecord>> lead_to_dealer(Client& client, const Survey& survey,
-                                                         const ceremony::Proposal& proposal,
-                                                         const Signers& signers) {
+CommandResult<DealingOutcome> lead_dealing(Client& client, const Survey& survey,
+                                           const ceremony::Proposal& proposal,
+                                           const Signers& signers, const Dealer* dealer) {
   std::optional<ceremony::ToDealer> asked;
-  const auto stop = [&](const ceremony::Proposal& led,
+  const auto deal = [&](const ceremony::Proposal& led,
                         const std::vector<layout::Signed>& messages) -> Result<layout::Signed> {
+    if (dealer != nullptr) return dealer->deal({led, messages}, client.observer());
     asked = {led, messages};
     return fail(Code::evidence_missing, "the dealer has not dealt yet");
   };
-  CommandResult<EpochRecord> record = lead_and_deal(client, survey, proposal, signers, stop);
-  if (record) return std::optional(*std::move(record));
-  if (!asked) return tl::unexpected(record.error());
-
-  const std::string file = proposal.root + ".to-dealer";
-  QUORATE_CHECK(home::write_file(Path(".") / file, armour(*asked), 0600, home::Existing::replace));
-  const ceremony::Id ceremony = id(asked->proposal);
-  console_of(client).result(
-      "carry " + file +
-          " to the dealer, and tell him the ceremony's id as another machine shows it:\n  " +
-          ceremony::in_groups(ceremony) + "\nthen, before " +
-          ceremony::format_minute(asked->proposal.not_after) + ": quorate root " +
-          std::string(name(proposal.kind)) + " " + proposal.root + " --dealt " + proposal.root +
-          ".dealt\n",
-      {{"ceremony", to_hex(ceremony)}, {"file", file}});
-  return std::optional<EpochRecord>();
+  CommandResult<EpochRecord> record =
+      lead_ceremony(client, survey, {proposal, signers, {}, dealing_once(client, deal)});
+  if (!record && asked) return *std::move(asked);
+  if (!record) return tl::unexpected(record.error());
+  std::error_code ignored;  // a dealer's identity that stays behind is harmless
+  std::filesystem::remove(local_dealer_path(client, record->root), ignored);
+  return *std::move(record);
 }
 
 CommandResult<EpochRecord> lead_dealt(Client& client, const std::string& root, ceremony::Kind kind,
@@ -169,25 +155,13 @@ CommandResult<EpochRecord> lead_dealt(Client& client, const std::string& root, c
   const auto bring = [&](const ceremony::Proposal& led,
                          const auto& /*messages*/) -> Result<layout::Signed> {
     if (led == proposal) return dealt->deal;
-    return fail(Code::message_differs,
-                "the members have a later ceremony with this dealer: quorate root reject " +
-                    ceremony::short_id(id(led)));
+    return fail(
+        Code::message_differs,
+        "the members have a later ceremony with this dealer; end it with: quorate root reject " +
+            ceremony::short_id(id(led)));
   };
   QUORATE_TRY(const Survey survey, take_survey(client));
   return lead_ceremony(client, survey, {proposal, std::nullopt, {}, dealing_once(client, bring)});
 }
 
-// Whoever trusts the key takes what it signs for what it signed before. And a root for minisign signs any 64
-// bytes, which to OpenPGP are any document.
-CommandResult<Done> check_past(const std::string& purpose, const std::string& format) {
-  if ((purpose == "minisign") != (format == "minisign"))
-    return usage("the purpose minisign is for keys of minisign, and they are for no other",
-                 "for anything else `quorate root create` makes a new root");
-  if (format == "Nix" && purpose != "nix") return usage("a key of Nix gets the purpose nix");
-  if (format == "OpenPGP" && !fits_purpose(statement::Kind::openpgp_certificate, purpose))
-    return usage("a key of OpenPGP gets the purpose apt, git, sums or rpm",
-                 "apt, if any apt trusts it");
-  return Done{};
-}
-
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -1,59 +1,45 @@
-// What `root deal`, `root import` and `dealer` share: a ceremony whose one deal is made by somebody who has
-// the whole key, in this process or on a machine without a network.
+// Ceremonies with a dealer: deal_root() makes an RSA root, and import_root() uses the steps below it.
 
 #pragma once
 
-#include "client/ceremony_leader/rsa_dealer.h"
-#include "client/operations/roots/lead_ceremony.h"
-#include "client/operations/roots/terms.h"
+#include <variant>
 
-namespace quorate::cli {
+#include "client/operations/roots/create.h"
+#include "client/operations/roots/dealer.h"
 
-struct DealingOptions {
-  RootParams params;
-  std::optional<std::uint16_t> threshold;
-  TermsOptions terms;
-  std::string dealer;         // --dealer
-  std::optional<Path> dealt;  // --dealt: then the name is enough
+namespace quorate::operations {
+
+struct DealingParams : RootParams {
+  std::string dealer;         // an offline dealer's key in hexadecimal, or the file dealer.pub
+  std::optional<Path> dealt;  // the offline dealer's answer; then only the root's name is needed
 };
 
-void add_dealing_options(CLI::App& command, DealingOptions& options, const std::string& purposes);
-// Without its terms. `usage` where purpose, threshold or members are missing.
-[[nodiscard]] CommandResult<RootParams> root_params(const DealingOptions& options);
+// The root, or what must be carried to the offline dealer before the ceremony can continue.
+using DealingOutcome = std::variant<EpochRecord, ceremony::ToDealer>;
 
-// Before a key is read or made, and before there are threads: no core dumps, and locked memory.
-[[nodiscard]] CommandResult<Done> protect_secrets(const Console& console);
-std::function<void(const rsa::Progress&)> prime_progress(const Console& console);
+// Has a new RSA key dealt, and has the root sign its own certificate.
+[[nodiscard]] CommandResult<DealingOutcome> deal_root(Client& client, const DealingParams& params,
+                                                      std::uint16_t modulus_bits);
 
-// 64 digits as `quorate dealer` shows them, or the file that it leaves.
+// The root without its terms. Fails with `usage` if purpose, threshold or members are missing.
+[[nodiscard]] CommandResult<ceremony_leader::NewRoot> root_to_deal(const home::Roster& roster,
+                                                                   const RootParams& params);
+
+// Reads DealingParams::dealer.
 [[nodiscard]] CommandResult<ed25519::Point> typed_dealer(const std::string& typed);
-
-// Of a dealer on this machine. The home keeps it until the root is made, since operators may take days.
+// The identity of a dealer in this process. The home keeps it until the root exists, since operators may take days.
 [[nodiscard]] Result<ed25519::SigningKey> local_dealer(const Client& client,
                                                        const std::string& root);
 
-// Leads the whole ceremony. `deal` is called at most once for a proposal: the home keeps what it gave.
-[[nodiscard]] CommandResult<ceremony::EpochRecord> lead_and_deal(Client& client,
-                                                                 const Survey& survey,
-                                                                 const ceremony::Proposal& proposal,
-                                                                 const Signers& signers,
-                                                                 const driver::Holder& deal);
+// Leads the ceremony. `dealer` deals at most once for a proposal, because the home keeps its deal.
+// If `dealer` is null, it stops when the offline dealer is needed.
+[[nodiscard]] CommandResult<DealingOutcome> lead_dealing(Client& client, const Survey& survey,
+                                                         const ceremony::Proposal& proposal,
+                                                         const Signers& signers,
+                                                         const Dealer* dealer);
 
-// Leads it until the dealer is needed, writes NAME.to-dealer, and says what comes next. Gives a record
-// only where the deal has been brought before.
-[[nodiscard]] CommandResult<std::optional<ceremony::EpochRecord>> lead_to_dealer(
-    Client& client, const Survey& survey, const ceremony::Proposal& proposal,
-    const Signers& signers);
+// Continues with the offline dealer's file, which must answer a proposal of this home.
+[[nodiscard]] CommandResult<EpochRecord> lead_dealt(Client& client, const std::string& root,
+                                                    ceremony::Kind kind, const Path& file);
 
-// Goes on from there with the dealer's file, which must answer a proposal of this home.
-[[nodiscard]] CommandResult<ceremony::EpochRecord> lead_dealt(Client& client,
-                                                              const std::string& root,
-                                                              ceremony::Kind kind,
-                                                              const Path& file);
-
-// `usage` where a key of this format may not get this purpose.
-[[nodiscard]] CommandResult<Done> check_past(const std::string& purpose, const std::string& format);
-
-void add_dealer(CLI::App& program, Chosen& chosen);
-
-}  // namespace quorate::cli
+}  // namespace quorate::operations

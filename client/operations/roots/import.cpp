@@ -1,37 +1,77 @@
-// quorate root import: a key that is in use becomes a root, and its file goes last.
+#include "client/operations/roots/import.h"
 
 #include <algorithm>
 
 #include "client/ceremony_leader/holder.h"
-#include "client/cli/root/format_root.h"
-#include "client/operations/roots/old_ca.h"
-#include "client/operations/roots/refresh.h"
 #include "client/home/proposals.h"
 #include "client/key_file/destroy.h"
-#include "client/key_file/key_file.h"
+#include "client/operations/base/validity.h"
 #include "client/operations/releases/release_key.h"
+#include "client/operations/revocation/carried_revocations.h"
+#include "client/operations/roots/certify.h"
+#include "client/operations/roots/refresh.h"
 #include "crypto/base/system_entropy.h"
-#include "proto/ceremony/format.h"
-#include "proto/ssh/ssh_key.h"
-#include "proto/statement/release.h"
+#include "crypto/rsa/primes.h"
+#include "proto/ssh/key_fields.h"
+#include "proto/statement/x509.h"
 
-namespace quorate::cli {
-
-using ceremony::EpochRecord;
+namespace quorate::operations {
 
 namespace {
 
 constexpr const char* not_its_key = "the key is not the one that --certificate is for";
+constexpr std::size_t old_file_limit = std::size_t{16} << 20;
 
-struct ImportArguments : DealingOptions {
-  OldCaOptions old_ca;
-  key_file::Source source;
-  bool destroys_key = false;
-  bool keeps_key = false;
-  bool skips_refresh = false;
+struct OldCa {
+  ByteArray<32> root_id;
+  std::uint16_t modulus_bits;  // 0 for an Ed25519 key
+  Bytes terms{};
+  OldRevocations revoked{};  // without the members
 };
 
-// Two imports of one key that both come alive are two quorums, and nothing orders them.
+CommandResult<OldCa> with_root_id(const ssh::PublicKey& key) {
+  if (const auto point = key.ed25519_point()) return OldCa{*point, 0};
+  QUORATE_TRY(const ssh::KeyFields fields, ssh::read_key_fields(key.blob()));
+  const std::size_t bits = rsa::Integer(fields.modulus).bits();
+  if (key != ssh::PublicKey::of_rsa_root(fields.modulus) || !rsa::is_modulus_bits(bits)) {
+    return usage("only RSA keys of 2048, 3072 or 4096 bits with the exponent 65537 can be shared",
+                 "make a new root with `quorate root deal`");
+  }
+  return OldCa{ceremony::rsa_root_id(fields.modulus), static_cast<std::uint16_t>(bits)};
+}
+
+CommandResult<std::optional<OldCa>> read_old_ca(const Observer& observer, const OldCaParams& params,
+                                                const RootParams& root) {
+  const bool is_ca = root.purpose == x509::root_purpose;
+  if (!params.certificate) {
+    if (!params.crl.empty() || !params.leaves_end.empty() || root.terms != TermsParams())
+      return usage("the import of a CA needs its certificate", "add --certificate ca.pem");
+    if (is_ca) observer.warn("warning: without --certificate this root will sign nothing");
+    return std::optional<OldCa>();
+  }
+  if (!is_ca) return usage("--certificate is for --purpose x509-ca");
+  if (params.crl.empty())
+    return usage("without the CA's last CRL, the certificates that it revoked would be valid again",
+                 "add --old-crl FILE, or --old-crl none if it has revoked nothing");
+  QUORATE_TRY(const std::string certificate, home::read_file(*params.certificate, old_file_limit));
+  const Result<x509::ExistingCa> existing = x509::read_existing_ca(bytes_of(certificate), now_s());
+  if (!existing) return usage(params.certificate->string() + ": " + existing.error().message);
+  for (const std::string& note : existing->notes) observer.warn(note);
+  QUORATE_TRY(OldCa ca, with_root_id(existing->issuer.key));
+  QUORATE_TRY(ca.terms, terms_of(root.terms, *existing));
+  if (params.crl == "none") return std::optional(std::move(ca));
+
+  QUORATE_TRY(const std::string crl, home::read_file(params.crl, old_file_limit));
+  auto serials = x509::read_old_crl(bytes_of(crl), existing->issuer, now_s());
+  if (!serials) return usage(params.crl + ": " + serials.error().message);
+  QUORATE_TRY(const std::uint64_t end,
+              parse_end(params.leaves_end.empty() ? "3653d" : params.leaves_end, 99'999, now_s()));
+  ca.revoked = {ca.root_id, *std::move(serials), end + statement::revoked_certificate_stays_s,
+                {},         params.credentials,  params.list_root};
+  return std::optional(std::move(ca));
+}
+
+// If two imports of one key both succeeded, there would be two quorums, neither newer than the other.
 CommandResult<Done> check_earlier_imports(Client& client, const ceremony::Proposal& proposal) {
   QUORATE_TRY(const auto earlier, home::Proposals(client.home()).dealt());
   for (const home::Proposals::Dealt& first : earlier) {
@@ -48,41 +88,49 @@ CommandResult<Done> check_earlier_imports(Client& client, const ceremony::Propos
     return command_error(
         {Code::root_exists, "this key was dealt to " + names_of(client.roster(), members) +
                                 " before, who may be able to sign with it"},
-        "finish that import, then reshare; or end it: quorate root reject " +
+        "finish that import and then reshare, or end it with: quorate root reject " +
             ceremony::short_id(id(first.proposal)));
   }
   return Done{};
 }
 
-// What is asked for, and what the nodes said before anything was done.
+// What is requested, and what the nodes reported before anything was done.
 struct Import {
-  RootParams params;
-  Identities members;
-  std::optional<OldCa> ca;
-  Survey survey;
-  std::optional<EpochRecord> known;  // the root of that name: an earlier run has come so far
+  ceremony_leader::NewRoot root;
+  std::optional<OldCa> ca{};
+  Survey survey{};
+  std::optional<EpochRecord> known{};  // the root of that name, if an earlier run got that far
 
   bool is_rsa() const { return ca && ca->modulus_bits != 0; }
 };
 
-// `dealer` is the key itself, unless that is RSA. Old revocations come first: from the root's first
-// second on, whoever may ask for a CRL gets one.
-CommandResult<ceremony::Proposal> prepare_import(Client& client, const Import& job,
-                                                 const ed25519::Point& dealer) {
-  const RootParams& params = job.params;
-  const ceremony_leader::NewRoot root{
-      params.name, params.purpose, params.threshold, job.members, ceremony_leader::operators_life_s,
-      params.terms};
-  const ceremony_leader::ProposalBounds beyond = job.survey.beyond(params.name, job.members);
+CommandResult<Import> plan_import(Client& client, const ImportParams& params) {
+  Import job{};
+  QUORATE_TRY(job.root, root_to_deal(client.roster(), params));
+  QUORATE_TRY(job.ca, read_old_ca(client.observer(), params.old_ca, params));
+  if (job.ca) job.root.terms = job.ca->terms;
+  QUORATE_TRY(job.survey, take_survey(client));
+  QUORATE_CHECK(check_present(client.roster(), job.survey, job.root.members,
+                              "an import needs every member; the key file is untouched"));
+  QUORATE_CHECK(client.learn_roots(job.survey.answers));
+  if (auto known = client.known_roots().find(params.name)) job.known = *std::move(known);
+  return job;
+}
+
+// `identity` is the dealer's, and `dealer` is null if it is offline. The old revocations are entered
+// first, because the root can be asked for a CRL as soon as it exists.
+CommandResult<DealingOutcome> lead_import(Client& client, const Import& job, const Signers& signers,
+                                          const ed25519::Point& identity, const Dealer* dealer) {
+  const ceremony_leader::NewRoot& root = job.root;
+  const ceremony_leader::ProposalBounds bounds = job.survey.bounds(root.name, root.members);
   SystemEntropy entropy;
-  QUORATE_TRY(ceremony::Proposal proposal,
-              job.is_rsa() ? propose_rsa(root, {job.ca->modulus_bits, dealer, job.ca->root_id},
-                                         beyond, now_s(), entropy)
-                           : propose_import(root, dealer, beyond, now_s(), entropy));
+  QUORATE_TRY(const ceremony::Proposal proposal,
+              job.is_rsa() ? propose_rsa(root, {job.ca->modulus_bits, identity, job.ca->root_id},
+                                         bounds, now_s(), entropy)
+                           : propose_import(root, identity, bounds, now_s(), entropy));
   if (job.ca && job.ca->root_id != proposal.root_id()) return usage(not_its_key);
-  if (job.known &&
-      (job.known->root_id() != proposal.root_id() || job.known->terms != params.terms)) {
-    return usage("there is a root " + params.name + " already, with another key" +
+  if (job.known && (job.known->root_id() != proposal.root_id() || job.known->terms != root.terms)) {
+    return usage("there is a root " + root.name + " already, with another key" +
                      (job.ca ? " or other terms" : ""),
                  "choose another name");
   }
@@ -92,233 +140,134 @@ CommandResult<ceremony::Proposal> prepare_import(Client& client, const Import& j
       return command_error({Code::root_exists, "this key is the root " + other.root + " already"});
   }
   if (!job.known) QUORATE_CHECK(check_earlier_imports(client, proposal));
-  announce_terms(console_of(client), params.terms);
-
-  if (job.ca && !job.ca->revoked.serials.empty()) {
+  announce_terms(client.observer(), root.terms);
+  if (job.ca) {
     OldRevocations revoked = job.ca->revoked;
-    revoked.members = job.members;
+    revoked.members = root.members;
     QUORATE_CHECK(enter_old_revocations(client, revoked));
   }
-  return proposal;
+  if (job.known) return *job.known;
+  return lead_dealing(client, job.survey, proposal, signers, dealer);
 }
 
-CommandResult<Done> import_rsa_file(Client& client, const Import& job,
-                                    const key_file::Source& source) {
-  QUORATE_TRY(const std::optional<rsa::PrivateKey> key, key_file::read_rsa(source));
+CommandResult<DealingOutcome> import_rsa_file(Client& client, const Import& job,
+                                              const ImportParams& params) {
+  QUORATE_TRY(std::optional<rsa::PrivateKey> key, key_file::read_rsa(params.source));
   if (!key || ceremony::rsa_root_id(key->modulus()) != job.ca->root_id) return usage(not_its_key);
   SystemEntropy entropy;
-  QUORATE_TRY(const ed25519::SigningKey dealer, job.known ? ed25519::SigningKey::draw(entropy)
-                                                          : local_dealer(client, job.params.name));
-  QUORATE_TRY(const ceremony::Proposal proposal, prepare_import(client, job, dealer.public_key()));
-  const auto deal = [&](const ceremony::Proposal& led,
-                        const std::vector<layout::Signed>& messages) {
-    return ceremony_leader::deal_rsa({led, messages}, {dealer, &*key}, entropy);
-  };
-  if (!job.known)
-    QUORATE_CHECK(lead_and_deal(client, job.survey, proposal, job.params.signers, deal));
-  return Done{};
+  QUORATE_TRY(ed25519::SigningKey identity,
+              job.known ? ed25519::SigningKey::draw(entropy) : local_dealer(client, params.name));
+  const Dealer dealer{std::move(identity), std::move(key)};
+  return lead_import(client, job, params.signers, dealer.identity.public_key(), &dealer);
 }
 
-// The members' randomness takes the place of the importer's, and each shows that it can open its share.
-// Returns only when every member that was asked for has said, on its own channel, that it has one.
-CommandResult<EpochRecord> settle_import(Client& client, const Import& job,
-                                         const ImportArguments& arguments) {
-  const RootParams& params = job.params;
-  const Identities& members = job.members;
-  QUORATE_TRY(Survey survey, take_survey(client));
-  QUORATE_TRY(const ceremony_leader::Base base, find_base(client, survey, params.name));
-  if (!base.is_imported || base.record.purpose != params.purpose ||
-      !has_members(base.record.members, params.threshold, members)) {
-    return usage(
-        "there is a root " + params.name + " already, of another purpose, threshold or members",
-        "`quorate root show " + params.name + "` shows it");
+CommandResult<DealingOutcome> import_ed25519_file(Client& client, const Import& job,
+                                                  const ImportParams& params) {
+  QUORATE_TRY(const key_file::Key key, key_file::read(params.source));
+  const std::string file = params.source.file.string();
+  client.observer().warn(file + " holds the " + key.format + " key " +
+                         (key.name.empty() ? "" : key.name + ", ") +
+                         ssh::PublicKey::of(key.public_key).fingerprint());
+  if (key.holds_other_keys && !params.keeps_key)
+    return usage(file + " holds other secret keys too, which would be destroyed with it",
+                 "add --keep-key, and afterwards delete this one key with its own tool");
+  QUORATE_CHECK(check_key_purpose(params.purpose, key.format));
+  const Dealer dealer{ed25519::SigningKey(key.seed)};
+  QUORATE_TRY(DealingOutcome dealt,
+              lead_import(client, job, params.signers, key.public_key, &dealer));
+  QUORATE_CHECK(keep_public_file(client, std::get<EpochRecord>(dealt), key.public_file));
+  return dealt;
+}
+
+CommandResult<DealingOutcome> share_key(Client& client, const Import& job,
+                                        const ImportParams& params) {
+  if (!params.dealer.empty()) {
+    QUORATE_TRY(const ed25519::Point dealer, typed_dealer(params.dealer));
+    return lead_import(client, job, params.signers, dealer, nullptr);
   }
-  const bool is_settled = std::ranges::all_of(members, [&](const auto& node) {
+  if (job.known && key_file::is_overwritten(params.source.file)) return *job.known;
+  return (job.is_rsa() ? import_rsa_file : import_ed25519_file)(client, job, params);
+}
+
+// A refresh replaces the dealer's randomness with the members' own, and shows that each can open its
+// share. Succeeds only when every requested member has said on its own connection that it has one.
+CommandResult<EpochRecord> settle_import(Client& client, const ceremony_leader::NewRoot& root,
+                                         bool skips_refresh) {
+  QUORATE_TRY(Survey survey, take_survey(client));
+  QUORATE_TRY(const ceremony_leader::Base base, find_base(client, survey, root.name));
+  if (!base.is_imported || base.record.purpose != root.purpose ||
+      !has_members(base.record.members, root.threshold, root.members)) {
+    return usage(
+        "there is a root " + root.name + " already, with another purpose, threshold or members",
+        "`quorate root show " + root.name + "` shows it");
+  }
+  const bool is_settled = std::ranges::all_of(root.members, [&](const auto& node) {
     return survey.has_share(node, base.record) &&
-           (arguments.skips_refresh ||
+           (skips_refresh ||
             (survey.root_at(node, base.record)->life.kind & ceremony::imported_bit) != 0);
   });
   if (is_settled) return base.record;
-  CommandResult<EpochRecord> refreshed = refresh_root(client, survey, base, std::nullopt);
-  if (!refreshed) {
+  CommandResult<EpochRecord> refreshed = lead_refresh(client, survey, base, std::nullopt);
+  if (!refreshed)
     refreshed.error().next =
-        "the root signs, and the key file is untouched: `quorate root refresh " + params.name +
-        "`, then the same command once more";
-    if (base.record.rsa) refreshed.error().next += "; or --no-refresh, where it can't be refreshed";
-  }
+        "the root can sign, and the key file is untouched: run `quorate root refresh " + root.name +
+        "`, then this command again; for RSA shares that stay inside an HSM, add --no-refresh";
   return refreshed;
 }
 
-CommandResult<Done> introduce_key(const Console& console, const ImportArguments& arguments,
-                                  const key_file::Key& key) {
-  const std::string file = arguments.source.file.string();
-  console.warn(file + " holds the " + key.format + " key " +
-               (key.name.empty() ? "" : key.name + ", ") +
-               ssh::PublicKey::of(key.public_key).fingerprint());
-  if (key.holds_other_keys && !arguments.keeps_key) {
-    return usage(file + " holds other secret keys too, which would be destroyed with it",
-                 "say --keep-key, and delete this one key with its own tool afterwards");
-  }
-  return check_past(arguments.params.purpose, key.format);
-}
-
-CommandResult<Done> import_ed25519_file(Client& client, const Import& job,
-                                        const ImportArguments& arguments) {
-  QUORATE_TRY(const key_file::Key key, key_file::read(arguments.source));
-  QUORATE_CHECK(introduce_key(console_of(client), arguments, key));
-  QUORATE_TRY(const ceremony::Proposal proposal, prepare_import(client, job, key.public_key));
-  const auto deal = [&](const ceremony::Proposal& led, const std::vector<layout::Signed>& hellos) {
-    SystemEntropy entropy;
-    return ceremony_leader::deal_key(led, hellos, ed25519::SigningKey(key.seed), entropy);
-  };
-  QUORATE_TRY(const EpochRecord dealt,
-              job.known ? *job.known
-                        : lead_and_deal(client, job.survey, proposal, job.params.signers, deal));
-  QUORATE_CHECK(keep_public_file(client, dealt, key.public_file));
-  return Done{};
-}
-
 std::filesystem::file_time_type written_at(const Path& file) {
-  std::error_code ignored;  // then it is the earliest time
+  std::error_code ignored;  // then the result is the earliest time
   return std::filesystem::last_write_time(file, ignored);
 }
 
-CommandResult<bool> end_key_file(const Console& console, const ImportArguments& arguments,
+// Returns whether the file was destroyed.
+CommandResult<bool> end_key_file(const Observer& observer, const ImportParams& params,
                                  std::filesystem::file_time_type read_at) {
-  const std::string file = arguments.source.file.string();
+  const std::string file = params.source.file.string();
   if (file.empty()) {
-    console.warn(
-        "the key at the dealer's still signs alone: destroy it, and switch the old signer "
-        "off");
+    observer.warn(
+        "the dealer's copy of the key can still sign alone: destroy it, and switch off whatever "
+        "signed with it");
     return false;
   }
-  if (arguments.keeps_key ||
-      !console.confirm({"Every member has its share: " + file + " is not needed any more.\n",
-                        "destroy", arguments.destroys_key})) {
-    console.warn(file + " is kept, and signs alone; the same command with --destroy-key ends that");
+  if (params.keeps_key ||
+      !observer.confirm({"Every member has its share: " + file + " is not needed any more.\n",
+                         "destroy", params.destroys_key})) {
+    observer.warn(file +
+                  " is kept and can still sign alone; to destroy it, run the same command with "
+                  "--destroy-key");
     return false;
   }
-  if (written_at(file) != read_at) {
-    return command_error({Code::io, file + " was changed meanwhile, and is left alone"},
-                         "the root signs; the same command reads the file again");
-  }
-  QUORATE_TRY(const key_file::Destroyed destroyed, key_file::destroy(arguments.source.file));
-  console.warn(destroyed.file.string() + " is overwritten and removed" +
-               (destroyed.other_links > 0 ? "; its other hard links hold zeros now" : "") +
-               ". Out of reach are copies, backups, an agent or keyring that has the key, and old "
-               "blocks of a flash"
-               " disk or of a file system that copies on write. Switch the old signer off.");
+  if (written_at(file) != read_at)
+    return command_error({Code::io, file + " changed during the import, so it was not destroyed"},
+                         "the root can sign; run the same command to read the file again");
+  QUORATE_TRY(const key_file::Destroyed destroyed, key_file::destroy(params.source.file));
+  observer.warn(destroyed.file.string() + " is overwritten and removed" +
+                (destroyed.other_links > 0 ? "; its other hard links now hold zeros" : "") +
+                ". The key may remain in copies, backups, an agent or keyring, and old blocks of a "
+                "flash disk or a copy-on-write file system. Switch off whatever signed with it.");
   return true;
-}
-
-CommandResult<Done> check_key_source(const ImportArguments& arguments) {
-  const bool is_here = !arguments.source.file.empty();
-  if (is_here == (arguments.dealt || !arguments.dealer.empty()))
-    return usage("say where the key is",
-                 "either --from FILE, or --dealer KEY for a machine without a network");
-  if (!is_here && arguments.destroys_key) return usage("--destroy-key is for the file of --from");
-  if (is_here && arguments.destroys_key == arguments.keeps_key &&
-      (arguments.keeps_key || !has_terminal())) {
-    return usage("say what becomes of the key file",
-                 "either --destroy-key or --keep-key; at a terminal you are asked");
-  }
-  return Done{};
-}
-
-CommandResult<Import> plan_import(Client& client, const ImportArguments& arguments) {
-  Import job{};
-  QUORATE_TRY(job.params, root_params(arguments));
-  QUORATE_TRY(job.members, identities_of(client.roster(), job.params.members, "--members"));
-  QUORATE_TRY(job.ca, read_old_ca(console_of(client), arguments.old_ca, arguments));
-  if (job.ca) job.params.terms = job.ca->terms;
-  QUORATE_TRY(job.survey, take_survey(client));
-  QUORATE_CHECK(check_present(client, job.survey, job.members,
-                              "an import needs every member; the key file is untouched"));
-  QUORATE_CHECK(client.learn_roots(job.survey.answers));
-  if (auto known = client.known_roots().find(job.params.name)) job.known = *std::move(known);
-  return job;
-}
-
-// Until the members have their shares. Nothing: it waits for a dealer without a network.
-CommandResult<std::optional<Import>> share_key(Client& client, const ImportArguments& arguments) {
-  if (arguments.dealt) {
-    QUORATE_TRY(const EpochRecord dealt, lead_dealt(client, arguments.params.name,
-                                                    ceremony::Kind::import, *arguments.dealt));
-    return std::optional(
-        Import{{dealt.root, dealt.purpose, dealt.members.threshold, {}, arguments.params.signers},
-               identities_of(dealt.members),
-               {},
-               {},
-               dealt});
-  }
-  QUORATE_TRY(Import job, plan_import(client, arguments));
-  if (!arguments.dealer.empty()) {
-    QUORATE_TRY(const ed25519::Point dealer, typed_dealer(arguments.dealer));
-    QUORATE_TRY(const ceremony::Proposal proposal, prepare_import(client, job, dealer));
-    if (!job.known) {
-      QUORATE_TRY(job.known, lead_to_dealer(client, job.survey, proposal, job.params.signers));
-    }
-    if (!job.known) return std::optional<Import>();
-  } else if (!job.known || !key_file::is_overwritten(arguments.source.file)) {
-    QUORATE_CHECK(job.is_rsa() ? import_rsa_file(client, job, arguments.source)
-                               : import_ed25519_file(client, job, arguments));
-  }
-  return std::optional(std::move(job));
-}
-
-CommandResult<Exit> run_import(const ImportArguments& arguments, const Common& common,
-                               const Console& console) {
-  QUORATE_CHECK(check_key_source(arguments));
-  if (!arguments.source.file.empty()) QUORATE_CHECK(protect_secrets(console));
-  QUORATE_TRY(Client client, Client::open(common, console));
-  const auto read_at = written_at(arguments.source.file);
-  QUORATE_TRY(const std::optional<Import> job, share_key(client, arguments));
-  if (!job) return Exit::done;
-  const RootParams& params = job->params;
-  QUORATE_TRY(const EpochRecord record, settle_import(client, *job, arguments));
-  QUORATE_CHECK(certify_new_root(client, record, params.signers));
-  console.warn("each member signs once its policy.toml has a profile for " + params.name);
-  QUORATE_TRY(const bool is_destroyed, end_key_file(console, arguments, read_at));
-  Json json = json_of(client, record);
-  json["key_destroyed"] = is_destroyed;
-  console.result(format_root(client, record), json);
-  return Exit::done;
 }
 
 }  // namespace
 
-void add_root_import(CLI::App& root, Chosen& chosen) {
-  CLI::App& command = add_command(
-      root, "import", "Share a key or a CA that is in use: its public key stays",
-      "  quorate root import releases --purpose file --threshold 2 --members "
-      "alpha,bravo,charlie \\\n"
-      "      --from ~/.ssh/release_key\n"
-      "  quorate root import tls --purpose x509-ca --threshold 2 --members alpha,bravo,charlie \\\n"
-      "      --certificate ca.pem --old-crl ca.crl --from ca.key");
-  const auto common = add_common(command, Nodes::asked, usual_timeout_s);
-  const auto arguments = std::make_shared<ImportArguments>();
-  add_dealing_options(
-      command, *arguments,
-      "ssh-user-ca, ssh-host-ca, file, access, apt, git, sums, rpm, minisign, nix or x509-ca");
-  add_old_ca_options(command, arguments->old_ca);
-  add_path(command,
-           {"--from", "the private key: OpenSSH, PKCS#1, PKCS#8, OpenPGP, minisign or Nix", "FILE"},
-           Need::optional, arguments->source.file);
-  add_path(command, {"--passphrase-file", "holds its passphrase; else you are asked", "FILE"},
-           arguments->source.passphrase_file);
-  add_text(command, {"--subkey", "which key of an OpenPGP file", "FINGERPRINT"}, Need::optional,
-           arguments->source.choice);
-  add_flag(command,
-           {"--destroy-key", "overwrite and remove the file when every member has its share"},
-           arguments->destroys_key);
-  add_flag(command,
-           {"--no-refresh", "keep the shares as they were dealt: for RSA shares inside a token"},
-           arguments->skips_refresh);
-  add_flag(command, {"--keep-key", "leave the file as it is"}, arguments->keeps_key);
-
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return run_import(*arguments, all, console);
-  });
+CommandResult<ImportResult> import_root(Client& client, const ImportParams& params) {
+  const auto read_at = written_at(params.source.file);
+  Import job{};
+  if (params.dealt) {
+    QUORATE_TRY(const EpochRecord dealt,
+                lead_dealt(client, params.name, ceremony::Kind::import, *params.dealt));
+    job.root = {dealt.root, dealt.purpose, dealt.members.threshold, identities_of(dealt.members)};
+  } else {
+    QUORATE_TRY(job, plan_import(client, params));
+    QUORATE_TRY(DealingOutcome shared, share_key(client, job, params));
+    if (std::holds_alternative<ceremony::ToDealer>(shared)) return ImportResult{std::move(shared)};
+  }
+  QUORATE_TRY(EpochRecord record, settle_import(client, job.root, params.skips_refresh));
+  QUORATE_CHECK(certify_new_root(client, record, params.signers));
+  client.observer().warn("each member signs once its policy.toml has a profile for " + record.root);
+  QUORATE_TRY(const bool is_destroyed, end_key_file(client.observer(), params, read_at));
+  return ImportResult{std::move(record), is_destroyed};
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -1,18 +1,160 @@
 #include "client/operations/roots/lead_ceremony.h"
 
 #include <algorithm>
+#include <tuple>
 
-#include "client/operations/roots/unfinished_ceremony.h"
 #include "client/home/proposals.h"
-#include "crypto/base/system_entropy.h"
+#include "proto/ceremony/limits.h"
+#include "proto/x509/terms.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
+using ceremony::Kind;
+using ceremony::Proposal;
 using ceremony_leader::Begin;
 
 namespace {
 
-NodeOutcome problem_with(const ceremony_leader::MemberReport& member) {
+struct Unfinished {
+  Proposal proposal;
+  std::vector<Bytes> administrators{};  // their signatures as the nodes hold them, not verified
+};
+
+// How far a ceremony has come, where somebody still needs it.
+enum class Reached { nothing, open, dealt, confirmed, active };
+
+Reached reached_in(const std::string& state) {
+  if (state == "active") return Reached::active;
+  if (state == "confirmed") return Reached::confirmed;
+  if (state == "dealt") return Reached::dealt;
+  return state == "hello_sent" ? Reached::open : Reached::nothing;
+}
+
+bool has_same_target(const Proposal& one, const Proposal& requested) {
+  return ceremony::check(one) && one.kind_byte() == requested.kind_byte() &&
+         one.root == requested.root && one.purpose == requested.purpose &&
+         has_members(one.target, requested.target.threshold, identities_of(requested.target));
+}
+
+// The terms of a new root begin when it is proposed, so the same command gives other times an hour later.
+bool has_same_terms(const Proposal& one, const Proposal& requested) {
+  if (one.terms == requested.terms) return true;
+  Result<x509::Terms> found = x509::decode_terms(one.terms);
+  const Result<x509::Terms> wanted = x509::decode_terms(requested.terms);
+  if (!found || !wanted || !one.makes_key()) return false;
+  constexpr std::uint64_t slack_s = 600;
+  const auto [after, before] = std::exchange(found->validity, wanted->validity);
+  const x509::Validity& now = wanted->validity;
+  return *found == *wanted && after <= now.valid_after && after + slack_s >= one.not_before &&
+         after + ceremony::longest_window_s >= now.valid_after &&
+         (before == now.valid_before || before - after == now.valid_before - now.valid_after);
+}
+
+bool has_same_base(const Proposal& one, const Proposal& requested) {
+  EpochRecord base = base_of(one);
+  base.terms = requested.terms;
+  return base == base_of(requested) && one.modulus_bits == requested.modulus_bits &&
+         has_same_terms(one, requested);
+}
+
+bool may_resume(const Proposal& one, const CeremonyParams& params, Reached reached) {
+  const Proposal& requested = params.proposal;
+  if (reached == Reached::nothing || !has_same_target(one, requested) ||
+      !has_same_base(one, requested))
+    return false;
+  // Administrators who ask for new shares get fresh ones, never a timed refresh or an expired one.
+  const bool wants_fresh =
+      params.signers && (one.kind == Kind::refresh || one.kind == Kind::reshare);
+  if (wants_fresh && one.target.epoch == one.base.epoch + 1) return false;
+  const std::uint64_t now = now_s();
+  return one.not_before <= now &&
+         (now < one.not_after || (reached >= Reached::confirmed && !wants_fresh));
+}
+
+CommandResult<std::optional<Proposal>> find_in_home(const Client& client,
+                                                    const CeremonyParams& params) {
+  const home::Proposals proposals(client.home());
+  QUORATE_TRY(const std::vector<Bytes> bodies, proposals.unfinished());
+  for (const Bytes& body : bodies) {
+    const Result<Proposal> one = ceremony::decode_proposal(body);
+    if (!one || !params.signers) continue;
+    // Other clients have delivered its certificate to some members: finish the last round.
+    const bool is_present_epoch =
+        one->kind == Kind::reshare && one->target == params.proposal.base &&
+        has_same_target(*one, params.proposal) && params.without_share.empty();
+    if (is_present_epoch || may_resume(*one, params, Reached::open)) return std::optional(*one);
+    const bool is_overtaken =
+        one->root == params.proposal.root && one->base.epoch < params.proposal.base.epoch;
+    if (is_overtaken || now_s() >= one->not_after) proposals.forget(id(*one));
+  }
+  return std::optional<Proposal>();
+}
+
+CommandResult<std::optional<Proposal>> find_at_receivers(Client& client, const Survey& survey,
+                                                         const CeremonyParams& params) {
+  // People sign only a proposal that a threshold of nodes show, so an honest node checked its times.
+  const auto is_witnessed = [&](const ceremony::Id& ceremony) {
+    if (!params.signers || params.proposal.kind == Kind::create) return true;
+    return std::ranges::count_if(
+               params.proposal.target.members, [&](const ceremony::Member& member) {
+                 const driver::Description* said = survey.of(member.identity);
+                 return said != nullptr &&
+                        (std::ranges::count(said->waiting, ceremony, &ceremony::Waiting::id) > 0 ||
+                         std::ranges::any_of(said->ceremonies, [&](const auto& one) {
+                           return id(one.proposal) == ceremony;
+                         }));
+               }) >= params.proposal.target.threshold;
+  };
+  std::optional<Proposal> best;
+  std::tuple<bool, std::uint64_t, Reached> best_rank{};
+  const auto consider = [&](const Proposal& one, Reached reached) {
+    const std::tuple rank(reached == Reached::active, one.target.epoch, reached);
+    if (rank <= best_rank || !may_resume(one, params, reached) || !is_witnessed(id(one))) return;
+    best = one;
+    best_rank = rank;
+  };
+  std::set<ceremony::Id> fetched;
+  for (const ed25519::Point& node : identities_of(params.proposal.target)) {
+    const driver::Description* said = survey.of(node);
+    if (said == nullptr) continue;
+    for (const driver::DescribedCeremony& one : said->ceremonies)
+      consider(one.proposal, reached_in(one.state));
+    for (const ceremony::Waiting& waiting : said->waiting) {
+      if (!params.proposal.needs_operators() || waiting.root != params.proposal.root ||
+          !is_witnessed(waiting.id) || !fetched.insert(waiting.id).second)
+        continue;
+      QUORATE_TRY(const auto answers, ask_step(client, {node}, ceremony::ask::Fetch{waiting.id}));
+      if (!answers.front().known) break;
+      if (const auto one = ceremony::decode_proposal(answers.front().known->proposal))
+        consider(*one, Reached::open);
+    }
+  }
+  return best;
+}
+
+// Prefers this home's own ceremony, then the newest and most advanced one that the receivers show.
+// It may differ from `params` only in nonce, times, epoch and indices, because a dishonest node
+// could show a proposal of its own in order to get it signed.
+CommandResult<std::optional<Unfinished>> find_unfinished(Client& client, const Survey& survey,
+                                                         const CeremonyParams& params) {
+  QUORATE_TRY(std::optional<Proposal> proposal, find_in_home(client, params));
+  if (!proposal) {
+    QUORATE_TRY(proposal, find_at_receivers(client, survey, params));
+  }
+  if (!proposal) return std::optional<Unfinished>();
+  Unfinished found{*std::move(proposal)};
+  if (found.proposal.kind == Kind::create) return std::optional(std::move(found));
+  QUORATE_TRY(const auto answers, ask_step(client, identities_of(found.proposal.target),
+                                           ceremony::ask::Fetch{id(found.proposal)}));
+  for (const StepAnswer& answer : answers) {
+    if (answer.known && answer.known->administrators.size() > found.administrators.size()) {
+      found.administrators = answer.known->administrators;
+    }
+  }
+  return std::optional(std::move(found));
+}
+
+NodeOutcome outcome_of(const ceremony_leader::MemberReport& member) {
   std::string code(ceremony_leader::name(member.conduct));
   if (member.conduct == ceremony_leader::Conduct::refused) {
     const std::optional<Code> known = code_of_number(member.code);
@@ -21,35 +163,35 @@ NodeOutcome problem_with(const ceremony_leader::MemberReport& member) {
   return {member.name, std::move(code), member.reason};
 }
 
-CommandError problem_with(const Client& client, const ceremony_leader::Report& report,
-                          const CeremonyParams& params, const ceremony::Proposal& proposal) {
+CommandError ceremony_error(const Client& client, const ceremony_leader::Report& report,
+                            const CeremonyParams& params, const Proposal& proposal) {
   CommandError out = command_error(report.error).value();
   for (const ceremony_leader::MemberReport& member : report.members)
-    out.nodes.push_back(problem_with(member));
-  const bool is_word_missing = std::ranges::any_of(report.members, [](const auto& member) {
+    out.nodes.push_back(outcome_of(member));
+  const bool lacks_administrators = std::ranges::any_of(report.members, [](const auto& member) {
     return member.code == number(Code::administrators_missing);
   });
   const home::Proposals proposals(client.home());
   if (report.is_spoiled) {
-    out.next = "this ceremony can't go on; the same command proposes a new one";
-  } else if (is_word_missing && params.signers && proposals.keep(id(proposal), encode(proposal))) {
+    out.next = "this ceremony can't continue: run the command again to propose a new one";
+  } else if (lacks_administrators && params.signers &&
+             proposals.keep(id(proposal), encode(proposal))) {
     out.file = proposals.path(id(proposal)).string();
     out.next = administrators_advice(ceremony::proposal_namespace, out.file);
   } else if (report.error.code == Code::operator_missing) {
     out.file = proposals.path(id(proposal)).string();
-    out.next = "when they have accepted " + ceremony::short_id(id(proposal)) +
-               ", the same command goes on, until " + ceremony::format_minute(proposal.not_after);
+    out.next = "once the operators have accepted " + ceremony::short_id(id(proposal)) +
+               ", run the same command again, before " +
+               ceremony::format_minute(proposal.not_after);
   } else if (report.certificate || out.exit == Exit::too_few) {
-    out.next =
-        std::string(proposal.kind == ceremony::Kind::create ? "creating a root" : "this") +
-        " needs every member: when all answer, the same command goes on where this one stopped";
+    out.next = "a ceremony needs every member: when all answer, run the same command to resume it";
   }
   return out;
 }
 
 CommandResult<driver::CeremonyEnd> lead_once(Client& client, const CeremonyParams& params,
                                              const Unfinished& led, Begin begin) {
-  const ceremony::Proposal& proposal = led.proposal;
+  const Proposal& proposal = led.proposal;
   ceremony_leader::Plan plan{encode(proposal), led.administrators, {}, {}, params.without_share};
   const home::Proposals proposals(client.home());
   if (params.signers && proposal.needs_operators()) {
@@ -80,73 +222,53 @@ CommandResult<driver::CeremonyEnd> lead_once(Client& client, const CeremonyParam
   const auto* failed = std::get_if<ceremony_leader::Failed>(&end);
   if (failed != nullptr && failed->report.is_spoiled) {
     proposals.forget(id(proposal));
-  } else if (failed != nullptr && params.signers && proposal.kind == ceremony::Kind::refresh) {
+  } else if (failed != nullptr && params.signers && proposal.kind == Kind::refresh) {
     (void)proposals.keep(id(proposal), encode(proposal));  // else each attempt might open another
   }
   return end;
 }
 
-void warn_of(const Console& console, const ceremony_leader::Finished& finished) {
-  std::size_t kept = 0;
+void warn_of_members(const Observer& observer, const ceremony_leader::Finished& finished) {
+  bool has_old_shares = false;
   for (const ceremony_leader::MemberReport& remark : finished.remarks) {
     const bool has_cheated = remark.conduct == ceremony_leader::Conduct::guilty;
-    console.warn("warning: " + text(remark) +
-                 (has_cheated ? "; its deal was left out" : "; it has not given its old share up"));
-    if (!has_cheated) ++kept;
+    observer.warn("warning: " + text(remark) +
+                  (has_cheated ? "; its deal was left out" : "; it still has its old share"));
+    if (!has_cheated) has_old_shares = true;
   }
-  if (kept > 0) {
-    console.warn(
-        "old shares are worth something only to who has the old threshold of them; a node "
-        "that is back"
-        " destroys its own at the next `quorate root list`");
-  }
+  if (has_old_shares)
+    observer.warn(
+        "old shares can sign only if somebody has the old threshold of them; when a node is back, "
+        "`quorate root list` makes it destroy its old share");
 }
 
 }  // namespace
 
-CommandResult<ceremony::EpochRecord> lead_ceremony(Client& client, const Survey& survey,
-                                                   const CeremonyParams& params) {
+CommandResult<EpochRecord> lead_ceremony(Client& client, const Survey& survey,
+                                         const CeremonyParams& params) {
   const ceremony::Side& target = params.proposal.target;
   if (params.proposal.needs_operators() && target.members.size() == target.threshold)
-    client.observer().note(no_spare_member);
+    client.observer().warn(no_spare_member);
   QUORATE_TRY(const std::optional<Unfinished> unfinished, find_unfinished(client, survey, params));
   Unfinished led = unfinished.value_or(Unfinished{params.proposal});
   QUORATE_TRY(driver::CeremonyEnd end,
               lead_once(client, params, led, unfinished ? Begin::resume : Begin::anew));
   const auto* failed = std::get_if<ceremony_leader::Failed>(&end);
   if (led.proposal != params.proposal && failed != nullptr && failed->report.is_spoiled) {
-    client.observer().warn("proposing anew, since the ceremony before is over: " +
+    client.observer().warn("proposing a new ceremony, because the previous one has ended: " +
                            failed->report.error.message);
     led = {params.proposal};
     QUORATE_TRY(end, lead_once(client, params, led, Begin::anew));
     failed = std::get_if<ceremony_leader::Failed>(&end);
   }
   if (failed != nullptr)
-    return tl::unexpected(problem_with(client, failed->report, params, led.proposal));
+    return tl::unexpected(ceremony_error(client, failed->report, params, led.proposal));
 
   const auto& finished = std::get<ceremony_leader::Finished>(end);
-  warn_of(console_of(client), finished);
+  warn_of_members(client.observer(), finished);
   QUORATE_CHECK(client.known_roots().pin(finished.certificate));
   home::Proposals(client.home()).forget(id(led.proposal));
   return finished.record;
-}
-
-CommandResult<ceremony::EpochRecord> create_root(Client& client, const RootParams& params) {
-  QUORATE_TRY(const Identities members,
-              identities_of(client.roster(), params.members, "--members"));
-  SystemEntropy entropy;
-  QUORATE_TRY(const ceremony::Proposal proposal,
-              ceremony_leader::propose({params.name, params.purpose, params.threshold, members,
-                                        ceremony_leader::usual_life_s, params.terms},
-                                       now_s(), entropy));
-  QUORATE_TRY(const Survey survey, take_survey(client));
-  return lead_ceremony(client, survey, {proposal, params.signers});
-}
-
-void add_quorum(CLI::App& command, std::uint16_t& threshold, std::vector<std::string>& members) {
-  add_number(command, {"--threshold", "how many nodes must sign", "T"}, threshold, {2, 64});
-  add_list(command, {"--members", "the nodes, by their roster's names", "A,B,..."}, Need::required,
-           members);
 }
 
 ceremony::Names known_names(const Client& client) {
@@ -154,10 +276,9 @@ ceremony::Names known_names(const Client& client) {
   for (const home::RosterNode& node : client.roster().nodes)
     names.nodes.emplace(node.identity, node.name);
   if (const auto roots = client.known_roots().list()) {
-    for (const ceremony::EpochRecord& record : *roots)
-      names.roots.emplace(record.root_id(), record.root);
+    for (const EpochRecord& record : *roots) names.roots.emplace(record.root_id(), record.root);
   }
   return names;
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

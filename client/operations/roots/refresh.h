@@ -1,14 +1,32 @@
-// New shares of a root for the same members.
+// Gives the same members new shares of the same key. Every member must answer and have its share.
 
 #pragma once
 
 #include "client/operations/roots/lead_ceremony.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
-// Without `signers` as a timer does it. Every member must answer, and have its share.
-[[nodiscard]] CommandResult<ceremony::EpochRecord> refresh_root(
-    Client& client, const Survey& survey, ceremony_leader::Base base,
-    const std::optional<Signers>& signers);
+struct RefreshParams {
+  std::string name;  // for refresh_due_roots(), empty means all roots
+  std::vector<std::string> left_behind;
+  std::vector<std::string> excepted;  // roots that refresh_due_roots() skips
+  Signers signers;
+};
 
-}  // namespace quorate::cli
+[[nodiscard]] CommandResult<EpochRecord> refresh_root(Client& client, const RefreshParams& params);
+
+struct TimedRefresh {
+  std::string state;  // refreshed, not_due, no_timer, postponed or overdue
+  std::string reason;
+  std::string root{};
+};
+// For a timer: refreshes the roots whose shares are older than their members' `refresh_every`.
+[[nodiscard]] CommandResult<std::vector<TimedRefresh>> refresh_due_roots(
+    Client& client, const RefreshParams& params);
+
+// Only the ceremony. Without `signers` it is a timed refresh.
+[[nodiscard]] CommandResult<EpochRecord> lead_refresh(Client& client, const Survey& survey,
+                                                      ceremony_leader::Base base,
+                                                      const std::optional<Signers>& signers);
+
+}  // namespace quorate::operations

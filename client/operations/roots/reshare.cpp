@@ -1,56 +1,42 @@
-// quorate root reshare, quorate root repair: the same key for other members, or for one that lost
-// its share.
+#include "client/operations/roots/reshare.h"
 
 #include <algorithm>
 
-#include "client/cli/root/format_root.h"
-#include "client/operations/roots/lead_ceremony.h"
-#include "client/operations/roots/certify.h"
-#include "client/driver/holdings.h"
 #include "client/home/proposals.h"
+#include "client/operations/roots/certify.h"
 #include "client/operations/trust/trust_sync.h"
 #include "crypto/base/system_entropy.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/revocation_list.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
-using ceremony::EpochRecord;
 using ed25519::Point;
 
 namespace {
 
-struct ReshareArguments {
-  std::string name;
-  std::uint16_t threshold = 0;
-  std::vector<std::string> members;
-  std::vector<std::string> lost;  // a repair
-  std::vector<std::string> left_behind;
-  Signers signers;
-};
-
-// Whoever answers; and a machine that has taken a lost one's name in the roster.
-CommandResult<Identities> members_after_repair(const Client& client, const Survey& survey,
-                                               const EpochRecord& record, const Identities& lost) {
-  // Who is away only now is not dropped from a repair that operators have accepted.
-  QUORATE_TRY(const std::vector<Bytes> begun, home::Proposals(client.home()).unfinished());
+// The members that answer, and any machine that has taken a lost member's name in the roster.
+CommandResult<Identities> members_after_repair(const home::Roster& roster, const Survey& survey,
+                                               const EpochRecord& record, const Identities& lost,
+                                               const std::vector<Bytes>& begun, std::uint64_t now) {
   Identities members;
   std::size_t replaced = 0;
   for (const Point& node : identities_of(record.members)) {
     if (survey.of(node) != nullptr) members.push_back(node);
-    if (client.roster().find(node) == nullptr) ++replaced;
+    if (roster.find(node) == nullptr) ++replaced;
   }
   for (const Point& node : lost) {
     if (record.members.find(node) != nullptr) continue;
     if (replaced-- == 0) {
-      return usage(node_name(client.roster(), node) + " is no member of " + record.root,
-                   "`quorate root reshare` takes new members in");
+      return usage(node_name(roster, node) + " is not a member of " + record.root,
+                   "add new members with `quorate root reshare`");
     }
     members.push_back(node);
   }
+  // A member that is away at the moment stays in a repair that operators have already accepted.
   for (const Bytes& body : begun) {
     const auto proposal = ceremony::decode_proposal(body);
-    if (!proposal || proposal->root != record.root || now_s() >= proposal->not_after) continue;
+    if (!proposal || proposal->root != record.root || now >= proposal->not_after) continue;
     const Identities before = identities_of(proposal->target);
     const auto belongs = [&](const Point& node) {
       return record.members.find(node) != nullptr || std::ranges::count(lost, node) > 0;
@@ -63,22 +49,21 @@ CommandResult<Identities> members_after_repair(const Client& client, const Surve
   return members;
 }
 
-CommandResult<Done> check_who_leaves(const Client& client, const Survey& survey,
+CommandResult<Done> check_who_leaves(const home::Roster& roster, const Survey& survey,
                                      const ceremony::Proposal& proposal) {
   Identities old;
   for (const Point& node : identities_of(proposal.base)) {
-    if (survey.of(node) != nullptr && why_absent(client, survey, node)) old.push_back(node);
+    if (survey.of(node) != nullptr && why_absent(roster, survey, node)) old.push_back(node);
   }
   if (old.size() < proposal.base.threshold) return Done{};
-  return check_present(
-      client, survey, old,
-      "nodes of an older release keep their shares, and these would go on signing together");
+  return check_present(roster, survey, old,
+                       "nodes of an older release keep their shares, and these are enough to sign");
 }
 
-// A newcomer that does not know who is revoked would sign for them, and sign lists without them.
+// A new member without the revocation list would sign for revoked people, and sign lists that omit them.
 CommandResult<Done> hand_over_trust(Client& client,
                                     const std::vector<home::RosterNode>& newcomers) {
-  QUORATE_TRY(home::HeldTrust held, open_held(client.options()));
+  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
   if (check_has_chain(held)) QUORATE_CHECK(sync_bundles(client, held));
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(const std::vector<EpochRecord> roots, client.known_roots().list());
@@ -87,20 +72,16 @@ CommandResult<Done> hand_over_trust(Client& client,
     if (root.purpose != "revocation") continue;
     const driver::WantedHolding wanted{std::string(statement::revocation_type),
                                        Bytes(root.root_id().begin(), root.root_id().end())};
-    std::set<Bytes> brought;  // all that differ: who tells the truth only the signatures say
-    std::set<std::string> informed;
-    for (const driver::NodeHolding& one : driver::ask_what_is_held(*quorum, wanted, patience)) {
-      if (!one.holding || !one.holding->envelope ||
-          brought.contains(one.holding->envelope->payload))
-        continue;
-      for (const driver::NodeTaken& taken :
-           driver::publish(*quorum, newcomers, *one.holding->envelope, patience)) {
-        if (taken.newest) informed.insert(taken.node.name);
-        brought.insert(taken.newest ? one.holding->envelope->payload : Bytes());
-      }
+    HandOver hand_over;
+    for (const auto& [node, held_there] : ask_what_is_held(*quorum, wanted, patience)) {
+      if (!held_there || !held_there->envelope) continue;
+      const attestation::Envelope& list = *held_there->envelope;
+      if (!hand_over.should_offer(list.payload)) continue;
+      for (const driver::NodeTaken& answer : driver::publish(*quorum, newcomers, list, patience))
+        hand_over.on_answer(list.payload, answer);
     }
     for (const home::RosterNode& node : newcomers) {
-      if (brought.empty() || informed.contains(node.name)) continue;
+      if (!hand_over.is_uninformed(node.name)) continue;
       client.observer().warn("warning: " + node.name +
                              " does not know who is revoked: make it a member of " + root.root +
                              " too, or have it trust the bundle (`quorate-node bundle trust`)");
@@ -109,8 +90,7 @@ CommandResult<Done> hand_over_trust(Client& client,
   return Done{};
 }
 
-// The reshare stands, whatever becomes of this.
-void welcome(Client& client, const EpochRecord& before, const EpochRecord& record) {
+void welcome_newcomers(Client& client, const EpochRecord& before, const EpochRecord& record) {
   std::vector<home::RosterNode> newcomers;
   for (const Point& node : identities_of(record.members)) {
     if (before.members.find(node) == nullptr) newcomers.push_back(*client.roster().find(node));
@@ -124,74 +104,65 @@ void welcome(Client& client, const EpochRecord& before, const EpochRecord& recor
   }
 }
 
-CommandResult<Exit> run_reshare(const ReshareArguments& arguments, const Common& common,
-                                const Console& console) {
-  const bool is_repair = !arguments.lost.empty();
-  if (is_repair && !common.nodes.empty())
-    return usage("a repair asks all nodes: whoever is not asked would lose its share");
-  QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(Identities members, identities_of(client.roster(), arguments.members, "--members"));
-  QUORATE_TRY(const Identities lost, identities_of(client.roster(), arguments.lost, "--lost"));
-  QUORATE_TRY(Survey survey, take_survey(client));
-  QUORATE_TRY(ceremony_leader::Base base, find_base(client, survey, arguments.name));
-  if (is_repair) {
-    QUORATE_TRY(members, members_after_repair(client, survey, base.record, lost));
-  }
-  base.beyond = survey.beyond(arguments.name, members);
-  base.beyond.epoch = std::max(
-      base.beyond.epoch, survey.beyond(arguments.name, identities_of(base.record.members)).epoch);
-  SystemEntropy entropy;
-  const std::uint16_t threshold = is_repair ? base.record.members.threshold : arguments.threshold;
-  QUORATE_TRY(const ceremony::Proposal proposal,
-              ceremony_leader::propose_reshare(base, threshold, members, now_s(), entropy));
-  QUORATE_CHECK(
-      check_present(client, survey, members,
-                    "every member of the new quorum must answer; those who leave need not"));
-  QUORATE_CHECK(check_who_leaves(client, survey, proposal));
-  QUORATE_CHECK(check_old_clients(survey, base.record, arguments.left_behind));
+}  // namespace
 
-  QUORATE_TRY(
-      const EpochRecord record,
-      lead_ceremony(client, survey, {proposal, arguments.signers, {lost.begin(), lost.end()}}));
-  welcome(client, base.record, record);
-  hand_certificate_on(client, record);
-  // Receivers of a rival reshare hold parts of the key until they see this certificate.
-  if (survey.beyond(record.root, identities_of(client.roster())).epoch >
-      base.record.members.epoch) {
+void HandOver::on_answer(const Bytes& list, const driver::NodeTaken& answer) {
+  has_offered_ = true;
+  if (!answer.newest) return;
+  taken_.insert(list);
+  informed_.insert(answer.node.name);
+}
+
+CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const home::Roster& roster,
+                                           const Survey& survey, ceremony_leader::Base base,
+                                           const std::vector<Bytes>& begun, std::uint64_t now,
+                                           Entropy& entropy) {
+  const EpochRecord& record = base.record;
+  QUORATE_TRY(Identities members, identities_of(roster, params.members, "--members"));
+  QUORATE_TRY(const Identities lost, identities_of(roster, params.lost, "--lost"));
+  if (!lost.empty()) {
+    QUORATE_TRY(members, members_after_repair(roster, survey, record, lost, begun, now));
+  }
+  base.beyond = survey.bounds(record.root, members);
+  base.beyond.epoch =
+      std::max(base.beyond.epoch, survey.bounds(record.root, identities_of(record.members)).epoch);
+  const std::uint16_t threshold = lost.empty() ? params.threshold : record.members.threshold;
+  QUORATE_TRY(const auto proposal, propose_reshare(base, threshold, members, now, entropy));
+  QUORATE_CHECK(
+      check_present(roster, survey, members,
+                    "every member of the new quorum must answer; those who leave need not"));
+  QUORATE_CHECK(check_who_leaves(roster, survey, proposal));
+  QUORATE_CHECK(check_old_clients(survey, record, params.left_behind));
+  return CeremonyParams{proposal, params.signers, {lost.begin(), lost.end()}};
+}
+
+CommandResult<EpochRecord> reshare_root(Client& client, const ReshareParams& params) {
+  const bool is_repair = !params.lost.empty();
+  if (is_repair && !client.options().nodes.empty())
+    return usage("a repair can't take --nodes: a member that is not asked would lose its share");
+  // A mistyped name is reported before any node is asked.
+  QUORATE_CHECK(is_repair ? identities_of(client.roster(), params.lost, "--lost")
+                          : identities_of(client.roster(), params.members, "--members"));
+  QUORATE_TRY(Survey survey, take_survey(client));
+  QUORATE_TRY(const ceremony_leader::Base base, find_base(client, survey, params.name));
+  QUORATE_TRY(const std::vector<Bytes> begun, home::Proposals(client.home()).unfinished());
+  SystemEntropy entropy;
+  QUORATE_TRY(const CeremonyParams plan,
+              plan_reshare(params, client.roster(), survey, base, begun, now_s(), entropy));
+  QUORATE_TRY(EpochRecord record, lead_ceremony(client, survey, plan));
+  welcome_newcomers(client, base.record, record);
+  if (const CommandResult<Done> published = publish_again(client, record); !published)
+    client.observer().warn(
+        "new members lack the root's certificate until the next `quorate root certify`: " +
+        published.error().what);
+  // The receivers of a rival reshare hold shares until they see this ceremony's certificate.
+  Identities all;
+  for (const home::RosterNode& node : client.roster().nodes) all.push_back(node.identity);
+  if (survey.bounds(record.root, all).epoch > base.record.members.epoch) {
     QUORATE_TRY(survey, take_survey(client));
     (void)find_base(client, survey, record.root);
   }
-  console.result(format_root(client, record), json_of(client, record));
-  return Exit::done;
+  return record;
 }
 
-std::shared_ptr<ReshareArguments> add_reshare_arguments(CLI::App& command, Chosen& chosen) {
-  const auto common = add_common(command, Nodes::asked, usual_timeout_s);
-  auto arguments = std::make_shared<ReshareArguments>();
-  add_text(command, {"NAME", "the root"}, Need::required, arguments->name);
-  add_leave_behind(command, arguments->left_behind);
-  add_administrators(command, arguments->signers);
-  add_operator_key(command, arguments->signers);
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return run_reshare(*arguments, all, console);
-  });
-  return arguments;
-}
-
-}  // namespace
-
-void add_root_reshare(CLI::App& root, Chosen& chosen) {
-  CLI::App& reshare = add_command(
-      root, "reshare", "The same key for other members, or another threshold",
-      "  quorate root reshare releases --threshold 3 --members alpha,bravo,delta,echo,foxtrot");
-  const auto arguments = add_reshare_arguments(reshare, chosen);
-  add_quorum(reshare, arguments->threshold, arguments->members);
-
-  CLI::App& repair =
-      add_command(root, "repair", "New shares for all, after a member has lost its own",
-                  "  quorate root repair releases --lost bravo");
-  add_list(repair, {"--lost", "who has no share; members that do not answer are left out", "NODE"},
-           Need::required, add_reshare_arguments(repair, chosen)->lost);
-}
-
-}  // namespace quorate::cli
+}  // namespace quorate::operations

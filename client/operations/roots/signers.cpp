@@ -6,24 +6,7 @@
 #include "proto/ssh/armour.h"
 #include "proto/ssh_keygen/ssh_keygen.h"
 
-namespace quorate::cli {
-
-void add_administrators(CLI::App& command, Signers& signers) {
-  add_repeated(
-      command,
-      {"--admin-key", "an administrator's key, once for each; else `admin` in the home", "KEY"},
-      signers.administrator_keys);
-  add_repeated(command,
-               {"--admin-signature", "what an administrator signed at another machine", "FILE"},
-               signers.administrator_signatures);
-}
-
-void add_operator_key(CLI::App& command, Signers& signers) {
-  add_path(
-      command,
-      {"--operator-key", "accepts for the nodes that you operate; else `admin` in the home", "KEY"},
-      signers.operator_key);
-}
+namespace quorate::operations {
 
 CommandResult<std::vector<Bytes>> sign_as_administrators(const Client& client,
                                                          const Signers& signers,
@@ -36,10 +19,11 @@ CommandResult<std::vector<Bytes>> sign_as_administrators(const Client& client,
                 home::read_file(file, ssh::armour_limit(ssh::sshsig_limit)));
     const Result<ssh::Sshsig> signature = ssh::Sshsig::parse_armour(text);
     if (!signature)
-      return usage(file + " is no signature by `ssh-keygen -Y sign`: " + signature.error().message);
+      return usage(file +
+                   " is not a signature from `ssh-keygen -Y sign`: " + signature.error().message);
     if (const auto holds = ssh::verify(*signature, name_space, body); !holds) {
-      return usage(file + " is not for what is proposed now: " + holds.error().message,
-                   "without --admin-signature the command names the file that is to be signed");
+      return usage(file + " does not sign the current proposal: " + holds.error().message,
+                   "run the command without --admin-signature to see which file to sign");
     }
     by_key.emplace(signature->key, signature->blob());
   }
@@ -53,7 +37,8 @@ CommandResult<std::vector<Bytes>> sign_as_administrators(const Client& client,
                 ssh_keygen::sign({std::string(name_space), std::move(key), body}));
     by_key.emplace(signature.key, signature.blob());
   }
-  if (by_key.size() > ceremony::most_administrators) return usage("at most 16 administrators sign");
+  if (by_key.size() > ceremony::most_administrators)
+    return usage("at most 16 administrators can sign");
   for (const Bytes& blob : known) {
     const Result<ssh::Sshsig> signature = ssh::Sshsig::parse_blob(blob);
     if (by_key.size() < ceremony::most_administrators && signature &&
@@ -72,9 +57,9 @@ CommandResult<Bytes> sign_id(const home::Home& home, const std::optional<Path>& 
                              const ceremony::Id& id) {
   const Result<Path> file = key ? *key : home.administrator_key({});
   if (!file) {
-    return usage("this takes the key of the node's operator",
-                 std::string(flag) +
-                     " names it: one of a [[person]] with the role \"operator\" in node.toml");
+    return usage("this needs the key of the node's operator",
+                 "pass " + std::string(flag) +
+                     " with the key of a [[person]] who has the role \"operator\" in node.toml");
   }
   QUORATE_TRY(const ssh::Sshsig word,
               ssh_keygen::sign({std::string(name_space), *file, Bytes(id.begin(), id.end())}));
@@ -89,10 +74,10 @@ CommandResult<Bytes> sign_as_operator(const Client& client, const Signers& signe
 }
 
 std::string administrators_advice(std::string_view name_space, const Path& file) {
-  return "--admin-key names another key; the nodes list their administrators under [[person]] in"
-         " node.toml. One at another machine signs with `ssh-keygen -Y sign -n " +
+  return "add --admin-key with the key of an administrator, listed under [[person]] in node.toml. "
+         "An administrator on another machine runs `ssh-keygen -Y sign -n " +
          std::string(name_space) + " -f KEY " + file.string() +
-         "`, and --admin-signature takes what that writes";
+         "`; pass the file that it writes with --admin-signature";
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -1,4 +1,4 @@
-// Who puts his name to a proposal or a retirement at this client: administrators, and an operator.
+// The people who sign a proposal or a retirement at this client: administrators, and an operator.
 
 #pragma once
 
@@ -6,34 +6,31 @@
 #include <string>
 #include <vector>
 
-#include "client/cli/base/arguments.h"
+#include "client/operations/base/client.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 struct Signers {
-  std::vector<std::string> administrator_keys;        // none, nor signatures: `admin` in the home
-  std::vector<std::string> administrator_signatures;  // files, made elsewhere
+  std::vector<std::string> administrator_keys;  // if both lists are empty: `admin` in the home
+  std::vector<std::string> administrator_signatures;  // files that were signed on other machines
   std::optional<Path> operator_key;
 };
 
-void add_administrators(CLI::App& command, Signers& signers);
-void add_operator_key(CLI::App& command, Signers& signers);
-
-// SSHSIG blobs, one for a key: of those in `known` what holds, the files, and what ssh-keygen makes.
+// One SSHSIG blob for each key: from the files, from ssh-keygen, and the valid ones of `known`.
 [[nodiscard]] CommandResult<std::vector<Bytes>> sign_as_administrators(
     const Client& client, const Signers& signers, std::string_view name_space, const Bytes& body,
     const std::vector<Bytes>& known = {});
 
-// By `key`, else by `admin` in the home. `usage`, naming `flag`, where there is neither.
+// Signs with `key`, or with `admin` in the home. Fails with `usage`, naming `flag`, without either.
 [[nodiscard]] CommandResult<Bytes> sign_id(const home::Home& home, const std::optional<Path>& key,
                                            std::string_view flag, std::string_view name_space,
                                            const ceremony::Id& id);
 
-// The leader's own word as an operator; empty where he has no key for it.
+// The leader's own acceptance as an operator. Empty if there is no key for it.
 [[nodiscard]] CommandResult<Bytes> sign_as_operator(const Client& client, const Signers& signers,
                                                     const ceremony::Id& id);
 
-// What to do where nodes want more administrators for the body in this file.
+// What to do when the nodes want more administrators to sign the body in `file`.
 std::string administrators_advice(std::string_view name_space, const Path& file);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -8,14 +8,13 @@
 #include "proto/wire/ceremony.h"
 #include "proto/wire/convert.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
-using ceremony::EpochRecord;
 using ed25519::Point;
 
 namespace {
 
-// A ceremony's --timeout may be hours, for people; a node that says nothing is not worth them.
+// A ceremony may wait hours for people, but it should not wait that long for a silent node.
 driver::Milliseconds patience_for_a_node(const Client& client) {
   return std::min<driver::Milliseconds>(client.options().timeout(), std::chrono::seconds(20));
 }
@@ -41,10 +40,10 @@ bool Survey::has_share(const Point& node, const EpochRecord& record) const {
   return root != nullptr && (root->state == "active" || root->state == "retiring");
 }
 
-ceremony_leader::ProposalBounds Survey::beyond(const std::string& root,
-                                               const Identities& receivers) const {
+ceremony_leader::ProposalBounds Survey::bounds(const std::string& root,
+                                               const Identities& nodes) const {
   ceremony_leader::ProposalBounds most;
-  for (const Point& node : receivers) {
+  for (const Point& node : nodes) {
     const driver::Description* said = of(node);
     if (said == nullptr) continue;
     for (const driver::DescribedCeremony& one : said->ceremonies) {
@@ -76,23 +75,17 @@ Identities identities_of(const ceremony::Side& side) {
   return nodes;
 }
 
-Identities identities_of(const home::Roster& roster) {
-  Identities nodes;
-  for (const home::RosterNode& node : roster.nodes) nodes.push_back(node.identity);
-  return nodes;
-}
-
 CommandResult<Identities> identities_of(const home::Roster& roster,
                                         const std::vector<std::string>& names,
                                         const std::string& flag) {
-  const auto unknown =
-      std::ranges::find_if(names, [&](const auto& name) { return roster.find(name) == nullptr; });
-  if (unknown != names.end()) {
-    return usage(flag + " names \"" + *unknown + "\", which is not in the roster",
-                 "`quorate status` shows the nodes of the roster");
-  }
   Identities nodes;
-  for (const std::string& name : names) nodes.push_back(roster.find(name)->identity);
+  for (const std::string& name : names) {
+    const home::RosterNode* const node = roster.find(name);
+    if (node == nullptr)
+      return usage(flag + " names \"" + name + "\", which is not in the roster",
+                   "`quorate status` shows the nodes of the roster");
+    nodes.push_back(node->identity);
+  }
   return nodes;
 }
 
@@ -101,14 +94,14 @@ bool has_members(const ceremony::Side& side, std::uint16_t threshold, const Iden
 }
 
 std::string names_of(const home::Roster& roster, const Identities& nodes) {
-  std::string names;
-  for (const Point& node : nodes) names += (names.empty() ? "" : ", ") + node_name(roster, node);
-  return names;
+  std::vector<std::string> names;
+  for (const Point& node : nodes) names.push_back(node_name(roster, node));
+  return joined(names);
 }
 
-std::optional<NodeOutcome> why_absent(const Client& client, const Survey& survey,
+std::optional<NodeOutcome> why_absent(const home::Roster& roster, const Survey& survey,
                                       const Point& node) {
-  const std::string called = node_name(client.roster(), node);
+  const std::string called = node_name(roster, node);
   for (const driver::NodeDescription& answer : survey.answers) {
     if (answer.node.identity != node) continue;
     if (!answer.description) {
@@ -117,35 +110,26 @@ std::optional<NodeOutcome> why_absent(const Client& client, const Survey& survey
     }
     if (answer.description->protocol != layout::Protocol::v1) return std::nullopt;
     return NodeOutcome{called, std::string(name(Code::unknown_kind)),
-                       "it is of an older release: upgrade it first"};
+                       "it runs an older release: upgrade it first"};
   }
   return NodeOutcome{called, std::string(name(Code::unreachable)),
                      "it is not in roster.toml, or not in --nodes"};
 }
 
-CommandResult<Done> check_present(const Client& client, const Survey& survey,
+CommandResult<Done> check_present(const home::Roster& roster, const Survey& survey,
                                   const Identities& nodes, const std::string& next) {
   Identities absent;
   std::vector<NodeOutcome> reasons;
   for (const Point& node : nodes) {
-    if (auto why = why_absent(client, survey, node)) {
+    if (auto why = why_absent(roster, survey, node)) {
       absent.push_back(node);
       reasons.push_back(*std::move(why));
     }
   }
   if (absent.empty()) return Done{};
-  CommandError missing = command_error({Code::too_few_nodes, "this can't be done without " +
-                                                                 names_of(client.roster(), absent)},
-                                       next)
-                             .value();
-  missing.nodes = std::move(reasons);
-  return tl::unexpected(std::move(missing));
-}
-
-void add_leave_behind(CLI::App& command, std::vector<std::string>& names) {
-  add_list(command,
-           {"--leave-behind", "clients of an older release that may stop signing", "A,B,..."},
-           Need::optional, names);
+  return tl::unexpected(CommandError{Exit::too_few, std::string(name(Code::too_few_nodes)),
+                                     "this can't be done without " + names_of(roster, absent), next,
+                                     std::move(reasons)});
 }
 
 CommandResult<Done> check_old_clients(const Survey& survey, const EpochRecord& record,
@@ -161,13 +145,12 @@ CommandResult<Done> check_old_clients(const Survey& survey, const EpochRecord& r
       })) {
     return Done{};
   }
-  std::string names;
-  for (const std::string& name : old) names += (names.empty() ? "" : ",") + name;
+  const std::string names = joined(old, ",");
   return command_error(
       {Code::epoch_ahead, "new shares of " + record.root +
                               " would leave clients of an older release behind: " + names},
-      "upgrade them; `--leave-behind " + names +
-          "` goes on now, and does no harm to one that is upgraded");
+      "upgrade them, or add `--leave-behind " + names +
+          "`; that does not affect a client that has been upgraded");
 }
 
 CommandResult<std::vector<StepAnswer>> ask_step(Client& client, const Identities& nodes,
@@ -182,7 +165,7 @@ CommandResult<std::vector<StepAnswer>> ask_step(Client& client, const Identities
     out.push_back({link->node().name});
   }
   if (out.empty()) return out;
-  // A token may take a minute to make the key of a ceremony.
+  // An HSM may take a minute to make the key of a ceremony.
   const bool only_reads = std::holds_alternative<ceremony::ask::Fetch>(ask);
   const driver::Answers answers =
       driver::ask_all(*quorum, std::move(questions),
@@ -217,4 +200,4 @@ std::optional<CommandError> refusals_of(const std::vector<StepAnswer>& answers,
   return out;
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -1,4 +1,4 @@
-// What the nodes say before a ceremony, and what must be so for one to begin.
+// What the nodes report about themselves before a ceremony, and the checks that must pass before it begins.
 
 #pragma once
 
@@ -6,68 +6,71 @@
 #include <vector>
 
 #include "client/ceremony_leader/proposal.h"
-#include "client/cli/base/arguments.h"
+#include "client/operations/base/client.h"
 #include "proto/ceremony/ask.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
+using ceremony::EpochRecord;
 using Identities = std::vector<ed25519::Point>;
 
 struct Survey {
   std::vector<driver::NodeDescription> answers;
 
-  // Null where the node did not answer, or has not that very record.
+  // Null if the node did not answer, or does not hold exactly this record.
   const driver::Description* of(const ed25519::Point& node) const;
-  const driver::DescribedRoot* root_at(const ed25519::Point& node,
-                                       const ceremony::EpochRecord& record) const;
-  bool has_share(const ed25519::Point& node, const ceremony::EpochRecord& record) const;
+  const driver::DescribedRoot* root_at(const ed25519::Point& node, const EpochRecord& record) const;
+  bool has_share(const ed25519::Point& node, const EpochRecord& record) const;
 
-  ceremony_leader::ProposalBounds beyond(const std::string& root,
-                                         const Identities& receivers) const;
+  // The epoch and the time that a proposal must exceed for these nodes to take it.
+  ceremony_leader::ProposalBounds bounds(const std::string& root, const Identities& nodes) const;
 };
 
 [[nodiscard]] CommandResult<Survey> take_survey(Client& client);
 
-// The root as it is now, after nodes that were behind have been brought its certificates.
+// The root in its current epoch. Nodes that are behind are sent its ceremony certificates first.
 [[nodiscard]] CommandResult<ceremony_leader::Base> find_base(Client& client, Survey& survey,
                                                              const std::string& name);
 
 Identities identities_of(const ceremony::Side& side);
-Identities identities_of(const home::Roster& roster);
-// `usage`, naming `flag`, for a name that the roster does not have.
+// Fails with `usage`, naming `flag`, for a name that is not in the roster.
 [[nodiscard]] CommandResult<Identities> identities_of(const home::Roster& roster,
                                                       const std::vector<std::string>& names,
                                                       const std::string& flag);
 bool has_members(const ceremony::Side& side, std::uint16_t threshold, const Identities& members);
 // `alpha, bravo`
+template <typename Texts>
+std::string joined(const Texts& texts, const std::string& between = ", ") {
+  std::string all;
+  for (const std::string& text : texts) all += (all.empty() ? "" : between) + text;
+  return all;
+}
 std::string names_of(const home::Roster& roster, const Identities& nodes);
 
-// That it answers, and knows more than creating roots; else why not.
-std::optional<NodeOutcome> why_absent(const Client& client, const Survey& survey,
+// Why the node can't take part: it does not answer, or its release can only create roots.
+std::optional<NodeOutcome> why_absent(const home::Roster& roster, const Survey& survey,
                                       const ed25519::Point& node);
-// Of all of them. `next`: what to do about one that is away.
-[[nodiscard]] CommandResult<Done> check_present(const Client& client, const Survey& survey,
+// Fails with `too_few_nodes` and the advice `next` if one of the nodes is absent.
+[[nodiscard]] CommandResult<Done> check_present(const home::Roster& roster, const Survey& survey,
                                                 const Identities& nodes, const std::string& next);
 
-// Clients that pin the whole record stop signing with the next epoch: refuses, unless they are named.
-void add_leave_behind(CLI::App& command, std::vector<std::string>& names);
-[[nodiscard]] CommandResult<Done> check_old_clients(const Survey& survey,
-                                                    const ceremony::EpochRecord& record,
+// Clients of an older release can't sign in a new epoch. Fails unless `left_behind` names them all.
+[[nodiscard]] CommandResult<Done> check_old_clients(const Survey& survey, const EpochRecord& record,
                                                     const std::vector<std::string>& left_behind);
 
-// One step of a ceremony, asked of those of the nodes that are in the roster.
 struct StepAnswer {
   std::string node;
-  std::optional<Error> refusal{};  // also where it is out of reach
+  std::optional<Error> refusal{};  // also if the node can't be reached
   std::optional<ceremony::Certificate> known{};
   std::string state{};
   std::vector<layout::Signed> evidence{};
 };
+// Sends one step of a ceremony to those of the nodes that this client is connected to.
 [[nodiscard]] CommandResult<std::vector<StepAnswer>> ask_step(Client& client,
                                                               const Identities& nodes,
                                                               const ceremony::Ask& ask);
-// With the code of the first refusal, and every node's; none where all agreed.
+// An error with the code of the first refusal, which lists all refusals. None if all nodes agreed.
 std::optional<CommandError> refusals_of(const std::vector<StepAnswer>& answers,
                                         const std::string& what);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -1,4 +1,4 @@
-// quorate introduce: a client makes itself known to those who run the nodes.
+// `quorate status`, `quorate blame` and `quorate introduce`.
 
 #pragma once
 
@@ -6,6 +6,8 @@
 
 namespace quorate::cli {
 
+void add_status(CLI::App& program, Chosen& chosen);
+void add_blame(CLI::App& program, Chosen& chosen);
 void add_introduce(CLI::App& program, Chosen& chosen);
 
 }  // namespace quorate::cli

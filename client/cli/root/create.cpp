@@ -1,0 +1,203 @@
+// The three ways to make a root: quorate root create, quorate root deal, quorate root import.
+
+#include "client/cli/root/format_root.h"
+#include "client/cli/root/root.h"
+#include "client/operations/roots/import.h"
+#include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
+
+namespace quorate::cli {
+namespace {
+
+struct CreateArguments : RootParams {
+  std::uint16_t required_threshold = 0;
+  std::string algorithm = "ed25519";
+};
+
+struct DealArguments : DealingParams {
+  std::string algorithm = "rsa-3072";
+};
+
+CommandResult<Exit> run_create(const CreateArguments& arguments, const Common& common,
+                               const Console& console) {
+  if (arguments.algorithm != "ed25519")
+    return usage(
+        "only ed25519 keys can be generated as shares, not " + printable(arguments.algorithm),
+        "make an RSA root with `quorate root deal`");
+  RootParams params = static_cast<const RootParams&>(arguments);
+  params.threshold = arguments.required_threshold;
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const EpochRecord record, create_root(client, params));
+  return print_root(console, client, record);
+}
+
+CommandResult<Exit> write_to_dealer(const Console& console, const ceremony::ToDealer& asked) {
+  const ceremony::Proposal& proposal = asked.proposal;
+  const std::string file = proposal.root + ".to-dealer";
+  QUORATE_CHECK(home::write_file(Path(".") / file, armour(asked), 0600, home::Existing::replace));
+  console.result(
+      "carry " + file +
+          " to the dealer, and type in the ceremony's id there as another machine shows it:\n  " +
+          ceremony::in_groups(id(proposal)) + "\nthen, before " +
+          ceremony::format_minute(proposal.not_after) + ": quorate root " +
+          std::string(name(proposal.kind)) + " " + proposal.root + " --dealt " + proposal.root +
+          ".dealt\n",
+      {{"ceremony", to_hex(id(proposal))}, {"file", file}});
+  return Exit::done;
+}
+
+CommandResult<Exit> run_deal(const DealArguments& arguments, const Common& common,
+                             const Console& console) {
+  if (!arguments.dealt && arguments.dealer.empty()) QUORATE_CHECK(protect_secrets(console));
+  const auto bits = static_cast<std::uint16_t>(std::stoi(arguments.algorithm.substr(4)));
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const DealingOutcome outcome, deal_root(client, arguments, bits));
+  if (const auto* asked = std::get_if<ceremony::ToDealer>(&outcome))
+    return write_to_dealer(console, *asked);
+  return print_root(console, client, std::get<EpochRecord>(outcome));
+}
+
+CommandResult<Exit> run_import(const ImportParams& params, const Common& common,
+                               const Console& console) {
+  const bool is_here = !params.source.file.empty();
+  if (is_here == (params.dealt || !params.dealer.empty()))
+    return usage("say where the key is",
+                 "use either --from FILE, or --dealer KEY for a machine without a network");
+  if (!is_here && params.destroys_key) return usage("--destroy-key needs --from FILE");
+  if (is_here && params.destroys_key == params.keeps_key && (params.keeps_key || !has_terminal()))
+    return usage("say what should happen to the key file",
+                 "use either --destroy-key or --keep-key; at a terminal you are asked");
+  if (is_here) QUORATE_CHECK(protect_secrets(console));
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const ImportResult result, import_root(client, params));
+  if (const auto* asked = std::get_if<ceremony::ToDealer>(&result.outcome))
+    return write_to_dealer(console, *asked);
+  const auto& record = std::get<EpochRecord>(result.outcome);
+  Json json = json_of(client, record);
+  json["key_destroyed"] = result.is_key_destroyed;
+  console.result(format_root(client, record), json);
+  return Exit::done;
+}
+
+void add_new_root(CLI::App& command, RootParams& params, Need need, const std::string& purposes) {
+  add_text(command, {"NAME", "the new root's name"}, Need::required, params.name);
+  add_text(command, {"--purpose", "the only thing that it will sign: " + purposes, "P"}, need,
+           params.purpose);
+  add_list(command,
+           {"--members", "the nodes that get a share, by their names in the roster", "A,B,..."},
+           need, params.members);
+}
+
+void add_terms(CLI::App& command, TermsParams& terms) {
+  add_text(command,
+           {"--subject", "x509-ca: its name, as in \"O=Example, CN=Example TLS Root 1\"", "DN"},
+           Need::optional, terms.subject);
+  add_list(
+      command,
+      {"--scope", "x509-ca: the domains, @mail-domains and networks that it may certify, or `any`",
+       "A,B,..."},
+      Need::optional, terms.scope);
+  add_text(command,
+           {"-V,--valid", "x509-ca: when it expires, such as 2040-12-31 (default: +10y)", "END"},
+           Need::optional, terms.validity);
+  add_text(command,
+           {"--crl", "x509-ca: the http:// address where clients can fetch its CRL", "URL"},
+           Need::optional, terms.crl);
+  add_flag(command,
+           {"--issuing", "x509-ca: let it sign issuing CAs; it then signs no client certificates"},
+           terms.is_issuing);
+}
+
+void add_dealing(CLI::App& command, DealingParams& params, const std::string& purposes) {
+  add_new_root(command, params, Need::optional, purposes);
+  add_number(command, {"--threshold", "how many nodes must sign", "T"}, params.threshold, {2, 64});
+  add_terms(command, params.terms);
+  add_text(command,
+           {"--dealer", "deal offline: the key that `quorate dealer` shows, or its file dealer.pub",
+            "KEY"},
+           Need::optional, params.dealer);
+  add_path(command, {"--dealt", "continue with the file that `quorate dealer` wrote", "FILE"},
+           params.dealt);
+  add_administrators(command, params.signers);
+  add_operator_key(command, params.signers);
+}
+
+void add_old_ca(CLI::App& command, OldCaParams& ca) {
+  add_path(command, {"--certificate", "x509-ca: the CA's own certificate", "FILE"}, ca.certificate);
+  add_text(command,
+           {"--old-crl", "x509-ca: its last CRL, made after it stopped issuing, or `none`", "FILE"},
+           Need::optional, ca.crl);
+  add_text(command,
+           {"--old-leaves-end",
+            "x509-ca: when its last certificate expires (default: in ten years)", "END"},
+           Need::optional, ca.leaves_end);
+  add_path(command,
+           {"--key",
+            "x509-ca: your key for requesting revocation lists (default: `requester` in the home)",
+            "KEY"},
+           ca.credentials.key);
+  add_text(command, {"--list-root", "x509-ca: the revocation root, if there are several", "NAME"},
+           Need::optional, ca.list_root);
+}
+
+}  // namespace
+
+void add_root_create(CLI::App& root, Chosen& chosen) {
+  CLI::App& command = add_command(
+      root, "create", "Create a root whose key only ever exists as shares",
+      "  quorate root create releases --purpose file --algorithm ed25519 --threshold 2 \\\n"
+      "      --members alpha,bravo,charlie");
+  auto& arguments = bind_command(command, chosen, run_create, Nodes::asked, usual_timeout_s);
+  add_new_root(command, arguments, Need::required,
+               "ssh-user-ca, ssh-host-ca, file, access, bundle, revocation, apt, git, sums, rpm, "
+               "minisign, nix or x509-ca");
+  add_number(command, {"--threshold", "how many nodes must sign", "T"},
+             arguments.required_threshold, {2, 64});
+  add_text(command, {"--algorithm", "only ed25519; for RSA, use `quorate root deal`", "A"},
+           Need::optional, arguments.algorithm);
+  add_terms(command, arguments.terms);
+  add_administrators(command, arguments.signers);
+}
+
+void add_root_deal(CLI::App& root, Chosen& chosen) {
+  CLI::App& command = add_command(
+      root, "deal", "Make an RSA root for TLS certificates, and deal its shares",
+      "  quorate root deal tls --purpose x509-ca --threshold 2 --members alpha,bravo,charlie \\\n"
+      "      --subject \"O=Corp Example, CN=Corp Example TLS Root 1\" --scope corp.example");
+  auto& arguments = bind_command(command, chosen, run_deal, Nodes::asked, usual_timeout_s);
+  add_dealing(command, arguments, "x509-ca");
+  add_text(command, {"--algorithm", "the size of the key", "A"}, Need::optional,
+           arguments.algorithm, {"rsa-2048", "rsa-3072", "rsa-4096"});
+}
+
+void add_root_import(CLI::App& root, Chosen& chosen) {
+  CLI::App& command = add_command(
+      root, "import", "Split an existing key or CA into shares; its public key stays the same",
+      "  quorate root import releases --purpose file --threshold 2 --members "
+      "alpha,bravo,charlie \\\n"
+      "      --from ~/.ssh/release_key\n"
+      "  quorate root import tls --purpose x509-ca --threshold 2 --members alpha,bravo,charlie \\\n"
+      "      --certificate ca.pem --old-crl ca.crl --from ca.key");
+  auto& params = bind_command(command, chosen, run_import, Nodes::asked, usual_timeout_s);
+  add_dealing(
+      command, params,
+      "ssh-user-ca, ssh-host-ca, file, access, apt, git, sums, rpm, minisign, nix or x509-ca");
+  add_old_ca(command, params.old_ca);
+  add_path(command,
+           {"--from", "the private key: OpenSSH, PKCS#1, PKCS#8, OpenPGP, minisign or Nix", "FILE"},
+           Need::optional, params.source.file);
+  add_path(command,
+           {"--passphrase-file", "read its passphrase from this file instead of asking", "FILE"},
+           params.source.passphrase_file);
+  add_text(command, {"--subkey", "which key of an OpenPGP file to import", "FINGERPRINT"},
+           Need::optional, params.source.choice);
+  add_flag(command,
+           {"--destroy-key", "overwrite and remove the file once every member has its share"},
+           params.destroys_key);
+  add_flag(command, {"--keep-key", "leave the file as it is"}, params.keeps_key);
+  add_flag(command,
+           {"--no-refresh", "keep the shares as they were dealt: for RSA shares inside an HSM"},
+           params.skips_refresh);
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,35 @@
+// A node's operator accepts or rejects what administrators have proposed.
+
+#pragma once
+
+#include "client/operations/roots/survey.h"
+#include "proto/ceremony/waiting_file.h"
+
+namespace quorate::operations {
+
+struct AcceptParams {
+  std::string ceremony;     // its id, or the beginning of it; may be empty if `file` is given
+  std::optional<Path> key;  // the default is `admin` in the home
+  std::optional<ceremony::WaitingFile> file{};  // the proposal, if it was saved earlier
+  bool sends_nothing = false;                   // return it as a file instead
+  bool is_confirmed = false;                    // these two are as in Question
+  bool is_input_read = false;
+};
+
+// Exactly one of the last three is filled.
+struct OperatorResult {
+  ceremony::Id id;
+  std::vector<StepAnswer> answers{};
+  std::optional<ceremony::WaitingFile> file{};  // with `sends_nothing`
+  Identities open_at{};                         // if no node waits for its operator
+};
+
+// One node that agrees is enough, since the others have their own operators. If the client is
+// limited to some nodes, all of them must agree.
+[[nodiscard]] CommandResult<OperatorResult> accept_ceremony(Client& client,
+                                                            const AcceptParams& params);
+[[nodiscard]] CommandResult<OperatorResult> reject_ceremony(Client& client,
+                                                            const std::string& typed_id,
+                                                            const std::optional<Path>& key);
+
+}  // namespace quorate::operations

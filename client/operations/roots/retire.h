@@ -1,0 +1,37 @@
+// Turns a root off, for a drill or for good, and takes that back.
+
+#pragma once
+
+#include <set>
+
+#include "client/operations/roots/signers.h"
+#include "client/operations/roots/survey.h"
+
+namespace quorate::operations {
+
+struct RetireParams {
+  std::string name;
+  bool is_drill = false;
+  std::string from;  // these two as parse_end() reads them
+  std::string until;
+  Signers signers;
+};
+
+struct Retired {
+  ceremony::Retirement retirement;
+  std::string summary;                // how many members have taken it
+  std::set<std::string> turned_away;  // clients that asked the root to sign meanwhile
+};
+// Continues the drill or retirement that is under way, or begins one. Fails unless every member that is asked takes it.
+[[nodiscard]] CommandResult<Retired> retire_root(Client& client, const RetireParams& params);
+
+struct TakenBack {
+  std::vector<ceremony::Id> retirements;
+  Identities nodes;
+  std::set<std::string> turned_away;
+};
+// As an operator: ends every drill and retirement of the root.
+[[nodiscard]] CommandResult<TakenBack> take_back_retirements(
+    Client& client, const std::string& name, const std::optional<Path>& operator_key);
+
+}  // namespace quorate::operations

@@ -1,0 +1,60 @@
+#include "client/operations/roots/status.h"
+
+#include "client/operations/certificates/x509_root.h"
+#include "client/operations/releases/release_key.h"
+#include "client/operations/signing/blame.h"
+#include "proto/statement/describe.h"
+#include "proto/status/life.h"
+
+namespace quorate::operations {
+namespace {
+
+// A node that hangs must not hold the report up once more for every root.
+driver::Milliseconds short_wait(const Client& client) {
+  return std::min(client.options().timeout(), driver::Milliseconds(2000));
+}
+
+}  // namespace
+
+CommandResult<std::vector<EpochRecord>> list_roots(Client& client) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_CHECK(client.learn_roots(
+      driver::describe(*quorum, client.options().timeout(), driver::Patience::first_failure)));
+  return client.roots();
+}
+
+CommandResult<status::StatusReport> check_status(Client& client) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_CHECK(client.known_roots().list());  // a damaged pin must be reported
+  const driver::UpdatedRoots seen =
+      status::look_at(*quorum, client.home(), client.roster(), client.options().timeout());
+  QUORATE_TRY(const BlameFiles blames, blame_files(client));
+  status::StatusReport report =
+      status::judge(quorum->identity(), client.roster(), seen, now_s(),
+                    status::see_heads(client.home(), client.roster(), seen.answers), blames);
+  for (status::RootStatus& root : report.roots) {
+    if (root.record.terms.empty()) continue;
+    const auto held = fetch_x509_root(client, root.record, short_wait(client));
+    if (!held && held.error().code != name(Code::evidence_missing)) continue;
+    status::add_certificate_end(root.life, root.record.root, held ? held->validity.valid_before : 0,
+                                report.now_s);
+  }
+  return report;
+}
+
+std::vector<std::string> expiring_keys(Client& client) {
+  constexpr std::uint64_t ahead_s = std::uint64_t{90} * 86'400;
+  std::vector<std::string> lines;
+  for (const EpochRecord& record : client.roots().value_or(std::vector<EpochRecord>())) {
+    const auto entry = certified_key(client, record, short_wait(client));
+    const std::uint64_t end = entry ? entry->expires() : 0;
+    if (end == 0 || end > now_s() + ahead_s) continue;
+    lines.push_back("the OpenPGP key of " + record.root +
+                    (end > now_s() ? " expires on " : " EXPIRED on ") + statement::utc(end) +
+                    ": `quorate root certify " + record.root +
+                    "` renews it, and its users must then fetch it again");
+  }
+  return lines;
+}
+
+}  // namespace quorate::operations
