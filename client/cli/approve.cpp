@@ -117,18 +117,26 @@ void add_approve(CLI::App& program, Chosen& chosen) {
                   "  adds your approval to the file; then `quorate request sign alice.request`");
   const auto common = add_common(command, Nodes::home);
   const auto arguments = std::make_shared<ApproveArguments>();
-  add_path(command, {"--key", "your key; else `approver` or `requester` in the home", "KEY"},
-           arguments->key);
-  add_text(command, {"--expires", "how long the approval counts, 7d at most", "P"}, Need::optional,
-           arguments->expires);
-  add_path(command, {"-o,--output", "instead of adding to FILE; - is standard output", "OUT"},
-           arguments->output);
   add_path(command,
-           {"--file", "only if this, your own file or folder, is what the request names", "OWN"},
-           arguments->own);
-  add_flag(command, {"--yes", "without asking, for scripts"}, arguments->is_confirmed);
-  add_path(command, {"FILE", "what --save wrote; - is standard input"}, Need::required,
-           arguments->file);
+           {"--key",
+            "the SSH key that signs your approval (default: `approver` or `requester` in the home)",
+            "KEY"},
+           arguments->key);
+  add_text(command, {"--expires", "how long the approval stays valid, at most 7d", "P"},
+           Need::optional, arguments->expires);
+  add_path(
+      command,
+      {"-o,--output",
+       "write the approved request here, and leave FILE as it is; - is standard output", "OUT"},
+      arguments->output);
+  add_path(
+      command,
+      {"--file", "approve only if the request is for the content of this file or folder of yours",
+       "OWN"},
+      arguments->own);
+  add_flag(command, {"--yes", "approve without asking, for scripts"}, arguments->is_confirmed);
+  add_path(command, {"FILE", "the request file that --save wrote; - is standard input"},
+           Need::required, arguments->file);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
     return approve(*arguments, all, console);
   });

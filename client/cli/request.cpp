@@ -144,7 +144,7 @@ CommandResult<Exit> send(const SendArguments& arguments, const Common& common,
   QUORATE_TRY(LoadedRequest loaded, load_request(arguments.file));
   const statement::Statement& statement = loaded.statement;
   if (statement.kind == statement::Kind::access) {
-    return usage("`quorate attest` gathers attestations, and the request is for one");
+    return usage("this request is for an attestation: use `quorate attest`");
   }
   QUORATE_TRY(Client client, Client::open(common, console));
   const Path target = arguments.written.output.value_or(target_of(arguments.file, statement));
@@ -193,40 +193,41 @@ CommandResult<Exit> send(const SendArguments& arguments, const Common& common,
 }
 
 void add_show_request(CLI::App& request, Chosen& chosen) {
-  CLI::App& command = add_command(request, "show", "Every field of a request, in words",
+  CLI::App& command = add_command(request, "show", "Show every field of a request",
                                   "  quorate request show alice.request");
   const auto common = add_common(command, Nodes::not_asked);
   const auto arguments = std::make_shared<ShowArguments>();
-  add_path(command, {"FILE", "what --save wrote; - is standard input"}, Need::required,
-           arguments->file);
+  add_path(command, {"FILE", "the request file that --save wrote; - is standard input"},
+           Need::required, arguments->file);
   choose(command, chosen, common,
          [arguments](const Common&, const Console& console) { return show(*arguments, console); });
 }
 
 void add_nonce(CLI::App& request, Chosen& chosen) {
   CLI::App& command =
-      add_command(request, "nonce", "What the nonce of an ID token for this request must be",
+      add_command(request, "nonce", "Print the nonce that an ID token for this request must have",
                   "  quorate sign --root files --save release.request --unsigned release.tar.gz\n"
                   "  fetch-token --nonce \"$(quorate request nonce release.request)\" >token\n"
                   "  quorate request sign --token token release.request");
   const auto common = add_common(command, Nodes::not_asked);
   const auto arguments = std::make_shared<ShowArguments>();
-  add_path(command, {"FILE", "what --save wrote; - is standard input"}, Need::required,
-           arguments->file);
+  add_path(command, {"FILE", "the request file that --save wrote; - is standard input"},
+           Need::required, arguments->file);
   choose(command, chosen, common,
          [arguments](const Common&, const Console& console) { return nonce(*arguments, console); });
 }
 
 void add_audience(CLI::App& request, Chosen& chosen) {
   CLI::App& command = add_command(
-      request, "audience", "What a CI system's token for this request must have in its audience",
+      request, "audience", "Print the audience that a CI job's ID token for this request must have",
       "  quorate sign --root files --save release.request --unsigned release.tar.gz\n"
       "  kubectl create token release --audience=\"$(quorate request audience release.request)\" "
       ">token\n"
       "  quorate request sign --token token release.request");
   const auto common = add_common(command, Nodes::not_asked);
   const auto arguments = std::make_shared<ShowArguments>();
-  add_path(command, {"FILE", "what --save wrote"}, Need::required, arguments->file);
+  add_path(command, {"FILE", "the request file that --save wrote"}, Need::required,
+           arguments->file);
   choose(command, chosen, common, [arguments](const Common&, const Console& console) {
     return audience(*arguments, console);
   });
@@ -234,24 +235,27 @@ void add_audience(CLI::App& request, Chosen& chosen) {
 
 void add_send(CLI::App& request, Chosen& chosen) {
   CLI::App& command =
-      add_command(request, "sign", "Send a request that was saved, and write what comes of it",
+      add_command(request, "sign", "Send a saved request, and write the certificate or signature",
                   "  quorate request sign alice.request --nodes alpha,bravo -o alice-cert.pub");
   const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<SendArguments>();
   add_path(command,
            {"-o,--output",
-            "instead of FILE-cert.pub, FILE.pem or FILE.sig (less .request); - is standard output",
+            "where to write the result (default for NAME.request: NAME-cert.pub, NAME.pem or "
+            "NAME.sig); - is standard output",
             "OUT"},
            arguments->written.output);
-  add_path(command,
-           {"--file", "of a release: what is signed, so that the signature goes there", "SIGNED"},
-           arguments->signed_file);
+  add_path(
+      command,
+      {"--file", "for a release: the file that is signed; the signature goes beside it or into it",
+       "SIGNED"},
+      arguments->signed_file);
   add_release_options(command, arguments->written);
   add_credentials(command, arguments->credentials);
   add_recording(command, *common);
-  add_flag(command, {"--force", "overwrite what is there"}, arguments->is_forced);
-  add_path(command, {"FILE", "what --save wrote; - is standard input"}, Need::required,
-           arguments->file);
+  add_flag(command, {"--force", "overwrite existing files"}, arguments->is_forced);
+  add_path(command, {"FILE", "the request file that --save wrote; - is standard input"},
+           Need::required, arguments->file);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
     return send(*arguments, all, console);
   });
@@ -261,7 +265,7 @@ void add_send(CLI::App& request, Chosen& chosen) {
 
 void add_request(CLI::App& program, Chosen& chosen) {
   CLI::App& request =
-      add_group(program, "request", "Requests that were saved: show them, send them",
+      add_group(program, "request", "Show or send a saved request",
                 "  quorate sign --root files --save release.request release.tar.gz\n"
                 "  quorate request show release.request");
   add_show_request(request, chosen);

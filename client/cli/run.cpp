@@ -27,7 +27,7 @@ void add_commands(CLI::App& program, Chosen& chosen) {
   program.require_subcommand(1);
   program.footer(
       "Example:\n"
-      "  quorate dev up                       a quorum on this machine, to try\n"
+      "  quorate dev up                       start a test quorum on this machine\n"
       "  quorate sign --help                  every command ends its help with an example\n"
       "\n"
       "Exit codes: 0 done; 1 refused, or does not verify; 2 usage or configuration;\n"
@@ -82,14 +82,14 @@ int run_command(int argc, const char* const* argv) {
 
 int run(int argc, const char* const* argv) {
   if (std::signal(SIGPIPE, SIG_IGN) == SIG_ERR || sodium_init() < 0) {
-    std::cerr << "quorate: this machine gives no random numbers\n";
+    std::cerr << "quorate: can't get random numbers from the operating system\n";
     return static_cast<int>(Exit::internal);
   }
   try {
     return run_command(argc, argv);
   } catch (const std::exception& unexpected) {
     std::cerr << "quorate: internal error: " << unexpected.what() << "\n"
-              << "  next: this is a mistake in quorate: please report it\n";
+              << "  next: this is a bug in quorate: please report it\n";
     return static_cast<int>(Exit::internal);
   }
 }

@@ -21,8 +21,9 @@ cli::CommandResult<Done> check_call(const GpgCall& call, statement::Kind kind) {
   if (!call.unknown.empty())
     return cli::usage("a root does not sign with gpg's option " + printable(call.unknown.front()));
   if (call.keys.size() > 1)
-    return cli::usage("a root signs alone here", "`quorate sign --beside KEY` adds another key");
-  if (call.files.size() > 1) return cli::usage("one signature is of one file");
+    return cli::usage("a root can't sign together with another key here",
+                      "`quorate sign --beside KEY` adds another key");
+  if (call.files.size() > 1) return cli::usage("a root signs only one file in each call");
   if (call.form == GpgCall::Form::message)
     return cli::usage("a root makes detached signatures", "--detach-sign");
   if (call.form == GpgCall::Form::clear && kind != statement::Kind::apt)

@@ -37,7 +37,8 @@ cli::CommandResult<bool> sign_if_for_root(const std::string& name,
                                           const std::vector<std::string>& words,
                                           const cli::Console& console) {
   if (sodium_init() < 0)
-    return cli::command_error({Code::internal, "this machine gives no random numbers"});
+    return cli::command_error(
+        {Code::internal, "can't get random numbers from the operating system"});
   cli::CommandResult<cli::Client> client = cli::Client::open({}, console);
   if (!client) {
     const auto home = home::Home::locate({}, home::Environment::of_process());
@@ -77,8 +78,8 @@ int run(int argc, char** argv) {
   words[0] = name.data();
   ::execvp(words[0], words.data());
   console.failed(
-      cli::usage("this is no signature by a root that is pinned here, and there is no other " +
-                     name + " in PATH",
+      cli::usage("this call asks for no signature by a pinned root, and there is no other " + name +
+                     " in PATH",
                  "`quorate root list` pins the roots")
           .value());
   return static_cast<int>(cli::Exit::usage);

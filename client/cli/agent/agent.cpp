@@ -51,8 +51,9 @@ CommandResult<agent::ServerOptions> sockets_of(const AgentArguments& arguments,
   };
   if (out.upstream == "none") out.upstream.clear();
   if (!out.upstream.empty() && resolved(out.upstream) == resolved(out.socket)) {
-    client.observer().note("quorate agent: " + out.upstream.string() +
-                           " is this agent, so none stands behind it: --upstream names yours");
+    client.observer().note(
+        "quorate agent: " + out.upstream.string() +
+        " is this agent, so none stands behind it: name your usual agent with --upstream");
     out.upstream.clear();
   }
   // ssh-keygen, which signs our requests, must not come back to us. Empty is none.
@@ -72,8 +73,8 @@ CommandResult<std::optional<ssh::PublicKey>> key_in_agent(const Credentials& cre
   Result<ssh::PublicKey> key = ssh::read_signing_key(text);
   if (!key) return usage(file.string() + " holds no OpenSSH public key: " + key.error().message);
   if (!upstream.empty()) return *std::move(key);
-  return usage(file.string() + " is a public key, and no agent is named that has its other half",
-               "--upstream names that agent's socket, or --key the private key's file");
+  return usage(file.string() + " is a public key, and no agent is named that holds its private key",
+               "name that agent's socket with --upstream, or the private key's file with --key");
 }
 
 // The agent starts even if the quorum is unreachable, because other logins go through it too.
@@ -153,11 +154,13 @@ CommandResult<std::function<agent::Hosts()>> hosts_from(const std::string& optio
 CommandResult<Exit> run_agent(const AgentArguments& arguments, const Common& common,
                               const Console& console) {
   if (arguments.root.empty() && arguments.signing_roots.empty()) {
-    return usage("the agent has nothing to do",
-                 "--root names the root for logins, --sign one that signs for ssh-keygen and git");
+    return usage(
+        "the agent has nothing to do",
+        "name a root for logins with --root, or one that signs for ssh-keygen and git with --sign");
   }
   if (arguments.credentials.token.file) {
-    return usage("a token is good for one request", "--token-command fetches one for each");
+    return usage("an ID token is valid for only one request, so the agent can't use --token",
+                 "--token-command fetches one for each");
   }
   SystemEntropy entropy;
   agent::Settings settings{arguments.root,

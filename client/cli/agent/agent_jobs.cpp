@@ -19,7 +19,7 @@ CommandResult<statement::Statement> statement_of_job(const AgentJobs& jobs,
   }
   if (const auto* certificate = std::get_if<agent::CertificateParams>(&job.params)) {
     if (certificate->fields.valid_before == UINT64_MAX) {
-      return usage("what a quorum signs ends", "-V says when, as in -V +8h");
+      return usage("a certificate must expire", "give its validity with -V, as in -V +8h");
     }
     const auto kind = certificate->fields.type == ssh::CertificateType::user
                           ? statement::Kind::ssh_user_chosen

@@ -40,16 +40,15 @@ void choose(CLI::App& command, Chosen& chosen, std::shared_ptr<Common> common,
 std::shared_ptr<Common> add_common(CLI::App& command, Nodes nodes, double timeout_s) {
   auto common = std::make_shared<Common>();
   common->timeout_s = timeout_s;
-  add_flag(command,
-           {"--json", "one JSON object on standard output, for programs (docs/reference/cli.md)"},
+  add_flag(command, {"--json", "print the result as one JSON object (docs/reference/cli.md)"},
            common->wants_json);
-  add_flag(command, {"--verbose,--progress", "show progress, also where there is no terminal"},
+  add_flag(command, {"--verbose,--progress", "show progress, even without a terminal"},
            common->wants_progress);
   if (nodes == Nodes::not_asked) return common;
-  add_path(
-      command,
-      {"--home", "the client's folder; else $QUORATE_HOME, else $XDG_CONFIG_HOME/quorate", "DIR"},
-      common->home);
+  add_path(command,
+           {"--home", "the client's folder (default: $QUORATE_HOME, or $XDG_CONFIG_HOME/quorate)",
+            "DIR"},
+           common->home);
   if (nodes == Nodes::home) return common;
   add(command, {"--timeout", "seconds to wait for the nodes", "S"}, Need::optional,
       common->timeout_s)

@@ -16,8 +16,8 @@ CommandResult<Done> Console::confirm(const Question& question) const {
   std::ifstream terminal;
   if (question.is_input_read) terminal.open("/dev/tty");
   if (question.is_input_read ? !terminal.is_open() : isatty(STDIN_FILENO) != 1) {
-    return usage("a person at a terminal has to read this first",
-                 "--yes does without asking, for scripts");
+    return usage("a person at a terminal has to confirm this",
+                 "in a script, --yes confirms it without asking");
   }
   std::cerr << "Type yes to " << question.act << " it: " << std::flush;
   std::string answer;
@@ -25,7 +25,7 @@ CommandResult<Done> Console::confirm(const Question& question) const {
   if (answer == "yes") return Done{};
   return command_error(
       Error{Code::approval_missing, "you did not " + question.act + " it: nothing was signed"},
-      "the only answer that counts is `yes`");
+      "to confirm, type `yes` in full");
 }
 
 }  // namespace quorate::cli

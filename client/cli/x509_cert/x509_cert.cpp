@@ -57,7 +57,7 @@ CommandResult<x509::Applicant> read_applicant(const X509Subject& subject) {
                                              : x509::Usages::both;
   QUORATE_TRY(out.scope, x509::typed_scope(subject.scope));
   if (subject.is_issuing && out.scope.empty())
-    return usage("an issuing CA has a scope, and `any` is none");
+    return usage("an issuing CA needs a limited --scope, not `any`");
   return out;
 }
 
@@ -69,7 +69,7 @@ CommandResult<Path> x509_target(const X509Arguments& arguments) {
   if (arguments.request.save) return *arguments.request.save;
   if (subject.output) return *subject.output;
   if (!subject.csr)
-    return usage("-o names the certificate's file, and its key is written beside it");
+    return usage("name the certificate's file with -o; its key is written beside it");
   return *subject.csr == "-" ? *subject.csr : Path(*subject.csr).replace_extension(".pem");
 }
 

@@ -35,10 +35,9 @@ CommandResult<Client> Client::open(const ClientOptions& options, const Observer&
   QUORATE_TRY(home::Home home, home::Home::locate(options.home, home::Environment::of_process()));
   Result<home::Roster> roster = home::load_roster(home.roster());
   if (!roster) {
-    return command_error(
-        std::move(roster).error(),
-        "QUORATE_HOME or --home names the folder with roster.toml; `quorate dev up` makes "
-        "a quorum to try, with a home");
+    return command_error(std::move(roster).error(),
+                         "QUORATE_HOME or --home names the folder with roster.toml; `quorate dev "
+                         "up` starts a test quorum and makes such a folder");
   }
   QUORATE_TRY(std::vector<home::RosterNode> asked, chosen_nodes(*roster, options.nodes));
   return Client(std::move(home), *std::move(roster), std::move(asked), options, observer);
@@ -111,8 +110,7 @@ CommandResult<ceremony::EpochRecord> Client::newest_root(
   if (auto why = home::agreed_record(name, roster_, driver::heard(answers)); !why) record = why;
   // Who did not answer may be all that is missing.
   CommandError missing =
-      command_error(std::move(record).error(), "`quorate root list` shows the roots there are")
-          .value();
+      command_error(std::move(record).error(), "`quorate root list` shows all roots").value();
   for (const driver::NodeDescription& answer : answers) {
     if (answer.description) continue;
     const Error& error = answer.description.error();

@@ -17,10 +17,9 @@ std::string advice(Code code) {
   }
   if (code == Code::not_pinned) {
     return "compare roster.toml with the node's own identity key, and sign nothing until you know "
-           "why "
-           "they differ";
+           "why they differ";
   }
-  if (code == Code::internal) return "this is a mistake in quorate: please report it";
+  if (code == Code::internal) return "this is a bug in quorate: please report it";
   return {};
 }
 

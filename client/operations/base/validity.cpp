@@ -34,10 +34,9 @@ std::uint64_t seconds_of_unit(char unit) {
 }
 
 tl::unexpected<Error> not_understood(std::string_view text) {
-  return fail(Code::usage,
-              "\"" + printable(text) +
-                  "\" is not a validity: write +8h, +1d, +30m, or FROM:TO with times like "
-                  "-5m and 202612312359Z");
+  return fail(Code::usage, "\"" + printable(text) +
+                               "\" is not a validity: write +8h, +1d, +30m, or FROM:TO with times "
+                               "like -5m and 202612312359Z");
 }
 
 std::uint64_t number_at(std::string_view digits, std::size_t from, std::size_t count) {
@@ -122,7 +121,7 @@ Result<std::uint64_t> parse_time(std::string_view text, std::uint64_t now_s) {
   }
   if (text == "forever") {
     return fail(Code::usage,
-                "what a quorum signs ends: write a time in place of \"forever\", as in -5m:+8h");
+                "a certificate must expire: write a time in place of \"forever\", as in -5m:+8h");
   }
   if (text.starts_with("0x")) return parse_seconds(text);
   return parse_date(text);
@@ -194,8 +193,8 @@ Result<std::uint64_t> parse_days(std::string_view text, std::uint64_t most) {
   }
   QUORATE_TRY(const std::uint64_t period, parse_period(text));
   if (!is_number || period > most) return period;
-  return fail(Code::usage, "\"" + said + "\" does not say of what: write " + said + "d for days, " +
-                               said + "h for hours, " + said + "s for seconds");
+  return fail(Code::usage, "\"" + said + "\" has no unit: write " + said + "d for days, " + said +
+                               "h for hours, " + said + "s for seconds");
 }
 
 Result<std::uint64_t> parse_end(std::string_view text, std::uint64_t most, std::uint64_t now_s) {
@@ -214,7 +213,7 @@ Result<std::uint64_t> parse_end(std::string_view text, std::uint64_t most, std::
     end = now_s + period;
   }
   if (end > now_s) return end;
-  return fail(Code::usage, "\"" + std::string(text) + "\" is over already");
+  return fail(Code::usage, "\"" + std::string(text) + "\" is in the past");
 }
 
 Result<x509::Validity> x509_validity(std::string_view text, std::uint64_t now_s) {

@@ -22,7 +22,7 @@ CommandResult<ssh::Line> read_subject(const Path& path) {
   Result<ssh::Line> line = ssh::read_key_line(text);
   if (line) return *std::move(line);
   return usage(path.string() + " holds no OpenSSH public key: " + line.error().message,
-               "give a .pub file as ssh-keygen writes it beside the key");
+               "name the .pub file that ssh-keygen wrote beside the key");
 }
 
 bool is_for_host(const SshCertificateParams& params, const ceremony::EpochRecord& record) {
@@ -37,7 +37,7 @@ void warn_of_capitals(const SshCertificateParams& params, const Observer& observ
       return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
     });
     if (small == name) continue;
-    std::string line = "ssh looks for hosts in small letters, so ";
+    std::string line = "ssh looks up host names in lower case, so ";
     observer.warn(line.append(name).append(" never matches: write ").append(small));
   }
 }

@@ -13,8 +13,8 @@ namespace {
 
 CommandResult<Path> new_key_file(const Path& target) {
   if (target == "-")
-    return usage("a new key is written beside a file, and not to standard output",
-                 "name a file, or bring a key with --csr");
+    return usage("a new key can't be written to standard output",
+                 "name a file with -o, or use an existing key with --csr");
   Path file = target;
   for (const char* ending : {".pem", ".crt", ".cer", ".cert", ".request", ".req", ".key"}) {
     if (target.extension() == ending) file.replace_extension();
@@ -24,8 +24,8 @@ CommandResult<Path> new_key_file(const Path& target) {
     return usage(file.string() + " is where the key goes", "name the certificate NAME.pem");
   if (home::is_there(file))
     return usage(file.string() + " exists, and a key is never overwritten",
-                 "--renew-in FILE renews its certificate, --csr asks for other names; move it away "
-                 "for a new key");
+                 "to renew its certificate use --renew-in FILE, for other names use --csr, and for "
+                 "a new key move it away");
   return file;
 }
 
@@ -52,8 +52,8 @@ CommandError forbidden_by_terms(const Error& error, const statement::Statement& 
   CommandError why{Exit::usage, std::string(name(error.code)), error.message, ""};
   if (error.code == Code::name_not_allowed && asked.kind == statement::Kind::x509)
     why.next =
-        "name a server in full; a person has --common-name, without a dot or as a mailbox: "
-        "verifiers take alice.smith for a host";
+        "give a server's full name; for a person use --common-name, without a dot or as a mail "
+        "address, because verifiers take alice.smith for a host name";
   return why;
 }
 

@@ -52,7 +52,7 @@ CommandResult<Installed> read_installed(const Path& file) {
   out.begin = out.content.find("-----BEGIN CERTIFICATE-----");
   out.end = out.content.find(last_line, out.begin);
   if (out.end == std::string::npos)
-    return usage(file.string() + " is saved in a way that no server reads", "save it as ASCII");
+    return usage(file.string() + " has a text encoding that no server reads", "save it as ASCII");
   out.end += last_line.size();
   return out;
 }
@@ -111,7 +111,7 @@ CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& 
   return command_error(
       {Code::expired,
        old.file.string() +
-           " ended more than a week ago: no list tells any more whether it was revoked"},
+           " ended more than a week ago: the revocation list does not show whether it was revoked"},
       "ask for a new one, with --name or --csr");
 }
 
@@ -154,11 +154,11 @@ CommandResult<Done> run_then(const std::string& command, const Path& file) {
                         ? process::wait_for(child).value_or(-1)
                         : -1;
   if (ended != 0) {
-    const std::string how = WIFEXITED(ended) ? "ended with " + std::to_string(WEXITSTATUS(ended))
-                                             : "did not come to its end";
+    const std::string how =
+        WIFEXITED(ended) ? "ended with " + std::to_string(WEXITSTATUS(ended)) : "did not finish";
     return command_error(
         {Code::tool_failed, file.string() + " is renewed, but the command of --then " + how},
-        "mend that; each run gives it again until it succeeds");
+        "fix the command; each run tries it again until it succeeds");
   }
   if (::unlink(then_marker(file).c_str()) != 0 && errno != ENOENT)
     return system_failure("remove", then_marker(file));
@@ -173,7 +173,7 @@ CommandResult<std::uint64_t> renewal_time(const Observer& observer, const x509::
   QUORATE_TRY(const std::uint64_t ahead_s, parse_days(before, 366));
   if (ahead_s + statement::longest_backdating_s >= life_s)
     observer.warn("warning: --before " + before +
-                  " is all of this certificate's life, so every run renews it");
+                  " covers this certificate's whole life, so every run renews it");
   return validity.valid_before - std::min(ahead_s, life_s);
 }
 
@@ -193,7 +193,8 @@ CommandResult<SigningResult> request_successor(Client& client, const X509Params&
       const statement::Statement asked,
       x509_statement(client, record, params, std::move(applicant), old.certificate.validity));
   if (!request.save && validity_of(asked)->valid_after > now_s())
-    return usage("a renewed certificate holds from now on", "give -V its end alone");
+    return usage("a renewed certificate must be valid from now on",
+                 "give -V only the end, without FROM:");
   return sign_or_save(client, record, request, {asked, "-", Overwrite::no});
 }
 

@@ -107,7 +107,8 @@ CommandResult<X509RootResult> certify_x509_root(Client& client, const ceremony::
                  "-V +10y gives new ones");
   // It would replace the certificate that is valid today.
   if (body.validity.valid_after > now + statement::clock_skew_s && !params.output)
-    return usage("a certificate that is published holds from now on", "give -V its end alone");
+    return usage("a published certificate must be valid from now on",
+                 "give -V only the end, without FROM:");
   QUORATE_TRY(const statement::Statement asked,
               new_statement(record, {statement::Kind::x509_root, "", saved_life_s, body, now}));
   Credentials credentials;
@@ -130,7 +131,7 @@ CommandResult<CertifiedX509Root> publish_x509_root(Client& client,
   const std::vector<NodeOutcome> not_signed = try_other_shares(client, record, asked, signature);
   for (const NodeOutcome& node : not_signed) {
     client.observer().warn("warning: the share of " + node.node + " has not signed (" +
-                           formatted(node) + "): when that is mended, `quorate root certify " +
+                           formatted(node) + "): when that is fixed, `quorate root certify " +
                            record.root + "` tries again");
   }
   HeldCertificate newest{
@@ -145,7 +146,7 @@ CommandResult<CertifiedX509Root> publish_x509_root(Client& client,
 
 CommandError for_administrators(CommandError why, const std::optional<Path>& output) {
   if (why.code == "refused")
-    why.next = "--admin-key names the key of an administrator in the members' node.toml";
+    why.next = "use --admin-key with a key that the members' node.toml lists as an administrator's";
   if (why.code == "pending" && output) why.next += " with -o FILE: without that it is published";
   return why;
 }
@@ -170,7 +171,7 @@ CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRec
   if (taken >= record.members.threshold) return Done{};
   return command_error(
       {Code::too_few_nodes, "too few members took the certificate of " + record.root},
-      "give the command again, or with -o FILE");
+      "run the command again, or write the certificate to a file with -o FILE");
 }
 
 std::string format_certified(const CertifiedX509Root& root) {

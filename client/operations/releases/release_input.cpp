@@ -55,8 +55,8 @@ CommandResult<ReleaseInput> minisign_input(const Path& file) {
 CommandResult<Done> other_content(const Path& file) {
   return tl::unexpected(CommandError{Exit::refused, "content_differs",
                                      file.string() + " is not what the request names",
-                                     "`quorate request show` says what it names; find out why they "
-                                     "differ before anything is signed"});
+                                     "`quorate request show` shows what the request names; find "
+                                     "out why they differ before you approve or sign"});
 }
 
 }  // namespace

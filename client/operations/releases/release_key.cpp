@@ -100,7 +100,7 @@ CommandResult<openpgp::Certificate> fetch_self_signatures(Client& client,
   append(wanted.root, record.root_id());
   CommandError few =
       command_error({Code::too_few_nodes, "too few members of " + record.root +
-                                              " say what they hold of its certificate"},
+                                              " answered when asked for its certificate"},
                     "`quorate status` shows them")
           .value();
   std::size_t answered = 0;

@@ -66,14 +66,14 @@ class ReleaseWriter {
     }
     QUORATE_CHECK(check_target(target(), overwrite()));
     if (statement_.kind == Kind::rpm && target() == "-")
-      return usage("a package is written to a file", "-o names it");
+      return usage("a package can't be written to standard output", "name a file with -o");
     if (options_.inline_output == "-" || options_.inline_output == target())
-      return usage("--inline names a file of its own");
+      return usage("--inline needs a file of its own");
     if (lacks_list()) QUORATE_CHECK(check_target(file_, overwrite()));
     if (statement_.kind == Kind::minisign) {
       QUORATE_TRY(minisign_, minisign_key(client_, record_));
     } else if (statement_.kind == Kind::nix) {
-      if (file_ == "-") return usage("a .narinfo is read from a file");
+      if (file_ == "-") return usage("a .narinfo can't be read from standard input");
       QUORATE_TRY(options_.key_name, nix_key_name(client_, record_, options_.key_name));
     } else {
       QUORATE_TRY(const openpgp::KeyringEntry entry, openpgp_key(client_, record_));
@@ -147,7 +147,8 @@ class ReleaseWriter {
   }
 
   tl::unexpected<CommandError> changed() const {
-    return command_error({Code::io, file_.string() + " was changed meanwhile, and is left alone"});
+    return command_error(
+        {Code::io, file_.string() + " changed while it was being signed, and is left as it is"});
   }
 
   // Keeps the file's permissions, and follows a symbolic link.
@@ -228,7 +229,7 @@ CommandError with_file_to_finish(CommandError problem, const Path& file,
   if (!options.key_name.empty()) line += " --key-name " + shell_word(options.key_name);
   if (options.is_for_tauri) line += " --tauri";
   if (overwrite == Overwrite::yes) line += " --force";
-  problem.next = "those whom the nodes name run `quorate approve --file THEIR-OWN " +
+  problem.next = "the approvers named above run `quorate approve --file THEIR-OWN " +
                  shell_word(problem.file) + "`, then `" + line + "`";
   return problem;
 }

@@ -153,8 +153,7 @@ class CacheSigner {
 
 CommandResult<SignedCache> sign_cache(Client& client, const ceremony::EpochRecord& record,
                                       const SignParams& params) {
-  if (params.request.credentials.is_left_out)
-    return usage("--unsigned is for requests that --save keeps");
+  if (params.request.credentials.is_left_out) return usage("--unsigned works only with --save");
   QUORATE_TRY(const std::string key_name, nix_key_name(client, record, params.written.key_name));
   QUORATE_TRY(std::vector<Path> files, find_narinfos(params.files));
   const std::size_t before = std::erase_if(

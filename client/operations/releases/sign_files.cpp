@@ -55,8 +55,8 @@ CommandResult<Done> check_sign_params(const SignParams& params, const ceremony::
                  record.purpose);
   if (params.request.save && (written.output || written.inline_output || !written.beside.empty() ||
                               written.is_for_tauri || !written.key_name.empty())) {
-    return usage("a request does not keep how its signature is to be written",
-                 "say that to `quorate request sign`, not with --save");
+    return usage("a saved request does not record how its signature is to be written",
+                 "give those options to `quorate request sign` instead");
   }
   return Done{};
 }

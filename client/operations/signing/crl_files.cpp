@@ -58,7 +58,7 @@ Status write_root_certificate(const home::TrustFolder& folder, const ceremony::E
     const auto there = as_certificate_of(record, only_document_in(file, x509::certificate_label));
     if (!there)
       observer.warn("WARNING: " + file.string() +
-                    " holds something else than the certificate of the root " + record.root +
+                    " holds something other than the certificate of the root " + record.root +
                     ", and is left as it is");
     if (!there || there->validity.valid_before >= brought.validity.valid_before) return Done{};
   }
@@ -80,7 +80,7 @@ Status copy_crls(const FolderCopy& copy, const std::vector<ceremony::EpochRecord
     } else if (home::is_there(copy.from.crl(record.root))) {
       observer.warn(copy.from.crl(record.root).string() +
                     " is not the CRL of the newest list, and is not copied: `quorate revoke "
-                    "--renew` makes that");
+                    "--renew` makes a new one");
     }
   }
   return Done{};

@@ -13,16 +13,16 @@ std::string advice_on_refusals(const coordinator::Report& report) {
     if (node.conduct == coordinator::Conduct::refused) code = node.code;
   }
   if (code == number(Code::expired) || code == number(Code::not_yet)) {
-    return "make the request again; if that does not help, compare this machine's clock with "
-           "theirs";
+    return "make the request again; if that does not help, compare this machine's clock with those "
+           "of the nodes";
   }
   if (code == number(Code::root_retired)) {
-    return "its operators have turned this root off: tell them that you rely on it, or ask which "
-           "root takes its place";
+    return "the root is retired: tell its operators that you rely on it, or ask which root "
+           "replaces it";
   }
   if (code == number(Code::epoch_ahead)) {
-    return "the root has a newer epoch, which too few nodes of roster.toml vouch for: add its new "
-           "members there; their operators have the [[node]] entries";
+    return "the root has a newer epoch, which too few nodes of roster.toml confirm: ask the "
+           "operators of its new members for their [[node]] entries, and add them there";
   }
   if (code == number(Code::life)) {
     return "make the request again with a shorter --life";
@@ -33,21 +33,22 @@ std::string advice_on_refusals(const coordinator::Report& report) {
   if (code >= 100 && code < 200) {
     return "the request itself is wrong: `quorate request show` lists its fields";
   }
-  if (code == number(Code::token_expired)) return "have the provider issue another token";
+  if (code == number(Code::token_expired)) return "get a new ID token from the identity provider";
   if (code == number(Code::provider_unavailable)) {
-    return "ask again when the nodes reach the provider; their logs say what is wrong";
+    return "try again when the nodes can reach the identity provider; their logs say what is wrong";
   }
   if (code >= number(Code::token_invalid) && code <= number(Code::token_key_unknown)) {
-    return "the nodes say what the token has and what they expect: have the provider issue "
-           "another, or their operators change its [[issuer]] in policy.toml";
+    return "the nodes' reasons say what is wrong with the ID token: get another one, or ask their "
+           "operators to change the [[issuer]] in policy.toml";
   }
   if (code >= 200 && code < 300) {
-    return "the nodes don't take this evidence: --key names another key, and their operators add "
-           "keys under [[person]] in policy.toml";
+    return "the nodes do not accept this evidence: name another key with --key, or ask their "
+           "operators to add yours under [[person]] in policy.toml";
   }
   if (code == number(Code::rate_limited)) return "ask again later";
   if (code >= 300 && code < 400) {
-    return "ask for what the nodes allow, or their operators to change the profile in policy.toml";
+    return "ask for what the nodes allow, or ask their operators to change the profile in "
+           "policy.toml";
   }
   return "`quorate status` shows which nodes answer, and what is wrong";
 }
@@ -114,8 +115,8 @@ CommandError explain_failure(const Client& client, const ceremony::EpochRecord& 
   }
   if (is_anybody_not_pinned(quorum)) {
     out.next =
-        "the keys do not fit: the node's operator adds this client's under [[client]] in "
-        "node.toml, or the node's own in roster.toml is wrong";
+        "the identity keys do not match: ask the node's operator to add this client's key under "
+        "[[client]] in node.toml, and check the node's key in roster.toml";
   }
   return out;
 }

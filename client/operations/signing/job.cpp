@@ -55,9 +55,10 @@ CommandResult<Done> check_several(const std::vector<std::string>& files,
   if (files.size() < 2) return Done{};
   if (!option.empty())
     return usage(option + " is for one file, and there are " + std::to_string(files.size()),
-                 "give the command once for each file");
+                 "run the command once for each file");
   if (std::ranges::find(files, "-") == files.end()) return Done{};
-  return usage("-, standard input, stands alone", "give the command once for it");
+  return usage("- (standard input) can't be combined with other files",
+               "run the command separately for it");
 }
 
 CommandError about_file(const std::string& file, CommandError error) {
@@ -68,7 +69,7 @@ CommandError about_file(const std::string& file, CommandError error) {
 CommandResult<SigningResult> sign_several(Client& client, const ceremony::EpochRecord& record,
                                           const Credentials& credentials,
                                           const SeveralFiles& several) {
-  if (credentials.is_left_out) return usage("--unsigned is for requests that --save keeps");
+  if (credentials.is_left_out) return usage("--unsigned works only with --save");
   const auto explained = [&](const std::string& file, const CommandError& error) {
     CommandError named = about_file(file, error);
     client.observer().explain(named);

@@ -69,7 +69,7 @@ CommandResult<Done> add_token(const Client& client, const statement::Statement& 
   if (source.file) {  // the person who fetches it needs the nonce
     client.observer().note("the token's nonce must be " + statement::token_nonce(statement));
   } else {
-    client.observer().progress("waiting for the command of --token-command");
+    client.observer().progress("waiting for --token-command");
   }
   QUORATE_TRY(request::Evidence token, read_token(source, statement));
   const std::string issuer = issuer_of(token);
@@ -169,7 +169,7 @@ tl::unexpected<CommandError> keep_pending(const Client& client, const Underway& 
   out.what = "the request waits for approvals, and can be completed until " +
              statement::utc(end_s) + " (" + relative(end_s, now_s()) + "); it is kept in " +
              file.string();
-  out.next = "those whom the nodes name run `quorate approve " + file.string() +
+  out.next = "the approvers named above run `quorate approve " + file.string() +
              "`, then `quorate request sign " + file.string() + "`";
   out.file = file;
   return tl::unexpected(std::move(out));
@@ -342,7 +342,7 @@ CommandResult<request::Request> make_request(const Client& client,
 CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
                               const statement::Statement& statement,
                               const Credentials& credentials) {
-  if (credentials.is_left_out) return usage("--unsigned is for requests that --save keeps");
+  if (credentials.is_left_out) return usage("--unsigned works only with --save");
   QUORATE_TRY(Bytes bytes, ours(statement::compose(statement)));
   QUORATE_TRY(Bytes to_be_signed, ours(bytes_to_sign(client, record, statement)));
   request::Request request{std::move(bytes), {}};

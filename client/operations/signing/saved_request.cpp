@@ -79,10 +79,11 @@ CommandResult<LoadedRequest> load_request(const Path& file) {
       request ? statement::decode(request->statement)
               : Result<statement::Statement>(tl::unexpected<Error>(request.error()));
   if (statement) return LoadedRequest{*std::move(request), *std::move(statement)};
-  CommandError what = command_error(statement.error(),
-                                    "--save of `quorate sign` or `quorate ssh-cert` writes "
-                                    "such a file")
-                          .value();
+  CommandError what =
+      command_error(
+          statement.error(),
+          "`quorate sign --save FILE` and `quorate ssh-cert --save FILE` write request files")
+          .value();
   what.exit = Exit::usage;
   return tl::unexpected<CommandError>(std::move(what));
 }

@@ -88,11 +88,12 @@ std::optional<TokenClaims> claims_of(std::string_view token) {
 CommandResult<std::string> read_token(const TokenSource& source, const std::string& nonce,
                                       const std::string& next) {
   if (source.file && !source.command.empty()) {
-    return usage("--token and --token-command both bring a token: give one of them");
+    return usage("--token and --token-command both give an ID token: use only one of them");
   }
   QUORATE_TRY(std::string text, read_token_source(source, nonce));
   std::string token = taken_out(std::move(text));
-  if (token.empty()) return usage("there is no ID token: nothing was written");
+  if (token.empty())
+    return usage("there is no ID token: the file or the command's output is empty");
   const std::optional<TokenClaims> claims = claims_of(token);
   if (!claims) {
     return usage(
@@ -103,19 +104,19 @@ CommandResult<std::string> read_token(const TokenSource& source, const std::stri
   for (const std::string& one : claims->audiences) {
     audiences += (audiences.empty() ? "" : ", ") + one;
   }
-  return usage("the token is for something else: its nonce is \"" + claims->nonce +
-                   "\", and this request's " + nonce + "; or, of a job, its audience is \"" +
+  return usage("the ID token is for another request: its nonce is \"" + claims->nonce +
+                   "\", and this request's " + nonce + "; in a CI job, its audience is \"" +
                    audiences + "\", and this request's " + statement::token_audience(nonce),
                next);
 }
 
 CommandResult<request::Evidence> read_token(const TokenSource& source,
                                             const statement::Statement& statement) {
-  QUORATE_TRY(const std::string token,
-              read_token(source, statement::token_nonce(statement),
-                         "have the provider issue a token with the nonce that `quorate request "
-                         "nonce FILE` prints, or for a job with what `quorate request audience "
-                         "FILE` prints"));
+  QUORATE_TRY(
+      const std::string token,
+      read_token(source, statement::token_nonce(statement),
+                 "get an ID token with the nonce that `quorate request nonce FILE` prints, or, in "
+                 "a CI job, with the audience that `quorate request audience FILE` prints"));
   const ByteView bytes = bytes_of(token);
   return request::Evidence{request::oidc, Bytes(bytes.begin(), bytes.end())};
 }

@@ -87,12 +87,12 @@ CommandResult<std::string> run_token_command(const std::string& command, const s
   }  // closed: a command that writes without end ends here
   const int status = process::wait_for(child).value_or(0);
   if (output.size() > token_source_limit) {
-    return usage("the command of --token-command wrote more than any token has");
+    return usage("the output of --token-command is too long for an ID token");
   }
   if (!WIFEXITED(status)) return failed("was ended by a signal");
   if (WEXITSTATUS(status) != 0) {
     return failed("ended with " + std::to_string(WEXITSTATUS(status)) +
-                  "; what it said of that stands above");
+                  "; its own message is above");
   }
   return output;
 }
