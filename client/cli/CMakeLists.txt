@@ -10,16 +10,7 @@ add_subdirectory(dev)
 
 # `quorate`: what people type, and what they read.
 quorate_module(client/cli
-  SOURCES access_policy.cpp approve.cpp attest.cpp attest_waiting.cpp format_attest.cpp audit.cpp audit_show.cpp audit_trace.cpp
-    audit_verify.cpp format_audit.cpp
-    krl.cpp policy_lint.cpp
-    request.cpp revocation_targets.cpp revocation_entries.cpp
-    renew_crls.cpp
-    revoke.cpp revoked_in_ledgers.cpp run.cpp
-    read_artifact.cpp trust.cpp
-    propose_bundle.cpp
-    verify.cpp voucher.cpp
-    audit_statement.cpp
+  SOURCES approve.cpp request.cpp run.cpp
   PUBLIC quorate::client_operations_releases
          quorate::client_cli_revoke quorate::client_cli_base quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony
          quorate::proto_ssh quorate::proto_request quorate::proto_statement

@@ -1,6 +1,6 @@
 // What `quorate revoke` takes words for, with files and with what nodes know.
 
-#include "client/cli/revocation_targets.h"
+#include "client/operations/revocation/revocation_targets.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,10 +1,10 @@
-#include "client/cli/revocation_entries.h"
+#include "client/operations/revocation/revocation_entries.h"
 
 #include <algorithm>
 
-#include "client/cli/renew_crls.h"
-#include "client/cli/revocation_targets.h"
-#include "client/cli/revoked_in_ledgers.h"
+#include "client/operations/revocation/renew_crls.h"
+#include "client/operations/revocation/revocation_targets.h"
+#include "client/operations/revocation/revoked_in_ledgers.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_root.h"
 #include "crypto/base/printable.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "client/cli/access_policy.h"
+#include "client/operations/attest/access_policy.h"
 #include "client/cli/base/arguments.h"
 #include "client/home/file.h"
 #include "proto/attestation/provider_keys.h"

@@ -1,4 +1,4 @@
-#include "client/cli/attest_waiting.h"
+#include "client/operations/attest/outcomes.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "client/cli/access_policy.h"
+#include "client/operations/attest/access_policy.h"
 
 #include <array>
 

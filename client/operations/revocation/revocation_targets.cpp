@@ -1,4 +1,4 @@
-#include "client/cli/revocation_targets.h"
+#include "client/operations/revocation/revocation_targets.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "client/cli/revoked_in_ledgers.h"
+#include "client/operations/revocation/revoked_in_ledgers.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "client/cli/voucher.h"
+#include "client/operations/attest/voucher.h"
 
 #include <cstdlib>
 

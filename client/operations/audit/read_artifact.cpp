@@ -1,4 +1,4 @@
-#include "client/cli/read_artifact.h"
+#include "client/operations/audit/read_artifact.h"
 
 #include "client/home/file.h"
 #include "client/operations/signing/file_digest.h"

@@ -1,6 +1,6 @@
 // quorate audit statement: what exactly was signed, also where only its victim was shown it.
 
-#include "client/cli/audit_commands.h"
+#include "client/cli/audit/audit.h"
 #include "client/driver/holdings.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/signing/saved_request.h"

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <charconv>
 
-#include "client/cli/audit_commands.h"
+#include "client/cli/audit/audit.h"
 #include "client/cli/base/format_verdict.h"
-#include "client/cli/format_audit.h"
+#include "client/cli/audit/format_audit.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/base/validity.h"
 

@@ -3,12 +3,12 @@
 #include <boost/asio/io_context.hpp>
 
 #include "client/attest/gather.h"
-#include "client/cli/access_policy.h"
-#include "client/cli/attest_waiting.h"
+#include "client/operations/attest/access_policy.h"
+#include "client/operations/attest/outcomes.h"
 #include "client/cli/base/arguments.h"
 #include "client/cli/base/signing.h"
-#include "client/cli/format_attest.h"
-#include "client/cli/voucher.h"
+#include "client/cli/attest/format_attest.h"
+#include "client/operations/attest/voucher.h"
 #include "client/home/file.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/signing/artifact.h"

@@ -4,10 +4,10 @@
 #include <set>
 
 #include "client/audit/approvals.h"
-#include "client/cli/audit_commands.h"
+#include "client/cli/audit/audit.h"
 #include "client/cli/base/format_verdict.h"
-#include "client/cli/format_audit.h"
-#include "client/cli/read_artifact.h"
+#include "client/cli/audit/format_audit.h"
+#include "client/operations/audit/read_artifact.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/audit/root_history.h"
 #include "crypto/base/hex.h"

@@ -1,6 +1,6 @@
 // quorate policy lint: what a gateway's policy means, and what any single compromise could do.
 
-#include "client/cli/access_policy.h"
+#include "client/operations/attest/access_policy.h"
 #include "proto/attestation/lint.h"
 
 namespace quorate::cli {

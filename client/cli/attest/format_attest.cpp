@@ -1,4 +1,4 @@
-#include "client/cli/format_attest.h"
+#include "client/cli/attest/format_attest.h"
 
 #include <algorithm>
 

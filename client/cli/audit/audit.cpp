@@ -1,7 +1,7 @@
 // quorate audit: the nodes' ledgers, copied to this disk, checked and read.
 
-#include "client/cli/audit_commands.h"
-#include "client/cli/format_audit.h"
+#include "client/cli/audit/audit.h"
+#include "client/cli/audit/format_audit.h"
 #include "client/cli/status/blame.h"
 #include "client/operations/audit/ledgers.h"
 

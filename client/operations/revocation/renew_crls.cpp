@@ -1,4 +1,4 @@
-#include "client/cli/renew_crls.h"
+#include "client/operations/revocation/renew_crls.h"
 
 #include <algorithm>
 

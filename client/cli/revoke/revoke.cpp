@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "client/cli/renew_crls.h"
-#include "client/cli/revocation_entries.h"
+#include "client/operations/revocation/renew_crls.h"
+#include "client/operations/revocation/revocation_entries.h"
 #include "client/cli/revoke/deliver_trust.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/revocation/carried_revocations.h"
