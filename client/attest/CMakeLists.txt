@@ -4,5 +4,5 @@ quorate_module(client/attest
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_attestation quorate::proto_ceremony
          quorate::proto_request quorate::proto_statement quorate::client_coordinator quorate::client_driver
          quorate::client_home Boost::headers
-  PRIVATE quorate::crypto_frost quorate::proto_ssh quorate::proto_layout quorate::proto_record
+  PRIVATE quorate::crypto_frost quorate::platform_text quorate::proto_ssh quorate::proto_layout quorate::proto_record
           nlohmann_json::nlohmann_json)

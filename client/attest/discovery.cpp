@@ -210,4 +210,10 @@ void Discovery::conclude() {
   tell(std::move(found));
 }
 
+Result<Terms> terms_of(const Found& found, const std::string& profile) {
+  if (found.said.empty() && !found.missing.empty())
+    return tl::unexpected(found.missing.begin()->second);
+  return agree(found.said, profile);
+}
+
 }  // namespace quorate::attest

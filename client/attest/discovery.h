@@ -3,7 +3,7 @@
 // root has changed its epoch.
 //
 //   Discovery discovery(loop, homes, policy, timeout, [&](Found found) {
-//     agree(found.said, profile) …  compose(wish, terms, now_s, entropy) …  Gathering (gather.h)
+//     terms_of(found, profile) …  compose(wish, terms, now_s, entropy) …  Gathering (gather.h)
 //   });
 //
 // A root is found by its key, whatever the policy and the quorum call it.
@@ -41,6 +41,9 @@ struct Found {
   std::vector<NodeTerms> said;           // by the nodes of those
   std::map<std::string, Error> missing;  // threshold roots and nodes without a source, and why
 };
+
+// agree() on what the nodes said. If none said anything, the error is why the first root is missing.
+[[nodiscard]] Result<Terms> terms_of(const Found& found, const std::string& profile);
 
 using QuorumHomes = std::vector<std::shared_ptr<const QuorumHome>>;
 

@@ -1,5 +1,7 @@
 #include "client/attest/terms.h"
 
+#include "platform/text/join.h"
+
 #include <algorithm>
 #include <map>
 #include <set>
@@ -58,9 +60,8 @@ Result<ProfileKey> choose(const Ballot<ProfileKey>& ballot, const std::string& w
     if (support.roots.size() == roots) names.insert(key.first);
   }
   if (names.size() == 1) return *best;
-  std::string list;
-  for (const std::string& name : names) list += (list.empty() ? "" : ", ") + name;
-  return fail(Code::profile_unknown, "several profiles may fit, and one has to be named: " + list);
+  return fail(Code::profile_unknown,
+              "several profiles may fit, and one has to be named: " + join(names));
 }
 
 }  // namespace

@@ -4,6 +4,9 @@ add_subdirectory(sign)
 add_subdirectory(x509_cert)
 add_subdirectory(ssh_cert)
 add_subdirectory(revoke)
+add_subdirectory(trust)
+add_subdirectory(audit)
+add_subdirectory(attest)
 add_subdirectory(status)
 add_subdirectory(root)
 add_subdirectory(dev)
@@ -12,7 +15,7 @@ add_subdirectory(dev)
 quorate_module(client/cli
   SOURCES approve.cpp request.cpp run.cpp
   PUBLIC quorate::client_operations_releases
-         quorate::client_cli_revoke quorate::client_cli_base quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony
+         quorate::client_cli_attest quorate::client_cli_audit quorate::client_cli_revoke quorate::client_cli_trust quorate::client_cli_base quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony
          quorate::proto_ssh quorate::proto_request quorate::proto_statement
          quorate::proto_blame quorate::proto_record quorate::proto_attestation
          quorate::proto_attestation_possession quorate::client_attest quorate::client_audit quorate::client_home

@@ -9,12 +9,16 @@
 #include <CLI/CLI.hpp>
 
 #include "client/cli/agent/agent.h"
+#include "client/cli/attest/attest.h"
+#include "client/cli/audit/audit.h"
 #include "client/cli/base/arguments.h"
 #include "client/cli/dev/dev.h"
+#include "client/cli/revoke/revoke.h"
 #include "client/cli/root/root.h"
 #include "client/cli/sign/sign.h"
 #include "client/cli/ssh_cert/ssh_cert.h"
 #include "client/cli/status/status.h"
+#include "client/cli/trust/trust.h"
 #include "client/cli/x509_cert/x509_cert.h"
 #include "platform/command_line/parse.h"
 #include "version.h"

@@ -37,6 +37,10 @@ Result<HeldTrust> HeldTrust::open(const Home& home) {
   return held;
 }
 
+const TrustChain::Link* HeldTrust::newest_bundle() const {
+  return chain_ && !chain_->links().empty() ? &chain_->links().back() : nullptr;
+}
+
 Path HeldTrust::split_file(int number) const {
   return folder_.folder() / ("split-" + std::to_string(number) + ".json");
 }
@@ -108,7 +112,7 @@ Path HeldTrust::list_aside(const statement::RootId& root) const {
 }
 
 Path HeldTrust::list_of(const statement::RootId& root) const {
-  if (!chain_ || chain_->links().empty()) return folder_.list();
+  if (newest_bundle() == nullptr) return folder_.list();
   const statement::BundleContents& bundle = chain_->links().back().contents;
   return bundle.find(bundle.revocation_root)->root_id() == root ? folder_.list() : list_aside(root);
 }

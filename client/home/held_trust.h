@@ -32,6 +32,8 @@ class HeldTrust {
 
   // None before begin().
   const std::optional<attestation::TrustChain>& chain() const { return chain_; }
+  // Null until the first bundle is taken. It may have expired.
+  const attestation::TrustChain::Link* newest_bundle() const;
   // `usage` where it begins with another bundle already.
   [[nodiscard]] Status begin(const statement::Hash& first);
 

@@ -6,6 +6,7 @@ foreach(module
     releases
     audit
     trust
-    revocation)
+    revocation
+    attest)
   add_subdirectory(${module})
 endforeach()

@@ -2,11 +2,12 @@
 
 #include <algorithm>
 
+#include "client/operations/attest/outcomes.h"
 #include "crypto/base/hex.h"
+#include "platform/text/join.h"
 #include "proto/statement/access_payload.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/dsse.h"
-#include "proto/statement/statement.h"
 #include "proto/statement/to_be_signed.h"
 
 namespace quorate::cli {
@@ -15,55 +16,18 @@ using attest::RootOutcome;
 
 namespace {
 
-std::string roots_that_are(const attest::Gathered& gathered, RootOutcome::Kind kind) {
-  std::string out;
-  for (const RootOutcome& root : gathered.roots) {
-    if (root.kind == kind) out += (out.empty() ? "" : ", ") + root.root;
+// Where it is this home that is behind, and not the attestation that is wrong.
+std::string next_step(const attestation::Decision& decision) {
+  if (decision.is_allowed()) return {};
+  if (decision.reason == attestation::Reason::bundle_old) {
+    return "  next: `quorate trust update` fetches the newest trust bundle; an attestation that "
+           "names an old one is made anew\n";
   }
-  return out;
-}
-
-// The nodes of a quorum that agreed, or the one whose word it is.
-std::string signers_of(const RootOutcome& root) {
-  std::string out;
-  for (const coordinator::NodeReport& node : root.nodes) {
-    const bool has_approved = node.verdict && node.verdict->decided() != nullptr &&
-                              node.verdict->decided()->decision == record::Decision::approve;
-    if (has_approved) out += (out.empty() ? "" : ", ") + node.name;
+  if (decision.reason == attestation::Reason::revocation_stale) {
+    return "  next: `quorate trust update` fetches the newest revocation list; where that is "
+           "overdue, or there is none, `quorate revoke --renew` makes the next\n";
   }
-  return out;
-}
-
-std::string what_it_did(const RootOutcome& root) {
-  std::string out(attest::name(root.kind));
-  if (root.kind == RootOutcome::Kind::vouched) {
-    const std::string signers = signers_of(root);
-    return signers.empty() ? out : out + " (" + signers + ")";
-  }
-  if (!root.code.empty()) out += ": " + root.code;
-  if (!root.reason.empty()) out += ": " + root.reason;
-  return out;
-}
-
-std::string advice(const attest::Gathered& gathered) {
-  const auto has = [&](std::string_view code) {
-    return std::ranges::any_of(gathered.roots,
-                               [&](const RootOutcome& root) { return root.code == code; });
-  };
-  if (gathered.lacks_only_reach) {
-    return "start the nodes that are missing, or ask their operators; `quorate status` shows them";
-  }
-  if (has(name(Code::unknown_root))) {
-    return "--quorum names the client home of a quorum that has the missing root";
-  }
-  if (has(name(Code::field_not_allowed))) {
-    return "the reason says what the nodes would have written: --sub, --profile, --aud, --res and "
-           "--act change it";
-  }
-  if (has(name(Code::key_unknown))) {
-    return "--vouch names the key of a person who vouches; it may also be in an ssh-agent";
-  }
-  return "ask for what the roots allow, or their operators to change the profile in policy.toml";
+  return {};
 }
 
 Json root_json(const RootOutcome& root) {
@@ -84,17 +48,15 @@ Json root_json(const RootOutcome& root) {
 
 }  // namespace
 
-std::string formatted(const RootOutcome& root) { return root.root + ": " + what_it_did(root); }
-
 std::string formatted(const attest::Gathered& gathered) {
-  std::string out = "vouched for by " + roots_that_are(gathered, RootOutcome::Kind::vouched);
+  std::string out = "vouched for by " + format_vouchers(gathered);
   const auto access = statement::parse_signed_access(gathered.envelope.payload);
   if (access) out += ", until " + statement::utc(access->access.exp);
   out += "\n";
   std::size_t width = 0;
   for (const RootOutcome& root : gathered.roots) width = std::max(width, root.root.size());
   for (const RootOutcome& root : gathered.roots) {
-    out += "  " + padded(root.root, width) + "  " + what_it_did(root) + "\n";
+    out += "  " + padded(root.root, width) + "  " + format_outcome(root) + "\n";
   }
   return out;
 }
@@ -114,19 +76,25 @@ Json json_of(const attest::Gathered& gathered) {
   return out;
 }
 
-CommandError error_of(const attest::Gathered& gathered) {
-  const std::string vouched = roots_that_are(gathered, RootOutcome::Kind::vouched);
-  CommandError out{
-      gathered.lacks_only_reach ? Exit::too_few : Exit::refused,
-      gathered.lacks_only_reach ? std::string(name(Code::too_few_nodes)) : "rule_unmet",
-      "the policy's rule is not met: vouched for by " +
-          (vouched.empty() ? std::string("none of the roots") : vouched + " alone"),
-      advice(gathered)};
-  for (const RootOutcome& root : gathered.roots) {
-    const std::string code = root.code.empty() ? std::string(attest::name(root.kind)) : root.code;
-    out.nodes.push_back({root.root, code, root.reason});
+std::string format_decision(const std::string& file, const attestation::Decision& decision) {
+  std::string out = file + ": ";
+  if (decision.is_allowed()) {
+    out += "holds: " + decision.access->sub_id + " may " + decision.access->act + " " +
+           decision.access->res + " until " + statement::utc(decision.access->exp) + "\n";
+  } else {
+    out +=
+        "denied: " + std::string(attestation::name(decision.reason)) + ": " + decision.why + "\n";
   }
-  return out;
+  std::size_t width = 0;
+  for (const attestation::RootReport& root : decision.roots) {
+    width = std::max(width, root.name.size());
+  }
+  for (const attestation::RootReport& root : decision.roots) {
+    out += "  " + padded(root.name, width) + "  " +
+           (root.vouched ? "vouches" : "does not vouch: " + root.why) + "\n";
+  }
+  if (!decision.not_checked.empty()) out += "  not checked: " + join(decision.not_checked) + "\n";
+  return out + next_step(decision);
 }
 
 }  // namespace quorate::cli

@@ -1,19 +1,17 @@
-// What came of an attestation, for people and programs.
+// The results of `quorate attest` and `quorate verify`, as text and as JSON.
 
 #pragma once
 
 #include "client/attest/gather.h"
 #include "client/cli/base/console.h"
+#include "proto/attestation/decision.h"
 
 namespace quorate::cli {
 
-// `eu: refused: requester_not_allowed: …`
-std::string formatted(const attest::RootOutcome& root);
-// `vouched for by eu and us, until …`, and a line for each root.
+// `vouched for by eu, us, until …`, and a line for each root.
 std::string formatted(const attest::Gathered& gathered);
 Json json_of(const attest::Gathered& gathered);
 
-// Of one that is not enough: who refused, and why.
-CommandError error_of(const attest::Gathered& gathered);
+std::string format_decision(const std::string& file, const attestation::Decision& decision);
 
 }  // namespace quorate::cli

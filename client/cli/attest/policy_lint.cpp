@@ -1,6 +1,6 @@
 // quorate policy lint: what a gateway's policy means, and what any single compromise could do.
 
-#include "client/operations/attest/access_policy.h"
+#include "client/cli/attest/attest.h"
 #include "proto/attestation/lint.h"
 
 namespace quorate::cli {
@@ -25,12 +25,6 @@ CommandResult<std::vector<attestation::SoleIssuer>> leans_of(
   return out;
 }
 
-Json json_of_sets(const std::vector<std::set<std::string>>& sets) {
-  Json out = Json::array();
-  for (const std::set<std::string>& set : sets) out.push_back(set);
-  return out;
-}
-
 CommandResult<Exit> lint_policy(const LintArguments& arguments, const Common& common,
                                 const Console& console) {
   QUORATE_TRY(const LoadedPolicy loaded, load_policy(arguments.policy, common));
@@ -45,10 +39,10 @@ CommandResult<Exit> lint_policy(const LintArguments& arguments, const Common& co
                  {{"fewest", lint.fewest},
                   {"single_roots", lint.single_roots},
                   {"single_operators", lint.single_operators},
-                  {"pairs", json_of_sets(lint.pairs)},
-                  {"operator_pairs", json_of_sets(lint.operator_pairs)},
+                  {"pairs", lint.pairs},
+                  {"operator_pairs", lint.operator_pairs},
                   {"indispensable", lint.indispensable},
-                  {"smallest", json_of_sets(lint.smallest)},
+                  {"smallest", lint.smallest},
                   {"complete", lint.complete == attestation::Lint::Complete::yes},
                   {"notes", lint.notes}});
   return Exit::done;

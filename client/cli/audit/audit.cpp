@@ -1,45 +1,17 @@
-// quorate audit: the nodes' ledgers, copied to this disk, checked and read.
-
 #include "client/cli/audit/audit.h"
+
+#include <algorithm>
+
 #include "client/cli/audit/format_audit.h"
 #include "client/cli/status/blame.h"
-#include "client/operations/audit/ledgers.h"
+#include "client/operations/audit/find_records.h"
+#include "client/operations/signing/saved_request.h"
+#include "crypto/base/hex.h"
+#include "proto/statement/describe.h"
+#include "proto/statement/release.h"
 
 namespace quorate::cli {
 namespace {
-
-std::string format_pull(const PullReport& report) {
-  std::string out = formatted(report.findings);
-  for (const PulledNode& node : report.nodes) {
-    out += node.node + ": ";
-    if (node.problem) {
-      out += formatted(*node.problem) + "; " + std::to_string(node.size) + " records are here\n";
-      continue;
-    }
-    out += std::to_string(node.size) + " records, " + std::to_string(node.grown) + " of them new";
-    if (!node.cosigned_by.empty()) {
-      out += "; cosigned by";
-      for (const std::string& name : node.cosigned_by) out += " " + name;
-    }
-    out += "\n";
-    for (const std::string& note : node.notes) out += "  " + note + "\n";
-  }
-  return out;
-}
-
-Json pull_json(const PullReport& report) {
-  Json nodes = Json::array();
-  for (const PulledNode& node : report.nodes) {
-    Json json = {{"name", node.node},   {"size", node.size},
-                 {"new", node.grown},   {"cosigned_by", node.cosigned_by},
-                 {"notes", node.notes}, {"trouble", nullptr}};
-    if (node.problem) {
-      json["trouble"] = {{"code", node.problem->code}, {"reason", node.problem->reason}};
-    }
-    nodes.push_back(std::move(json));
-  }
-  return {{"nodes", nodes}, {"findings", json_of(report.findings)}};
-}
 
 // Findings come first; then a node that would not, or could not, show its ledger.
 Exit exit_of_pull(const PullReport& report) {
@@ -58,8 +30,80 @@ Exit exit_of_pull(const PullReport& report) {
 CommandResult<Exit> pull(const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const PullReport report, pull_ledgers(client));
-  console.result(format_pull(report), pull_json(report));
+  console.result(formatted(report), json_of(report));
   return exit_of_pull(report);
+}
+
+CommandResult<Exit> run_verify(const Common& common, const Console& console) {
+  QUORATE_TRY(const Client client, Client::open(common, console));
+  QUORATE_TRY(const Verification verification, verify_ledgers(client));
+  console.result(formatted(verification), json_of(verification));
+  return verification.findings.empty() ? Exit::done : Exit::refused;
+}
+
+CommandResult<Exit> show_records(const RecordFilter& filter, const Common& common,
+                                 const Console& console) {
+  struct Line {
+    std::uint64_t time_ms;
+    std::string words;
+    Json json;
+  };
+  std::vector<Line> lines;
+  const bool wants_json = console.style() == Style::json;
+  QUORATE_TRY(const Client client, Client::open(common, console));
+  QUORATE_CHECK(find_records(client, filter, [&](const ReadRecord& read, const RecordNames& names) {
+    lines.push_back({read.record.time_ms, wants_json ? "" : formatted(read, names),
+                     wants_json ? json_of(read, names) : Json()});
+  }));
+  std::ranges::stable_sort(lines, {}, &Line::time_ms);
+  std::string words;
+  Json list = Json::array();
+  for (Line& line : lines) {
+    words += line.words;
+    if (wants_json) list.push_back(std::move(line.json));
+  }
+  console.result(words.empty() ? "no such record\n" : words, {{"records", list}});
+  return Exit::done;
+}
+
+CommandResult<Exit> export_records(const RecordFilter& filter, const Common& common,
+                                   const Console& console) {
+  QUORATE_TRY(const Client client, Client::open(common, console));
+  QUORATE_CHECK(find_records(client, filter, [&](const ReadRecord& read, const RecordNames& names) {
+    console.line(json_of(read, names));
+  }));
+  return Exit::done;
+}
+
+struct TraceArguments {
+  Path file;
+  std::optional<Path> of;
+  bool is_offline = false;
+};
+
+CommandResult<Exit> run_trace(const TraceArguments& arguments, const Common& common,
+                              const Console& console) {
+  QUORATE_TRY(Traced artifact, read_traced(arguments.file, arguments.of));
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const Trace trace, trace_artifact(client, std::move(artifact), arguments.is_offline));
+  console.result(formatted(trace), json_of(trace));
+  return trace.conclusion.is_good && trace.findings.empty() ? Exit::done : Exit::refused;
+}
+
+CommandResult<Exit> show_statement(const std::string& id, const Common& common,
+                                   const Console& console) {
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const KeptStatement kept, fetch_statement(client, id));
+  const Fields fields = statement::describe(kept.statement);
+  Json json = {{"request", to_hex(kept.request_id)}, {"node", kept.node}};
+  for (const auto& [field, value] : fields)
+    json["fields"].push_back({{"name", field}, {"value", value}});
+  const statement::Kind kind = kept.statement.kind;
+  const bool is_text = kind >= statement::Kind::apt && kind <= statement::Kind::sums;
+  if (is_text) json["text"] = release_text(kept.statement);
+  console.result(
+      is_text ? std::string(release_text(kept.statement)) : operations::formatted(fields), json);
+  return Exit::done;
 }
 
 void add_pull(CLI::App& audit, Chosen& chosen) {
@@ -86,7 +130,7 @@ void add_verify(CLI::App& audit, Chosen& chosen) {
            *blame);
   choose(command, chosen, add_common(command, Nodes::asked),
          [blame](const Common& common, const Console& console) {
-           return *blame ? verify_blame(**blame, common, console) : verify_ledgers(common, console);
+           return *blame ? verify_blame(**blame, common, console) : run_verify(common, console);
          });
 }
 
@@ -139,7 +183,21 @@ void add_trace(CLI::App& audit, Chosen& chosen) {
       Need::required, arguments->file);
   choose(command, chosen, add_common(command, Nodes::asked),
          [arguments](const Common& common, const Console& console) {
-           return trace(*arguments, common, console);
+           return run_trace(*arguments, common, console);
+         });
+}
+
+void add_statement(CLI::App& audit, Chosen& chosen) {
+  CLI::App& command =
+      add_command(audit, "statement",
+                  "Print what an approved request asked for, such as a Release file or a tag",
+                  "  quorate audit statement 50135357339288d3 >Release");
+  const auto id = std::make_shared<std::string>();
+  add_text(command, {"REQUEST", "the request's id, as `audit show` or `audit trace` prints it"},
+           Need::required, *id);
+  choose(command, chosen, add_common(command, Nodes::asked),
+         [id](const Common& common, const Console& console) {
+           return show_statement(*id, common, console);
          });
 }
 
@@ -155,7 +213,7 @@ void add_audit(CLI::App& program, Chosen& chosen) {
   add_show(audit, chosen);
   add_export(audit, chosen);
   add_trace(audit, chosen);
-  add_audit_statement(audit, chosen);
+  add_statement(audit, chosen);
 }
 
 }  // namespace quorate::cli

@@ -4,7 +4,7 @@
 
 #include "client/cli/base/format_verdict.h"
 #include "crypto/base/hex.h"
-#include "proto/request/request.h"
+#include "platform/text/join.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
@@ -24,12 +24,6 @@ std::string indented(const std::string& text) {
     out += "      " + text.substr(begin, end - begin) + "\n";
     begin = end + 1;
   }
-  return out;
-}
-
-std::string joined(const std::vector<std::string>& texts, std::string_view between) {
-  std::string out;
-  for (const std::string& text : texts) out += (out.empty() ? "" : std::string(between)) + text;
   return out;
 }
 
@@ -54,10 +48,6 @@ std::string_view event_name(record::CeremonyEvent event) {
   return "unknown";
 }
 
-std::string reason_of(const record::Verdict& verdict, const audit::Texts& texts) {
-  return verdict.reason == record::Hash{} ? "" : audit::name_behind(texts, verdict.reason);
-}
-
 // Of an X.509 certificate whose statement the node kept; else empty.
 std::string names_certified_by(const record::Verdict& verdict, const audit::Texts& texts) {
   const Bytes* const kept = texts.find(verdict.request_id);
@@ -68,16 +58,16 @@ std::string names_certified_by(const record::Verdict& verdict, const audit::Text
 
 // Each kind of record in words.
 struct RecordFormatter {
-  const Meaning& meaning;
+  const RecordNames& meaning;
 
   std::string operator()(const record::Verdict& verdict) const {
     const Persons persons = persons_of(verdict, meaning.texts);
     std::string out = std::string(name(verdict.decision)) + "  " +
-                      root_name(meaning, verdict.root_id) + "  " + title(verdict.kind);
+                      root_name(meaning.roots, verdict.root_id) + "  " + title(verdict.kind);
     if (const std::string names = names_certified_by(verdict, meaning.texts); !names.empty())
       out += " for " + names;
-    if (!persons.asked.empty()) out += ", asked by " + joined(persons.asked, ", ");
-    if (!persons.approved.empty()) out += ", approved by " + joined(persons.approved, ", ");
+    if (!persons.asked.empty()) out += ", asked by " + join(persons.asked);
+    if (!persons.approved.empty()) out += ", approved by " + join(persons.approved);
     out += ", request " + shortened(verdict.request_id);
     if (verdict.code != 0) {
       out += ": " + code_name(verdict.code) + ": " + reason_of(verdict, meaning.texts);
@@ -105,7 +95,7 @@ struct RecordFormatter {
 };
 
 struct ToJson {
-  const Meaning& meaning;
+  const RecordNames& meaning;
 
   Json operator()(const record::Verdict& verdict) const {
     const Persons persons = persons_of(verdict, meaning.texts);
@@ -115,7 +105,7 @@ struct ToJson {
                  {"name", code_name(verdict.code)},
                  {"reason", reason_of(verdict, meaning.texts)},
                  {"request", to_hex(verdict.request_id)},
-                 {"root", root_name(meaning, verdict.root_id)},
+                 {"root", root_name(meaning.roots, verdict.root_id)},
                  {"root_id", to_hex(verdict.root_id)},
                  {"epoch", verdict.epoch},
                  {"kind", title(verdict.kind)},
@@ -159,10 +149,6 @@ struct ToJson {
   }
 };
 
-void add_once(std::vector<std::string>& names, std::string name) {
-  if (std::ranges::find(names, name) == names.end()) names.push_back(std::move(name));
-}
-
 }  // namespace
 
 std::string formatted(const std::vector<audit::Finding>& findings) {
@@ -200,27 +186,13 @@ Json json_of(const std::vector<audit::Finding>& findings) {
   return list;
 }
 
-Persons persons_of(const record::Verdict& verdict, const audit::Texts& texts) {
-  Persons persons;
-  for (const record::SeenEvidence& evidence : verdict.evidence) {
-    auto& names = evidence.type == request::approval ? persons.approved : persons.asked;
-    add_once(names, audit::name_behind(texts, evidence.person));
-  }
-  return persons;
-}
-
-std::string root_name(const Meaning& meaning, const record::Hash& root_id) {
-  const auto found = meaning.roots.find(root_id);
-  return found == meaning.roots.end() ? to_hex(root_id) : found->second;
-}
-
-std::string formatted(const ReadRecord& read, const Meaning& meaning) {
+std::string formatted(const ReadRecord& read, const RecordNames& meaning) {
   return statement::utc(read.record.time_ms / 1000) + "  " + read.node + " " +
          std::to_string(read.index) + "  " +
          std::visit(RecordFormatter{meaning}, read.record.body) + "\n";
 }
 
-Json json_of(const ReadRecord& read, const Meaning& meaning) {
+Json json_of(const ReadRecord& read, const RecordNames& meaning) {
   Json json = {{"node", read.node}, {"index", read.index}, {"time_ms", read.record.time_ms}};
   json.update(std::visit(ToJson{meaning}, read.record.body));
   return json;

@@ -108,13 +108,5 @@ void add_foreign_flags(CLI::App& command, const std::vector<ForeignFlag>& flags)
 
 void add_request(CLI::App& program, Chosen& chosen);
 void add_approve(CLI::App& program, Chosen& chosen);
-void add_audit(CLI::App& program, Chosen& chosen);
-void add_attest(CLI::App& program, Chosen& chosen);
-void add_verification(CLI::App& program, Chosen& chosen);
-void add_policy_lint(CLI::App& program, Chosen& chosen);
-void add_revoke(CLI::App& program, Chosen& chosen);
-void add_krl(CLI::App& program, Chosen& chosen);
-void add_trust(CLI::App& program, Chosen& chosen);
-void add_trust_making(CLI::App& trust, Chosen& chosen);
 
 }  // namespace quorate::cli

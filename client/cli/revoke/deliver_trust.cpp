@@ -28,10 +28,4 @@ CommandResult<Exit> deliver_trust(Client& client, const Console& console,
   return Exit::done;
 }
 
-void add_copy(CLI::App& command, std::optional<Path>& to) {
-  add_path(command,
-           {"--to", "write the folder that gateways, web servers and sshd hosts read, too", "DIR"},
-           to);
-}
-
 }  // namespace quorate::cli

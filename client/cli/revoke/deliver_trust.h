@@ -12,7 +12,4 @@ namespace quorate::cli {
                                                 const statement::Statement& statement,
                                                 const Signature& signature, const Path& target);
 
-// --to
-void add_copy(CLI::App& command, std::optional<Path>& to);
-
 }  // namespace quorate::cli

@@ -1,25 +1,17 @@
-// quorate trust init, show, update, verify: which roots there are, by a chain of signed bundles.
+#include "client/cli/trust/trust.h"
 
 #include <algorithm>
 
-#include "client/cli/revoke/deliver_trust.h"
-#include "client/operations/signing/crl_files.h"
-#include "client/operations/trust/trust_sync.h"
+#include "client/cli/base/signing.h"
+#include "client/operations/trust/follow_trust.h"
+#include "client/operations/trust/propose_bundle.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/describe.h"
 
 namespace quorate::cli {
 namespace {
 
-using attestation::TrustChain;
 using home::HeldTrust;
-
-struct TrustArguments {
-  std::string sha256;
-  std::optional<Path> from;
-  std::optional<Path> to;
-  std::optional<Path> file;
-};
 
 std::string type_name(const statement::TrustRoot& root) {
   using Type = statement::TrustRoot::Type;
@@ -53,14 +45,11 @@ std::string format_list(const HeldTrust& held, const statement::BundleContents& 
          (next > now_s() ? ", valid until " : ", OVERDUE since ") + statement::utc(next) + "\n";
 }
 
-struct Shown {
-  std::string words;
-  Json json;
-  Exit exit;
-};
-
-// Exit::refused where gateways that go by it let nobody in.
-Shown shown(const HeldTrust& held, const TrustChain::Link& link) {
+// Returns Exit::refused if a gateway with this bundle and list would let nobody in.
+CommandResult<Exit> show_trust(const CommandResult<HeldTrust>& trust, const Console& console) {
+  if (!trust) return tl::unexpected(trust.error());
+  const HeldTrust& held = *trust;
+  const attestation::TrustChain::Link& link = *held.newest_bundle();
   const statement::BundleContents& bundle = link.contents;
   const bool has_expired = bundle.expires <= now_s();
   const bool has_list = held.lists() && held.lists()->number() > 0;
@@ -79,192 +68,219 @@ Shown shown(const HeldTrust& held, const TrustChain::Link& link) {
                      {"key", root.key ? root.key->fingerprint() : root.issuer}});
   }
   words += format_list(held, bundle);
-  Json json = {{"version", bundle.version},
-               {"sha256", to_hex(link.hash)},
-               {"issued", bundle.issued},
-               {"expires", bundle.expires},
-               {"expired", has_expired},
-               {"roots", roots},
-               {"revocation",
-                {{"list", bundle.revocation_list},
-                 {"root", bundle.revocation_root},
-                 {"number", has_list ? held.lists()->number() : 0},
-                 {"overdue", is_overdue}}}};
-  return {std::move(words), std::move(json),
-          has_expired || is_overdue ? Exit::refused : Exit::done};
+  const Json json = {{"version", bundle.version},
+                     {"sha256", to_hex(link.hash)},
+                     {"issued", bundle.issued},
+                     {"expires", bundle.expires},
+                     {"expired", has_expired},
+                     {"roots", roots},
+                     {"revocation",
+                      {{"list", bundle.revocation_list},
+                       {"root", bundle.revocation_root},
+                       {"number", has_list ? held.lists()->number() : 0},
+                       {"overdue", is_overdue}}}};
+  console.result(words, json);
+  return has_expired || is_overdue ? Exit::refused : Exit::done;
 }
 
-// The list counts while the bundle does; what stands in an expired one is shown all the same.
-CommandResult<Exit> report(HeldTrust& held, const Console& console) {
-  QUORATE_CHECK(check_has_chain(held));
-  const CommandResult<const statement::TrustRoot*> followed = follow_bundle(held);
-  if (!followed && followed.error().code != "bundle_expired") {
-    return tl::unexpected<CommandError>(followed.error());
-  }
-  const Shown out = shown(held, held.chain()->links().back());
-  console.result(out.words, out.json);
-  return out.exit;
-}
-
-// From a folder, or from the nodes; those that are behind are brought what they lack.
-CommandResult<Done> fetch(const TrustArguments& arguments, const Common& common,
-                          const Console& console, HeldTrust& held) {
-  if (arguments.from) return take_folder(console, held, home::TrustFolder(*arguments.from));
-  QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_CHECK(sync_bundles(client, held));
-  const CommandResult<const statement::TrustRoot*> root = follow_bundle(held);
-  if (!root) return Done{};  // the report says why
-  const auto id = (*root)->root_id();
-  if (id) QUORATE_CHECK(sync_lists(client, held, *id));
-  return Done{};
-}
-
-// CRLs come from --from alone: nodes keep none.
-CommandResult<Done> copy_folders(const TrustArguments& arguments, const Common& common,
-                                 const Console& console, const HeldTrust& held) {
-  QUORATE_CHECK(write_copy(held, arguments.to));
-  QUORATE_TRY(const home::Home home,
-              home::Home::locate(common.home, home::Environment::of_process()));
-  QUORATE_TRY(const auto roots, home::KnownRoots(home).list());
-  if (arguments.from)
-    QUORATE_CHECK(
-        copy_crls({home::TrustFolder(*arguments.from), held.folder()}, roots, held, console));
-  if (arguments.to)
-    QUORATE_CHECK(
-        copy_crls({held.folder(), home::TrustFolder(*arguments.to)}, roots, held, console));
-  return Done{};
-}
-
-CommandResult<Exit> init(const TrustArguments& arguments, const Common& common,
-                         const Console& console) {
-  const auto hash = from_hex_exactly<32>(arguments.sha256);
-  if (!hash) {
-    return usage("--sha256 has 64 hex digits, and is the hash of a trust bundle's payload",
-                 "`quorate trust show` prints it where the bundle is known already");
-  }
-  QUORATE_TRY(HeldTrust held, open_held(common));
-  const bool is_new = !held.chain();
-  QUORATE_CHECK(held.begin(*hash));
-  if (const CommandResult<Done> fetched = fetch(arguments, common, console, held); !fetched) {
-    // A hash that nobody knows must not stand in the way of the right one.
-    std::error_code ignored;
-    const bool is_empty = held.chain()->links().empty() && !held.chain()->split();
-    if (is_new && is_empty) std::filesystem::remove(held.folder().folder() / "first", ignored);
-    return tl::unexpected<CommandError>(fetched.error());
-  }
-  QUORATE_CHECK(copy_folders(arguments, common, console, held));
-  return report(held, console);
-}
-
-CommandResult<Exit> update(const TrustArguments& arguments, const Common& common,
-                           const Console& console) {
-  QUORATE_TRY(HeldTrust held, open_held(common));
-  QUORATE_CHECK(check_has_chain(held));
-  QUORATE_CHECK(fetch(arguments, common, console, held));
-  QUORATE_CHECK(copy_folders(arguments, common, console, held));
-  return report(held, console);
-}
-
-CommandResult<Exit> show_trust(const Common& common, const Console& console) {
-  QUORATE_TRY(HeldTrust held, open_held(common));
-  return report(held, console);
-}
-
-// Whether a bundle or a list is what its file says, by the chain of this home. Changes nothing.
-CommandResult<Exit> verify(const TrustArguments& arguments, const Common& common,
-                           const Console& console) {
-  QUORATE_TRY(HeldTrust held, open_held(common));
-  QUORATE_CHECK(follow_bundle(held));
-  const auto bundle = home::read_envelope(*arguments.file, attestation::bundle_form);
-  if (bundle) {
-    TrustChain chain = *held.chain();
-    const auto taken = chain.take(*bundle);
-    if (!taken) return command_error(taken.error(), "`quorate trust update` fetches those between");
-    const bool is_next = *taken == TrustChain::Taken::taken;
-    console.result(arguments.file->string() +
-                       (is_next ? ": the next trust bundle, signed as it must be\n"
-                                : ": a trust bundle of the chain that this client follows\n"),
-                   {{"kind", "bundle"}, {"holds", true}, {"known", !is_next}});
+CommandResult<Exit> verify_file(const Path& path, const Common& common, const Console& console) {
+  QUORATE_TRY(const VerifiedTrustFile file, verify_trust_file(common, path));
+  if (file.is_bundle) {
+    console.result(
+        path.string() + (file.is_known ? ": a trust bundle of the chain that this client follows\n"
+                                       : ": the next trust bundle, signed as it must be\n"),
+        {{"kind", "bundle"}, {"holds", true}, {"known", file.is_known}});
     return Exit::done;
   }
-  QUORATE_TRY(const attestation::Envelope list,
-              home::read_envelope(*arguments.file, attestation::revocation_form));
-  attestation::HeldLists lists = *held.lists();
-  QUORATE_TRY(const auto taken, lists.take(list));
-  const bool is_older = taken == attestation::HeldLists::Taken::older;
-  const bool is_overdue = !is_older && lists.contents().back().next_update <= now_s();
-  console.result(
-      arguments.file->string() + ": a revocation list of the root that counts" +
-          (is_older ? ", OLDER than the one that is held here\n"
-                    : (is_overdue ? ", OVERDUE\n" : "\n")),
-      {{"kind", "revocation"}, {"holds", true}, {"older", is_older}, {"overdue", is_overdue}});
-  return is_older || is_overdue ? Exit::refused : Exit::done;
+  std::string words = path.string() + ": a revocation list of the root that counts";
+  if (file.is_older) words += ", OLDER than the one that is held here";
+  if (file.is_overdue) words += ", OVERDUE";
+  console.result(words + "\n", {{"kind", "revocation"},
+                                {"holds", true},
+                                {"older", file.is_older},
+                                {"overdue", file.is_overdue}});
+  return file.is_older || file.is_overdue ? Exit::refused : Exit::done;
 }
 
-void add_from(CLI::App& command, std::optional<Path>& from) {
-  add_path(command,
-           {"--from",
-            "read this trust folder (docs/reference/lists-and-bundles.md), and ask no node", "DIR"},
-           from);
+Exit show_published(const PublishedBundle& bundle, const Console& console) {
+  const std::string hash = to_hex(bundle.hash);
+  console.result("trust bundle " + std::to_string(bundle.version) + " holds, and " +
+                     std::to_string(bundle.holders) + " nodes have it\n  sha256 " + hash +
+                     "\nClients that follow this chain get it with `quorate trust update`. New "
+                     "clients run\n  quorate trust init --sha256 " +
+                     hash + "\n",
+                 {{"version", bundle.version},
+                  {"sha256", hash},
+                  {"holders", bundle.holders},
+                  {"written", bundle.file.string()}});
+  return Exit::done;
+}
+
+struct BundleArguments {
+  BundleParams params;
+  std::optional<Path> output;
+  bool is_forced = false;
+  bool is_confirmed = false;
+};
+
+CommandResult<Exit> run_propose(const BundleArguments& arguments, const Common& common,
+                                const Console& console) {
+  QUORATE_TRY(Client client, Client::open(common, console));
+  const Path output =
+      arguments.output.value_or(Path(arguments.params.file).replace_extension(".json"));
+  QUORATE_TRY(const PublishedBundle bundle,
+              propose_bundle(client, arguments.params, output,
+                             arguments.is_forced ? Overwrite::yes : Overwrite::no));
+  return show_published(bundle, console);
+}
+
+CommandResult<Exit> run_sign(const BundleArguments& arguments, const Common& common,
+                             const Console& console) {
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const PublishedBundle bundle,
+              sign_bundle(client, arguments.params, arguments.is_confirmed));
+  return show_published(bundle, console);
+}
+
+CommandResult<Exit> run_draft(const Common& common, const Console& console) {
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const std::string text, draft_bundle(client));
+  console.result(text, {{"draft", text}});
+  return Exit::done;
+}
+
+struct UpdateArguments {
+  TrustUpdate params;
+  std::string sha256;
+};
+
+CommandResult<Exit> run_init(const UpdateArguments& arguments, const Common& common,
+                             const Console& console) {
+  const auto hash = from_hex_exactly<32>(arguments.sha256);
+  if (!hash) {
+    return usage("--sha256 must be the hash of a trust bundle's payload, in 64 hex digits",
+                 "`quorate trust show` prints it on a client that has the bundle");
+  }
+  return show_trust(
+      update_trust(common, console, {*hash, arguments.params.from, arguments.params.to}), console);
+}
+
+void add_folders(CLI::App& command, TrustUpdate& params) {
+  add_path(command, {"--from", "read this trust folder instead of asking the nodes", "DIR"},
+           params.from);
+  add_copy(command, params.to);
 }
 
 void add_init(CLI::App& trust, Chosen& chosen) {
   CLI::App& command = add_command(
-      trust, "init", "Follow the trust bundles that begin with one whose hash you were given",
+      trust, "init", "Start following trust bundles, from one whose hash you were given",
       "  quorate trust init --sha256 5f0c11d2e45b6730...\n"
-      "  the hash comes from somebody who follows them already: `quorate trust show`");
+      "  Somebody who already follows them gets the hash from `quorate trust show`.");
   const auto common = add_common(command, Nodes::asked);
-  const auto arguments = std::make_shared<TrustArguments>();
-  add_text(command, {"--sha256", "of the first bundle to trust", "HASH"}, Need::required,
+  const auto arguments = std::make_shared<UpdateArguments>();
+  add_text(command, {"--sha256", "the hash of the first bundle to trust", "HASH"}, Need::required,
            arguments->sha256);
-  add_from(command, arguments->from);
-  add_copy(command, arguments->to);
+  add_folders(command, arguments->params);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return init(*arguments, all, console);
+    return run_init(*arguments, all, console);
   });
 }
 
 void add_update(CLI::App& trust, Chosen& chosen) {
-  CLI::App& command =
-      add_command(trust, "update",
-                  "Fetch the newest bundle and revocation list, and bring them to who is behind",
-                  "  quorate trust update --to /srv/www/quorate");
+  CLI::App& command = add_command(
+      trust, "update",
+      "Fetch the newest bundle and revocation list, and send them to nodes that lack them",
+      "  quorate trust update --to /srv/www/quorate");
   const auto common = add_common(command, Nodes::asked);
-  const auto arguments = std::make_shared<TrustArguments>();
-  add_from(command, arguments->from);
-  add_copy(command, arguments->to);
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return update(*arguments, all, console);
+  const auto params = std::make_shared<TrustUpdate>();
+  add_folders(command, *params);
+  choose(command, chosen, common, [params](const Common& all, const Console& console) {
+    return show_trust(update_trust(all, console, *params), console);
   });
 }
 
 void add_trust_verify(CLI::App& trust, Chosen& chosen) {
-  CLI::App& command =
-      add_command(trust, "verify", "Whether a bundle or list in a file is to be believed",
-                  "  quorate trust verify /srv/www/quorate/revocation.json");
+  CLI::App& command = add_command(
+      trust, "verify", "Check the signature and age of a bundle or revocation list in a file",
+      "  quorate trust verify /srv/www/quorate/revocation.json");
   const auto common = add_common(command, Nodes::home);
-  const auto arguments = std::make_shared<TrustArguments>();
-  arguments->file.emplace();
-  add_path(command, {"FILE", "a DSSE envelope", "FILE"}, Need::required, *arguments->file);
+  const auto file = std::make_shared<Path>();
+  add_path(command, {"FILE", "the bundle or list, as a DSSE envelope", "FILE"}, Need::required,
+           *file);
+  choose(command, chosen, common, [file](const Common& all, const Console& console) {
+    return verify_file(*file, all, console);
+  });
+}
+
+void add_bundle_signing(CLI::App& command, BundleParams& params) {
+  add_text(command,
+           {"--profile", "the profile in the nodes' policy to use, if several fit", "NAME"},
+           Need::optional, params.profile);
+  add_credentials(command, params.credentials);
+  add_copy(command, params.to);
+}
+
+void add_propose(CLI::App& trust, Chosen& chosen) {
+  CLI::App& command = add_command(
+      trust, "propose", "Turn a draft into the next bundle, have it signed, and publish it",
+      "  quorate trust draft >trust.toml\n"
+      "  quorate trust propose trust.toml");
+  const auto common = add_common(command, Nodes::asked);
+  const auto arguments = std::make_shared<BundleArguments>();
+  add_path(command, {"-o,--output", "write the bundle here instead of DRAFT.json", "OUT"},
+           arguments->output);
+  add_flag(command, {"--force", "overwrite the output file"}, arguments->is_forced);
+  add_path(command, {"DRAFT", "the output of `quorate trust draft`, edited", "DRAFT"},
+           Need::required, arguments->params.file);
+  add_bundle_signing(command, arguments->params);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return verify(*arguments, all, console);
+    return run_propose(*arguments, all, console);
+  });
+}
+
+void add_trust_sign(CLI::App& trust, Chosen& chosen) {
+  CLI::App& command =
+      add_command(trust, "sign", "Sign a proposed bundle with the roots and keys that you have",
+                  "  quorate trust sign trust.json");
+  const auto common = add_common(command, Nodes::asked);
+  const auto arguments = std::make_shared<BundleArguments>();
+  add_path(command, {"FILE", "the file that `quorate trust propose` wrote", "FILE"}, Need::required,
+           arguments->params.file);
+  add_flag(command, {"--yes", "do not ask for confirmation"}, arguments->is_confirmed);
+  add_bundle_signing(command, arguments->params);
+  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
+    return run_sign(*arguments, all, console);
   });
 }
 
 }  // namespace
 
+void add_copy(CLI::App& command, std::optional<Path>& to) {
+  add_path(
+      command,
+      {"--to", "also write this trust folder, for gateways, web servers and sshd hosts", "DIR"},
+      to);
+}
+
 void add_trust(CLI::App& program, Chosen& chosen) {
-  CLI::App& trust =
-      add_group(program, "trust", "Trust bundles: which roots there are, and how long",
-                "  quorate trust draft >trust.toml && quorate trust propose trust.toml\n"
-                "  quorate trust show");
+  CLI::App& trust = add_group(
+      program, "trust", "Make and follow trust bundles, the signed lists of roots to trust",
+      "  quorate trust draft >trust.toml && quorate trust propose trust.toml\n"
+      "  quorate trust show");
   add_init(trust, chosen);
-  CLI::App& show_command = add_command(trust, "show", "The newest bundle that this client follows",
-                                       "  quorate trust show");
-  choose(show_command, chosen, add_common(show_command, Nodes::home), show_trust);
+  CLI::App& show = add_command(trust, "show", "Show the newest bundle that this client has",
+                               "  quorate trust show");
+  choose(show, chosen, add_common(show, Nodes::home),
+         [](const Common& all, const Console& console) {
+           return show_trust(current_trust(all), console);
+         });
   add_update(trust, chosen);
   add_trust_verify(trust, chosen);
-  add_trust_making(trust, chosen);
+  CLI::App& draft = add_command(trust, "draft", "Print a draft of the next bundle, for you to edit",
+                                "  quorate trust draft >trust.toml");
+  choose(draft, chosen, add_common(draft, Nodes::home), run_draft);
+  add_propose(trust, chosen);
+  add_trust_sign(trust, chosen);
 }
 
 }  // namespace quorate::cli

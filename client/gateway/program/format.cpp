@@ -2,14 +2,14 @@
 
 #include <limits>
 
+#include "platform/text/join.h"
 #include "proto/attestation/lint.h"
 
 namespace quorate::gateway {
 namespace {
 
 std::string line_of(const Route& route) {
-  std::string methods;
-  for (const std::string& method : route.methods) methods += (methods.empty() ? "" : ",") + method;
+  const std::string methods = join(route.methods, ",");
   return "  " + (methods.empty() ? "any method" : methods) + " " + route.pattern() + "   takes " +
          route.action + " on " + route.resource + "\n";
 }

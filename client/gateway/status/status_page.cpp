@@ -1,5 +1,6 @@
 #include "client/gateway/status/status_page.h"
 
+#include "platform/text/join.h"
 #include "proto/status/page.h"
 #include "version.h"
 
@@ -10,12 +11,6 @@ std::uint64_t now_ms() {
   const auto since = std::chrono::system_clock::now().time_since_epoch();
   return static_cast<std::uint64_t>(
       std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
-}
-
-std::string joined(const std::set<std::string>& words) {
-  std::string out;
-  for (const std::string& word : words) out += (out.empty() ? "" : ", ") + word;
-  return out;
 }
 
 std::vector<status::Document> documents_of(const TrustState& trust_state) {
@@ -78,7 +73,7 @@ void StatusPage::saw(const Record& record) {
   const bool is_allowed = record.decision.is_allowed();
   count({record.time_s * 1000, is_allowed ? status::Outcome::allowed : status::Outcome::refused,
          is_allowed ? "" : std::string(attestation::name(record.decision.reason)),
-         joined(record.decision.vouched())});
+         join(record.decision.vouched())});
 }
 
 void StatusPage::turned_away() { count({now_ms(), status::Outcome::refused, "unavailable", ""}); }

@@ -8,7 +8,7 @@
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/ssh_key.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 constexpr std::size_t policy_limit = std::size_t{1} << 20;
@@ -20,22 +20,8 @@ constexpr std::array kinds = {std::pair{std::string_view("ssh:"), Kind::ssh},
 
 }  // namespace
 
-void add_policy(CLI::App& command, PolicyFile& policy) {
-  add_path(command, {"--policy", "the gateway's policy: which roots, and how many of them", "P"},
-           Need::required, policy.file);
-  add_bundle(command, policy);
-}
-
-void add_bundle(CLI::App& command, PolicyFile& policy) {
-  add_path(command,
-           {"--bundle",
-            "where the policy lists no roots: a newer trust bundle than `quorate trust show` has",
-            "FILE"},
-           policy.bundle);
-}
-
-CommandResult<home::HeldTrust> trust_for(const PolicyFile& policy, const Common& common) {
-  QUORATE_TRY(home::HeldTrust held, open_held(common));
+CommandResult<home::HeldTrust> trust_for(const PolicyFile& policy, const ClientOptions& options) {
+  QUORATE_TRY(home::HeldTrust held, open_held(options));
   QUORATE_CHECK(check_has_chain(held));
   if (policy.bundle) {
     QUORATE_TRY(const attestation::Envelope envelope,
@@ -52,12 +38,12 @@ CommandResult<home::HeldTrust> trust_for(const PolicyFile& policy, const Common&
   return held;
 }
 
-CommandResult<LoadedPolicy> load_policy(const PolicyFile& policy, const Common& common) {
+CommandResult<LoadedPolicy> load_policy(const PolicyFile& policy, const ClientOptions& options) {
   const std::string name = policy.file.string();
   QUORATE_TRY(const std::string text, home::read_file(policy.file, policy_limit));
   QUORATE_TRY(const bool needs_bundle, attestation::Policy::needs_bundle(text, name));
   if (needs_bundle) {
-    QUORATE_TRY(home::HeldTrust held, trust_for(policy, common));
+    QUORATE_TRY(home::HeldTrust held, trust_for(policy, options));
     QUORATE_TRY(attestation::Policy loaded,
                 attestation::Policy::load(text, name, held.chain()->links().back().contents));
     return LoadedPolicy{std::move(loaded), std::move(held)};
@@ -90,4 +76,4 @@ CommandResult<attestation::HeldKey> read_held_key(const std::string& text) {
   return usage(text + " holds neither an SSH public key nor a certificate: " + key.error().message);
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -1,25 +1,28 @@
-// Attestations that wait for approvals: the profile of some quorum wants a second person's word for
-// its own part. What each root is asked follows from the statement alone, so the approvals count
-// whenever the same statement is brought again.
+// What became of each root in an attestation, and how to go on if too few vouched.
+//
+// A quorum's profile may demand an approval. What each root is asked follows from the statement
+// alone, so approvals that are added to a kept request count when that statement is sent again.
 
 #pragma once
 
 #include "client/attest/gather.h"
-#include "client/cli/base/arguments.h"
-#include "client/home/home.h"
+#include "client/operations/base/client.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
-bool waits_for_approvals(const attest::Gathered& gathered);
+// `vouched (alpha, bravo)`, `refused: requester_not_allowed: …`
+std::string format_outcome(const attest::RootOutcome& root);
+// The names of the roots that vouched: `eu, us`.
+std::string format_vouchers(const attest::Gathered& gathered);
 
-// Keeps the requests, and what has vouched so far, in `requests/` of the home, and says who goes on
-// how. `policy` is the file of --policy.
-[[nodiscard]] CommandResult<CommandError> keep_waiting(const home::Home& home,
+// The error for an attestation that does not meet the rule. If a root waits for approvals, the code
+// is `pending`, and the requests and the attestation so far are kept in `requests/` of the home.
+[[nodiscard]] CommandResult<CommandError> shortfall_of(const home::Home& home,
                                                        const attest::Gathered& gathered,
-                                                       const Path& policy, CommandError problem);
+                                                       const Path& policy_file);
 
-// The approvals that were added to the kept request for this statement, if there is one.
+// The approvals in the kept request for this statement, if there is one.
 [[nodiscard]] Result<std::vector<request::Evidence>> kept_approvals(const home::Home& home,
                                                                     const Bytes& statement);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

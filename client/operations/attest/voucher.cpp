@@ -8,7 +8,7 @@
 #include "proto/ssh_keygen/ssh_keygen.h"
 #include "proto/statement/trust_root.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 Result<Bytes> sign_with_key(const Path& key, ByteView pae) {
@@ -61,4 +61,4 @@ Result<Bytes> Voucher::vouch(const attestation::Root& root, ByteView pae) const 
               "its key " + root.trust.key->fingerprint() + " is not here, nor in an agent");
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

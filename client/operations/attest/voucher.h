@@ -5,10 +5,10 @@
 
 #include <vector>
 
-#include "client/cli/base/signing.h"
+#include "client/operations/signing/request_signature.h"
 #include "proto/attestation/policy.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 class Voucher {
  public:
@@ -24,4 +24,4 @@ class Voucher {
   std::vector<Path> keys_;
 };
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -1,15 +1,14 @@
-// quorate audit show and export: records that were pulled, as words or as JSON lines.
+#include "client/operations/audit/find_records.h"
 
 #include <algorithm>
 #include <charconv>
 
-#include "client/cli/audit/audit.h"
-#include "client/cli/base/format_verdict.h"
-#include "client/cli/audit/format_audit.h"
-#include "client/operations/audit/ledgers.h"
+#include "client/driver/holdings.h"
 #include "client/operations/base/validity.h"
+#include "crypto/base/hex.h"
+#include "proto/statement/release.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 // What a filter means, once.
@@ -52,8 +51,7 @@ CommandResult<std::uint16_t> parse_code(const std::string& text) {
                "docs/reference/protocol.md lists them, with their numbers");
 }
 
-CommandResult<Wanted> parse(const RecordFilter& filter,
-                            const std::map<record::Hash, std::string>& roots) {
+CommandResult<Wanted> parse(const RecordFilter& filter, const RootNames& roots) {
   Wanted wanted;
   if (!filter.who.empty()) wanted.who = filter.who;
   QUORATE_TRY(wanted.since_ms, parse_since(filter.since));
@@ -71,10 +69,6 @@ CommandResult<Wanted> parse(const RecordFilter& filter,
   return wanted;
 }
 
-bool names(const std::vector<std::string>& names, const std::string& who) {
-  return std::ranges::find(names, who) != names.end();
-}
-
 bool fits(const record::Record& record, const Wanted& wanted, const audit::Texts& texts) {
   if (record.time_ms < wanted.since_ms) return false;
   if (!wanted.is_about_verdicts()) return true;
@@ -84,68 +78,70 @@ bool fits(const record::Record& record, const Wanted& wanted, const audit::Texts
   if (wanted.code && verdict->code != *wanted.code) return false;
   if (!wanted.who) return true;
   const Persons persons = persons_of(*verdict, texts);
-  return names(persons.asked, *wanted.who) || names(persons.approved, *wanted.who);
+  return std::ranges::count(persons.asked, *wanted.who) > 0 ||
+         std::ranges::count(persons.approved, *wanted.who) > 0;
 }
 
-struct Line {
-  std::uint64_t time_ms;
-  std::string words;
-  Json json;
-};
-
-using TakeLine = std::function<void(const ReadRecord&, const Meaning&)>;
-
-// Every record that fits, ledger by ledger.
-CommandResult<Done> each_record(const RecordFilter& filter, const Common& common,
-                                const Console& console, const TakeLine& take) {
-  QUORATE_TRY(const Client client, Client::open(common, console));
+// `audit show` writes only the start of an id.
+CommandResult<record::Hash> whole_request_id(const Client& client, const std::string& start) {
+  if (const auto id = from_hex_exactly<32>(start)) return *id;
   QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client));
-  QUORATE_TRY(const auto roots, root_names(client));
-  QUORATE_TRY(const Wanted wanted, parse(filter, roots));
-  if (std::ranges::none_of(replicas, &audit::Replica::is_pulled)) {
-    return command_error(Error{Code::configuration, "no ledger was pulled yet"},
-                         "`quorate audit pull` fetches them");
+  std::set<record::Hash> found;
+  for (const audit::Replica& replica : replicas) {
+    QUORATE_CHECK(read_records(replica, [&](const ReadRecord& read) {
+      const auto* verdict = std::get_if<record::Verdict>(&read.record.body);
+      if (verdict != nullptr && to_hex(verdict->request_id).starts_with(start))
+        found.insert(verdict->request_id);
+    }));
   }
+  if (found.size() == 1) return *found.begin();
+  return usage(std::to_string(found.size()) + " requests in the copies here have such an id",
+               "`quorate audit pull`, and `quorate audit export` has the whole ids");
+}
+
+// No node is believed: the id is the statement's hash.
+bool is_statement_of(const attestation::Envelope& kept, const record::Hash& wanted) {
+  const statement::RequestId id = statement::request_id(kept.payload);
+  return wanted == (kept.signatures.empty()
+                        ? id
+                        : statement::comment_request_id(id, kept.signatures.front().sig));
+}
+
+}  // namespace
+
+CommandResult<Done> find_records(const Client& client, const RecordFilter& filter,
+                                 const TakeMatch& take) {
+  QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client));
+  QUORATE_TRY(const RootNames roots, root_names(client));
+  QUORATE_TRY(const Wanted wanted, parse(filter, roots));
+  QUORATE_CHECK(check_pulled(replicas));
   for (const audit::Replica& replica : replicas) {
     QUORATE_TRY(const audit::Texts texts, texts_of(replica));
-    const Meaning meaning{texts, roots};
     QUORATE_CHECK(read_records(replica, [&](const ReadRecord& read) {
-      if (fits(read.record, wanted, texts)) take(read, meaning);
+      if (fits(read.record, wanted, texts)) take(read, {texts, roots});
     }));
   }
   return Done{};
 }
 
-}  // namespace
-
-CommandResult<Exit> show_records(const RecordFilter& filter, const Common& common,
-                                 const Console& console) {
-  std::vector<Line> lines;
-  const bool wants_json = console.style() == Style::json;
-  QUORATE_CHECK(
-      each_record(filter, common, console, [&](const ReadRecord& read, const Meaning& meaning) {
-        lines.push_back({read.record.time_ms, wants_json ? "" : formatted(read, meaning),
-                         wants_json ? json_of(read, meaning) : Json()});
-      }));
-  std::ranges::stable_sort(lines, {}, &Line::time_ms);
-  std::string words;
-  Json list = Json::array();
-  for (Line& line : lines) {
-    words += line.words;
-    if (wants_json) list.push_back(std::move(line.json));
+CommandResult<KeptStatement> fetch_statement(Client& client, const std::string& id) {
+  QUORATE_TRY(const record::Hash whole, whole_request_id(client, id));
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  auto none = rejection("not_kept", "no node gives the statement of this request",
+                        "nodes keep the statements of approved certificates and releases, except "
+                        "rpm packages, until an operator erases them");
+  const driver::WantedHolding wanted{std::string(statement::kept_statement_type),
+                                     Bytes(whole.begin(), whole.end())};
+  for (const auto& [node, holding] :
+       ask_what_is_held(*quorum, wanted, client.options().timeout())) {
+    if (!holding)
+      none.value().nodes.push_back(
+          {node.name, std::string(name(holding.error().code)), holding.error().message});
+    if (!holding || !holding->envelope || !is_statement_of(*holding->envelope, whole)) continue;
+    QUORATE_TRY(statement::Statement kept, statement::parse(holding->envelope->payload));
+    return KeptStatement{whole, node.name, std::move(kept)};
   }
-  if (words.empty()) words = "no such record\n";
-  console.result(words, {{"records", list}});
-  return Exit::done;
+  return none;
 }
 
-CommandResult<Exit> export_records(const RecordFilter& filter, const Common& common,
-                                   const Console& console) {
-  QUORATE_CHECK(
-      each_record(filter, common, console, [&](const ReadRecord& read, const Meaning& meaning) {
-        console.line(json_of(read, meaning));
-      }));
-  return Exit::done;
-}
-
-}  // namespace quorate::cli
+}  // namespace quorate::operations

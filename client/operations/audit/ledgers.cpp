@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "crypto/base/hex.h"
 #include "proto/record/checkpoint.h"
+#include "proto/request/request.h"
 
 namespace quorate::operations {
 
@@ -45,11 +47,37 @@ CommandResult<std::vector<audit::Replica>> open_replicas(const Client& client) {
   return replicas;
 }
 
-CommandResult<std::map<record::Hash, std::string>> root_names(const Client& client) {
+CommandResult<Done> check_pulled(const std::vector<audit::Replica>& replicas) {
+  if (std::ranges::any_of(replicas, &audit::Replica::is_pulled)) return Done{};
+  return command_error(
+      Error{Code::configuration, "no ledger was pulled yet"},
+      "run `quorate audit pull`; nodes give their ledgers to clients with the role auditor");
+}
+
+CommandResult<RootNames> root_names(const Client& client) {
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> pinned, client.known_roots().list());
-  std::map<record::Hash, std::string> names;
+  RootNames names;
   for (const ceremony::EpochRecord& record : pinned) names.emplace(record.root_id(), record.root);
   return names;
+}
+
+std::string root_name(const RootNames& roots, const record::Hash& root_id) {
+  const auto found = roots.find(root_id);
+  return found == roots.end() ? to_hex(root_id) : found->second;
+}
+
+Persons persons_of(const record::Verdict& verdict, const audit::Texts& texts) {
+  Persons persons;
+  for (const record::SeenEvidence& evidence : verdict.evidence) {
+    auto& names = evidence.type == request::approval ? persons.approved : persons.asked;
+    std::string name = audit::name_behind(texts, evidence.person);
+    if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
+  }
+  return persons;
+}
+
+std::string reason_of(const record::Verdict& verdict, const audit::Texts& texts) {
+  return verdict.reason == record::Hash{} ? "" : audit::name_behind(texts, verdict.reason);
 }
 
 CommandResult<audit::Texts> texts_of(const audit::Replica& replica) {

@@ -1,11 +1,6 @@
-// The nodes' ledgers on this disk, and what is fetched of them.
+// The copies of the nodes' ledgers in the home: pulling them, and reading their records.
 
 #pragma once
-
-#include <functional>
-#include <map>
-#include <string>
-#include <vector>
 
 #include "client/audit/finding.h"
 #include "client/audit/node.h"
@@ -18,16 +13,18 @@ namespace quorate::operations {
 
 audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node);
 
-// The copies of all nodes of the roster, or of --nodes; also of those that were never pulled.
+// One copy for each node that the client asks, including nodes that were never pulled.
 [[nodiscard]] CommandResult<std::vector<audit::Replica>> open_replicas(const Client& client);
+// Fails with `configuration` if all of them are empty.
+[[nodiscard]] CommandResult<Done> check_pulled(const std::vector<audit::Replica>& replicas);
 
 struct PulledNode {
   std::string node;
-  std::uint64_t size = 0;   // records here now
-  std::uint64_t grown = 0;  // by this pull
-  std::vector<std::string> cosigned_by;
-  std::vector<std::string> notes;      // who did not cosign, and why
-  std::optional<NodeOutcome> problem;  // why nothing was pulled
+  std::uint64_t size = 0;   // records in the copy
+  std::uint64_t grown = 0;  // records that this pull added
+  std::vector<std::string> cosigned_by = {};
+  std::vector<std::string> notes = {};      // who did not cosign, and why
+  std::optional<NodeOutcome> problem = {};  // why nothing was pulled
 };
 
 struct PullReport {
@@ -35,14 +32,12 @@ struct PullReport {
   std::vector<audit::Finding> findings;
 };
 
-// Fetches what the ledgers grew by, and has the nodes cosign each other's checkpoints. What is
-// found is kept beside the copies.
+// Fetches the new records of each ledger, and has the nodes cosign each other's checkpoints.
+// Findings are stored beside the copies.
 [[nodiscard]] CommandResult<PullReport> pull_ledgers(Client& client);
-
-// Names of the roots that are pinned here, by their ids.
-[[nodiscard]] CommandResult<std::map<record::Hash, std::string>> root_names(const Client& client);
-
-[[nodiscard]] CommandResult<audit::Texts> texts_of(const audit::Replica& replica);
+// The same, with a warning that begins with `prefix` for each node that could not be pulled.
+[[nodiscard]] CommandResult<std::vector<audit::Finding>> pull_or_warn(Client& client,
+                                                                      const std::string& prefix);
 
 struct ReadRecord {
   std::string node;
@@ -50,8 +45,32 @@ struct ReadRecord {
   record::Record record;
 };
 
-// Every record of the copy, in its order; what is not one is passed over (`audit verify` tells).
+// Calls `take` for every record in order. Skips a leaf that does not decode: verifying reports it.
 using TakeRecord = std::function<void(const ReadRecord&)>;
 [[nodiscard]] Status read_records(const audit::Replica& replica, const TakeRecord& take);
+
+// Records hold only hashes of names and reasons. These are the texts behind them.
+[[nodiscard]] CommandResult<audit::Texts> texts_of(const audit::Replica& replica);
+
+// The names of the pinned roots, by id.
+using RootNames = std::map<record::Hash, std::string>;
+[[nodiscard]] CommandResult<RootNames> root_names(const Client& client);
+// The id in hex if the root is not pinned.
+std::string root_name(const RootNames& roots, const record::Hash& root_id);
+
+// What it takes to put names into a record.
+struct RecordNames {
+  const audit::Texts& texts;
+  const RootNames& roots;
+};
+
+// Who asked and who approved, as the node calls them; `erased` for a name that the node erased.
+struct Persons {
+  std::vector<std::string> asked;
+  std::vector<std::string> approved;
+};
+Persons persons_of(const record::Verdict& verdict, const audit::Texts& texts);
+// Empty if the verdict has none.
+std::string reason_of(const record::Verdict& verdict, const audit::Texts& texts);
 
 }  // namespace quorate::operations

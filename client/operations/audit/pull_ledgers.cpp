@@ -27,10 +27,6 @@ struct Puller {
   PulledNode report;
 };
 
-std::optional<NodeOutcome> problem_for(const std::string& node, const Error& error) {
-  return NodeOutcome{node, std::string(name(error.code)), error.message};
-}
-
 class Pulling {
  public:
   Pulling(Client& client, driver::NodeConnections& quorum, std::vector<Puller> pullers)
@@ -71,7 +67,8 @@ class Pulling {
     const Answers answers = ask(std::move(questions));
     for (std::size_t i = 0; i < asked.size(); ++i) {
       if (const Status taken = take(*asked[i], answers[i]); !taken) {
-        asked[i]->report.problem = problem_for(asked[i]->node.name, taken.error());
+        asked[i]->report.problem = NodeOutcome{
+            asked[i]->node.name, std::string(name(taken.error().code)), taken.error().message};
       }
     }
     return true;
@@ -279,12 +276,19 @@ CommandResult<PullReport> pull_ledgers(Client& client) {
     const home::RosterNode* const node = client.roster().find(replica.node());
     audit::Node who = audit_node(client.roster(), *node);
     audit::Pull pull(who, replica.mark().held);
-    PulledNode report;
-    report.node = who.name;
+    PulledNode report{who.name};
     pullers.push_back(Puller{quorum->find(node->identity), std::move(who), std::move(replica),
                              std::move(pull), now_s(), std::move(report)});
   }
   return Pulling(client, *quorum, std::move(pullers)).run();
+}
+
+CommandResult<std::vector<audit::Finding>> pull_or_warn(Client& client, const std::string& prefix) {
+  QUORATE_TRY(const PullReport report, pull_ledgers(client));
+  for (const PulledNode& node : report.nodes) {
+    if (node.problem) client.observer().warn(prefix + node.node + ": " + formatted(*node.problem));
+  }
+  return report.findings;
 }
 
 }  // namespace quorate::operations

@@ -13,7 +13,7 @@
 #include "proto/x509/read.h"
 #include "proto/x509/subject.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 constexpr std::size_t traced_file_limit = std::size_t{2} * 1024 * 1024;
@@ -158,4 +158,4 @@ CommandResult<Traced> attribute(Traced traced, const std::vector<ceremony::Epoch
       "if its users' tools take it, it is by another key, or by whoever held an imported one");
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -6,13 +6,13 @@
 #include <optional>
 #include <string>
 
-#include "client/cli/base/arguments.h"
+#include "client/operations/base/client.h"
 #include "client/operations/releases/release_signatures.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/record/record.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 struct Traced {
   std::string what;  // `SSH user certificate`, `file signature`
@@ -37,4 +37,4 @@ struct Traced {
 [[nodiscard]] CommandResult<Traced> attribute(Traced traced,
                                               const std::vector<ceremony::EpochRecord>& roots);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -1,36 +1,13 @@
-// quorate audit verify: from the files of this disk alone.
-
-#include <algorithm>
+#include "client/operations/audit/verify_ledgers.h"
 
 #include "client/audit/cosigning.h"
-#include "client/audit/cross_check.h"
-#include "client/audit/ledger_check.h"
 #include "client/audit/receipts.h"
-#include "client/cli/audit/audit.h"
-#include "client/cli/audit/format_audit.h"
 #include "client/home/seen_ledgers.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/audit/root_history.h"
-#include "crypto/base/hex.h"
-#include "proto/statement/describe.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
-
-struct VerifiedLedger {
-  std::string node;
-  std::uint64_t pulled_at_s;
-  audit::Counts counts;
-  std::vector<std::string> cosigned_by;
-};
-
-struct Verification {
-  std::vector<VerifiedLedger> ledgers;
-  std::vector<std::string> missing;  // of which nothing was pulled
-  std::vector<std::string> damaged;  // and those that were left out of the comparison
-  std::vector<audit::Finding> findings;
-  audit::CrossReport across;
-};
 
 class Verifying {
  public:
@@ -39,6 +16,7 @@ class Verifying {
   CommandResult<Verification> run() {
     QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client_));
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, known_epochs(client_));
+    QUORATE_CHECK(check_pulled(replicas));
     for (const audit::Replica& replica : replicas) {
       if (!replica.is_pulled()) {
         out_.missing.push_back(replica.node());
@@ -51,9 +29,7 @@ class Verifying {
       // Without it the finding stands all the same.
       if (const Status added = audit::add_receipts(replica, out_.across.findings); !added) continue;
     }
-    for (audit::Finding& finding : out_.across.findings) {
-      out_.findings.push_back(std::move(finding));
-    }
+    add(std::move(out_.across.findings));
     return std::move(out_);
   }
 
@@ -67,14 +43,12 @@ class Verifying {
     check.finish(replica.mark().held.note);
     verified.counts = check.counts();
     QUORATE_TRY(std::vector<audit::Finding> earlier, replica.contradictions());
-    for (audit::Finding& finding : earlier) out_.findings.push_back(std::move(finding));
+    add(std::move(earlier));
     if (!read || check.frontier() != replica.mark().held.frontier) {
       find_damage(replica, read);
       return Done{};
     }
-    for (audit::Finding& finding : check.take_findings()) {
-      out_.findings.push_back(std::move(finding));
-    }
+    add(check.take_findings());
     witnesses_.push_back({check.node(), replica.mark().pulled_at_s, check.approved(),
                           check.shared(), check.latest_ms()});
     out_.ledgers.push_back(std::move(verified));
@@ -105,6 +79,10 @@ class Verifying {
                                     " of " + std::to_string(size) + " records");
       }
     }
+  }
+
+  void add(std::vector<audit::Finding> findings) {
+    for (audit::Finding& finding : findings) out_.findings.push_back(std::move(finding));
   }
 
   void find(audit::Kind kind, const std::string& node, std::string what,
@@ -159,91 +137,8 @@ class Verifying {
   std::vector<audit::Witness> witnesses_;
 };
 
-std::string joined(const std::vector<std::string>& texts) {
-  std::string out;
-  for (const std::string& text : texts) out += (out.empty() ? "" : ", ") + text;
-  return out.empty() ? "nobody" : out;
-}
-
-std::string format_verification(const Verification& verification) {
-  std::string out = formatted(verification.findings);
-  for (const VerifiedLedger& ledger : verification.ledgers) {
-    const audit::Counts& counts = ledger.counts;
-    out += ledger.node + ": " + std::to_string(counts.records) + " records (" +
-           std::to_string(counts.approved) + " approved, " + std::to_string(counts.refused) +
-           " refused, " + std::to_string(counts.pending) + " pending, " +
-           std::to_string(counts.refused_unrecorded) + " refused without a record), " +
-           std::to_string(counts.starts) + " starts, " + std::to_string(counts.crashes) +
-           " of them after a crash; cosigned by " + joined(ledger.cosigned_by) + "; pulled " +
-           statement::utc(ledger.pulled_at_s) + "\n";
-  }
-  for (const std::string& node : verification.missing) {
-    out += node + ": nothing was pulled, so nothing is known of it\n";
-  }
-  const audit::CrossReport& across = verification.across;
-  out += std::to_string(across.settled) + " requests stand in enough ledgers\n";
-  for (const audit::Unsettled& one : across.unsettled) {
-    out += "  request " + to_hex(one.request_id) + " for " + one.root + ": so far in " +
-           std::to_string(one.approved) + " of " + std::to_string(one.needed) + "\n";
-  }
-  if (across.unknown_roots > 0) {
-    out += std::to_string(across.unknown_roots) +
-           " requests are of roots that are not pinned here: `quorate root list` pins them\n";
-  }
-  if (across.unknown_epochs > 0) {
-    out += std::to_string(across.unknown_epochs) +
-           " requests are NOT COUNTED, since the members of their epochs are not known here: "
-           "`quorate audit pull` fetches them from nodes that were members then\n";
-  }
-  const std::size_t found = verification.findings.size();
-  return out + (found == 0 ? "nothing wrong was found\n"
-                           : std::to_string(found) + (found == 1 ? " thing is" : " things are") +
-                                 " wrong: see FOUND above\n");
-}
-
-Json verification_json(const Verification& verification) {
-  Json ledgers = Json::array();
-  for (const VerifiedLedger& ledger : verification.ledgers) {
-    const audit::Counts& counts = ledger.counts;
-    ledgers.push_back({{"node", ledger.node},
-                       {"records", counts.records},
-                       {"approved", counts.approved},
-                       {"refused", counts.refused},
-                       {"pending", counts.pending},
-                       {"refused_without_record", counts.refused_unrecorded},
-                       {"starts", counts.starts},
-                       {"crashes", counts.crashes},
-                       {"cosigned_by", ledger.cosigned_by},
-                       {"pulled", ledger.pulled_at_s}});
-  }
-  Json unsettled = Json::array();
-  for (const audit::Unsettled& one : verification.across.unsettled) {
-    unsettled.push_back({{"request", to_hex(one.request_id)},
-                         {"root", one.root},
-                         {"approved", one.approved},
-                         {"needed", one.needed}});
-  }
-  return {{"findings", json_of(verification.findings)},
-          {"ledgers", ledgers},
-          {"missing", verification.missing},
-          {"damaged", verification.damaged},
-          {"settled", verification.across.settled},
-          {"unsettled", unsettled},
-          {"of_unknown_epochs", verification.across.unknown_epochs},
-          {"of_unknown_roots", verification.across.unknown_roots}};
-}
-
 }  // namespace
 
-CommandResult<Exit> verify_ledgers(const Common& common, const Console& console) {
-  QUORATE_TRY(const Client client, Client::open(common, console));
-  QUORATE_TRY(const Verification verification, Verifying(client).run());
-  if (verification.ledgers.empty() && verification.damaged.empty()) {
-    return command_error(Error{Code::configuration, "no ledger was pulled yet"},
-                         "`quorate audit pull` fetches them");
-  }
-  console.result(format_verification(verification), verification_json(verification));
-  return verification.findings.empty() ? Exit::done : Exit::refused;
-}
+CommandResult<Verification> verify_ledgers(const Client& client) { return Verifying(client).run(); }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

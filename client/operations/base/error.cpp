@@ -55,6 +55,11 @@ tl::unexpected<CommandError> command_error(Error error, std::string next) {
                                                    std::move(error.message), std::move(next)});
 }
 
+tl::unexpected<CommandError> rejection(std::string code, std::string what, std::string next) {
+  return tl::unexpected(
+      CommandError{Exit::refused, std::move(code), std::move(what), std::move(next)});
+}
+
 tl::unexpected<CommandError> usage(std::string what, std::string next) {
   return command_error(Error{Code::usage, std::move(what)}, std::move(next));
 }

@@ -55,6 +55,9 @@ tl::unexpected<CommandError> command_error(Error error, std::string next = {});
 // The command line itself is wrong.
 tl::unexpected<CommandError> usage(std::string what, std::string next = {});
 
+// Exit::refused, with a `code` that is no Code of the protocol.
+tl::unexpected<CommandError> rejection(std::string code, std::string what, std::string next = {});
+
 template <typename T>
 class [[nodiscard]] CommandResult : public tl::expected<T, CommandError> {
  public:

@@ -5,8 +5,6 @@
 
 #include "client/driver/holdings.h"
 #include "client/operations/revocation/make_lists.h"
-#include "client/operations/revocation/revocation_root.h"
-#include "client/operations/trust/trust_sync.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::operations {
@@ -105,22 +103,25 @@ CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& 
   const std::uint64_t until = std::min(old.until, now_s() + statement::longest_entry_life_s);
   if (until <= now_s())
     return usage("the old revocations would be forgotten at once: their end is in the past");
-  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
-  QUORATE_TRY(const ceremony::EpochRecord record,
-              follow_revocation_root(client, held, old.list_root));
-  QUORATE_CHECK(sync_lists(client, held, record.root_id()));
-  auto listed = certificates_on(*held.lists());
-  ListParams params{{}, old.credentials, old.profile};
+  QUORATE_TRY(ListRoot root, fetch_lists(client, old.list_root));
+  auto listed = certificates_on(*root.held.lists());
+  std::vector<RevocationEntry> entries;
   for (const x509::Serial& serial : old.serials) {
     RevocationEntry entry{statement::RevocationType::person, until,
                           statement::entry_value({old.root_id, serial})};
     if (!certificate_in(entry))
       return usage(entry.value + " can't stand on a list: a serial has 1 to 20 bytes");
     // An end that is counted from now is a little later each time.
-    if (listed[entry.value] + x509::day_s < until) params.entries.push_back(std::move(entry));
+    if (listed[entry.value] + x509::day_s < until) entries.push_back(std::move(entry));
   }
-  if (!params.entries.empty()) QUORATE_CHECK(make_lists(client, held, record, std::move(params)));
-  return bring_to_all(client, *held.lists(), old.members);
+  if (!entries.empty()) {
+    trust::RevocationSteps steps({std::move(entries)}, *root.held.lists(), now_s());
+    resume_attempt(client, root.held, steps);
+    for (; steps.next() == trust::RevocationSteps::Step::sign_list; steps.succeeded()) {
+      QUORATE_CHECK(make_list(client, root, steps, old.profile, old.credentials));
+    }
+  }
+  return bring_to_all(client, *root.held.lists(), old.members);
 }
 
 }  // namespace quorate::operations

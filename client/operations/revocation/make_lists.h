@@ -1,33 +1,25 @@
-// Has the next revocation lists signed, and brings them to the nodes.
+// The step of trust::RevocationSteps that has a list signed and sends it to the nodes.
 
 #pragma once
 
-#include <vector>
-
-#include "client/home/held_trust.h"
-#include "client/operations/signing/request_signature.h"
+#include "client/operations/revocation/revocation_root.h"
+#include "client/trust/revocation_steps.h"
 
 namespace quorate::operations {
 
-// Of the newest number; several where somebody signed two.
-std::vector<statement::RevocationContents> newest_lists(const home::HeldTrust& held);
-
-struct ListParams {
-  std::vector<statement::RevocationEntry> entries;  // to add
-  Credentials credentials;
-  std::string profile = {};
-  std::uint64_t valid_s = statement::longest_list_life_s;
-};
-
 struct MadeList {
   Signature signature;
-  std::size_t holders;
+  std::size_t holders;  // nodes that hold it
 };
 
-// One list after the other, where one can't take all that is new; returns the last. What did not come about last time is taken
-// up again. `held` follows the root of `record`, and has its newest list.
-[[nodiscard]] CommandResult<MadeList> make_lists(Client& client, home::HeldTrust& held,
-                                                 const ceremony::EpochRecord& record,
-                                                 ListParams params);
+// Tells `steps` about the list that the last run in this home asked for and did not get, if any.
+void resume_attempt(const Client& client, const home::HeldTrust& held,
+                    trust::RevocationSteps& steps);
+
+// The list is written to the home before any node sees it, so that a run that is cut off can be resumed.
+[[nodiscard]] CommandResult<MadeList> make_list(Client& client, ListRoot& root,
+                                                trust::RevocationSteps& steps,
+                                                const std::string& profile,
+                                                const Credentials& credentials);
 
 }  // namespace quorate::operations

@@ -6,30 +6,28 @@
 #include "client/operations/signing/crl_files.h"
 #include "proto/statement/x509.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 namespace {
 
 // Whether one had to be signed.
-CommandResult<bool> renew_crl(Client& client, const home::HeldTrust& held,
+CommandResult<bool> renew_crl(Client& client, const ListRoot& list_root,
                               const ceremony::EpochRecord& record, const CrlParams& params) {
+  const home::HeldTrust& held = list_root.held;
   const bool has_own = home::is_there(held.folder().root_certificate(record.root));
   if (const auto own = fetch_x509_root(
           client, record, has_own ? root_certificate_wait : client.options().timeout())) {
-    QUORATE_CHECK(write_root_certificate(held.folder(), record, own->der, console_of(client)));
+    QUORATE_CHECK(write_root_certificate(held.folder(), record, own->der, client.observer()));
   } else if (!has_own) {
     client.observer().explain(own.error());
   }
   if (current_crl(held.folder(), record, held)) return false;
-  const statement::Crl body{params.list_root, held.lists()->number(),
+  const statement::Crl body{list_root.record.root_id(), held.lists()->number(),
                             statement::list_document(held.lists()->envelopes().front().payload)};
   QUORATE_TRY(const statement::Statement asked,
               new_statement(record, {statement::Kind::crl, params.profile, usual_life_s, body}));
   QUORATE_TRY(const Signature signature, sign(client, record, asked, params.credentials));
-  note_others(client.observer(), signature);
-  QUORATE_CHECK(
-      write_crl(held.folder(), record,
-                x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes)));
+  QUORATE_CHECK(finish_trust_request(client, record, asked, signature, {}));
   return true;
 }
 
@@ -62,13 +60,14 @@ CommandError without_crl(CommandError problem, const std::string& root) {
 
 }  // namespace
 
-CommandResult<RenewedCrls> renew_crls(Client& client, const home::HeldTrust& held,
-                                      const CrlParams& params) {
+CommandResult<std::vector<WrittenCrl>> renew_crls(Client& client, const ListRoot& list_root,
+                                                  const CrlParams& params) {
+  const home::HeldTrust& held = list_root.held;
   const home::TrustFolder target = params.to ? home::TrustFolder(*params.to) : held.folder();
-  RenewedCrls out;
+  std::vector<WrittenCrl> out;
   std::optional<CommandError> failed;
   for (const ceremony::EpochRecord& record : params.roots) {
-    const CommandResult<bool> is_new = renew_crl(client, held, record, params);
+    const CommandResult<bool> is_new = renew_crl(client, list_root, record, params);
     if (!is_new) {
       CommandError why = without_crl(is_new.error(), record.root);
       const bool counts = !is_refused_with(Code::requester_not_allowed, why) ||
@@ -82,17 +81,12 @@ CommandResult<RenewedCrls> renew_crls(Client& client, const home::HeldTrust& hel
     }
     const std::size_t count =
         crl_of(record.root_id(), held.lists()->contents().back()).serials.size();
-    const std::string file = target.crl(record.root).string();
-    out.words +=
-        file + (*is_new ? ": new CRL, " : ": CRL, ") + std::to_string(count) + " revoked\n";
-    out.json.push_back(
-        {{"root", record.root}, {"entries", count}, {"renewed", *is_new}, {"written", file}});
-    out.has_new |= *is_new;
+    out.push_back({record.root, count, *is_new, target.crl(record.root)});
   }
   if (params.to)
-    QUORATE_CHECK(copy_crls({held.folder(), target}, params.roots, held, console_of(client)));
+    QUORATE_CHECK(copy_crls({held.folder(), target}, params.roots, held, client.observer()));
   if (failed) return tl::unexpected(*std::move(failed));
   return out;
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -2,16 +2,16 @@
 
 #include <algorithm>
 
+#include "client/operations/base/validity.h"
+#include "client/operations/certificates/x509_root.h"
 #include "client/operations/revocation/renew_crls.h"
 #include "client/operations/revocation/revocation_targets.h"
 #include "client/operations/revocation/revoked_in_ledgers.h"
-#include "client/operations/base/validity.h"
-#include "client/operations/certificates/x509_root.h"
 #include "crypto/base/printable.h"
 #include "proto/statement/root_id.h"
 #include "proto/x509/read.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 using statement::RevocationEntry;
 using statement::RevocationType;
@@ -53,8 +53,8 @@ CommandResult<trust::RootIds> certificate_roots(const Client& client, const home
       roots.emplace(record.root, record.root_id());
     }
   }
-  if (!held.chain() || held.chain()->links().empty()) return roots;
-  for (const statement::TrustRoot& root : held.chain()->links().back().contents.roots) {
+  if (held.newest_bundle() == nullptr) return roots;
+  for (const statement::TrustRoot& root : held.newest_bundle()->contents.roots) {
     const bool is_known = std::ranges::any_of(
         known, [&](const ceremony::EpochRecord& one) { return one.root_id() == root.root_id(); });
     if (root.root_id() && !is_known) roots.emplace(root.name, *root.root_id());
@@ -62,29 +62,17 @@ CommandResult<trust::RootIds> certificate_roots(const Client& client, const home
   return roots;
 }
 
-// What gateways call people.
-std::vector<std::string> access_subjects(const std::vector<driver::NodeDescription>& answers) {
-  std::vector<std::string> subjects;
-  for (const driver::NodeDescription& answer : answers) {
-    if (!answer.description || !answer.description->access) continue;
-    for (const driver::AccessProfile& profile : answer.description->access->profiles) {
-      subjects.push_back(profile.subject);
-    }
-  }
-  return subjects;
-}
-
-void warn_of_root_keys(const std::vector<RevocationTarget>& things, const trust::RootIds& roots,
-                       const Console& console) {
+void warn_of_root_keys(const std::vector<RevocationTarget>& targets, const trust::RootIds& roots,
+                       const Observer& observer) {
   for (const auto& [name, id] : roots) {
     const Result<ssh::PublicKey> key = statement::ed25519_root(id);
     if (!key) continue;
-    const bool is_revoked = std::ranges::any_of(things, [&](const RevocationTarget& thing) {
-      return thing.reading.what.value == key->fingerprint();
+    const bool is_revoked = std::ranges::any_of(targets, [&](const RevocationTarget& target) {
+      return target.reading.what.value == key->fingerprint();
     });
     if (!is_revoked) continue;
-    console.warn("WARNING: this is the key of the root " + name +
-                 ": sshd will refuse EVERY certificate that it ever signed");
+    observer.warn("WARNING: this is the key of the root " + name +
+                  ": sshd will refuse EVERY certificate that it ever signed");
   }
 }
 
@@ -103,32 +91,32 @@ CommandResult<trust::X509Roots> revoking_x509_roots(Client& client) {
   return roots;
 }
 
-CommandResult<Done> check_what_stays(const RevocationTarget& thing, std::uint64_t until,
-                                     const ToRevoke& wanted, const Console& console) {
-  const trust::Reading& read = thing.reading;
+CommandResult<Done> check_what_stays(const RevocationTarget& target, std::uint64_t until,
+                                     const ToRevoke& wanted, const Observer& observer) {
+  const trust::Reading& read = target.reading;
   if (read.what.type == RevocationType::key && !wanted.is_stolen) {
-    console.warn(
+    observer.warn(
         "TLS certificates that were asked for with this key have keys of their own, and "
         "stay valid: revoke them, or their owner");
   }
   if (!read.is_x509 || wanted.until.empty() || until >= *read.valid_before) return Done{};
-  const std::string what = printable(thing.typed) + " may be valid again after --until";
+  const std::string what = printable(target.typed) + " may be valid again after --until";
   if (wanted.is_stolen) return usage(what, "leave --until out");
-  console.warn("WARNING: " + what);
+  observer.warn("WARNING: " + what);
   return Done{};
 }
 
-CommandResult<Done> add_stolen_keys(std::vector<RevocationTarget>& things) {
+CommandResult<Done> add_stolen_keys(std::vector<RevocationTarget>& targets) {
   std::vector<RevocationTarget> keys;
-  for (const RevocationTarget& thing : things) {
-    if (thing.reading.what.type == RevocationType::key) continue;
-    if (thing.reading.key.empty())
-      return usage("--stolen revokes the key of a certificate, and " + printable(thing.typed) +
+  for (const RevocationTarget& target : targets) {
+    if (target.reading.what.type == RevocationType::key) continue;
+    if (target.reading.key.empty())
+      return usage("--stolen revokes the key of a certificate, and " + printable(target.typed) +
                        " shows none that nodes would certify",
                    "name the certificate's file, or leave out --stolen");
-    keys.push_back({thing.typed, {{RevocationType::key, thing.reading.key}}});
+    keys.push_back({target.typed, {{RevocationType::key, target.reading.key}}});
   }
-  things.insert(things.end(), keys.begin(), keys.end());
+  targets.insert(targets.end(), keys.begin(), keys.end());
   return Done{};
 }
 
@@ -137,23 +125,23 @@ CommandResult<Done> add_stolen_keys(std::vector<RevocationTarget>& things) {
 CommandResult<std::vector<RevocationEntry>> entries_of(
     Client& client, const home::HeldTrust& held, const ToRevoke& wanted,
     const std::vector<driver::NodeDescription>& answers) {
-  if (wanted.things.empty()) return std::vector<RevocationEntry>();
+  if (wanted.targets.empty()) return std::vector<RevocationEntry>();
   QUORATE_TRY(const trust::RootIds roots, certificate_roots(client, held));
   QUORATE_TRY(const trust::X509Roots x509_roots, revoking_x509_roots(client));
-  QUORATE_TRY(std::vector<RevocationTarget> things,
-              read_targets(wanted.things, roots, x509_roots, console_of(client)));
-  if (wanted.is_stolen) QUORATE_CHECK(add_stolen_keys(things));
-  warn_of_root_keys(things, roots, console_of(client));
+  QUORATE_TRY(std::vector<RevocationTarget> targets,
+              read_targets(wanted.targets, roots, x509_roots, client.observer()));
+  if (wanted.is_stolen) QUORATE_CHECK(add_stolen_keys(targets));
+  warn_of_root_keys(targets, roots, client.observer());
   const std::uint64_t now = now_s();
   std::vector<Revocable> revoked;
   std::vector<RevocationEntry> entries;
-  for (const RevocationTarget& thing : things) {
-    const Revocable& what = thing.reading.what;
-    QUORATE_TRY(const std::uint64_t until, parse_until(wanted, thing.reading, now));
+  for (const RevocationTarget& target : targets) {
+    const Revocable& what = target.reading.what;
+    QUORATE_TRY(const std::uint64_t until, parse_until(wanted, target.reading, now));
     entries.push_back({what.type, until, what.value});
     revoked.push_back(what);
     if (!x509_roots.empty())
-      QUORATE_CHECK(check_what_stays(thing, until, wanted, console_of(client)));
+      QUORATE_CHECK(check_what_stays(target, until, wanted, client.observer()));
   }
   const bool has_certificates = std::ranges::any_of(revoked, [&](const Revocable& what) {
     // A KRL can name a key; a CRL only its certificates.
@@ -161,18 +149,23 @@ CommandResult<std::vector<RevocationEntry>> entries_of(
     return what.type == RevocationType::person || what.type == RevocationType::request;
   });
   InLedgers found;
-  if (has_certificates && !wanted.leaves_ledgers) {
+  if (has_certificates && !wanted.skips_ledgers) {
     QUORATE_TRY(found, look_up_in_ledgers(client, revoked, roots, x509_roots));
   }
-  for (const std::string& subject : access_subjects(answers)) found.people.see_subject(subject);
-  QUORATE_CHECK(check_names(things, found.people, console_of(client)));
+  for (const driver::NodeDescription& answer : answers) {
+    if (!answer.description || !answer.description->access) continue;
+    // These say what gateways call people.
+    for (const auto& profile : answer.description->access->profiles)
+      found.people.see_subject(profile.subject);
+  }
+  QUORATE_CHECK(check_names(targets, found.people, client.observer()));
   for (RevocationEntry& entry : found.certificates) {
-    const bool was_typed = std::ranges::any_of(things, [&](const RevocationTarget& thing) {
-      return thing.reading.is_x509 && thing.reading.what.value == entry.value;
+    const bool was_typed = std::ranges::any_of(targets, [&](const RevocationTarget& target) {
+      return target.reading.is_x509 && target.reading.what.value == entry.value;
     });
     if (!was_typed) entries.push_back(std::move(entry));
   }
   return entries;
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

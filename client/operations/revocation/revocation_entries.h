@@ -5,17 +5,17 @@
 #include <string>
 #include <vector>
 
-#include "client/cli/base/arguments.h"
 #include "client/home/held_trust.h"
+#include "client/operations/base/client.h"
 #include "proto/statement/revocation_list.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 struct ToRevoke {
-  std::vector<std::string> things;
-  std::string until;            // empty: as long as each may matter
-  bool leaves_ledgers = false;  // then only what was typed is entered
-  bool is_stolen = false;       // the keys of certificates go with them
+  std::vector<std::string> targets;  // as in client/trust/revocable.h, or files
+  std::string until;                 // empty: as long as each may matter
+  bool skips_ledgers = false;        // then only what was typed is entered
+  bool is_stolen = false;            // the keys of certificates go with them
 };
 
 // What was typed, in its order, and then the certificates that go with it. `usage` where something
@@ -24,4 +24,4 @@ struct ToRevoke {
     Client& client, const home::HeldTrust& held, const ToRevoke& wanted,
     const std::vector<driver::NodeDescription>& answers);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -11,14 +11,7 @@
 namespace quorate::operations {
 namespace {
 
-using attestation::Envelope;
-
 constexpr std::string_view list_purpose = "revocation";
-
-const statement::BundleContents* newest_bundle(const home::HeldTrust& held) {
-  if (!held.chain() || held.chain()->links().empty()) return nullptr;
-  return &held.chain()->links().back().contents;
-}
 
 CommandResult<std::vector<ceremony::EpochRecord>> revocation_roots(const Client& client) {
   QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, client.known_roots().list());
@@ -40,15 +33,34 @@ CommandResult<ceremony::EpochRecord> choose_list_root(Client& client, const home
                  "one; the nodes' policies need a profile for it (docs/reference/policy.md)");
   }
   if (roots.size() == 1) return roots.front();
-  if (const statement::BundleContents* const bundle = newest_bundle(held)) {
-    const auto id = bundle->find(bundle->revocation_root)->root_id();
-    const auto named = std::ranges::find_if(
-        roots, [&](const ceremony::EpochRecord& record) { return record.root_id() == *id; });
+  if (const auto* const link = held.newest_bundle()) {
+    const auto id = link->contents.find(link->contents.revocation_root)->root_id();
+    const auto named = std::ranges::find(roots, *id, &ceremony::EpochRecord::root_id);
     if (named != roots.end()) return *named;
   }
   std::string names;
   for (const ceremony::EpochRecord& record : roots) names += " " + record.root;
   return usage("several roots sign revocation lists:" + names, "name one with --root");
+}
+
+CommandResult<ceremony::EpochRecord> follow_revocation_root(Client& client, home::HeldTrust& held,
+                                                            const std::string& wanted) {
+  QUORATE_TRY(ceremony::EpochRecord record,
+              wanted.empty() ? choose_list_root(client, held) : client.root(wanted));
+  if (record.purpose != list_purpose) {
+    return usage("the root " + record.root + " has the purpose " + record.purpose +
+                     ", and revocation lists need one of the purpose revocation",
+                 "`quorate root list` shows the roots and their purposes");
+  }
+  statement::TrustRoot root;
+  root.name = record.root;
+  root.key = record.public_key();
+  const statement::BundleContents* const bundle =
+      held.newest_bundle() != nullptr ? &held.newest_bundle()->contents : nullptr;
+  const bool is_named =
+      bundle != nullptr && bundle->find(bundle->revocation_root)->root_id() == record.root_id();
+  QUORATE_CHECK(held.follow(root, is_named ? bundle->revocation_list : ""));
+  return record;
 }
 
 bool is_called_retired(const ceremony::EpochRecord& record,
@@ -73,39 +85,11 @@ CommandResult<std::vector<ceremony::EpochRecord>> x509_roots(
   return roots;
 }
 
-CommandResult<ceremony::EpochRecord> follow_revocation_root(Client& client, home::HeldTrust& held,
-                                                            const std::string& wanted) {
-  QUORATE_TRY(ceremony::EpochRecord record,
-              wanted.empty() ? choose_list_root(client, held) : client.root(wanted));
-  if (record.purpose != list_purpose) {
-    return usage("the root " + record.root + " has the purpose " + record.purpose +
-                     ", and revocation lists need one of the purpose revocation",
-                 "`quorate root list` shows the roots and their purposes");
-  }
-  statement::TrustRoot root;
-  root.name = record.root;
-  root.key = record.public_key();
-  const statement::BundleContents* const bundle = newest_bundle(held);
-  const bool is_named =
-      bundle != nullptr && bundle->find(bundle->revocation_root)->root_id() == record.root_id();
-  QUORATE_CHECK(held.follow(root, is_named ? bundle->revocation_list : ""));
-  return record;
-}
-
-CommandResult<std::size_t> finish_list(Client& client, home::HeldTrust& held,
-                                       const Envelope& envelope) {
-  QUORATE_CHECK(held.take_list(envelope));
-  return bring(client, envelope);
-}
-
-CommandResult<Done> finish_krl(const Client& client, const home::HeldTrust& held,
-                               const ceremony::EpochRecord& record,
-                               const statement::Statement& statement, const Signature& signature) {
-  QUORATE_TRY(const Bytes krl, build_krl(client.home(), statement));
-  const std::string armour =
-      ssh::file_signature("krl", record.group_key(), signature.ed25519()).armour();
-  QUORATE_CHECK(held.folder().write_krl(text_of(krl), armour));
-  return Done{};
+CommandResult<ListRoot> fetch_lists(Client& client, const std::string& name) {
+  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(ceremony::EpochRecord record, follow_revocation_root(client, held, name));
+  QUORATE_CHECK(sync_lists(client, held, record.root_id()));
+  return ListRoot{std::move(record), std::move(held)};
 }
 
 CommandResult<Path> finish_trust_request(Client& client, const ceremony::EpochRecord& record,
@@ -114,7 +98,9 @@ CommandResult<Path> finish_trust_request(Client& client, const ceremony::EpochRe
   note_others(client.observer(), signature);
   QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
   if (statement.kind == statement::Kind::krl) {
-    QUORATE_CHECK(finish_krl(client, held, record, statement, signature));
+    QUORATE_TRY(const Bytes krl, build_krl(client.home(), statement));
+    const ssh::Sshsig sshsig = ssh::file_signature("krl", record.group_key(), signature.ed25519());
+    QUORATE_CHECK(held.folder().write_krl(text_of(krl), sshsig.armour()));
     return held.folder().krl();
   }
   if (statement.kind == statement::Kind::crl) {
@@ -125,7 +111,9 @@ CommandResult<Path> finish_trust_request(Client& client, const ceremony::EpochRe
   }
   if (statement.kind == statement::Kind::revocation) {
     QUORATE_CHECK(follow_revocation_root(client, held, record.root));
-    QUORATE_CHECK(finish_list(client, held, envelope_of(record, statement, signature)));
+    const attestation::Envelope envelope = envelope_of(record, statement, signature);
+    QUORATE_CHECK(held.take_list(envelope));
+    QUORATE_CHECK(publish_to_nodes(client, envelope));
     return held.list_of(record.root_id());
   }
   QUORATE_CHECK(home::write_envelope(target, envelope_of(record, statement, signature)));

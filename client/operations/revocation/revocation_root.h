@@ -1,44 +1,30 @@
-// Whose revocation list this client makes and fetches, and what it took of it.
+// Chooses the root that signs revocation lists, fetches its lists, and stores what it signed.
 
 #pragma once
 
-#include <string>
-
 #include "client/home/held_trust.h"
-#include "client/operations/base/client.h"
 #include "client/operations/signing/request_signature.h"
-#include "proto/ceremony/epoch_record.h"
 
 namespace quorate::operations {
 
-// What a list is called where neither a list nor a bundle says it.
-inline constexpr std::string_view usual_list_name = "revoked";
+struct ListRoot {
+  ceremony::EpochRecord record;
+  home::HeldTrust held;  // follows the lists of that root
+};
 
-// `wanted` (--root); else the only root of purpose `revocation` that is known, and of several the
-// one that the trust bundle names. `held` follows its lists from then on.
-[[nodiscard]] CommandResult<ceremony::EpochRecord> follow_revocation_root(
-    Client& client, home::HeldTrust& held, const std::string& wanted);
+// Fetches the root's newest lists, and sends them to nodes that are behind. An empty `name` means the
+// only known root of purpose `revocation`; if there are several, the one that the trust bundle names.
+[[nodiscard]] CommandResult<ListRoot> fetch_lists(Client& client, const std::string& name);
 
-// A list that was signed a moment ago: taken here, and brought to the nodes. How many hold it.
-[[nodiscard]] CommandResult<std::size_t> finish_list(Client& client, home::HeldTrust& held,
-                                                     const attestation::Envelope& envelope);
-
-// Writes the KRL and its signature to the home's trust folder.
-[[nodiscard]] CommandResult<Done> finish_krl(const Client& client, const home::HeldTrust& held,
-                                             const ceremony::EpochRecord& record,
-                                             const statement::Statement& statement,
-                                             const Signature& signature);
-
-// Completes a request that had to wait for approvals, and returns the file that it wrote. A list,
-// KRL or CRL is handled as if it had been signed at once. A bundle is only written to `target`,
-// because other roots may still have to sign it.
+// Stores a signed list, KRL or CRL in the home, sends a list to the nodes, and returns the file that
+// it wrote. A bundle is only written to `target`, because other roots may still have to sign it.
 [[nodiscard]] CommandResult<Path> finish_trust_request(Client& client,
                                                        const ceremony::EpochRecord& record,
                                                        const statement::Statement& statement,
                                                        const Signature& signature,
                                                        const Path& target);
 
-// Those that are pinned here and have terms, unless a threshold of members call them retired.
+// The pinned X.509 roots, without those that a threshold of their members report as retired.
 [[nodiscard]] CommandResult<std::vector<ceremony::EpochRecord>> x509_roots(
     const Client& client, const std::vector<driver::NodeDescription>& answers);
 

@@ -9,7 +9,7 @@
 #include "proto/request/request.h"
 #include "proto/x509/read.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 using statement::RevocationType;
 using trust::KnownPeople;
@@ -27,7 +27,7 @@ bool is_file(const std::string& path) {
 }
 
 // Fails as read_public_text() does, where it holds no request either.
-Result<Reading> read_thing_in(const std::string& file, const trust::RootIds& roots) {
+Result<Reading> read_target_in(const std::string& file, const trust::RootIds& roots) {
   QUORATE_TRY(const std::string text, home::read_file(file, revocable_file_limit));
   if (!request::is_armour(text)) return trust::read_public_text(text, roots);
   QUORATE_TRY(const request::Request request, request::decode_armour(text));
@@ -38,7 +38,7 @@ Result<Reading> read_thing_in(const std::string& file, const trust::RootIds& roo
 CommandResult<Reading> read_public_file(const std::string& typed, const trust::RootIds& roots) {
   const bool has_word = typed.starts_with("key:") || typed.starts_with("serial:");
   const std::string file = has_word ? typed.substr(typed.find(':') + 1) : typed;
-  const Result<Reading> read = read_thing_in(file, roots);
+  const Result<Reading> read = read_target_in(file, roots);
   if (!read && read.error().code == Code::io) return tl::unexpected<Error>(read.error());
   if (!read) return usage(file + ": " + read.error().message);
   const bool is_key = read->what.type == RevocationType::key;
@@ -51,15 +51,15 @@ CommandResult<Reading> read_public_file(const std::string& typed, const trust::R
 // `./bob` where there is a key in it, or bob.pub beside it. What is found is said; where nothing is,
 // the doubt says what lies there.
 CommandResult<Reading> look_into_files(const std::string& typed, Reading doubtful,
-                                       const trust::RootIds& roots, const Console& console) {
+                                       const trust::RootIds& roots, const Observer& observer) {
   for (const std::string& file : {typed, typed + std::string(public_suffix)}) {
     if (!is_file(file)) continue;
-    const Result<Reading> read = read_thing_in(file, roots);
+    const Result<Reading> read = read_target_in(file, roots);
     if (read) {
       const RevocationType type = read->what.type;
-      console.warn(printable(typed) + " is taken for the " +
-                   std::string(type == RevocationType::serial ? "certificate" : name(type)) +
-                   " in " + printable(file));
+      observer.warn(printable(typed) + " is taken for the " +
+                    std::string(type == RevocationType::serial ? "certificate" : name(type)) +
+                    " in " + printable(file));
       return *read;
     }
     if (read.error().code == Code::usage) return usage(file + ": " + read.error().message);
@@ -76,8 +76,8 @@ bool has_certificate_suffix(const std::string& typed) {
 }
 
 // None: it is something else. A file that is called as a person may be does not stand in for them.
-Result<std::optional<Reading>> read_x509_thing(const std::string& typed,
-                                               const trust::X509Roots& roots) {
+Result<std::optional<Reading>> read_x509_target(const std::string& typed,
+                                                const trust::X509Roots& roots) {
   if (has_certificate_suffix(typed)) {
     if (!is_file(typed)) return fail(Code::usage, "there is no file " + printable(typed));
   } else {
@@ -118,17 +118,18 @@ std::string meant_by(const std::string& name, const KnownPeople& people) {
   return near.empty() ? near : ". Did you mean " + near + "?";
 }
 
-void note_what_is_odd(const std::string& name, const KnownPeople& people, const Console& console) {
+void note_what_is_odd(const std::string& name, const KnownPeople& people,
+                      const Observer& observer) {
   if (people.is_job(name)) {
-    console.warn(quoted_name(name) +
-                 " names the jobs of one branch or tag, where the provider's `sub` has it: the "
-                 "others of that repository may go on. To stop them all, take the repository out "
-                 "of the policy of every node");
+    observer.warn(quoted_name(name) +
+                  " names the jobs of one branch or tag, where the provider's `sub` has it: the "
+                  "others of that repository may go on. To stop them all, take the repository out "
+                  "of the policy of every node");
   }
   if (people.is_of_the_past(name)) {
-    console.warn("WARNING: no node's policy has " + quoted_name(name) +
-                 " any more: only older policies or records do. Whoever has another name now is "
-                 "not revoked by this one");
+    observer.warn("WARNING: no node's policy has " + quoted_name(name) +
+                  " any more: only older policies or records do. Whoever has another name now is "
+                  "not revoked by this one");
   }
 }
 
@@ -137,39 +138,39 @@ void note_what_is_odd(const std::string& name, const KnownPeople& people, const 
 CommandResult<std::vector<RevocationTarget>> read_targets(const std::vector<std::string>& typed,
                                                           const trust::RootIds& roots,
                                                           const trust::X509Roots& x509_roots,
-                                                          const Console& console) {
-  std::vector<RevocationTarget> things;
+                                                          const Observer& observer) {
+  std::vector<RevocationTarget> targets;
   for (const std::string& one : typed) {
     if (one.ends_with(public_suffix) && !one.starts_with("person:")) {
       QUORATE_TRY(Reading read, read_public_file(one, roots));
-      things.push_back({one, std::move(read)});
+      targets.push_back({one, std::move(read)});
       continue;
     }
-    QUORATE_TRY(std::optional<Reading> certificate, read_x509_thing(one, x509_roots));
+    QUORATE_TRY(std::optional<Reading> certificate, read_x509_target(one, x509_roots));
     if (certificate) {
-      things.push_back({one, *std::move(certificate)});
+      targets.push_back({one, *std::move(certificate)});
       continue;
     }
     QUORATE_TRY(Reading read, trust::read_revocable(one, roots));
     if (read.form == Form::name && has_certificate_suffix(one)) read.form = Form::doubtful;
     if (read.form == Form::doubtful) {
-      QUORATE_TRY(read, look_into_files(one, std::move(read), roots, console));
+      QUORATE_TRY(read, look_into_files(one, std::move(read), roots, observer));
     }
-    things.push_back({one, std::move(read)});
+    targets.push_back({one, std::move(read)});
   }
-  return things;
+  return targets;
 }
 
-CommandResult<Done> check_names(const std::vector<RevocationTarget>& things,
-                                const KnownPeople& people, const Console& console) {
-  const bool names_somebody = std::ranges::any_of(things, [&](const RevocationTarget& thing) {
-    return thing.reading.what.type == RevocationType::person &&
-           people.knows(thing.reading.what.value);
+CommandResult<Done> check_names(const std::vector<RevocationTarget>& targets,
+                                const KnownPeople& people, const Observer& observer) {
+  const bool names_somebody = std::ranges::any_of(targets, [&](const RevocationTarget& target) {
+    return target.reading.what.type == RevocationType::person &&
+           people.knows(target.reading.what.value);
   });
-  for (const RevocationTarget& thing : things) {
-    const Reading& read = thing.reading;
+  for (const RevocationTarget& target : targets) {
+    const Reading& read = target.reading;
     const std::string& name = read.what.value;
-    if (read.what.type == RevocationType::person) note_what_is_odd(name, people, console);
+    if (read.what.type == RevocationType::person) note_what_is_odd(name, people, observer);
     if (read.form == Form::certain || people.knows(name)) continue;
     if (const std::string person = people.person_behind(name); !person.empty()) {
       return usage("nodes call them " + person + ", and compare with that alone: " +
@@ -184,17 +185,17 @@ CommandResult<Done> check_names(const std::vector<RevocationTarget>& things,
     }
     if (people.could_be(name)) {
       if (people.knows(name.substr(0, name.find('@')))) continue;
-      console.warn("a provider may vouch for " + quoted_name(name) + ", and no node can tell" +
-                   meant_by(name, people));
+      observer.warn("a provider may vouch for " + quoted_name(name) + ", and no node can tell" +
+                    meant_by(name, people));
       continue;
     }
     const bool is_address = name.find('@') != std::string::npos;
     if (!people.can_tell()) {
-      console.warn("nobody could tell whether there is a person called " + quoted_name(name));
+      observer.warn("nobody could tell whether there is a person called " + quoted_name(name));
     } else if (is_address && names_somebody) {
       // Other quorums may write attestations for the same gateways.
-      console.warn("no node here calls anybody " + quoted_name(name) +
-                   ": it counts only where a gateway does");
+      observer.warn("no node here calls anybody " + quoted_name(name) +
+                    ": it counts only where a gateway does");
     } else {
       return usage("no node knows anybody called " + quoted_name(name) + meant_by(name, people),
                    how_to_say_it(name));
@@ -203,4 +204,4 @@ CommandResult<Done> check_names(const std::vector<RevocationTarget>& things,
   return Done{};
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

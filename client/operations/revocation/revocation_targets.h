@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "client/cli/base/arguments.h"
+#include "client/operations/base/client.h"
 #include "client/trust/known_people.h"
 #include "client/trust/revocable_x509.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 struct RevocationTarget {
   std::string typed;
@@ -21,12 +21,12 @@ struct RevocationTarget {
 // left out. `usage` where it can be nothing of all that.
 [[nodiscard]] CommandResult<std::vector<RevocationTarget>> read_targets(
     const std::vector<std::string>& typed, const trust::RootIds& roots,
-    const trust::X509Roots& x509_roots, const Console& console);
+    const trust::X509Roots& x509_roots, const Observer& observer);
 
 // Whether the names among them are anybody's, and notes it where nobody can tell. `usage` says what
 // else it could be, and how to write it.
-[[nodiscard]] CommandResult<Done> check_names(const std::vector<RevocationTarget>& things,
+[[nodiscard]] CommandResult<Done> check_names(const std::vector<RevocationTarget>& targets,
                                               const trust::KnownPeople& people,
-                                              const Console& console);
+                                              const Observer& observer);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -6,26 +6,13 @@
 #include "proto/request/request.h"
 #include "proto/statement/x509.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 using trust::Certificates;
 using trust::KnownPeople;
 using trust::Revocable;
 
 namespace {
-
-CommandResult<Done> fetch_ledgers(Client& client) {
-  QUORATE_TRY(const PullReport report, pull_ledgers(client));
-  for (const PulledNode& node : report.nodes) {
-    if (!node.problem) continue;
-    client.observer().warn("no certificates were looked up at " + node.node + ": " +
-                           formatted(*node.problem));
-  }
-  for (const audit::Finding& finding : report.findings) {
-    client.observer().warn("FOUND " + std::string(audit::name(finding.kind)) + ": " + finding.what);
-  }
-  return Done{};
-}
 
 // As far as the node still knows who they were.
 Certificates::Known known_of(const record::Verdict& verdict, const audit::Texts& texts,
@@ -43,35 +30,26 @@ Certificates::Known known_of(const record::Verdict& verdict, const audit::Texts&
 }
 
 void note_what_is_left_out(const Certificates& certificates, const Certificates::Entries& entries,
-                           const Console& console) {
+                           const Observer& observer) {
   if (certificates.of_unknown_roots() > 0) {
-    console.warn(std::to_string(certificates.of_unknown_roots()) +
-                 " certificates in the ledgers are left out: they name roots that neither this "
-                 "client nor its trust bundle knows, and no KRL could be made of such a list");
+    observer.warn(std::to_string(certificates.of_unknown_roots()) +
+                  " certificates in the ledgers are left out: they name roots that neither this "
+                  "client nor its trust bundle knows, and no KRL could be made of such a list");
   }
   if (entries.without_serial > 0) {
-    console.warn(
+    observer.warn(
         "WARNING: " + std::to_string(entries.without_serial) +
         " certificates are left out whose serials were chosen with `ssh-keygen -z`, and erased "
         "from the ledgers. sshd GOES ON TAKING them: revoke them by file or serial");
   }
   for (const auto& [node, count] : entries.left_out) {
-    console.warn("WARNING: " + std::to_string(count) +
-                 " certificates are left out that "
-                 "only the ledger of " +
-                 node + " has, beside " + std::to_string(trust::entries_of_one_ledger) +
-                 " that are entered: one node alone could fill the list. If they are real, sshd "
-                 "GOES ON TAKING them: revoke again when the other nodes answer");
+    observer.warn("WARNING: " + std::to_string(count) +
+                  " certificates are left out that "
+                  "only the ledger of " +
+                  node + " has, beside " + std::to_string(trust::entries_of_one_ledger) +
+                  " that are entered: one node alone could fill the list. If they are real, sshd "
+                  "GOES ON TAKING them: revoke again when the other nodes answer");
   }
-}
-
-void warn_of(std::size_t nameless, const Console& console) {
-  if (nameless == 0) return;
-  console.warn(
-      "WARNING: nobody can say whose " + std::to_string(nameless) +
-      " certificates are: the names in the ledgers were erased. If one is of a person that "
-      "you revoke now, sshd GOES ON TAKING IT. Revoke it by its file or serial: `quorate "
-      "revoke alice-cert.pub`, `quorate revoke ROOT:SERIAL`");
 }
 
 }  // namespace
@@ -79,7 +57,10 @@ void warn_of(std::size_t nameless, const Console& console) {
 CommandResult<InLedgers> look_up_in_ledgers(Client& client, const std::vector<Revocable>& revoked,
                                             const trust::RootIds& roots,
                                             const trust::X509Roots& x509_roots) {
-  QUORATE_CHECK(fetch_ledgers(client));
+  QUORATE_TRY(const auto findings, pull_or_warn(client, "no certificates were looked up at "));
+  for (const audit::Finding& finding : findings) {
+    client.observer().warn("FOUND " + std::string(audit::name(finding.kind)) + ": " + finding.what);
+  }
   QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client));
   InLedgers found;
   Certificates certificates(revoked, now_s(), roots, x509_roots);
@@ -106,7 +87,7 @@ CommandResult<InLedgers> look_up_in_ledgers(Client& client, const std::vector<Re
     client.observer().warn(
         "WARNING: this does not revoke " + serial +
         ", which is for the same key, as a renewal is: name it too, or say --stolen");
-  note_what_is_left_out(certificates, entries, console_of(client));
+  note_what_is_left_out(certificates, entries, client.observer());
   for (const std::string& names : entries.servers)
     client.observer().warn("this revokes a certificate that servers may use: " + names);
   found.certificates = std::move(entries.list);
@@ -114,8 +95,14 @@ CommandResult<InLedgers> look_up_in_ledgers(Client& client, const std::vector<Re
     return one.type == statement::RevocationType::person &&
            !one.value.starts_with(statement::revoked_certificate_prefix);
   });
-  if (is_of_people) warn_of(certificates.nameless(), console_of(client));
+  if (is_of_people && certificates.nameless() > 0) {
+    client.observer().warn(
+        "WARNING: nobody can say whose " + std::to_string(certificates.nameless()) +
+        " certificates are: the names in the ledgers were erased. If one is of a person that "
+        "you revoke now, sshd GOES ON TAKING IT. Revoke it by its file or serial: `quorate "
+        "revoke alice-cert.pub`, `quorate revoke ROOT:SERIAL`");
+  }
   return found;
 }
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -5,11 +5,11 @@
 
 #include <vector>
 
-#include "client/cli/base/arguments.h"
+#include "client/operations/base/client.h"
 #include "client/trust/certificates.h"
 #include "client/trust/known_people.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 
 struct InLedgers {
   trust::KnownPeople people;
@@ -22,4 +22,4 @@ struct InLedgers {
     Client& client, const std::vector<trust::Revocable>& revoked, const trust::RootIds& roots,
     const trust::X509Roots& x509_roots);
 
-}  // namespace quorate::cli
+}  // namespace quorate::operations

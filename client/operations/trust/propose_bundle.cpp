@@ -1,12 +1,8 @@
-// quorate trust draft, propose, sign: the next trust bundle, from a file that people write to one
-// that everybody follows.
+#include "client/operations/trust/propose_bundle.h"
 
 #include <algorithm>
 #include <set>
 
-#include "client/cli/revoke/deliver_trust.h"
-#include "client/operations/revocation/revocation_root.h"
-#include "client/operations/signing/artifact.h"
 #include "client/operations/trust/trust_sync.h"
 #include "client/trust/draft.h"
 #include "client/trust/next_bundle.h"
@@ -16,7 +12,7 @@
 #include "proto/statement/describe.h"
 #include "proto/statement/dsse.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 using attestation::Envelope;
@@ -26,40 +22,53 @@ using statement::BundleContents;
 using statement::TrustRoot;
 
 constexpr std::size_t text_limit = std::size_t{1024} * 1024;
-constexpr std::string_view attest_namespace = "quorate-attest";
 
-const TrustChain::Link* newest_link(const HeldTrust& held) {
-  return held.chain() && !held.chain()->links().empty() ? &held.chain()->links().back() : nullptr;
-}
+enum class Proposer { this_client, somebody_else };
 
-Path beside(const Path& file, const Path& named) { return file.parent_path() / named; }
-
-// Who wrote the bundle that is on its way.
-enum class Writer { we, somebody };
-
-std::vector<Bytes> signatures_of(const Envelope& envelope) {
-  std::vector<Bytes> out;
-  for (const auto& signature : envelope.signatures) out.push_back(signature.sig);
-  return out;
-}
-
-// One bundle on its way: what it says, who has signed it, who must.
-class Making {
+// A bundle that is collecting signatures. Each new one is written to its file at once.
+class PendingBundle {
  public:
-  Making(Client& client, HeldTrust& held, const Credentials& credentials,
-         const std::string& profile, Path file, Envelope envelope, BundleContents contents,
-         Writer writer)
+  PendingBundle(Client& client, HeldTrust& held, const BundleParams& params, Path file,
+                Envelope envelope, BundleContents contents)
       : client_(client),
         held_(held),
-        credentials_(credentials),
-        profile_(profile),
+        params_(params),
         file_(std::move(file)),
         envelope_(std::move(envelope)),
-        contents_(std::move(contents)),
-        writer_(writer) {}
+        contents_(std::move(contents)) {}
 
+  CommandResult<PublishedBundle> sign_and_publish(Proposer proposer) {
+    const std::string version = std::to_string(contents_.version);
+    const std::string command = "`quorate trust sign " + file_.string() + "`";
+    if (CommandResult<Done> done = sign_all(); !done) {
+      CommandError& error = done.error();
+      if (error.next.empty() || error.exit == Exit::too_few) {
+        error.next = command +
+                     " goes on with this bundle; nodes that approved it sign no other of version " +
+                     version;
+      }
+      return tl::unexpected(std::move(error));
+    }
+    if (const std::optional<std::string> why = missing()) {
+      auto pending = rejection("pending", "the trust bundle " + version + " waits: " + *why,
+                               "whoever holds the other roots runs " + command + " with this file");
+      pending.value().file = file_.string();
+      return pending;
+    }
+    const statement::Hash hash = statement::bundle_hash(envelope_.payload);
+    if (!held_.chain()) {
+      if (proposer == Proposer::somebody_else) QUORATE_CHECK(check_first());
+      QUORATE_CHECK(held_.begin(hash));
+    }
+    QUORATE_CHECK(held_.take_bundle(envelope_));
+    QUORATE_TRY(const std::size_t holders, publish_to_nodes(client_, envelope_));
+    QUORATE_CHECK(write_copy(held_, params_.to));
+    return PublishedBundle{contents_.version, hash, holders, file_};
+  }
+
+ private:
   // By whatever this client can reach: roots of its quorum, and its owner's own keys.
-  CommandResult<Done> sign() {
+  CommandResult<Done> sign_all() {
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client_.known_roots().list());
     for (const TrustRoot* const root : asked()) {
       if (!missing()) break;
@@ -78,8 +87,9 @@ class Making {
 
   // What the rules still lack, in words; nothing: the bundle may be published.
   std::optional<std::string> missing() const {
-    const std::vector<Bytes> signatures = signatures_of(envelope_);
-    const TrustChain::Link* const before = newest_link(held_);
+    std::vector<Bytes> signatures;
+    for (const auto& signature : envelope_.signatures) signatures.push_back(signature.sig);
+    const TrustChain::Link* const before = held_.newest_bundle();
     if (before != nullptr) {
       const Status old = statement::check_update(before->contents, envelope_.payload, signatures);
       if (!old) return old.error().message;
@@ -88,20 +98,6 @@ class Making {
     return own ? std::nullopt : std::optional(own.error().message);
   }
 
-  CommandResult<std::size_t> publish() {
-    if (!held_.chain()) {
-      if (writer_ == Writer::somebody) QUORATE_CHECK(check_first());
-      QUORATE_CHECK(held_.begin(statement::bundle_hash(envelope_.payload)));
-    }
-    QUORATE_CHECK(held_.take_bundle(envelope_));
-    return bring(client_, envelope_);
-  }
-
-  const BundleContents& contents() const { return contents_; }
-  const Envelope& envelope() const { return envelope_; }
-  const Path& file() const { return file_; }
-
- private:
   // Whom the rule of the bundle before names, and then whom its own does.
   std::vector<const TrustRoot*> asked() const {
     std::vector<const TrustRoot*> out;
@@ -112,7 +108,7 @@ class Making {
         if (root->key && keys.insert(root->key->blob()).second) out.push_back(root);
       }
     };
-    if (const TrustChain::Link* const before = newest_link(held_)) add(before->contents);
+    if (const TrustChain::Link* const before = held_.newest_bundle()) add(before->contents);
     add(contents_);
     return out;
   }
@@ -143,9 +139,9 @@ class Making {
 
   CommandResult<Done> sign_with(const ceremony::EpochRecord& record) {
     QUORATE_TRY(const statement::Statement statement,
-                new_statement(record, {statement::Kind::bundle, profile_, usual_life_s,
+                new_statement(record, {statement::Kind::bundle, params_.profile, usual_life_s,
                                        statement::Bundle{envelope_.payload}}));
-    QUORATE_TRY(const Signature signature, cli::sign(client_, record, statement, credentials_));
+    QUORATE_TRY(const Signature signature, sign(client_, record, statement, params_.credentials));
     note_others(client_.observer(), signature);
     return add(envelope_of(record, statement, signature).signatures.front());
   }
@@ -154,14 +150,14 @@ class Making {
   CommandResult<Done> sign_as(const TrustRoot& root) {
     const Path& home = client_.home().folder();
     std::vector<Path> keys = {home / "requester", home / "approver", home / "admin"};
-    if (credentials_.key) keys.insert(keys.begin(), *credentials_.key);
+    if (params_.credentials.key) keys.insert(keys.begin(), *params_.credentials.key);
     for (const Path& key : keys) {
       const auto line = home::read_file(key.string() + ".pub", text_limit);
       if (!line) continue;
       const auto known = ssh::read_key(*line);
       if (!known || *known != *root.key) continue;
       QUORATE_TRY(const ssh::Sshsig sshsig,
-                  ssh_keygen::sign({std::string(attest_namespace), key,
+                  ssh_keygen::sign({std::string(statement::attest_namespace), key,
                                     statement::pae(statement::bundle_type, envelope_.payload)}));
       return add({root.name, sshsig.blob()});
     }
@@ -176,58 +172,11 @@ class Making {
 
   Client& client_;
   HeldTrust& held_;
-  const Credentials& credentials_;
-  const std::string& profile_;
+  const BundleParams& params_;
   Path file_;
   Envelope envelope_;
   BundleContents contents_;
-  Writer writer_;
 };
-
-struct MakingArguments {
-  Path file;
-  std::optional<Path> output;
-  std::string profile;
-  Credentials credentials;
-  std::optional<Path> to;
-  bool is_forced = false;
-  bool is_confirmed = false;
-};
-
-CommandResult<Exit> finish(Making& making, const HeldTrust& held, const MakingArguments& arguments,
-                           const Console& console) {
-  const std::string version = std::to_string(making.contents().version);
-  const std::string hash = to_hex(statement::bundle_hash(making.envelope().payload));
-  if (const CommandResult<Done> signed_now = making.sign(); !signed_now) {
-    CommandError out = signed_now.error();
-    if (out.next.empty() || out.exit == Exit::too_few) {
-      out.next = "`quorate trust sign " + making.file().string() +
-                 "` goes on with this bundle; nodes that approved it sign no other of version " +
-                 version;
-    }
-    return tl::unexpected<CommandError>(std::move(out));
-  }
-  if (const std::optional<std::string> missing = making.missing()) {
-    CommandError out{
-        Exit::refused, "pending", "the trust bundle " + version + " waits: " + *missing, "", {}};
-    out.next = "whoever holds the other roots runs `quorate trust sign " + making.file().string() +
-               "` with this file";
-    out.file = making.file().string();
-    return tl::unexpected<CommandError>(std::move(out));
-  }
-  QUORATE_TRY(const std::size_t holders, making.publish());
-  QUORATE_CHECK(write_copy(held, arguments.to));
-  console.result("trust bundle " + version + " holds, and " + std::to_string(holders) +
-                     " nodes have it\n  sha256 " + hash +
-                     "\nWho follows this chain gets it with `quorate trust update`; others begin "
-                     "with\n  quorate trust init --sha256 " +
-                     hash + "\n",
-                 {{"version", making.contents().version},
-                  {"sha256", hash},
-                  {"holders", holders},
-                  {"written", making.file().string()}});
-  return Exit::done;
-}
 
 // With the members that they have now: gateways judge by those whether two roots are independent.
 CommandResult<std::vector<ceremony::EpochRecord>> roots_for_bundle(Client& client) {
@@ -239,104 +188,51 @@ CommandResult<std::vector<ceremony::EpochRecord>> roots_for_bundle(Client& clien
   return roots;
 }
 
-CommandResult<Exit> propose(const MakingArguments& arguments, const Common& common,
-                            const Console& console) {
-  QUORATE_TRY(Client client, Client::open(common, console));
+}  // namespace
+
+CommandResult<std::string> draft_bundle(Client& client) {
+  QUORATE_TRY(const HeldTrust held, HeldTrust::open(client.home()));
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, roots_for_bundle(client));
+  return trust::draft(held.newest_bundle(), known, client.roster().quorum);
+}
+
+CommandResult<PublishedBundle> propose_bundle(Client& client, const BundleParams& params,
+                                              const Path& output, Overwrite overwrite) {
   QUORATE_TRY(HeldTrust held, HeldTrust::open(client.home()));
-  Path target = arguments.output.value_or(Path(arguments.file).replace_extension(".json"));
-  QUORATE_CHECK(check_target(target, arguments.is_forced ? Overwrite::yes : Overwrite::no));
+  QUORATE_CHECK(check_target(output, overwrite));
   if (held.chain()) QUORATE_CHECK(sync_bundles(client, held));
-  QUORATE_TRY(const std::string text, home::read_file(arguments.file, text_limit));
+  QUORATE_TRY(const std::string text, home::read_file(params.file, text_limit));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, roots_for_bundle(client));
   const trust::ReadFile read = [&](const std::string& path) {
-    return home::read_file(beside(arguments.file, path), text_limit);
+    return home::read_file(params.file.parent_path() / path, text_limit);
   };
-  QUORATE_TRY(Bytes payload, trust::next_bundle(text, arguments.file.string(),
-                                                {newest_link(held), known, read, now_s()}));
+  QUORATE_TRY(Bytes payload, trust::next_bundle(text, params.file.string(),
+                                                {held.newest_bundle(), known, read, now_s()}));
   QUORATE_TRY(BundleContents contents, statement::parse_bundle(payload));
   Envelope envelope{std::string(statement::bundle_type), std::move(payload), {}};
-  QUORATE_CHECK(home::write_envelope(target, envelope));
-  Making making(client, held, arguments.credentials, arguments.profile, std::move(target),
-                std::move(envelope), std::move(contents), Writer::we);
-  return finish(making, held, arguments, console);
+  QUORATE_CHECK(home::write_envelope(output, envelope));
+  return PendingBundle(client, held, params, output, std::move(envelope), std::move(contents))
+      .sign_and_publish(Proposer::this_client);
 }
 
-// Every root with its key, as a draft would have them.
-std::string screen_of(const Envelope& envelope, const BundleContents& contents) {
-  const TrustChain::Link link{envelope, contents, statement::bundle_hash(envelope.payload)};
-  return "Somebody proposes this as version " + std::to_string(contents.version) +
-         " of the trust bundle, until " + statement::utc(contents.expires) + ":\n\n" +
-         trust::on_screen(link) + "\n";
-}
-
-CommandResult<Exit> sign_file(const MakingArguments& arguments, const Common& common,
-                              const Console& console) {
-  QUORATE_TRY(Client client, Client::open(common, console));
+CommandResult<PublishedBundle> sign_bundle(Client& client, const BundleParams& params,
+                                           bool is_confirmed) {
   QUORATE_TRY(HeldTrust held, HeldTrust::open(client.home()));
-  QUORATE_TRY(Envelope envelope, home::read_envelope(arguments.file, attestation::bundle_form));
+  QUORATE_TRY(Envelope envelope, home::read_envelope(params.file, attestation::bundle_form));
   QUORATE_TRY(BundleContents contents, statement::parse_bundle(envelope.payload));
   if (held.chain()) QUORATE_CHECK(sync_bundles(client, held));
-  if (const TrustChain::Link* const before = newest_link(held)) {
+  if (const TrustChain::Link* const before = held.newest_bundle()) {
     QUORATE_CHECK(statement::check_follows(contents, before->contents, before->envelope.payload));
   } else if (contents.version != 1) {
     QUORATE_CHECK(check_has_chain(held));
   }
-  QUORATE_CHECK(console.confirm({screen_of(envelope, contents), "sign", arguments.is_confirmed}));
-  Making making(client, held, arguments.credentials, arguments.profile, arguments.file,
-                std::move(envelope), std::move(contents), Writer::somebody);
-  return finish(making, held, arguments, console);
+  const std::string screen =
+      "Somebody proposes this as version " + std::to_string(contents.version) +
+      " of the trust bundle, until " + statement::utc(contents.expires) + ":\n\n" +
+      trust::on_screen({envelope, contents, statement::bundle_hash(envelope.payload)}) + "\n";
+  QUORATE_CHECK(client.observer().confirm({screen, "sign", is_confirmed}));
+  return PendingBundle(client, held, params, params.file, std::move(envelope), std::move(contents))
+      .sign_and_publish(Proposer::somebody_else);
 }
 
-CommandResult<Exit> show_draft(const Common& common, const Console& console) {
-  QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(const HeldTrust held, HeldTrust::open(client.home()));
-  QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, roots_for_bundle(client));
-  const std::string text = trust::draft(newest_link(held), known, client.roster().quorum);
-  console.result(text, {{"draft", text}});
-  return Exit::done;
-}
-
-void add_making(CLI::App& command, Chosen& chosen, const std::shared_ptr<Common>& common,
-                const std::shared_ptr<MakingArguments>& arguments,
-                CommandResult<Exit> (*run)(const MakingArguments&, const Common&, const Console&)) {
-  add_text(command, {"--profile", "the nodes' profile, where there are several", "NAME"},
-           Need::optional, arguments->profile);
-  add_credentials(command, arguments->credentials);
-  add_copy(command, arguments->to);
-  choose(command, chosen, common, [arguments, run](const Common& all, const Console& console) {
-    return run(*arguments, all, console);
-  });
-}
-
-}  // namespace
-
-void add_trust_making(CLI::App& trust, Chosen& chosen) {
-  CLI::App& draft_command =
-      add_command(trust, "draft", "What the next bundle says, as a file to edit",
-                  "  quorate trust draft >trust.toml");
-  choose(draft_command, chosen, add_common(draft_command, Nodes::home), show_draft);
-
-  CLI::App& propose_command = add_command(
-      trust, "propose", "Make the next bundle of a draft, and have it signed and published",
-      "  quorate trust draft >trust.toml\n"
-      "  quorate trust propose trust.toml");
-  const auto propose_common = add_common(propose_command, Nodes::asked);
-  const auto proposed = std::make_shared<MakingArguments>();
-  add_path(propose_command, {"-o,--output", "instead of DRAFT.json", "OUT"}, proposed->output);
-  add_flag(propose_command, {"--force", "overwrite what is there"}, proposed->is_forced);
-  add_path(propose_command, {"DRAFT", "what `quorate trust draft` wrote, edited", "DRAFT"},
-           Need::required, proposed->file);
-  add_making(propose_command, chosen, propose_common, proposed, propose);
-
-  CLI::App& sign_command = add_command(
-      trust, "sign", "Sign a bundle that somebody proposed, with what you have of its roots",
-      "  quorate trust sign trust.json");
-  const auto sign_common = add_common(sign_command, Nodes::asked);
-  const auto to_sign = std::make_shared<MakingArguments>();
-  add_path(sign_command, {"FILE", "what `quorate trust propose` wrote", "FILE"}, Need::required,
-           to_sign->file);
-  add_flag(sign_command, {"--yes", "without asking, for scripts"}, to_sign->is_confirmed);
-  add_making(sign_command, chosen, sign_common, to_sign, sign_file);
-}
-
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -21,51 +21,35 @@ CommandResult<std::vector<NodeHolding>> ask(Client& client, const driver::Wanted
   return driver::ask_what_is_held(*quorum, wanted, client.options().timeout());
 }
 
-CommandError split_problem(const HeldTrust& held, const Error& error) {
-  CommandError out{Exit::refused, "split", error.message, "", {}};
-  out.next =
-      "ask those who sign the bundles which one is right; the proof, for everybody who "
-      "follows this chain, is in " +
-      held.folder().folder().string() + "/split-1.json and split-2.json";
-  return out;
+CommandResult<std::vector<NodeHolding>> ask_for_bundle(Client& client, std::uint64_t version,
+                                                       std::uint32_t place = 0) {
+  return ask(client, {std::string(statement::bundle_type), {}, version, place});
 }
 
-// Whether it was new. Nonsense that somebody gave changes nothing, and is noted.
-CommandResult<bool> take(const Observer& observer, HeldTrust& held, const std::string& from,
-                         const Envelope& envelope) {
-  const bool had_begun = held.chain() && !held.chain()->links().empty();
-  const auto taken = held.take_bundle(envelope);
-  if (taken) return *taken == HeldTrust::Taken::taken;
-  const Error& error = taken.error();
-  if (error.code == Code::equivocation) {
-    return tl::unexpected<CommandError>(split_problem(held, error));
-  }
-  if (error.code == Code::io) return tl::unexpected<Error>(error);
-  if (had_begun) {
-    observer.warn(from + " has a trust bundle that is not valid: " + error.message);
-  }
-  return false;
+tl::unexpected<CommandError> split_error(const HeldTrust& held, const Error& error) {
+  return rejection("split", error.message,
+                   "ask the people who sign the bundles which one is right; the proof is in " +
+                       held.folder().folder().string() + "/split-1.json and split-2.json");
 }
 
 CommandResult<bool> take_version(Client& client, HeldTrust& held, std::uint64_t version) {
-  QUORATE_TRY(const std::vector<NodeHolding> answers,
-              ask(client, {std::string(statement::bundle_type), {}, version, 0}));
+  QUORATE_TRY(const std::vector<NodeHolding> answers, ask_for_bundle(client, version));
   bool is_new = false;
   std::uint32_t most = 1;
   for (const NodeHolding& answer : answers) {
     if (!answer.holding || !answer.holding->envelope) continue;
     QUORATE_TRY(const bool was_new,
-                take(client.observer(), held, answer.node.name, *answer.holding->envelope));
+                take_bundle(client.observer(), held, answer.node.name, *answer.holding->envelope));
     is_new = is_new || was_new;
     most = std::max(most, answer.holding->count);
   }
   if (most == 1) return is_new;
   // A node has seen two: now we shall, too.
-  QUORATE_TRY(const std::vector<NodeHolding> others,
-              ask(client, {std::string(statement::bundle_type), {}, version, 1}));
+  QUORATE_TRY(const std::vector<NodeHolding> others, ask_for_bundle(client, version, 1));
   for (const NodeHolding& answer : others) {
     if (!answer.holding || !answer.holding->envelope) continue;
-    QUORATE_CHECK(take(client.observer(), held, answer.node.name, *answer.holding->envelope));
+    QUORATE_CHECK(
+        take_bundle(client.observer(), held, answer.node.name, *answer.holding->envelope));
   }
   return is_new;
 }
@@ -75,22 +59,16 @@ CommandResult<Done> find_first(Client& client, HeldTrust& held) {
   for (std::uint64_t version = 0; version <= most_versions; ++version) {
     QUORATE_CHECK(take_version(client, held, version));
     if (!held.chain()->links().empty()) return Done{};
-    QUORATE_TRY(const std::vector<NodeHolding> answers,
-                ask(client, {std::string(statement::bundle_type), {}, version + 1, 0}));
+    QUORATE_TRY(const std::vector<NodeHolding> answers, ask_for_bundle(client, version + 1));
     const bool is_there = std::ranges::any_of(answers, [](const NodeHolding& answer) {
       return answer.holding && answer.holding->envelope;
     });
     if (!is_there) break;
   }
-  CommandError missing{Exit::refused,
-                       "unknown_bundle",
-                       "no node has the trust bundle " + to_hex(held.chain()->first()),
-                       "",
-                       {}};
-  missing.next =
-      "compare the hash with who gave it to you; `--from DIR` reads a trust folder "
-      "instead of asking nodes";
-  return tl::unexpected<CommandError>(std::move(missing));
+  return rejection("unknown_bundle",
+                   "no node has the trust bundle " + to_hex(held.chain()->first()),
+                   "check the hash with the person who gave it to you; `--from DIR` reads a trust "
+                   "folder instead of asking the nodes");
 }
 
 void note_refusal(const Client& client, const driver::NodeTaken& answer, const std::string& what) {
@@ -102,8 +80,7 @@ void note_refusal(const Client& client, const driver::NodeTaken& answer, const s
 
 CommandResult<Done> bring_bundles(Client& client, const HeldTrust& held) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  QUORATE_TRY(const std::vector<NodeHolding> answers,
-              ask(client, {std::string(statement::bundle_type), {}, 0, 0}));
+  QUORATE_TRY(const std::vector<NodeHolding> answers, ask_for_bundle(client, 0));
   for (const NodeHolding& answer : answers) {
     if (!answer.holding) continue;
     for (const TrustChain::Link& link : held.chain()->links()) {
@@ -134,6 +111,20 @@ CommandResult<Done> check_has_chain(const HeldTrust& held) {
                "`quorate trust init --sha256 …` begins with a bundle that somebody you trust gave "
                "you the hash of; `quorate trust draft` and `quorate trust propose` make the first "
                "one of a quorum");
+}
+
+CommandResult<bool> take_bundle(const Observer& observer, HeldTrust& held, const std::string& from,
+                                const Envelope& envelope) {
+  const bool had_begun = held.newest_bundle() != nullptr;
+  const auto taken = held.take_bundle(envelope);
+  if (taken) return *taken == HeldTrust::Taken::taken;
+  const Error& error = taken.error();
+  if (error.code == Code::equivocation) return split_error(held, error);
+  if (error.code == Code::io) return tl::unexpected<Error>(error);
+  if (had_begun) {
+    observer.warn(from + " has a trust bundle that is not valid: " + error.message);
+  }
+  return false;
 }
 
 CommandResult<Done> sync_bundles(Client& client, HeldTrust& held) {
@@ -187,45 +178,16 @@ CommandResult<Done> sync_lists(Client& client, HeldTrust& held, const statement:
   return Done{};
 }
 
-CommandResult<Done> take_folder(const Observer& observer, HeldTrust& held,
-                                const home::TrustFolder& folder) {
-  QUORATE_CHECK(check_has_chain(held));
-  QUORATE_TRY(const std::vector<Envelope> bundles, folder.bundles());
-  for (const Envelope& envelope : bundles) {
-    QUORATE_CHECK(take(observer, held, folder.folder().string(), envelope));
-  }
-  if (held.chain()->links().empty()) {
-    return command_error(
-        Error{Code::unknown_root, folder.folder().string() + " does not have the trust bundle " +
-                                      to_hex(held.chain()->first())},
-        "compare the hash with who gave it to you");
-  }
-  QUORATE_TRY(const std::optional<Envelope> list, folder.revocation_list());
-  if (!list || !held.chain()->trusted(now_s())) return Done{};
-  QUORATE_CHECK(follow_bundle(held));
-  if (const auto taken = held.take_list(*list); !taken) {
-    if (taken.error().code == Code::io) return tl::unexpected<Error>(taken.error());
-    observer.warn("the revocation list there is not valid: " + taken.error().message);
-  }
-  return Done{};
-}
-
 CommandResult<const statement::TrustRoot*> follow_bundle(HeldTrust& held) {
   QUORATE_CHECK(check_has_chain(held));
   const auto trusted = held.chain()->trusted(now_s());
   if (!trusted) {
     const Error& error = trusted.error();
-    if (error.code == Code::equivocation) {
-      return tl::unexpected<CommandError>(split_problem(held, error));
-    }
-    CommandError out{Exit::refused, std::string(name(error.code)), error.message, "", {}};
-    if (error.code == Code::expired) {
-      out.code = "bundle_expired";
-      out.next =
-          "`quorate trust update` fetches the next one; where there is none, those who sign "
-          "bundles make it with `quorate trust propose`";
-    }
-    return tl::unexpected<CommandError>(std::move(out));
+    if (error.code == Code::equivocation) return split_error(held, error);
+    if (error.code != Code::expired) return rejection(std::string(name(error.code)), error.message);
+    return rejection("bundle_expired", error.message,
+                     "`quorate trust update` fetches the next bundle; if there is none, the people "
+                     "who sign bundles make it with `quorate trust propose`");
   }
   const statement::BundleContents& bundle = (*trusted)->contents;
   const statement::TrustRoot* const root = bundle.find(bundle.revocation_root);
@@ -233,7 +195,7 @@ CommandResult<const statement::TrustRoot*> follow_bundle(HeldTrust& held) {
   return root;
 }
 
-CommandResult<std::size_t> bring(Client& client, const Envelope& envelope) {
+CommandResult<std::size_t> publish_to_nodes(Client& client, const Envelope& envelope) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::vector<home::RosterNode> nodes;
   for (const auto& link : quorum->links()) nodes.push_back(link->node());

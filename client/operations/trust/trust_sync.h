@@ -1,42 +1,40 @@
-// Bundles and revocation lists between this home, the nodes, and trust folders: who is behind is
-// brought what it lacks, whoever that is.
+// Exchanges trust bundles and revocation lists between this home and the nodes. Whichever side is
+// behind gets what it lacks.
 
 #pragma once
 
-#include <string>
-
 #include "client/home/held_trust.h"
 #include "client/operations/signing/request_signature.h"
-#include "proto/ceremony/epoch_record.h"
 
 namespace quorate::operations {
 
-// Of the home that --home names, or the usual one.
-[[nodiscard]] CommandResult<home::HeldTrust> open_held(const ClientOptions& common);
+// What the home holds. Needs no roster.
+[[nodiscard]] CommandResult<home::HeldTrust> open_held(const ClientOptions& options);
 
-// `usage`, with the next step, where nothing says yet which bundle to begin with.
+// Fails with `usage` if the home has not been told which bundle to start from.
 [[nodiscard]] CommandResult<Done> check_has_chain(const home::HeldTrust& held);
 
-// Takes what the nodes have of the chain and this home lacks, then brings each node what it lacks.
-// What some node gives or refuses wrongly is a note; two bundles of one version end everything.
+// Takes a bundle that `from` supplied, and returns whether it was new. An invalid bundle is only a
+// warning. Two valid bundles with one version fail with `split`.
+[[nodiscard]] CommandResult<bool> take_bundle(const Observer& observer, home::HeldTrust& held,
+                                              const std::string& from,
+                                              const attestation::Envelope& envelope);
+
+// Takes the bundles that this home lacks from the nodes, then sends each node those that it lacks.
 [[nodiscard]] CommandResult<Done> sync_bundles(Client& client, home::HeldTrust& held);
-// The same for the lists that `held` follows, of the root with this id.
+// The same for the lists of this root, which `held` must follow.
 [[nodiscard]] CommandResult<Done> sync_lists(Client& client, home::HeldTrust& held,
                                              const statement::RootId& root_id);
-// Takes what lies in another trust folder; the list as follow_bundle() does.
-[[nodiscard]] CommandResult<Done> take_folder(const Observer& observer, home::HeldTrust& held,
-                                              const home::TrustFolder& folder);
 
-// The bundle says whose list counts. `expired` where it says nothing any more.
+// Makes `held` follow the lists of the root that the newest bundle names, and returns that root.
+// Fails with `bundle_expired` or `split`.
 [[nodiscard]] CommandResult<const statement::TrustRoot*> follow_bundle(home::HeldTrust& held);
 
-// Brings this bundle or list to all nodes of --nodes, and notes who would not have it. How many
-// hold it now.
-[[nodiscard]] CommandResult<std::size_t> bring(Client& client,
-                                               const attestation::Envelope& envelope);
+// Sends a bundle or list to the nodes, warns of each that refuses it, and returns how many hold it.
+[[nodiscard]] CommandResult<std::size_t> publish_to_nodes(Client& client,
+                                                          const attestation::Envelope& envelope);
 
-// --to: writes the folder that gateways and web servers read. KRL and list are left out where there
-// are none.
+// Copies the bundles, the list and the KRL, as far as the home has them, to the trust folder `to`.
 [[nodiscard]] CommandResult<Done> write_copy(const home::HeldTrust& held,
                                              const std::optional<Path>& to);
 

@@ -40,7 +40,7 @@ class AuditWords : public ::testing::Test {
 };
 
 TEST_F(AuditWords, NameWhoAskedAndWhoApproved) {
-  const Meaning meaning{texts, roots};
+  const RecordNames meaning{texts, roots};
   EXPECT_EQ(formatted(pending(), meaning),
             "2026-01-01 00:00:00 UTC  alpha 17  pending  files  file signature, asked by alice, "
             "approved by carol-smith, request ab00000000000000: approval_missing: one more of "
@@ -54,7 +54,7 @@ TEST_F(AuditWords, NameWhoAskedAndWhoApproved) {
 
 TEST_F(AuditWords, SayWhereANameWasErased) {
   const audit::Texts none;
-  const std::string words = formatted(pending(), Meaning{none, roots});
+  const std::string words = formatted(pending(), RecordNames{none, roots});
   EXPECT_THAT(words, HasSubstr("asked by erased, approved by erased"));
   EXPECT_THAT(words, HasSubstr("approval_missing: erased"));
 }

@@ -96,12 +96,9 @@ void Roots::inquire(Known known) {
 void Roots::compose(const Params& params, std::function<void(Result<Bytes>)> done) {
   inquire([this, params, done = std::move(done)](const Facts* facts) {
     if (facts == nullptr) return done(fail(Code::busy, "this gateway has only just started"));
-    const auto terms = attest::agree(facts->found.said, manner_.profile);
-    if (terms) return done(write(params, manner_.audience, *terms, clock_().unix_s, entropy_));
-    // Whoever is away may have said what is missing.
-    const auto& missing = facts->found.missing;
-    const bool is_nobody_there = facts->found.said.empty() && !missing.empty();
-    done(tl::unexpected(is_nobody_there ? missing.begin()->second : terms.error()));
+    const auto terms = attest::terms_of(facts->found, manner_.profile);
+    if (!terms) return done(tl::unexpected(terms.error()));
+    done(write(params, manner_.audience, *terms, clock_().unix_s, entropy_));
   });
 }
 

@@ -1,0 +1,178 @@
+// The reports of `quorate audit pull`, `verify` and `trace`.
+
+#include <algorithm>
+
+#include "client/cli/audit/format_audit.h"
+#include "client/cli/base/format_verdict.h"
+#include "crypto/base/hex.h"
+#include "platform/text/join.h"
+#include "proto/statement/describe.h"
+#include "proto/status/life.h"
+
+namespace quorate::cli {
+namespace {
+
+std::string join_or(const std::vector<std::string>& texts, const char* otherwise) {
+  return texts.empty() ? otherwise : join(texts);
+}
+
+std::string format_decided(const TracedVerdict& one, std::size_t width) {
+  const record::Verdict& verdict = one.verdict();
+  std::string out = "  " + statement::utc(one.read.record.time_ms / 1000) + "  " +
+                    padded(one.read.node, width) + "  record " + std::to_string(one.read.index) +
+                    "  " + padded(name(verdict.decision), 7) + "  profile " +
+                    to_hex(verdict.profile).substr(0, 16);
+  if (verdict.code != 0) out += "  " + code_name(verdict.code) + ": " + one.reason;
+  return out + "\n";
+}
+
+}  // namespace
+
+std::string formatted(const PullReport& report) {
+  std::string out = formatted(report.findings);
+  for (const PulledNode& node : report.nodes) {
+    out += node.node + ": ";
+    if (node.problem) {
+      out += operations::formatted(*node.problem) + "; " + std::to_string(node.size) +
+             " records are here\n";
+      continue;
+    }
+    out += std::to_string(node.size) + " records, " + std::to_string(node.grown) + " of them new";
+    if (!node.cosigned_by.empty()) out += "; cosigned by " + join(node.cosigned_by, " ");
+    out += "\n";
+    for (const std::string& note : node.notes) out += "  " + note + "\n";
+  }
+  return out;
+}
+
+Json json_of(const PullReport& report) {
+  Json nodes = Json::array();
+  for (const PulledNode& node : report.nodes) {
+    Json json = {{"name", node.node},   {"size", node.size},
+                 {"new", node.grown},   {"cosigned_by", node.cosigned_by},
+                 {"notes", node.notes}, {"trouble", nullptr}};
+    if (node.problem) {
+      json["trouble"] = {{"code", node.problem->code}, {"reason", node.problem->reason}};
+    }
+    nodes.push_back(std::move(json));
+  }
+  return {{"nodes", nodes}, {"findings", json_of(report.findings)}};
+}
+
+std::string formatted(const Verification& verification) {
+  std::string out = formatted(verification.findings);
+  for (const VerifiedLedger& ledger : verification.ledgers) {
+    const audit::Counts& counts = ledger.counts;
+    out += ledger.node + ": " + std::to_string(counts.records) + " records (" +
+           std::to_string(counts.approved) + " approved, " + std::to_string(counts.refused) +
+           " refused, " + std::to_string(counts.pending) + " pending, " +
+           std::to_string(counts.refused_unrecorded) + " refused without a record), " +
+           std::to_string(counts.starts) + " starts, " + std::to_string(counts.crashes) +
+           " of them after a crash; cosigned by " + join_or(ledger.cosigned_by, "nobody") +
+           "; pulled " + statement::utc(ledger.pulled_at_s) + "\n";
+  }
+  for (const std::string& node : verification.missing) {
+    out += node + ": nothing was pulled, so nothing is known of it\n";
+  }
+  const audit::CrossReport& across = verification.across;
+  out += std::to_string(across.settled) + " requests stand in enough ledgers\n";
+  for (const audit::Unsettled& one : across.unsettled) {
+    out += "  request " + to_hex(one.request_id) + " for " + one.root + ": so far in " +
+           std::to_string(one.approved) + " of " + std::to_string(one.needed) + "\n";
+  }
+  if (across.unknown_roots > 0) {
+    out += std::to_string(across.unknown_roots) +
+           " requests are of roots that are not pinned here: `quorate root list` pins them\n";
+  }
+  if (across.unknown_epochs > 0) {
+    out += std::to_string(across.unknown_epochs) +
+           " requests are NOT COUNTED, since the members of their epochs are not known here: "
+           "`quorate audit pull` fetches them from nodes that were members then\n";
+  }
+  const std::size_t found = verification.findings.size();
+  return out + (found == 0 ? "nothing wrong was found\n"
+                           : std::to_string(found) + (found == 1 ? " thing is" : " things are") +
+                                 " wrong: see FOUND above\n");
+}
+
+Json json_of(const Verification& verification) {
+  Json ledgers = Json::array();
+  for (const VerifiedLedger& ledger : verification.ledgers) {
+    const audit::Counts& counts = ledger.counts;
+    ledgers.push_back({{"node", ledger.node},
+                       {"records", counts.records},
+                       {"approved", counts.approved},
+                       {"refused", counts.refused},
+                       {"pending", counts.pending},
+                       {"refused_without_record", counts.refused_unrecorded},
+                       {"starts", counts.starts},
+                       {"crashes", counts.crashes},
+                       {"cosigned_by", ledger.cosigned_by},
+                       {"pulled", ledger.pulled_at_s}});
+  }
+  Json unsettled = Json::array();
+  for (const audit::Unsettled& one : verification.across.unsettled) {
+    unsettled.push_back({{"request", to_hex(one.request_id)},
+                         {"root", one.root},
+                         {"approved", one.approved},
+                         {"needed", one.needed}});
+  }
+  return {{"findings", json_of(verification.findings)},
+          {"ledgers", ledgers},
+          {"missing", verification.missing},
+          {"damaged", verification.damaged},
+          {"settled", verification.across.settled},
+          {"unsettled", unsettled},
+          {"of_unknown_epochs", verification.across.unknown_epochs},
+          {"of_unknown_roots", verification.across.unknown_roots}};
+}
+
+std::string formatted(const Trace& trace) {
+  const Traced& traced = trace.traced;
+  const ArtifactHistory& history = trace.history;
+  std::string out = formatted(trace.findings) + "what         " + traced.what + "\n";
+  out += "root         " + root_name(trace.roots, traced.root_id) + "\n";
+  if (trace.is_imported) out += "             " + std::string(status::imported_words) + "\n";
+  out += "document     " + to_hex(traced.document) + "\n";
+  if (!traced.names.empty()) out += "for          " + traced.names + "\n";
+  for (const record::Hash& request : history.requests)
+    out += "request      " + to_hex(request) + "\n";
+  out += "asked by     " + join_or(history.asked, "nobody") + "\n";
+  out += "approved by  " + join_or(history.approved, "nobody; no approval was needed, or given") +
+         "\n";
+  std::size_t width = 0;
+  for (const TracedVerdict& one : history.decided) width = std::max(width, one.read.node.size());
+  for (const TracedVerdict& one : history.decided) out += format_decided(one, width);
+  return out + trace.conclusion.text + "\n";
+}
+
+Json json_of(const Trace& trace) {
+  const Traced& traced = trace.traced;
+  const ArtifactHistory& history = trace.history;
+  Json requests = Json::array();
+  for (const record::Hash& request : history.requests) requests.push_back(to_hex(request));
+  Json verdicts = Json::array();
+  for (const TracedVerdict& one : history.decided) {
+    Json json = json_of(one.read, {audit::Texts(), trace.roots});
+    json["asked_by"] = one.persons.asked;
+    json["approved_by"] = one.persons.approved;
+    json["reason"] = one.reason;
+    verdicts.push_back(std::move(json));
+  }
+  Json json = {{"what", traced.what},
+               {"root", root_name(trace.roots, traced.root_id)},
+               {"root_id", to_hex(traced.root_id)},
+               {"document", to_hex(traced.document)},
+               {"requests", requests},
+               {"asked_by", history.asked},
+               {"approved_by", history.approved},
+               {"signers", history.signers},
+               {"verdicts", verdicts}};
+  if (!traced.names.empty()) json["names"] = traced.names;
+  json["imported"] = trace.is_imported;
+  json["conclusion"] = trace.conclusion.text;
+  json["findings"] = json_of(trace.findings);
+  return json;
+}
+
+}  // namespace quorate::cli

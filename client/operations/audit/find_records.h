@@ -1,0 +1,31 @@
+// Searches the copies of the ledgers, and fetches the statement of a request that they name.
+
+#pragma once
+
+#include "client/operations/audit/ledgers.h"
+#include "proto/statement/statement.h"
+
+namespace quorate::operations {
+
+// An empty field matches every record.
+struct RecordFilter {
+  std::string who;    // asked or approved
+  std::string since;  // a period (`2d`) or a time (`20261231Z`)
+  std::string root;
+  std::string code;  // a refusal's name or number
+};
+
+// Calls `take` for every record that matches, one ledger after the other. Asks no node.
+using TakeMatch = std::function<void(const ReadRecord&, const RecordNames&)>;
+[[nodiscard]] CommandResult<Done> find_records(const Client& client, const RecordFilter& filter,
+                                               const TakeMatch& take);
+
+struct KeptStatement {
+  record::Hash request_id;
+  std::string node;  // that supplied it
+  statement::Statement statement;
+};
+// `id` is a request's id in hex, or a prefix that is unique in the copies. Fails with `not_kept`.
+[[nodiscard]] CommandResult<KeptStatement> fetch_statement(Client& client, const std::string& id);
+
+}  // namespace quorate::operations

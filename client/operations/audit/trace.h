@@ -1,0 +1,43 @@
+// Finds out from the ledgers who asked for an artifact, who approved it, and which nodes signed it.
+
+#pragma once
+
+#include "client/operations/audit/ledgers.h"
+#include "client/operations/audit/read_artifact.h"
+
+namespace quorate::operations {
+
+struct TracedVerdict {
+  ReadRecord read;
+  Persons persons;
+  std::string reason;
+
+  const record::Verdict& verdict() const { return std::get<record::Verdict>(read.record.body); }
+};
+
+struct ArtifactHistory {
+  std::set<record::Hash> requests;
+  std::vector<TracedVerdict> decided;  // oldest first
+  std::vector<std::string> asked;
+  std::vector<std::string> approved;
+  std::set<std::string> signers;
+};
+
+struct TraceConclusion {
+  std::string text;
+  bool is_good = false;  // the ledgers account for the artifact
+};
+
+struct Trace {
+  Traced traced;
+  ArtifactHistory history = {};
+  TraceConclusion conclusion = {};
+  RootNames roots = {};
+  bool is_imported = false;                   // the key of its root existed whole before
+  std::vector<audit::Finding> findings = {};  // of the pull
+};
+
+// `artifact` comes from read_traced(). Pulls the ledgers first, unless `is_offline`.
+[[nodiscard]] CommandResult<Trace> trace_artifact(Client& client, Traced artifact, bool is_offline);
+
+}  // namespace quorate::operations

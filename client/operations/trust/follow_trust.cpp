@@ -1,0 +1,105 @@
+#include "client/operations/trust/follow_trust.h"
+
+#include "client/operations/signing/crl_files.h"
+#include "client/operations/trust/trust_sync.h"
+#include "crypto/base/hex.h"
+
+namespace quorate::operations {
+namespace {
+
+using attestation::Envelope;
+using home::HeldTrust;
+
+CommandResult<Done> take_folder(const Observer& observer, HeldTrust& held,
+                                const home::TrustFolder& folder) {
+  QUORATE_TRY(const std::vector<Envelope> bundles, folder.bundles());
+  for (const Envelope& envelope : bundles) {
+    QUORATE_CHECK(take_bundle(observer, held, folder.folder().string(), envelope));
+  }
+  if (held.chain()->links().empty()) {
+    return command_error(
+        Error{Code::unknown_root, folder.folder().string() + " does not have the trust bundle " +
+                                      to_hex(held.chain()->first())},
+        "compare the hash with who gave it to you");
+  }
+  QUORATE_TRY(const std::optional<Envelope> list, folder.revocation_list());
+  if (!list || !held.chain()->trusted(now_s())) return Done{};
+  QUORATE_CHECK(follow_bundle(held));
+  if (const auto taken = held.take_list(*list); !taken) {
+    if (taken.error().code == Code::io) return tl::unexpected<Error>(taken.error());
+    observer.warn("the revocation list there is not valid: " + taken.error().message);
+  }
+  return Done{};
+}
+
+CommandResult<Done> take_from_nodes(const ClientOptions& options, const Observer& observer,
+                                    HeldTrust& held) {
+  QUORATE_TRY(Client client, Client::open(options, observer));
+  QUORATE_CHECK(sync_bundles(client, held));
+  const CommandResult<const statement::TrustRoot*> root = follow_bundle(held);
+  if (!root) return Done{};  // followed() reports it, after the folders are written
+  const auto id = (*root)->root_id();
+  if (id) QUORATE_CHECK(sync_lists(client, held, *id));
+  return Done{};
+}
+
+CommandResult<HeldTrust> followed(HeldTrust held) {
+  const CommandResult<const statement::TrustRoot*> root = follow_bundle(held);
+  if (!root && root.error().code != "bundle_expired") return tl::unexpected(root.error());
+  return held;
+}
+
+}  // namespace
+
+CommandResult<HeldTrust> current_trust(const ClientOptions& options) {
+  QUORATE_TRY(HeldTrust held, open_held(options));
+  return followed(std::move(held));
+}
+
+CommandResult<HeldTrust> update_trust(const ClientOptions& options, const Observer& observer,
+                                      const TrustUpdate& params) {
+  QUORATE_TRY(const home::Home home,
+              home::Home::locate(options.home, home::Environment::of_process()));
+  QUORATE_TRY(HeldTrust held, HeldTrust::open(home));
+  const bool is_new = !held.chain();
+  if (params.first) QUORATE_CHECK(held.begin(*params.first));
+  QUORATE_CHECK(check_has_chain(held));
+  const CommandResult<Done> taken =
+      params.from ? take_folder(observer, held, home::TrustFolder(*params.from))
+                  : take_from_nodes(options, observer, held);
+  if (!taken) {
+    // A mistyped hash must not keep the home from starting with the right one.
+    std::error_code ignored;
+    const bool is_empty = held.chain()->links().empty() && !held.chain()->split();
+    if (is_new && is_empty) std::filesystem::remove(held.folder().folder() / "first", ignored);
+    return tl::unexpected(taken.error());
+  }
+  QUORATE_CHECK(write_copy(held, params.to));
+  // Nodes keep no CRLs, so these can only come from a folder.
+  QUORATE_TRY(const auto roots, home::KnownRoots(home).list());
+  if (params.from)
+    QUORATE_CHECK(
+        copy_crls({home::TrustFolder(*params.from), held.folder()}, roots, held, observer));
+  if (params.to)
+    QUORATE_CHECK(copy_crls({held.folder(), home::TrustFolder(*params.to)}, roots, held, observer));
+  return followed(std::move(held));
+}
+
+CommandResult<VerifiedTrustFile> verify_trust_file(const ClientOptions& options, const Path& file) {
+  QUORATE_TRY(HeldTrust held, open_held(options));
+  QUORATE_CHECK(follow_bundle(held));
+  if (const auto bundle = home::read_envelope(file, attestation::bundle_form)) {
+    attestation::TrustChain chain = *held.chain();
+    const auto taken = chain.take(*bundle);
+    if (!taken) return command_error(taken.error(), "`quorate trust update` fetches those between");
+    return VerifiedTrustFile{.is_bundle = true,
+                             .is_known = *taken == attestation::TrustChain::Taken::known};
+  }
+  QUORATE_TRY(const Envelope list, home::read_envelope(file, attestation::revocation_form));
+  attestation::HeldLists lists = *held.lists();
+  QUORATE_TRY(const auto taken, lists.take(list));
+  if (taken == attestation::HeldLists::Taken::older) return VerifiedTrustFile{.is_older = true};
+  return VerifiedTrustFile{.is_overdue = lists.contents().back().next_update <= now_s()};
+}
+
+}  // namespace quorate::operations
