@@ -81,8 +81,8 @@ Result<Bytes> next_list(const std::vector<RevocationContents>& held,
   constexpr std::size_t room_for_the_statement = 1024;
   if (text.size() + room_for_the_statement > statement::largest_statement) {
     return fail(Code::too_large,
-                "the revocation list is full: entries leave it when their time "
-                "has come, and another root can have a list of its own");
+                "the revocation list is full: wait until entries end, or create another revocation "
+                "root, which has a list of its own");
   }
   const ByteView bytes = bytes_of(text);
   // What a person typed stands there now: the one reader says whether it is right.

@@ -210,7 +210,7 @@ std::string doubt_of(std::string_view text, const RootIds& roots) {
     if (layout::is_name(before) && colon + 1 < text.size()) return {};
   }
   if (text.find('/') != std::string_view::npos || text.starts_with('~')) {
-    return "looks like a file, and no key or certificate lies there";
+    return "looks like a file name, but there is no key or certificate in such a file";
   }
   if (is_address(text)) return {};
   if (text.size() >= shown_digits && is_hex(text)) {

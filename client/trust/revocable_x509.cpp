@@ -43,7 +43,7 @@ tl::unexpected<Error> refuse_roots_own() {
   return fail(
       Code::usage,
       "this is a root's own certificate, and with it on the CRL servers would refuse everybody. To "
-      "end a root, take it from those who trust it, then `quorate root retire`");
+      "end a root, remove it wherever it is trusted, then run `quorate root retire`");
 }
 
 Result<Reading> read_x509_file(const std::vector<Bytes>& certificates, const X509Roots& roots) {
@@ -54,14 +54,16 @@ Result<Reading> read_x509_file(const std::vector<Bytes>& certificates, const X50
     const auto root = std::ranges::find_if(
         roots, [&](const X509Root& one) { return x509::is_signed_by(der, one.key); });
     if (root == roots.end()) {
-      return fail(Code::usage,
-                  "no root that this client knows signed the certificate, which names `" +
-                      x509::subject_text(read.issuer) +
-                      "` as its issuer. What an issuing CA signed, that CA revokes");
+      return fail(
+          Code::usage,
+          "no root that this client knows signed the certificate, which names `" +
+              x509::subject_text(read.issuer) +
+              "` as its issuer. A certificate from an issuing CA must be revoked at that CA");
     }
     if (found)
       return fail(Code::usage,
-                  "it holds several certificates: give each that is meant in a file of its own");
+                  "it holds several certificates: put each certificate that you want to revoke in "
+                  "a file of its own");
     found = x509_reading(*root, read.serial, read.validity.valid_before);
     if (read.key) found->key = read.key->fingerprint();
   }
@@ -84,7 +86,7 @@ Result<std::optional<Reading>> read_x509_serial(std::string_view text, const X50
     return fail(Code::usage,
                 typed +
                     " names a root, and no serial in hex behind it: `openssl x509 -noout -serial` "
-                    "shows that. Somebody's name takes person: in front");
+                    "shows that. If this is a person's name, put person: in front");
   }
   constexpr std::size_t derived_size = 16;
   if (!is_entry && !root->is_imported && serial->size() != derived_size)

@@ -55,7 +55,7 @@ CommandResult<Exit> attest_to(const AttestArguments& arguments, const Common& co
   const AttestParams& params = arguments.params;
   QUORATE_TRY(const LoadedPolicy loaded, load_policy(params.policy, common));
   const std::optional<Path>& target = arguments.save ? arguments.save : arguments.output;
-  if (!target) return usage("-o names the file for the attestation; - is standard output");
+  if (!target) return usage("name the file for the attestation with -o; - is standard output");
   QUORATE_CHECK(check_target(*target, arguments.overwrite()));
   if (arguments.save) {
     QUORATE_TRY(const AttestationDraft draft, draft_attestation(common, loaded.policy, params));
@@ -88,50 +88,57 @@ CommandResult<Exit> verify_files(const VerifyAttestationParams& params, const Co
 }
 
 void add_policy(CLI::App& command, PolicyFile& policy) {
-  add_path(command, {"--policy", "the gateway's policy: which roots, and how many of them", "P"},
+  add_path(command, {"--policy", "the gateway's policy, which says which roots must vouch", "P"},
            Need::required, policy.file);
   add_bundle(command, policy);
 }
 
 void add_params(CLI::App& command, AttestParams& params) {
-  add_repeated(command, {"--aud", "the gateway that it is for", "G"}, params.audience);
-  add_text(command, {"--res", "the resource", "R"}, Need::optional, params.resource);
-  add_text(command, {"--act", "what may be done with it", "A"}, Need::optional, params.action);
-  add_text(command,
-           {"--sub", "who it is about, as the nodes know you; else the name in your key", "ID"},
-           Need::optional, params.person);
-  add_text(command,
-           {"--idp", "with a token: its issuer, and with --idp-sub who you are there", "URL"},
+  add_repeated(command, {"--aud", "the name of the gateway that will check the attestation", "G"},
+               params.audience);
+  add_text(command, {"--res", "the resource that you want to use", "R"}, Need::optional,
+           params.resource);
+  add_text(command, {"--act", "the action on that resource", "A"}, Need::optional, params.action);
+  add_text(
+      command,
+      {"--sub", "your name as the nodes know it; by default the name in your key's comment", "ID"},
+      Need::optional, params.person);
+  add_text(command, {"--idp", "with an ID token: its issuer; give --idp-sub too", "URL"},
            Need::optional, params.provider);
-  add_text(command, {"--idp-sub", "with --idp: the subject of your tokens", "SUB"}, Need::optional,
-           params.provider_subject);
+  add_text(command, {"--idp-sub", "with --idp: the subject of your ID token", "SUB"},
+           Need::optional, params.provider_subject);
   add_text(command,
            {"--cnf",
-            "the key that will be shown at the gateway: an SSH public key, a certificate, or "
-            "ssh:…, jkt:…, x5t#S256:…; else the key that asks",
+            "the key that you will show at the gateway: an SSH public key, a certificate, or "
+            "ssh:…, jkt:…, x5t#S256:…; by default your requester key",
             "KEY"},
            Need::optional, params.key);
   add_text(command, {"--nonce", "the gateway's challenge, if it gave one", "N"}, Need::optional,
            params.nonce);
-  add_text(command, {"--life", "for how long: 5m, or what the nodes' profile allows", "P"},
-           Need::optional, params.life);
-  add_text(command, {"--profile", "the nodes' profile, where there are several", "NAME"},
+  add_text(
+      command,
+      {"--life",
+       "how long the attestation is valid; by default 5m, or less if the profile demands it", "P"},
+      Need::optional, params.life);
+  add_text(command,
+           {"--profile", "the profile in the nodes' policy to use, if several fit", "NAME"},
            Need::optional, params.profile);
 }
 
 }  // namespace
 
 void add_bundle(CLI::App& command, PolicyFile& policy) {
-  add_path(command,
-           {"--bundle",
-            "where the policy lists no roots: a newer trust bundle than `quorate trust show` has",
-            "FILE"},
-           policy.bundle);
+  add_path(
+      command,
+      {"--bundle",
+       "if the policy lists no roots: a newer trust bundle than the one this client has", "FILE"},
+      policy.bundle);
 }
 
 void add_attest(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
-      program, "attest", "Have independent roots vouch for you, as many as a gateway demands",
+      program, "attest",
+      "Get an attestation: have as many independent roots vouch for you as a gateway demands",
       "  quorate attest --policy gateway-policy.toml --aud gw.example --res wiki --act read \\\n"
       "      -o wiki.json\n"
       "  asks every root at once, and stops when the policy's rule is met");
@@ -145,21 +152,23 @@ void add_attest(CLI::App& program, Chosen& chosen) {
       arguments->params.quorums);
   add_repeated(command,
                {"--vouch",
-                "a person's key that is a root of the policy; else the home's, or an "
-                "agent's",
+                "the key of a person who is a root of the policy; keys in the home and in "
+                "ssh-agent are tried too",
                 "KEY"},
                arguments->params.vouchers);
   add_credentials(command, arguments->params.credentials);
   add_path(command,
            {"--save",
-            "write the statement to this file, and ask no quorum; with --from, people here vouch",
+            "write the statement to this file, and ask no quorum to sign; with --from, people "
+            "whose keys are here add their signatures",
             "FILE"},
            arguments->save);
-  add_path(command, {"--from", "go on with what --save wrote, or with an attestation", "FILE"},
+  add_path(command,
+           {"--from", "continue with a file that --save wrote, or with an attestation", "FILE"},
            arguments->params.begun);
   add_path(command, {"-o,--output", "where the attestation goes; - is standard output", "OUT"},
            arguments->output);
-  add_flag(command, {"--force", "overwrite what is there"}, arguments->is_forced);
+  add_flag(command, {"--force", "overwrite the output file"}, arguments->is_forced);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
     return attest_to(*arguments, all, console);
   });
@@ -167,23 +176,25 @@ void add_attest(CLI::App& program, Chosen& chosen) {
 
 void add_verification(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
-      program, "verify", "Judge attestations as a gateway with this policy would, asking nobody",
+      program, "verify", "Check attestations offline, as a gateway with this policy would",
       "  quorate verify --policy gateway-policy.toml --aud gw.example wiki.json\n"
-      "  says who vouches, and what only the gateway can check");
+      "  says who vouches, and lists the checks that only the gateway can make");
   const auto common = add_common(command, Nodes::home);
   const auto arguments = std::make_shared<VerifyAttestationParams>();
   add_policy(command, arguments->policy);
   add_text(command, {"--aud", "the gateway's name", "G"}, Need::optional, arguments->audience);
   add_text(command, {"--res", "the resource that is asked for", "R"}, Need::optional,
            arguments->resource);
-  add_text(command, {"--act", "what is to be done with it", "A"}, Need::optional,
+  add_text(command, {"--act", "the action on that resource", "A"}, Need::optional,
            arguments->action);
-  add_text(command, {"--cnf", "the key that was shown: as for `quorate attest`", "KEY"},
+  add_text(command,
+           {"--cnf", "the key that the caller showed, written as for `quorate attest`", "KEY"},
            Need::optional, arguments->key);
-  add_text(command, {"--nonce", "the challenge that was given", "N"}, Need::optional,
+  add_text(command, {"--nonce", "the challenge that the gateway gave", "N"}, Need::optional,
            arguments->nonce);
   add_list(command,
-           {"--not-demanded", "as in gateway.toml: do without `bundle`, `revocation`, or both",
+           {"--not-demanded",
+            "skip the checks `bundle`, `revocation` or both, as not_demanded in gateway.toml does",
             "FACT,..."},
            Need::optional, arguments->not_demanded);
   add_places(command, {"FILE", "attestations; - is standard input"}, arguments->files);

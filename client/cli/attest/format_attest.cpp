@@ -16,16 +16,16 @@ using attest::RootOutcome;
 
 namespace {
 
-// Where it is this home that is behind, and not the attestation that is wrong.
+// Advice for denials that an outdated home can cause.
 std::string next_step(const attestation::Decision& decision) {
   if (decision.is_allowed()) return {};
   if (decision.reason == attestation::Reason::bundle_old) {
     return "  next: `quorate trust update` fetches the newest trust bundle; an attestation that "
-           "names an old one is made anew\n";
+           "names an old one must be made again\n";
   }
   if (decision.reason == attestation::Reason::revocation_stale) {
-    return "  next: `quorate trust update` fetches the newest revocation list; where that is "
-           "overdue, or there is none, `quorate revoke --renew` makes the next\n";
+    return "  next: `quorate trust update` fetches the newest revocation list; if that is overdue "
+           "or missing, `quorate revoke --renew` makes a new one\n";
   }
   return {};
 }

@@ -18,7 +18,7 @@ CommandResult<std::vector<attestation::SoleIssuer>> leans_of(
   for (const std::string& option : options) {
     const std::size_t sign = option.find('=');
     if (sign == std::string::npos) {
-      return usage("--leans is " + option + ", and has the form ROOT=ISSUER");
+      return usage("--leans is " + option + ", but must have the form ROOT=ISSUER");
     }
     out.push_back({option.substr(0, sign), option.substr(sign + 1)});
   }
@@ -51,23 +51,25 @@ CommandResult<Exit> lint_policy(const LintArguments& arguments, const Common& co
 }  // namespace
 
 void add_policy_lint(CLI::App& program, Chosen& chosen) {
-  CLI::App& policy = add_group(program, "policy", "A gateway's policy, explained",
+  CLI::App& policy = add_group(program, "policy", "Explain a gateway's policy",
                                "  quorate policy lint gateway-policy.toml");
-  CLI::App& command =
-      add_command(policy, "lint", "Say in words who can let somebody in, alone or together",
-                  "  quorate policy lint gateway-policy.toml\n"
-                  "  no single root can grant access; eu + corp-idp together can");
+  CLI::App& command = add_command(
+      policy, "lint", "Say which roots and operators can let somebody in, alone or together",
+      "  quorate policy lint gateway-policy.toml\n"
+      "  no single root can grant access; eu + corp-idp together can");
   const auto common = add_common(command, Nodes::home);
   const auto arguments = std::make_shared<LintArguments>();
   add_repeated(
       command,
-      {"--leans", "a quorum that believes the tokens of this provider, and nothing besides",
+      {"--leans", "assume that this root's quorum relies only on ID tokens from this provider",
        "ROOT=ISSUER"},
       arguments->leans);
-  add_text(command,
-           {"--login", "people log in with a browser, and every quorum believes this provider",
-            "ISSUER"},
-           Need::optional, arguments->login);
+  add_text(
+      command,
+      {"--login",
+       "assume that people log in with a browser, and that every quorum relies on this provider",
+       "ISSUER"},
+      Need::optional, arguments->login);
   add_bundle(command, arguments->policy);
   add_path(command, {"P", "the policy"}, Need::required, arguments->policy.file);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {

@@ -13,7 +13,7 @@
 namespace quorate::cli {
 namespace {
 
-// Findings come first; then a node that would not, or could not, show its ledger.
+// Findings and refusals count before nodes that can't be reached.
 Exit exit_of_pull(const PullReport& report) {
   if (!report.findings.empty()) return Exit::refused;
   Exit exit = Exit::done;
@@ -109,7 +109,7 @@ CommandResult<Exit> show_statement(const std::string& id, const Common& common,
 void add_pull(CLI::App& audit, Chosen& chosen) {
   CLI::App& command = add_command(
       audit, "pull",
-      "Fetch what the nodes' ledgers grew by, and have the nodes cosign each other's",
+      "Fetch new records from the nodes, and have the nodes cosign each other's ledgers",
       "  quorate audit pull\n"
       "  the copies are in audit/ of the home; exits with 1 when a ledger was cut or rewritten,\n"
       "  and with 3 when a node can't be reached");
@@ -117,17 +117,17 @@ void add_pull(CLI::App& audit, Chosen& chosen) {
 }
 
 void add_verify(CLI::App& audit, Chosen& chosen) {
-  CLI::App& command =
-      add_command(audit, "verify", "Check the copies: each by itself, and all against each other",
-                  "  quorate audit pull && quorate audit verify\n"
-                  "  asks no node; exits with 1 when anything is wrong, and shows the proof\n"
-                  "  quorate audit verify --blame FILE\n"
-                  "  checks a proof that a node lied, by itself: exits with 1 when it proves "
-                  "nothing");
+  CLI::App& command = add_command(
+      audit, "verify", "Verify the pulled ledgers, each by itself and all against each other",
+      "  quorate audit pull && quorate audit verify\n"
+      "  asks no node; exits with 1 when anything is wrong, and shows the proof\n"
+      "  quorate audit verify --blame FILE\n"
+      "  checks a proof that a node lied; exits with 1 if the proof is not valid");
   const auto blame = std::make_shared<std::optional<Path>>();
-  add_path(command,
-           {"--blame", "instead: a proof that a node lied, of `quorate blame list`", "FILE"},
-           *blame);
+  add_path(
+      command,
+      {"--blame", "verify this proof from `quorate blame list` instead of the ledgers", "FILE"},
+      *blame);
   choose(command, chosen, add_common(command, Nodes::asked),
          [blame](const Common& common, const Console& console) {
            return *blame ? verify_blame(**blame, common, console) : run_verify(common, console);
@@ -135,16 +135,20 @@ void add_verify(CLI::App& audit, Chosen& chosen) {
 }
 
 void add_filter(CLI::App& command, RecordFilter& filter) {
-  add_text(command, {"--who", "who asked or approved", "PERSON"}, Need::optional, filter.who);
-  add_text(command, {"--since", "a period such as 2d, or a time such as 20261231Z", "T"},
-           Need::optional, filter.since);
-  add_text(command, {"--root", "verdicts about this root", "NAME"}, Need::optional, filter.root);
-  add_text(command, {"--code", "refusals with this code: its name or number", "CODE"},
+  add_text(command, {"--who", "only requests that this person made or approved", "PERSON"},
+           Need::optional, filter.who);
+  add_text(
+      command,
+      {"--since", "only records since then: a period such as 2d, or a time such as 20261231Z", "T"},
+      Need::optional, filter.since);
+  add_text(command, {"--root", "only verdicts about this root", "NAME"}, Need::optional,
+           filter.root);
+  add_text(command, {"--code", "only refusals with this code, by name or number", "CODE"},
            Need::optional, filter.code);
 }
 
 void add_show(CLI::App& audit, Chosen& chosen) {
-  CLI::App& command = add_command(audit, "show", "Records of the copies, in words",
+  CLI::App& command = add_command(audit, "show", "Show records of the pulled ledgers",
                                   "  quorate audit show --who alice --since 2d\n"
                                   "  quorate audit show --root ssh-users --code approval_missing");
   const auto filter = std::make_shared<RecordFilter>();
@@ -157,7 +161,7 @@ void add_show(CLI::App& audit, Chosen& chosen) {
 
 void add_export(CLI::App& audit, Chosen& chosen) {
   CLI::App& command =
-      add_command(audit, "export", "Records of the copies, as JSON: one on each line",
+      add_command(audit, "export", "Print records of the pulled ledgers as JSON, one per line",
                   "  quorate audit export --since 1d | jq -r .decision | sort | uniq -c");
   const auto filter = std::make_shared<RecordFilter>();
   add_filter(command, *filter);
@@ -169,13 +173,15 @@ void add_export(CLI::App& audit, Chosen& chosen) {
 
 void add_trace(CLI::App& audit, Chosen& chosen) {
   CLI::App& command = add_command(
-      audit, "trace", "Who asked for an artifact, who approved it, and which nodes signed it",
+      audit, "trace", "Show who asked for an artifact, who approved it, and which nodes signed it",
       "  quorate audit trace ~/.ssh/id_ed25519-cert.pub\n"
       "  quorate audit trace release.tar.gz.sig --file release.tar.gz");
   const auto arguments = std::make_shared<TraceArguments>();
-  add_path(command, {"--file", "what a signature is of; else its name less the extension", "FILE"},
-           arguments->of);
-  add_flag(command, {"--offline", "ask no node: read the copies as they are"},
+  add_path(
+      command,
+      {"--file", "the signed file; by default the signature's name without its extension", "FILE"},
+      arguments->of);
+  add_flag(command, {"--offline", "read the ledgers that were pulled before, and ask no node"},
            arguments->is_offline);
   add_path(
       command,
@@ -204,10 +210,9 @@ void add_statement(CLI::App& audit, Chosen& chosen) {
 }  // namespace
 
 void add_audit(CLI::App& program, Chosen& chosen) {
-  CLI::App& audit =
-      add_group(program, "audit", "The nodes' ledgers: copied, checked, compared, read",
-                "  quorate audit pull && quorate audit verify\n"
-                "  quorate audit trace release.tar.gz.sig");
+  CLI::App& audit = add_group(program, "audit", "Pull, verify and search the nodes' ledgers",
+                              "  quorate audit pull && quorate audit verify\n"
+                              "  quorate audit trace release.tar.gz.sig");
   add_pull(audit, chosen);
   add_verify(audit, chosen);
   add_show(audit, chosen);

@@ -53,20 +53,21 @@ CommandResult<Exit> install(const InstallKrlParams& params, const Common& common
 }
 
 void add_max_age(CLI::App& command, std::string& max_age) {
-  add_text(command, {"--max-age", "older ones were not renewed in time", "P"}, Need::optional,
-           max_age);
+  add_text(command, {"--max-age", "treat a KRL that is older than this as overdue", "P"},
+           Need::optional, max_age);
 }
 
 void add_make(CLI::App& krl, Chosen& chosen) {
-  CLI::App& command = add_command(krl, "make", "Have the newest revocation list signed for sshd",
+  CLI::App& command = add_command(krl, "make", "Make a signed KRL from the newest revocation list",
                                   "  quorate krl make --to /srv/www/quorate");
   const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<KrlParams>();
-  add_text(command, {"--root", "the root that signs it, where there are several", "NAME"},
-           Need::optional, arguments->root);
-  add_text(command, {"--profile", "the nodes' profile, where there are several", "NAME"},
+  add_text(command, {"--root", "the revocation root, if there are several", "NAME"}, Need::optional,
+           arguments->root);
+  add_text(command,
+           {"--profile", "the profile in the nodes' policy to use, if several fit", "NAME"},
            Need::optional, arguments->profile);
-  add_flag(command, {"--renew", "only where the list is newer than the KRL that is there"},
+  add_flag(command, {"--renew", "do nothing if this client already has the KRL of the newest list"},
            arguments->is_renewal);
   add_credentials(command, arguments->credentials);
   add_copy(command, arguments->to);
@@ -77,26 +78,27 @@ void add_make(CLI::App& krl, Chosen& chosen) {
 
 void add_install(CLI::App& krl, Chosen& chosen) {
   CLI::App& command = add_command(
-      krl, "install", "Check a KRL, and put it where sshd reads it",
+      krl, "install", "Verify a KRL, and install it where sshd reads it",
       "  quorate krl install revocation.krl /etc/ssh/revoked_keys --signer revocations.pub");
   const auto common = add_common(command, Nodes::home);
   const auto arguments = std::make_shared<InstallKrlParams>();
-  add_path(
-      command,
-      {"--signer", "the root's public key; else that of the trust bundle of this home", "FILE"},
-      arguments->signer);
+  add_path(command,
+           {"--signer",
+            "the revocation root's public key; by default the one in this client's trust bundle",
+            "FILE"},
+           arguments->signer);
   add_max_age(command, arguments->krl.max_age);
-  add_path(command, {"KRL", "the file; KRL.sig lies beside it", "KRL"}, Need::required,
+  add_path(command, {"KRL", "the KRL; its signature must be in KRL.sig", "KRL"}, Need::required,
            arguments->krl.file);
-  add_path(command, {"TARGET", "what `RevokedKeys` names in sshd_config", "TARGET"}, Need::required,
-           arguments->target);
+  add_path(command, {"TARGET", "the file that `RevokedKeys` names in sshd_config", "TARGET"},
+           Need::required, arguments->target);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
     return install(*arguments, all, console);
   });
 }
 
 void add_krl_show(CLI::App& krl, Chosen& chosen) {
-  CLI::App& command = add_command(krl, "show", "What a KRL revokes, and whether it is overdue",
+  CLI::App& command = add_command(krl, "show", "Show what a KRL revokes, and whether it is overdue",
                                   "  quorate krl show /etc/ssh/revoked_keys");
   const auto common = add_common(command, Nodes::not_asked);
   const auto arguments = std::make_shared<KrlFile>();
@@ -110,7 +112,8 @@ void add_krl_show(CLI::App& krl, Chosen& chosen) {
 }  // namespace
 
 void add_krl(CLI::App& program, Chosen& chosen) {
-  CLI::App& krl = add_group(program, "krl", "The revocation list as sshd reads it",
+  CLI::App& krl = add_group(program, "krl",
+                            "Make, install and show the KRL, the revocation list that sshd reads",
                             "  quorate krl make\n"
                             "  quorate krl install revocation.krl /etc/ssh/revoked_keys");
   add_make(krl, chosen);

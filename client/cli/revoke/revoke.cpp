@@ -75,10 +75,11 @@ std::string what_follows(const std::vector<RevocationEntry>& added) {
   if (certificates > 0)
     words +=
         "Servers need the new CRL, and a reload: `quorate revoke --renew --to DIR` writes it\n";
-  if (certificates < std::ssize(added)) words += "`quorate krl make` makes of it what sshd reads\n";
+  if (certificates < std::ssize(added))
+    words += "`quorate krl make` turns the list into the KRL that sshd reads\n";
   return words +
-         "Was it a mistake? It stays on the list until then, and another name or key is the way "
-         "out: docs/reference/lists-and-bundles.md\n";
+         "Was it a mistake? The entry stays until its end, so use another name or key: "
+         "docs/reference/lists-and-bundles.md\n";
 }
 
 void show_revocation(const Revocation& done, const Console& console) {
@@ -118,13 +119,13 @@ CommandResult<Exit> run_revoke(const RevokeArguments& arguments, const Common& c
                     static_cast<int>(arguments.is_to_renew) +
                     static_cast<int>(arguments.is_to_list);
   if (modes != 1) {
-    return usage("say who or what is to be revoked, or --list, or --renew",
+    return usage("give exactly one of these: who or what to revoke, --list, or --renew",
                  "`quorate revoke --help` ends with examples");
   }
   constexpr std::uint64_t most_hours = statement::longest_list_life_s / 3600;
   QUORATE_TRY(params.valid_s, parse_days(arguments.valid, most_hours));
   if (params.valid_s == 0 || params.valid_s > statement::longest_list_life_s) {
-    return usage("--valid is " + arguments.valid + ", and a list is valid for at most 7d");
+    return usage("--valid is " + arguments.valid + ", but a list is valid for at most 7d");
   }
   // Scripts are not asked.
   if (console.style() == Style::json || !has_terminal()) params.is_confirmed = true;
@@ -142,46 +143,54 @@ CommandResult<Exit> run_revoke(const RevokeArguments& arguments, const Common& c
 
 void add_revoke(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
-      program, "revoke", "Revoke people, keys, certificates and requests",
+      program, "revoke",
+      "Revoke people, keys, certificates and requests, or renew the revocation list",
       "  quorate revoke alice alice@example.com      a person, by the names that nodes and "
       "gateways use\n"
       "  quorate revoke old-laptop.pub               a key; or its fingerprint\n"
       "  quorate revoke alice-cert.pub               a certificate; or ssh-users:SERIAL\n"
-      "  quorate revoke web.pem --stolen             one of X.509, with its key; or tls:SERIAL\n"
-      "  quorate revoke --renew                      for a timer: before the list is overdue");
+      "  quorate revoke web.pem --stolen             an X.509 certificate and its key; or "
+      "tls:SERIAL\n"
+      "  quorate revoke --renew                      for a timer: renews the list before it "
+      "expires");
   const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<RevokeArguments>();
   RevokeParams& params = arguments->params;
-  add_places(
-      command,
-      {"WHAT",
-       "a person, a key's fingerprint, a request's id, ROOT:SERIAL, or a .pub or .pem file; with "
-       "person:, key:, request: or serial: before it where it could be another, or where no "
-       "node knows the person",
-       "WHAT"},
-      params.what.targets);
-  add_text(
-      command,
-      {"--until",
-       "when it may be forgotten: 90d, 20271231Z; else ten years, or a certificate's own end", "T"},
-      Need::optional, params.what.until);
-  add_flag(command, {"--list", "who and what is revoked now"}, arguments->is_to_list);
-  add_flag(command, {"--renew", "the same list again, when half of its time is over; and its CRLs"},
-           arguments->is_to_renew);
-  add_text(command, {"--valid", "when the next list is due; at most 7d", "P"}, Need::optional,
-           arguments->valid);
-  add_text(command, {"--root", "the root that signs it, where there are several", "NAME"},
-           Need::optional, params.root);
-  add_text(command, {"--profile", "the nodes' profile, where there are several", "NAME"},
-           Need::optional, params.profile);
-  add_text(command, {"--crl-profile", "the same for CRLs", "NAME"}, Need::optional,
-           params.crl_profile);
+  add_places(command,
+             {"WHAT",
+              "a person, a key's fingerprint, a request's id, ROOT:SERIAL, or a .pub or .pem file. "
+              "Put person:, key:, request: or serial: in front if it is ambiguous, or if no node "
+              "knows the person",
+              "WHAT"},
+             params.what.targets);
+  add_text(command,
+           {"--until",
+            "when the entry ends, such as 90d or 20271231Z; by default in ten years, or when the "
+            "certificate expires",
+            "T"},
+           Need::optional, params.what.until);
+  add_flag(command, {"--list", "show the current revocation list"}, arguments->is_to_list);
   add_flag(command,
-           {"--stolen", "with a certificate's file: its key too, and all certificates for it"},
+           {"--renew", "sign the list again if half of its time has passed, and make missing CRLs"},
+           arguments->is_to_renew);
+  add_text(command, {"--valid", "how long the new list is valid; at most 7d", "P"}, Need::optional,
+           arguments->valid);
+  add_text(command, {"--root", "the revocation root, if there are several", "NAME"}, Need::optional,
+           params.root);
+  add_text(command,
+           {"--profile", "the profile in the nodes' policy to use, if several fit", "NAME"},
+           Need::optional, params.profile);
+  add_text(command, {"--crl-profile", "the profile to use for CRLs, if several fit", "NAME"},
+           Need::optional, params.crl_profile);
+  add_flag(command,
+           {"--stolen",
+            "also revoke the key in the certificate's file, and all certificates for that key"},
            params.what.is_stolen);
-  add_flag(command, {"--no-ledgers", "don't look up the certificates of people, keys and requests"},
+  add_flag(command,
+           {"--no-ledgers",
+            "do not search the ledgers for the certificates of people, keys and requests"},
            params.what.skips_ledgers);
-  add_flag(command, {"--yes", "without asking at a terminal"}, params.is_confirmed);
+  add_flag(command, {"--yes", "do not ask for confirmation"}, params.is_confirmed);
   add_credentials(command, params.credentials);
   add_copy(command, params.to);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {

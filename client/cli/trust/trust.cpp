@@ -35,7 +35,7 @@ std::string format_trust_root(const statement::TrustRoot& root, std::size_t widt
   return out + "\n";
 }
 
-// Whose list a reader of this bundle goes by, and how old the one is that is held.
+// Which revocation list the bundle names, and how old this client's copy is.
 std::string format_list(const HeldTrust& held, const statement::BundleContents& bundle) {
   std::string out = "  revocation list " + bundle.revocation_list + ", signed by " +
                     bundle.revocation_root + ": ";

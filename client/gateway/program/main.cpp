@@ -60,12 +60,15 @@ struct CheckOptions {
 };
 
 void add_check(CLI::App& app, CheckOptions& options) {
-  CLI::App* command = app.add_subcommand("check", "Read the configuration, and say what it means");
+  CLI::App* command =
+      app.add_subcommand("check", "Check the configuration, and say what it allows");
   command->add_option("CONFIG", options.config, "gateway.toml");
-  CLI::Option* sshd =
-      command->add_flag("--sshd", options.asks_sshd,
-                        "Say who gets into this machine past the gateway, and what ends it");
-  command->add_option("-f", options.sshd.file, "Another configuration of sshd than its usual one")
+  CLI::Option* sshd = command->add_flag(
+      "--sshd", options.asks_sshd,
+      "Say who can log in to this machine without the gateway, and how to stop that");
+  command
+      ->add_option("-f", options.sshd.file,
+                   "Read this sshd configuration instead of the default one")
       ->type_name("FILE")
       ->needs(sshd);
   command
@@ -78,7 +81,7 @@ void add_check(CLI::App& app, CheckOptions& options) {
     if (options.config.empty() && !options.asks_sshd) throw CLI::RequiredError("CONFIG");
   });
   command->footer(
-      "With --sshd it ends with 1 where somebody gets in past the gateway.\n"
+      "With --sshd it exits with 1 if somebody can log in without the gateway.\n"
       "Examples:\n"
       "  quorate-gateway check /etc/quorate/gateway.toml\n"
       "  sudo quorate-gateway check --sshd -C user=alice,host=desk.example.com,addr=192.0.2.7");
@@ -109,8 +112,8 @@ int answer_check(CheckOptions options) {
 
 void add_sshd(CLI::App& app, SshdQuestion& question) {
   CLI::App* command = app.add_subcommand(
-      "sshd-principals", "For sshd: whether a certificate may log in; the gateway decides");
-  command->add_option("SOCKET", question.socket, "The gateway's, as its gateway.toml names it")
+      "sshd-principals", "For sshd: ask the gateway whether a certificate may log in");
+  command->add_option("SOCKET", question.socket, "The gateway's socket, as gateway.toml names it")
       ->required();
   command->add_option("USER", question.user, "%u")->required();
   command->add_option("TYPE", question.type, "%t")->required();
@@ -133,7 +136,8 @@ int quorate_gateway(int argc, char** argv) {
   CLI::App* run = app.add_subcommand("run", "Serve in the foreground; log to standard error");
   run->add_option("CONFIG", options.config, "gateway.toml")->required();
   run->add_flag("--restored", is_restored,
-                "The memory came from a backup: take nothing that may have been used since");
+                "The gateway's database came from a backup: refuse attestations that may have been "
+                "used since");
   run->footer(
       "Stops cleanly on SIGTERM. SIGHUP reads the policy, bundles and revocation lists at once.\n"
       "Example:\n  quorate-gateway run /etc/quorate/gateway.toml");

@@ -27,11 +27,11 @@ CommandResult<home::HeldTrust> trust_for(const PolicyFile& policy, const ClientO
     QUORATE_TRY(const attestation::Envelope envelope,
                 home::read_envelope(*policy.bundle, attestation::bundle_form));
     const auto taken = held.take_bundle(envelope);
-    // Of a split follow_bundle() says where the proof is.
+    // follow_bundle() reports a split, and says where the proof is.
     if (!taken && taken.error().code != Code::equivocation) {
       return command_error(
           {taken.error().code, policy.bundle->string() + ": " + taken.error().message},
-          "`quorate trust update` fetches the newest bundle, and those between");
+          "`quorate trust update` fetches the newest bundle, and any that are missing before it");
     }
   }
   QUORATE_CHECK(follow_bundle(held));

@@ -1,4 +1,4 @@
-// Attestation policies as commands take them: a gateway's file, with what it names beside it.
+// Loads a gateway's policy for a client, with the files or the trust bundle that it refers to.
 
 #pragma once
 
@@ -15,10 +15,8 @@ struct PolicyFile {
   std::optional<Path> bundle;  // a newer one than the home holds
 };
 
-// The trust bundles and revocation lists that a gateway would go by: those that this home follows,
-// and --bundle, which is taken as `quorate trust update --from` takes one. Fails, with the next
-// step, where the home follows none; where --bundle is no link of its chain; where the newest has
-// expired.
+// The bundles and lists that a gateway would use: those of this home, which also takes `policy.bundle`.
+// Fails if the home follows no chain, if that bundle does not continue it, or if the newest has expired.
 [[nodiscard]] CommandResult<home::HeldTrust> trust_for(const PolicyFile& policy,
                                                        const ClientOptions& options);
 

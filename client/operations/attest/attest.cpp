@@ -78,7 +78,7 @@ CommandResult<std::string> person_of(const home::Home& home, const AttestParams&
     if (!name.empty()) return name;
   }
   return usage("who is this about? The profile " + terms.profile + " writes " + terms.subject,
-               "--sub says what that comes to for you: a name, or an address");
+               "give your name or address in that form with --sub");
 }
 
 CommandResult<attestation::HeldKey> key_of(const home::Home& home, const AttestParams& params) {
@@ -87,14 +87,14 @@ CommandResult<attestation::HeldKey> key_of(const home::Home& home, const AttestP
   const std::optional<ssh::PublicKey> known = public_half(key);
   if (known) return attestation::HeldKey{attest::Params::Confirmation::ssh, known->fingerprint()};
   return usage("which key will be shown at the gateway? " + key.string() + ".pub can't be read",
-               "--cnf names a public key, a certificate, or a thumbprint");
+               "name a public key, a certificate or a thumbprint with --cnf");
 }
 
 CommandResult<attest::Params> params_of(const home::Home& home, const AttestParams& params,
                                         const attest::Terms& terms) {
   if (params.audience.empty() || params.resource.empty() || params.action.empty()) {
-    return usage("--aud, --res and --act say which gateway is to allow what",
-                 "or --from names a statement that was begun with --save");
+    return usage("give --aud, --res and --act: they say which gateway is to allow what",
+                 "or use --from to continue with a statement that --save wrote");
   }
   attest::Params asked;
   asked.audience = params.audience;
@@ -163,10 +163,9 @@ CommandResult<std::string> token_for(const Observer& observer, const AttestParam
   if (!params.credentials.token) return std::string();
   const std::string nonce = attestation::token_nonce(begun.payload);
   if (params.credentials.token.file) observer.note("the token's nonce must be " + nonce);
-  return read_token(
-      params.credentials.token, nonce,
-      "--save FILE writes the statement and says the nonce; fetch the token, and go on "
-      "with --from FILE --token TOKEN");
+  return read_token(params.credentials.token, nonce,
+                    "--save FILE writes the statement and prints the nonce; fetch the ID token, "
+                    "and continue with --from FILE --token TOKEN");
 }
 
 std::vector<Path> keys_of(const home::Home& home, const AttestParams& params) {
@@ -202,7 +201,7 @@ CommandResult<Gathered> gather(attest::Assignment assignment, const Observer& ob
   return *std::move(gathered);
 }
 
-// Whoever is here vouches, though it will not be enough: others go on from the file.
+// The people whose keys are here sign, even if that is not enough: others continue from the file.
 Result<std::vector<std::string>> add_people(const attestation::Policy& policy,
                                             const Voucher& voucher,
                                             attestation::Envelope& envelope) {

@@ -37,13 +37,13 @@ std::string advice(const attest::Gathered& gathered) {
     return "--quorum names the client home of a quorum that has the missing root";
   }
   if (has(name(Code::field_not_allowed))) {
-    return "the reason says what the nodes would have written: --sub, --profile, --aud, --res and "
-           "--act change it";
+    return "the reason says what the nodes expect; correct --sub, --profile, --aud, --res or --act";
   }
   if (has(name(Code::key_unknown))) {
     return "--vouch names the key of a person who vouches; it may also be in an ssh-agent";
   }
-  return "ask for what the roots allow, or their operators to change the profile in policy.toml";
+  return "ask for something that the roots allow, or ask their operators to change the profile in "
+         "policy.toml";
 }
 
 CommandError rule_unmet(const attest::Gathered& gathered) {
@@ -104,7 +104,7 @@ CommandResult<CommandError> shortfall_of(const home::Home& home, const attest::G
                                  home::Existing::replace));
   problem.exit = Exit::refused;
   problem.code = "pending";
-  problem.next = "those whom the nodes name run " + approvals +
+  problem.next = "the approvers that the nodes name run " + approvals +
                  "`, then `quorate attest --policy " + policy_file.string() + " --from " +
                  begun.string() + " -o OUT`";
   problem.file = begun.string();

@@ -49,7 +49,7 @@ CommandResult<TrustFacts> read_trust_facts(const VerifyAttestationParams& params
       known ? CommandResult<home::HeldTrust>(*std::move(known)) : trust_for(params.policy, options);
   if (!held) {
     CommandError why = std::move(held).error();
-    // Not where there is trust, and it says no.
+    // Only if the home has no bundle; an expired or split one must not be skipped.
     if (why.code == name(Code::usage)) {
       why.next += "; --not-demanded bundle,revocation judges for a gateway that does without them";
     }

@@ -1,5 +1,4 @@
-// People who vouch: the SSH keys at hand, for roots of an attestation policy that are somebody's
-// key.
+// Signs an attestation with a person's SSH key, for a policy in which that person is a root.
 
 #pragma once
 

@@ -11,7 +11,7 @@
 namespace quorate::operations {
 namespace {
 
-// What a filter means, once.
+// A RecordFilter, parsed.
 struct Wanted {
   std::optional<std::string> who;
   std::uint64_t since_ms = 0;
@@ -95,11 +95,12 @@ CommandResult<record::Hash> whole_request_id(const Client& client, const std::st
     }));
   }
   if (found.size() == 1) return *found.begin();
-  return usage(std::to_string(found.size()) + " requests in the copies here have such an id",
-               "`quorate audit pull`, and `quorate audit export` has the whole ids");
+  return usage(std::to_string(found.size()) +
+                   " requests in the pulled ledgers have an id that begins like this",
+               "run `quorate audit pull`; `quorate audit export` shows the full ids");
 }
 
-// No node is believed: the id is the statement's hash.
+// No node has to be trusted, because the id is the statement's hash.
 bool is_statement_of(const attestation::Envelope& kept, const record::Hash& wanted) {
   const statement::RequestId id = statement::request_id(kept.payload);
   return wanted == (kept.signatures.empty()

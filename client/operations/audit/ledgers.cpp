@@ -10,7 +10,7 @@ namespace quorate::operations {
 
 namespace {
 
-// Whole, and signed by another key than the roster has now: the new node is not to be accused of it.
+// The copy is intact, but signed by another key than the roster's. The new node must not be blamed for it.
 bool is_of_former_node(const audit::Replica& replica, const audit::Node& node) {
   if (!replica.is_pulled()) return false;
   Result<audit::Leaves> leaves = replica.leaves();
@@ -36,11 +36,11 @@ CommandResult<std::vector<audit::Replica>> open_replicas(const Client& client) {
     if (!names.empty() && std::ranges::find(names, node.name) == names.end()) continue;
     QUORATE_TRY(audit::Replica replica, audit::Replica::open(client.home().audit(), node.name));
     if (is_of_former_node(replica, audit_node(client.roster(), node))) {
-      return usage("the ledger of " + node.name +
-                       " that is kept here is of another identity key than the roster's",
-                   "if a new machine has taken that name, move " + node.name +
-                       ".* and *.cosigned." + node.name + " out of " +
-                       client.home().audit().string() + ", and keep them");
+      return usage(
+          "the ledger of " + node.name +
+              " that is kept here was signed with another identity key than the roster has",
+          "if a new machine has taken that name, move " + node.name + ".* and *.cosigned." +
+              node.name + " out of " + client.home().audit().string() + ", and keep them");
     }
     replicas.push_back(std::move(replica));
   }

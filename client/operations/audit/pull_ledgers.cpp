@@ -15,7 +15,7 @@
 namespace quorate::operations {
 namespace {
 
-// Another carrier may be a little faster, again and again; then it is next time's work.
+// Another client may get a newer checkpoint cosigned first, every time. The next pull tries again.
 constexpr int cosigning_attempts = 4;  // a proof that fails is asked for twice
 
 struct Puller {
@@ -129,7 +129,7 @@ class Pulling {
     return Done{};
   }
 
-  // The first record that is another now than it was when it was pulled.
+  // Finds the first record that has changed since it was pulled.
   Status show_difference(Puller& puller, audit::Finding& finding) {
     if (!puller.replica.is_pulled()) return Done{};
     QUORATE_TRY(audit::Leaves ours, puller.replica.leaves());

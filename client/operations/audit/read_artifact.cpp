@@ -75,7 +75,7 @@ CommandResult<Traced> trace_request(const Path& file) {
     return traced;
   }
   const Result<ssh::PublicKey> root = statement::ed25519_root(asked.root_id);
-  if (!root) return usage("the request names no root that could be");
+  if (!root) return usage("the request's root id is not a valid key");
   if (const auto bytes = statement::to_be_signed(asked, *root))
     traced.document = layout::document(*bytes);
   return traced;
@@ -115,7 +115,7 @@ CommandResult<Traced> attribute_x509(Traced traced,
   if (traced.x509_statement) return traced;
   return command_error(
       {Code::signature_invalid, "NOT ACCOUNTED FOR: no root that is pinned here signed this"},
-      "what an issuing CA signs stands in no ledger: trace that CA's certificate");
+      "certificates from an issuing CA are in no ledger: trace the certificate of that CA");
 }
 
 }  // namespace
@@ -155,7 +155,8 @@ CommandResult<Traced> attribute(Traced traced, const std::vector<ceremony::Epoch
   }
   return command_error(
       {Code::signature_invalid, "NOT ACCOUNTED FOR: no root that is pinned here signed this"},
-      "if its users' tools take it, it is by another key, or by whoever held an imported one");
+      "if your users' tools accept it, it was signed with another key, or with a copy of an "
+      "imported key");
 }
 
 }  // namespace quorate::operations

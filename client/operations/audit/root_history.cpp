@@ -58,7 +58,7 @@ CommandResult<Done> fetch_root_histories(Client& client, const std::vector<drive
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   const auto answers = describe_only(*quorum, nodes, client.options().timeout());
   CommandResult<Done> learned =
-      client.learn_roots(answers);  // one root's trouble is not the others'
+      client.learn_roots(answers);  // a failure must not stop the other roots
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   for (const ceremony::EpochRecord& root : roots) {
     QUORATE_CHECK(extend_history(client, *quorum, root, answers));

@@ -1,4 +1,4 @@
-// Who held each root in which epoch: an auditor counts by that, without asking any node.
+// Which nodes held each root in each epoch. An auditor needs this to count approvals offline.
 
 #pragma once
 
@@ -8,8 +8,8 @@
 
 namespace quorate::operations {
 
-// Learns and follows the roots that these nodes describe, and walks each one's certificates back as
-// far as the home lacks them.
+// Pins and updates the roots that these nodes describe, and fetches the ceremony certificates of
+// the earlier epochs that the home lacks.
 [[nodiscard]] CommandResult<Done> fetch_root_histories(Client& client,
                                                        const std::vector<driver::Link*>& nodes);
 

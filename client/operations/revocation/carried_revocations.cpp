@@ -49,13 +49,12 @@ CommandResult<Done> bring_to_all(Client& client, const attestation::HeldLists& l
     if (std::ranges::count(members, link->node().identity) > 0) nodes.push_back(link->node());
   }
   if (nodes.size() < members.size())
-    return usage("every member must hold the old revocations, and not all are asked",
+    return usage("every member of the root must get the old revocations, but some are not asked",
                  "leave out --nodes");
-  CommandError lacking{
-      Exit::too_few, std::string(name(Code::too_few_nodes)),
-      "not every member holds the list with the old revocations",
-      "each must run, and be a member of the revocation root or hold a bundle that "
-      "names it; then give the command again"};
+  CommandError lacking{Exit::too_few, std::string(name(Code::too_few_nodes)),
+                       "not every member holds the list with the old revocations",
+                       "each node must be running, and must be a member of the revocation root or "
+                       "hold a bundle that names it; then run the command again"};
   for (const attestation::Envelope& list : lists.envelopes()) {
     for (const auto& [node, newest] :
          driver::publish(*quorum, nodes, list, client.options().timeout())) {
@@ -102,7 +101,7 @@ CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& 
   if (old.serials.empty()) return Done{};
   const std::uint64_t until = std::min(old.until, now_s() + statement::longest_entry_life_s);
   if (until <= now_s())
-    return usage("the old revocations would be forgotten at once: their end is in the past");
+    return usage("the old revocations would be dropped at once, because their end is in the past");
   QUORATE_TRY(ListRoot root, fetch_lists(client, old.list_root));
   auto listed = certificates_on(*root.held.lists());
   std::vector<RevocationEntry> entries;
@@ -110,8 +109,8 @@ CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& 
     RevocationEntry entry{statement::RevocationType::person, until,
                           statement::entry_value({old.root_id, serial})};
     if (!certificate_in(entry))
-      return usage(entry.value + " can't stand on a list: a serial has 1 to 20 bytes");
-    // An end that is counted from now is a little later each time.
+      return usage(entry.value + " can't go on a list: a serial has 1 to 20 bytes");
+    // An end that is counted from now moves with each run, so up to a day later is no change.
     if (listed[entry.value] + x509::day_s < until) entries.push_back(std::move(entry));
   }
   if (!entries.empty()) {

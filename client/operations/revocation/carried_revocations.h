@@ -1,4 +1,4 @@
-// Revocations of X.509 certificates that were made elsewhere, and must stand on our list before a CRL is made of it.
+// X.509 certificates that were revoked elsewhere, and must be on our list before a CRL is made from it.
 
 #pragma once
 
@@ -10,8 +10,8 @@
 
 namespace quorate::operations {
 
-// Certificates of `x509_roots` that stand on the lists of other revocation roots, pinned or named by a bundle, and not on
-// that of `list_root`, which `held` follows.
+// Certificates of `x509_roots` that are missing from the list of `list_root`, which `held` follows, but
+// are on the list of another revocation root that is pinned or named by a bundle.
 [[nodiscard]] CommandResult<std::vector<statement::RevocationEntry>> entries_of_other_lists(
     Client& client, const home::HeldTrust& held, const statement::RootId& list_root,
     const std::vector<ceremony::EpochRecord>& x509_roots);
@@ -23,11 +23,11 @@ struct OldRevocations {
   std::uint64_t until;  // of the entries; cut to the ten years that a list allows
   std::vector<ed25519::Point> members;
   Credentials credentials = {};  // of somebody who may ask for revocation lists
-  std::string list_root = {};    // where there are several
+  std::string list_root = {};    // see fetch_lists()
   std::string profile = {};
 };
-// Enters those that are not on the list yet, and brings the list to every member: fails where one does not hold it then. May
-// be called again.
+// Adds those that are not on the list yet, and sends the list to every member. Fails unless all of
+// them hold it then. It is safe to call it again.
 [[nodiscard]] CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& old);
 
 }  // namespace quorate::operations

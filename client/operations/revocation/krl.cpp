@@ -46,7 +46,7 @@ CommandResult<Done> check_age(const ssh::KrlHeader& header, const std::string& m
       "fetch a newer KRL; if there is none, run `quorate revoke --renew` and `quorate krl make`");
 }
 
-// What sshd would say of it: a KRL that it can't read denies everybody.
+// Has OpenSSH read the KRL, because sshd denies everybody if it can't.
 CommandResult<std::string> judged_by_openssh(const Path& file) {
   Result<std::string> said = dev::run("ssh-keygen", {"-Q", "-l", "-f", file.string()});
   if (said) return *std::move(said);
@@ -72,9 +72,9 @@ CommandResult<ssh::PublicKey> signer_of(const ClientOptions& options,
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, home::KnownRoots(home).list());
   const auto root = std::ranges::find(roots, "revocation", &ceremony::EpochRecord::purpose);
   if (root != roots.end()) return root->public_key();
-  return usage("nothing here says whose KRL to believe",
-               "--signer names a file with the key, as `quorate root show revocations --format "
-               "ssh` prints it; or `quorate trust init` follows the trust bundles");
+  return usage("this client does not know which root must have signed the KRL",
+               "pass --signer with the key that `quorate root show revocations --format ssh` "
+               "prints, or follow the trust bundles with `quorate trust init`");
 }
 
 CommandResult<Done> check_signature(const Path& file, const ReadKrl& krl,
@@ -93,7 +93,7 @@ CommandResult<Done> check_signature(const Path& file, const ReadKrl& krl,
   return Done{};
 }
 
-// Nobody may bring sshd back to a list that knew fewer.
+// An older KRL must not replace a newer one, which revokes more.
 CommandResult<Done> check_follows(const ssh::KrlHeader& next, const Path& target) {
   std::error_code failed;
   if (!std::filesystem::exists(target, failed) || std::filesystem::is_empty(target, failed)) {
@@ -101,8 +101,8 @@ CommandResult<Done> check_follows(const ssh::KrlHeader& next, const Path& target
   }
   const CommandResult<ReadKrl> installed = read_krl(target);
   if (!installed) {
-    return usage(target.string() + " holds something else than a KRL of ours",
-                 "move it away if sshd shall read a KRL from there");
+    return usage(target.string() + " exists, and is not a KRL that Quorate made",
+                 "move it away if sshd is to read the KRL from there");
   }
   if (next.version >= installed->header.version) return Done{};
   return rejection(

@@ -35,7 +35,9 @@ void resume_attempt(const Client& client, const home::HeldTrust& held,
                     trust::RevocationSteps& steps) {
   const auto text = home::read_file(attempt_file(held), statement::largest_statement);
   if (text && steps.resume(bytes_of(*text), now_s()))
-    client.observer().warn("the list that did not come about last time is taken up again");
+    client.observer().warn(
+        "the last run asked for a list that was never signed; its entries are included in this "
+        "one");
 }
 
 CommandResult<MadeList> make_list(Client& client, ListRoot& root, trust::RevocationSteps& steps,

@@ -46,11 +46,11 @@ bool is_crl_relied_on(const home::HeldTrust& held, const ceremony::EpochRecord& 
 }
 
 CommandError without_crl(CommandError problem, const std::string& root) {
-  problem.what =
-      "the revocation list stands, but the root " + root + " has NO CRL of it: " + problem.what;
+  problem.what = "the revocation list is in force, but the root " + root +
+                 " has NO CRL of it: " + problem.what;
   if (is_refused_with(Code::requester_not_allowed, problem)) {
     problem.next =
-        "`quorate revoke --renew`, by somebody whom a profile with statement = \"crl\" allows it "
+        "have `quorate revoke --renew` run by a requester of a profile with statement = \"crl\" "
         "(docs/reference/policy.md)";
   } else if (is_refused_with(Code::profile_unknown, problem)) {
     problem.next = "`quorate revoke --renew --crl-profile NAME`";

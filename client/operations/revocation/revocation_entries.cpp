@@ -20,7 +20,7 @@ using trust::Revocable;
 namespace {
 
 constexpr std::uint64_t day_s = std::uint64_t{24} * 60 * 60;
-// Somebody whom policies still name must not come back because a list forgot him.
+// A person who is still in the policies must not get access again because their entry ended.
 constexpr std::uint64_t usual_until_s = 3650 * day_s;
 
 CommandResult<std::uint64_t> parse_until(const ToRevoke& wanted, const trust::Reading& read,
@@ -43,7 +43,7 @@ CommandResult<std::uint64_t> parse_until(const ToRevoke& wanted, const trust::Re
   return now + (can_end ? trust::longest_certificate_s : usual_until_s);
 }
 
-// Of the roots that sign certificates: those that this client knows, and those of the bundle.
+// The roots that sign SSH certificates: the pinned ones, and the others in the trust bundle.
 CommandResult<trust::RootIds> certificate_roots(const Client& client, const home::HeldTrust& held) {
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client.known_roots().list());
   trust::RootIds roots;
@@ -96,8 +96,8 @@ CommandResult<Done> check_what_stays(const RevocationTarget& target, std::uint64
   const trust::Reading& read = target.reading;
   if (read.what.type == RevocationType::key && !wanted.is_stolen) {
     observer.warn(
-        "TLS certificates that were asked for with this key have keys of their own, and "
-        "stay valid: revoke them, or their owner");
+        "TLS certificates that were requested with this key have keys of their own, and stay "
+        "valid: revoke them or their owner too");
   }
   if (!read.is_x509 || wanted.until.empty() || until >= *read.valid_before) return Done{};
   const std::string what = printable(target.typed) + " may be valid again after --until";
@@ -111,8 +111,8 @@ CommandResult<Done> add_stolen_keys(std::vector<RevocationTarget>& targets) {
   for (const RevocationTarget& target : targets) {
     if (target.reading.what.type == RevocationType::key) continue;
     if (target.reading.key.empty())
-      return usage("--stolen revokes the key of a certificate, and " + printable(target.typed) +
-                       " shows none that nodes would certify",
+      return usage("--stolen revokes the key of a certificate, but " + printable(target.typed) +
+                       " does not contain a key that nodes would certify",
                    "name the certificate's file, or leave out --stolen");
     keys.push_back({target.typed, {{RevocationType::key, target.reading.key}}});
   }

@@ -1,4 +1,4 @@
-// From what somebody typed behind `quorate revoke` to what is entered on the list.
+// Turns the targets of a revocation into entries for the list.
 
 #pragma once
 
@@ -13,13 +13,13 @@ namespace quorate::operations {
 
 struct ToRevoke {
   std::vector<std::string> targets;  // as in client/trust/revocable.h, or files
-  std::string until;                 // empty: as long as each may matter
-  bool skips_ledgers = false;        // then only what was typed is entered
-  bool is_stolen = false;            // the keys of certificates go with them
+  std::string until = {};            // empty: as long as each target could be used
+  bool skips_ledgers = false;        // enter only the targets, without their certificates
+  bool is_stolen = false;            // also revoke the keys of certificates
 };
 
-// What was typed, in its order, and then the certificates that go with it. `usage` where something
-// may not be what it was meant for: entries can't be taken back.
+// The targets in their order, then the certificates that belong to them. Fails with `usage` if a
+// target is doubtful, because an entry can't be taken back.
 [[nodiscard]] CommandResult<std::vector<statement::RevocationEntry>> entries_of(
     Client& client, const home::HeldTrust& held, const ToRevoke& wanted,
     const std::vector<driver::NodeDescription>& answers);

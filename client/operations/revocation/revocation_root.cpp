@@ -49,7 +49,7 @@ CommandResult<ceremony::EpochRecord> follow_revocation_root(Client& client, home
               wanted.empty() ? choose_list_root(client, held) : client.root(wanted));
   if (record.purpose != list_purpose) {
     return usage("the root " + record.root + " has the purpose " + record.purpose +
-                     ", and revocation lists need one of the purpose revocation",
+                     ", but revocation lists need a root with the purpose revocation",
                  "`quorate root list` shows the roots and their purposes");
   }
   statement::TrustRoot root;

@@ -75,7 +75,7 @@ bool has_certificate_suffix(const std::string& typed) {
          !typed.starts_with("person:");
 }
 
-// None: it is something else. A file that is called as a person may be does not stand in for them.
+// None if it is not an X.509 certificate. A file does not count if its name could be a person's.
 Result<std::optional<Reading>> read_x509_target(const std::string& typed,
                                                 const trust::X509Roots& roots) {
   if (has_certificate_suffix(typed)) {
@@ -106,11 +106,11 @@ std::string how_to_say_it(const std::string& typed) {
                     : "";
   return beside +
          "a key is named by its .pub file or SHA256:..., a certificate by its file or "
-         "ROOT:SERIAL. If somebody is really called so, write person:" +
+         "ROOT:SERIAL. If this really is a person's name, write person:" +
          printable(typed);
 }
 
-// Of somebody's name, or of the address that begins with it.
+// Suggests the nearest known name; for an address, also by the part before the @.
 std::string meant_by(const std::string& name, const KnownPeople& people) {
   const std::vector<std::string> known(people.names().begin(), people.names().end());
   std::string near = command_line::nearest(name, known);
@@ -122,14 +122,14 @@ void note_what_is_odd(const std::string& name, const KnownPeople& people,
                       const Observer& observer) {
   if (people.is_job(name)) {
     observer.warn(quoted_name(name) +
-                  " names the jobs of one branch or tag, where the provider's `sub` has it: the "
-                  "others of that repository may go on. To stop them all, take the repository out "
-                  "of the policy of every node");
+                  " names the jobs of one branch or tag, if the provider's `sub` includes it: the "
+                  "other jobs of that repository are not revoked. To stop them all, remove the "
+                  "repository from the policy of every node");
   }
   if (people.is_of_the_past(name)) {
     observer.warn("WARNING: no node's policy has " + quoted_name(name) +
-                  " any more: only older policies or records do. Whoever has another name now is "
-                  "not revoked by this one");
+                  " any more: only older policies or records do. If the person has a new name, "
+                  "this entry does not revoke them");
   }
 }
 
@@ -173,11 +173,10 @@ CommandResult<Done> check_names(const std::vector<RevocationTarget>& targets,
     if (read.what.type == RevocationType::person) note_what_is_odd(name, people, observer);
     if (read.form == Form::certain || people.knows(name)) continue;
     if (const std::string person = people.person_behind(name); !person.empty()) {
-      return usage("nodes call them " + person + ", and compare with that alone: " +
-                       quoted_name(name) + " would revoke nobody",
+      return usage("nodes call them " + person +
+                       ", and check only that name: " + quoted_name(name) + " would revoke nobody",
                    "`quorate revoke " + person +
-                       "`; for certificates from before they had that "
-                       "name, add person:" +
+                       "`; for certificates issued before they had that name, add person:" +
                        printable(name));
     }
     if (read.form == Form::doubtful) {
@@ -195,7 +194,7 @@ CommandResult<Done> check_names(const std::vector<RevocationTarget>& targets,
     } else if (is_address && names_somebody) {
       // Other quorums may write attestations for the same gateways.
       observer.warn("no node here calls anybody " + quoted_name(name) +
-                    ": it counts only where a gateway does");
+                    ": the entry only has an effect at gateways that use this name");
     } else {
       return usage("no node knows anybody called " + quoted_name(name) + meant_by(name, people),
                    how_to_say_it(name));

@@ -1,5 +1,5 @@
-// What the words behind `quorate revoke` mean. An entry can't be taken back, and whoever is told
-// "done" looks no further: so nothing is taken for a person's name because it is nothing else.
+// Decides what each target of a revocation means. An entry can't be taken back, and a person who is
+// told "done" looks no further. So a word is never taken for a name just because it fits nothing else.
 
 #pragma once
 
@@ -17,14 +17,14 @@ struct RevocationTarget {
   trust::Reading reading;
 };
 
-// As read_revocable() does; a file by the key, certificate or request in it, also where `.pub` was
-// left out. `usage` where it can be nothing of all that.
+// Reads words as read_revocable() does. A file means the key, certificate or request in it, also if
+// `.pub` was left out. Fails with `usage` for anything else.
 [[nodiscard]] CommandResult<std::vector<RevocationTarget>> read_targets(
     const std::vector<std::string>& typed, const trust::RootIds& roots,
     const trust::X509Roots& x509_roots, const Observer& observer);
 
-// Whether the names among them are anybody's, and notes it where nobody can tell. `usage` says what
-// else it could be, and how to write it.
+// Fails with `usage` for a name that the nodes do not know, and says what else it could mean. Only
+// warns if the nodes can't know.
 [[nodiscard]] CommandResult<Done> check_names(const std::vector<RevocationTarget>& targets,
                                               const trust::KnownPeople& people,
                                               const Observer& observer);

@@ -24,12 +24,12 @@ CommandResult<Done> confirm_entries(const std::vector<RevocationEntry>& entries,
     screen += "  and " + std::to_string(entries.size() - most_shown) + " more\n";
   }
   screen +=
-      "Nobody can take this back before that time: nodes sign no list that lacks an entry.\n"
-      "If you are not sure, begin with --until 1d: an entry may become longer.\n";
+      "You can't undo this before that time: nodes refuse to sign a list that drops an entry.\n"
+      "If you are not sure, start with --until 1d: you can extend an entry later.\n";
   return observer.confirm({screen, "revoke", false});
 }
 
-// Also learns the roots that this client has not met yet. An answer that is wrong must not keep anybody from being revoked.
+// Also pins the roots that are new to this client. A wrong answer must not prevent a revocation.
 CommandResult<std::vector<driver::NodeDescription>> ask_nodes(Client& client) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::vector<driver::NodeDescription> answers =
@@ -75,7 +75,7 @@ CommandResult<Revocation> revoke(Client& client, const RevokeParams& params) {
   QUORATE_TRY(const auto added, entries_of(client, held, params.what, answers));
   QUORATE_TRY(auto entries, entries_of_other_lists(client, held, root.record.root_id(), with_crls));
   if (!entries.empty())
-    observer.warn("certificates that are copied from the lists of other revocation roots: " +
+    observer.warn("certificates copied from the lists of other revocation roots: " +
                   std::to_string(entries.size()));
   if (!added.empty() && !params.is_confirmed) QUORATE_CHECK(confirm_entries(added, observer));
   entries.insert(entries.begin(), added.begin(), added.end());

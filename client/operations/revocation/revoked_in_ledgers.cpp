@@ -14,7 +14,7 @@ using trust::Revocable;
 
 namespace {
 
-// As far as the node still knows who they were.
+// The names that the node has not erased.
 Certificates::Known known_of(const record::Verdict& verdict, const audit::Texts& texts,
                              const std::string& node, KnownPeople& people) {
   Certificates::Known known{
@@ -33,22 +33,22 @@ void note_what_is_left_out(const Certificates& certificates, const Certificates:
                            const Observer& observer) {
   if (certificates.of_unknown_roots() > 0) {
     observer.warn(std::to_string(certificates.of_unknown_roots()) +
-                  " certificates in the ledgers are left out: they name roots that neither this "
-                  "client nor its trust bundle knows, and no KRL could be made of such a list");
+                  " certificates in the ledgers are left out: neither this client nor its trust "
+                  "bundle knows their roots, and nodes could not make a KRL of a list with them");
   }
   if (entries.without_serial > 0) {
-    observer.warn(
-        "WARNING: " + std::to_string(entries.without_serial) +
-        " certificates are left out whose serials were chosen with `ssh-keygen -z`, and erased "
-        "from the ledgers. sshd GOES ON TAKING them: revoke them by file or serial");
+    observer.warn("WARNING: " + std::to_string(entries.without_serial) +
+                  " certificates are left out, because their serials were chosen with `ssh-keygen "
+                  "-z` and have been erased from the ledgers. sshd STILL ACCEPTS them: revoke them "
+                  "by file or serial");
   }
   for (const auto& [node, count] : entries.left_out) {
     observer.warn("WARNING: " + std::to_string(count) +
                   " certificates are left out that "
                   "only the ledger of " +
                   node + " has, beside " + std::to_string(trust::entries_of_one_ledger) +
-                  " that are entered: one node alone could fill the list. If they are real, sshd "
-                  "GOES ON TAKING them: revoke again when the other nodes answer");
+                  " that are entered: the limit keeps a single node from filling the list. If they "
+                  "are real, sshd STILL ACCEPTS them: revoke again when the other nodes answer");
   }
 }
 
@@ -86,7 +86,7 @@ CommandResult<InLedgers> look_up_in_ledgers(Client& client, const std::vector<Re
   for (const std::string& serial : entries.of_same_keys)
     client.observer().warn(
         "WARNING: this does not revoke " + serial +
-        ", which is for the same key, as a renewal is: name it too, or say --stolen");
+        ", which is for the same key and may be a renewal: name it too, or pass --stolen");
   note_what_is_left_out(certificates, entries, client.observer());
   for (const std::string& names : entries.servers)
     client.observer().warn("this revokes a certificate that servers may use: " + names);
@@ -98,8 +98,8 @@ CommandResult<InLedgers> look_up_in_ledgers(Client& client, const std::vector<Re
   if (is_of_people && certificates.nameless() > 0) {
     client.observer().warn(
         "WARNING: nobody can say whose " + std::to_string(certificates.nameless()) +
-        " certificates are: the names in the ledgers were erased. If one is of a person that "
-        "you revoke now, sshd GOES ON TAKING IT. Revoke it by its file or serial: `quorate "
+        " certificates are: the names in the ledgers were erased. If one belongs to a person whom "
+        "you are revoking, sshd STILL ACCEPTS IT. Revoke it by its file or serial: `quorate "
         "revoke alice-cert.pub`, `quorate revoke ROOT:SERIAL`");
   }
   return found;

@@ -1,5 +1,5 @@
-// What the nodes' ledgers know of those who are to be revoked: whether there is anybody of that
-// name, and which certificates they have, since sshd refuses serials and has never heard of people.
+// Looks up the targets of a revocation in the ledgers: whether a name exists, and which certificates
+// belong to it. sshd knows nothing of people, and can only refuse serials and keys.
 
 #pragma once
 
@@ -16,8 +16,8 @@ struct InLedgers {
   std::vector<statement::RevocationEntry> certificates;
 };
 
-// Pulls the ledgers first, and notes what can't be seen there: a certificate that only others know
-// of would stay good for sshd. `roots`: those that sign SSH certificates.
+// Pulls the ledgers first. Warns of every gap in them, because sshd still accepts a certificate
+// that is not found. `roots`: those that sign SSH certificates.
 [[nodiscard]] CommandResult<InLedgers> look_up_in_ledgers(
     Client& client, const std::vector<trust::Revocable>& revoked, const trust::RootIds& roots,
     const trust::X509Roots& x509_roots);

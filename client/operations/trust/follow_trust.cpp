@@ -20,7 +20,7 @@ CommandResult<Done> take_folder(const Observer& observer, HeldTrust& held,
     return command_error(
         Error{Code::unknown_root, folder.folder().string() + " does not have the trust bundle " +
                                       to_hex(held.chain()->first())},
-        "compare the hash with who gave it to you");
+        "check the hash with the person who gave it to you");
   }
   QUORATE_TRY(const std::optional<Envelope> list, folder.revocation_list());
   if (!list || !held.chain()->trusted(now_s())) return Done{};
@@ -91,7 +91,8 @@ CommandResult<VerifiedTrustFile> verify_trust_file(const ClientOptions& options,
   if (const auto bundle = home::read_envelope(file, attestation::bundle_form)) {
     attestation::TrustChain chain = *held.chain();
     const auto taken = chain.take(*bundle);
-    if (!taken) return command_error(taken.error(), "`quorate trust update` fetches those between");
+    if (!taken)
+      return command_error(taken.error(), "`quorate trust update` fetches the missing bundles");
     return VerifiedTrustFile{.is_bundle = true,
                              .is_known = *taken == attestation::TrustChain::Taken::known};
   }

@@ -44,14 +44,16 @@ class PendingBundle {
       CommandError& error = done.error();
       if (error.next.empty() || error.exit == Exit::too_few) {
         error.next = command +
-                     " goes on with this bundle; nodes that approved it sign no other of version " +
+                     " tries this bundle again; nodes that approved it refuse any other bundle "
+                     "with version " +
                      version;
       }
       return tl::unexpected(std::move(error));
     }
     if (const std::optional<std::string> why = missing()) {
-      auto pending = rejection("pending", "the trust bundle " + version + " waits: " + *why,
-                               "whoever holds the other roots runs " + command + " with this file");
+      auto pending =
+          rejection("pending", "the trust bundle " + version + " waits: " + *why,
+                    "send this file to the holders of the other roots, who run " + command + "");
       pending.value().file = file_.string();
       return pending;
     }
@@ -67,7 +69,7 @@ class PendingBundle {
   }
 
  private:
-  // By whatever this client can reach: roots of its quorum, and its owner's own keys.
+  // Signs with what this client can reach: the roots of its quorum, and its owner's keys.
   CommandResult<Done> sign_all() {
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client_.known_roots().list());
     for (const TrustRoot* const root : asked()) {
@@ -98,7 +100,7 @@ class PendingBundle {
     return own ? std::nullopt : std::optional(own.error().message);
   }
 
-  // Whom the rule of the bundle before names, and then whom its own does.
+  // The roots in the update rule of the previous bundle, then those in this bundle's own rule.
   std::vector<const TrustRoot*> asked() const {
     std::vector<const TrustRoot*> out;
     std::set<Bytes> keys;
@@ -120,8 +122,8 @@ class PendingBundle {
     });
   }
 
-  // This client would believe in it from now on. Its own signers don't make it true: anybody can
-  // sign a bundle of his own.
+  // This client would trust it from now on. Its own signatures prove nothing, because anybody can
+  // sign a bundle that they wrote.
   CommandResult<Done> check_first() const {
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client_.known_roots().list());
     const bool is_vouched_for = std::ranges::any_of(contents_.roots, [&](const TrustRoot& root) {
@@ -130,11 +132,12 @@ class PendingBundle {
              });
     });
     if (is_vouched_for) return Done{};
-    return usage("no bundle root that this client knows has signed " + file_.string() +
-                     ", and it follows no chain of trust bundles yet",
-                 "compare the hash with who made the bundle; then `quorate trust init --sha256 " +
-                     to_hex(statement::bundle_hash(envelope_.payload)) +
-                     " --from DIR` begins with it, where DIR has this file as bundle.json");
+    return usage(
+        "no bundle root that this client knows has signed " + file_.string() +
+            ", and it follows no chain of trust bundles yet",
+        "check the hash with the person who made the bundle; then `quorate trust init --sha256 " +
+            to_hex(statement::bundle_hash(envelope_.payload)) +
+            " --from DIR` starts from it, if DIR has this file as bundle.json");
   }
 
   CommandResult<Done> sign_with(const ceremony::EpochRecord& record) {
@@ -178,7 +181,7 @@ class PendingBundle {
   BundleContents contents_;
 };
 
-// With the members that they have now: gateways judge by those whether two roots are independent.
+// With their current members, from which gateways tell whether two roots are independent.
 CommandResult<std::vector<ceremony::EpochRecord>> roots_for_bundle(Client& client) {
   client.follow_pinned();
   QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, client.roots());

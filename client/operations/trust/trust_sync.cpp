@@ -13,7 +13,7 @@ using attestation::TrustChain;
 using driver::NodeHolding;
 using home::HeldTrust;
 
-// Of a chain that somebody joins. A node that makes them up must not keep us for ever.
+// How far a chain is searched. A node that invents versions must not keep the client busy forever.
 constexpr std::uint64_t most_versions = 4096;
 
 CommandResult<std::vector<NodeHolding>> ask(Client& client, const driver::WantedHolding& wanted) {
@@ -44,7 +44,7 @@ CommandResult<bool> take_version(Client& client, HeldTrust& held, std::uint64_t 
     most = std::max(most, answer.holding->count);
   }
   if (most == 1) return is_new;
-  // A node has seen two: now we shall, too.
+  // A node holds two bundles with this version. Fetch the other one, to get the proof of the split.
   QUORATE_TRY(const std::vector<NodeHolding> others, ask_for_bundle(client, version, 1));
   for (const NodeHolding& answer : others) {
     if (!answer.holding || !answer.holding->envelope) continue;
@@ -54,7 +54,7 @@ CommandResult<bool> take_version(Client& client, HeldTrust& held, std::uint64_t 
   return is_new;
 }
 
-// The newest is what people are told the hash of; else it is one of those before.
+// People are usually given the hash of the newest bundle, which is version 0 here. Else all are tried.
 CommandResult<Done> find_first(Client& client, HeldTrust& held) {
   for (std::uint64_t version = 0; version <= most_versions; ++version) {
     QUORATE_CHECK(take_version(client, held, version));
@@ -73,7 +73,7 @@ CommandResult<Done> find_first(Client& client, HeldTrust& held) {
 
 void note_refusal(const Client& client, const driver::NodeTaken& answer, const std::string& what) {
   const Error& error = answer.newest.error();
-  // That a node is away `quorate status` says; it is brought everything next time.
+  // `quorate status` reports nodes that are down, and the next sync sends them what they missed.
   if (error.code == Code::unreachable || error.code == Code::timed_out) return;
   client.observer().warn(answer.node.name + " did not take " + what + ": " + error.message);
 }
@@ -107,10 +107,10 @@ CommandResult<HeldTrust> open_held(const ClientOptions& options) {
 
 CommandResult<Done> check_has_chain(const HeldTrust& held) {
   if (held.chain()) return Done{};
-  return usage("this client follows no chain of trust bundles yet",
-               "`quorate trust init --sha256 …` begins with a bundle that somebody you trust gave "
-               "you the hash of; `quorate trust draft` and `quorate trust propose` make the first "
-               "one of a quorum");
+  return usage(
+      "this client follows no chain of trust bundles yet",
+      "run `quorate trust init --sha256 …` with a bundle's hash from somebody you trust; or make a "
+      "quorum's first bundle with `quorate trust draft` and `quorate trust propose`");
 }
 
 CommandResult<bool> take_bundle(const Observer& observer, HeldTrust& held, const std::string& from,
@@ -130,7 +130,7 @@ CommandResult<bool> take_bundle(const Observer& observer, HeldTrust& held, const
 CommandResult<Done> sync_bundles(Client& client, HeldTrust& held) {
   QUORATE_CHECK(check_has_chain(held));
   if (held.chain()->links().empty()) QUORATE_CHECK(find_first(client, held));
-  // The newest of ours again: another one of that version would be a split.
+  // Ask for our newest version again: a different bundle with that version would be a split.
   std::uint64_t version = held.chain()->links().back().contents.version;
   QUORATE_CHECK(take_version(client, held, version));
   for (std::uint64_t seen = 0; seen < most_versions; ++seen) {
