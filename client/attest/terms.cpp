@@ -1,6 +1,6 @@
 #include "client/attest/terms.h"
 
-#include "platform/text/join.h"
+#include "platform/text/joined.h"
 
 #include <algorithm>
 #include <map>
@@ -61,7 +61,7 @@ Result<ProfileKey> choose(const Ballot<ProfileKey>& ballot, const std::string& w
   }
   if (names.size() == 1) return *best;
   return fail(Code::profile_unknown,
-              "several profiles may fit, and one has to be named: " + join(names));
+              "several profiles may fit, and one has to be named: " + joined(names));
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 #include "client/operations/attest/attest.h"
 #include "client/operations/attest/verify_attestations.h"
 #include "client/operations/signing/artifact.h"
-#include "platform/text/join.h"
+#include "platform/text/joined.h"
 
 namespace quorate::cli {
 namespace {
@@ -41,7 +41,7 @@ CommandResult<Exit> save_draft(const AttestationDraft& draft, const AttestArgume
   const std::string file = arguments.save->string();
   const std::string words =
       file + ": a statement" +
-      (draft.vouched.empty() ? "" : ", now also vouched for by " + join(draft.vouched)) +
+      (draft.vouched.empty() ? "" : ", now also vouched for by " + joined(draft.vouched)) +
       "; no quorum was asked\n  an ID token for it has the nonce " + nonce +
       "\n  next: `quorate attest --policy " + arguments.params.policy.file.string() + " --from " +
       file + " -o OUT`";
@@ -142,36 +142,32 @@ void add_attest(CLI::App& program, Chosen& chosen) {
       "  quorate attest --policy gateway-policy.toml --aud gw.example --res wiki --act read \\\n"
       "      -o wiki.json\n"
       "  asks every root at once, and stops when the policy's rule is met");
-  const auto common = add_common(command, Nodes::of_quorums);
-  const auto arguments = std::make_shared<AttestArguments>();
-  add_policy(command, arguments->params.policy);
-  add_params(command, arguments->params);
+  auto& arguments = bind_command(command, chosen, attest_to, Nodes::of_quorums);
+  add_policy(command, arguments.params.policy);
+  add_params(command, arguments.params);
   add_repeated(
       command,
       {"--quorum", "the client home of another quorum that has roots of the policy", "[NAME=]HOME"},
-      arguments->params.quorums);
+      arguments.params.quorums);
   add_repeated(command,
                {"--vouch",
                 "the key of a person who is a root of the policy; keys in the home and in "
                 "ssh-agent are tried too",
                 "KEY"},
-               arguments->params.vouchers);
-  add_credentials(command, arguments->params.credentials);
+               arguments.params.vouchers);
+  add_credentials(command, arguments.params.credentials);
   add_path(command,
            {"--save",
             "write the statement to this file, and ask no quorum to sign; with --from, people "
             "whose keys are here add their signatures",
             "FILE"},
-           arguments->save);
+           arguments.save);
   add_path(command,
            {"--from", "continue with a file that --save wrote, or with an attestation", "FILE"},
-           arguments->params.begun);
+           arguments.params.begun);
   add_path(command, {"-o,--output", "where the attestation goes; - is standard output", "OUT"},
-           arguments->output);
-  add_flag(command, {"--force", "overwrite the output file"}, arguments->is_forced);
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return attest_to(*arguments, all, console);
-  });
+           arguments.output);
+  add_flag(command, {"--force", "overwrite the output file"}, arguments.is_forced);
 }
 
 void add_verification(CLI::App& program, Chosen& chosen) {
@@ -179,28 +175,24 @@ void add_verification(CLI::App& program, Chosen& chosen) {
       program, "verify", "Check attestations offline, as a gateway with this policy would",
       "  quorate verify --policy gateway-policy.toml --aud gw.example wiki.json\n"
       "  says who vouches, and lists the checks that only the gateway can make");
-  const auto common = add_common(command, Nodes::home);
-  const auto arguments = std::make_shared<VerifyAttestationParams>();
-  add_policy(command, arguments->policy);
-  add_text(command, {"--aud", "the gateway's name", "G"}, Need::optional, arguments->audience);
+  auto& arguments = bind_command(command, chosen, verify_files, Nodes::home);
+  add_policy(command, arguments.policy);
+  add_text(command, {"--aud", "the gateway's name", "G"}, Need::optional, arguments.audience);
   add_text(command, {"--res", "the resource that is asked for", "R"}, Need::optional,
-           arguments->resource);
+           arguments.resource);
   add_text(command, {"--act", "the action on that resource", "A"}, Need::optional,
-           arguments->action);
+           arguments.action);
   add_text(command,
            {"--cnf", "the key that the caller showed, written as for `quorate attest`", "KEY"},
-           Need::optional, arguments->key);
+           Need::optional, arguments.key);
   add_text(command, {"--nonce", "the challenge that the gateway gave", "N"}, Need::optional,
-           arguments->nonce);
+           arguments.nonce);
   add_list(command,
            {"--not-demanded",
             "skip the checks `bundle`, `revocation` or both, as not_demanded in gateway.toml does",
             "FACT,..."},
-           Need::optional, arguments->not_demanded);
-  add_places(command, {"FILE", "attestations; - is standard input"}, arguments->files);
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return verify_files(*arguments, all, console);
-  });
+           Need::optional, arguments.not_demanded);
+  add_places(command, {"FILE", "attestations; - is standard input"}, arguments.files);
 }
 
 }  // namespace quorate::cli

@@ -4,7 +4,7 @@
 
 #include "client/operations/attest/outcomes.h"
 #include "crypto/base/hex.h"
-#include "platform/text/join.h"
+#include "platform/text/joined.h"
 #include "proto/statement/access_payload.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/dsse.h"
@@ -93,7 +93,7 @@ std::string format_decision(const std::string& file, const attestation::Decision
     out += "  " + padded(root.name, width) + "  " +
            (root.vouched ? "vouches" : "does not vouch: " + root.why) + "\n";
   }
-  if (!decision.not_checked.empty()) out += "  not checked: " + join(decision.not_checked) + "\n";
+  if (!decision.not_checked.empty()) out += "  not checked: " + joined(decision.not_checked) + "\n";
   return out + next_step(decision);
 }
 

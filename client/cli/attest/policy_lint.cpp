@@ -57,24 +57,20 @@ void add_policy_lint(CLI::App& program, Chosen& chosen) {
       policy, "lint", "Say which roots and operators can let somebody in, alone or together",
       "  quorate policy lint gateway-policy.toml\n"
       "  no single root can grant access; eu + corp-idp together can");
-  const auto common = add_common(command, Nodes::home);
-  const auto arguments = std::make_shared<LintArguments>();
+  auto& arguments = bind_command(command, chosen, lint_policy, Nodes::home);
   add_repeated(
       command,
       {"--leans", "assume that this root's quorum relies only on ID tokens from this provider",
        "ROOT=ISSUER"},
-      arguments->leans);
+      arguments.leans);
   add_text(
       command,
       {"--login",
        "assume that people log in with a browser, and that every quorum relies on this provider",
        "ISSUER"},
-      Need::optional, arguments->login);
-  add_bundle(command, arguments->policy);
-  add_path(command, {"P", "the policy"}, Need::required, arguments->policy.file);
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return lint_policy(*arguments, all, console);
-  });
+      Need::optional, arguments.login);
+  add_bundle(command, arguments.policy);
+  add_path(command, {"P", "the policy"}, Need::required, arguments.policy.file);
 }
 
 }  // namespace quorate::cli

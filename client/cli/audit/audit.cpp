@@ -151,24 +151,16 @@ void add_show(CLI::App& audit, Chosen& chosen) {
   CLI::App& command = add_command(audit, "show", "Show records of the pulled ledgers",
                                   "  quorate audit show --who alice --since 2d\n"
                                   "  quorate audit show --root ssh-users --code approval_missing");
-  const auto filter = std::make_shared<RecordFilter>();
-  add_filter(command, *filter);
-  choose(command, chosen, add_common(command, Nodes::asked),
-         [filter](const Common& common, const Console& console) {
-           return show_records(*filter, common, console);
-         });
+  auto& filter = bind_command(command, chosen, show_records, Nodes::asked);
+  add_filter(command, filter);
 }
 
 void add_export(CLI::App& audit, Chosen& chosen) {
   CLI::App& command =
       add_command(audit, "export", "Print records of the pulled ledgers as JSON, one per line",
                   "  quorate audit export --since 1d | jq -r .decision | sort | uniq -c");
-  const auto filter = std::make_shared<RecordFilter>();
-  add_filter(command, *filter);
-  choose(command, chosen, add_common(command, Nodes::asked),
-         [filter](const Common& common, const Console& console) {
-           return export_records(*filter, common, console);
-         });
+  auto& filter = bind_command(command, chosen, export_records, Nodes::asked);
+  add_filter(command, filter);
 }
 
 void add_trace(CLI::App& audit, Chosen& chosen) {
@@ -176,21 +168,17 @@ void add_trace(CLI::App& audit, Chosen& chosen) {
       audit, "trace", "Show who asked for an artifact, who approved it, and which nodes signed it",
       "  quorate audit trace ~/.ssh/id_ed25519-cert.pub\n"
       "  quorate audit trace release.tar.gz.sig --file release.tar.gz");
-  const auto arguments = std::make_shared<TraceArguments>();
+  auto& arguments = bind_command(command, chosen, run_trace, Nodes::asked);
   add_path(
       command,
       {"--file", "the signed file; by default the signature's name without its extension", "FILE"},
-      arguments->of);
+      arguments.of);
   add_flag(command, {"--offline", "read the ledgers that were pulled before, and ask no node"},
-           arguments->is_offline);
+           arguments.is_offline);
   add_path(
       command,
       {"FILE", "a certificate, a signature, a request, InRelease, a tag, a package or a .narinfo"},
-      Need::required, arguments->file);
-  choose(command, chosen, add_common(command, Nodes::asked),
-         [arguments](const Common& common, const Console& console) {
-           return run_trace(*arguments, common, console);
-         });
+      Need::required, arguments.file);
 }
 
 void add_statement(CLI::App& audit, Chosen& chosen) {
@@ -198,13 +186,9 @@ void add_statement(CLI::App& audit, Chosen& chosen) {
       add_command(audit, "statement",
                   "Print what an approved request asked for, such as a Release file or a tag",
                   "  quorate audit statement 50135357339288d3 >Release");
-  const auto id = std::make_shared<std::string>();
+  auto& id = bind_command(command, chosen, show_statement, Nodes::asked);
   add_text(command, {"REQUEST", "the request's id, as `audit show` or `audit trace` prints it"},
-           Need::required, *id);
-  choose(command, chosen, add_common(command, Nodes::asked),
-         [id](const Common& common, const Console& console) {
-           return show_statement(*id, common, console);
-         });
+           Need::required, id);
 }
 
 }  // namespace

@@ -4,7 +4,7 @@
 
 #include "client/cli/base/format_verdict.h"
 #include "crypto/base/hex.h"
-#include "platform/text/join.h"
+#include "platform/text/joined.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
@@ -66,8 +66,8 @@ struct RecordFormatter {
                       root_name(meaning.roots, verdict.root_id) + "  " + title(verdict.kind);
     if (const std::string names = names_certified_by(verdict, meaning.texts); !names.empty())
       out += " for " + names;
-    if (!persons.asked.empty()) out += ", asked by " + join(persons.asked);
-    if (!persons.approved.empty()) out += ", approved by " + join(persons.approved);
+    if (!persons.asked.empty()) out += ", asked by " + joined(persons.asked);
+    if (!persons.approved.empty()) out += ", approved by " + joined(persons.approved);
     out += ", request " + shortened(verdict.request_id);
     if (verdict.code != 0) {
       out += ": " + code_name(verdict.code) + ": " + reason_of(verdict, meaning.texts);

@@ -5,7 +5,7 @@
 #include "client/cli/audit/format_audit.h"
 #include "client/cli/base/format_verdict.h"
 #include "crypto/base/hex.h"
-#include "platform/text/join.h"
+#include "platform/text/joined.h"
 #include "proto/statement/describe.h"
 #include "proto/status/life.h"
 
@@ -13,7 +13,7 @@ namespace quorate::cli {
 namespace {
 
 std::string join_or(const std::vector<std::string>& texts, const char* otherwise) {
-  return texts.empty() ? otherwise : join(texts);
+  return texts.empty() ? otherwise : joined(texts);
 }
 
 std::string format_decided(const TracedVerdict& one, std::size_t width) {
@@ -38,7 +38,7 @@ std::string formatted(const PullReport& report) {
       continue;
     }
     out += std::to_string(node.size) + " records, " + std::to_string(node.grown) + " of them new";
-    if (!node.cosigned_by.empty()) out += "; cosigned by " + join(node.cosigned_by, " ");
+    if (!node.cosigned_by.empty()) out += "; cosigned by " + joined(node.cosigned_by, " ");
     out += "\n";
     for (const std::string& note : node.notes) out += "  " + note + "\n";
   }

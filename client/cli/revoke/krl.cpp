@@ -30,7 +30,8 @@ CommandResult<Exit> make(const KrlParams& params, const Common& common, const Co
   return Exit::done;
 }
 
-CommandResult<Exit> show_krl(const KrlFile& file, const Console& console) {
+CommandResult<Exit> show_krl(const KrlFile& file, const Common& /*common*/,
+                             const Console& console) {
   QUORATE_TRY(const InspectedKrl krl, inspect_krl(file));
   Json json = json_of_krl(krl.header);
   json.update({{"stale", krl.is_stale}, {"content", krl.content}});
@@ -60,53 +61,41 @@ void add_max_age(CLI::App& command, std::string& max_age) {
 void add_make(CLI::App& krl, Chosen& chosen) {
   CLI::App& command = add_command(krl, "make", "Make a signed KRL from the newest revocation list",
                                   "  quorate krl make --to /srv/www/quorate");
-  const auto common = add_common(command, Nodes::asked);
-  const auto arguments = std::make_shared<KrlParams>();
+  auto& arguments = bind_command(command, chosen, make, Nodes::asked);
   add_text(command, {"--root", "the revocation root, if there are several", "NAME"}, Need::optional,
-           arguments->root);
+           arguments.root);
   add_text(command,
            {"--profile", "the profile in the nodes' policy to use, if several fit", "NAME"},
-           Need::optional, arguments->profile);
+           Need::optional, arguments.profile);
   add_flag(command, {"--renew", "do nothing if this client already has the KRL of the newest list"},
-           arguments->is_renewal);
-  add_credentials(command, arguments->credentials);
-  add_copy(command, arguments->to);
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return make(*arguments, all, console);
-  });
+           arguments.is_renewal);
+  add_credentials(command, arguments.credentials);
+  add_copy(command, arguments.to);
 }
 
 void add_install(CLI::App& krl, Chosen& chosen) {
   CLI::App& command = add_command(
       krl, "install", "Verify a KRL, and install it where sshd reads it",
       "  quorate krl install revocation.krl /etc/ssh/revoked_keys --signer revocations.pub");
-  const auto common = add_common(command, Nodes::home);
-  const auto arguments = std::make_shared<InstallKrlParams>();
+  auto& arguments = bind_command(command, chosen, install, Nodes::home);
   add_path(command,
            {"--signer",
             "the revocation root's public key; by default the one in this client's trust bundle",
             "FILE"},
-           arguments->signer);
-  add_max_age(command, arguments->krl.max_age);
+           arguments.signer);
+  add_max_age(command, arguments.krl.max_age);
   add_path(command, {"KRL", "the KRL; its signature must be in KRL.sig", "KRL"}, Need::required,
-           arguments->krl.file);
+           arguments.krl.file);
   add_path(command, {"TARGET", "the file that `RevokedKeys` names in sshd_config", "TARGET"},
-           Need::required, arguments->target);
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return install(*arguments, all, console);
-  });
+           Need::required, arguments.target);
 }
 
 void add_krl_show(CLI::App& krl, Chosen& chosen) {
   CLI::App& command = add_command(krl, "show", "Show what a KRL revokes, and whether it is overdue",
                                   "  quorate krl show /etc/ssh/revoked_keys");
-  const auto common = add_common(command, Nodes::not_asked);
-  const auto arguments = std::make_shared<KrlFile>();
-  add_max_age(command, arguments->max_age);
-  add_path(command, {"FILE", "the KRL"}, Need::required, arguments->file);
-  choose(command, chosen, common, [arguments](const Common&, const Console& console) {
-    return show_krl(*arguments, console);
-  });
+  auto& arguments = bind_command(command, chosen, show_krl, Nodes::not_asked);
+  add_max_age(command, arguments.max_age);
+  add_path(command, {"FILE", "the KRL"}, Need::required, arguments.file);
 }
 
 }  // namespace

@@ -153,9 +153,8 @@ void add_revoke(CLI::App& program, Chosen& chosen) {
       "tls:SERIAL\n"
       "  quorate revoke --renew                      for a timer: renews the list before it "
       "expires");
-  const auto common = add_common(command, Nodes::asked);
-  const auto arguments = std::make_shared<RevokeArguments>();
-  RevokeParams& params = arguments->params;
+  auto& arguments = bind_command(command, chosen, run_revoke, Nodes::asked);
+  RevokeParams& params = arguments.params;
   add_places(command,
              {"WHAT",
               "a person, a key's fingerprint, a request's id, ROOT:SERIAL, or a .pub or .pem file. "
@@ -169,12 +168,12 @@ void add_revoke(CLI::App& program, Chosen& chosen) {
             "certificate expires",
             "T"},
            Need::optional, params.what.until);
-  add_flag(command, {"--list", "show the current revocation list"}, arguments->is_to_list);
+  add_flag(command, {"--list", "show the current revocation list"}, arguments.is_to_list);
   add_flag(command,
            {"--renew", "sign the list again if half of its time has passed, and make missing CRLs"},
-           arguments->is_to_renew);
+           arguments.is_to_renew);
   add_text(command, {"--valid", "how long the new list is valid; at most 7d", "P"}, Need::optional,
-           arguments->valid);
+           arguments.valid);
   add_text(command, {"--root", "the revocation root, if there are several", "NAME"}, Need::optional,
            params.root);
   add_text(command,
@@ -193,9 +192,6 @@ void add_revoke(CLI::App& program, Chosen& chosen) {
   add_flag(command, {"--yes", "do not ask for confirmation"}, params.is_confirmed);
   add_credentials(command, params.credentials);
   add_copy(command, params.to);
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return run_revoke(*arguments, all, console);
-  });
 }
 
 }  // namespace quorate::cli

@@ -149,6 +149,11 @@ CommandResult<Exit> run_draft(const Common& common, const Console& console) {
   return Exit::done;
 }
 
+CommandResult<Exit> run_update(const TrustUpdate& params, const Common& common,
+                               const Console& console) {
+  return show_trust(update_trust(common, console, params), console);
+}
+
 struct UpdateArguments {
   TrustUpdate params;
   std::string sha256;
@@ -176,14 +181,10 @@ void add_init(CLI::App& trust, Chosen& chosen) {
       trust, "init", "Start following trust bundles, from one whose hash you were given",
       "  quorate trust init --sha256 5f0c11d2e45b6730...\n"
       "  Somebody who already follows them gets the hash from `quorate trust show`.");
-  const auto common = add_common(command, Nodes::asked);
-  const auto arguments = std::make_shared<UpdateArguments>();
+  auto& arguments = bind_command(command, chosen, run_init, Nodes::asked);
   add_text(command, {"--sha256", "the hash of the first bundle to trust", "HASH"}, Need::required,
-           arguments->sha256);
-  add_folders(command, arguments->params);
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return run_init(*arguments, all, console);
-  });
+           arguments.sha256);
+  add_folders(command, arguments.params);
 }
 
 void add_update(CLI::App& trust, Chosen& chosen) {
@@ -191,25 +192,17 @@ void add_update(CLI::App& trust, Chosen& chosen) {
       trust, "update",
       "Fetch the newest bundle and revocation list, and send them to nodes that lack them",
       "  quorate trust update --to /srv/www/quorate");
-  const auto common = add_common(command, Nodes::asked);
-  const auto params = std::make_shared<TrustUpdate>();
-  add_folders(command, *params);
-  choose(command, chosen, common, [params](const Common& all, const Console& console) {
-    return show_trust(update_trust(all, console, *params), console);
-  });
+  auto& params = bind_command(command, chosen, run_update, Nodes::asked);
+  add_folders(command, params);
 }
 
 void add_trust_verify(CLI::App& trust, Chosen& chosen) {
   CLI::App& command = add_command(
       trust, "verify", "Check the signature and age of a bundle or revocation list in a file",
       "  quorate trust verify /srv/www/quorate/revocation.json");
-  const auto common = add_common(command, Nodes::home);
-  const auto file = std::make_shared<Path>();
+  auto& file = bind_command(command, chosen, verify_file, Nodes::home);
   add_path(command, {"FILE", "the bundle or list, as a DSSE envelope", "FILE"}, Need::required,
-           *file);
-  choose(command, chosen, common, [file](const Common& all, const Console& console) {
-    return verify_file(*file, all, console);
-  });
+           file);
 }
 
 void add_bundle_signing(CLI::App& command, BundleParams& params) {
@@ -225,32 +218,24 @@ void add_propose(CLI::App& trust, Chosen& chosen) {
       trust, "propose", "Turn a draft into the next bundle, have it signed, and publish it",
       "  quorate trust draft >trust.toml\n"
       "  quorate trust propose trust.toml");
-  const auto common = add_common(command, Nodes::asked);
-  const auto arguments = std::make_shared<BundleArguments>();
+  auto& arguments = bind_command(command, chosen, run_propose, Nodes::asked);
   add_path(command, {"-o,--output", "write the bundle here instead of DRAFT.json", "OUT"},
-           arguments->output);
-  add_flag(command, {"--force", "overwrite the output file"}, arguments->is_forced);
+           arguments.output);
+  add_flag(command, {"--force", "overwrite the output file"}, arguments.is_forced);
   add_path(command, {"DRAFT", "the output of `quorate trust draft`, edited", "DRAFT"},
-           Need::required, arguments->params.file);
-  add_bundle_signing(command, arguments->params);
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return run_propose(*arguments, all, console);
-  });
+           Need::required, arguments.params.file);
+  add_bundle_signing(command, arguments.params);
 }
 
 void add_trust_sign(CLI::App& trust, Chosen& chosen) {
   CLI::App& command =
       add_command(trust, "sign", "Sign a proposed bundle with the roots and keys that you have",
                   "  quorate trust sign trust.json");
-  const auto common = add_common(command, Nodes::asked);
-  const auto arguments = std::make_shared<BundleArguments>();
+  auto& arguments = bind_command(command, chosen, run_sign, Nodes::asked);
   add_path(command, {"FILE", "the file that `quorate trust propose` wrote", "FILE"}, Need::required,
-           arguments->params.file);
-  add_flag(command, {"--yes", "do not ask for confirmation"}, arguments->is_confirmed);
-  add_bundle_signing(command, arguments->params);
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return run_sign(*arguments, all, console);
-  });
+           arguments.params.file);
+  add_flag(command, {"--yes", "do not ask for confirmation"}, arguments.is_confirmed);
+  add_bundle_signing(command, arguments.params);
 }
 
 }  // namespace

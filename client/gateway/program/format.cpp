@@ -2,14 +2,14 @@
 
 #include <limits>
 
-#include "platform/text/join.h"
+#include "platform/text/joined.h"
 #include "proto/attestation/lint.h"
 
 namespace quorate::gateway {
 namespace {
 
 std::string line_of(const Route& route) {
-  const std::string methods = join(route.methods, ",");
+  const std::string methods = joined(route.methods, ",");
   return "  " + (methods.empty() ? "any method" : methods) + " " + route.pattern() + "   takes " +
          route.action + " on " + route.resource + "\n";
 }

@@ -1,6 +1,6 @@
 #include "client/gateway/status/status_page.h"
 
-#include "platform/text/join.h"
+#include "platform/text/joined.h"
 #include "proto/status/page.h"
 #include "version.h"
 
@@ -73,7 +73,7 @@ void StatusPage::saw(const Record& record) {
   const bool is_allowed = record.decision.is_allowed();
   count({record.time_s * 1000, is_allowed ? status::Outcome::allowed : status::Outcome::refused,
          is_allowed ? "" : std::string(attestation::name(record.decision.reason)),
-         join(record.decision.vouched())});
+         joined(record.decision.vouched())});
 }
 
 void StatusPage::turned_away() { count({now_ms(), status::Outcome::refused, "unavailable", ""}); }

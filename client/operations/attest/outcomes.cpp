@@ -5,7 +5,7 @@
 #include "client/home/file.h"
 #include "client/home/request_file.h"
 #include "crypto/base/hex.h"
-#include "platform/text/join.h"
+#include "platform/text/joined.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/to_be_signed.h"
 
@@ -75,7 +75,7 @@ std::string format_outcome(const attest::RootOutcome& root) {
                               node.verdict->decided()->decision == record::Decision::approve;
     if (has_approved) signers.push_back(node.name);
   }
-  return signers.empty() ? out : out + " (" + join(signers) + ")";
+  return signers.empty() ? out : out + " (" + joined(signers) + ")";
 }
 
 std::string format_vouchers(const attest::Gathered& gathered) {
@@ -83,7 +83,7 @@ std::string format_vouchers(const attest::Gathered& gathered) {
   for (const attest::RootOutcome& root : gathered.roots) {
     if (root.kind == attest::RootOutcome::Kind::vouched) names.push_back(root.root);
   }
-  return join(names);
+  return joined(names);
 }
 
 CommandResult<CommandError> shortfall_of(const home::Home& home, const attest::Gathered& gathered,

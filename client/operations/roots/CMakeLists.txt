@@ -3,5 +3,5 @@ quorate_module(client/operations/roots
   SOURCES accept.cpp certify.cpp create.cpp dealer.cpp dealing.cpp import.cpp lead_ceremony.cpp
     refresh.cpp reshare.cpp retire.cpp signers.cpp status.cpp survey.cpp terms.cpp
   PUBLIC quorate::client_key_file quorate::client_operations_certificates quorate::client_operations_releases
-    quorate::client_operations_revocation
-  PRIVATE quorate::platform_text quorate::proto_ssh_keygen)
+    quorate::client_operations_revocation quorate::platform_text
+  PRIVATE quorate::proto_ssh_keygen)

@@ -7,6 +7,7 @@
 
 #include "client/ceremony_leader/proposal.h"
 #include "client/operations/base/client.h"
+#include "platform/text/joined.h"
 #include "proto/ceremony/ask.h"
 
 namespace quorate::operations {
@@ -38,13 +39,6 @@ Identities identities_of(const ceremony::Side& side);
                                                       const std::vector<std::string>& names,
                                                       const std::string& flag);
 bool has_members(const ceremony::Side& side, std::uint16_t threshold, const Identities& members);
-// `alpha, bravo`
-template <typename Texts>
-std::string joined(const Texts& texts, const std::string& between = ", ") {
-  std::string all;
-  for (const std::string& text : texts) all += (all.empty() ? "" : between) + text;
-  return all;
-}
 std::string names_of(const home::Roster& roster, const Identities& nodes);
 
 // Why the node can't take part: it does not answer, or its release can only create roots.

@@ -9,7 +9,7 @@ namespace quorate {
 
 // `alpha, bravo, charlie`
 template <typename Texts>
-std::string join(const Texts& texts, std::string_view separator = ", ") {
+std::string joined(const Texts& texts, std::string_view separator = ", ") {
   std::string out;
   for (const auto& text : texts) out.append(out.empty() ? "" : separator).append(text);
   return out;
