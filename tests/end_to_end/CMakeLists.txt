@@ -8,6 +8,13 @@ foreach(suite approvals artifacts attest audit ci failures trust)
   add_dependencies(end_to_end_${suite}_test quorate quorate-node)
 endforeach()
 
+# A service that calls the operations. It must not link client/cli.
+quorate_test(end_to_end_operations_test TOGETHER
+  SOURCES main.cpp dev_quorum.cpp operations_test.cpp shell.cpp
+  LINK quorate::client_operations_certificates quorate::client_operations_revocation
+  LABELS end_to_end)
+add_dependencies(end_to_end_operations_test quorate quorate-node)
+
 # A device that has its bad days.
 add_library(quorate_sick_token MODULE sick_token.cpp)
 target_include_directories(quorate_sick_token PRIVATE ${PROJECT_SOURCE_DIR})
