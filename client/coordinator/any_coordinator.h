@@ -1,18 +1,18 @@
-// A Coordinator or a Gathering, by the algorithm of the task's root. Its calls are Coordinator's.
+// A Coordinator or a RsaCoordinator, by the algorithm of the task's root. Its calls are Coordinator's.
 
 #pragma once
 
 #include <variant>
 
 #include "client/coordinator/coordinator.h"
-#include "client/coordinator/gathering.h"
+#include "client/coordinator/rsa_coordinator.h"
 
 namespace quorate::coordinator {
 
 class AnyCoordinator {
  public:
   [[nodiscard]] static Result<AnyCoordinator> make(Task task, Latencies& latencies) {
-    if (task.record.rsa) return AnyCoordinator(Gathering(std::move(task), latencies));
+    if (task.record.rsa) return AnyCoordinator(RsaCoordinator(std::move(task), latencies));
     QUORATE_TRY(Coordinator made, Coordinator::make(std::move(task), latencies));
     return AnyCoordinator(std::move(made));
   }
@@ -27,7 +27,7 @@ class AnyCoordinator {
   }
 
  private:
-  using Either = std::variant<Coordinator, Gathering>;
+  using Either = std::variant<Coordinator, RsaCoordinator>;
   explicit AnyCoordinator(Either either) : either_(std::move(either)) {}
 
   Either either_;

@@ -1,5 +1,5 @@
 // The members that one request is put to: whom to ask first, how long to wait, what each did, and the
-// report at the end. The part that Coordinator and Gathering have in common.
+// report at the end. The part that Coordinator and RsaCoordinator have in common.
 
 #pragma once
 

@@ -1,8 +1,8 @@
-// An RSA root's signature through the client's Gathering and the nodes' cores, among liars.
+// An RSA root's signature through the client's RsaCoordinator and the nodes' cores, among liars.
 
 #include <deque>
 
-#include "client/coordinator/gathering.h"
+#include "client/coordinator/rsa_coordinator.h"
 #include "client/recording/recording.h"
 #include "crypto/base/probe.h"
 #include "proto/signing/rsa.h"
@@ -103,7 +103,7 @@ class RsaSigning : public ::testing::Test {
 
   // Every event goes through the form that it has in a recording.
   coordinator::Action gather(const std::map<std::string, StatementSettings>& manners) {
-    coordinator::Gathering gathering(
+    coordinator::RsaCoordinator gathering(
         recording::decode_task(recording::encode(task_, latencies_)).value().task, latencies_);
     std::deque<coordinator::Event> events = {coordinator::Start{}};
     std::uint64_t wake_at = 0;

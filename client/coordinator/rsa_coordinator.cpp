@@ -1,4 +1,4 @@
-#include "client/coordinator/gathering.h"
+#include "client/coordinator/rsa_coordinator.h"
 
 #include <algorithm>
 #include <utility>
@@ -19,7 +19,7 @@ constexpr std::size_t most_sets = 252;
 
 }  // namespace
 
-std::vector<Action> Gathering::handle(std::uint64_t now_ms, const Event& event) {
+std::vector<Action> RsaCoordinator::handle(std::uint64_t now_ms, const Event& event) {
   if (finished_) return {};
   QUORATE_INVARIANT(now_ms >= now_);
   now_ = now_ms;
@@ -28,22 +28,22 @@ std::vector<Action> Gathering::handle(std::uint64_t now_ms, const Event& event) 
   return std::exchange(actions_, {});
 }
 
-void Gathering::on(const Start& /*event*/) {
+void RsaCoordinator::on(const Start& /*event*/) {
   for (auto& [who, node] : nodes_) node.place = Place::ready;
 }
 
-void Gathering::on(const CommitmentsArrived& event) {
+void RsaCoordinator::on(const CommitmentsArrived& event) {
   on(MalformedAnswer{event.node, "sent commitments for an RSA root"});
 }
 
-void Gathering::on(const PartialArrived& event) {
+void RsaCoordinator::on(const PartialArrived& event) {
   Node* node = find(event.node);
   if (node == nullptr || node->place != Place::pending) return;  // the second answer to one ask
   if (const Status taken = take(*node, event); !taken)
     leave_out(event.node, Conduct::malformed, taken.error().message);
 }
 
-void Gathering::on(const Refused& event) {
+void RsaCoordinator::on(const Refused& event) {
   Node* node = find(event.node);
   if (node == nullptr || node->place != Place::pending) return;
   if (event.code == number(Code::busy)) {
@@ -57,26 +57,26 @@ void Gathering::on(const Refused& event) {
   }
 }
 
-void Gathering::on(const MalformedAnswer& event) {
+void RsaCoordinator::on(const MalformedAnswer& event) {
   if (find(event.node) != nullptr)
     leave_out(event.node, Conduct::malformed, fit_to_show(event.why));
 }
 
-void Gathering::on(const Lost& event) {
+void RsaCoordinator::on(const Lost& event) {
   if (Node* node = find(event.node)) node->lost = fit_to_show(event.why);
 }
 
-void Gathering::on(const Reconnected& event) {
+void RsaCoordinator::on(const Reconnected& event) {
   Node* node = find(event.node);
   if (node == nullptr || !node->lost) return;
   node->lost.reset();
   if (node->place == Place::pending) ask(event.node);
 }
 
-void Gathering::on(const Deadline& /*event*/) { conclude(); }
+void RsaCoordinator::on(const Deadline& /*event*/) { conclude(); }
 
 // What fails here convinces nobody else.
-Status Gathering::take(Node& node, const PartialArrived& event) {
+Status RsaCoordinator::take(Node& node, const PartialArrived& event) {
   QUORATE_TRY(const signing::RsaBody body, signing::decode_rsa_body(event.partial.body));
   const signing::RsaContext asked{task_.record.root_id(), task_.record.members.epoch,
                                   task_.request_id};
@@ -97,7 +97,7 @@ Status Gathering::take(Node& node, const PartialArrived& event) {
   return Done{};
 }
 
-Status Gathering::take_proof(const PartialArrived& event) {
+Status RsaCoordinator::take_proof(const PartialArrived& event) {
   Answer& answer = answers_.at(event.node);
   answer.proof = Proof::withheld;
   if (event.partial != answer.message && convict(event.node, event.partial)) return Done{};
@@ -109,7 +109,7 @@ Status Gathering::take_proof(const PartialArrived& event) {
 }
 
 // Only by what would convince a stranger. Fails as judge() does.
-Status Gathering::convict(Identifier who, const std::optional<layout::Signed>& proof) {
+Status RsaCoordinator::convict(Identifier who, const std::optional<layout::Signed>& proof) {
   WrongPartial evidence{task_.record, task_.to_be_signed, {}, answers_.at(who).message, {}, proof};
   QUORATE_CHECK(judge(evidence));
   QUORATE_REACHED("coordinator: member convicted");
@@ -118,7 +118,7 @@ Status Gathering::convict(Identifier who, const std::optional<layout::Signed>& p
   return Done{};
 }
 
-std::vector<Identifier> Gathering::answered() const {
+std::vector<Identifier> RsaCoordinator::answered() const {
   std::vector<Identifier> found;
   for (const auto& [who, answer] : answers_) {
     if (nodes_.at(who).place != Place::excluded) found.push_back(who);
@@ -126,19 +126,19 @@ std::vector<Identifier> Gathering::answered() const {
   return found;
 }
 
-rsa::Partials Gathering::partials_of(const Signers& signers) const {
+rsa::Partials RsaCoordinator::partials_of(const Signers& signers) const {
   rsa::Partials partials;
   for (const Identifier who : signers) partials.emplace(who.number(), answers_.at(who).partial);
   return partials;
 }
 
-bool Gathering::fits(Identifier who) const {
+bool RsaCoordinator::fits(Identifier who) const {
   return combined_->signers.contains(who) ||
          rsa::follows_from(task_.record.rsa->sharing, partials_of(combined_->signers), who.number(),
                            answers_.at(who).partial);
 }
 
-void Gathering::combine() {
+void RsaCoordinator::combine() {
   std::vector<Identifier> order = answered();
   if (order.size() < threshold()) return;
   std::ranges::sort(order, {},
@@ -168,7 +168,7 @@ void Gathering::combine() {
   } while (std::next_permutation(is_chosen.rbegin(), is_chosen.rend()) && may_try());
 }
 
-void Gathering::advance() {
+void RsaCoordinator::advance() {
   if (!combined_) combine();
   if (!combined_) fail_if_hopeless();
   if (finished_) return;
@@ -188,7 +188,7 @@ void Gathering::advance() {
 }
 
 // For its proof, where it has sent a partial.
-void Gathering::ask(Identifier who) {
+void RsaCoordinator::ask(Identifier who) {
   Node& node = nodes_.at(who);
   node.place = Place::pending;
   node.asked_at = now_;
@@ -198,7 +198,7 @@ void Gathering::ask(Identifier who) {
   actions_.emplace_back(AskToSign{who, {}, answers_.contains(who)});
 }
 
-void Gathering::ask_whom_it_takes() {
+void RsaCoordinator::ask_whom_it_takes() {
   std::size_t hopes = answered().size();
   for (const auto& [who, node] : nodes_) {
     const bool has_rested = node.place == Place::idle && node.ask_at && *node.ask_at <= now_;
@@ -215,12 +215,12 @@ void Gathering::ask_whom_it_takes() {
   }
 }
 
-bool Gathering::is_in_time(Identifier who) const {
+bool RsaCoordinator::is_in_time(Identifier who) const {
   const Node& node = nodes_.at(who);
   return node.place == Place::pending && !node.lost && now_ < late_at_.at(who);
 }
 
-bool Gathering::is_awaited(Identifier who) const {
+bool RsaCoordinator::is_awaited(Identifier who) const {
   const Node& node = nodes_.at(who);
   if (node.place == Place::excluded || node.place == Place::answered) return false;
   if (!combined_) return true;
@@ -228,7 +228,7 @@ bool Gathering::is_awaited(Identifier who) const {
 }
 
 // A suspicion: the errors of two liars can cancel, and then it is an honest partial that does not fit.
-void Gathering::name_the_unproven() {
+void RsaCoordinator::name_the_unproven() {
   if (!combined_ && answered().size() < threshold()) return;
   for (const Identifier who : answered()) {
     const Proof proof = answers_.at(who).proof;
@@ -240,7 +240,7 @@ void Gathering::name_the_unproven() {
   }
 }
 
-void Gathering::conclude() {
+void RsaCoordinator::conclude() {
   name_the_unproven();
   if (!combined_) {
     finish(Failed{report(Outcome::too_few_nodes, Conduct::silent)});

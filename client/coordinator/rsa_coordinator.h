@@ -14,10 +14,10 @@ namespace quorate::coordinator {
 
 inline constexpr std::uint64_t proof_patience_ms = 2000;
 
-class Gathering : public Panel {
+class RsaCoordinator : public Panel {
  public:
   // The record is an RSA root's. `latencies` must outlive it.
-  Gathering(Task task, Latencies& latencies) : Panel(std::move(task), latencies) {}
+  RsaCoordinator(Task task, Latencies& latencies) : Panel(std::move(task), latencies) {}
 
   // As Coordinator::handle().
   [[nodiscard]] std::vector<Action> handle(std::uint64_t now_ms, const Event& event);
