@@ -122,8 +122,7 @@ void RootRequest::on_end(const driver::SigningEnd& end) {
     return;
   }
   const auto& finished = std::get<coordinator::Finished>(end);
-  told_({{source_.root, Kind::vouched, "", "", finished.nodes},
-         Bytes(finished.signature.begin(), finished.signature.end())});
+  told_({{source_.root, Kind::vouched, "", "", finished.nodes}, finished.signature});
 }
 
 driver::Milliseconds RootRequest::time_left() const {

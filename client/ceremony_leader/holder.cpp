@@ -18,9 +18,10 @@ Result<Signed> deal_key(const ceremony::Proposal& proposal, const std::vector<Si
   QUORATE_TRY(const auto envelopes,
               dkg::seal_shares(proposal.sharing(), polynomial,
                                heard->receive_keys(proposal, holder->index), entropy));
-  ceremony::Deal deal{id(proposal), heard->hash, holder->index, polynomial.commitments(), {}, {}};
+  ceremony::FrostDeal deal{polynomial.commitments()};
   for (const auto& [receiver, envelope] : envelopes) deal.envelopes.push_back(envelope);
-  const Bytes body = encode(deal);
+  const Bytes body =
+      encode(ceremony::Deal{id(proposal), heard->hash, holder->index, std::move(deal)});
   return Signed{body, layout::sign(key, ceremony::deal_label, body)};
 }
 

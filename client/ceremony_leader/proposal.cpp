@@ -14,7 +14,7 @@ using ceremony::Proposal;
 
 namespace {
 
-// All but kind, epoch, and what the base has besides its members.
+// All but kind, epoch and base. Members of `base` keep their indices.
 Result<Proposal> draft(const NewRoot& root, const ceremony::Side& base, std::uint64_t now_s,
                        Entropy& entropy) {
   if (!layout::is_name(root.name) || !layout::is_name(root.purpose)) {
@@ -36,7 +36,6 @@ Result<Proposal> draft(const NewRoot& root, const ceremony::Side& base, std::uin
   proposal.terms = root.terms;
   proposal.not_before = now_s - std::min(now_s, backdated_s);
   proposal.not_after = now_s + root.life_s;
-  proposal.base = base;
   proposal.target.threshold = root.threshold;
   std::uint16_t last = 0;
   for (const ed25519::Point& identity : root.members) {
@@ -64,20 +63,12 @@ void choose_epoch(Proposal& proposal, const ProposalBounds& beyond, std::uint64_
 Result<Proposal> follow(Kind kind, const Base& base, const NewRoot& root, std::uint64_t now_s,
                         Entropy& entropy) {
   // The members of an RSA root are numbered from 1 again: its shares grow with the greatest index.
-  const std::optional<ceremony::RsaKey>& key = base.record.rsa;
+  const bool keeps_indices = base.record.algorithm() != ceremony::Algorithm::rsa;
   QUORATE_TRY(Proposal proposal,
-              draft(root, key ? ceremony::Side{} : base.record.members, now_s, entropy));
-  if (key) {
-    proposal.base = base.record.members;
-    proposal.base_sharing = key->sharing;
-    proposal.modulus_bits = static_cast<std::uint16_t>(8 * key->sharing.modulus.size());
-  }
+              draft(root, keeps_indices ? base.record.members : ceremony::Side{}, now_s, entropy));
   proposal.kind = kind;
   proposal.follows_import = base.is_imported;
-  proposal.base_commitments = base.record.commitments;
-  proposal.base_transcript = base.record.transcript;
-
-  proposal.terms = base.record.terms;
+  set_base(proposal, base.record);
   choose_epoch(proposal, base.beyond, now_s);
   QUORATE_CHECK(ceremony::check(proposal));
   return proposal;
@@ -96,8 +87,8 @@ Result<Proposal> propose_import(const NewRoot& root, const ed25519::Point& key,
                                 const ProposalBounds& beyond, std::uint64_t now_s,
                                 Entropy& entropy) {
   QUORATE_TRY(const frost::Identifier holder, frost::Identifier::make(ceremony::holder_index));
-  const ceremony::EpochRecord quorum_of_one{root.name, root.purpose, {0, 1, {{holder, key}}},
-                                            {key},     {},           root.terms};
+  const ceremony::EpochRecord quorum_of_one{
+      root.name, root.purpose, {0, 1, {{holder, key}}}, dkg::Commitments{key}, {}, root.terms};
   return follow(Kind::import, {quorum_of_one, false, beyond}, root, now_s, entropy);
 }
 

@@ -86,8 +86,8 @@ Result<layout::Signed> deal_rsa(const ceremony::ToDealer& asked, const RsaDealer
     QUORATE_TRY(deal.envelopes.emplace_back(),
                 rsa::seal(share, context, hello.receive_keys.front(), entropy));
   }
-  const Bytes body = encode(
-      ceremony::Deal{context.ceremony, hellos.hash, self->index, {}, {}, {}, std::move(deal)});
+  const Bytes body =
+      encode(ceremony::Deal{context.ceremony, hellos.hash, self->index, std::move(deal)});
   return layout::Signed{body, layout::sign(dealer.identity, deal_label_of(proposal), body)};
 }
 

@@ -1,4 +1,4 @@
-// A Coordinator or a RsaCoordinator, by the algorithm of the task's root. Its calls are Coordinator's.
+// A Coordinator or an RsaCoordinator, by the algorithm of the task's root. Its calls are Coordinator's.
 
 #pragma once
 
@@ -12,9 +12,15 @@ namespace quorate::coordinator {
 class AnyCoordinator {
  public:
   [[nodiscard]] static Result<AnyCoordinator> make(Task task, Latencies& latencies) {
-    if (task.record.rsa) return AnyCoordinator(RsaCoordinator(std::move(task), latencies));
-    QUORATE_TRY(Coordinator made, Coordinator::make(std::move(task), latencies));
-    return AnyCoordinator(std::move(made));
+    switch (task.record.algorithm()) {
+      case ceremony::Algorithm::ed25519: {
+        QUORATE_TRY(Coordinator made, Coordinator::make(std::move(task), latencies));
+        return AnyCoordinator(std::move(made));
+      }
+      case ceremony::Algorithm::rsa:
+        return AnyCoordinator(RsaCoordinator(std::move(task), latencies));
+    }
+    QUORATE_INVARIANT(false);
   }
 
   [[nodiscard]] std::vector<Action> handle(std::uint64_t now_ms, const Event& event) {

@@ -18,7 +18,7 @@ bool is_code(std::uint32_t found, Code code) { return found == number(code); }
 }  // namespace
 
 Result<Coordinator> Coordinator::make(Task task, Latencies& latencies) {
-  QUORATE_INVARIANT(!task.record.rsa);
+  QUORATE_INVARIANT(task.record.algorithm() == ceremony::Algorithm::ed25519);
   QUORATE_TRY(frost::VerificationShares shares, task.record.verification_shares());
   return Coordinator(std::move(task), latencies, std::move(shares));
 }

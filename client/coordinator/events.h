@@ -102,10 +102,9 @@ struct WakeAt {  // in place of any earlier WakeAt
   std::uint64_t time_ms;
 };
 struct Finished {
-  ed25519::Signature signature;                          // verified with the ordinary algorithm
+  Bytes signature;  // as any verifier of the root's algorithm takes it, and verified so
   std::map<Identifier, record::SignedVerdict> verdicts;  // of the t members that made it, checked
   std::vector<NodeReport> nodes;  // what each did; a liar stands here with its evidence
-  Bytes rsa_signature{};          // of an RSA root, in the place of `signature`
 };
 struct Failed {
   Report report;

@@ -92,7 +92,8 @@ Status RsaCoordinator::take(Node& node, const PartialArrived& event) {
   latencies_->record(node.identity, now_ - node.asked_at);
   node.verdict = report_of(verdict);
   answers_.emplace(event.node, Answer{event.partial, body.partial, std::move(verdict)});
-  if (!rsa::can_be_partial(task_.record.rsa->sharing, body.partial)) return convict(event.node, {});
+  if (!rsa::can_be_partial(task_.record.rsa_key().sharing, body.partial))
+    return convict(event.node, {});
   if (combined_ && !fits(event.node)) is_in_doubt_ = true;
   return Done{};
 }
@@ -134,8 +135,8 @@ rsa::Partials RsaCoordinator::partials_of(const Signers& signers) const {
 
 bool RsaCoordinator::fits(Identifier who) const {
   return combined_->signers.contains(who) ||
-         rsa::follows_from(task_.record.rsa->sharing, partials_of(combined_->signers), who.number(),
-                           answers_.at(who).partial);
+         rsa::follows_from(task_.record.rsa_key().sharing, partials_of(combined_->signers),
+                           who.number(), answers_.at(who).partial);
 }
 
 void RsaCoordinator::combine() {
@@ -143,7 +144,7 @@ void RsaCoordinator::combine() {
   if (order.size() < threshold()) return;
   std::ranges::sort(order, {},
                     [this](Identifier who) { return std::pair(answers_.at(who).proof, who); });
-  const rsa::Sharing& sharing = task_.record.rsa->sharing;
+  const rsa::Sharing& sharing = task_.record.rsa_key().sharing;
   const rsa::Padded message = rsa::Padded::pkcs1(sharing, task_.to_be_signed);
   std::vector<int> is_chosen(order.size());
   std::fill_n(is_chosen.begin(), threshold(), 1);
@@ -248,7 +249,7 @@ void RsaCoordinator::conclude() {
   }
   const bool has_waited = task_.asks_everybody && now_ >= combined_->waits_until;
   Finished result{
-      {}, {}, node_reports(has_waited ? Conduct::silent : Conduct::answered), combined_->signature};
+      combined_->signature, {}, node_reports(has_waited ? Conduct::silent : Conduct::answered)};
   for (const Identifier who : combined_->signers)
     result.verdicts.emplace(who, answers_.at(who).verdict);
   finish(std::move(result));

@@ -159,7 +159,8 @@ void Coordinator::conclude(SessionIndex index, Identifier last) {
   for (const auto& [who, answer] : session.answers) partials.push_back(answer.partial);
   const auto signature = frost::aggregate(partials, session.package, shares_);
   if (signature) {
-    Finished result{*signature, {}, node_reports(Conduct::answered)};
+    Finished result{
+        Bytes(signature->begin(), signature->end()), {}, node_reports(Conduct::answered)};
     for (auto& [who, answer] : session.answers) {
       result.verdicts.emplace(who, std::move(answer.verdict));
     }

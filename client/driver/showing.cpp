@@ -64,7 +64,7 @@ coordinator::NodeReport report_of(const coordinator::Task& task, const ceremony:
 Showing::Showing(NodeConnections& quorum, Request request, Milliseconds timeout,
                  std::function<void(Reports)> shown)
     : quorum_(quorum), request_(std::move(request)), timeout_(timeout), shown_(std::move(shown)) {
-  if (request_.task.record.rsa) {
+  if (!request_.task.record.signs_in_sessions()) {
     on_commitments({});
     return;
   }
@@ -100,7 +100,7 @@ void Showing::on_commitments(const Answers& answers) {
     Link* const link = quorum_.find(member.identity);
     if (!is_meant || link == nullptr) continue;
     std::vector<frost::Commitment> session;
-    if (!record.rsa) {
+    if (record.signs_in_sessions()) {
       if (!found.contains(member.index) || found.size() < threshold) continue;
       session = session_with(found, member.index, threshold);
     }

@@ -81,7 +81,7 @@ void Signing::fetch_commitments() {
 }
 
 void Signing::ask_commitments(Identifier member) {
-  if (record_.rsa) return;
+  if (!record_.signs_in_sessions()) return;
   links_.at(member)->ask(
       commit_ask(record_),
       [this, member](const wire::v1::Answer& answer) { on_answer(member, answer); }, lane(0));

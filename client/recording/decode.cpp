@@ -210,7 +210,7 @@ Result<RecordedTask> decode_task(ByteView bytes) {
   QUORATE_CHECK(read_blamed(in, task));
   coordinator::Latencies latencies;
   QUORATE_CHECK(read_latencies(in, task, latencies));
-  if (task.record.rsa) {
+  if (!task.record.signs_in_sessions()) {
     QUORATE_TRY(const std::uint8_t everybody, in.u8("everybody"));
     if (everybody > 1) return fail(Code::malformed, "everybody: expected 0 or 1");
     task.asks_everybody = everybody == 1;

@@ -109,12 +109,17 @@ void put(Writer& out, const coordinator::WakeAt& action) {
 }
 
 void put(Writer& out, const coordinator::Finished& action) {
-  begin(out, ActionTag::finished).raw(action.signature).count(action.verdicts.size());
+  // The layout has a field of 64 bytes. A signature of another size leaves it zero, and comes last.
+  constexpr ByteArray<64> zeros{};
+  const bool fits = action.signature.size() == zeros.size();
+  begin(out, ActionTag::finished)
+      .raw(fits ? ByteView(action.signature) : ByteView(zeros))
+      .count(action.verdicts.size());
   for (const auto& [who, verdict] : action.verdicts) {
     out.u16(who.number()).blob(record::encode(verdict));
   }
   put(out, action.nodes);
-  if (!action.rsa_signature.empty()) out.blob(action.rsa_signature);
+  if (!fits) out.blob(action.signature);
 }
 
 void put(Writer& out, const coordinator::Failed& action) {
@@ -143,7 +148,7 @@ Bytes encode(const coordinator::Task& task, const coordinator::Latencies& latenc
     out.u8(latencies.is_silent(member.identity) ? 1 : 0).count(recent.size());
     for (const std::uint64_t latency_ms : recent) out.u64(latency_ms);
   }
-  if (task.record.rsa) out.u8(task.asks_everybody ? 1 : 0);
+  if (!task.record.signs_in_sessions()) out.u8(task.asks_everybody ? 1 : 0);
   return std::move(out).bytes();
 }
 

@@ -53,7 +53,7 @@ std::string done(const coordinator::Task& task, const coordinator::AskCommitment
   return "asks " + who(task, action.node) + " for commitments";
 }
 std::string done(const coordinator::Task& task, const coordinator::AskToSign& action) {
-  if (task.record.rsa)
+  if (!task.record.signs_in_sessions())
     return "asks " + who(task, action.node) + (action.wants_proof ? " for its proof" : " to sign");
   std::string text = "asks " + who(task, action.node) + " to sign in the session of";
   for (const frost::Commitment& member : action.commitments) {

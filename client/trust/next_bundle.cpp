@@ -58,7 +58,7 @@ Result<json> read_root(Section& section, const BundleInputs& surroundings) {
       return section.wrong("this client knows no root called " + name +
                            ": give its `type` and `key`");
     }
-    if (!record->terms.empty() || record->rsa)
+    if (!record->terms.empty() || record->algorithm() != ceremony::Algorithm::ed25519)
       return section.wrong(name + " signs X.509, which no bundle vouches for: leave it out");
     fill_in(root, *record);
     QUORATE_CHECK(section.finish());
@@ -106,7 +106,7 @@ Result<json> read_roots(Section& file, const BundleInputs& surroundings) {
 ceremony::EpochRecord quorum_of_one(ceremony::EpochRecord imported) {
   imported.members = {
       0, 1, {{*frost::Identifier::make(ceremony::holder_index), imported.group_key()}}};
-  imported.commitments = {imported.group_key()};
+  imported.key = dkg::Commitments{imported.group_key()};
   return imported;
 }
 

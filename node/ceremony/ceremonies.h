@@ -37,6 +37,8 @@ namespace quorate::node {
 
 using layout::Signed;
 
+struct Received;  // shares.h
+
 // A message of this node, what it has of a ceremony, or a state.
 using CeremonyAnswer = std::variant<Signed, ceremony::Certificate, std::string>;
 
@@ -122,7 +124,6 @@ class Ceremonies {
   Reply begin(const Proposal& proposal, const Consents& consents);
 
   // dealing.cpp
-  struct Received;
   Reply on(const ceremony::ask::Hellos& ask);
   Reply on(const ceremony::ask::Check& ask);
   Reply on(const ceremony::ask::Deals& ask);

@@ -7,9 +7,8 @@
 #include "crypto/base/probe.h"
 #include "node/ceremony/admission.h"
 #include "node/ceremony/ceremonies.h"
-#include "node/custody/rsa.h"
+#include "node/ceremony/shares.h"
 #include "proto/ceremony/blame.h"
-#include "proto/ceremony/rsa_dealing.h"
 
 namespace quorate::node {
 
@@ -18,32 +17,6 @@ using ceremony::Kind;
 using ceremony::Member;
 using record::CeremonyEvent;
 using store::CeremonyState;
-
-// The messages of `deals`, with all checked that is public. It refers to the row and the root.
-struct Ceremonies::Received {
-  Proposal proposal;
-  std::vector<Signed> hellos;
-  std::vector<Signed> deals;
-  std::vector<ceremony::Deal> decoded;
-  custody::CombineOrder order;
-  std::optional<custody::RsaCombineOrder> rsa_order{};  // in the place of its deals and its share
-
-  // `refreshed`: the root whose share is added to, or null.
-  void fill_order(const HeldRoot* refreshed) {
-    if (proposal.is_rsa()) {
-      rsa_order = {order.ceremony,       *proposal.root_id(),       order.epoch,
-                   order.holder,         order.sealed_receive_keys, rsa_change(proposal),
-                   sub_deals_of(decoded)};
-      if (refreshed != nullptr) rsa_order->share = refreshed->rsa_share();
-      return;
-    }
-    if (refreshed != nullptr) order.share = refreshed->share_ref();
-    const std::size_t place = ceremony::position(proposal.target, order.holder);
-    for (const ceremony::Deal& deal : decoded)
-      order.deals.emplace(deal.sender,
-                          custody::ReceivedDeal{deal.commitments, deal.envelopes[place]});
-  }
-};
 
 namespace {
 
@@ -130,17 +103,8 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Hellos& ask) {
 
   custody::DealOrder order{row.id, self->index, proposal.target.threshold,
                            hellos.receive_keys(proposal, self->index), proposal.sharing()};
-  ceremony::Deal body{row.id, hellos.hash, self->index, {}, {}, {}};
-  if (proposal.is_rsa()) {
-    QUORATE_TRY(body.sub_deal, custody_.rsa_deal(order, own->rsa_share()));
-  } else {
-    if (proposal.kind == Kind::reshare) order.share = own->share_ref();
-    QUORATE_TRY(const custody::Deal dealt, custody_.frost_deal(order));
-    body.commitments = dealt.commitments;
-    body.proof = dealt.proof;
-    for (const auto& [receiver, envelope] : dealt.envelopes) body.envelopes.push_back(envelope);
-  }
-
+  QUORATE_TRY(ceremony::Dealt dealt, deal_shares(custody_, proposal, std::move(order), own));
+  const ceremony::Deal body{row.id, hellos.hash, self->index, std::move(dealt)};
   return answer_hellos(std::move(row), proposal.target.epoch, ask.messages,
                        sign(deal_label_of(proposal), ceremony::encode(body)));
 }
@@ -158,8 +122,7 @@ Ceremonies::Reply Ceremonies::answer_hellos(Row row, std::uint64_t epoch,
   return *row.deal;
 }
 
-Answered<Ceremonies::Received> Ceremonies::receive(const Row& row,
-                                                   const std::vector<Signed>& messages) {
+Answered<Received> Ceremonies::receive(const Row& row, const std::vector<Signed>& messages) {
   if (row.state != CeremonyState::hello_sent && row.state != CeremonyState::dealt)
     return ended(row);
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
@@ -191,16 +154,7 @@ Answered<Ceremonies::Received> Ceremonies::receive(const Row& row,
     return proven_by(deal_of(proposal, deals, *fault.guilty), fault);
   }
 
-  custody::CombineOrder order{row.id,
-                              frost::Epoch{proposal.target.epoch},
-                              self->index,
-                              row.receive_keys,
-                              {},
-                              proposal.sharing(),
-                              proposal.base_commitments};
-
   const Member* as_dealer = proposal.dealers().find(identity_.public_key());
-
   for (std::size_t i = 0; i < deals.size(); ++i) {
     const ceremony::Deal& deal = (*decoded)[i];
     const bool is_own = as_dealer != nullptr && as_dealer->index == deal.sender;
@@ -209,10 +163,9 @@ Answered<Ceremonies::Received> Ceremonies::receive(const Row& row,
                     "the deal under this node's name is not the one that it sent");
     }
   }
-  Received received{proposal, std::move(hellos), std::move(deals), *std::move(decoded),
-                    std::move(order)};
-  received.fill_order(proposal.kind == Kind::refresh ? held(proposal.root) : nullptr);
-  return received;
+  const HeldRoot* refreshed = proposal.kind == Kind::refresh ? held(proposal.root) : nullptr;
+  return Received{row.id,    proposal,          self->index,      row.receive_keys,
+                  refreshed, std::move(hellos), std::move(deals), *std::move(decoded)};
 }
 
 Ceremonies::Reply Ceremonies::on(const ceremony::ask::Check& ask) {
@@ -222,9 +175,7 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Check& ask) {
     if (row.state == CeremonyState::aborted) return before;
   } else {
     QUORATE_TRY(const Received received, receive(row, ask.messages));
-    QUORATE_TRY(const auto accusation, received.rsa_order
-                                           ? custody_.rsa_check_deals(*received.rsa_order)
-                                           : custody_.frost_check(received.order));
+    QUORATE_TRY(const auto accusation, check_shares(custody_, received));
     if (accusation) return complain(row, received, *accusation);
   }
   return std::string("checked");
@@ -238,23 +189,12 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Deals& ask) {
   QUORATE_TRY(const Received received, receive(row, ask.messages));
   row.hellos = received.hellos;
   row.deals = received.deals;
-  if (received.rsa_order) {
-    QUORATE_TRY(const auto accusation, custody_.rsa_check_deals(*received.rsa_order));
-    if (accusation) return complain(row, received, *accusation);
-    QUORATE_TRY(const Record record, ceremony::conclude(proposal, received.decoded));
-    QUORATE_TRY(const auto share, custody_.rsa_combine(*received.rsa_order, record.rsa->sharing));
-    return confirm(std::move(row), record, {share.key.id, share.sealed});
-  }
-  QUORATE_TRY(const auto combined, custody_.frost_combine(received.order));
+  QUORATE_TRY(const auto combined, combine_shares(custody_, received));
   if (const auto* accusation = std::get_if<custody::Accusation>(&combined)) {
     return complain(row, received, *accusation);
   }
-  const auto& candidate = std::get<custody::Candidate>(combined);
-  QUORATE_TRY(const Record record, ceremony::conclude(received.proposal, received.decoded));
-  // Said twice on purpose: custody summed what it opened, the transcript what everybody saw.
-  QUORATE_INVARIANT(candidate.group_key == record.group_key());
-
-  return confirm(std::move(row), record, {candidate.key.id, candidate.sealed});
+  const auto& share = std::get<NewShare>(combined);
+  return confirm(std::move(row), share.record, share.sealed);
 }
 
 Ceremonies::Reply Ceremonies::confirm(Row row, const Record& record, store::SealedShare share) {
@@ -298,7 +238,7 @@ Ceremonies::Reply Ceremonies::complain(Row row, const Received& received,
                                        const custody::Accusation& accusation) {
   QUORATE_REACHED("ceremonies: complained");
   const Signed& accused = deal_of(received.proposal, received.deals, accusation.dealer);
-  const ceremony::Complaint complaint{row.id, received.order.holder, accusation.dealer,
+  const ceremony::Complaint complaint{row.id, received.holder, accusation.dealer,
                                       ceremony::deal_body_hash(accused.body),
                                       accusation.receive_secret};
   row.answer = sign(ceremony::complaint_label, ceremony::encode(complaint));

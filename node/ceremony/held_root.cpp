@@ -53,11 +53,11 @@ Result<HeldRoot> read_held_root(store::Store& store, const store::RootRow& row,
     root.state = self == nullptr ? HeldRoot::State::removed : HeldRoot::State::share_missing;
   } else if (self == nullptr) {
     return fail(Code::io, "this node's identity is not a member of its own root " + row.name);
-  } else if (root.record.rsa) {
-    root.share = HeldRoot::Share{self->index, std::nullopt, *row.share};
   } else {
-    QUORATE_TRY(const ed25519::Point own, dkg::evaluate(root.record.commitments, self->index));
-    root.share = HeldRoot::Share{self->index, own, *row.share};
+    root.share = HeldRoot::Share{self->index, std::nullopt, *row.share};
+    if (const auto* commitments = std::get_if<dkg::Commitments>(&root.record.key)) {
+      QUORATE_TRY(root.share->verification_share, dkg::evaluate(*commitments, self->index));
+    }
   }
   QUORATE_TRY(const auto made_by, store.ceremonies().find(row.ceremony));
   if (made_by) {
@@ -100,7 +100,7 @@ custody::ShareRef HeldRoot::share_ref() const {
 
 custody::RsaShareRef HeldRoot::rsa_share() const {
   return {record.root_id(), frost::Epoch{record.members.epoch},
-          share->holder,    record.rsa->sharing,
+          share->holder,    record.rsa_key().sharing,
           share->key(),     share->sealed.blob};
 }
 

@@ -28,7 +28,7 @@ struct HeldRoot {
   // Of a member that has a share.
   struct Share {
     frost::Identifier holder;
-    std::optional<ed25519::Point> verification_share;  // RSA has its own in the record
+    std::optional<ed25519::Point> verification_share;  // of an Ed25519 root
     store::SealedShare sealed;
 
     custody::KeyId key() const { return {custody::KeyKind::share, sealed.key_id}; }

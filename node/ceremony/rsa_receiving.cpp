@@ -36,10 +36,11 @@ Ceremonies::Reply Ceremonies::receive_rsa(Row row, const Proposal& proposal,
   }
 
   const frost::Identifier self = proposal.target.find(identity_.public_key())->index;
-  const Bytes& envelope = dealt->messages.front().rsa->envelopes[position(proposal.target, self)];
+  const auto& deal = ceremony::held_as<ceremony::RsaDeal>(dealt->messages.front().dealt);
+  const Bytes& envelope = deal.envelopes[position(proposal.target, self)];
   const auto share =
       custody_.rsa_accept({row.id, record.root_id(), frost::Epoch{record.members.epoch}, self,
-                           record.rsa->sharing, envelope, row.receive_keys});
+                           record.rsa_key().sharing, envelope, row.receive_keys});
   if (!share) return refuse_deal(std::move(row), share.error());
   row.deals = deals;
   return confirm(std::move(row), record, {share->key.id, share->sealed});

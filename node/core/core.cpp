@@ -138,7 +138,8 @@ void Core::expire_ceremonies(const Now& now) {
 
 std::optional<Commitments> Core::fresh_commitments(const Root& root, const Point& client,
                                                    const Now& now) {
-  if (root.record.rsa || QUORATE_SOMETIMES("core: no fresh pairs")) return std::nullopt;
+  if (!root.record.signs_in_sessions() || QUORATE_SOMETIMES("core: no fresh pairs"))
+    return std::nullopt;
   auto pairs = parts_.custody.frost_nonces(root.share_ref(), client.bytes(), fresh_pairs,
                                            now.clocks, custody::GivesWay::old);
   // Without them the client asks again; an answer that is ready must not be lost for their sake.
@@ -150,7 +151,7 @@ std::optional<Commitments> Core::fresh_commitments(const Root& root, const Point
 Answer Core::answer(const Point& client, const Commit& ask, const Now& now) {
   const Answered<const Root*> root = find_root(ask.root, ask.epoch, now);
   if (!root) return refused(root.error());
-  if ((*root)->record.rsa)
+  if (!(*root)->record.signs_in_sessions())
     return refused(Refusal{{Code::commitments_malformed, "an RSA root signs without commitments"}});
   if (ask.count < 1 || ask.count > signing::most_pairs) {
     return refused(Refusal{{Code::malformed, "a client may ask for 1 to 64 pairs at a time"}});

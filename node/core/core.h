@@ -132,7 +132,7 @@ class Core {
 
  private:
   struct Root : HeldRoot {
-    std::optional<frost::Quorum> quorum;  // none: RSA
+    std::optional<frost::Quorum> quorum;  // of a root that signs in sessions
     std::map<std::pair<store::SeenClient::Why, ByteArray<32>>, store::SeenClient> seen{};
   };
   struct Judged;  // judge.h

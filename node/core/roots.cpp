@@ -43,7 +43,8 @@ Status Core::load_roots(const Now& now) {
     trust::KnownRoots known;
     for (const auto& [root_name, held] : ceremonies_.roots()) {
       const RootId& id = held.record.root_id();
-      Root root{held, held.record.rsa ? std::nullopt : std::optional(held.record.quorum())};
+      Root root{held, held.record.signs_in_sessions() ? std::optional(held.record.quorum())
+                                                      : std::nullopt};
       QUORATE_TRY(const auto seen, store::seen_clients(parts_.store.database(), id));
       for (const SeenClient& client : seen)
         root.seen.emplace(std::pair(client.why, client.identity), client);

@@ -39,7 +39,7 @@ Status Core::check_session(const Root& root, const Point& client, const SignAsk&
   if (!ask.commitments) {
     return fail(Code::commitments_malformed, ask.commitments.error().message);
   }
-  if (root.record.rsa) {
+  if (!root.record.signs_in_sessions()) {
     if (ask.commitments->empty()) return Done{};
     return fail(Code::commitments_malformed, "an RSA root signs without commitments");
   }
@@ -99,7 +99,8 @@ void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, c
       return;
     }
     // A token that is away costs no nonce: nothing is spent, in the pool or on disk.
-    entry.spends = !root.record.rsa && parts_.custody.health().state == custody::State::ready;
+    entry.spends =
+        root.record.signs_in_sessions() && parts_.custody.health().state == custody::State::ready;
   } else {
     const bool is_stranger = !judged.requester && number(judged.status.error().code) >= 200 &&
                              number(judged.status.error().code) < 300;
@@ -193,14 +194,15 @@ void Core::answer_durable(Batch& batch, const Now& now, Slots& slots) {
     judged.verdict->receipt = *std::move(receipt);
     if (!judged.status) {
       slots[entry.place] = refused_by(judged);
-    } else if (entry.root.record.rsa) {
-      sign_rsa(batch, entry, slots);
-    } else if (entry.spends) {
-      approved[entry.ask.root].push_back(&entry);
-    } else {
+    } else if (entry.root.record.signs_in_sessions() && !entry.spends) {
       QUORATE_REACHED("core: token away when the verdict was written");
       slots[entry.place] = refused_after_approval(
           entry, {Code::custody_unavailable, parts_.custody.health().advice}, now);
+    } else {
+      switch (entry.root.record.algorithm()) {
+        case ceremony::Algorithm::ed25519: approved[entry.ask.root].push_back(&entry); break;
+        case ceremony::Algorithm::rsa: sign_rsa(batch, entry, slots);
+      }
     }
   }
   for (const auto& [root, entries] : approved) sign_partials(entries, now, slots);

@@ -59,7 +59,8 @@ void Core::sign_rsa(const Batch& batch, const Entry& entry, Slots& slots) const 
 std::vector<custody::RsaShareRef> Core::rsa_shares() const {
   std::vector<custody::RsaShareRef> shares;
   for (const auto& [id, root] : roots_) {
-    if (root.record.rsa && root.check_share()) shares.push_back(root.rsa_share());
+    if (root.record.algorithm() == ceremony::Algorithm::rsa && root.check_share())
+      shares.push_back(root.rsa_share());
   }
   return shares;
 }

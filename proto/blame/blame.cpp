@@ -29,25 +29,27 @@ Result<signing::RsaBody> read_rsa_body(const WrongPartial& evidence,
   return body;
 }
 
-Result<frost::Identifier> judge_rsa(const WrongPartial& evidence) {
-  const rsa::Sharing& sharing = evidence.record.rsa->sharing;
+Result<Conviction> judge_rsa(const WrongPartial& evidence) {
+  const rsa::Sharing& sharing = evidence.record.rsa_key().sharing;
   QUORATE_TRY(const signing::RsaBody first, read_rsa_body(evidence, evidence.partial));
+  const Conviction guilty{*evidence.record.members.find(first.sender), first.context.request_id,
+                          first.document};
   const rsa::Padded message = rsa::Padded::pkcs1(sharing, evidence.to_be_signed);
   // A dealer who chose a small prime can find such a document, and every honest partial of it would look wrong.
   if (!rsa::Modulus(rsa::Integer(sharing.modulus)).is_unit(message.number())) {
     return fail(Code::deal_invalid, "this document reveals a factor of the root's key");
   }
-  if (!rsa::can_be_partial(sharing, first.partial)) return first.sender;
+  if (!rsa::can_be_partial(sharing, first.partial)) return guilty;
   if (evidence.proof) {
     QUORATE_TRY(const signing::RsaBody second, read_rsa_body(evidence, *evidence.proof));
     if (second.sender != first.sender || second.context != first.context)
       return fail(Code::message_differs, "the proof is of another member or request");
-    if (!rsa::is_same_partial(sharing, first.partial, second.partial)) return first.sender;
+    if (!rsa::is_same_partial(sharing, first.partial, second.partial)) return guilty;
     if (second.proof) {
       const Bytes context = signing::proof_context(first.context);
       if (!rsa::verifies({sharing, message, first.sender.number(), first.partial, context},
                          *second.proof))
-        return first.sender;
+        return guilty;
       return fail(Code::partial_invalid, "the proof verifies: nobody lied");
     }
   }
@@ -55,10 +57,7 @@ Result<frost::Identifier> judge_rsa(const WrongPartial& evidence) {
               "without its proof nobody can tell whether an RSA partial is wrong");
 }
 
-}  // namespace
-
-Result<frost::Identifier> judge(const WrongPartial& evidence) {
-  if (evidence.record.rsa) return judge_rsa(evidence);
+Result<Conviction> judge_frost(const WrongPartial& evidence) {
   QUORATE_TRY(
       const frost::Package package,
       frost::Package::make(evidence.record.quorum(), evidence.to_be_signed, evidence.commitments));
@@ -78,11 +77,26 @@ Result<frost::Identifier> judge(const WrongPartial& evidence) {
   if (frost::check(body.partial, package, shares.at(sender->index))) {
     return fail(Code::partial_invalid, "the partial signature is right: nobody lied");
   }
-  return sender->index;
+  return Conviction{*sender, body.session, layout::document(evidence.to_be_signed)};
+}
+
+Result<Conviction> find_liar(const WrongPartial& evidence) {
+  switch (evidence.record.algorithm()) {
+    case ceremony::Algorithm::ed25519: return judge_frost(evidence);
+    case ceremony::Algorithm::rsa: return judge_rsa(evidence);
+  }
+  QUORATE_INVARIANT(false);
+}
+
+}  // namespace
+
+Result<frost::Identifier> judge(const WrongPartial& evidence) {
+  QUORATE_TRY(const Conviction guilty, find_liar(evidence));
+  return guilty.liar.index;
 }
 
 Result<Conviction> prove(const WrongPartial& evidence) {
-  QUORATE_TRY(const frost::Identifier liar, judge(evidence));
+  QUORATE_TRY(const Conviction guilty, find_liar(evidence));
   if (!evidence.certificate) {
     return fail(Code::evidence_missing,
                 "the certificate of the root's ceremony is not in it: without one nobody can tell "
@@ -97,13 +111,7 @@ Result<Conviction> prove(const WrongPartial& evidence) {
   if (*certified != evidence.record) {
     return fail(Code::message_differs, "the certificate is that of another root or epoch");
   }
-  // judge() has decoded it, and found its sender.
-  const Bytes& body = evidence.partial.body;
-  const layout::Hash session = evidence.record.rsa
-                                   ? signing::decode_rsa_body(body)->context.request_id
-                                   : signing::decode_partial(body)->session;
-  return Conviction{*evidence.record.members.find(liar), session,
-                    layout::document(evidence.to_be_signed)};
+  return guilty;
 }
 
 }  // namespace quorate::blame

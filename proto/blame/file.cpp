@@ -11,12 +11,21 @@ namespace {
 
 constexpr std::string_view armour_label = "QUORATE BLAME";
 constexpr std::uint8_t version = 1;
-constexpr std::uint8_t wrong_partial = 1;
-constexpr std::uint8_t wrong_rsa_partial = 2;
 constexpr std::size_t most_members = 64;
-constexpr std::size_t record_limit = std::size_t{16} * 1024;
-constexpr std::size_t rsa_record_limit = std::size_t{32} * 1024;
-constexpr std::size_t body_limit = 256;
+
+// How long the parts of the evidence may be, by the kind that it names: its root's algorithm.
+struct PartLimits {
+  std::size_t record;
+  std::size_t body;
+};
+std::optional<PartLimits> limits_of(ceremony::Algorithm kind) {
+  switch (kind) {
+    case ceremony::Algorithm::ed25519: return PartLimits{std::size_t{16} * 1024, 256};
+    case ceremony::Algorithm::rsa:
+      return PartLimits{std::size_t{32} * 1024, signing::rsa_body_limit};
+  }
+  return std::nullopt;
+}
 
 void put(layout::Writer& out, const frost::Commitment& commitment) {
   out.u16(commitment.signer.number())
@@ -44,12 +53,12 @@ Result<layout::Signed> read_signed(layout::Reader& in, std::size_t limit) {
 
 Bytes encode(const WrongPartial& evidence) {
   layout::Writer out;
-  out.u8(version).u8(evidence.record.rsa ? wrong_rsa_partial : wrong_partial);
+  out.u8(version).u8(static_cast<std::uint8_t>(evidence.record.algorithm()));
   out.blob(ceremony::encode(evidence.record)).blob(evidence.to_be_signed);
-  if (!evidence.record.rsa) out.count(evidence.commitments.size());
+  if (evidence.record.signs_in_sessions()) out.count(evidence.commitments.size());
   for (const frost::Commitment& commitment : evidence.commitments) put(out, commitment);
   out.blob(evidence.partial.body).raw(evidence.partial.signature);
-  if (evidence.record.rsa) {
+  if (!evidence.record.signs_in_sessions()) {
     const layout::Signed proof = evidence.proof.value_or(layout::Signed{});
     out.blob(proof.body).raw(proof.signature);
   }
@@ -62,28 +71,27 @@ Result<WrongPartial> decode(ByteView bytes) {
   layout::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t found_version, in.u8("version"));
   QUORATE_TRY(const std::uint8_t kind, in.u8("kind"));
-  const bool is_rsa = kind == wrong_rsa_partial;
-  if (found_version != version || (kind != wrong_partial && !is_rsa)) {
+  const std::optional<PartLimits> limits = limits_of(ceremony::Algorithm{kind});
+  if (found_version != version || !limits) {
     return fail(Code::malformed, "this evidence is of a version or kind that is not known here");
   }
-  QUORATE_TRY(const ByteView record_bytes,
-              in.blob(is_rsa ? rsa_record_limit : record_limit, "epoch record"));
+  QUORATE_TRY(const ByteView record_bytes, in.blob(limits->record, "epoch record"));
   QUORATE_TRY(ceremony::EpochRecord record, ceremony::decode_epoch_record(record_bytes));
-  if (record.rsa.has_value() != is_rsa)
+  if (record.algorithm() != ceremony::Algorithm{kind})
     return fail(Code::malformed, "the kind of this evidence does not fit its root's algorithm");
   QUORATE_TRY(const ByteView to_be_signed, in.blob(to_be_signed_limit, "signed bytes"));
-  QUORATE_TRY(const std::uint16_t count, is_rsa ? Result<std::uint16_t>(std::uint16_t{0})
-                                                : in.count(most_members, "commitments"));
+  QUORATE_TRY(const std::uint16_t count, record.signs_in_sessions()
+                                             ? in.count(most_members, "commitments")
+                                             : std::uint16_t{0});
   std::vector<frost::Commitment> commitments;
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(frost::Commitment commitment, read_commitment(in));
     commitments.push_back(std::move(commitment));
   }
-  QUORATE_TRY(layout::Signed partial,
-              read_signed(in, is_rsa ? signing::rsa_body_limit : body_limit));
+  QUORATE_TRY(layout::Signed partial, read_signed(in, limits->body));
   std::optional<layout::Signed> proof;
-  if (is_rsa) {
-    QUORATE_TRY(proof, read_signed(in, signing::rsa_body_limit));
+  if (!record.signs_in_sessions()) {
+    QUORATE_TRY(proof, read_signed(in, limits->body));
     if (proof == layout::Signed{}) proof.reset();
   }
   QUORATE_TRY(const std::uint8_t has_certificate, in.u8("certificate"));

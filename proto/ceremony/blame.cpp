@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "crypto/dkg/receiver.h"
 #include "proto/ceremony/rsa_dealing.h"
 
 namespace quorate::ceremony {
@@ -10,23 +9,6 @@ namespace quorate::ceremony {
 using frost::Identifier;
 
 namespace {
-
-// The three questions of docs/reference/protocol.md, "Blame", in their order. The complainant's envelope
-// in the accused's deal.
-bool is_complaint_justified(const Proposal& proposal, const Deal& deal, const Complaint& complaint,
-                            const dkg::ReceiveKey& revealed) {
-  if (deal.sub_deal) {
-    const rsa::Delivery delivery{deal.ceremony, deal.sender.number(),
-                                 complaint.complainant.number()};
-    return !rsa::open_sub_share(rsa_change(proposal), delivery, *deal.sub_deal, revealed);
-  }
-  const dkg::Envelope& envelope = deal.envelopes[position(proposal.target, complaint.complainant)];
-  const Result<ed25519::SecretScalar> share = dkg::open(envelope, revealed);
-  if (!share) return true;  // does not open, or holds no canonical scalar
-  return !dkg::check_dealt_share(proposal.sharing(), complaint.complainant, *share,
-                                 deal.commitments)
-              .has_value();
-}
 
 Status check_is_of(const Id& ceremony, ByteView body) {
   if (!is_of(ceremony, body)) return fail(Code::ceremony_unknown, "evidence of another ceremony");
@@ -122,7 +104,7 @@ Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hello
   if (revealed.public_key != heard->receive_key(proposal, complainant->index, accused->index)) {
     return receiver;
   }
-  return is_complaint_justified(proposal, *dealt, accusation, revealed) ? dealer : receiver;
+  return deals_right_share(proposal, *dealt, complainant->index, revealed) ? receiver : dealer;
 }
 
 Result<Identifier> judge_equivocation(const Proposal& proposal, std::string_view label,

@@ -1,6 +1,5 @@
 #include "proto/ceremony/epoch_record.h"
 
-#include <algorithm>
 #include <set>
 #include <tuple>
 
@@ -37,24 +36,53 @@ Status read_members(layout::Reader& reader, EpochRecord& record) {
   return Done{};
 }
 
-Status read_commitments(layout::Reader& reader, EpochRecord& record) {
+Result<dkg::Commitments> read_commitments(layout::Reader& reader, const Side& members) {
   QUORATE_TRY(const std::uint16_t count, reader.count(most_members, "commitments"));
+  dkg::Commitments commitments;
   for (std::uint16_t k = 0; k < count; ++k) {
     QUORATE_TRY(const ByteView bytes, reader.raw(32, "commitment"));
     QUORATE_TRY(const Point commitment, parse_known_point_vartime(bytes));
-    record.commitments.push_back(commitment);
+    commitments.push_back(commitment);
   }
-  if (record.commitments.size() != record.members.threshold &&
-      !QUORATE_PLANTED(unchecked_threshold)) {
+  if (commitments.size() != members.threshold && !QUORATE_PLANTED(unchecked_threshold)) {
     return fail(Code::malformed, "a record has one commitment for each of t");
   }
-  return Done{};
+  return commitments;
 }
 
 }  // namespace
 
+Algorithm EpochRecord::algorithm() const {
+  static_assert(std::variant_size_v<decltype(key)> == 2);
+  return std::holds_alternative<RsaKey>(key) ? Algorithm::rsa : Algorithm::ed25519;
+}
+
+std::string EpochRecord::algorithm_name() const {
+  switch (algorithm()) {
+    case Algorithm::ed25519: return "ed25519";
+    case Algorithm::rsa: return "rsa-" + std::to_string(rsa_key().bits());
+  }
+  QUORATE_INVARIANT(false);
+}
+
+const ByteArray<32>& EpochRecord::root_id() const {
+  switch (algorithm()) {
+    case Algorithm::ed25519: return group_key().bytes();
+    case Algorithm::rsa: return rsa_key().root_id;
+  }
+  QUORATE_INVARIANT(false);
+}
+
 ssh::PublicKey EpochRecord::public_key() const {
-  return rsa ? ssh::PublicKey::of_rsa_root(rsa->sharing.modulus) : ssh::PublicKey::of(group_key());
+  switch (algorithm()) {
+    case Algorithm::ed25519: return ssh::PublicKey::of(group_key());
+    case Algorithm::rsa: return ssh::PublicKey::of_rsa_root(rsa_key().sharing.modulus);
+  }
+  QUORATE_INVARIANT(false);
+}
+
+std::optional<Origin> EpochRecord::origin() const {
+  return algorithm() == Algorithm::rsa ? std::optional(rsa_key().origin) : std::nullopt;
 }
 
 frost::Quorum EpochRecord::quorum() const {
@@ -64,9 +92,11 @@ frost::Quorum EpochRecord::quorum() const {
 }
 
 Result<frost::VerificationShares> EpochRecord::verification_shares() const {
+  if (algorithm() != Algorithm::ed25519)
+    return fail(Code::identity_reached, "only an Ed25519 root has verification shares");
   frost::VerificationShares shares;
   for (const Member& member : members.members) {
-    QUORATE_TRY(const Point share, dkg::evaluate(commitments, member.index));
+    QUORATE_TRY(const Point share, dkg::evaluate(commitments(), member.index));
     shares.emplace(member.index, share);
   }
   return shares;
@@ -78,7 +108,7 @@ bool is_newer(const EpochRecord& record, const EpochRecord& than) {
 }
 
 bool is_same_root(const EpochRecord& one, const EpochRecord& other) {
-  return one.root_id() == other.root_id() && one.rsa.has_value() == other.rsa.has_value() &&
+  return one.root_id() == other.root_id() && one.algorithm() == other.algorithm() &&
          one.terms == other.terms && one.root == other.root && one.purpose == other.purpose;
 }
 
@@ -89,10 +119,21 @@ EpochRecord base_of(const Proposal& proposal) {
                    proposal.base_commitments,
                    proposal.base_transcript,
                    proposal.terms};
-  if (proposal.base_sharing) base.rsa = RsaKey::of(origin_of(proposal), *proposal.base_sharing);
-  if (proposal.has_rsa_dealer())
-    base.rsa = RsaKey{RsaKey::Origin::imported, {}, proposal.imported_rsa_id};
+  if (proposal.base_sharing) base.key = RsaKey::of(origin_of(proposal), *proposal.base_sharing);
+  if (proposal.has_rsa_dealer()) base.key = RsaKey{Origin::imported, {}, proposal.imported_rsa_id};
   return base;
+}
+
+void set_base(Proposal& proposal, const EpochRecord& base) {
+  proposal.base = base.members;
+  proposal.base_transcript = base.transcript;
+  proposal.terms = base.terms;
+  switch (base.algorithm()) {
+    case Algorithm::ed25519: proposal.base_commitments = base.commitments(); break;
+    case Algorithm::rsa:
+      proposal.base_sharing = base.rsa_key().sharing;
+      proposal.modulus_bits = base.rsa_key().bits();
+  }
 }
 
 Bytes encode(const EpochRecord& record) {
@@ -101,18 +142,19 @@ Bytes encode(const EpochRecord& record) {
   if (!record.terms.empty()) writer.u8(0).u8(2);
   writer.str(record.root)
       .str(record.purpose)
-      .u8(record.rsa ? rsa_algorithm : ed25519_algorithm)
+      .u8(static_cast<std::uint8_t>(record.algorithm()))
       .u64(record.members.epoch)
       .u16(record.members.threshold)
       .count(record.members.members.size());
   for (const Member& member : record.members.members) {
     writer.u16(member.index.number()).raw(member.identity.bytes());
   }
-  if (record.rsa) {
-    write_rsa_key(writer, *record.rsa);
-  } else {
-    writer.count(record.commitments.size());
-    for (const Point& commitment : record.commitments) writer.raw(commitment.bytes());
+  switch (record.algorithm()) {
+    case Algorithm::ed25519:
+      writer.count(record.commitments().size());
+      for (const Point& commitment : record.commitments()) writer.raw(commitment.bytes());
+      break;
+    case Algorithm::rsa: write_rsa_key(writer, record.rsa_key());
   }
   if (!record.terms.empty()) writer.blob(record.terms);
   writer.raw(record.transcript);  // last in every version: a node's database has an index on it
@@ -125,17 +167,17 @@ Result<EpochRecord> decode_epoch_record(ByteView bytes) {
   QUORATE_TRY(record.root, reader.name("root"));
   QUORATE_TRY(record.purpose, reader.name("purpose"));
   QUORATE_TRY(const std::uint8_t algorithm, reader.u8("algorithm"));
-  const bool is_rsa = algorithm == rsa_algorithm && has_terms(bytes);
-  if (algorithm != ed25519_algorithm && !is_rsa)
+  const bool is_rsa = Algorithm{algorithm} == Algorithm::rsa && has_terms(bytes);
+  if (Algorithm{algorithm} != Algorithm::ed25519 && !is_rsa)
     return fail(Code::malformed, "a root of an unknown algorithm");
   QUORATE_TRY(record.members.epoch, reader.u64("epoch"));
   QUORATE_TRY(record.members.threshold, reader.u16("threshold"));
   QUORATE_CHECK(read_members(reader, record));
   QUORATE_CHECK(frost::check_sizes(record.members.threshold, record.members.members.size()));
   if (is_rsa) {
-    QUORATE_TRY(record.rsa, read_rsa_key(reader, record.members));
+    QUORATE_TRY(record.key, read_rsa_key(reader, record.members));
   } else {
-    QUORATE_CHECK(read_commitments(reader, record));
+    QUORATE_TRY(record.key, read_commitments(reader, record.members));
   }
 
   if (has_terms(bytes)) {

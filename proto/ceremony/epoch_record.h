@@ -1,11 +1,13 @@
 // What everybody may know of a root in one epoch. The public key, the root id and every
 // verification share follow from it.
+//
+// The record answers for its algorithm: ask it for what you need to know, and not which one it is.
 
 #pragma once
 
 #include <optional>
 #include <string>
-#include <vector>
+#include <variant>
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
@@ -21,22 +23,28 @@ namespace quorate::ceremony {
 struct EpochRecord {
   std::string root;
   std::string purpose;
-  Side members;                  // with epoch and threshold
-  dkg::Commitments commitments;  // A'_0 .. A'_(t-1)
+  Side members;                                // with epoch and threshold
+  std::variant<dkg::Commitments, RsaKey> key;  // Ed25519: A'_0 .. A'_(t-1)
   layout::Hash transcript;
+  Bytes terms{};  // x509::Terms, encoded: version 2, of X.509 roots alone; empty in version 1
 
-  // Version 2, of X.509 roots alone.
-  Bytes terms{};                // x509::Terms, encoded; empty in version 1
-  std::optional<RsaKey> rsa{};  // in the place of `commitments`
-
-  // Ed25519: the key itself.
-  const ByteArray<32>& root_id() const { return rsa ? rsa->root_id : group_key().bytes(); }
+  Algorithm algorithm() const;
+  std::string algorithm_name() const;    // `ed25519`, `rsa-3072`
+  const ByteArray<32>& root_id() const;  // Ed25519: the key itself
   ssh::PublicKey public_key() const;
+  std::optional<Origin> origin() const;  // none where the record does not say
+  // Whether t members commit to nonces first and then sign together. Else each signs by itself.
+  bool signs_in_sessions() const { return algorithm() == Algorithm::ed25519; }
 
-  // These three are not for RSA roots.
-  const ed25519::Point& group_key() const { return commitments.front(); }
+  // Of an RSA root alone.
+  const RsaKey& rsa_key() const { return held_as<RsaKey>(key); }
+
+  // Of an Ed25519 root alone.
+  const dkg::Commitments& commitments() const { return held_as<dkg::Commitments>(key); }
+  dkg::Commitments& commitments() { return held_as<dkg::Commitments>(key); }
+  const ed25519::Point& group_key() const { return commitments().front(); }
   frost::Quorum quorum() const;
-  // Fails with `identity_reached`: such a record never came out of a ceremony.
+  // Fails with `identity_reached`: such a record never came out of a ceremony of this algorithm.
   [[nodiscard]] Result<frost::VerificationShares> verification_shares() const;
 
   friend bool operator==(const EpochRecord&, const EpochRecord&) = default;
@@ -51,6 +59,9 @@ struct EpochRecord {
 // The record that a checked proposal of another kind than `create` begins from. Of an RSA key that
 // is imported it has the root id alone.
 EpochRecord base_of(const Proposal& proposal);
+
+// The reverse: makes `proposal` begin from this record.
+void set_base(Proposal& proposal, const EpochRecord& base);
 
 Bytes encode(const EpochRecord& record);
 // Strict, and only what a ceremony could have led to: sizes, points, one commitment per t.

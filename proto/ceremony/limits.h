@@ -24,10 +24,6 @@ inline constexpr std::uint64_t largest_epoch_step = 1000;
 inline constexpr std::size_t most_administrators = 16;
 inline constexpr std::size_t largest_sshsig = 8192;
 
-// The algorithm of a root.
-inline constexpr std::uint8_t ed25519_algorithm = 1;
-inline constexpr std::uint8_t rsa_algorithm = 2;
-
 inline constexpr std::size_t largest_terms = std::size_t{10} * 1024;
 
 }  // namespace quorate::ceremony

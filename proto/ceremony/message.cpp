@@ -1,14 +1,10 @@
 #include "proto/ceremony/message.h"
 
-#include "crypto/base/plant.h"
-#include "proto/ceremony/known_points.h"
-#include "proto/ceremony/rsa_dealing.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
 
 namespace quorate::ceremony {
 
-using ed25519::Point;
 using frost::Identifier;
 
 namespace {
@@ -25,21 +21,6 @@ Bytes encode(const Hello& hello) {
   writer.raw(hello.ceremony).u16(hello.sender.number());
   for (const dkg::ReceivePublicKey& key : hello.receive_keys) writer.raw(key);
   if (hello.random_hash) writer.raw(*hello.random_hash);
-  return std::move(writer).bytes();
-}
-
-Bytes encode(const Deal& deal) {
-  layout::Writer writer;
-  writer.raw(deal.ceremony).raw(deal.hellos);
-  if (deal.rsa) {
-    write_rsa_deal(writer, *deal.rsa);
-    return std::move(writer).bytes();
-  }
-  writer.u16(deal.sender.number());
-  if (deal.sub_deal) write_sub_deal(writer, *deal.sub_deal);
-  for (const Point& commitment : deal.commitments) writer.raw(commitment.bytes());
-  if (deal.proof) writer.raw(deal.proof->bytes());
-  for (const dkg::Envelope& envelope : deal.envelopes) writer.raw(envelope);
   return std::move(writer).bytes();
 }
 
@@ -80,49 +61,6 @@ Result<Hello> decode_hello(const Proposal& proposal, ByteView body) {
   }
   QUORATE_CHECK(reader.finish("the hello"));
   return hello;
-}
-
-Result<Deal> decode_deal(const Proposal& proposal, ByteView body) {
-  layout::Reader reader(body);
-  QUORATE_TRY(const Id ceremony, reader.array<32>("ceremony"));
-  QUORATE_TRY(const layout::Hash hellos, reader.array<32>("hellos"));
-  if (proposal.has_rsa_dealer()) {
-    QUORATE_TRY(RsaDeal dealt, read_rsa_deal(reader, proposal));
-    return Deal{ceremony, hellos,          proposal.dealers().members.front().index, {}, {},
-                {},       std::move(dealt)};
-  }
-  QUORATE_TRY(const Identifier sender, read_identifier(reader, "sender"));
-  if (proposal.is_rsa()) {
-    QUORATE_TRY(rsa::SubDeal dealt, read_sub_deal(reader, proposal));
-    return Deal{ceremony, hellos, sender, {}, {}, {}, {}, std::move(dealt)};
-  }
-  const std::size_t members = proposal.target.members.size();
-  const bool has_proof = proposal.kind == Kind::create;
-  std::size_t count = dkg::commitments_of_a_deal(proposal.sharing(), proposal.target.threshold);
-  if (has_proof && QUORATE_PLANTED(unchecked_threshold))
-    count = (reader.left() - 64 - 80 * members) / 32;
-  if (QUORATE_PLANTED(refresh_with_constant) && proposal.kind == Kind::refresh &&
-      reader.left() > 32 * count + 80 * members) {
-    ++count;
-  }
-  dkg::Commitments commitments;
-  for (std::size_t k = 0; k < count; ++k) {
-    QUORATE_TRY(const ByteView bytes, reader.raw(32, "commitment"));
-    QUORATE_TRY(const Point commitment, parse_known_point_vartime(bytes));
-    commitments.push_back(commitment);
-  }
-  std::optional<dkg::Proof> proof;
-  if (has_proof) {
-    QUORATE_TRY(const ByteView proof_bytes, reader.raw(64, "proof"));
-    QUORATE_TRY(proof, dkg::Proof::parse(proof_bytes));
-  }
-  std::vector<dkg::Envelope> envelopes;
-  for (std::size_t i = 0; i < members; ++i) {
-    QUORATE_TRY(const dkg::Envelope envelope, reader.array<80>("envelope"));
-    envelopes.push_back(envelope);
-  }
-  QUORATE_CHECK(reader.finish("the deal"));
-  return Deal{ceremony, hellos, sender, std::move(commitments), proof, std::move(envelopes)};
 }
 
 Result<Confirm> decode_confirm(ByteView body) {

@@ -8,11 +8,11 @@
 #pragma once
 
 #include <optional>
+#include <variant>
 #include <vector>
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "crypto/base/secret_bytes.h"
 #include "crypto/dkg/dealer.h"
 #include "crypto/dkg/envelope.h"
 #include "crypto/rsa/sharing.h"
@@ -45,20 +45,30 @@ struct Hello {
   std::optional<layout::Hash> random_hash{};  // of an RSA root: rsa_dealing.h
 };
 
+// Of an Ed25519 root.
+struct FrostDeal {
+  dkg::Commitments commitments;            // exactly t; in a refresh t-1
+  std::optional<dkg::Proof> proof{};       // where a root is created
+  std::vector<dkg::Envelope> envelopes{};  // one for each receiver, ascending
+};
+
+// Of somebody who has a whole RSA key. The members of an RSA root deal an rsa::SubDeal.
 struct RsaDeal {
   rsa::Sharing sharing;
   std::vector<Bytes> envelopes;  // one for each receiver, ascending
 };
 
+using Dealt = std::variant<FrostDeal, RsaDeal, rsa::SubDeal>;
+
 struct Deal {
   Id ceremony;
   layout::Hash hellos;
   frost::Identifier sender;
-  dkg::Commitments commitments;            // exactly t; in a refresh t-1
-  std::optional<dkg::Proof> proof;         // where a root is created
-  std::vector<dkg::Envelope> envelopes;    // one for each receiver, ascending
-  std::optional<RsaDeal> rsa{};            // an RSA dealer's, in the place of those three
-  std::optional<rsa::SubDeal> sub_deal{};  // likewise, a member's of an RSA root
+  Dealt dealt;  // the proposal says which; deal.cpp tells them apart
+
+  // Of an Ed25519 root alone.
+  const FrostDeal& frost() const { return held_as<FrostDeal>(dealt); }
+  FrostDeal& frost() { return held_as<FrostDeal>(dealt); }
 };
 
 struct Confirm {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <set>
 
-#include "crypto/base/invariant.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/known_points.h"
 #include "proto/ceremony/limits.h"
@@ -130,7 +129,7 @@ Bytes encode(const Proposal& proposal) {
   layout::Writer writer;
   writer.u8(proposal.terms.empty() ? 1 : 2)
       .u8(proposal.kind_byte())
-      .u8(proposal.is_rsa() ? rsa_algorithm : ed25519_algorithm)
+      .u8(static_cast<std::uint8_t>(proposal.algorithm()))
       .raw(proposal.nonce)
       .str(proposal.root)
       .str(proposal.purpose)
@@ -178,7 +177,7 @@ Result<Proposal> decode_proposal(ByteView bytes) {
   QUORATE_TRY(proposal.target, read_side(reader));
   QUORATE_CHECK(read_repair(reader, proposal));
   if (version == 2) QUORATE_CHECK(read_version_2(reader, proposal));
-  if (algorithm != (proposal.is_rsa() ? rsa_algorithm : ed25519_algorithm) ||
+  if (Algorithm{algorithm} != proposal.algorithm() ||
       (proposal.kind == Kind::deal && !proposal.is_rsa())) {
     return fail(Code::malformed, "the algorithm is unknown, or does not go with the proposal");
   }

@@ -5,9 +5,11 @@
 
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "crypto/base/bytes.h"
+#include "crypto/base/invariant.h"
 #include "crypto/base/result.h"
 #include "crypto/dkg/sharing.h"
 #include "crypto/ed25519/point.h"
@@ -21,6 +23,17 @@ using Id = layout::Hash;
 
 enum class Kind : std::uint8_t { create = 1, refresh = 2, reshare = 3, import = 5, deal = 6 };
 std::string_view name(Kind kind);
+
+// How a root signs. The numbers stand in proposals, epoch records and blame files.
+enum class Algorithm : std::uint8_t { ed25519 = 1, rsa = 2 };
+
+// The key or deal of an algorithm that the caller knows. Unlike std::get it does not throw.
+template <typename T, typename Variant>
+auto& held_as(Variant& variant) {
+  auto* const held = std::get_if<T>(&variant);
+  QUORATE_INVARIANT(held != nullptr);
+  return *held;
+}
 
 // Added to the kind's number in every proposal of a root after its import.
 inline constexpr std::uint8_t imported_bit = 0x80;
@@ -68,6 +81,7 @@ struct Proposal {
   std::optional<rsa::Sharing> base_sharing{};  // of an RSA root that is refreshed or reshared
 
   bool is_rsa() const { return modulus_bits != 0; }
+  Algorithm algorithm() const { return is_rsa() ? Algorithm::rsa : Algorithm::ed25519; }
   // Whether one who has the whole key deals it.
   bool has_rsa_dealer() const { return is_rsa() && (kind == Kind::deal || kind == Kind::import); }
   // Whether the key is not known before the ceremony.

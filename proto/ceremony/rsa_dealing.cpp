@@ -22,6 +22,32 @@ Result<std::vector<Bytes>> read_equally_long(layout::Reader& reader, std::size_t
   return all;
 }
 
+Result<RsaDeal> read_whole_key_deal(layout::Reader& reader, const Proposal& proposal) {
+  const rsa::Shape shape{proposal.modulus_bits, proposal.target.threshold,
+                         proposal.target.members.size()};
+  QUORATE_TRY(const ByteView modulus, reader.raw(shape.modulus_bits / 8, "modulus"));
+  if (rsa::Integer(modulus).bits() != shape.modulus_bits)
+    return fail(Code::malformed, "the modulus is shorter than proposed");
+  QUORATE_TRY(const ByteView base, reader.raw(modulus.size(), "base"));
+  QUORATE_TRY(const auto keys,
+              read_equally_long(reader, shape.members, modulus.size(), "verification key"));
+  QUORATE_TRY(auto envelopes,
+              read_equally_long(reader, shape.members, rsa::envelope_size(shape), "envelope"));
+  return RsaDeal{rsa::fresh_sharing(modulus, proposal.target.threshold, base, keys),
+                 std::move(envelopes)};
+}
+
+Result<rsa::SubDeal> read_sub_deal(layout::Reader& reader, const Proposal& proposal) {
+  const rsa::Change change = rsa_change(proposal);
+  rsa::SubDeal deal;
+  QUORATE_TRY(deal.commitments, read_equally_long(reader, change.threshold - 1U,
+                                                  change.base.modulus.size(), "commitment"));
+  QUORATE_TRY(deal.envelopes,
+              read_equally_long(reader, change.members, rsa::envelope_size(sub_share_bits(change)),
+                                "envelope"));
+  return deal;
+}
+
 }  // namespace
 
 layout::Hash random_hash(const Id& ceremony, frost::Identifier sender,
@@ -60,7 +86,7 @@ Checked<Opening> check_opening(const Hellos& hellos, const Member& member, const
   return Opening{hello.ceremony, hellos.hash, member.index, *random};
 }
 
-void write_rsa_deal(layout::Writer& writer, const RsaDeal& deal) {
+void write_dealt(layout::Writer& writer, const RsaDeal& deal) {
   const rsa::Sharing& sharing = deal.sharing;
   const auto padded = [&](const Bytes& number) {
     writer.raw(rsa::Integer(number).bytes(sharing.modulus.size()));
@@ -71,27 +97,26 @@ void write_rsa_deal(layout::Writer& writer, const RsaDeal& deal) {
   for (const Bytes& envelope : deal.envelopes) writer.raw(envelope);
 }
 
-Result<RsaDeal> read_rsa_deal(layout::Reader& reader, const Proposal& proposal) {
-  const rsa::Shape shape{proposal.modulus_bits, proposal.target.threshold,
-                         proposal.target.members.size()};
-  QUORATE_TRY(const ByteView modulus, reader.raw(shape.modulus_bits / 8, "modulus"));
-  if (rsa::Integer(modulus).bits() != shape.modulus_bits)
-    return fail(Code::malformed, "the modulus is shorter than proposed");
-  QUORATE_TRY(const ByteView base, reader.raw(modulus.size(), "base"));
-  QUORATE_TRY(const auto keys,
-              read_equally_long(reader, shape.members, modulus.size(), "verification key"));
-  QUORATE_TRY(auto envelopes,
-              read_equally_long(reader, shape.members, rsa::envelope_size(shape), "envelope"));
-  QUORATE_CHECK(reader.finish("the deal"));
-  return RsaDeal{rsa::fresh_sharing(modulus, proposal.target.threshold, base, keys),
-                 std::move(envelopes)};
+Result<Dealt> read_rsa_deal(layout::Reader& reader, const Proposal& proposal) {
+  if (proposal.has_rsa_dealer()) return read_whole_key_deal(reader, proposal);
+  return read_sub_deal(reader, proposal);
 }
 
-Status check_rsa_deal(const Proposal& proposal, const RsaDeal& deal) {
-  if (!proposal.makes_key() && rsa_root_id(deal.sharing.modulus) != proposal.imported_rsa_id) {
+Status check_rsa_deal(const Proposal& proposal, const Deal& deal) {
+  if (!proposal.has_rsa_dealer())
+    return rsa::check_commitments(rsa_change(proposal), held_as<rsa::SubDeal>(deal.dealt));
+  const rsa::Sharing& sharing = held_as<RsaDeal>(deal.dealt).sharing;
+  if (!proposal.makes_key() && rsa_root_id(sharing.modulus) != proposal.imported_rsa_id) {
     return fail(Code::deal_invalid, "it dealt another key than the proposal imports");
   }
-  return rsa::check_sharing(deal.sharing);
+  return rsa::check_sharing(sharing);
+}
+
+bool deals_right_rsa_share(const Proposal& proposal, const Deal& deal, frost::Identifier receiver,
+                           const dkg::ReceiveKey& key) {
+  const rsa::Delivery delivery{deal.ceremony, deal.sender.number(), receiver.number()};
+  return rsa::open_sub_share(rsa_change(proposal), delivery, held_as<rsa::SubDeal>(deal.dealt), key)
+      .has_value();
 }
 
 rsa::Change rsa_change(const Proposal& proposal) {
@@ -101,7 +126,8 @@ rsa::Change rsa_change(const Proposal& proposal) {
 
 rsa::SubDeals sub_deals_of(const std::vector<Deal>& deals) {
   rsa::SubDeals all;
-  for (const Deal& deal : deals) all.emplace(deal.sender.number(), *deal.sub_deal);
+  for (const Deal& deal : deals)
+    all.emplace(deal.sender.number(), held_as<rsa::SubDeal>(deal.dealt));
   return all;
 }
 
@@ -117,39 +143,24 @@ Status check_rsa_change(const Proposal& proposal) {
               "reshare to fewer");
 }
 
-void write_sub_deal(layout::Writer& writer, const rsa::SubDeal& deal) {
+void write_dealt(layout::Writer& writer, const rsa::SubDeal& deal) {
   for (const Bytes& commitment : deal.commitments) writer.raw(commitment);
   for (const Bytes& envelope : deal.envelopes) writer.raw(envelope);
-}
-
-Result<rsa::SubDeal> read_sub_deal(layout::Reader& reader, const Proposal& proposal) {
-  const rsa::Change change = rsa_change(proposal);
-  rsa::SubDeal deal;
-  QUORATE_TRY(deal.commitments, read_equally_long(reader, change.threshold - 1U,
-                                                  change.base.modulus.size(), "commitment"));
-  QUORATE_TRY(deal.envelopes,
-              read_equally_long(reader, change.members, rsa::envelope_size(sub_share_bits(change)),
-                                "envelope"));
-  QUORATE_CHECK(reader.finish("the deal"));
-  return deal;
 }
 
 Result<EpochRecord> conclude_rsa(const Proposal& proposal, const std::vector<Deal>& deals) {
   const Deal& first = deals.front();
   QUORATE_TRY(rsa::Sharing sharing,
-              first.rsa ? first.rsa->sharing
-                        : rsa::next_sharing(rsa_change(proposal), sub_deals_of(deals)));
+              proposal.has_rsa_dealer()
+                  ? held_as<RsaDeal>(first.dealt).sharing
+                  : rsa::next_sharing(rsa_change(proposal), sub_deals_of(deals)));
   Bytes bodies;
   for (const Deal& deal : deals) append(bodies, encode(deal));
   const layout::Hash transcript =
       layout::hash("rsa-transcript", {first.ceremony, first.hellos, layout::hash("deals", bodies)});
-  return EpochRecord{proposal.root,
-                     proposal.purpose,
-                     proposal.target,
-                     {},
-                     transcript,
-                     proposal.terms,
-                     RsaKey::of(origin_of(proposal), std::move(sharing))};
+  return EpochRecord{proposal.root,   proposal.purpose,
+                     proposal.target, RsaKey::of(origin_of(proposal), std::move(sharing)),
+                     transcript,      proposal.terms};
 }
 
 }  // namespace quorate::ceremony

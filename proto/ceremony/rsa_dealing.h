@@ -1,5 +1,4 @@
-// What the ceremonies of an RSA root have of their own: docs/reference/protocol-dealing.md. transcript.h calls the
-// functions about deals.
+// What the ceremonies of an RSA root have of their own: docs/reference/protocol-dealing.md.
 //
 //   rsa-hello    raw32 ceremony ‖ u16 sender ‖ raw32 receive key ‖ random_hash()
 //   rsa-opening  raw32 ceremony ‖ raw32 hellos ‖ u16 sender ‖ raw32 random
@@ -32,20 +31,20 @@ Bytes encode(const Opening& opening);
 [[nodiscard]] Checked<Opening> check_opening(const Hellos& hellos, const Member& member,
                                              const Signed& message);
 
-void write_rsa_deal(layout::Writer& writer, const RsaDeal& deal);
-[[nodiscard]] Result<RsaDeal> read_rsa_deal(layout::Reader& reader, const Proposal& proposal);
-
-// All that can be checked without a share. Fails with `deal_invalid`.
-[[nodiscard]] Status check_rsa_deal(const Proposal& proposal, const RsaDeal& deal);
-
 // Of a refresh or reshare.
 rsa::Change rsa_change(const Proposal& proposal);
 rsa::SubDeals sub_deals_of(const std::vector<Deal>& deals);
 // `limits`: the members, how long shares would become, and whether the certificate fits into a message.
 [[nodiscard]] Status check_rsa_change(const Proposal& proposal);
-void write_sub_deal(layout::Writer& writer, const rsa::SubDeal& deal);
-[[nodiscard]] Result<rsa::SubDeal> read_sub_deal(layout::Reader& reader, const Proposal& proposal);
 
+// For deal.cpp, which others call through message.h and transcript.h.
+void write_dealt(layout::Writer& writer, const RsaDeal& deal);
+void write_dealt(layout::Writer& writer, const rsa::SubDeal& deal);
+[[nodiscard]] Result<Dealt> read_rsa_deal(layout::Reader& reader, const Proposal& proposal);
+// Fails with `deal_invalid`.
+[[nodiscard]] Status check_rsa_deal(const Proposal& proposal, const Deal& deal);
+[[nodiscard]] bool deals_right_rsa_share(const Proposal& proposal, const Deal& deal,
+                                         frost::Identifier receiver, const dkg::ReceiveKey& key);
 // Fails as rsa::next_sharing() does.
 [[nodiscard]] Result<EpochRecord> conclude_rsa(const Proposal& proposal,
                                                const std::vector<Deal>& deals);

@@ -62,7 +62,7 @@ Result<RsaKey> read_rsa_key(layout::Reader& reader, const Side& members) {
   }
   if (const Status form = rsa::check_form(sharing); !form)
     return fail(Code::malformed, form.error().message);
-  return RsaKey::of(static_cast<RsaKey::Origin>(origin), std::move(sharing));
+  return RsaKey::of(static_cast<Origin>(origin), std::move(sharing));
 }
 
 }  // namespace quorate::ceremony

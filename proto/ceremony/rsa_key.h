@@ -11,19 +11,21 @@
 
 namespace quorate::ceremony {
 
-struct RsaKey {
-  enum class Origin : std::uint8_t { dealt = 1, imported = 2 };
+// How a key that somebody once held whole came to its members.
+enum class Origin : std::uint8_t { dealt = 1, imported = 2 };
 
+struct RsaKey {
   Origin origin;
   rsa::Sharing sharing;
   ByteArray<32> root_id;  // follows from the modulus
 
+  std::uint16_t bits() const { return static_cast<std::uint16_t>(8 * sharing.modulus.size()); }
   static RsaKey of(Origin origin, rsa::Sharing sharing);
   friend bool operator==(const RsaKey&, const RsaKey&) = default;
 };
 
-inline RsaKey::Origin origin_of(const Proposal& proposal) {
-  return proposal.is_imported() ? RsaKey::Origin::imported : RsaKey::Origin::dealt;
+inline Origin origin_of(const Proposal& proposal) {
+  return proposal.is_imported() ? Origin::imported : Origin::dealt;
 }
 ByteArray<32> rsa_root_id(ByteView modulus);
 

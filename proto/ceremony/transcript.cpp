@@ -4,10 +4,7 @@
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
-#include "crypto/dkg/receiver.h"
 #include "proto/ceremony/planted.h"
-#include "proto/ceremony/rsa_dealing.h"
-#include "proto/layout/writer.h"
 
 namespace quorate::ceremony {
 
@@ -78,17 +75,6 @@ Checked<std::vector<Member>> dealers_of(const Proposal& proposal,
     dealers.push_back(*dealer);
   }
   return dealers;
-}
-
-// That the dealer knows what it deals, or deals what it has.
-Status check_constant(const Proposal& proposal, const Deal& deal) {
-  if (deal.sub_deal) return rsa::check_commitments(rsa_change(proposal), *deal.sub_deal);
-  if (deal.rsa) return check_rsa_deal(proposal, *deal.rsa);
-  if (proposal.sharing() == dkg::Sharing::reshare) {
-    return dkg::check_dealt_constant(proposal.base_commitments, deal.sender, deal.commitments);
-  }
-  if (!deal.proof || QUORATE_PLANTED(unchecked_possession)) return Done{};
-  return dkg::check_proof(deal.sender, deal.commitments, *deal.proof, deal.ceremony);
 }
 
 }  // namespace
@@ -170,7 +156,7 @@ Checked<Deal> check_deal(const Proposal& proposal, const layout::Hash& hellos, c
   if (deal->hellos != hellos) {
     return fault(Code::message_differs, name_of(dealer) + " saw other hellos than these");
   }
-  if (const Status constant = check_constant(proposal, *deal); !constant) {
+  if (const Status constant = check_dealt(proposal, *deal); !constant) {
     return signed_nonsense(dealer, constant.error().message);
   }
   return std::move(*deal);
@@ -185,32 +171,6 @@ Checked<std::vector<Deal>> check_each_deal(const Proposal& proposal, const layou
     deals.push_back(std::move(deal));
   }
   return deals;
-}
-
-Result<EpochRecord> conclude(const Proposal& proposal, const std::vector<Deal>& deals) {
-  if (proposal.is_rsa()) return conclude_rsa(proposal, deals);
-  std::map<Identifier, dkg::Commitments> commitments;
-  Bytes bodies;
-  for (const Deal& deal : deals) {
-    commitments.emplace(deal.sender, deal.commitments);
-    append(bodies, encode(deal));
-  }
-  std::vector<Identifier> members;
-  for (const Member& member : proposal.target.members) members.push_back(member.index);
-  QUORATE_TRY(const dkg::Outcome outcome,
-              dkg::combine(proposal.sharing(), proposal.base_commitments, commitments, members));
-
-  layout::Writer writer;
-  writer.raw(deals.front().ceremony).raw(deals.front().hellos).raw(layout::hash("deals", bodies));
-  for (const ed25519::Point& commitment : outcome.commitments) writer.raw(commitment.bytes());
-  Bytes seen = std::move(writer).bytes();
-  if (QUORATE_PLANTED(transcript_without_deals)) seen.resize(2 * sizeof(layout::Hash));
-  return EpochRecord{proposal.root,
-                     proposal.purpose,
-                     proposal.target,
-                     outcome.commitments,
-                     layout::hash("transcript", seen),
-                     proposal.terms};
 }
 
 Checked<Deals> check_deals(const Proposal& proposal, const layout::Hash& hellos,

@@ -49,7 +49,7 @@ class LifeJudge {
     life_.is_imported = is_imported;
     life_.state = state();
     if (is_imported) say(Weight::note, "imported", "", std::string(imported_words));
-    if (record_.rsa && record_.rsa->origin == ceremony::RsaKey::Origin::dealt)
+    if (record_.origin() == ceremony::Origin::dealt)
       say(Weight::note, "dealt", "", std::string(dealt_words));
     for (const Holder& holder : holders_) look_at(holder);
     if (life_.state != Life::State::removed) look_at_retirements();

@@ -145,12 +145,13 @@ class Forger {
     const layout::Hash hellos = ceremony::check_hellos(proposal, forged.hellos).value().hash;
     const auto size = dkg::commitments_of_a_deal(proposal.sharing(), proposal.target.threshold);
     for (const ceremony::Member& dealer : proposal.base.members) {
-      ceremony::Deal body{id(proposal), hellos,
-                          dealer.index, dkg::Polynomial::draw(size, entropy()).commitments(),
-                          {},           std::vector<dkg::Envelope>(forged.hellos.size())};
+      ceremony::FrostDeal dealt{dkg::Polynomial::draw(size, entropy()).commitments(),
+                                {},
+                                std::vector<dkg::Envelope>(forged.hellos.size())};
       if (proposal.kind != ceremony::Kind::refresh) {
-        body.commitments.front() = dkg::evaluate(proposal.base_commitments, dealer.index).value();
+        dealt.commitments.front() = dkg::evaluate(proposal.base_commitments, dealer.index).value();
       }
+      const ceremony::Deal body{id(proposal), hellos, dealer.index, dealt};
       forged.deals.push_back(signed_by(holder != nullptr ? *holder : keys_.at(dealer.identity),
                                        ceremony::deal_label, encode(body)));
     }

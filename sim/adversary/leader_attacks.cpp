@@ -224,7 +224,7 @@ std::optional<RogueDeal> rogue_commitments(const Leading& led, Identifier dealer
     if (who == dealer) continue;
     const auto theirs = ceremony::decode_deal(led.proposal, message.body);
     if (!theirs) return std::nullopt;
-    constant.add_product(minus_one, theirs->commitments.front());
+    constant.add_product(minus_one, theirs->frost().commitments.front());
   }
   const auto at_zero = constant.value_vartime();
   if (!at_zero) return std::nullopt;
@@ -259,14 +259,15 @@ std::optional<RogueDeal> rogue_commitments(const Leading& led, Identifier dealer
 
 Signed sealed_deal(const Leading& led, Identifier dealer, dkg::Commitments commitments,
                    const dkg::Proof& proof, const std::map<Identifier, Scalar>& shares) {
-  ceremony::Deal deal{led.id, led.hellos.hash, dealer, std::move(commitments), proof, {}};
+  ceremony::Deal deal{led.id, led.hellos.hash, dealer,
+                      ceremony::FrostDeal{std::move(commitments), proof}};
   for (const ceremony::Member& receiver : led.proposal.target.members) {
     const auto share = shares.find(receiver.index);
     ByteArray<32> bytes = (share == shares.end() ? drawn(led) : share->second).bytes();
     const auto envelope =
         dkg::seal(*SecretScalar::parse(bytes),
                   led.hellos.receive_key(led.proposal, receiver.index, dealer), led.entropy());
-    if (envelope) deal.envelopes.push_back(*envelope);
+    if (envelope) deal.frost().envelopes.push_back(*envelope);
   }
   return signed_by(led.key(dealer), ceremony::deal_label, ceremony::encode(deal));
 }
@@ -294,8 +295,8 @@ void make_own_deals(const Led& led) {
     if (source == led->deals.end()) return;
     const auto theirs = ceremony::decode_deal(led->proposal, source->second.body);
     if (!theirs) return;
-    led->deals.insert_or_assign(dealer,
-                                sealed_deal(*led, dealer, theirs->commitments, *theirs->proof, {}));
+    led->deals.insert_or_assign(
+        dealer, sealed_deal(*led, dealer, theirs->frost().commitments, *theirs->frost().proof, {}));
   }
   led->other_deals = led->deals;
   if (led->strategy == "split-transcript" || led->strategy == "activate-two-transcripts") {

@@ -66,13 +66,13 @@ layout::Signed deal_by_hand(const OwnCeremony& own, const ceremony::Hellos& hell
     return dkg::Polynomial::draw(size, entropy);
   }();
   ceremony::Id context = ceremony::id(proposal);
-  ceremony::Deal deal{context, hellos.hash, dealer, polynomial.commitments(), {}, {}};
+  ceremony::Deal deal{context, hellos.hash, dealer, ceremony::FrostDeal{polynomial.commitments()}};
   if (proposal.kind == ceremony::Kind::create) {
-    deal.proof = polynomial.prove(dealer, context, SecretScalar::draw(entropy));
+    deal.frost().proof = polynomial.prove(dealer, context, SecretScalar::draw(entropy));
   }
   if (plan.has_foreign_proof) {
     context[0] ^= 1U;
-    deal.proof = polynomial.prove(dealer, context, SecretScalar::draw(entropy));
+    deal.frost().proof = polynomial.prove(dealer, context, SecretScalar::draw(entropy));
   }
   for (const ceremony::Member& receiver : proposal.target.members) {
     const SecretScalar share = plan.wrong_for == receiver.index
@@ -81,7 +81,7 @@ layout::Signed deal_by_hand(const OwnCeremony& own, const ceremony::Hellos& hell
     const auto envelope =
         dkg::seal(share, hellos.receive_key(proposal, receiver.index, dealer), entropy);
     QUORATE_INVARIANT(envelope.has_value());  // check_hellos() refuses keys of low order
-    deal.envelopes.push_back(*envelope);
+    deal.frost().envelopes.push_back(*envelope);
   }
   return signed_by(key, ceremony::deal_label, ceremony::encode(deal));
 }

@@ -25,7 +25,7 @@ std::optional<Time> rsa_lie(Liar& liar, NodeHost& node, const node::Asked& /*ask
   const auto row = std::ranges::find(*rows, body->context.root_id, &store::RootRow::root_id);
   if (row == rows->end()) return in_time;
   lie(liar, *body,
-      Integer(ceremony::decode_epoch_record(row->record).value().rsa->sharing.modulus));
+      Integer(ceremony::decode_epoch_record(row->record).value().rsa_key().sharing.modulus));
   partial->proof =
       body->proof ? std::optional(signing::sign(node.identity(), *body)) : std::nullopt;
   body->proof.reset();

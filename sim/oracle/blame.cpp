@@ -25,7 +25,8 @@ bool is_guilty_by_itself(const Proposal& proposal, const ceremony::Member& membe
   if (layout::verifies(member.identity, ceremony::deal_label, message.body, message.signature)) {
     const auto deal = ceremony::decode_deal(proposal, message.body);
     return !deal || deal->sender != member.index ||
-           !dkg::check_proof(deal->sender, deal->commitments, *deal->proof, id).has_value();
+           !dkg::check_proof(deal->sender, deal->frost().commitments, *deal->frost().proof, id)
+                .has_value();
   }
   return false;
 }

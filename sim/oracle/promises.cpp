@@ -224,9 +224,9 @@ void Promises::signed_by_quorum(ClientHost& client, const Request& request,
   const Time now = client.world().queue.now();
   // RSA by OpenSSL's verifier, which shares nothing with crypto/rsa.
   const bool verifies =
-      request.root.rsa
+      request.root.algorithm() == ceremony::Algorithm::rsa
           ? ssh::verify(request.root.public_key(),
-                        ssh::Writer().text("rsa-sha2-256").string(end.rsa_signature).bytes(),
+                        ssh::Writer().text("rsa-sha2-256").string(end.signature).bytes(),
                         request.to_be_signed)
                 .has_value()
           : ed25519::verifies(request.root.group_key(), request.to_be_signed, end.signature);
@@ -285,7 +285,8 @@ void Promises::pressed(ClientHost& client, const Request& request, std::size_t a
 
 void Promises::know_epoch(const ceremony::Certificate& certificate,
                           const ceremony::EpochRecord& record) {
-  if (record.rsa) return;  // it has no sessions, and its shares are no scalars
+  if (record.algorithm() != ceremony::Algorithm::ed25519)
+    return;  // it has no sessions, and its shares are no scalars
   for (const ceremony::Member& member : record.members.members) {
     quorums_.emplace(std::tuple(record.root_id(), record.members.epoch, member.identity),
                      record.quorum());
@@ -395,10 +396,11 @@ void Promises::check_roots(const std::vector<NodeHost*>& nodes, Time now) {
   for (const auto& [name, first] : roots) {
     const auto record = ceremony::decode_epoch_record(first.second);
     if (!record) continue;
-    if (!record->rsa && record->commitments.size() != record->members.threshold) {
+    if (record->algorithm() == ceremony::Algorithm::ed25519 &&
+        record->commitments().size() != record->members.threshold) {
       violate("P8", now,
               "root " + name + " is made for " + std::to_string(record->members.threshold) +
-                  " signers, and it takes " + std::to_string(record->commitments.size()));
+                  " signers, and it takes " + std::to_string(record->commitments().size()));
     }
     for (NodeHost* node : nodes) {
       const bool is_member = record->members.find(node->identity().public_key()) != nullptr;

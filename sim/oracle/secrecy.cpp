@@ -37,14 +37,14 @@ void learn_sums(Span& span, const ceremony::Proposal& proposal,
   std::vector<frost::Identifier> dealers;
   dealers.reserve(deals.size());
   for (const ceremony::Deal& deal : deals) dealers.push_back(deal.sender);
-  for (std::size_t k = shift; k < record.commitments.size(); ++k) {
+  for (std::size_t k = shift; k < record.commitments().size(); ++k) {
     LinearForm zero;
-    zero.add(record.commitments[k], ed25519::Scalar() - one);
+    zero.add(record.commitments()[k], ed25519::Scalar() - one);
     if (shift == 1) zero.add(proposal.base_commitments[k], one);
     for (const ceremony::Deal& deal : deals) {
-      if (k - shift >= deal.commitments.size()) continue;
+      if (k - shift >= deal.frost().commitments.size()) continue;
       const bool is_weighted = proposal.sharing() == dkg::Sharing::reshare;
-      zero.add(deal.commitments[k - shift],
+      zero.add(deal.frost().commitments[k - shift],
                is_weighted ? *frost::lagrange_coefficient(dealers, deal.sender) : one);
     }
     span.learn(zero);
@@ -64,7 +64,7 @@ void Secrecy::corrupt(const ed25519::Point& node, std::set<layout::Hash> destroy
     for (const ceremony::EpochRecord& record : known.epochs) {
       const ceremony::Member* member = record.members.find(node);
       if (member == nullptr || !holds(node, record.transcript)) continue;
-      known.span.learn(dealt_share(record.commitments, member->index));
+      known.span.learn(dealt_share(record.commitments(), member->index));
     }
   }
 }
@@ -72,16 +72,17 @@ void Secrecy::corrupt(const ed25519::Point& node, std::set<layout::Hash> destroy
 void Secrecy::learn_deal(Span& span, const ceremony::Proposal& proposal,
                          const ceremony::Deal& deal) const {
   if (proposal.kind == ceremony::Kind::reshare) {
-    span.learn(dealt_share(proposal.base_commitments, deal.sender)
-                   .add(deal.commitments.front(), ed25519::Scalar() - ed25519::Scalar::of(1)));
+    span.learn(
+        dealt_share(proposal.base_commitments, deal.sender)
+            .add(deal.frost().commitments.front(), ed25519::Scalar() - ed25519::Scalar::of(1)));
   }
   // Who had left the base before it was broken into had forgotten this ceremony, too.
   if (holds(proposal.dealers().find(deal.sender)->identity, proposal.base_transcript)) {
-    for (const ed25519::Point& image : deal.commitments) span.learn(secret_of(image));
+    for (const ed25519::Point& image : deal.frost().commitments) span.learn(secret_of(image));
   }
   for (const ceremony::Member& member : proposal.target.members) {
     if (holds(member.identity, proposal.base_transcript))
-      span.learn(dealt_share(deal.commitments, member.index));
+      span.learn(dealt_share(deal.frost().commitments, member.index));
   }
 }
 
@@ -125,7 +126,7 @@ std::optional<std::string> Secrecy::learn(const ed25519::Point& node, const node
   const ceremony::Member* signer = record->members.find(body->partial.signer);
   if (!package || signer == nullptr || holds(signer->identity, record->transcript))
     return std::nullopt;
-  const LinearForm share = dealt_share(record->commitments, signer->index);
+  const LinearForm share = dealt_share(record->commitments(), signer->index);
   known.span.learn(partial_form(*package, signer->index, share));
   if (known.span.is_known(secret_of(record->group_key())))
     return "the secret of root " + record->root;

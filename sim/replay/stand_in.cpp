@@ -44,11 +44,11 @@ Result<Point> fitting_coefficient(const EpochRecord& record, frost::Identifier p
   const Scalar i = Scalar::of(place.number());
   const Scalar minus = Scalar() - i.inverted();
   PublicSum sum;
-  sum.add_product(i.inverted(), share).add_product(minus, record.commitments.front());
+  sum.add_product(i.inverted(), share).add_product(minus, record.commitments().front());
   Scalar power = i;
-  for (std::size_t k = 2; k < record.commitments.size(); ++k) {
+  for (std::size_t k = 2; k < record.commitments().size(); ++k) {
     power = power * i;
-    sum.add_product(minus * power, record.commitments[k]);
+    sum.add_product(minus * power, record.commitments()[k]);
   }
   return sum.value_vartime();
 }
@@ -56,7 +56,7 @@ Result<Point> fitting_coefficient(const EpochRecord& record, frost::Identifier p
 // Its partials and proofs are well formed, and combine with nobody's.
 Result<store::RootRow> stand_in_rsa_root(EpochRecord record, frost::Identifier holder,
                                          StandInToken& token, Entropy& entropy) {
-  rsa::Sharing& sharing = record.rsa->sharing;
+  rsa::Sharing& sharing = ceremony::held_as<ceremony::RsaKey>(record.key).sharing;
   ByteArray<32> share;
   entropy.fill(share);
   sharing.verification_keys[holder.number() - 1U] =
@@ -78,17 +78,18 @@ Result<store::RootRow> stand_in_root(ByteView record, const Point& recorded, con
   QUORATE_TRY(EpochRecord changed, ceremony::decode_epoch_record(record));
   const auto self =
       std::ranges::find(changed.members.members, recorded, &ceremony::Member::identity);
-  if (!changed.rsa && changed.commitments.size() < 2)
+  const bool is_rsa = changed.algorithm() == ceremony::Algorithm::rsa;
+  if (!is_rsa && changed.commitments().size() < 2)
     return fail(Code::malformed, "root " + changed.root + " has no threshold");
   if (self == changed.members.members.end()) {
     return store::RootRow{
         changed.root, changed.root_id(), changed.transcript, ceremony::encode(changed), {}};
   }
   self->identity = own;
-  if (changed.rsa) return stand_in_rsa_root(changed, self->index, token, entropy);
+  if (is_rsa) return stand_in_rsa_root(changed, self->index, token, entropy);
   const SecretScalar share = SecretScalar::draw(entropy);
   const Point public_share = Point::base_times(share);
-  QUORATE_TRY(changed.commitments[1], fitting_coefficient(changed, self->index, public_share));
+  QUORATE_TRY(changed.commitments()[1], fitting_coefficient(changed, self->index, public_share));
 
   store::RootRow row;
   row.name = changed.root;

@@ -94,7 +94,7 @@ void Attackers::conclude(const std::vector<NodeHost*>& nodes, EpochPromises& pro
   std::vector<ceremony::EpochRecord> roots;
   for (const auto& [name, epochs] : promises.epochs()) roots.push_back(epochs.back().record);
   for (const ceremony::EpochRecord& root : plan_.has_epochs ? roots : roots_of_honest(nodes)) {
-    if (root.rsa) continue;  // its shares are no scalars
+    if (root.algorithm() != ceremony::Algorithm::ed25519) continue;  // its shares are no scalars
     Spoils spoils = adversary_.spoils(root);
     if (plan_.has_epochs)
       spoils.shares = shares_of_all(adversary_, promises.epochs().at(root.root));

@@ -97,7 +97,7 @@ layout::Signed RsaRoots::make_deal(const Dealing& dealing,
           .value();
   if (dealing.lie == Lie::none) return deal;
   ceremony::Deal body = decode_deal(dealing.proposal, deal.body).value();
-  falsify(dealing, messages, *body.rsa);
+  falsify(dealing, messages, ceremony::held_as<ceremony::RsaDeal>(body.dealt));
   deal.body = encode(body);
   deal.signature = layout::sign(dealing.dealer, deal_label_of(dealing.proposal), deal.body);
   return deal;

@@ -394,10 +394,11 @@ class Run {
     std::vector<std::pair<std::uint64_t, std::string>> probes;
     const Time begun = world_.queue.now();
     for (const auto& [name, root] : observer_.roots) {
-      if ((!root.rsa && !Setting::has_files(name)) || observer_.is_retiring(name)) continue;
+      const bool is_rsa = root.algorithm() == ceremony::Algorithm::rsa;
+      if ((!is_rsa && !Setting::has_files(name)) || observer_.is_retiring(name)) continue;
       Request request = setting_.request(
           next_request_++, root,
-          root.rsa ? rsa_->certificate(root, "db.corp.example") : setting_.file(root, now_s()),
+          is_rsa ? rsa_->certificate(root, "db.corp.example") : setting_.file(root, now_s()),
           setting_.requester(), name == "releases" ? 1 : 0, now_s());
       observer_.may_be_signed(request.statement);
       probes.emplace_back(request.number, name);

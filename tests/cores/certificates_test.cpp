@@ -31,9 +31,9 @@ class Certificates : public EpochsFixture {
               .commitments();
       points[0] = dkg::evaluate(proposal.base_commitments, dealer.index).value();
       const std::vector<dkg::Envelope> envelopes(proposal.target.members.size());
-      whole.deals.push_back(
-          as(dealer, "deal",
-             encode(ceremony::Deal{id(proposal), hellos, dealer.index, points, {}, envelopes})));
+      whole.deals.push_back(as(dealer, "deal",
+                               encode(ceremony::Deal{id(proposal), hellos, dealer.index,
+                                                     ceremony::FrostDeal{points, {}, envelopes}})));
     }
     const layout::Hash transcript =
         check_deals(proposal, hellos, whole.deals).value().record.transcript;

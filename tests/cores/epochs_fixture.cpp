@@ -130,7 +130,7 @@ EpochsFixture::Relay EpochsFixture::cheating(const Proposal& proposal, std::size
     if (host != dealer || !std::holds_alternative<ceremony::ask::Hellos>(what)) return answer;
     auto& message = std::get<layout::Signed>(std::get<node::CeremonyAnswer>(answer));
     ceremony::Deal deal = ceremony::decode_deal(proposal, message.body).value();
-    deal.envelopes[place][50] ^= 1;
+    deal.frost().envelopes[place][50] ^= 1;
     message.body = encode(deal);
     message.signature =
         layout::sign(hosts[host]->signing_key(), ceremony::deal_label, message.body);

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "proto/layout/reader.h"
 #include "proto/record/signed_verdict.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"
@@ -12,6 +13,10 @@
 
 namespace quorate::testing {
 namespace {
+
+ed25519::Signature ed25519_signature_of(const coordinator::Finished& finished) {
+  return layout::Reader(finished.signature).array<64>("signature").value();
+}
 
 TEST(QuorumInOneThread, CreatesARootAndSignsAFileThatSshsigAccepts) {
   QuorumFixture world;
@@ -24,7 +29,8 @@ TEST(QuorumInOneThread, CreatesARootAndSignsAFileThatSshsigAccepts) {
   const coordinator::Action end = gather(world, *root, asked);
   const auto* finished = std::get_if<coordinator::Finished>(&end);
   ASSERT_NE(finished, nullptr);
-  const ssh::Sshsig artifact = ssh::file_signature("file", root->group_key(), finished->signature);
+  const ssh::Sshsig artifact =
+      ssh::file_signature("file", root->group_key(), ed25519_signature_of(*finished));
   EXPECT_TRUE(ssh::verify(artifact, "file", content));
   EXPECT_EQ(finished->verdicts.size(), 2u);
 }
@@ -70,7 +76,7 @@ TEST(QuorumInOneThread, TwoPairsOfNodesMakeCertificatesThatDifferInTheSignatureO
     const coordinator::Action end = gather(world, *root, asked);
     const auto* finished = std::get_if<coordinator::Finished>(&end);
     ASSERT_NE(finished, nullptr);
-    signatures.push_back(finished->signature);
+    signatures.push_back(ed25519_signature_of(*finished));
     world.start(down);
   }
   EXPECT_NE(signatures[0], signatures[1]);

@@ -14,7 +14,7 @@ using Resharing = EpochsFixture;
 TEST_F(Resharing, ARefreshEndsTheOldEpochItsNoncesAndItsKeys) {
   const auto pairs = commitments(root, {0, 1});
   const Record next = finish(refresh(root)).record;
-  EXPECT_NE(next.commitments[1], root.commitments[1]);
+  EXPECT_NE(next.commitments()[1], root.commitments()[1]);
   EXPECT_EQ(signing(next, {0, 2}), "signed");
   EXPECT_EQ(signing(root, {0, 2}), "epoch_ahead");
   EXPECT_EQ(code_of(sign(0, next, request_for(file_statement(next), requester), pairs)),

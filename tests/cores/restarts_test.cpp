@@ -153,7 +153,7 @@ TEST_F(Restarts, WrongShareIsComplainedOfAndTheComplaintConvincesOthers) {
   // The third member sends the first an envelope that does not open, and signs it.
   const auto proposal = ceremony::decode_proposal(proposal_).value();
   ceremony::Deal bad = ceremony::decode_deal(proposal, deals[2].body).value();
-  bad.envelopes[0][40] ^= 1;
+  bad.frost().envelopes[0][40] ^= 1;
   deals[2].body = ceremony::encode(bad);
   // The host's own database holds the honest deal, so it would notice; the others can't.
   deals[2].signature =

@@ -50,12 +50,11 @@ class Revocation : public ::testing::Test {
     const auto* finished = std::get_if<coordinator::Finished>(&end);
     ASSERT_NE(finished, nullptr);
     const ByteView bytes = bytes_of(text);
-    const auto signature = finished->signature;
     for (std::size_t host = 0; host < world_.hosts.size(); ++host) {
       const node::Answer answer =
           world_.ask(host, node::Publish{std::string(statement::revocation_type),
                                          Bytes(bytes.begin(), bytes.end()),
-                                         {Bytes(signature.begin(), signature.end())}});
+                                         {finished->signature}});
       ASSERT_TRUE(std::holds_alternative<node::Published>(answer))
           << std::get<node::Refused>(answer).refusal.error.message;
     }

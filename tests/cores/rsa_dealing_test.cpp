@@ -47,7 +47,7 @@ class RsaCeremony : public ::testing::Test, public QuorumFixture {
                                     heard.messages[share.holder - 1U].receive_keys[0], entropy)
                                    .value());
     }
-    return {id(proposal), heard.hash, proposal.base.members[0].index, {}, {}, {}, deal};
+    return {id(proposal), heard.hash, proposal.base.members[0].index, deal};
   }
   rsa::Dealt shares() { return rsa::deal(key, 2, 3, entropy).value(); }
   ceremony::ask::Deals signed_by(const ed25519::SigningKey& signer,
@@ -88,7 +88,7 @@ TEST_F(RsaCeremony, TheRelayCanNeitherDealNorEndIt) {
   EXPECT_EQ(code_of(ask(0, ceremony::ask::Evidence{id(proposal), deals.messages})),
             Code::malformed);
   const ceremony::Certificate whole{encode(proposal), hellos, deals.messages, of_all(deals)};
-  EXPECT_EQ(verify(whole).value().rsa->sharing.modulus, key.modulus());
+  EXPECT_EQ(verify(whole).value().rsa_key().sharing.modulus, key.modulus());
   EXPECT_EQ(
       std::get<std::string>(std::get<node::CeremonyAnswer>(ask(0, ceremony::ask::Activate{whole}))),
       "active");
@@ -135,7 +135,8 @@ TEST_F(RsaCeremony, ADealerWhoseGeneratorRepeatsItselfDealsOtherSharesEachTime) 
     SeededEntropy stuck(7);
     const layout::Signed deal =
         ceremony_leader::deal_rsa({proposal, hellos}, {dealer, &key}, stuck).value();
-    bases.insert(decode_deal(proposal, deal.body).value().rsa->sharing.base);
+    bases.insert(
+        std::get<ceremony::RsaDeal>(decode_deal(proposal, deal.body).value().dealt).sharing.base);
   }
   EXPECT_EQ(bases.size(), 2U);
 }

@@ -42,10 +42,9 @@ class RsaSigning : public ::testing::Test {
     root = {"tls",
             "x509-ca",
             {1, threshold, {}},
+            ceremony::RsaKey::of(ceremony::Origin::dealt, dealt.sharing),
             {},
-            {},
-            encode(terms),
-            ceremony::RsaKey::of(ceremony::RsaKey::Origin::dealt, dealt.sharing)};
+            encode(terms)};
     for (const rsa::Share& share : dealt.shares) {
       const Host& host = *world_->hosts[share.holder - 1U];
       root.members.members.push_back(
@@ -79,7 +78,7 @@ class RsaSigning : public ::testing::Test {
     ask_ = {world_->request_for(asked, world_->administrator), root.root_id(), 1, {}};
   }
 
-  const rsa::Sharing& sharing() const { return task_.record.rsa->sharing; }
+  const rsa::Sharing& sharing() const { return task_.record.rsa_key().sharing; }
 
   enum class ToProve { tries, sends_none, is_silent, turns_honest };
   StatementSettings multiplying(std::int64_t factor, ToProve then = ToProve::tries) const {
@@ -147,7 +146,7 @@ class RsaSigning : public ::testing::Test {
   std::string signed_despite(const std::map<std::string, StatementSettings>& manners) {
     const auto end = std::get<Finished>(gather(manners));
     EXPECT_EQ(
-        rsa::Modulus(Integer(sharing().modulus)).power(Integer(end.rsa_signature), Integer(65537)),
+        rsa::Modulus(Integer(sharing().modulus)).power(Integer(end.signature), Integer(65537)),
         rsa::Padded::pkcs1(sharing(), task_.to_be_signed).number());
     EXPECT_EQ(end.verdicts.size(), sharing().threshold);
     return named_in(end.nodes);

@@ -317,7 +317,7 @@ TEST_F(Robust, NoProofCanBeMadeAgainstAnHonestNode) {
   std::swap(other.commitments[1].hiding, other.commitments[1].binding);
   EXPECT_EQ(said_of(other).exit, 1) << "in a session that it never saw";
   other = framed;
-  other.record.commitments[1] = other.record.commitments[2];
+  other.record.commitments()[1] = other.record.commitments()[2];
   const Ended shares = said_of(other);
   EXPECT_EQ(shares.exit, 1) << "with a verification share that is not its own";
   EXPECT_THAT(shares.complaints, HasSubstr("another root"));

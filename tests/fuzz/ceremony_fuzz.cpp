@@ -39,7 +39,7 @@ void ceremony(ByteView input) {
   if (record) {
     same(ceremony::encode(*record), input);
   }
-  if (record && !record->rsa) {
+  if (record && record->signs_in_sessions()) {
     if (const auto shares = record->verification_shares()) {
       QUORATE_INVARIANT(shares->size() == record->members.members.size());
     }

@@ -54,7 +54,7 @@ class Load {
     for (auto& quorum : quorums_)
       quorum = NodeConnections::make(loop_, identity, roster_.nodes).value();
     for (std::size_t i = 0; i < people; ++i) people_.push_back(person(i));
-    const std::size_t count = root_.rsa ? rsa_lanes : lanes;
+    const std::size_t count = root_.signs_in_sessions() ? lanes : rsa_lanes;
     for (std::size_t i = 0; i < count; ++i)
       free_.push_back(&lanes_.emplace_back(Lane{quorums_[i * connections / count].get()}));
   }
@@ -180,7 +180,7 @@ class Load {
   void conclude(Lane& lane, const driver::SigningEnd& end) {
     lane.signing.reset();
     if (const auto* finished = std::get_if<coordinator::Finished>(&end)) {
-      QUORATE_INVARIANT(rate_ == 0 || root_.rsa ||
+      QUORATE_INVARIANT(rate_ == 0 || !root_.signs_in_sessions() ||
                         ed25519::verifies(root_.group_key(), lane.message,
                                           finished->signature));  // a second time
       if (!std::exchange(is_ready_, true)) std::cout << "ready" << std::endl;

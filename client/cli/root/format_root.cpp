@@ -12,16 +12,8 @@
 namespace quorate::cli {
 namespace {
 
-std::string format_algorithm(const EpochRecord& record) {
-  return record.rsa ? "rsa-" + std::to_string(8 * record.rsa->sharing.modulus.size()) : "ed25519";
-}
-
-bool has_origin(const EpochRecord& record, ceremony::RsaKey::Origin origin) {
-  return record.rsa && record.rsa->origin == origin;
-}
-
 bool was_imported(const Client& client, const EpochRecord& record) {
-  return client.is_imported(record.root) || has_origin(record, ceremony::RsaKey::Origin::imported);
+  return client.is_imported(record.root) || record.origin() == ceremony::Origin::imported;
 }
 
 Json terms_json(const x509::Terms& terms) {
@@ -44,9 +36,9 @@ std::string pem(const EpochRecord& record) {
 }
 
 Json jwk(const EpochRecord& record) {
-  if (record.rsa)
+  if (record.algorithm() == ceremony::Algorithm::rsa)
     return {{"kty", "RSA"},
-            {"n", to_base64url(record.rsa->sharing.modulus)},
+            {"n", to_base64url(record.rsa_key().sharing.modulus)},
             {"e", "AQAB"},
             {"kid", record.root}};
   return {{"kty", "OKP"},
@@ -63,7 +55,7 @@ std::string format_root(const Client& client, const EpochRecord& record) {
   };
   add("root", record.root);
   add("purpose", record.purpose);
-  add("algorithm", format_algorithm(record));
+  add("algorithm", record.algorithm_name());
   add("threshold", std::to_string(side.threshold) + " of " + std::to_string(side.members.size()));
   add("members", names_of(client.roster(), identities_of(side)));
   add("epoch", std::to_string(side.epoch));
@@ -74,8 +66,7 @@ std::string format_root(const Client& client, const EpochRecord& record) {
   if (const auto terms = x509::decode_terms(record.terms)) {
     for (const auto& [field, value] : x509::describe(*terms)) add(field, value);
   }
-  if (has_origin(record, ceremony::RsaKey::Origin::dealt))
-    text += std::string(status::dealt_words) + "\n";
+  if (record.origin() == ceremony::Origin::dealt) text += std::string(status::dealt_words) + "\n";
   if (was_imported(client, record)) text += std::string(status::imported_words) + "\n";
   return text;
 }
@@ -94,7 +85,7 @@ Json json_of(const Client& client, const EpochRecord& record) {
   }
   Json json = {{"name", record.root},
                {"purpose", record.purpose},
-               {"algorithm", format_algorithm(record)},
+               {"algorithm", record.algorithm_name()},
                {"threshold", record.members.threshold},
                {"members", members},
                {"epoch", record.members.epoch},
@@ -107,7 +98,7 @@ Json json_of(const Client& client, const EpochRecord& record) {
     json["openpgp_fingerprint"] = entry->key().name();
   if (const auto terms = x509::decode_terms(record.terms)) {
     json["terms"] = terms_json(*terms);
-    json["dealt"] = has_origin(record, ceremony::RsaKey::Origin::dealt);
+    json["dealt"] = record.origin() == ceremony::Origin::dealt;
   }
   return json;
 }

@@ -52,7 +52,8 @@ std::string format_guilt(const blame::WrongPartial& evidence, const blame::Convi
   out += "  root     " + evidence.record.root + ", key " + to_hex(evidence.record.root_id()) +
          ", epoch " + std::to_string(evidence.record.members.epoch) + ", participant " +
          std::to_string(guilt.liar.index.number()) + "\n";
-  out += (evidence.record.rsa ? "  request  " : "  session  ") + to_hex(guilt.session) + "\n";
+  out += (evidence.record.signs_in_sessions() ? "  session  " : "  request  ") +
+         to_hex(guilt.session) + "\n";
   out += "  document " + to_hex(guilt.document) + "\n";
   out += "  this was checked against the root's record, which every member signed, this node too\n";
   if (known.node.empty()) out += "  no node of the roster here has that identity\n";

@@ -200,9 +200,8 @@ tl::unexpected<CommandError> failure_of(Client& client, driver::NodeConnections&
 Signature signature_of(Client& client, const coordinator::Task& asked, const Answers& answers) {
   const auto& finished = std::get<coordinator::Finished>(answers.end);
   const ceremony::EpochRecord& record = answers.task.record;
-  Signature signature{finished.rsa_signature,       asked.to_be_signed, asked.request_id, {}, {},
+  Signature signature{finished.signature,           asked.to_be_signed, asked.request_id, {}, {},
                       record.members.members.size()};
-  if (signature.bytes.empty()) append(signature.bytes, finished.signature);
   std::set<frost::Identifier> signers;
   for (const coordinator::NodeReport& node : finished.nodes) {
     const bool is_notable = node.conduct != coordinator::Conduct::answered &&

@@ -186,7 +186,8 @@ CommandResult<std::vector<ceremony::EpochRecord>> roots_for_bundle(Client& clien
   client.follow_pinned();
   QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, client.roots());
   for (ceremony::EpochRecord& root : roots) {
-    if (!root.rsa && client.is_imported(root.root)) root = trust::quorum_of_one(root);
+    if (root.algorithm() == ceremony::Algorithm::ed25519 && client.is_imported(root.root))
+      root = trust::quorum_of_one(root);
   }
   return roots;
 }

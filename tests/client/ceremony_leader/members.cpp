@@ -86,17 +86,15 @@ Event Member::deal(const ceremony::ask::Hellos& ask, Entropy& entropy) {
     const ceremony::Hellos hellos = ceremony::check_hellos(*proposal_, ask.messages).value();
     const dkg::Polynomial polynomial = dkg::Polynomial::draw(proposal_->target.threshold, entropy);
     ceremony::Deal message{
-        ceremony::id(*proposal_),
-        hellos.hash,
-        index_,
-        polynomial.commitments(),
-        polynomial.prove(index_, ceremony::id(*proposal_), ed25519::SecretScalar::draw(entropy)),
-        {}};
+        ceremony::id(*proposal_), hellos.hash, index_,
+        ceremony::FrostDeal{polynomial.commitments(),
+                            polynomial.prove(index_, ceremony::id(*proposal_),
+                                             ed25519::SecretScalar::draw(entropy))}};
     bool is_first_other = true;
     for (const ceremony::Member& receiver : proposal_->target.members) {
       const bool is_bad = fault_ == Fault::deals_badly && receiver.index != index_ &&
                           std::exchange(is_first_other, false);
-      message.envelopes.push_back(
+      message.frost().envelopes.push_back(
           dkg::seal(is_bad ? ed25519::SecretScalar::draw(entropy) : polynomial.at(receiver.index),
                     hellos.receive_key(*proposal_, receiver.index, index_), entropy)
               .value());
@@ -117,8 +115,9 @@ Event Member::confirm(const ceremony::ask::Deals& ask) {
   std::vector<ed25519::SecretScalar> shares;
   for (std::size_t i = 0; i < deals.messages.size(); ++i) {
     const ceremony::Deal& dealt = deals.messages[i];
-    auto share = dkg::open(dealt.envelopes[own], keys_[i]);
-    const bool is_good = share && dkg::check_share(index_, *share, dealt.commitments).has_value();
+    auto share = dkg::open(dealt.frost().envelopes[own], keys_[i]);
+    const bool is_good =
+        share && dkg::check_share(index_, *share, dealt.frost().commitments).has_value();
     if (!is_good || (fault_ == Fault::accuses_without_cause && dealt.sender != index_)) {
       return ceremony_leader::MessageArrived{index_, complaint(dealt, ask.messages[i].body)};
     }

@@ -50,7 +50,7 @@ void pin_root(const std::filesystem::path& home, const std::string& name,
               const std::string& purpose) {
   testing::SeededEntropy entropy(std::hash<std::string>()(name));
   ceremony::EpochRecord record{name, purpose, {1, 2, {}}, {}, {}};
-  record.commitments = testing::deal(2, 3, entropy).commitments;
+  record.commitments() = testing::deal(2, 3, entropy).commitments;
   for (std::uint32_t number = 1; number <= 3; ++number) {
     record.members.members.push_back(
         {testing::identifier(number),

@@ -30,7 +30,7 @@ home::Roster roster() {
 
 ceremony::EpochRecord record(const std::string& name, std::uint16_t threshold) {
   ceremony::EpochRecord out{name, "file", {1, threshold, {}}, {}, {}};
-  out.commitments.assign(points().begin() + 3, points().begin() + 3 + threshold);
+  out.commitments().assign(points().begin() + 3, points().begin() + 3 + threshold);
   for (std::uint16_t i = 0; i < 3; ++i) {
     out.members.members.push_back({testing::identifier(i + 1u), points()[i]});
   }

@@ -92,8 +92,8 @@ class MovingRoot : public ::testing::Test {
     const auto heard = check_hellos(whole.proposal, whole.hellos).value();
     whole.deals = of_both(ceremony::deal_label, [&](std::size_t i) {
       ceremony::Deal deal = whole.deal(i, heard, world.entropy);
-      deal.commitments.pop_back();
-      deal.proof.reset();
+      deal.frost().commitments.pop_back();
+      deal.frost().proof.reset();
       return deal;
     });
     const auto transcript = check_deals(whole.proposal, heard.hash, whole.deals)->record.transcript;

@@ -29,7 +29,7 @@ class KnownRootsTest : public ::testing::Test {
       made.members.members.push_back({testing::identifier(index), node.identity});
     }
     const auto members = static_cast<std::uint16_t>(roster_.nodes.size());
-    made.commitments = testing::deal(threshold, members, entropy_).commitments;
+    made.commitments() = testing::deal(threshold, members, entropy_).commitments;
     return made;
   }
   Described says(std::size_t node, const ceremony::EpochRecord& what) {

@@ -27,7 +27,7 @@ ceremony::EpochRecord known_root(const std::string& name, const std::string& pur
         {frost::Identifier::make(member).value(),
          numbered_key(static_cast<std::uint8_t>(100 + member)).public_key()});
   }
-  record.commitments = {numbered_key(key).public_key()};
+  record.commitments() = {numbered_key(key).public_key()};
   return record;
 }
 

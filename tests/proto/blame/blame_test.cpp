@@ -56,7 +56,7 @@ TEST(Blame, ConvincesNobodyWithoutTheCertificateOfThisRecord) {
 TEST(Blame, FramesNobodyByARecordThatItsMembersDidNotConfirm) {
   const Lie honest = lie(Said::right);
   WrongPartial framed = honest.evidence;
-  std::swap(framed.record.commitments[0], framed.record.commitments[1]);
+  std::swap(framed.record.commitments()[0], framed.record.commitments()[1]);
   EXPECT_FALSE(prove(framed).has_value());
   // The session names the root's key, so even the trusting judge sees another session.
   EXPECT_EQ(judge(framed).error().code, Code::message_differs);

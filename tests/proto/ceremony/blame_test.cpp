@@ -70,9 +70,9 @@ TEST_F(BlameTest, AFalseComplaintFallsBack) {
 
 TEST_F(BlameTest, ADealerWhoDealsAWrongShareIsGuilty) {
   Deal bad = deal(1);
-  bad.envelopes[0] = dkg::seal(whole_.polynomials[1].at(whole_.index(2)),
-                               whole_.receive_keys[0][1].public_key, entropy_)
-                         .value();
+  bad.frost().envelopes[0] = dkg::seal(whole_.polynomials[1].at(whole_.index(2)),
+                                       whole_.receive_keys[0][1].public_key, entropy_)
+                                 .value();
   resign_deal(1, bad);
   EXPECT_EQ(judged(0, 1).value(), whole_.index(1));
   EXPECT_EQ(judged(2, 1).value(), whole_.index(2));  // whose own share was right
@@ -80,7 +80,7 @@ TEST_F(BlameTest, ADealerWhoDealsAWrongShareIsGuilty) {
 
 TEST_F(BlameTest, ADealOfAWrongFormIsGuiltBeforeTheComplaint) {
   Deal bad = deal(1);
-  bad.commitments.pop_back();
+  bad.frost().commitments.pop_back();
   resign_deal(1, bad);
   EXPECT_EQ(judged(0, 1).value(), whole_.index(1));
 }

@@ -58,9 +58,9 @@ TEST_F(CreateVectorTest, DealsAndTheirEnvelopes) {
     const json& expected = vector_.json.at("deal").at(CreateVector::key(dealer));
     const dkg::Polynomial polynomial = vector_.polynomial(dealer);
     Deal deal = decode_deal(vector_.proposal, testing::bytes(expected.at("body"))).value();
-    EXPECT_EQ(deal.commitments, polynomial.commitments());
-    EXPECT_EQ(deal.proof, polynomial.prove(dealer, id(vector_.proposal),
-                                           testing::secret(expected.at("proof_nonce"))));
+    EXPECT_EQ(deal.frost().commitments, polynomial.commitments());
+    EXPECT_EQ(deal.frost().proof, polynomial.prove(dealer, id(vector_.proposal),
+                                                   testing::secret(expected.at("proof_nonce"))));
     EXPECT_EQ(hex_of(encode(deal)), expected.at("body"));
     EXPECT_EQ(hex_of(layout::sign(vector_.identity(dealer), deal_label, encode(deal))),
               expected.at("signature"));
@@ -68,11 +68,12 @@ TEST_F(CreateVectorTest, DealsAndTheirEnvelopes) {
     for (const Identifier receiver : vector_.members()) {
       const json& share = expected.at("shares").at(CreateVector::key(receiver));
       EXPECT_EQ(hex_of(polynomial.at(receiver)), share);
-      const auto opened = dkg::open(deal.envelopes[position(vector_.proposal.target, receiver)],
-                                    vector_.receive_key(receiver, dealer));
+      const auto opened =
+          dkg::open(deal.frost().envelopes[position(vector_.proposal.target, receiver)],
+                    vector_.receive_key(receiver, dealer));
       ASSERT_TRUE(opened.has_value());
       EXPECT_EQ(hex_of(*opened), share);
-      EXPECT_TRUE(dkg::check_share(receiver, *opened, deal.commitments).has_value());
+      EXPECT_TRUE(dkg::check_share(receiver, *opened, deal.frost().commitments).has_value());
       EXPECT_EQ(heard.receive_key(vector_.proposal, receiver, dealer),
                 vector_.receive_key(receiver, dealer).public_key);
     }
@@ -91,9 +92,9 @@ TEST_F(CreateVectorTest, TranscriptConfirmsAndTheRecord) {
   EXPECT_EQ(hex_of(record.transcript), vector_.json.at("transcript"));
   EXPECT_EQ(hex_of(record.group_key()), vector_.json.at("public_key"));
   EXPECT_EQ(hex_of(record.root_id()), vector_.json.at("public_key"));
-  ASSERT_EQ(record.commitments.size(), 2U);
+  ASSERT_EQ(record.commitments().size(), 2U);
   for (std::size_t k = 0; k < 2; ++k) {
-    EXPECT_EQ(hex_of(record.commitments[k]), vector_.json.at("commitments")[k]);
+    EXPECT_EQ(hex_of(record.commitments()[k]), vector_.json.at("commitments")[k]);
   }
   for (const Identifier member : vector_.members()) {
     const json& expected = vector_.json.at("confirm").at(CreateVector::key(member));

@@ -27,7 +27,7 @@ TEST_F(EpochRecordTest, IsReadAsItWasWritten) {
   const frost::Quorum quorum = record_.quorum();
   EXPECT_EQ(quorum.epoch, frost::Epoch{1});
   EXPECT_EQ(quorum.threshold, 2);
-  EXPECT_EQ(quorum.group_key, record_.commitments[0]);
+  EXPECT_EQ(quorum.group_key, record_.commitments()[0]);
   EXPECT_EQ(quorum.members, (std::vector{whole_.index(0), whole_.index(1), whole_.index(2)}));
 }
 
@@ -57,11 +57,11 @@ TEST_F(EpochRecordTest, NoTwoEncodingsMeanTheSame) {
 
 TEST_F(EpochRecordTest, RefusesWhatNoCeremonyLeadsTo) {
   const EpochRecord good = record_;
-  record_.commitments.pop_back();
+  record_.commitments().pop_back();
   expect_refused(Code::malformed);
   record_ = good;
   record_.members.threshold = 1;
-  record_.commitments.pop_back();
+  record_.commitments().pop_back();
   expect_refused(Code::threshold_invalid);
   record_ = good;
   record_.members.threshold = 4;

@@ -62,15 +62,17 @@ struct Replay {
       coefficients.push_back(testing::secret(hex));
     const dkg::Polynomial polynomial = dkg::Polynomial::of(std::move(coefficients)).value();
     Deal body{
-        id(proposal), hellos.hash,
-        dealer.index, polynomial.commitments(),
-        {},           decode_deal(proposal, testing::bytes(expected.at("body"))).value().envelopes};
+        id(proposal), hellos.hash, dealer.index,
+        FrostDeal{
+            polynomial.commitments(),
+            {},
+            decode_deal(proposal, testing::bytes(expected.at("body"))).value().frost().envelopes}};
     for (const Member& receiver : proposal.target.members) {
       const auto share = dkg::dealt_share(proposal.sharing(), polynomial, receiver.index);
       EXPECT_EQ(hex_of(share), entry_of(expected.at("shares"), receiver));
       if (!expected.contains("ephemeral")) continue;  // then its envelopes can only be opened
       testing::FixedEntropy ephemeral(testing::bytes(entry_of(expected.at("ephemeral"), receiver)));
-      body.envelopes[position(proposal.target, receiver.index)] =
+      body.frost().envelopes[position(proposal.target, receiver.index)] =
           dkg::seal(share, hellos.receive_key(proposal, receiver.index, dealer.index), ephemeral)
               .value();
     }
@@ -80,9 +82,10 @@ struct Replay {
   ed25519::SecretScalar share(const Member& receiver, const std::vector<Deal>& deals) const {
     std::map<frost::Identifier, ed25519::SecretScalar> dealt;
     for (const Deal& one : deals) {
-      dealt.emplace(one.sender, dkg::open(one.envelopes[position(proposal.target, receiver.index)],
-                                          receive_key(receiver, *proposal.base.find(one.sender)))
-                                    .value());
+      dealt.emplace(one.sender,
+                    dkg::open(one.frost().envelopes[position(proposal.target, receiver.index)],
+                              receive_key(receiver, *proposal.base.find(one.sender)))
+                        .value());
     }
     ed25519::SecretScalar sum = dkg::combine_shares(proposal.sharing(), dealt);
     if (proposal.kind != Kind::refresh) return sum;

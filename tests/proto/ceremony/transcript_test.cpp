@@ -136,19 +136,19 @@ TEST_F(TranscriptTest, ASignedDealThatIsWrongByItselfIsGuilt) {
     expect_deals(Code::guilty, whole_.index(2));
   };
   Deal bad = good;
-  bad.commitments.pop_back();  // 1 of 3
+  bad.frost().commitments.pop_back();  // 1 of 3
   expect_guilty(bad);
   bad = good;
-  bad.commitments.push_back(good.commitments[1]);  // 3 of 3, the attack of 2024
+  bad.frost().commitments.push_back(good.frost().commitments[1]);  // 3 of 3, the attack of 2024
   expect_guilty(bad);
   bad = good;
-  bad.envelopes.pop_back();
+  bad.frost().envelopes.pop_back();
   expect_guilty(bad);
   bad = good;
-  bad.proof = deal(1).proof;
+  bad.frost().proof = deal(1).frost().proof;
   expect_guilty(bad);
   bad = good;
-  std::swap(bad.commitments[0], bad.commitments[1]);
+  std::swap(bad.frost().commitments[0], bad.frost().commitments[1]);
   expect_guilty(bad);
   bad = good;
   bad.sender = whole_.index(0);
@@ -164,7 +164,7 @@ TEST_F(TranscriptTest, AProofOfAnotherCeremonyIsGuilt) {
   Deal replayed = deal(0);
   Id other = ceremony_;
   other[0] ^= 1;
-  replayed.proof =
+  replayed.frost().proof =
       whole_.polynomials[0].prove(whole_.index(0), other, ed25519::SecretScalar::draw(entropy_));
   resign_deal(0, encode(replayed));
   expect_deals(Code::guilty, whole_.index(0));

@@ -37,17 +37,15 @@ struct WholeCeremony {
   Deal deal(std::size_t place, const Hellos& heard, Entropy& entropy) const {
     const Id ceremony = id(proposal);
     const dkg::Polynomial& polynomial = polynomials[place];
-    Deal deal{ceremony,
-              heard.hash,
-              index(place),
-              polynomial.commitments(),
-              polynomial.prove(index(place), ceremony, ed25519::SecretScalar::draw(entropy)),
-              {}};
+    Deal deal{
+        ceremony, heard.hash, index(place),
+        FrostDeal{polynomial.commitments(),
+                  polynomial.prove(index(place), ceremony, ed25519::SecretScalar::draw(entropy))}};
     for (const Member& receiver : proposal.target.members) {
-      deal.envelopes.push_back(dkg::seal(polynomial.at(receiver.index),
-                                         heard.receive_key(proposal, receiver.index, index(place)),
-                                         entropy)
-                                   .value());
+      deal.frost().envelopes.push_back(
+          dkg::seal(polynomial.at(receiver.index),
+                    heard.receive_key(proposal, receiver.index, index(place)), entropy)
+              .value());
     }
     return deal;
   }
@@ -56,7 +54,8 @@ struct WholeCeremony {
     std::vector<ed25519::SecretScalar> dealt;
     for (std::size_t dealer = 0; dealer < size(); ++dealer) {
       const Deal deal = decode_deal(proposal, deals[dealer].body).value();
-      dealt.push_back(dkg::open(deal.envelopes[place], receive_keys[place][dealer]).value());
+      dealt.push_back(
+          dkg::open(deal.frost().envelopes[place], receive_keys[place][dealer]).value());
     }
     return dkg::sum(dealt);
   }

@@ -178,7 +178,7 @@ TEST(PlantedBugs, LetAThresholdBeRaised) {
   quorum.play("raise-threshold");
   const auto root = quorum.create(quorum.plan());
   ASSERT_TRUE(root.has_value());
-  EXPECT_EQ(root->commitments.size(), 4U);
+  EXPECT_EQ(root->commitments().size(), 4U);
 }
 
 TEST(PlantedBugs, LetAnApprovalBeUsedAgain) {
