@@ -1,10 +1,9 @@
 # What a node agrees to sign: its own judgement of a statement that is well formed and whose
 # requester is known.
 quorate_module(node/policy
-  SOURCES approvals.cpp assignment.cpp content_rules.cpp differences.cpp explain.cpp hours.cpp
-    initial_text.cpp load_people.cpp load_profile.cpp load_rules.cpp pattern.cpp policy.cpp profile.cpp rules.cpp
-    load_release.cpp release_rules.cpp selection.cpp soundness.cpp ssh_rules.cpp format.cpp
-    certificate_rules.cpp load_x509.cpp x509_rules.cpp
+  SOURCES access_rules.cpp approvals.cpp assignment.cpp certificate_rules.cpp differences.cpp explain.cpp file_rules.cpp
+    format.cpp hours.cpp initial_text.cpp load_people.cpp load_profile.cpp pattern.cpp policy.cpp profile.cpp
+    release_rules.cpp rules.cpp selection.cpp soundness.cpp ssh_rules.cpp x509_rules.cpp
   PUBLIC quorate::crypto_base quorate::node_config quorate::proto_oidc quorate::node_store
          quorate::proto_ssh quorate::proto_record quorate::proto_request
          quorate::proto_statement quorate::proto_subject

@@ -1,14 +1,31 @@
-// What a profile says alike of SSH's certificates and X.509's.
+#include "node/policy/certificate_rules.h"
 
 #include <algorithm>
+#include <charconv>
 
-#include "node/policy/rules.h"
 #include "proto/ssh/key_fields.h"
-#include "proto/statement/x509.h"
 
 namespace quorate::policy {
 
 namespace {
+
+constexpr std::uint32_t least_rsa_bits = 2048;
+constexpr std::uint32_t most_rsa_bits = 8192;  // what proto/ssh reads
+
+std::optional<SubjectKey> parse_subject_key(std::string_view text) {
+  for (const ssh::KeyKind kind :
+       {ssh::KeyKind::ed25519, ssh::KeyKind::fido_ed25519, ssh::KeyKind::fido_ecdsa,
+        ssh::KeyKind::ecdsa, ssh::KeyKind::ecdsa_p384, ssh::KeyKind::ecdsa_p521}) {
+    if (text == SubjectKey{kind}.text()) return SubjectKey{kind};
+  }
+  if (!text.starts_with("rsa-")) return std::nullopt;
+  text.remove_prefix(4);
+  std::uint32_t bits = 0;
+  const auto [stopped, error] = std::from_chars(text.data(), text.data() + text.size(), bits);
+  const bool is_number = error == std::errc() && stopped == text.data() + text.size();
+  if (!is_number || bits < least_rsa_bits || bits > most_rsa_bits) return std::nullopt;
+  return SubjectKey{ssh::KeyKind::rsa, bits};
+}
 
 std::size_t bits_of(ByteView modulus) {
   std::size_t bits = modulus.size() * 8;
@@ -28,40 +45,60 @@ bool allows(const SubjectKey& rule, const ssh::PublicKey& key) {
 
 }  // namespace
 
-Check check_max_validity(const Case& asked) {
+std::string SubjectKey::text() const {
+  switch (kind) {
+    case ssh::KeyKind::ed25519: return "ed25519";
+    case ssh::KeyKind::fido_ed25519: return "sk-ed25519";
+    case ssh::KeyKind::fido_ecdsa: return "sk-ecdsa";
+    case ssh::KeyKind::ecdsa: return "ecdsa-p256";
+    case ssh::KeyKind::ecdsa_p384: return "ecdsa-p384";
+    case ssh::KeyKind::ecdsa_p521: return "ecdsa-p521";
+    case ssh::KeyKind::rsa: return "rsa-" + std::to_string(least_bits);
+  }
+  return {};
+}
+
+Result<std::vector<SubjectKey>> read_subject_keys(Section& section, std::vector<SubjectKey> usual) {
+  if (!section.has("subject_keys")) return usual;
+  QUORATE_TRY(const std::vector<Item> items, read_list(section, "subject_keys", "one kind of key"));
+  std::vector<SubjectKey> keys;
+  for (const Item& item : items) {
+    const auto key = parse_subject_key(item.text);
+    if (!key) {
+      return section.expected(
+          "subject_keys", item,
+          "ed25519, sk-ed25519, sk-ecdsa, ecdsa-p256, ecdsa-p384, ecdsa-p521 or rsa-N with N from "
+          "2048 to 8192, not `" +
+              item.text + "`");
+    }
+    keys.push_back(*key);
+  }
+  return keys;
+}
+
+Check check_max_validity(const Case& asked, std::uint64_t end, std::uint64_t longest) {
   const Profile& profile = asked.profile;
-  const std::optional<x509::Validity> validity = validity_of(asked.facts.statement);
-  if (!validity) return std::nullopt;
-  const std::uint64_t longest =
-      profile.ssh ? profile.ssh->max_validity_s : profile.x509->max_validity_s;
   // Counted from the statement's not_before, so that a backdated start does not turn "24 h" into a
   // refusal.
   const std::uint64_t begin = asked.facts.statement.not_before;
-  const std::uint64_t end = validity->valid_before;
   if (end <= begin || end - begin <= longest) return std::nullopt;
-  return breach(asked, profile.ssh ? "ssh.max_validity" : "x509.max_validity",
-                Code::validity_not_allowed,
+  return breach(asked, profile.section + ".max_validity", Code::validity_not_allowed,
                 "profile " + profile.name + " allows at most " + format_duration(longest) +
                     "; this asks for " + format_duration(end - begin));
 }
 
-Check check_subject_key(const Case& asked) {
+Check check_subject_key(const Case& asked, ByteView blob, const std::vector<SubjectKey>& kinds) {
   const Profile& profile = asked.profile;
-  if (!profile.ssh && !profile.x509) return std::nullopt;
-  const statement::Statement& statement = asked.facts.statement;
-  const Result<ssh::PublicKey> key = ssh::PublicKey::parse(
-      profile.ssh ? std::get<statement::SshCertificate>(statement.body).subject
-                  : holder_of(statement)->key);
-  const auto& kinds = profile.ssh ? profile.ssh->subject_keys : profile.x509->subject_keys;
+  const Result<ssh::PublicKey> key = ssh::PublicKey::parse(blob);
   if (key && std::any_of(kinds.begin(), kinds.end(),
                          [&](const SubjectKey& rule) { return allows(rule, *key); })) {
     return std::nullopt;
   }
-  return breach(
-      asked, profile.ssh ? "ssh.subject_keys" : "x509.subject_keys", Code::key_not_allowed,
-      "the subject's key" +
-          (key ? " (" + std::string(ssh::type_name(key->kind())) + ")" : std::string()) +
-          " is not of a kind that profile " + profile.name + " allows: " + listed(texts_of(kinds)));
+  return breach(asked, profile.section + ".subject_keys", Code::key_not_allowed,
+                "the subject's key" +
+                    (key ? " (" + std::string(ssh::type_name(key->kind())) + ")" : std::string()) +
+                    " is not of a kind that profile " + profile.name +
+                    " allows: " + listed(texts_of(kinds)));
 }
 
 }  // namespace quorate::policy

@@ -1,42 +1,43 @@
 #include "node/policy/policy.h"
+#include "node/policy/profile.h"
 
 namespace quorate::policy {
 
 std::string initial_text() {
-  return "# What this node signs, for whom. What no profile allows is refused: until you add one, "
-         "this\n"
-         "# node signs nothing. Every operator writes their own file; `quorate-node policy check "
-         "DIR`\n"
-         "# says in words what it allows, and docs/reference/policy.md has every key.\n"
-         "version = 1\n"
-         "\n"
-         "# [[person]]                   # who is who, for this node\n"
-         "# name = \"alice\"\n"
-         "# keys = [\"ssh-ed25519 AAAA...\"]\n"
-         "#\n"
-         "# [[group]]\n"
-         "# name = \"engineers\"\n"
-         "# members = [\"alice\"]\n"
-         "#\n"
-         "# [[profile]]\n"
-         "# name = \"engineer-ssh\"\n"
-         "# root = \"ssh-users\"\n"
-         "# statement = \"ssh-user\"       # ssh-user, ssh-host, file, access, bundle, revocation, "
-         "krl,\n"
-         "#                              # apt, git, sums, rpm, minisign, nix, x509, crl, "
-         "issuing-ca\n"
-         "# requester = { groups = [\"engineers\"] }\n"
-         "# [profile.ssh]\n"
-         "# principals = [\"{person}\", \"deploy\"]\n"
-         "# max_validity = \"24h\"\n"
-         "#\n"
-         "# [[profile]]\n"
-         "# name = \"release-files\"\n"
-         "# root = \"files\"\n"
-         "# statement = \"file\"\n"
-         "# requester = { groups = [\"engineers\"] }\n"
-         "# [profile.file]\n"
-         "# namespaces = [\"file\", \"git\"]\n";
+  std::string kinds;
+  for (const std::string_view kind : kind_words()) kinds.append(" ").append(kind);
+  return R"(# This file says what this node signs, and for whom. The node refuses whatever no profile allows, so
+# it signs nothing until you add one. Every operator writes their own file.
+# `quorate-node policy check DIR` shows what it allows; docs/reference/policy.md lists every key.
+version = 1
+
+# [[person]]                   # the people whom this node knows
+# name = "alice"
+# keys = ["ssh-ed25519 AAAA..."]
+#
+# [[group]]
+# name = "engineers"
+# members = ["alice"]
+#
+# [[profile]]
+# name = "engineer-ssh"
+# root = "ssh-users"
+# statement = "ssh-user"
+#   # or another of:)" + kinds +
+         R"(
+# requester = { groups = ["engineers"] }
+# [profile.ssh]
+# principals = ["{person}", "deploy"]
+# max_validity = "24h"
+#
+# [[profile]]
+# name = "release-files"
+# root = "files"
+# statement = "file"
+# requester = { groups = ["engineers"] }
+# [profile.file]
+# namespaces = ["file", "git"]
+)";
 }
 
 }  // namespace quorate::policy

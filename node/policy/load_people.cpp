@@ -9,9 +9,6 @@
 
 namespace quorate::policy {
 
-using settings::Item;
-using settings::Section;
-
 namespace {
 
 constexpr std::string_view name_rule = "1 to 63 of a-z, 0-9 and -, not beginning with -";

@@ -1,13 +1,13 @@
+#include <algorithm>
 #include <array>
 
-#include "node/policy/load.h"
+#include "node/policy/sections.h"
 #include "proto/request/approval.h"
 #include "proto/request/request.h"
+#include "proto/statement/kinds.h"
 
 namespace quorate::policy {
 
-using settings::Item;
-using settings::Section;
 using statement::Kind;
 
 namespace {
@@ -74,59 +74,6 @@ Status read_approval(Section& section, Profile& profile, const Contents& content
   return section.finish();
 }
 
-// Each kind has its own section or none.
-struct Rules {
-  std::string_view section;
-  Status (*read)(Section&, Profile&);
-  std::vector<std::string_view> keys;
-};
-const std::array<Rules, 10>& all_rules() {
-  static const std::array<Rules, 10> rules = {
-      {{"ssh",
-        read_ssh,
-        {"principals", "max_validity", "subject_keys", "key_id", "extensions", "source_address",
-         "force_command", "chosen_serials"}},
-       {"x509",
-        read_x509,
-        {"usages", "dns", "wildcards", "ip", "email", "common_name", "organizations",
-         "max_validity", "subject_keys"}},
-       {"file", read_file, {"namespaces", "max_size"}},
-       {"access", read_access, {"audiences", "resources", "actions", "subject", "max_life"}},
-       {"apt", read_release, {"suites", "origins", "max_age", "max_validity"}},
-       {"git", read_release, {"tags", "final_after"}},
-       {"sums", read_release, {"files", "final_after"}},
-       {"rpm", read_release, {"packages", "architectures", "final_after"}},
-       {"minisign", read_release, {"comments", "max_size"}},
-       {"nix", read_release, {"paths", "final_after"}}}};
-  return rules;
-}
-
-std::string_view section_of(Kind kind) {
-  switch (kind) {
-    case Kind::ssh_user:
-    case Kind::ssh_user_chosen:
-    case Kind::ssh_host_chosen:
-    case Kind::ssh_host: return "ssh";
-    case Kind::file: return "file";
-    case Kind::access: return "access";
-    case Kind::apt:
-    case Kind::git:
-    case Kind::sums:
-    case Kind::rpm:
-    case Kind::minisign:
-    case Kind::nix: return word(kind);
-    case Kind::x509:
-    case Kind::issuing_ca: return "x509";
-    case Kind::crl:
-    case Kind::x509_root:
-    case Kind::openpgp_certificate:
-    case Kind::bundle:
-    case Kind::revocation:
-    case Kind::krl: break;
-  }
-  return {};
-}
-
 void note_lines(const Section& section, const std::string& prefix,
                 const std::vector<std::string_view>& keys, Profile& profile) {
   for (const std::string_view key : keys) {
@@ -135,25 +82,24 @@ void note_lines(const Section& section, const std::string& prefix,
 }
 
 Status read_rules(Section& file, Profile& profile) {
-  const std::string_view wanted = section_of(profile.kind);
   const std::string statement(word(profile.kind));
-  for (const Rules& rules : all_rules()) {
-    if (rules.section != wanted) {
-      if (file.has(rules.section)) {
-        return file.expected(rules.section,
+  for (const RuleSection& rules : rule_sections()) {
+    if (!rules.kinds.contains(profile.kind)) {
+      if (file.has(rules.name)) {
+        return file.expected(rules.name,
                              "no such section in a profile of the statement `" + statement + "`");
       }
       continue;
     }
-    if (!file.has(wanted)) {
+    profile.section = rules.name;
+    if (!file.has(rules.name)) {
       return file.wrong("a profile of the statement `" + statement + "` needs a section [profile." +
-                        std::string(wanted) + "]");
+                        profile.section + "]");
     }
-    QUORATE_TRY(Section section, file.section(wanted));
-    const std::string prefix = std::string(wanted) + ".";
-    profile.lines.emplace(wanted, section.line());
-    note_lines(section, prefix, rules.keys, profile);
-    QUORATE_CHECK(rules.read(section, profile));
+    QUORATE_TRY(Section section, file.section(rules.name));
+    profile.lines.emplace(rules.name, section.line());
+    note_lines(section, profile.section + ".", rules.keys, profile);
+    QUORATE_TRY(profile.rules, rules.read(section, profile));
   }
   return Done{};
 }
@@ -183,14 +129,10 @@ Status read_head(Section& section, Profile& profile, const Contents& contents) {
   }
   QUORATE_TRY(profile.root, read_name(section, "root"));
   QUORATE_TRY(const std::string kind, section.text("statement"));
-  const std::optional<Kind> known = kind_of(kind);
-  if (!known) {
-    return section.expected_word(
-        "statement", kind,
-        {"ssh-user", "ssh-host", "file", "access", "bundle", "revocation", "krl", "apt", "git",
-         "sums", "rpm", "minisign", "nix", "x509", "crl", "issuing-ca"});
-  }
-  profile.kind = *known;
+  const auto* known = std::ranges::find(statement::kinds, kind, &statement::KindInfo::name);
+  if (kind.empty() || known == statement::kinds.end())
+    return section.expected_word("statement", kind, kind_words());
+  profile.kind = known->kind;
   QUORATE_CHECK(check_root(section, profile, contents));
   profile.life_s = longest_life.seconds;
   if (section.has("life")) {
@@ -201,7 +143,51 @@ Status read_head(Section& section, Profile& profile, const Contents& contents) {
   return Done{};
 }
 
+Result<std::optional<Rate>> read_rate(Section& section, std::string_view key) {
+  if (!section.has(key)) return std::optional<Rate>();
+  QUORATE_TRY(const settings::Rate rate, section.rate(key));
+  if (rate.count > Rate::most_count || rate.seconds > Rate::longest_s) {
+    return section.expected(key, "at most 1000000 in at most 31d");
+  }
+  return std::optional<Rate>(Rate{rate.count, rate.seconds});
+}
+
+Status read_limits(Section& section, Profile& profile) {
+  QUORATE_TRY(profile.per_requester, read_rate(section, "per_requester"));
+  QUORATE_TRY(profile.per_profile, read_rate(section, "per_profile"));
+  if (section.has("hours")) {
+    QUORATE_TRY(const std::vector<Item> items, read_list(section, "hours", "one window"));
+    for (const Item& item : items) {
+      const Result<WeeklyHours> hours = WeeklyHours::parse(item.text);
+      if (!hours) return section.expected("hours", item, hours.error().message);
+      profile.hours.push_back(*hours);
+    }
+  }
+  return section.finish();
+}
+
 }  // namespace
+
+Result<Template> parse_template(Section& section, std::string_view key, const Item& item) {
+  if (item.text == "*") {
+    return section.expected(key, item, "an exact text; `*` stands for no others here");
+  }
+  const std::optional<Template> parsed = Template::parse(item.text);
+  if (item.text.empty() || !is_printable(item.text) || !parsed) {
+    return section.expected(key, item,
+                            "a printable text, with no places but {person}, {oidc.sub}, "
+                            "{oidc.email} and {oidc.email.local}" +
+                                (is_printable(item.text) ? ", not `" + item.text + "`" : ""));
+  }
+  return *parsed;
+}
+
+Result<std::optional<Template>> read_template(Section& section, std::string_view key) {
+  QUORATE_TRY(const std::optional<std::string> text, section.text_if_present(key));
+  if (!text) return std::optional<Template>();
+  QUORATE_TRY(Template parsed, parse_template(section, key, {*text, section.line_of(key)}));
+  return std::optional<Template>(std::move(parsed));
+}
 
 Status read_profile(Section& section, Contents& contents) {
   Profile profile{};

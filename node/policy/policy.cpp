@@ -1,16 +1,13 @@
 #include "node/policy/policy.h"
 
-#include <array>
-
 #include <sodium.h>
 
 #include "node/policy/load.h"
 #include "node/policy/rules.h"
 #include "node/policy/selection.h"
+#include "proto/statement/kinds.h"
 
 namespace quorate::policy {
-
-using settings::Section;
 
 namespace {
 
@@ -24,12 +21,18 @@ Status read_each(Section& file, std::string_view key, ReadSection read, Contents
 
 // In the order of docs/reference/protocol.md: the first that fails is the answer, so that two nodes with one
 // policy refuse alike.
-constexpr std::array checks = {
-    check_life,        check_evidence, check_principals, check_max_validity, check_access_life,
-    check_subject_key, check_options,  check_usages,     check_namespace,    check_limits,
-    check_hours,       check_key_id,   check_serial,     check_size,         check_access,
-    check_release,     check_final,    check_fresh_list, check_names,        check_ca_scope,
-    check_x509_subject};
+Check first_breach(const Case& asked) {
+  const Rules* rules = asked.profile.rules.get();
+  Check wrong = check_life(asked);
+  if (!wrong) wrong = check_evidence(asked);
+  if (!wrong && rules != nullptr) wrong = rules->check_before_limits(asked);
+  if (!wrong) wrong = check_limits(asked);
+  if (!wrong) wrong = check_hours(asked);
+  if (!wrong && rules != nullptr) wrong = rules->check_after_limits(asked);
+  if (!wrong) wrong = check_fresh_list(asked);
+  if (!wrong && rules != nullptr) wrong = rules->check_last(asked);
+  return wrong;
+}
 
 std::string place(const Contents& contents, std::size_t line, const std::string& key) {
   if (line == 0) return contents.file + ": no profile";
@@ -92,18 +95,15 @@ Decision Policy::judge(const Facts& facts, const Limits& limits) const {
   decision.profile = profile.hash;
   decision.profile_name = profile.name;
   const Case asked{*contents_, profile, facts, limits};
-  for (const auto& check : checks) {
-    if (const Check wrong = check(asked)) {
-      decision.status = tl::unexpected(wrong->error);
-      decision.rule = place(*contents_, wrong->line, wrong->key);
-      return decision;
-    }
+  Check wrong = first_breach(asked);
+  if (!wrong) {
+    Approvals approvals = check_approvals(asked);
+    decision.approvals = std::move(approvals.counted);
+    wrong = std::move(approvals.lacking);
   }
-  Approvals approvals = check_approvals(asked);
-  decision.approvals = std::move(approvals.counted);
-  if (approvals.lacking) {
-    decision.status = tl::unexpected(approvals.lacking->error);
-    decision.rule = place(*contents_, approvals.lacking->line, approvals.lacking->key);
+  if (wrong) {
+    decision.status = tl::unexpected(wrong->error);
+    decision.rule = place(*contents_, wrong->line, wrong->key);
     return decision;
   }
   decision.charges = charges(asked);
@@ -128,7 +128,7 @@ std::vector<AccessProfile> Policy::access_profiles() const {
 std::vector<std::string> Policy::certificate_profiles() const {
   std::vector<std::string> out;
   for (const Profile& profile : contents_->profiles) {
-    if (profile.ssh || profile.x509) out.push_back(canonical_json(profile));
+    if (info_of(profile.kind).is_certificate) out.push_back(canonical_json(profile));
   }
   return out;
 }

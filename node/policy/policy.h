@@ -103,7 +103,7 @@ class Policy final : public request::People {
   // SHA-256 of the text: a stored approval stands under this very file only. Zeros for none().
   const record::Hash& file_hash() const;
 
-  // What the file says, for words.h.
+  // What the file says, for format.h.
   const Contents& contents() const { return *contents_; }
 
  private:

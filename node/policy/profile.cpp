@@ -1,94 +1,22 @@
 #include "node/policy/profile.h"
 
 #include <algorithm>
-#include <array>
 
 #include <nlohmann/json.hpp>
 
 #include "node/policy/rules.h"
 #include "proto/statement/canonical_json.h"
+#include "proto/statement/kinds.h"
 
 namespace quorate::policy {
 
 using nlohmann::json;
-using statement::Kind;
 
 namespace {
-
-constexpr std::array kinds = {Kind::ssh_user, Kind::ssh_host,   Kind::file, Kind::access,
-                              Kind::bundle,   Kind::revocation, Kind::krl,  Kind::apt,
-                              Kind::git,      Kind::sums,       Kind::rpm,  Kind::minisign,
-                              Kind::nix,      Kind::x509,       Kind::crl,  Kind::issuing_ca};
-
-template <typename Named>
-const Named* find_named(const std::vector<Named>& all, const std::string& name) {
-  const auto found =
-      std::find_if(all.begin(), all.end(), [&](const Named& one) { return one.name == name; });
-  return found == all.end() ? nullptr : &*found;
-}
 
 json json_of(const std::optional<Rate>& rate) {
   if (!rate) return nullptr;
   return {{"count", rate->count}, {"seconds", rate->seconds}};
-}
-
-json json_of(const SshRules& rules) {
-  json within = json::array();
-  for (const NamedNetwork& network : rules.source_within) within.push_back(network.text);
-  std::string command = rules.force_command.command;
-  if (rules.force_command.rule != ForceCommand::Rule::exact) {
-    command = rules.force_command.rule == ForceCommand::Rule::allowed ? "allowed" : "forbidden";
-  }
-  json out = {{"extensions", texts_of(rules.extensions)},
-              {"force_command", command},
-              {"key_id", rules.key_id ? json(rules.key_id->text()) : json(nullptr)},
-              {"max_validity", rules.max_validity_s},
-              {"principals", texts_of(rules.principals)},
-              {"source_address", {{"required", rules.source_address_required}, {"within", within}}},
-              {"subject_keys", texts_of(rules.subject_keys)}};
-  // Only where it is there: nodes that do not know the key have the same hash for the same profile.
-  if (!rules.critical_options.empty()) out["critical_options"] = texts_of(rules.critical_options);
-  if (rules.allows_chosen_serials) out["chosen_serials"] = true;
-  return out;
-}
-
-json json_of(const X509Rules& rules) {
-  json usages = json::array();
-  if (has_server(rules.usages)) usages.push_back("server");
-  if (has_client(rules.usages)) usages.push_back("client");
-  json networks = json::array();
-  for (const x509::Base& network : rules.ip) networks.push_back(x509::text(network));
-  return {{"common_name", rules.common_name ? json(rules.common_name->text()) : json(nullptr)},
-          {"dns", texts_of(rules.dns)},
-          {"email", texts_of(rules.email)},
-          {"ip", networks},
-          {"max_validity", rules.max_validity_s},
-          {"organizations", texts_of(rules.organizations)},
-          {"subject_keys", texts_of(rules.subject_keys)},
-          {"usages", usages},
-          {"wildcards", rules.allows_wildcards}};
-}
-
-json json_of(const FileRules& rules) {
-  return {{"max_size", rules.max_size ? json(*rules.max_size) : json(nullptr)},
-          {"namespaces", rules.namespaces}};
-}
-
-json json_of(const AccessRules& rules) {
-  return {{"actions", rules.actions},
-          {"audiences", rules.audiences},
-          {"max_life", rules.max_life_s},
-          {"resources", rules.resources},
-          {"subject", rules.subject.text()}};
-}
-
-json json_of(const ReleaseRules& rules) {
-  json out = rules.lists;
-  if (rules.max_age_s) out["max_age"] = *rules.max_age_s;
-  if (rules.max_validity_s) out["max_validity"] = *rules.max_validity_s;
-  if (rules.max_size) out["max_size"] = *rules.max_size;
-  if (rules.final_after_s) out["final_after"] = *rules.final_after_s;
-  return out;
 }
 
 json json_of(const ClaimRule& rule) {
@@ -133,59 +61,14 @@ std::string_view name(Evidence evidence) {
   return {};
 }
 
-std::string text(const SubjectKey& key) {
-  switch (key.kind) {
-    case ssh::KeyKind::ed25519: return "ed25519";
-    case ssh::KeyKind::fido_ed25519: return "sk-ed25519";
-    case ssh::KeyKind::fido_ecdsa: return "sk-ecdsa";
-    case ssh::KeyKind::ecdsa: return "ecdsa-p256";
-    case ssh::KeyKind::ecdsa_p384: return "ecdsa-p384";
-    case ssh::KeyKind::ecdsa_p521: return "ecdsa-p521";
-    case ssh::KeyKind::rsa: return "rsa-" + std::to_string(key.least_bits);
+std::string_view word(statement::Kind kind) { return info_of(kind).name; }
+
+std::vector<std::string_view> kind_words() {
+  std::vector<std::string_view> words;
+  for (const statement::KindInfo& info : statement::kinds) {
+    if (!info.name.empty()) words.push_back(info.name);
   }
-  return {};
-}
-
-std::string OptionRule::text() const { return value ? name + "=" + value->text() : name; }
-
-bool OptionRule::allows(const ssh::Option& asked, const Identity& identity) const {
-  if (asked.name != name || asked.value.empty() == value.has_value()) return false;
-  if (!value || value->text() == "*") return true;
-  const Result<std::string> filled = value->fill(identity);
-  return filled && *filled == asked.value;
-}
-
-std::string_view word(Kind kind) {
-  switch (kind) {
-    case Kind::ssh_user:
-    case Kind::ssh_user_chosen: return "ssh-user";
-    case Kind::ssh_host:
-    case Kind::ssh_host_chosen: return "ssh-host";
-    case Kind::file: return "file";
-    case Kind::access: return "access";
-    case Kind::bundle: return "bundle";
-    case Kind::revocation: return "revocation";
-    case Kind::krl: return "krl";
-    case Kind::apt:
-    case Kind::git:
-    case Kind::sums:
-    case Kind::rpm:
-    case Kind::minisign:
-    case Kind::nix: return statement::purpose(kind);
-    case Kind::x509: return "x509";
-    case Kind::crl: return "crl";
-    case Kind::issuing_ca: return "issuing-ca";
-    case Kind::x509_root:
-    case Kind::openpgp_certificate: break;  // administrators ask for it, under no profile
-  }
-  return {};
-}
-
-std::optional<Kind> kind_of(std::string_view wanted) {
-  for (const Kind kind : kinds) {
-    if (word(kind) == wanted) return kind;
-  }
-  return std::nullopt;
+  return words;
 }
 
 std::size_t Profile::line_of(const std::string& key) const {
@@ -202,7 +85,8 @@ const Group* Contents::group(const std::string& wanted) const {
   return found == group_places.end() ? nullptr : &groups[found->second];
 }
 const oidc::Issuer* Contents::issuer(const std::string& wanted) const {
-  return find_named(issuers, wanted);
+  const auto found = std::ranges::find(issuers, wanted, &oidc::Issuer::name);
+  return found == issuers.end() ? nullptr : &*found;
 }
 
 bool Contents::names_people(const std::string& issuer_name) const {
@@ -225,11 +109,7 @@ std::string canonical_json(const Profile& profile) {
               {"needs_fresh_list", profile.needs_fresh_list},
               {"requester", {{"evidence", name(profile.evidence)}, {"groups", profile.groups}}},
               {"statement", word(profile.kind)}};
-  if (profile.ssh) out["ssh"] = json_of(*profile.ssh);
-  if (profile.x509) out["x509"] = json_of(*profile.x509);
-  if (profile.file) out["file"] = json_of(*profile.file);
-  if (profile.access) out["access"] = json_of(*profile.access);
-  if (profile.release) out[std::string(word(profile.kind))] = json_of(*profile.release);
+  if (profile.rules) out[profile.section] = profile.rules->to_json();
   return statement::canonical(out);
 }
 

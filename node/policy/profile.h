@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -15,7 +16,6 @@
 #include "node/policy/limits.h"
 #include "proto/oidc/issuer.h"
 #include "proto/record/veil.h"
-#include "proto/ssh/network.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/statement/statement.h"
 #include "proto/subject/template.h"
@@ -80,91 +80,7 @@ constexpr bool takes_token(Evidence evidence) {
 }
 constexpr bool takes_key(Evidence evidence) { return evidence != Evidence::oidc; }
 
-// `ed25519`, `sk-ed25519`, `sk-ecdsa`, `ecdsa-p256`, `ecdsa-p384`, `ecdsa-p521`, `rsa-N`.
-struct SubjectKey {
-  ssh::KeyKind kind;
-  std::uint32_t least_bits = 0;  // RSA
-
-  friend bool operator==(const SubjectKey&, const SubjectKey&) = default;
-};
-std::string text(const SubjectKey& key);
-
-// A certificate's option that may be asked for: `permit-pty`, `login@github.com={person}`.
-struct OptionRule {
-  std::string name;
-  std::optional<Template> value;  // none: a flag; `*`: any
-
-  std::string text() const;
-  // Whether `asked` is that option for this requester.
-  bool allows(const ssh::Option& asked, const Identity& identity) const;
-};
-
-// A network with the text it was read from, or of a single address the network that it is.
-struct NamedNetwork {
-  std::string text;
-  ssh::Network network;
-};
-
-struct ForceCommand {
-  enum class Rule { forbidden, allowed, exact } rule = Rule::forbidden;
-  std::string command;  // exact
-};
-
-struct SshRules {
-  std::vector<Template> principals;
-  std::uint64_t max_validity_s;
-  std::vector<SubjectKey> subject_keys;
-  std::optional<Template> key_id;  // none: anything printable
-  std::vector<OptionRule> extensions;
-  std::vector<OptionRule> critical_options;  // beside those with rules of their own
-  bool source_address_required = false;
-  std::vector<NamedNetwork> source_within;  // empty: any network
-  ForceCommand force_command;
-  bool allows_chosen_serials = false;
-};
-
-// Of `x509` and `issuing-ca`. In the second, `dns` and `ip` are the widest scope.
-struct X509Rules {
-  x509::Usages usages = x509::Usages::server;
-  std::vector<Template> dns;
-  bool allows_wildcards = false;
-  std::vector<x509::Base> ip;
-  std::vector<Template> email;
-  std::optional<Template> common_name;  // none: empty, or of a server alone one of its hosts
-  std::vector<Template> organizations;
-  std::uint64_t max_validity_s = 0;
-  std::vector<SubjectKey> subject_keys;
-
-  bool allows(x509::Usages asked) const { return usages == x509::Usages::both || usages == asked; }
-};
-
-struct FileRules {
-  std::vector<std::string> namespaces;
-  std::optional<std::uint64_t> max_size;
-};
-
-struct AccessRules {
-  std::vector<std::string> audiences;
-  std::vector<std::string> resources;  // one that ends with "/*" stands for a whole last segment
-  std::vector<std::string> actions;
-  Template subject;
-  std::uint64_t max_life_s;
-};
-
-// The section of apt, git, sums, rpm, minisign or nix. What a kind does not have is empty.
-struct ReleaseRules {
-  // By their keys: `suites`, `origins`, `tags`, ... One that is absent allows all.
-  std::map<std::string, std::vector<std::string>> lists;
-  std::optional<std::uint64_t> max_age_s;
-  std::optional<std::uint64_t> max_validity_s;
-  std::optional<std::uint64_t> max_size;
-  std::optional<std::uint64_t> final_after_s;  // none: never
-
-  // Whether the list has patterns, not exact names.
-  static bool has_patterns(std::string_view key) {
-    return key != "suites" && key != "origins" && key != "architectures";
-  }
-};
+class Rules;  // rules.h
 
 struct ApprovalRule {
   std::uint64_t count;
@@ -182,11 +98,8 @@ struct Profile {
   bool needs_fresh_list;
   std::vector<std::string> groups;  // of requesters
   Evidence evidence;
-  std::optional<SshRules> ssh;
-  std::optional<FileRules> file;
-  std::optional<AccessRules> access;
-  std::optional<ReleaseRules> release;
-  std::optional<X509Rules> x509;
+  std::string section;  // the name of the section that its kind has: "ssh"; empty for none
+  std::shared_ptr<const Rules> rules;  // what that section says; null for none
   std::vector<ApprovalRule> approvals;
   std::optional<Rate> per_requester;
   std::optional<Rate> per_profile;
@@ -222,7 +135,8 @@ struct Contents {
 
 // `ssh-user`, `file`, ...: as a profile's `statement` names the kind.
 std::string_view word(statement::Kind kind);
-std::optional<statement::Kind> kind_of(std::string_view word);
+// All of those words.
+std::vector<std::string_view> kind_words();
 
 // The profile as others must have it, too: every key but `root`, defaults filled in. Its SHA-256 is
 // the profile's hash.

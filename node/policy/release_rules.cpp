@@ -1,28 +1,120 @@
-// What a profile says of releases.
+// [profile.apt], .git, .sums, .rpm, .minisign and .nix: the rules for releases.
 
-#include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "node/policy/pattern.h"
-#include "node/policy/rules.h"
+#include "node/policy/sections.h"
 #include "proto/release/apt.h"
-#include "proto/release/git_tag.h"
 #include "proto/release/rpm.h"
-#include "proto/release/sums.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/release.h"
 
 namespace quorate::policy {
 
+using nlohmann::json;
+
 namespace {
 
+// The section of apt, git, sums, rpm, minisign or nix. What a kind does not have is empty.
+struct ReleaseRules final : Rules {
+  // By their keys: `suites`, `origins`, `tags`, ... One that is absent allows all.
+  std::map<std::string, std::vector<std::string>> lists;
+  std::optional<std::uint64_t> max_age_s;
+  std::optional<std::uint64_t> max_validity_s;
+  std::optional<std::uint64_t> max_size;
+  std::optional<std::uint64_t> final_after_s;  // none: never
+
+  // Whether the list has patterns, not exact names.
+  static bool has_patterns(std::string_view key) {
+    return key != "suites" && key != "origins" && key != "architectures";
+  }
+
+  json to_json() const override;
+  std::string describe(const Profile& profile) const override;
+  Check check_after_limits(const Case& asked) const override;
+};
+
+constexpr Longest longest_for_releases{std::uint64_t{3660} * 86'400, "3660d"};
+
+Status read_names(Section& section, const std::string& key, ReleaseRules& rules) {
+  QUORATE_TRY(const auto items, read_list(section, key, "one name"));
+  for (const Item& item : items) {
+    if (item.text.empty() || item.text.size() > 255 || !is_printable(item.text))
+      return section.expected(key, item, "1 to 255 characters of printable ASCII");
+    if (!ReleaseRules::has_patterns(key) && item.text.find('*') != std::string::npos)
+      return section.expected(key, item, "exact names: this list has no patterns");
+    if (key == "paths" && item.text.find('/') != std::string::npos)
+      return section.expected(key, item, "the name behind a store path's hash, like \"hello-*\"");
+    if (key == "tags" && item.text.starts_with("refs/tags/"))
+      return section.expected(key, item, "names without refs/tags/");
+    rules.lists[key].push_back(item.text);
+  }
+  return Done{};
+}
+
+Status read_apt(Section& section, ReleaseRules& rules) {
+  QUORATE_CHECK(read_names(section, "suites", rules));
+  if (section.has("origins")) QUORATE_CHECK(read_names(section, "origins", rules));
+  rules.max_age_s = 86'400;
+  if (section.has("max_age")) {
+    QUORATE_TRY(rules.max_age_s, read_duration(section, "max_age", longest_for_releases));
+  }
+  if (section.has("max_validity")) {
+    QUORATE_TRY(rules.max_validity_s, read_duration(section, "max_validity", longest_for_releases));
+  }
+  return Done{};
+}
+
+Status read_final_after(Section& section, statement::Kind kind, ReleaseRules& rules) {
+  if (!section.has("final_after")) {
+    // An hour for a pipeline that runs twice. Many names of files hold no version.
+    if (kind != statement::Kind::sums) rules.final_after_s = 3600;
+    return Done{};
+  }
+  const std::string text = section.text("final_after").value_or("");
+  if (text == "never") return Done{};
+  const auto seconds = text == "0s" ? Result<std::uint64_t>(0U)
+                                    : read_duration(section, "final_after", longest_for_releases);
+  if (!seconds)
+    return section.expected("final_after", R"(a duration from "0s" to "3660d", or "never")");
+  rules.final_after_s = *seconds;
+  return Done{};
+}
+
+json ReleaseRules::to_json() const {
+  json out = lists;
+  if (max_age_s) out["max_age"] = *max_age_s;
+  if (max_validity_s) out["max_validity"] = *max_validity_s;
+  if (max_size) out["max_size"] = *max_size;
+  if (final_after_s) out["final_after"] = *final_after_s;
+  return out;
+}
+
+std::string ReleaseRules::describe(const Profile& profile) const {
+  std::string out;
+  for (const auto& [key, names] : lists) out += entry(key, listed(names));
+  if (max_age_s) out += entry("Date", "at most " + format_duration(*max_age_s) + " old");
+  if (max_validity_s)
+    out += entry("Valid-Until", "at most " + format_duration(*max_validity_s) + " after it");
+  if (max_size)
+    out += entry("size", "at most " + std::to_string(*max_size) + " bytes, as the requester says");
+  if (!has_names(profile.kind)) return out;
+  if (!final_after_s)
+    return out + entry("final", "never: a name that is out can get other content");
+  return out + entry("final", format_duration(*final_after_s) +
+                                  " after a name's first approval; for t of n nodes that holds "
+                                  "while fewer than 2t - n are corrupt or new");
+}
+
 Breach not_released(const Case& asked, const std::string& key, const std::string& why) {
-  return breach(asked, std::string(word(asked.profile.kind)) + "." + key, Code::field_not_allowed,
+  return breach(asked, asked.profile.section + "." + key, Code::field_not_allowed,
                 key + ": " + why);
 }
 
-Check check_listed(const Case& asked, const std::string& key, const std::string& name) {
-  const auto list = asked.profile.release->lists.find(key);
-  if (list == asked.profile.release->lists.end()) return std::nullopt;
+Check check_listed(const Case& asked, const ReleaseRules& rules, const std::string& key,
+                   const std::string& name) {
+  const auto list = rules.lists.find(key);
+  if (list == rules.lists.end()) return std::nullopt;
   for (const std::string& allowed : list->second) {
     if (ReleaseRules::has_patterns(key) ? fits_pattern(name, allowed, "/ ") : name == allowed)
       return std::nullopt;
@@ -32,12 +124,12 @@ Check check_listed(const Case& asked, const std::string& key, const std::string&
                           listed(list->second));
 }
 
-Check check_apt(const Case& asked, const release::AptRelease& apt) {
-  const ReleaseRules& rules = *asked.profile.release;
+Check check_apt(const Case& asked, const ReleaseRules& rules, const release::AptRelease& apt) {
   for (const std::string& suite : apt.suites) {
-    if (Check wrong = check_listed(asked, "suites", suite)) return wrong;
+    if (Check wrong = check_listed(asked, rules, "suites", suite)) return wrong;
   }
-  if (Check wrong = check_listed(asked, "origins", apt.field("Origin").value_or(""))) return wrong;
+  if (Check wrong = check_listed(asked, rules, "origins", apt.field("Origin").value_or("")))
+    return wrong;
   if (asked.facts.statement.not_before - apt.date > *rules.max_age_s) {
     return not_released(asked, "max_age",
                         "Date is more than " + format_duration(*rules.max_age_s) +
@@ -54,44 +146,43 @@ Check check_apt(const Case& asked, const release::AptRelease& apt) {
 
 std::string how_to_replace(const Case& asked) {
   for (const Profile& other : asked.contents.profiles) {
-    if (other.root == asked.profile.root && other.release && !other.release->final_after_s)
+    const auto* rules = dynamic_cast<const ReleaseRules*>(other.rules.get());
+    if (other.root == asked.profile.root && rules != nullptr && !rules->final_after_s)
       return "profile " + other.name + " can replace it";
   }
   return "only a profile with final_after = \"never\" could replace it";
 }
 
-}  // namespace
-
-Check check_release(const Case& asked) {
-  if (!asked.profile.release) return std::nullopt;
+Check check_release(const Case& asked, const ReleaseRules& rules) {
   const statement::Statement& statement = asked.facts.statement;
   if (const auto* info = std::get_if<nix::PathInfo>(&statement.body))
-    return check_listed(asked, "paths", info->name());
+    return check_listed(asked, rules, "paths", info->name());
   if (const auto* file = std::get_if<minisign::File>(&statement.body)) {
-    const std::uint64_t most = asked.profile.release->max_size.value_or(UINT64_MAX);
+    const std::uint64_t most = rules.max_size.value_or(UINT64_MAX);
     if (file->size > most)
       return not_released(asked, "max_size",
                           "the file has more than " + std::to_string(most) + " bytes");
-    return check_listed(asked, "comments", file->comment);
+    return check_listed(asked, rules, "comments", file->comment);
   }
   const std::string_view text = release_text(statement);
-  if (statement.kind == statement::Kind::apt) return check_apt(asked, *release::parse_apt(text));
+  if (statement.kind == statement::Kind::apt)
+    return check_apt(asked, rules, *release::parse_apt(text));
   if (statement.kind == statement::Kind::rpm) {
     const release::RpmHeader header = *release::parse_rpm_header(bytes_of(text));
-    if (Check wrong = check_listed(asked, "packages", header.name)) return wrong;
-    return check_listed(asked, "architectures", header.architecture);
+    if (Check wrong = check_listed(asked, rules, "packages", header.name)) return wrong;
+    return check_listed(asked, rules, "architectures", header.architecture);
   }
   for (const auto& [name, content] : released_names(statement)) {
-    if (Check wrong =
-            check_listed(asked, statement.kind == statement::Kind::git ? "tags" : "files", name))
+    if (Check wrong = check_listed(asked, rules,
+                                   statement.kind == statement::Kind::git ? "tags" : "files", name))
       return wrong;
   }
   return std::nullopt;
 }
 
-Check check_final(const Case& asked) {
-  const auto& rules = asked.profile.release;
-  if (!rules || !rules->final_after_s || !asked.facts.released) return std::nullopt;
+Check ReleaseRules::check_after_limits(const Case& asked) const {
+  if (Check wrong = check_release(asked, *this)) return wrong;
+  if (!final_after_s || !asked.facts.released) return std::nullopt;
   for (const auto& [name, content] : released_names(asked.facts.statement)) {
     const auto found = asked.facts.released(name);
     if (!found) return Breach{found.error(), "final_after", asked.profile.line};
@@ -99,13 +190,37 @@ Check check_final(const Case& asked) {
     if (!before || before->content == content) continue;
     // A clock that was set back opens nothing again.
     const std::uint64_t now_s = asked.facts.now_s;
-    if (now_s >= before->since_s && now_s - before->since_s < *rules->final_after_s) continue;
+    if (now_s >= before->since_s && now_s - before->since_s < *final_after_s) continue;
     return not_released(asked, "final_after",
                         name + " was first approved on " + statement::utc(before->since_s) +
                             " and takes no other content: release a new version; " +
                             how_to_replace(asked));
   }
   return std::nullopt;
+}
+
+}  // namespace
+
+Result<RulesPointer> read_release(Section& section, const Profile& profile) {
+  using statement::Kind;
+  ReleaseRules rules;
+  if (profile.kind == Kind::apt) QUORATE_CHECK(read_apt(section, rules));
+  if (profile.kind == Kind::git) QUORATE_CHECK(read_names(section, "tags", rules));
+  if (profile.kind == Kind::sums) QUORATE_CHECK(read_names(section, "files", rules));
+  if (profile.kind == Kind::nix) QUORATE_CHECK(read_names(section, "paths", rules));
+  if (profile.kind == Kind::rpm) {
+    QUORATE_CHECK(read_names(section, "packages", rules));
+    if (section.has("architectures")) QUORATE_CHECK(read_names(section, "architectures", rules));
+  }
+  if (profile.kind == Kind::minisign) {
+    QUORATE_CHECK(read_names(section, "comments", rules));
+    if (section.has("max_size")) {
+      QUORATE_TRY(rules.max_size, section.size_bytes("max_size"));
+    }
+  }
+  if (has_names(profile.kind)) QUORATE_CHECK(read_final_after(section, profile.kind, rules));
+  QUORATE_CHECK(section.finish());
+  return std::make_shared<ReleaseRules>(std::move(rules));
 }
 
 }  // namespace quorate::policy

@@ -82,12 +82,6 @@ std::string listed(const std::vector<std::string>& texts) {
   return out.empty() ? "none" : out;
 }
 
-std::vector<std::string> texts_of(const std::vector<OptionRule>& options) {
-  std::vector<std::string> texts;
-  for (const OptionRule& option : options) texts.push_back(option.text());
-  return texts;
-}
-
 std::string format_duration(std::uint64_t seconds) {
   if (seconds != 0 && seconds % 86'400 == 0) return std::to_string(seconds / 86'400) + " d";
   if (seconds != 0 && seconds % 3600 == 0) return std::to_string(seconds / 3600) + " h";
@@ -212,20 +206,6 @@ Check check_fresh_list(const Case& asked) {
                 "profile " + asked.profile.name +
                     " needs a fresh revocation list, and the newest one that this node holds is "
                     "past its next update; bring it a newer one");
-}
-
-std::vector<std::string> texts_of(const std::vector<Template>& templates) {
-  std::vector<std::string> texts;
-  texts.reserve(templates.size());
-  for (const Template& one : templates) texts.push_back(one.text());
-  return texts;
-}
-
-std::vector<std::string> texts_of(const std::vector<SubjectKey>& keys) {
-  std::vector<std::string> texts;
-  texts.reserve(keys.size());
-  for (const SubjectKey& key : keys) texts.push_back(text(key));
-  return texts;
 }
 
 }  // namespace quorate::policy

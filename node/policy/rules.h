@@ -6,10 +6,14 @@
 #include <string>
 #include <vector>
 
+#include <nlohmann/json_fwd.hpp>
+
 #include "node/policy/policy.h"
 #include "node/policy/profile.h"
 
 namespace quorate::policy {
+
+struct TemplateCheck;  // load.h
 
 // What a rule looks at.
 struct Case {
@@ -27,14 +31,42 @@ struct Breach {
 };
 using Check = std::optional<Breach>;
 
+// What a profile says in the section of its kind, such as [profile.ssh]. sections.h lists them.
+class Rules {
+ public:
+  virtual ~Rules() = default;
+
+  // Part of the profile's hash: a new key may appear only where a profile sets it.
+  virtual nlohmann::json to_json() const = 0;
+  // For `quorate-node policy check`: lines that entry() made.
+  virtual std::string describe(const Profile& profile) const = 0;
+  // What the profile allows that its author may not have meant.
+  virtual std::optional<std::string> warning(const Profile& /*profile*/) const { return {}; }
+  // Passes each of its templates to `check`.
+  virtual Status check_templates(const TemplateCheck& /*check*/) const { return Done{}; }
+
+  // The statement is of the profile's kind. The protocol fixes the order of refusals, and the rules
+  // that all profiles have stand between these three: Policy::judge().
+  virtual Check check_before_limits(const Case& /*asked*/) const { return {}; }  // 302 to 306
+  virtual Check check_after_limits(const Case& /*asked*/) const { return {}; }   // 309, 310
+  virtual Check check_last(const Case& /*asked*/) const { return {}; }           // 311
+};
+
+// False only of an X.509 profile for other usages. Profile selection asks this.
+bool allows_usages(const Profile& profile, x509::Usages usages);
+
 Breach breach(const Case& asked, const std::string& key, Code code, std::string reason);
 // "alice, deploy"; "none" where there is nothing.
 std::string listed(const std::vector<std::string>& texts);
-std::vector<std::string> texts_of(const std::vector<OptionRule>& options);
-std::vector<std::string> texts_of(const std::vector<Template>& templates);
-std::vector<std::string> texts_of(const std::vector<SubjectKey>& keys);
-// What the name of a principal is made of.
-bool is_in_principals(char c);
+template <typename T>
+std::vector<std::string> texts_of(const std::vector<T>& all) {
+  std::vector<std::string> texts;
+  texts.reserve(all.size());
+  for (const T& one : all) texts.push_back(one.text());
+  return texts;
+}
+// One line of a profile's description, in two columns.
+std::string entry(const std::string& what, const std::string& text);
 // "8 h", "90 s": as a person says it.
 std::string format_duration(std::uint64_t seconds);
 
@@ -53,28 +85,6 @@ Check check_evidence(const Case& asked);    // 200, 205
 Check check_limits(const Case& asked);      // 307
 Check check_hours(const Case& asked);       // 308
 Check check_fresh_list(const Case& asked);  // 310
-// certificate_rules.cpp
-Check check_max_validity(const Case& asked);  // 303
-Check check_subject_key(const Case& asked);   // 304
-// x509_rules.cpp
-Check check_usages(const Case& asked);        // 305
-Check check_names(const Case& asked);         // 311
-Check check_ca_scope(const Case& asked);      // 311
-Check check_x509_subject(const Case& asked);  // 311
-// ssh_rules.cpp
-Check check_principals(const Case& asked);  // 302
-Check check_options(const Case& asked);     // 305
-Check check_key_id(const Case& asked);      // 309
-Check check_serial(const Case& asked);      // 310
-// content_rules.cpp
-Check check_access_life(const Case& asked);  // 303
-Check check_namespace(const Case& asked);    // 306
-Check check_size(const Case& asked);         // 310
-Check check_access(const Case& asked);       // 310
-
-// release_rules.cpp
-Check check_release(const Case& asked);  // 310
-Check check_final(const Case& asked);    // 310
 
 // The buckets that an approval under this profile takes from.
 std::vector<Charge> charges(const Case& asked);

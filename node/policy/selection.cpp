@@ -59,9 +59,7 @@ Selection select_named(const Facts& facts, const std::string& what, const Profil
 }
 
 Profiles with_usages(Profiles profiles, x509::Usages asked) {
-  std::erase_if(profiles, [&](const Profile* profile) {
-    return profile->x509 && !profile->x509->allows(asked);
-  });
+  std::erase_if(profiles, [&](const Profile* profile) { return !allows_usages(*profile, asked); });
   return profiles;
 }
 

@@ -10,9 +10,6 @@
 
 namespace quorate::policy {
 
-using settings::Item;
-using settings::Section;
-
 namespace {
 
 bool can_sign(const Person& person, Evidence evidence) {
@@ -67,77 +64,6 @@ Requesters requesters_of(const Profile& profile, const Contents& contents) {
     out.issuers.merge(std::set<std::string>(claim_issuers));
   }
   return out;
-}
-
-Status check_template(const Section& section, const Profile& profile, const Contents& contents,
-                      const Requesters& requesters, const Template& text, const std::string& key) {
-  const Item place{text.text(), profile.line_of(key)};
-  const std::string name = key.substr(key.find('.') + 1);
-  if (text.needs_token() && !takes_token(profile.evidence)) {
-    return section.expected(name, place,
-                            "no place of a token in `" + text.text() + "`: the evidence `" +
-                                std::string(policy::name(profile.evidence)) + "` brings none");
-  }
-  const bool has_domains = std::any_of(
-      requesters.issuers.begin(), requesters.issuers.end(),
-      [&](const std::string& issuer) { return !contents.issuer(issuer)->email_domains.empty(); });
-  if (text.has(Template::Place::email_local) && !has_domains) {
-    return section.expected(name, place,
-                            "an issuer with `email_domains` for `" + text.text() +
-                                "`: else whoever may choose an address chooses what it says");
-  }
-  return Done{};
-}
-
-Status check_templates(const Section& section, const Profile& profile, const Contents& contents,
-                       const Requesters& requesters) {
-  if (profile.ssh) {
-    for (const Template& principal : profile.ssh->principals) {
-      QUORATE_CHECK(
-          check_template(section, profile, contents, requesters, principal, "ssh.principals"));
-      const bool is_host = profile.kind == statement::Kind::ssh_host;
-      const bool is_pattern = is_host && principal.text().starts_with("*.");
-      const std::string literal = principal.literal().substr(is_pattern ? 2 : 0);
-      if (!std::all_of(literal.begin(), literal.end(), is_in_principals) ||
-          principal.text() == "*.") {
-        return section.expected(
-            "principals", Item{principal.text(), profile.line_of("ssh.principals")},
-            "principals of A-Z, a-z, 0-9 and ._@:+-" +
-                std::string(is_host ? ", and `*` only as in \"*.example.com\"" : "") + ", not `" +
-                principal.text() + "`");
-      }
-    }
-    for (const OptionRule& option : profile.ssh->extensions) {
-      if (!option.value) continue;
-      QUORATE_CHECK(
-          check_template(section, profile, contents, requesters, *option.value, "ssh.extensions"));
-    }
-    for (const OptionRule& option : profile.ssh->critical_options) {
-      if (!option.value) continue;
-      QUORATE_CHECK(check_template(section, profile, contents, requesters, *option.value,
-                                   "ssh.critical_options"));
-    }
-    if (profile.ssh->key_id) {
-      QUORATE_CHECK(check_template(section, profile, contents, requesters, *profile.ssh->key_id,
-                                   "ssh.key_id"));
-    }
-  }
-  if (const std::optional<X509Rules>& rules = profile.x509) {
-    std::map<std::string, std::vector<Template>> keys = {
-        {"x509.dns", rules->dns},
-        {"x509.email", rules->email},
-        {"x509.organizations", rules->organizations}};
-    if (rules->common_name) keys["x509.common_name"] = {*rules->common_name};
-    for (const auto& [key, texts] : keys) {
-      for (const Template& text : texts)
-        QUORATE_CHECK(check_template(section, profile, contents, requesters, text, key));
-    }
-  }
-  if (profile.access) {
-    QUORATE_CHECK(check_template(section, profile, contents, requesters, profile.access->subject,
-                                 "access.subject"));
-  }
-  return Done{};
 }
 
 // Who could serve which rule, when `requester` asks, or somebody known to `issuer` only.
@@ -214,6 +140,22 @@ Status check_approvers_exist(const Section& section, const Profile& profile,
 
 }  // namespace
 
+Status TemplateCheck::operator()(const Template& text, const std::string& key) const {
+  const Item place{text.text(), profile.line_of(key)};
+  const std::string name = key.substr(key.find('.') + 1);
+  if (text.needs_token() && !takes_token(profile.evidence)) {
+    return section.expected(name, place,
+                            "no place of a token in `" + text.text() + "`: the evidence `" +
+                                std::string(policy::name(profile.evidence)) + "` brings none");
+  }
+  if (text.has(Template::Place::email_local) && !has_email_domains) {
+    return section.expected(name, place,
+                            "an issuer with `email_domains` for `" + text.text() +
+                                "`: else whoever may choose an address chooses what it says");
+  }
+  return Done{};
+}
+
 Status check_sound(const Section& section, const Profile& profile, const Contents& contents) {
   const Requesters requesters = requesters_of(profile, contents);
   if (requesters.persons.empty() && requesters.open_issuers.empty()) {
@@ -221,7 +163,10 @@ Status check_sound(const Section& section, const Profile& profile, const Content
                             "groups with somebody who has " + what_it_takes(profile.evidence) +
                                 ", for the evidence `" + std::string(name(profile.evidence)) + "`");
   }
-  QUORATE_CHECK(check_templates(section, profile, contents, requesters));
+  const bool has_domains = std::any_of(
+      requesters.issuers.begin(), requesters.issuers.end(),
+      [&](const std::string& issuer) { return !contents.issuer(issuer)->email_domains.empty(); });
+  if (profile.rules) QUORATE_CHECK(profile.rules->check_templates({section, profile, has_domains}));
   return check_approvers_exist(section, profile, contents, requesters);
 }
 

@@ -1,25 +1,239 @@
-// What a profile says of SSH certificates.
+// [profile.ssh]: the rules for SSH user and host certificates.
 
 #include <algorithm>
+#include <array>
 
-#include "crypto/base/printable.h"
-#include "node/policy/rules.h"
+#include <nlohmann/json.hpp>
+
+#include "node/policy/certificate_rules.h"
+#include "node/policy/sections.h"
+#include "proto/ssh/network.h"
 
 namespace quorate::policy {
 
+using nlohmann::json;
 using statement::SshCertificate;
 
 namespace {
 
-// Of profiles and statements that are about a certificate, and of no others.
-struct Asked {
-  const SshRules& rules;
-  const SshCertificate& certificate;
+// A certificate's option that may be asked for: `permit-pty`, `login@github.com={person}`.
+struct OptionRule {
+  std::string name;
+  std::optional<Template> value;  // none: a flag; `*`: any
+
+  std::string text() const { return value ? name + "=" + value->text() : name; }
+  // Whether `asked` is that option for this requester.
+  bool allows(const ssh::Option& asked, const Identity& identity) const {
+    if (asked.name != name || asked.value.empty() == value.has_value()) return false;
+    if (!value || value->text() == "*") return true;
+    const Result<std::string> filled = value->fill(identity);
+    return filled && *filled == asked.value;
+  }
 };
-std::optional<Asked> certificate_of(const Case& asked) {
-  const auto* certificate = std::get_if<SshCertificate>(&asked.facts.statement.body);
-  if (certificate == nullptr || !asked.profile.ssh) return std::nullopt;
-  return Asked{*asked.profile.ssh, *certificate};
+
+// A network with the text it was read from, or of a single address the network that it is.
+struct NamedNetwork {
+  std::string name;
+  ssh::Network network;
+
+  const std::string& text() const { return name; }
+};
+
+struct ForceCommand {
+  enum class Rule { forbidden, allowed, exact } rule = Rule::forbidden;
+  std::string command;  // exact
+};
+
+struct SshRules final : Rules {
+  std::vector<Template> principals;
+  std::uint64_t max_validity_s = 0;
+  std::vector<SubjectKey> subject_keys;
+  std::optional<Template> key_id;  // none: anything printable
+  std::vector<OptionRule> extensions;
+  std::vector<OptionRule> critical_options;  // beside those with rules of their own
+  bool source_address_required = false;
+  std::vector<NamedNetwork> source_within;  // empty: any network
+  ForceCommand force_command;
+  bool allows_chosen_serials = false;
+
+  json to_json() const override;
+  std::string describe(const Profile& profile) const override;
+  Status check_templates(const TemplateCheck& check) const override;
+  Check check_before_limits(const Case& asked) const override;
+  Check check_after_limits(const Case& asked) const override;
+};
+
+constexpr std::size_t command_limit = 1024;
+
+// Whoever writes one of these as a `force_command` means a rule, and no program of that name.
+constexpr std::array<std::string_view, 20> rule_words = {
+    "*",       "always",   "any",  "all",    "deny",      "denied",  "disabled",
+    "enabled", "disallow", "must", "never",  "none",      "no",      "off",
+    "on",      "optional", "yes",  "permit", "permitted", "required"};
+
+// What is allowed where a profile does not say. It stays as it is: another list would change what
+// operators agreed to, and their profiles' hashes. New kinds are named by those who want them.
+const std::vector<SubjectKey>& usual_subject_keys() {
+  static const std::vector<SubjectKey> keys = {{ssh::KeyKind::ed25519},
+                                               {ssh::KeyKind::fido_ed25519},
+                                               {ssh::KeyKind::fido_ecdsa},
+                                               {ssh::KeyKind::ecdsa},
+                                               {ssh::KeyKind::rsa, 3072}};
+  return keys;
+}
+
+// NAME, or NAME=VALUE where the name is of others: `permit-pty`, `login@github.com={person}`.
+Result<std::vector<OptionRule>> read_options(Section& section, std::string_view key,
+                                             bool (*is_known)(std::string_view name),
+                                             const std::string& expected) {
+  std::vector<OptionRule> out;
+  QUORATE_TRY(const std::vector<Item> items, section.items(key));
+  for (const Item& item : items) {
+    const auto [name, value] = ssh::split_extension(item.text);
+    const bool has_value = item.text.size() > name.size();
+    if (!is_known(name) || (has_value && (value.empty() || !ssh::is_option_of_others(name)))) {
+      return section.expected(key, item, expected + ", not `" + printable(item.text) + "`");
+    }
+    OptionRule rule{name, std::nullopt};
+    if (value == "*") {
+      rule.value = Template::parse(value);
+    } else if (value.find('*') != std::string::npos) {
+      return section.expected(
+          key, item, "`*` as a whole value only, which is any, not `" + printable(item.text) + "`");
+    } else if (has_value) {
+      QUORATE_TRY(rule.value, parse_template(section, key, {value, item.line}));
+    }
+    if (std::any_of(out.begin(), out.end(),
+                    [&](const OptionRule& one) { return one.text() == item.text; })) {
+      return section.expected(key, item, "each once; `" + item.text + "` is there twice");
+    }
+    out.push_back(std::move(rule));
+  }
+  return out;
+}
+
+Status read_source_address(Section& section, SshRules& rules) {
+  if (!section.has("source_address")) return Done{};
+  QUORATE_TRY(Section inner, section.section("source_address"));
+  QUORATE_TRY(const std::optional<bool> required, inner.truth_if_present("required"));
+  rules.source_address_required = required.value_or(false);
+  if (inner.has("within")) {
+    QUORATE_TRY(const std::vector<Item> items, read_list(inner, "within", "one network"));
+    for (const Item& item : items) {
+      const Result<ssh::Network> network = ssh::Network::read(item.text);
+      if (!network) return inner.expected("within", item, "networks; " + network.error().message);
+      const bool is_alone = item.text.find('/') == std::string::npos;
+      rules.source_within.push_back({is_alone ? network->text() : item.text, *network});
+    }
+  }
+  return inner.finish();
+}
+
+// "Forbidden", "allow", "none": a rule that was written otherwise, and not the name of a program.
+std::string misread_rule(const std::string& text) {
+  std::string word = text;
+  std::transform(word.begin(), word.end(), word.begin(),
+                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
+  const bool is_known = std::find(rule_words.begin(), rule_words.end(), word) != rule_words.end();
+  const std::string meant = settings::did_you_mean(text, {"forbidden", "allowed"});
+  if (!is_known && meant.empty()) return {};
+  return ", not `" + text + "`" + meant + " (a command of that name is written with its path)";
+}
+
+Status read_force_command(Section& section, SshRules& rules) {
+  QUORATE_TRY(const std::string text, section.text_or("force_command", "forbidden"));
+  if (text.empty() || text.size() > command_limit || !is_printable(text)) {
+    return section.expected("force_command", "\"forbidden\", \"allowed\" or the exact command");
+  }
+  if (text == "forbidden") return Done{};
+  if (text == "allowed") {
+    rules.force_command.rule = ForceCommand::Rule::allowed;
+    return Done{};
+  }
+  if (const std::string misread = misread_rule(text); !misread.empty()) {
+    return section.expected("force_command",
+                            "\"forbidden\", \"allowed\" or the exact command" + misread);
+  }
+  rules.force_command = {ForceCommand::Rule::exact, text};
+  return Done{};
+}
+
+// What says something of user certificates only.
+Status refuse_user_options(const Section& section) {
+  for (const std::string_view key :
+       {"extensions", "critical_options", "source_address", "force_command"}) {
+    if (section.has(key)) {
+      return section.expected(key, "nothing of the kind: a host certificate has no options");
+    }
+  }
+  return Done{};
+}
+
+json SshRules::to_json() const {
+  std::string command = force_command.command;
+  if (force_command.rule != ForceCommand::Rule::exact) {
+    command = force_command.rule == ForceCommand::Rule::allowed ? "allowed" : "forbidden";
+  }
+  json out = {{"extensions", texts_of(extensions)},
+              {"force_command", command},
+              {"key_id", key_id ? json(key_id->text()) : json(nullptr)},
+              {"max_validity", max_validity_s},
+              {"principals", texts_of(principals)},
+              {"source_address",
+               {{"required", source_address_required}, {"within", texts_of(source_within)}}},
+              {"subject_keys", texts_of(subject_keys)}};
+  // Only where it is there: nodes that do not know the key have the same hash for the same profile.
+  if (!critical_options.empty()) out["critical_options"] = texts_of(critical_options);
+  if (allows_chosen_serials) out["chosen_serials"] = true;
+  return out;
+}
+
+std::string SshRules::describe(const Profile& profile) const {
+  std::string out = entry("principals", listed(texts_of(principals))) +
+                    entry("validity", "at most " + format_duration(max_validity_s)) +
+                    entry("subject keys", listed(texts_of(subject_keys))) +
+                    entry("key id", key_id ? key_id->text() : "anything printable");
+  if (allows_chosen_serials) out += entry("serial", "the requester may choose it");
+  if (profile.kind == statement::Kind::ssh_host) return out;
+  std::string source = source_address_required ? "must be named" : "may be named";
+  if (!source_within.empty()) source += ", within " + listed(texts_of(source_within));
+  std::string command = "must be `" + force_command.command + "`";
+  if (force_command.rule == ForceCommand::Rule::forbidden) command = "forbidden";
+  if (force_command.rule == ForceCommand::Rule::allowed) command = "may be named";
+  out += entry("extensions", listed(texts_of(extensions))) + entry("source", source) +
+         entry("command", command);
+  if (critical_options.empty()) return out;
+  return out + entry("critical", listed(texts_of(critical_options)));
+}
+
+bool is_in_principals(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+         std::string_view("._@:+-").find(c) != std::string_view::npos;
+}
+
+Status SshRules::check_templates(const TemplateCheck& check) const {
+  for (const Template& principal : principals) {
+    QUORATE_CHECK(check(principal, "ssh.principals"));
+    const bool is_host = check.profile.kind == statement::Kind::ssh_host;
+    const bool is_pattern = is_host && principal.text().starts_with("*.");
+    const std::string literal = principal.literal().substr(is_pattern ? 2 : 0);
+    if (!std::all_of(literal.begin(), literal.end(), is_in_principals) ||
+        principal.text() == "*.") {
+      return check.section.expected(
+          "principals", Item{principal.text(), check.profile.line_of("ssh.principals")},
+          "principals of A-Z, a-z, 0-9 and ._@:+-" +
+              std::string(is_host ? ", and `*` only as in \"*.example.com\"" : "") + ", not `" +
+              principal.text() + "`");
+    }
+  }
+  for (const OptionRule& option : extensions) {
+    if (option.value) QUORATE_CHECK(check(*option.value, "ssh.extensions"));
+  }
+  for (const OptionRule& option : critical_options) {
+    if (option.value) QUORATE_CHECK(check(*option.value, "ssh.critical_options"));
+  }
+  if (key_id) QUORATE_CHECK(check(*key_id, "ssh.key_id"));
+  return Done{};
 }
 
 // A profile's principal, filled in. Only what stands in the policy makes it a pattern: `*.` of the
@@ -66,11 +280,10 @@ Check check_source_address(const Case& asked, const SshRules& rules, const std::
             [&](const NamedNetwork& outer) { return outer.network.contains(inner); });
       });
   if (is_inside || rules.source_within.empty()) return std::nullopt;
-  std::vector<std::string> within;
-  for (const NamedNetwork& network : rules.source_within) within.push_back(network.text);
   return option_not_allowed(asked, "ssh.source_address",
-                            "source-address " + list + " is not within " + listed(within) +
-                                ", as profile " + asked.profile.name + " demands");
+                            "source-address " + list + " is not within " +
+                                listed(texts_of(rules.source_within)) + ", as profile " +
+                                asked.profile.name + " demands");
 }
 
 Check check_force_command(const Case& asked, const SshRules& rules, const std::string* command) {
@@ -113,20 +326,12 @@ Check check_critical(const Case& asked, const SshRules& rules, const SshCertific
                             "profile " + asked.profile.name + " demands a source-address");
 }
 
-}  // namespace
-
-bool is_in_principals(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-         std::string_view("._@:+-").find(c) != std::string_view::npos;
-}
-
-Check check_principals(const Case& asked) {
-  const auto ssh = certificate_of(asked);
-  if (!ssh) return std::nullopt;
+Check check_principals(const Case& asked, const SshRules& rules,
+                       const SshCertificate& certificate) {
   const Identity identity = identity_of(asked.facts.judgement, asked.contents);
   std::vector<AllowedPrincipal> allowed;
   std::string unfilled;  // what no evidence fills: the others are allowed all the same
-  for (const Template& principal : ssh->rules.principals) {
+  for (const Template& principal : rules.principals) {
     const Result<std::string> filled = principal.fill(identity);
     const std::optional<AllowedPrincipal> one =
         filled ? allowed_principal(principal, *filled) : std::nullopt;
@@ -138,7 +343,7 @@ Check check_principals(const Case& asked) {
                                  : filled.error().message);
     }
   }
-  for (const std::string& principal : ssh->certificate.principals) {
+  for (const std::string& principal : certificate.principals) {
     if (std::any_of(allowed.begin(), allowed.end(),
                     [&](const AllowedPrincipal& one) { return one.covers(principal); })) {
       continue;
@@ -152,44 +357,85 @@ Check check_principals(const Case& asked) {
   return std::nullopt;
 }
 
-Check check_options(const Case& asked) {
-  const auto ssh = certificate_of(asked);
-  if (!ssh || asked.profile.kind == statement::Kind::ssh_host) return std::nullopt;
-  for (const std::string& extension : ssh->certificate.extensions) {
-    const auto& allowed = ssh->rules.extensions;
+Check check_options(const Case& asked, const SshRules& rules, const SshCertificate& certificate) {
+  if (asked.profile.kind == statement::Kind::ssh_host) return std::nullopt;
+  for (const std::string& extension : certificate.extensions) {
+    const auto& allowed = rules.extensions;
     if (is_one_of(allowed, ssh::split_extension(extension), asked)) continue;
     return option_not_allowed(asked, "ssh.extensions",
                               "extension " + extension + " is not in profile " +
                                   asked.profile.name + "; allowed: " + listed(texts_of(allowed)));
   }
-  return check_critical(asked, ssh->rules, ssh->certificate);
+  return check_critical(asked, rules, certificate);
 }
 
-Check check_key_id(const Case& asked) {
-  const auto ssh = certificate_of(asked);
-  if (!ssh || !ssh->rules.key_id) return std::nullopt;
+Check check_key_id(const Case& asked, const SshRules& rules, const SshCertificate& certificate) {
+  if (!rules.key_id) return std::nullopt;
   const auto wrong = [&](const std::string& reason) {
     return breach(asked, "ssh.key_id", Code::key_id_not_allowed, reason);
   };
   const Result<std::string> filled =
-      ssh->rules.key_id->fill(identity_of(asked.facts.judgement, asked.contents));
+      rules.key_id->fill(identity_of(asked.facts.judgement, asked.contents));
   if (!filled) return wrong(filled.error().message);
   if (filled->size() > ssh::key_id_limit || !is_printable(*filled)) {
-    return wrong("`" + ssh->rules.key_id->text() +
+    return wrong("`" + rules.key_id->text() +
                  "` comes out with characters that no key id may have, or too many");
   }
-  if (*filled == ssh->certificate.key_id) return std::nullopt;
+  if (*filled == certificate.key_id) return std::nullopt;
   return wrong("the key id must be `" + *filled + "`, by profile " + asked.profile.name);
 }
 
-Check check_serial(const Case& asked) {
-  const auto ssh = certificate_of(asked);
-  if (!ssh || !asked.facts.statement.chosen || ssh->rules.allows_chosen_serials)
-    return std::nullopt;
+Check check_serial(const Case& asked, const SshRules& rules) {
+  if (!asked.facts.statement.chosen || rules.allows_chosen_serials) return std::nullopt;
   return breach(asked, "ssh.chosen_serials", Code::field_not_allowed,
                 "profile " + asked.profile.name +
                     " has no `chosen_serials = true`, which `ssh-keygen -U -s` needs; `quorate "
                     "ssh-cert` does not");
+}
+
+Check SshRules::check_before_limits(const Case& asked) const {
+  const auto& certificate = std::get<SshCertificate>(asked.facts.statement.body);
+  if (Check wrong = check_principals(asked, *this, certificate)) return wrong;
+  if (Check wrong = check_max_validity(asked, certificate.valid_before, max_validity_s))
+    return wrong;
+  if (Check wrong = check_subject_key(asked, certificate.subject, subject_keys)) return wrong;
+  return check_options(asked, *this, certificate);
+}
+
+Check SshRules::check_after_limits(const Case& asked) const {
+  const auto& certificate = std::get<SshCertificate>(asked.facts.statement.body);
+  if (Check wrong = check_key_id(asked, *this, certificate)) return wrong;
+  return check_serial(asked, *this);
+}
+
+}  // namespace
+
+Result<RulesPointer> read_ssh(Section& section, const Profile& profile) {
+  SshRules rules;
+  QUORATE_TRY(const std::vector<Item> items, read_list(section, "principals", "one principal"));
+  for (const Item& item : items) {
+    QUORATE_TRY(Template principal, parse_template(section, "principals", item));
+    rules.principals.push_back(std::move(principal));
+  }
+  QUORATE_TRY(rules.max_validity_s, read_duration(section, "max_validity", longest_validity));
+  QUORATE_TRY(rules.subject_keys, read_subject_keys(section, usual_subject_keys()));
+  QUORATE_TRY(rules.key_id, read_template(section, "key_id"));
+  if (profile.kind == statement::Kind::ssh_host) QUORATE_CHECK(refuse_user_options(section));
+  QUORATE_TRY(rules.extensions,
+              read_options(section, "extensions", ssh::is_extension,
+                           "permit-X11-forwarding, permit-agent-forwarding, "
+                           "permit-port-forwarding, permit-pty, permit-user-rc, "
+                           "no-touch-required, or one of others with its domain, as in "
+                           "\"login@github.com={person}\""));
+  QUORATE_TRY(rules.critical_options,
+              read_options(section, "critical_options", ssh::is_option_of_others,
+                           "options of others with their domain, as in \"name@example.com\""));
+  QUORATE_CHECK(read_source_address(section, rules));
+  QUORATE_CHECK(read_force_command(section, rules));
+  QUORATE_TRY(const std::optional<bool> chosen, section.truth_if_present("chosen_serials"));
+  rules.allows_chosen_serials = chosen.value_or(false);
+  QUORATE_CHECK(section.finish());
+  return std::make_shared<SshRules>(std::move(rules));
 }
 
 }  // namespace quorate::policy

@@ -5,9 +5,12 @@
 #include "crypto/base/base64url.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
+#include "proto/statement/body_format.h"
 #include "proto/statement/canonical_json.h"
+#include "proto/statement/dsse.h"
 #include "proto/statement/json_fields.h"
 #include "proto/statement/revocation_list.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::statement {
 namespace {
@@ -82,7 +85,53 @@ Status read_references(JsonFields& fields, AccessPayload& out) {
   return subject.finish();
 }
 
+struct AccessFormat final : FormatOf<Access> {
+  Result<Body> read(Reader& in, Kind /*kind*/) const override {
+    QUORATE_TRY(const ByteView payload, in.blob(payload_limit, "the payload"));
+    return Access{owned(payload)};
+  }
+
+  void write(Writer& out, const Statement& statement) const override {
+    out.blob(body(statement).payload);
+  }
+
+  Status check_form(const Statement& statement) const override {
+    QUORATE_CHECK(parse_access(body(statement).payload));
+    return Done{};
+  }
+
+  Status check_fields(const Statement& statement, const RootKey& /*root*/) const override {
+    QUORATE_TRY(const AccessPayload payload, parse_access(body(statement).payload));
+    if (payload.iat != statement.not_before) {
+      return fail(Code::validity_not_allowed, "iat must be the statement's not_before");
+    }
+    if (payload.nbf > payload.iat || is_backdated_too_far(payload.nbf, payload.iat)) {
+      return fail(Code::validity_not_allowed, "nbf must be iat, or at most 300 s before it");
+    }
+    if (payload.exp <= payload.iat || payload.exp - payload.iat > longest_access_s) {
+      return fail(Code::validity_not_allowed,
+                  "exp must be after iat, and at most an hour after it");
+    }
+    // Whoever may choose his name at a provider would have somebody's certificate revoked with him.
+    if (payload.sub_id.starts_with(revoked_certificate_prefix)) {
+      return fail(Code::field_not_allowed,
+                  "sub.id begins with `X509:`, as revoked certificates do");
+    }
+    return Done{};
+  }
+
+  Result<Bytes> to_be_signed(const Statement& statement, const RootKey& /*root*/) const override {
+    return pae(access_type, with_req(body(statement).payload));
+  }
+
+  void describe(Lines& out, const Statement& statement) const override {
+    describe_payload(out, body(statement).payload);
+  }
+};
+
 }  // namespace
+
+const BodyFormat& access_format() { return instance<AccessFormat>; }
 
 Result<AccessPayload> parse_access(ByteView payload) {
   QUORATE_TRY(const json value, parse_canonical(payload));

@@ -7,6 +7,7 @@
 #include "crypto/base/hex.h"
 #include "proto/ssh/krl.h"
 #include "proto/ssh/sshsig.h"
+#include "proto/statement/body_format.h"
 #include "proto/statement/revocation_list.h"
 
 namespace quorate::statement {
@@ -37,7 +38,33 @@ Result<Serials> collect(const RevocationContents& contents, ssh::Krl& krl) {
   return serials;
 }
 
+// It has no check_fields(): only a node that holds the revocation list can judge it (node/trust).
+struct KrlFormat final : FormatOf<Krl> {
+  Result<Body> read(Reader& in, Kind /*kind*/) const override {
+    Krl out{};
+    QUORATE_TRY(out.number, in.u64("the list's number"));
+    QUORATE_TRY(out.list_document, in.array<32>("the list's document"));
+    return out;
+  }
+
+  void write(Writer& out, const Statement& statement) const override {
+    out.u64(body(statement).number).raw(body(statement).list_document);
+  }
+
+  Result<Bytes> to_be_signed(const Statement& /*statement*/,
+                             const RootKey& /*root*/) const override {
+    return list_is_missing();
+  }
+
+  void describe(Lines& out, const Statement& statement) const override {
+    out.emplace_back("of list number", std::to_string(body(statement).number));
+    out.emplace_back("of list document", to_hex(body(statement).list_document));
+  }
+};
+
 }  // namespace
+
+const BodyFormat& krl_format() { return instance<KrlFormat>; }
 
 Result<Bytes> krl_of(const Statement& statement, ByteView list_payload, const RootKeys& roots) {
   const Krl& asked = std::get<Krl>(statement.body);

@@ -9,6 +9,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
+#include "proto/statement/body_format.h"
 #include "proto/statement/canonical_json.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/json_fields.h"
@@ -125,7 +126,34 @@ Status read_revocation(JsonFields& fields, BundleContents& out) {
   return Done{};
 }
 
+// It has no check_fields(): only a node that holds the bundle before can judge one (node/trust).
+struct BundleFormat final : FormatOf<Bundle> {
+  Result<Body> read(Reader& in, Kind /*kind*/) const override {
+    QUORATE_TRY(const ByteView payload, in.blob(largest_statement, "the payload"));
+    return Bundle{owned(payload)};
+  }
+
+  void write(Writer& out, const Statement& statement) const override {
+    out.blob(body(statement).payload);
+  }
+
+  Status check_form(const Statement& statement) const override {
+    QUORATE_CHECK(parse_bundle(body(statement).payload));
+    return Done{};
+  }
+
+  Result<Bytes> to_be_signed(const Statement& statement, const RootKey& /*root*/) const override {
+    return pae(bundle_type, body(statement).payload);
+  }
+
+  void describe(Lines& out, const Statement& statement) const override {
+    describe_payload(out, body(statement).payload);
+  }
+};
+
 }  // namespace
+
+const BodyFormat& bundle_format() { return instance<BundleFormat>; }
 
 const TrustRoot* BundleContents::find(std::string_view name) const {
   const auto found = std::find_if(roots.begin(), roots.end(),

@@ -1,17 +1,213 @@
 #include "proto/statement/release.h"
 
 #include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
 #include "proto/layout/sha256.h"
 #include "proto/release/apt.h"
 #include "proto/release/git_tag.h"
+#include "proto/release/lines.h"
 #include "proto/release/rpm.h"
 #include "proto/release/sums.h"
+#include "proto/statement/body_format.h"
 
 namespace quorate::statement {
+namespace {
+
+Status check_openpgp_time(const Statement& statement) {
+  if (statement.not_before <= UINT32_MAX) return Done{};
+  return fail(Code::validity_not_allowed, "OpenPGP has no times after 2106");
+}
+
+struct TextFormat final : FormatOf<ReleaseText> {
+  Result<Body> read(Reader& in, Kind /*kind*/) const override {
+    QUORATE_TRY(const ByteView text, in.blob(largest_statement, "the text"));
+    return ReleaseText{owned(text)};
+  }
+
+  void write(Writer& out, const Statement& statement) const override {
+    out.blob(body(statement).text);
+  }
+
+  Status check_form(const Statement& statement) const override {
+    return check_release_text(statement.kind, body(statement).text);
+  }
+
+  Status check_fields(const Statement& statement, const RootKey& /*root*/) const override {
+    QUORATE_CHECK(check_openpgp_time(statement));
+    if (statement.kind != Kind::apt) return Done{};
+    QUORATE_TRY(const release::AptRelease apt, release::parse_apt(release_text(statement)));
+    if (apt.date > statement.not_before) {
+      return fail(Code::validity_not_allowed,
+                  "Date is later than the request: is the clock right where Release was made?");
+    }
+    if (apt.valid_until && *apt.valid_until <= apt.date)
+      return fail(Code::validity_not_allowed, "Valid-Until must be after Date");
+    if (apt.field("Signed-By")) {
+      return fail(Code::field_not_allowed,
+                  "Signed-By: in a Release it can stop all later updates; name the key in the "
+                  "clients' sources instead");
+    }
+    return Done{};
+  }
+
+  Result<Bytes> to_be_signed(const Statement& statement, const RootKey& /*root*/) const override {
+    return owned(openpgp_draft(statement).digest);
+  }
+
+  // The names on the left are ours: no text passes for another field of the request.
+  void describe(Lines& out, const Statement& statement) const override {
+    const std::string_view text = release_text(statement);
+    if (statement.kind == Kind::apt) {
+      release::AptRelease apt = *release::parse_apt(text);
+      for (auto& [name, value] : apt.fields)
+        out.emplace_back("field", name.append(": ").append(value));
+    } else if (statement.kind == Kind::git) {
+      const release::GitTag tag = *release::parse_tag(text);
+      for (const std::string_view line : release::split(tag.message, '\n')) {
+        if (!line.empty()) out.emplace_back("message", printable(line));
+      }
+      out.emplace_back("tagger", printable(tag.tagger));
+      // Last, so that no long message pushes them off the screen.
+      out.emplace_back("tag", tag.name);
+      out.emplace_back("commit", tag.object);
+    } else if (statement.kind == Kind::sums) {
+      for (const std::string_view line : release::split(text, '\n')) {
+        if (!line.empty()) out.emplace_back("file", line);
+      }
+    } else {
+      out.emplace_back("package", release::parse_rpm_header(bytes_of(text))->full_name());
+    }
+    out.emplace_back("SHA-256 of it all", to_hex(layout::sha256({body(statement).text})));
+  }
+};
+
+struct SelfSignatureFormat final : FormatOf<openpgp::SelfSignature> {
+  Result<Body> read(Reader& in, Kind /*kind*/) const override {
+    openpgp::SelfSignature out;
+    QUORATE_TRY(const std::uint8_t what, in.u8("what is said of the key"));
+    out.revoked = static_cast<openpgp::Revoked>(what);
+    QUORATE_TRY(out.created, in.u64("created"));
+    QUORATE_TRY(out.time, in.u64("the time"));
+    QUORATE_TRY(out.expires, in.u64("expires"));
+    QUORATE_TRY(out.user_id, in.text(openpgp::user_id_limit, "the user id"));
+    return out;
+  }
+
+  void write(Writer& out, const Statement& statement) const override {
+    const openpgp::SelfSignature& self = body(statement);
+    out.u8(static_cast<std::uint8_t>(self.revoked));
+    out.u64(self.created).u64(self.time).u64(self.expires).text(self.user_id);
+  }
+
+  Status check_texts(const Statement& statement) const override { return check_form(statement); }
+  Status check_form(const Statement& statement) const override {
+    return openpgp::check_form(body(statement));
+  }
+
+  Status check_fields(const Statement& statement, const RootKey& /*root*/) const override {
+    QUORATE_CHECK(check_openpgp_time(statement));
+    return openpgp::check_times(body(statement), statement.not_before);
+  }
+
+  Result<Bytes> to_be_signed(const Statement& statement, const RootKey& /*root*/) const override {
+    return owned(openpgp_draft(statement).digest);
+  }
+
+  void describe(Lines& out, const Statement& statement) const override {
+    const openpgp::SelfSignature& self = body(statement);
+    out.emplace_back("key created", utc(self.created));
+    out.emplace_back("dated", utc(self.time));
+    if (self.revoked != openpgp::Revoked::no) {
+      out.emplace_back("REVOKES the key as", name(self.revoked));
+      return;
+    }
+    out.emplace_back("user id", self.user_id);
+    out.emplace_back("key expires", self.expires == 0 ? "never" : utc(self.expires));
+  }
+};
+
+struct MinisignFormat final : FormatOf<minisign::File> {
+  Result<Body> read(Reader& in, Kind /*kind*/) const override {
+    minisign::File out;
+    QUORATE_TRY(out.blake2b, in.array<64>("the file's hash"));
+    QUORATE_TRY(out.size, in.u64("the file's size"));
+    QUORATE_TRY(out.comment, in.text(minisign::comment_limit, "the comment"));
+    return out;
+  }
+
+  void write(Writer& out, const Statement& statement) const override {
+    out.raw(body(statement).blake2b).u64(body(statement).size).text(body(statement).comment);
+  }
+
+  Status check_texts(const Statement& statement) const override {
+    return check_text(body(statement).comment, minisign::comment_limit, "the comment");
+  }
+
+  Status check_form(const Statement& statement) const override {
+    if (body(statement).comment.empty()) return fail(Code::malformed, "the comment is empty");
+    return Done{};
+  }
+
+  Result<Bytes> to_be_signed(const Statement& statement, const RootKey& /*root*/) const override {
+    return owned(body(statement).blake2b);
+  }
+
+  void describe(Lines& out, const Statement& statement) const override {
+    const minisign::File& file = body(statement);
+    out.emplace_back("BLAKE2b-512", to_hex(file.blake2b));
+    out.emplace_back("size", std::to_string(file.size) + " bytes");
+    out.emplace_back("trusted comment", file.comment);
+  }
+};
+
+struct NixFormat final : FormatOf<nix::PathInfo> {
+  Result<Body> read(Reader& in, Kind /*kind*/) const override {
+    nix::PathInfo out;
+    QUORATE_TRY(out.path, in.text(nix::path_limit, "the store path"));
+    QUORATE_TRY(out.nar_hash, in.array<32>("the NAR's hash"));
+    QUORATE_TRY(out.nar_size, in.u64("the NAR's size"));
+    QUORATE_TRY(const std::uint16_t references, in.count(UINT16_MAX, "the references"));
+    for (std::uint16_t i = 0; i < references; ++i) {
+      QUORATE_TRY(out.references.emplace_back(), in.text(nix::path_limit, "a reference"));
+    }
+    return out;
+  }
+
+  void write(Writer& out, const Statement& statement) const override {
+    const nix::PathInfo& info = body(statement);
+    out.text(info.path).raw(info.nar_hash).u64(info.nar_size).count(info.references.size());
+    for (const std::string& reference : info.references) out.text(reference);
+  }
+
+  Status check_texts(const Statement& statement) const override { return check_form(statement); }
+  Status check_form(const Statement& statement) const override {
+    return nix::check_form(body(statement));
+  }
+
+  Result<Bytes> to_be_signed(const Statement& statement, const RootKey& /*root*/) const override {
+    return owned(bytes_of(fingerprint(body(statement))));
+  }
+
+  void describe(Lines& out, const Statement& statement) const override {
+    const nix::PathInfo& info = body(statement);
+    out.emplace_back("store path", info.path);
+    out.emplace_back("NAR's SHA-256", to_hex(info.nar_hash));
+    out.emplace_back("NAR's size", std::to_string(info.nar_size) + " bytes");
+    for (const std::string& reference : info.references) out.emplace_back("refers to", reference);
+  }
+};
+
+}  // namespace
+
+const BodyFormat& text_format() { return instance<TextFormat>; }
+const BodyFormat& self_signature_format() { return instance<SelfSignatureFormat>; }
+const BodyFormat& minisign_format() { return instance<MinisignFormat>; }
+const BodyFormat& nix_format() { return instance<NixFormat>; }
 
 std::optional<Kind> release_kind(std::string_view root_purpose) {
-  for (const Kind kind : {Kind::apt, Kind::git, Kind::sums, Kind::rpm, Kind::minisign, Kind::nix}) {
-    if (purpose(kind) == root_purpose) return kind;
+  for (const KindInfo& info : kinds) {
+    if (is_release(info.kind) && !info.name.empty() && info.purpose == root_purpose)
+      return info.kind;
   }
   return std::nullopt;
 }
@@ -25,27 +221,6 @@ Status check_release_text(Kind kind, ByteView text) {
   if (kind == Kind::git) QUORATE_CHECK(release::parse_tag(quorate::text_of(text)));
   if (kind == Kind::sums) QUORATE_CHECK(release::parse_sums(quorate::text_of(text)));
   if (kind == Kind::rpm) QUORATE_CHECK(release::parse_rpm_header(text));
-  return Done{};
-}
-
-Status check_release_fields(const Statement& statement) {
-  if (is_openpgp(statement.kind) && statement.not_before > UINT32_MAX)
-    return fail(Code::validity_not_allowed, "OpenPGP has no times after 2106");
-  if (const auto* self = std::get_if<openpgp::SelfSignature>(&statement.body))
-    return openpgp::check_times(*self, statement.not_before);
-  if (statement.kind != Kind::apt) return Done{};
-  QUORATE_TRY(const release::AptRelease apt, release::parse_apt(release_text(statement)));
-  if (apt.date > statement.not_before) {
-    return fail(Code::validity_not_allowed,
-                "Date is later than the request: is the clock right where Release was made?");
-  }
-  if (apt.valid_until && *apt.valid_until <= apt.date)
-    return fail(Code::validity_not_allowed, "Valid-Until must be after Date");
-  if (apt.field("Signed-By")) {
-    return fail(Code::field_not_allowed,
-                "Signed-By: in a Release it can stop all later updates; name the key in the "
-                "clients' sources instead");
-  }
   return Done{};
 }
 

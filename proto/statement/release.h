@@ -24,9 +24,8 @@ std::optional<Kind> release_kind(std::string_view root_purpose);
 
 // The text of kinds 11 to 14.
 std::string_view release_text(const Statement& statement);
-// Parts of parse() and of check_fields().
+// The part of parse() that looks at such a text.
 [[nodiscard]] Status check_release_text(Kind kind, ByteView text);
-[[nodiscard]] Status check_release_fields(const Statement& statement);
 
 // Of kinds 11 to 15.
 openpgp::Draft openpgp_draft(const Statement& statement);

@@ -9,6 +9,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "proto/ssh/armour.h"
+#include "proto/statement/body_format.h"
 #include "proto/statement/canonical_json.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/json_fields.h"
@@ -62,7 +63,50 @@ bool ascends(const RevocationEntry& before, const RevocationEntry& after) {
   return std::tie(before.type, before.value) < std::tie(after.type, after.value);
 }
 
+struct RevocationListFormat final : FormatOf<RevocationList> {
+  Result<Body> read(Reader& in, Kind /*kind*/) const override {
+    QUORATE_TRY(const ByteView payload, in.blob(largest_statement, "the payload"));
+    return RevocationList{owned(payload)};
+  }
+
+  void write(Writer& out, const Statement& statement) const override {
+    out.blob(body(statement).payload);
+  }
+
+  Status check_form(const Statement& statement) const override {
+    QUORATE_CHECK(parse_revocation(body(statement).payload));
+    return Done{};
+  }
+
+  Status check_fields(const Statement& statement, const RootKey& /*root*/) const override {
+    QUORATE_TRY(const RevocationContents contents, parse_revocation(body(statement).payload));
+    if (contents.issued != statement.not_before) {
+      return fail(Code::field_not_allowed, "issued must be the statement's not_before");
+    }
+    return check_times(contents);
+  }
+
+  Result<Bytes> to_be_signed(const Statement& statement, const RootKey& /*root*/) const override {
+    return pae(revocation_type, body(statement).payload);
+  }
+
+  void describe(Lines& out, const Statement& statement) const override {
+    const Result<RevocationContents> contents = parse_revocation(body(statement).payload);
+    if (!contents) return;  // parse() of the statement accepted it, so this does not happen
+    out.emplace_back("list", contents->list);
+    out.emplace_back("number", std::to_string(contents->number));
+    out.emplace_back("issued", utc(contents->issued));
+    out.emplace_back("next update", utc(contents->next_update));
+    for (const RevocationEntry& entry : contents->entries) {
+      out.emplace_back("revoked " + std::string(name(entry.type)),
+                       entry.value + " until " + utc(entry.until));
+    }
+  }
+};
+
 }  // namespace
+
+const BodyFormat& list_format() { return instance<RevocationListFormat>; }
 
 std::string_view name(RevocationType type) {
   switch (type) {

@@ -14,7 +14,8 @@
 //                    2xx          the evidence: proto/request
 //   check_fields()   230, 3xx     what no policy could allow; the node's policy comes after it
 //
-// Everybody else calls decode(): parse(), check_life() and check_fields() in one.
+// Everybody else calls decode(): parse(), check_life() and check_fields() in one. kinds.h has the
+// table of all kinds, and names the file that implements each.
 
 #pragma once
 
@@ -160,9 +161,10 @@ struct Statement {
 };
 
 inline constexpr std::size_t payload_limit =
-    std::size_t{16} * 1024;  // of kind 4; the others fill the statement
+    std::size_t{16} * 1024;  // of access; the others may fill the statement
+inline constexpr std::size_t usual_size_limit = std::size_t{64} * 1024;
 inline constexpr std::size_t largest_statement = std::size_t{768} * 1024;
-// 64 KiB, or 768 KiB for kinds 5 to 7, 11 to 14 and 17. `kind` as it stands in the bytes, known or not.
+// One of these two. `kind` as it stands in the bytes, known or not.
 std::size_t size_limit(std::uint8_t kind);
 
 using calendar::last_second;

@@ -1,6 +1,7 @@
 #include "proto/statement/x509.h"
 
 #include "crypto/base/hex.h"
+#include "proto/statement/body_format.h"
 #include "proto/statement/root_id.h"
 #include "proto/x509/key.h"
 
@@ -8,14 +9,113 @@ namespace quorate::statement {
 
 namespace {
 
-// For a validity that x509::check_validity() passed: the sum can't wrap.
-Status check_backdating(const x509::Validity& validity, const Statement& statement) {
-  if (validity.valid_after + longest_backdating_s >= statement.not_before) return Done{};
-  return fail(Code::validity_not_allowed,
-              "valid_after is more than 300 s before the statement's not_before");
+void describe_holder(Lines& out, const x509::Holder& holder) {
+  out.emplace_back("subject key", format_key(holder.key));
+  for (const std::string& organization : holder.organizations)
+    out.emplace_back("organization", organization);
+  if (!holder.common_name.empty()) out.emplace_back("common name", holder.common_name);
 }
 
+// What the three kinds of certificate share.
+template <typename T>
+struct CertificateFormat : FormatOf<T> {
+  void write(Writer& out, const Statement& statement) const override {
+    x509::write(out, this->body(statement));
+  }
+
+  Status check_texts(const Statement& statement) const override {
+    return this->check_form(statement);
+  }
+
+  Status check_fields(const Statement& statement, const RootKey& /*root*/) const override {
+    return check_x509_fields(statement);
+  }
+
+  Result<Bytes> to_be_signed(const Statement& statement, const RootKey& root) const override {
+    QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(root.key, root.terms));
+    return certificate_to_be_signed(statement, issuer);
+  }
+
+  void describe(Lines& out, const Statement& statement) const override {
+    const x509::Validity& validity = this->body(statement).validity;
+    out.emplace_back("valid after", utc(validity.valid_after));
+    out.emplace_back("valid before", utc(validity.valid_before));
+    out.emplace_back(
+        "serial", to_hex(x509::derived_serial(statement.root_id, request_id(encode(statement)))));
+  }
+
+ protected:
+  ~CertificateFormat() = default;
+};
+
+struct LeafFormat final : CertificateFormat<x509::Leaf> {
+  Result<Body> read(Reader& in, Kind /*kind*/) const override { return x509::read_leaf(in); }
+
+  Status check_form(const Statement& statement) const override {
+    return x509::check_form(body(statement));
+  }
+
+  void describe(Lines& out, const Statement& statement) const override {
+    describe_holder(out, body(statement).holder);
+    out.emplace_back("names", x509::text(body(statement).names));
+    out.emplace_back("usages", x509::text(body(statement).usages));
+    CertificateFormat::describe(out, statement);
+  }
+};
+
+struct IssuingCaFormat final : CertificateFormat<x509::IssuingCa> {
+  Result<Body> read(Reader& in, Kind /*kind*/) const override { return x509::read_issuing_ca(in); }
+
+  Status check_form(const Statement& statement) const override {
+    return x509::check_form(body(statement));
+  }
+
+  void describe(Lines& out, const Statement& statement) const override {
+    describe_holder(out, body(statement).holder);
+    out.emplace_back("issues ALONE for", x509::text(body(statement).scope));
+    CertificateFormat::describe(out, statement);
+  }
+};
+
+struct RootFormat final : CertificateFormat<x509::RootCertificate> {
+  Result<Body> read(Reader& in, Kind /*kind*/) const override {
+    QUORATE_TRY(const x509::Validity validity, x509::read_validity(in));
+    return x509::RootCertificate{validity};
+  }
+};
+
+struct CrlFormat final : FormatOf<Crl> {
+  Result<Body> read(Reader& in, Kind /*kind*/) const override {
+    Crl out{};
+    QUORATE_TRY(out.list_root, in.array<32>("the list's root"));
+    QUORATE_TRY(out.number, in.u64("the list's number"));
+    QUORATE_TRY(out.list_document, in.array<32>("the list's document"));
+    return out;
+  }
+
+  void write(Writer& out, const Statement& statement) const override {
+    const Crl& crl = body(statement);
+    out.raw(crl.list_root).u64(crl.number).raw(crl.list_document);
+  }
+
+  Result<Bytes> to_be_signed(const Statement& /*statement*/,
+                             const RootKey& /*root*/) const override {
+    return list_is_missing();
+  }
+
+  void describe(Lines& out, const Statement& statement) const override {
+    out.emplace_back("of list root", to_hex(body(statement).list_root));
+    out.emplace_back("of list number", std::to_string(body(statement).number));
+    out.emplace_back("of list document", to_hex(body(statement).list_document));
+  }
+};
+
 }  // namespace
+
+const BodyFormat& leaf_format() { return instance<LeafFormat>; }
+const BodyFormat& issuing_ca_format() { return instance<IssuingCaFormat>; }
+const BodyFormat& x509_root_format() { return instance<RootFormat>; }
+const BodyFormat& crl_format() { return instance<CrlFormat>; }
 
 const x509::Holder* holder_of(const Statement& statement) {
   if (const auto* leaf = std::get_if<x509::Leaf>(&statement.body)) return &leaf->holder;
@@ -52,7 +152,7 @@ Status check_x509_fields(const Statement& statement) {
   if (key && root_id_of(*key) == statement.root_id)
     return fail(Code::subject_is_ca_key, "the subject key is the root's own");
   QUORATE_CHECK(check_validity(*validity, x509::longest_validity_s));
-  QUORATE_CHECK(check_backdating(*validity, statement));
+  QUORATE_CHECK(check_backdating(validity->valid_after, statement));
   if (!key) return tl::unexpected(key.error());
   return Done{};
 }
@@ -67,7 +167,7 @@ Result<Bytes> certificate_to_be_signed(const Statement& statement, const x509::I
     return x509::to_be_signed(*ca, issuer, serial);
   const auto& root = std::get<x509::RootCertificate>(statement.body);
   if (root.validity != issuer.terms.validity)
-    QUORATE_CHECK(check_backdating(root.validity, statement));
+    QUORATE_CHECK(check_backdating(root.validity.valid_after, statement));
   return x509::to_be_signed(root, issuer, serial);
 }
 

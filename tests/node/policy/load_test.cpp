@@ -44,10 +44,10 @@ TEST(PolicyFile, TheWholeExampleIsRead) {
   ASSERT_EQ(contents.profiles.size(), 3u);
   const Profile& ssh = contents.profiles[0];
   EXPECT_EQ(ssh.life_s, 86'400u);
-  EXPECT_EQ(ssh.ssh->subject_keys.back().least_bits, 3072u);
+  EXPECT_THAT(canonical_json(ssh), HasSubstr(R"("rsa-3072"])"));
   EXPECT_EQ(ssh.per_requester, (Rate{20, 3600}));
   EXPECT_FALSE(ssh.needs_fresh_list);
-  EXPECT_EQ(contents.profiles[1].file->max_size, std::uint64_t{4} << 30);
+  EXPECT_THAT(canonical_json(contents.profiles[1]), HasSubstr(R"("max_size":4294967296,)"));
   EXPECT_EQ(contents.profiles[1].approvals[0].within_s, 12u * 3600);
   EXPECT_EQ(contents.profiles[1].evidence, Evidence::key);
   EXPECT_TRUE(contents.profiles[2].needs_fresh_list);
@@ -99,10 +99,21 @@ TEST(PolicyFile, DefaultsAreThoseOfThePage) {
   const Profile& profile = policy.contents().profiles[0];
   EXPECT_EQ(profile.life_s, 7u * 86'400);
   EXPECT_FALSE(profile.needs_fresh_list);
-  EXPECT_EQ(profile.ssh->key_id, std::nullopt);
-  EXPECT_TRUE(profile.ssh->extensions.empty());
-  EXPECT_EQ(profile.ssh->force_command.rule, ForceCommand::Rule::forbidden);
-  EXPECT_EQ(profile.ssh->subject_keys.size(), 5u) << "a longer list changes the hashes of profiles";
+  const std::string json = canonical_json(profile);
+  EXPECT_THAT(json, HasSubstr(R"("extensions":[],"force_command":"forbidden","key_id":null,)"));
+  EXPECT_THAT(json, HasSubstr(R"(["ed25519","sk-ed25519","sk-ecdsa","ecdsa-p256","rsa-3072"])"))
+      << "a longer list changes the hashes of profiles";
+}
+
+// A kind that was left out of sections.h would be signed whatever it says.
+TEST(PolicyFile, OnlyBundlesAndListsNeedNoSectionOfRules) {
+  std::vector<std::string_view> loaded;
+  for (const std::string_view kind : kind_words()) {
+    const std::string text = example() + "[[profile]]\nname = 'p'\nroot = 'r'\nstatement = '" +
+                             std::string(kind) + "'\nrequester = { groups = ['engineers'] }\n";
+    if (Policy::load(text, "policy.toml")) loaded.push_back(kind);
+  }
+  EXPECT_THAT(loaded, ::testing::ElementsAre("bundle", "revocation", "krl", "crl"));
 }
 
 struct Mistake {

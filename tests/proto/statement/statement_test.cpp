@@ -123,9 +123,9 @@ TEST(Statement, AsksForARootOfItsPurpose) {
 TEST(StatementDeathTest, WhoseKindDoesNotFitItsBodyIsNotEncoded) {
   Statement statement = statement_of("ssh-user");
   statement.kind = Kind::ssh_host;
-  EXPECT_DEATH(encode(statement), "fits");
+  EXPECT_DEATH(encode(statement), "certificate_type");
   statement.kind = Kind::file;
-  EXPECT_DEATH(encode(statement), "fits");
+  EXPECT_DEATH(encode(statement), "holds");
 }
 
 }  // namespace

@@ -1,0 +1,213 @@
+// [profile.access]: the rules for access statements.
+
+#include <algorithm>
+
+#include <nlohmann/json.hpp>
+
+#include "crypto/base/hex.h"
+#include "node/policy/sections.h"
+#include "proto/statement/access_payload.h"
+
+namespace quorate::policy {
+
+using nlohmann::json;
+using statement::AccessPayload;
+
+namespace {
+
+constexpr Longest longest_access{statement::longest_access_s, "1h"};
+constexpr std::size_t subject_limit = 320;
+constexpr std::size_t text_limit = 1024;
+
+struct AccessRules final : Rules {
+  std::vector<std::string> audiences;
+  std::vector<std::string> resources;  // one that ends with "/*" stands for a whole last segment
+  std::vector<std::string> actions;
+  Template subject;
+  std::uint64_t max_life_s = 300;
+
+  json to_json() const override;
+  std::string describe(const Profile& profile) const override;
+  Status check_templates(const TemplateCheck& check) const override;
+  Check check_before_limits(const Case& asked) const override;
+  Check check_after_limits(const Case& asked) const override;
+};
+
+// A `*` is a whole last segment or a mistake.
+bool is_resource(const std::string& text) {
+  const std::size_t star = text.find('*');
+  return star == std::string::npos ||
+         (star + 1 == text.size() && star >= 2 && text[star - 1] == '/');
+}
+
+Result<std::vector<std::string>> read_texts(Section& section, std::string_view key,
+                                            std::string_view what) {
+  QUORATE_TRY(const std::vector<Item> items, read_list(section, key, what));
+  std::vector<std::string> texts;
+  for (const Item& item : items) {
+    if (item.text.empty() || item.text.size() > text_limit || !is_printable(item.text)) {
+      return section.expected(key, item, "1 to 1024 printable ASCII characters each");
+    }
+    if (key == "resources" && !is_resource(item.text)) {
+      return section.expected(
+          key, item, "`*` as a whole last segment only, as in \"prod/*\", not `" + item.text + "`");
+    }
+    if (key != "resources" && item.text.find('*') != std::string::npos) {
+      return section.expected(key, item, "exact texts; `*` stands in `resources` only");
+    }
+    texts.push_back(item.text);
+  }
+  return texts;
+}
+
+json AccessRules::to_json() const {
+  return {{"actions", actions},
+          {"audiences", audiences},
+          {"max_life", max_life_s},
+          {"resources", resources},
+          {"subject", subject.text()}};
+}
+
+std::string AccessRules::describe(const Profile& /*profile*/) const {
+  return entry("audiences", listed(audiences)) + entry("resources", listed(resources)) +
+         entry("actions", listed(actions)) + entry("subject", subject.text()) +
+         entry("life", "at most " + format_duration(max_life_s));
+}
+
+Status AccessRules::check_templates(const TemplateCheck& check) const {
+  return check(subject, "access.subject");
+}
+
+// check_fields() has read this payload before.
+std::optional<AccessPayload> access_of(const Case& asked) {
+  const auto& access = std::get<statement::Access>(asked.facts.statement.body);
+  Result<AccessPayload> payload = statement::parse_access(access.payload);
+  if (!payload) return std::nullopt;
+  return *std::move(payload);
+}
+
+bool has(const std::vector<std::string>& list, const std::string& text) {
+  return std::find(list.begin(), list.end(), text) != list.end();
+}
+
+// One of [A-Za-z0-9._-]+ but not . or ..: what a `*` may stand for.
+bool is_segment(std::string_view text) {
+  return !text.empty() && text != "." && text != ".." &&
+         std::all_of(text.begin(), text.end(), [](char c) {
+           return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+                  c == '.' || c == '_' || c == '-';
+         });
+}
+
+bool covers(const std::string& pattern, const std::string& resource) {
+  if (!pattern.ends_with("/*")) return pattern == resource;
+  const std::string_view parent(pattern.data(), pattern.size() - 1);
+  return resource.starts_with(parent) && is_segment(resource.substr(parent.size()));
+}
+
+// A text of the request's own in a reason: quoted as printable ASCII, or not at all.
+std::string shown(const std::string& text) {
+  return is_printable(text) && text.size() <= 128 ? "`" + text + "`" : std::string("this one");
+}
+
+// What a revocation list can name.
+bool is_subject(const std::string& text) {
+  return !text.empty() && text.size() <= subject_limit && is_printable(text);
+}
+
+Check field(const Case& asked, const std::string& key, const std::string& reason) {
+  return breach(asked, key, Code::field_not_allowed, reason);
+}
+
+Check check_holder(const Case& asked, const Template& subject, const AccessPayload& payload) {
+  const Result<std::string> filled =
+      subject.fill(identity_of(asked.facts.judgement, asked.contents));
+  if (!filled) return field(asked, "access.subject", "sub.id: " + filled.error().message);
+  if (!is_subject(*filled)) {
+    return field(asked, "access.subject", "sub.id comes out with characters that it may not have");
+  }
+  if (payload.sub_id != *filled) {
+    return field(asked, "access.subject",
+                 "sub.id " + shown(payload.sub_id) + " is not who the evidence names; it must be " +
+                     shown(*filled));
+  }
+  // The provider and its subject may stand beside it, both, and as the token has them.
+  if (!payload.sub_idp && !payload.sub_idp_sub) return std::nullopt;
+  for (const request::Requester& one : asked.facts.judgement.requesters) {
+    if (!one.token) continue;
+    const oidc::Issuer* issuer = asked.contents.issuer(one.token->issuer);
+    if (issuer != nullptr && payload.sub_idp == issuer->identifier &&
+        payload.sub_idp_sub == one.token->subject) {
+      return std::nullopt;
+    }
+  }
+  return field(asked, "access.subject",
+               "sub.idp and sub.idp_sub are not the issuer and the subject of a token that the "
+               "request brings");
+}
+
+// What a node would have written itself.
+Check check_derived(const Case& asked, const AccessPayload& payload) {
+  const std::string hash = to_hex(asked.profile.hash);
+  if (payload.pol_name != asked.profile.name || payload.pol_sha256 != hash) {
+    return field(asked, "access",
+                 "pol must be the profile " + asked.profile.name + " with the hash " + hash);
+  }
+  if (!payload.ev.empty()) {
+    return field(asked, "access",
+                 "ev must be empty: all evidence here is bound to the statement itself");
+  }
+  return std::nullopt;
+}
+
+Check AccessRules::check_before_limits(const Case& asked) const {
+  const auto payload = access_of(asked);
+  if (!payload || payload->exp <= payload->iat) return std::nullopt;
+  const std::uint64_t life_s = payload->exp - payload->iat;
+  if (life_s <= max_life_s) return std::nullopt;
+  return breach(asked, "access.max_life", Code::validity_not_allowed,
+                "profile " + asked.profile.name + " allows at most " + format_duration(max_life_s) +
+                    "; this asks for " + format_duration(life_s));
+}
+
+Check AccessRules::check_after_limits(const Case& asked) const {
+  const auto payload = access_of(asked);
+  if (!payload) return std::nullopt;
+  for (const std::string& audience : payload->aud) {
+    if (has(audiences, audience)) continue;
+    return field(asked, "access.audiences",
+                 "audience " + shown(audience) + " is not in profile " + asked.profile.name +
+                     "; allowed: " + listed(audiences));
+  }
+  if (std::none_of(resources.begin(), resources.end(),
+                   [&](const std::string& one) { return covers(one, payload->res); })) {
+    return field(asked, "access.resources",
+                 "resource " + shown(payload->res) + " is not in profile " + asked.profile.name +
+                     "; allowed: " + listed(resources));
+  }
+  if (!has(actions, payload->act)) {
+    return field(asked, "access.actions",
+                 "action " + shown(payload->act) + " is not in profile " + asked.profile.name +
+                     "; allowed: " + listed(actions));
+  }
+  if (Check wrong = check_holder(asked, subject, *payload)) return wrong;
+  return check_derived(asked, *payload);
+}
+
+}  // namespace
+
+Result<RulesPointer> read_access(Section& section, const Profile& /*profile*/) {
+  AccessRules rules;
+  QUORATE_TRY(rules.audiences, read_texts(section, "audiences", "one audience"));
+  QUORATE_TRY(rules.resources, read_texts(section, "resources", "one resource"));
+  QUORATE_TRY(rules.actions, read_texts(section, "actions", "one action"));
+  QUORATE_TRY(const std::optional<Template> subject, read_template(section, "subject"));
+  rules.subject = subject ? *subject : *Template::parse("{person}");
+  if (section.has("max_life")) {
+    QUORATE_TRY(rules.max_life_s, read_duration(section, "max_life", longest_access));
+  }
+  QUORATE_CHECK(section.finish());
+  return std::make_shared<AccessRules>(std::move(rules));
+}
+
+}  // namespace quorate::policy
