@@ -8,6 +8,7 @@
 #include "crypto/base/hex.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/ssh_key.h"
+#include "proto/statement/kinds.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::trust {
@@ -22,10 +23,8 @@ bool is_one_of(const std::string& text, const std::vector<std::string>& texts) {
 }
 
 bool is_certificate(const record::Verdict& verdict) {
-  const auto kind = plain_kind(static_cast<statement::Kind>(verdict.kind));
-  return verdict.decision == record::Decision::approve &&
-         (kind == statement::Kind::ssh_user || kind == statement::Kind::ssh_host ||
-          (is_x509(kind) && kind != statement::Kind::crl));
+  const statement::KindInfo* kind = find_kind(statement::Kind{verdict.kind});
+  return verdict.decision == record::Decision::approve && kind != nullptr && kind->is_certificate;
 }
 
 // When it ends, as its request says: no policy allows a later end, and the request's id covers both

@@ -1,14 +1,13 @@
 // From a proposal to this node's hello: who must have agreed, and what waits until they have.
 
 #include <algorithm>
-#include <array>
 
 #include "crypto/base/probe.h"
 #include "node/ceremony/admission.h"
 #include "node/ceremony/ceremonies.h"
 #include "proto/ceremony/format.h"
 #include "proto/ceremony/rsa_dealing.h"
-#include "proto/statement/release.h"
+#include "proto/statement/kinds.h"
 
 namespace quorate::node {
 
@@ -20,8 +19,13 @@ using store::Mark;
 
 namespace {
 
-constexpr std::array<std::string_view, 8> purposes = {
-    "ssh-user-ca", "ssh-host-ca", "file", "access", "bundle", "revocation", "x509-ca", "jwt"};
+// No kind of statement has the purpose `jwt`, and yet a root may.
+bool is_purpose(std::string_view text) {
+  return text == "jwt" ||
+         std::ranges::any_of(statement::kinds, [&](const statement::KindInfo& info) {
+           return fits_purpose(info.kind, text);
+         });
+}
 
 CeremonyAnswer greeting(const store::CeremonyRow& row) {
   if (row.hello) return *row.hello;
@@ -41,8 +45,7 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Open& ask) {
   if (known) return greeting(*known);
 
   QUORATE_CHECK(ceremony::check(proposal));
-  if (std::find(purposes.begin(), purposes.end(), proposal.purpose) == purposes.end() &&
-      !statement::release_kind(proposal.purpose)) {
+  if (!is_purpose(proposal.purpose)) {
     return refuse(Code::limits, "no purpose is called " + proposal.purpose);
   }
   QUORATE_CHECK(check_window(proposal));
