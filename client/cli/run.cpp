@@ -13,6 +13,7 @@
 #include "client/cli/audit/audit.h"
 #include "client/cli/base/arguments.h"
 #include "client/cli/dev/dev.h"
+#include "client/cli/request/request.h"
 #include "client/cli/revoke/revoke.h"
 #include "client/cli/root/root.h"
 #include "client/cli/sign/sign.h"
@@ -57,7 +58,7 @@ void add_commands(CLI::App& program, Chosen& chosen) {
   add_dev(program, chosen);
 }
 
-// A line that is wrong has said its --json all the same.
+// --json counts even on a command line that does not parse.
 Style style_of(int argc, const char* const* argv) {
   const bool wants_json = std::find(argv, argv + argc, std::string_view("--json")) != argv + argc;
   return wants_json ? Style::json : Style::text;

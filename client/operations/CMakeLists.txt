@@ -4,6 +4,7 @@ foreach(module
     signing
     certificates
     releases
+    requests
     audit
     trust
     revocation

@@ -1,11 +1,9 @@
-// The command line of `quorate`: what every command takes, and how a command names what it takes.
+// Declares the commands of `quorate` and their flags.
 // CLI11 is behind this header: only arguments.cpp and run.cpp are compiled with it.
 
 #pragma once
 
-#include <chrono>
 #include <cstdint>
-#include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -26,11 +24,6 @@ struct Common : ClientOptions {
   bool wants_progress = false;
 };
 
-// For code that has not yet been split into an operation and a command.
-inline const Console& console_of(const Client& client) {
-  return dynamic_cast<const Console&>(client.observer());
-}
-
 // The command that the line named, ready to run.
 struct Chosen {
   std::shared_ptr<Common> common;
@@ -40,7 +33,7 @@ struct Chosen {
 // A command under `parent`. `example` stands at the end of its --help.
 CLI::App& add_command(CLI::App& parent, const std::string& name, const std::string& what,
                       const std::string& example);
-// The same for one that only has others under it, one of which must be named.
+// A command that has only subcommands, one of which must be given.
 CLI::App& add_group(CLI::App& parent, const std::string& name, const std::string& what,
                     const std::string& example);
 // What to run when the line names this command.
@@ -63,7 +56,7 @@ Arguments& bind_command(CLI::App& command, Chosen& chosen,
   return *arguments;
 }
 
-// "--root", "-o,--output"; or, without a dash, a place on the line: "FILE".
+// "--root" or "-o,--output"; without a dash it is a positional argument: "FILE".
 struct Named {
   std::string name;
   std::string what;        // what --help says
@@ -75,8 +68,8 @@ struct Range {
   int most;
 };
 
-// The values live as long as the program's App. One that may be left out keeps what it has, which
-// --help shows.
+// The values live as long as the program's App. An optional one keeps its value as the
+// default, and --help shows it.
 void add_text(CLI::App& command, const Named& named, Need need, std::string& value);
 void add_text(CLI::App& command, const Named& named, Need need, std::string& value,
               const std::vector<std::string>& choices);
@@ -87,15 +80,14 @@ void add_number(CLI::App& command, const Named& named, std::optional<std::uint16
                 Range range);
 // a,b,c
 void add_list(CLI::App& command, const Named& named, Need need, std::vector<std::string>& value);
-// Once for each.
+// A flag that may be repeated.
 void add_repeated(CLI::App& command, const Named& named, std::vector<std::string>& value);
-// Places on the line, as many as there are.
+// Any number of positional arguments.
 void add_places(CLI::App& command, const Named& named, std::vector<std::string>& value);
-// As many as there are, at least one.
+// The same, but at least one.
 void add_files(CLI::App& command, const Named& named, std::vector<std::string>& value);
 void add_flag(CLI::App& command, const Named& named, bool& value);
-// -h, as a flag with a meaning of its own where a place on the line is filled. Alone it is help, as
-// in every command.
+// -h as an ordinary flag if a positional argument is given. Without one it shows the help.
 void add_h_flag(CLI::App& command, const std::string& what, bool& value);
 
 // A flag that people know from another tool. It is refused with a message that says what stands for
@@ -105,8 +97,5 @@ struct ForeignFlag {
   std::string instead;  // "the root's nodes sign: --root NAME"
 };
 void add_foreign_flags(CLI::App& command, const std::vector<ForeignFlag>& flags);
-
-void add_request(CLI::App& program, Chosen& chosen);
-void add_approve(CLI::App& program, Chosen& chosen);
 
 }  // namespace quorate::cli

@@ -1,0 +1,130 @@
+#include "client/operations/requests/complete.h"
+
+#include "client/home/request_file.h"
+#include "client/operations/releases/release_input.h"
+#include "client/operations/revocation/revocation_root.h"
+#include "crypto/base/hex.h"
+#include "proto/statement/release.h"
+#include "proto/statement/x509.h"
+
+namespace quorate::operations {
+namespace {
+
+// release.tar.request gives release.tar.sig, and alice.request gives alice-cert.pub. For a release it is the file that is signed.
+Path target_of(const Path& file, const statement::Statement& statement) {
+  if (file == "-") return file;
+  Path stem = file;
+  if (stem.extension() == ".request" || stem.extension() == ".req") stem.replace_extension();
+  if (statement.kind == statement::Kind::apt) return stem.replace_filename("Release");
+  if (statement.kind == statement::Kind::sums) return stem.replace_filename(sums_name);
+  if (is_release(statement.kind)) return stem;
+  if (is_x509(statement.kind))
+    return stem.string() + (statement.kind == statement::Kind::crl ? ".crl" : ".pem");
+  const bool is_certificate = std::holds_alternative<statement::SshCertificate>(statement.body);
+  if (is_certificate) return stem.string() + "-cert.pub";
+  return stem.string() + (statement.kind == statement::Kind::file ? ".sig" : ".json");
+}
+
+CommandResult<Signature> send_saved(Client& client, const ceremony::EpochRecord& record,
+                                    const CompletionParams& params, LoadedRequest& loaded) {
+  const std::optional<Path> file = params.file == "-" ? std::nullopt : std::optional(params.file);
+  const request::Request before = loaded.request;
+  if (params.credentials.key || params.credentials.token || before.evidence.empty())
+    QUORATE_CHECK(add_evidence(client, loaded.statement, params.credentials, loaded.request));
+  // New evidence stays in the file: an ID token counts from when a node first saw these very bytes.
+  if (file && loaded.request != before)
+    QUORATE_CHECK(home::write_request(*file, loaded.request, home::Existing::replace));
+  return sign(client, record, loaded.statement, loaded.request, file);
+}
+
+// The file beside or into which the signature goes. The repository may have moved on while the request waited.
+CommandResult<Path> signed_file_of(const CompletionParams& params,
+                                   const statement::Statement& statement) {
+  using statement::Kind;
+  const Path file = params.signed_file.value_or(target_of(params.file, statement));
+  const bool is_there = home::is_there(file);
+  if (statement.kind == Kind::sums) {
+    std::error_code ignored;
+    if (file.filename() == sums_name) return file;  // the list is written there
+    if (is_there || is_directory(file, ignored)) {
+      QUORATE_CHECK(check_same_content(statement, file));
+      if (!is_there) return file / sums_name;
+      QUORATE_TRY(const ReleaseInput own, read_release(statement.kind, file));
+      return own.file;
+    }
+  }
+  const bool is_needed =
+      params.signed_file || statement.kind == Kind::rpm || statement.kind == Kind::nix;
+  if (is_needed && !is_there)
+    return usage("there is no file " + file.string(),
+                 "--file names the one that the request is for");
+  if (is_there && file != params.file) QUORATE_CHECK(check_same_content(statement, file));
+  return file;
+}
+
+CommandResult<Signed> complete_release(Client& client, const ceremony::EpochRecord& record,
+                                       const CompletionParams& params, LoadedRequest& loaded) {
+  QUORATE_TRY(const Path file, signed_file_of(params, loaded.statement));
+  QUORATE_TRY(const WriteRelease write, prepare_release(client, record, loaded.statement, file,
+                                                        params.written, params.overwrite()));
+  const CommandResult<Signature> signature = send_saved(client, record, params, loaded);
+  if (signature) return write(*signature);
+  if (!params.signed_file) return tl::unexpected(signature.error());
+  return tl::unexpected(
+      with_file_to_finish(signature.error(), file, params.written, params.overwrite()));
+}
+
+CommandResult<StoredTrust> store_trust(Client& client, Signed made) {
+  QUORATE_TRY(made.target, finish_trust_request(client, made.record, made.statement, made.signature,
+                                                made.target));
+  if (made.statement.kind != statement::Kind::revocation) return StoredTrust{std::move(made)};
+  QUORATE_TRY(const auto with_crls, x509_roots(client, {}));
+  return StoredTrust{std::move(made), !with_crls.empty()};
+}
+
+CommandResult<ceremony::EpochRecord> root_of_request(Client& client,
+                                                     const statement::Statement& statement) {
+  QUORATE_TRY(ceremony::EpochRecord record, client.root(statement.root));
+  if (record.root_id() == statement.root_id) return record;
+  return command_error(
+      Error{Code::unknown_root, "the request is for another root that is called " + statement.root +
+                                    ": its key is " + to_hex(statement.root_id)},
+      "make the request again, for the root that `quorate root show " + statement.root + "` shows");
+}
+
+}  // namespace
+
+CommandResult<Completion> complete_request(Client& client, const CompletionParams& params,
+                                           LoadedRequest loaded) {
+  using statement::Kind;
+  const statement::Statement& statement = loaded.statement;
+  const Kind kind = statement.kind;
+  if (kind == Kind::access)
+    return usage("this request is for an attestation: use `quorate attest`");
+  const std::optional<Path>& output = params.written.output;
+  const Path target = output.value_or(target_of(params.file, statement));
+  const bool is_own_certificate = kind == Kind::x509_root || kind == Kind::openpgp_certificate;
+  const bool is_signed_release = is_release(kind) && !is_own_certificate;
+  QUORATE_CHECK(check_release_options(params.written, kind));
+  if (params.signed_file && !is_signed_release)
+    return usage("--file is for releases", "-o names the output");
+  if (is_own_certificate ? output.has_value() : !is_signed_release)
+    QUORATE_CHECK(check_target(target, params.overwrite()));
+  QUORATE_TRY(const ceremony::EpochRecord record, root_of_request(client, statement));
+  if (is_signed_release) return complete_release(client, record, params, loaded);
+
+  QUORATE_TRY(const Signature signature, send_saved(client, record, params, loaded));
+  if (kind == Kind::x509_root && !output)
+    return publish_x509_root(client, record, loaded, signature);
+  if (kind == Kind::openpgp_certificate)
+    return add_self_signature(client, record, statement, signature, output, params.overwrite());
+  Signed made{record, statement, signature, target};
+  if (purpose(kind) == "revocation" || kind == Kind::bundle || (kind == Kind::crl && !output))
+    return store_trust(client, std::move(made));
+  const auto* certificate = std::get_if<statement::SshCertificate>(&statement.body);
+  made.artifact =
+      artifact_of(record, statement, signature, certificate == nullptr ? "" : certificate->key_id);
+  return write_out(client.observer(), std::move(made), params.overwrite());
+}
+
+}  // namespace quorate::operations

@@ -1,0 +1,31 @@
+// Sends a saved request, and does with the signature what the command that saved it would have done.
+
+#pragma once
+
+#include "client/operations/releases/release_output.h"
+#include "client/operations/roots/certify.h"
+
+namespace quorate::operations {
+
+struct CompletionParams {
+  Path file;                             // of the request; "-" if it is in none
+  std::optional<Path> signed_file = {};  // of a release: the file that is signed
+  Credentials credentials = {};          // evidence to add; it is written into `file`
+  ReleaseOptions written = {};           // its `output` applies to every kind of request
+  bool is_forced = false;
+
+  Overwrite overwrite() const { return is_forced ? Overwrite::yes : Overwrite::no; }
+};
+
+// A revocation list, KRL or CRL that is stored in the home, or a trust bundle in a file of its own.
+struct StoredTrust {
+  Signed made;                  // without an artifact
+  bool are_crls_stale = false;  // a new list leaves the CRLs of X.509 roots to be made
+};
+
+using Completion = std::variant<Signed, CertifyResult, StoredTrust>;
+[[nodiscard]] CommandResult<Completion> complete_request(Client& client,
+                                                         const CompletionParams& params,
+                                                         LoadedRequest loaded);
+
+}  // namespace quorate::operations
