@@ -1,7 +1,7 @@
-// What the agent wants done, and what comes of it.
+// The actions that the agent's core asks for, and their results.
 //
-// A signature takes two jobs, since two clocks run: the first makes the request, for which a person
-// may have to touch a key; the second sends it to the quorum, and can be repeated without her.
+// A signature takes two jobs, each with its own time limit. The first makes the request, for which a
+// person may have to touch a key. The second sends it to the quorum, and can be repeated unattended.
 
 #pragma once
 

@@ -1,4 +1,4 @@
-// gpg's command line, as far as signing goes.
+// Parses the part of gpg's command line that concerns signing.
 
 #pragma once
 

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <chrono>
-#include <functional>
 #include <string>
 #include <string_view>
 
@@ -14,7 +13,7 @@
 
 namespace quorate::cli {
 
-using namespace operations;  // commands are their callers
+using namespace operations;  // every command calls them
 
 using Json = nlohmann::ordered_json;
 
@@ -27,9 +26,8 @@ class Console final : public Observer {
   Console(Style style, ShowProgress progress);
 
   Style style() const { return style_; }
-  bool shows_progress() const { return shows_progress_; }
 
-  // Exactly one of the two is written.
+  // Writes the text or the JSON, as the style says.
   void result(std::string_view words, const Json& json) const;
   // One of many results, as JSON on a line of its own, whatever the style.
   void line(const Json& json) const;
@@ -51,10 +49,10 @@ class Console final : public Observer {
   std::chrono::steady_clock::time_point started_;
 };
 
-// Whether somebody sits there who could answer.
+// Whether a person at a terminal could answer a question.
 bool has_terminal();
 
-// For a column of text: as wide as `width`, with blanks behind it.
+// Pads the text with blanks to `width`.
 std::string padded(std::string_view text, std::size_t width);
 
 Json json_of(const NodeOutcome& node);

@@ -1,4 +1,4 @@
-// A node's verdict as people and programs see it.
+// Formats a node's verdict.
 
 #pragma once
 
@@ -9,8 +9,7 @@
 
 namespace quorate::cli {
 
-// decision, code, name, profile, document, revocation, time, receipt, holds, trouble, signed. What
-// does not decode has only the last three.
+// A verdict that does not decode has only the fields holds, trouble and signed.
 Json json_of(const coordinator::ReportedVerdict& verdict);
 
 // `approve`, `refuse`, `pending`

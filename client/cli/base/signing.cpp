@@ -39,26 +39,22 @@ void add_credentials(CLI::App& command, Credentials& credentials) {
            Need::optional, credentials.token.command);
 }
 
-void add_saving(CLI::App& command, std::optional<Path>& save, std::string& life,
-                Credentials& credentials) {
-  add_path(command, {"--save", "write the request to this file, and send nothing", "FILE"}, save);
-  add_text(command,
-           {"--life",
-            "how long the request stays valid (default: 1h, or 24h with --save; at most 7d)", "P"},
-           Need::optional, life);
-  add_flag(command,
-           {"--unsigned",
-            "with --save: add no key signature or ID token; `quorate request sign` adds it later"},
-           credentials.is_left_out);
-}
-
 void add_request_params(CLI::App& command, Common& common, Need root, RequestParams& params) {
   add_text(command, {"--root", "the root to sign with", "NAME"}, root, params.root);
   add_text(command, {"--profile", "the profile in the nodes' policy, if several apply", "NAME"},
            Need::optional, params.profile);
   add_credentials(command, params.credentials);
   add_recording(command, common);
-  add_saving(command, params.save, params.life, params.credentials);
+  add_path(command, {"--save", "write the request to this file, and send nothing", "FILE"},
+           params.save);
+  add_text(command,
+           {"--life",
+            "how long the request stays valid (default: 1h, or 24h with --save; at most 7d)", "P"},
+           Need::optional, params.life);
+  add_flag(command,
+           {"--unsigned",
+            "with --save: add no key signature or ID token; `quorate request sign` adds it later"},
+           params.credentials.is_left_out);
 }
 
 }  // namespace quorate::cli

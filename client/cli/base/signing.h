@@ -12,10 +12,7 @@ namespace quorate::cli {
 void add_recording(CLI::App& command, Common& common);
 // --key, --token and --token-command.
 void add_credentials(CLI::App& command, Credentials& credentials);
-// --save, --life and --unsigned.
-void add_saving(CLI::App& command, std::optional<Path>& save, std::string& life,
-                Credentials& credentials);
-// All of those, and --root and --profile.
+// All of those, and --root, --profile, --save, --life and --unsigned.
 void add_request_params(CLI::App& command, Common& common, Need root, RequestParams& params);
 
 // Writes a file; "-" is standard output.

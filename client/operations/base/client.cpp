@@ -1,12 +1,10 @@
 #include "client/operations/base/client.h"
 
 #include <algorithm>
-#include <set>
 
 #include "client/driver/updating_roots.h"
 #include "client/home/identity.h"
 #include "client/status/report.h"
-#include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
 
 namespace quorate::operations {

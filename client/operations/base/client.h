@@ -1,4 +1,4 @@
-// A client at work: its home, its roster, and, once asked for, its connections.
+// What an operation works with: the home, the roster, the observer, and connections to the nodes.
 
 #pragma once
 
@@ -28,7 +28,7 @@ struct ClientOptions {
   std::optional<Path> home;
   double timeout_s = 10;
   std::vector<std::string> nodes;  // empty: all of the roster
-  std::optional<Path> record;      // to be written: what went into the coordinator
+  std::optional<Path> record;      // a new file for the coordinator's events
 
   std::chrono::milliseconds timeout() const {
     return std::chrono::milliseconds(static_cast<std::int64_t>(timeout_s * 1000));
@@ -37,7 +37,7 @@ struct ClientOptions {
 
 class Client {
  public:
-  // `usage` where --nodes names one that the roster does not have. `observer` must outlive the client.
+  // Fails with `usage` if `options.nodes` names a node that the roster lacks. `observer` must outlive the client.
   [[nodiscard]] static CommandResult<Client> open(const ClientOptions& options,
                                                   const Observer& observer);
 
@@ -51,13 +51,12 @@ class Client {
   // Begins to connect to the nodes of --nodes, or all, when first called.
   [[nodiscard]] CommandResult<driver::NodeConnections*> quorum();
 
-  // The root as it is pinned here. The first time, what a threshold of its members say alike is
-  // pinned: that takes a round trip.
+  // The pinned root. On first use it pins what a threshold of its members agree on, in one round trip.
   [[nodiscard]] CommandResult<ceremony::EpochRecord> root(const std::string& name);
 
   // The root in its newest proven epoch: learns it if it is unknown, brings certificates to nodes
-  // that are behind, and updates the pin and `answers`. Where the nodes agree on another key under
-  // its name, that is a loud refusal.
+  // that are behind, and updates the pin and `answers`. Fails if the nodes agree on another key
+  // under its name.
   [[nodiscard]] CommandResult<ceremony::EpochRecord> newest_root(
       const std::string& name, std::vector<driver::NodeDescription>& answers);
 
@@ -65,11 +64,11 @@ class Client {
   [[nodiscard]] CommandResult<Done> learn_roots(
       const std::vector<driver::NodeDescription>& answers);
 
-  // Follows the pinned root of that name, or all, for a command that works without nodes too: they
-  // are waited for two seconds at most, and what goes wrong is only noted.
+  // Updates the pinned root of that name, or all, for a command that also works offline. It waits
+  // two seconds at most, and only warns of failures.
   void follow_pinned(const std::string& name = "");
 
-  // As known_roots() has them, and what was learned since that a read-only home could not keep.
+  // The pinned roots, with newer epochs that a read-only home could not store.
   [[nodiscard]] CommandResult<std::vector<ceremony::EpochRecord>> roots() const;
   bool is_imported(const std::string& name) const;
 

@@ -26,8 +26,8 @@ struct NodeOutcome {
   std::string node;
   std::string code;  // as in docs/reference/protocol.md, or `silent`, `lied`
   std::string reason;
-  std::optional<coordinator::ReportedVerdict> verdict = {};  // where it wrote one down
-  std::string evidence = {};                                 // a file: where it lied
+  std::optional<coordinator::ReportedVerdict> verdict = {};  // if it recorded one
+  std::string evidence = {};                                 // the file with the proof, if it lied
 };
 
 // Why a command did not do what it was asked to.
@@ -40,8 +40,7 @@ struct CommandError {
   std::string file = {};  // a file that the next step needs
 };
 
-// `record 17 of its ledger`; what does not hold, where something does not. Empty where there is
-// nothing to say: a refusal that was only counted.
+// `record 17 of its ledger`, or why the verdict is not valid. Empty for a refusal that was only counted.
 std::string formatted(const coordinator::ReportedVerdict& verdict);
 
 // `refused: the reason`
@@ -49,7 +48,7 @@ std::string formatted(const NodeOutcome& node);
 
 Exit exit_of(Code code);
 
-// `next` where the error's own message does not say what to do.
+// Give `next` if the error's own message does not say what to do.
 tl::unexpected<CommandError> command_error(Error error, std::string next = {});
 
 // The command line itself is wrong.
@@ -62,7 +61,7 @@ template <typename T>
 class [[nodiscard]] CommandResult : public tl::expected<T, CommandError> {
  public:
   using tl::expected<T, CommandError>::expected;
-  // A Result turns into an CommandResult by itself: QUORATE_TRY works in commands as anywhere else.
+  // A Result converts by itself, so that QUORATE_TRY works in operations as anywhere else.
   CommandResult(tl::unexpected<Error> error)  // NOLINT(google-explicit-constructor): see above
       : tl::expected<T, CommandError>(command_error(std::move(error.value()))) {}
 };

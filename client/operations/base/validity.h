@@ -1,4 +1,4 @@
-// When a certificate is valid, as people write it after -V: ssh-keygen's forms.
+// Parses periods, and a certificate's validity in the forms of ssh-keygen's -V:
 //
 //   +8h, +1d12h, +30m     from now on, for that long; s m h d w, and y of 365 days, added up
 //   TIME                  from now on, until then
@@ -6,7 +6,7 @@
 //
 // A TIME is +8h, -5m, 20261231, 202612312359 or 20261231235959, in the zone of whoever types it or,
 // with a Z at its end, in UTC; or 0x and seconds since 1970 in hexadecimal. `forever` is refused:
-// what a quorum signs ends.
+// a certificate must expire.
 
 #pragma once
 
@@ -36,13 +36,12 @@ inline constexpr std::uint64_t backdate_s = 60;
 [[nodiscard]] Result<Validity> parse_certificate_validity(std::string_view text,
                                                           std::uint64_t now_s);
 
-// `8h`, `1d12h`, `90`: seconds where no unit stands. Refuses with `usage`; also `6M`, which is
-// minutes for ssh-keygen, and so after -V, and months for everybody else.
+// `8h`, `1d12h`, or `90` for seconds. Refuses with `usage`, also `6M`: ssh-keygen reads that as
+// minutes, and most people as months.
 [[nodiscard]] Result<std::uint64_t> parse_period(std::string_view text);
 
-// The same for what people count in days. There `90` is hardly 90 seconds, and 20271231 no period:
-// a number alone is refused up to `most`, the largest that could be meant as days or hours, and
-// where it is a date.
+// The same for periods that people count in days. A number without a unit is refused if it looks
+// like a date, or is at most `most` and so could mean days or hours.
 [[nodiscard]] Result<std::uint64_t> parse_days(std::string_view text, std::uint64_t most);
 
 // When something ends: such a period from now on, or a day: 20271231Z, 2027-12-31. Refuses with
@@ -50,8 +49,8 @@ inline constexpr std::uint64_t backdate_s = 60;
 [[nodiscard]] Result<std::uint64_t> parse_end(std::string_view text, std::uint64_t most,
                                               std::uint64_t now_s);
 
-// -V of an X.509 certificate: FROM:TO, or an end as parse_end() reads it, or ssh-keygen's date. Nobody knows this flag
-// from ssh-keygen there, so `+6M` and `+90` are refused.
+// -V of an X.509 certificate: FROM:TO, or an end as parse_end() reads it, or ssh-keygen's date.
+// `+6M` and `+90` are refused, because its users may not know ssh-keygen's units.
 [[nodiscard]] Result<x509::Validity> x509_validity(std::string_view text, std::uint64_t now_s);
 
 // `in 3 h 12 min`, `17 s ago`.

@@ -1,5 +1,4 @@
-// What a certificate lets its holder do, as people write it after -O: ssh-keygen's words, each
-// option once more.
+// Parses the options of an SSH certificate, in the words of ssh-keygen's -O:
 //
 //   clear                               none of OpenSSH's permissions, which are there by default
 //   permit-X11-forwarding, no-pty, ...  one of the five, added or taken away
@@ -25,8 +24,8 @@ struct CertificateOptions {
   std::vector<std::string> extensions;  // ascending by name: NAME, or NAME=VALUE
 };
 
-// In the order given: `clear` takes away OpenSSH's permissions that stand before it, no restriction
-// and, as with ssh-keygen, nothing of others. A host has none by default. Refuses with `usage`.
+// Applies the words in order. As in ssh-keygen, `clear` removes only OpenSSH's own permissions that
+// come before it. A host has none by default. Refuses with `usage`.
 [[nodiscard]] Result<CertificateOptions> parse_options(
     const std::vector<std::string>& words, ssh::CertificateType type = ssh::CertificateType::user);
 

@@ -33,7 +33,7 @@ CommandResult<std::string> sha256_in_hex(const Path& file) {
   return to_hex(ByteView(digest.hash).first(32));
 }
 
-// Also one that we would refuse: a list that only lists a list is nobody's wish.
+// Also true for a list that would be refused: nobody wants a list that holds only the hash of a list.
 bool is_meant_as_list(const Path& file) {
   const std::string name = release::upper_case(file.filename().string());
   if (name == "-" || name.ends_with("SUMS") || name.ends_with("SUMS.TXT") ||

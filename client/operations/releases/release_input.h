@@ -1,4 +1,4 @@
-// From the files of a release to what a statement says of them.
+// Reads the files of a release into the body of a statement.
 
 #pragma once
 
@@ -11,11 +11,11 @@ inline constexpr std::string_view sums_name = "SHA256SUMS";
 
 struct ReleaseInput {
   statement::Body body;
-  Path file;  // that is signed; a list of hashes need not be there yet
+  Path file;  // the one that is signed; a list of hashes may not exist yet
 };
 
 // A Release, a tag, a package, any file for minisign, or a .narinfo; "-" is standard input. For `sums` a list of
-// hashes, or the one file to list. `usage`, with the file's name, where it is none that nodes would read.
+// hashes, or the one file to list. Fails with `usage` if nodes would not accept the file.
 [[nodiscard]] CommandResult<ReleaseInput> read_release(statement::Kind kind, const Path& file);
 
 // SHA256SUMS of these files, in the deepest folder that holds them all. It lists neither itself nor its signature.

@@ -1,6 +1,6 @@
-// A root's public key as OpenPGP, minisign and Nix know it. What does not follow from the key itself (the
-// time of its creation, an id, a name) an imported root has from roots/NAME.public in the home: without
-// that file these fail, since what they would give no user's tool would find.
+// A root's public key in the formats of OpenPGP, minisign and Nix. These also hold a creation time, an
+// id or a name. For an imported root that comes from roots/NAME.public in the home. Without that
+// file these functions fail, because users' tools would not recognise the key.
 
 #pragma once
 
@@ -10,7 +10,7 @@
 
 namespace quorate::operations {
 
-// Ask no node.
+// These three ask no node.
 [[nodiscard]] CommandResult<openpgp::KeyringEntry> openpgp_key(const Client& client,
                                                                const ceremony::EpochRecord& record);
 [[nodiscard]] CommandResult<minisign::PublicKey> minisign_key(const Client& client,
@@ -28,7 +28,7 @@ namespace quorate::operations {
 // All self-signatures that members hold, verified. Fails where fewer than the threshold answer.
 [[nodiscard]] CommandResult<openpgp::Certificate> fetch_self_signatures(
     Client& client, const ceremony::EpochRecord& record, driver::Milliseconds timeout);
-// openpgp_key() with those.
+// openpgp_key(), with those self-signatures.
 [[nodiscard]] CommandResult<openpgp::KeyringEntry> certified_key(
     Client& client, const ceremony::EpochRecord& record, driver::Milliseconds timeout);
 

@@ -42,62 +42,62 @@ CommandResult<openpgp::Packets> sign_with_gpg(std::string_view text, const std::
   return std::move(signed_file.signatures);
 }
 
-class ReleaseWriter {
- public:
+struct ReleaseWriter {
   using Kind = statement::Kind;
 
-  ReleaseWriter(const Client& client, const ceremony::EpochRecord& record,
-                statement::Statement statement, Path file, ReleaseOptions options,
-                Overwrite overwrite)
-      : client_(client),
-        record_(record),
-        statement_(std::move(statement)),
-        file_(std::move(file)),
-        options_(std::move(options)),
-        overwrite_(overwrite) {}
+  const Client& client;
+  const ceremony::EpochRecord& record;
+  statement::Statement asked;
+  Path file;
+  ReleaseOptions options;
+  Overwrite forced;
+  // prepare() fills these in.
+  openpgp::Key openpgp_public = {};
+  openpgp::Packets beside = {};
+  minisign::PublicKey minisign_public = {};
 
   CommandResult<Done> prepare() {
-    const bool is_amended = statement_.kind == Kind::rpm || statement_.kind == Kind::nix;
+    const bool is_amended = asked.kind == Kind::rpm || asked.kind == Kind::nix;
     for (const Path& output : {target(), inline_target().value_or("")}) {
       std::error_code ignored;
-      if (!is_amended && equivalent(output, file_, ignored))
+      if (!is_amended && equivalent(output, file, ignored))
         return usage(output.string() + " is what is signed",
                      "the signature needs a file of its own");
     }
     QUORATE_CHECK(check_target(target(), overwrite()));
-    if (statement_.kind == Kind::rpm && target() == "-")
+    if (asked.kind == Kind::rpm && target() == "-")
       return usage("a package can't be written to standard output", "name a file with -o");
-    if (options_.inline_output == "-" || options_.inline_output == target())
+    if (options.inline_output == "-" || options.inline_output == target())
       return usage("--inline needs a file of its own");
-    if (lacks_list()) QUORATE_CHECK(check_target(file_, overwrite()));
-    if (statement_.kind == Kind::minisign) {
-      QUORATE_TRY(minisign_, minisign_key(client_, record_));
-    } else if (statement_.kind == Kind::nix) {
-      if (file_ == "-") return usage("a .narinfo can't be read from standard input");
-      QUORATE_TRY(options_.key_name, nix_key_name(client_, record_, options_.key_name));
+    if (lacks_list()) QUORATE_CHECK(check_target(file, overwrite()));
+    if (asked.kind == Kind::minisign) {
+      QUORATE_TRY(minisign_public, minisign_key(client, record));
+    } else if (asked.kind == Kind::nix) {
+      if (file == "-") return usage("a .narinfo can't be read from standard input");
+      QUORATE_TRY(options.key_name, nix_key_name(client, record, options.key_name));
     } else {
-      QUORATE_TRY(const openpgp::KeyringEntry entry, openpgp_key(client_, record_));
-      openpgp_ = entry.key();
+      QUORATE_TRY(const openpgp::KeyringEntry entry, openpgp_key(client, record));
+      openpgp_public = entry.key();
     }
-    if (options_.beside.empty()) return Done{};
-    QUORATE_TRY(beside_, sign_with_gpg(release_text(statement_), options_.beside));
+    if (options.beside.empty()) return Done{};
+    QUORATE_TRY(beside, sign_with_gpg(release_text(asked), options.beside));
     return Done{};
   }
 
   CommandResult<Signed> operator()(const Signature& signature) const {
-    if (statement_.kind == Kind::rpm) return write_package(signature);
-    if (statement_.kind == Kind::nix) return write_narinfo(signature);
-    if (const auto* hashed = std::get_if<minisign::File>(&statement_.body)) {
+    if (asked.kind == Kind::rpm) return write_package(signature);
+    if (asked.kind == Kind::nix) return write_narinfo(signature);
+    if (const auto* hashed = std::get_if<minisign::File>(&asked.body)) {
       const std::string text = file_text(minisign::Signature{
-          minisign_.id, signature.ed25519(), hashed->comment, signature.ed25519(1)});
-      return write_text(signature, options_.is_for_tauri ? minisign::for_tauri(text) : text);
+          minisign_public.id, signature.ed25519(), hashed->comment, signature.ed25519(1)});
+      return write_text(signature, options.is_for_tauri ? minisign::for_tauri(text) : text);
     }
-    const std::string text(release_text(statement_));
+    const std::string text(release_text(asked));
     const std::string detached = armour(openpgp::signature_label, packets(signature));
-    if (statement_.kind == Kind::git) return write_text(signature, text + detached);
-    if (lacks_list()) QUORATE_CHECK(write_public_file(text, file_, overwrite()));
+    if (asked.kind == Kind::git) return write_text(signature, text + detached);
+    if (lacks_list()) QUORATE_CHECK(write_public_file(text, file, overwrite()));
     QUORATE_TRY(Signed out, write_text(signature, detached));
-    if (statement_.kind == Kind::sums && file_ != "-") out.list = file_;
+    if (asked.kind == Kind::sums && file != "-") out.list = file;
     out.inline_file = inline_target();
     if (out.inline_file) {
       QUORATE_CHECK(write_public_file(clear_signed(text, packets(signature)), *out.inline_file,
@@ -106,49 +106,47 @@ class ReleaseWriter {
     return out;
   }
 
- private:
   Path target() const {
-    if (options_.output || file_ == "-") return options_.output.value_or(file_);
-    if (statement_.kind == Kind::apt) return file_.string() + ".gpg";
-    if (statement_.kind == Kind::git) return file_.string() + ".signed";
-    if (statement_.kind == Kind::sums) return file_.string() + ".asc";
-    if (statement_.kind == Kind::minisign)
-      return file_.string() + (options_.is_for_tauri ? ".sig" : ".minisig");
-    return file_;
+    if (options.output || file == "-") return options.output.value_or(file);
+    if (asked.kind == Kind::apt) return file.string() + ".gpg";
+    if (asked.kind == Kind::git) return file.string() + ".signed";
+    if (asked.kind == Kind::sums) return file.string() + ".asc";
+    if (asked.kind == Kind::minisign)
+      return file.string() + (options.is_for_tauri ? ".sig" : ".minisig");
+    return file;
   }
 
   std::optional<Path> inline_target() const {
-    if (statement_.kind != Kind::apt || options_.inline_output || options_.output || file_ == "-")
-      return options_.inline_output;
-    return file_.parent_path() / ("In" + file_.filename().string());
+    if (asked.kind != Kind::apt || options.inline_output || options.output || file == "-")
+      return options.inline_output;
+    return file.parent_path() / ("In" + file.filename().string());
   }
 
   // A repository is signed again with each change, and the old signatures are of no use then.
   Overwrite overwrite() const {
-    const bool is_in_place = !options_.output && target() == file_;
-    return is_in_place || statement_.kind == Kind::apt ? Overwrite::yes : overwrite_;
+    const bool is_in_place = !options.output && target() == file;
+    return is_in_place || asked.kind == Kind::apt ? Overwrite::yes : forced;
   }
 
   bool lacks_list() const {
-    return statement_.kind == Kind::sums && file_ != "-" &&
-           home::read_file(file_, statement::largest_statement).value_or("") !=
-               release_text(statement_);
+    return asked.kind == Kind::sums && file != "-" &&
+           home::read_file(file, statement::largest_statement).value_or("") != release_text(asked);
   }
 
   openpgp::Packets packets(const Signature& signature) const {
-    openpgp::Packets all = beside_;
-    all.push_back(signature_packet(openpgp_draft(statement_), openpgp_, signature.ed25519()));
+    openpgp::Packets all = beside;
+    all.push_back(signature_packet(openpgp_draft(asked), openpgp_public, signature.ed25519()));
     return all;
   }
 
   CommandResult<Signed> write_text(const Signature& signature, std::string text) const {
-    return write_out(client_.observer(),
-                     {record_, statement_, signature, target(), std::move(text)}, overwrite());
+    return write_out(client.observer(), {record, asked, signature, target(), std::move(text)},
+                     overwrite());
   }
 
   tl::unexpected<CommandError> changed() const {
     return command_error(
-        {Code::io, file_.string() + " changed while it was being signed, and is left as it is"});
+        {Code::io, file.string() + " changed while it was being signed, and is left as it is"});
   }
 
   // Keeps the file's permissions, and follows a symbolic link.
@@ -157,41 +155,31 @@ class ReleaseWriter {
     struct stat about {};
     std::error_code failed;
     const Path behind = weakly_canonical(target(), failed);
-    if (failed || ::stat(file_.c_str(), &about) != 0) return changed();
+    if (failed || ::stat(file.c_str(), &about) != 0) return changed();
     QUORATE_CHECK(home::write_parts(
         behind, parts, about.st_mode & 0777,
         overwrite() == Overwrite::yes ? home::Existing::replace : home::Existing::refuse));
-    note_others(client_.observer(), signature);
-    return Signed{record_, statement_, signature, target()};
+    note_others(client.observer(), signature);
+    return Signed{record, asked, signature, target()};
   }
 
   CommandResult<Signed> write_package(const Signature& signature) const {
     using quorate::text_of;
-    QUORATE_TRY(const home::MappedFile mapped, home::MappedFile::open(file_));
+    QUORATE_TRY(const home::MappedFile mapped, home::MappedFile::open(file));
     const auto package = release::split_rpm(mapped.bytes());
-    if (!package || text_of(package->header) != release_text(statement_)) return changed();
+    if (!package || text_of(package->header) != release_text(asked)) return changed();
     QUORATE_TRY(const Bytes start, signed_rpm_start(*package, encode(packets(signature))));
     return write_amended(signature,
                          {text_of(start), text_of(package->header), text_of(package->payload)});
   }
 
   CommandResult<Signed> write_narinfo(const Signature& signature) const {
-    QUORATE_TRY(std::string text, home::read_file(file_, statement::largest_statement));
+    QUORATE_TRY(std::string text, home::read_file(file, statement::largest_statement));
     const auto narinfo = nix::parse_narinfo(text);
-    if (!narinfo || narinfo->info != std::get<nix::PathInfo>(statement_.body)) return changed();
-    text += "Sig: " + nix::named_text(options_.key_name, signature.ed25519()) + "\n";
+    if (!narinfo || narinfo->info != std::get<nix::PathInfo>(asked.body)) return changed();
+    text += "Sig: " + nix::named_text(options.key_name, signature.ed25519()) + "\n";
     return target() == "-" ? write_text(signature, text) : write_amended(signature, {text});
   }
-
-  const Client& client_;
-  const ceremony::EpochRecord& record_;
-  statement::Statement statement_;
-  Path file_;
-  ReleaseOptions options_;
-  Overwrite overwrite_;
-  openpgp::Key openpgp_;
-  openpgp::Packets beside_;
-  minisign::PublicKey minisign_{};
 };
 
 }  // namespace
@@ -213,7 +201,7 @@ CommandResult<WriteRelease> prepare_release(const Client& client,
                                             const ceremony::EpochRecord& record,
                                             const statement::Statement& statement, const Path& file,
                                             const ReleaseOptions& options, Overwrite overwrite) {
-  ReleaseWriter writer(client, record, statement, file, options, overwrite);
+  ReleaseWriter writer{client, record, statement, file, options, overwrite};
   QUORATE_CHECK(writer.prepare());
   return WriteRelease(std::move(writer));
 }

@@ -1,5 +1,5 @@
-// The signatures in a released file. None of these formats says reliably whose they are: the ids of keys
-// are not signed. So each is tried under each root.
+// Finds the signatures in a released file. None of these formats signs the key's id, so the caller
+// has to try each signature with each root.
 
 #pragma once
 

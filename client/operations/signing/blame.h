@@ -10,14 +10,13 @@
 
 namespace quorate::operations {
 
-// The members of this root that lied to this client before and were not cleared. Where the files
-// can't be read nobody is: a signature does not wait for that.
+// The root's members that lied to this client and were not cleared. If the files can't be read, it
+// warns and returns none, so that signing goes on.
 std::set<frost::Identifier> blamed_members(const Client& client,
                                            const ceremony::EpochRecord& record);
 
-// Keeps the evidence of every node that lied, with the certificate that makes it convince others:
-// the one given, the home's, or else one that the nodes in `honest` show. The files, by the node's
-// name.
+// Stores the proof against each node that lied, and returns the files by node name. Others need the
+// ceremony certificate to check it: the one given, the home's, or one from the nodes in `honest`.
 std::map<std::string, Path> keep_evidence(Client& client, const ceremony::EpochRecord& record,
                                           const std::vector<coordinator::NodeReport>& nodes,
                                           const std::set<frost::Identifier>& honest,

@@ -1,5 +1,5 @@
-// NAME.pem and NAME.crl in trust folders. No bundle vouches for them: wherever one lies, it counts only if it is to the byte what
-// the pinned root's terms and this home's newest list give.
+// NAME.pem and NAME.crl in trust folders. No trust bundle covers them, so such a file counts only
+// if it is exactly what the pinned root's terms and this home's newest revocation list give.
 
 #pragma once
 
@@ -11,7 +11,7 @@
 
 namespace quorate::operations {
 
-// What is signed for a statement of kind 9, from the newest list in the home: `field_not_allowed` where it names another.
+// The bytes to sign for a CRL. Fails with `field_not_allowed` unless the statement names the home's newest list.
 [[nodiscard]] Result<Bytes> build_crl(const home::Home& home, const ceremony::EpochRecord& record,
                                       const statement::Statement& statement);
 
@@ -21,7 +21,7 @@ std::optional<Bytes> current_crl(const home::TrustFolder& folder,
 
 [[nodiscard]] Status write_crl(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
                                ByteView der);
-// Leaves one that lasts as long where it is, and with a warning whatever else has that name.
+// Keeps an existing certificate that lasts as long. Any other file of that name stays too, with a warning.
 [[nodiscard]] Status write_root_certificate(const home::TrustFolder& folder,
                                             const ceremony::EpochRecord& record, ByteView der,
                                             const Observer& observer);
@@ -30,7 +30,7 @@ struct FolderCopy {
   home::TrustFolder from;
   home::TrustFolder to;
 };
-// Those that count, of the X.509 roots among `roots`. Files that would not change are not touched.
+// Copies the valid certificates and CRLs of the X.509 roots among `roots`. Files that would not change are not touched.
 [[nodiscard]] Status copy_crls(const FolderCopy& copy,
                                const std::vector<ceremony::EpochRecord>& roots,
                                const home::HeldTrust& held, const Observer& observer);

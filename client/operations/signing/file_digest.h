@@ -1,4 +1,4 @@
-// The hashes of a file that signatures stand over.
+// Hashes a file that is to be signed.
 
 #pragma once
 

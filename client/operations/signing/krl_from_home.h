@@ -1,5 +1,4 @@
-// A KRL follows from a revocation list, for the nodes and for us alike: what is signed is never
-// sent.
+// Builds the KRL from a revocation list. The nodes build the same bytes, so the KRL is never sent.
 
 #pragma once
 

@@ -20,7 +20,6 @@
 #include "proto/statement/build_krl.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/release.h"
-#include "proto/statement/root_id.h"
 #include "proto/statement/to_be_signed.h"
 
 namespace quorate::operations {

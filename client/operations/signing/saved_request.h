@@ -1,4 +1,4 @@
-// A request as people see it: the statement's fields, who asks, who agreed.
+// Reads a saved request, and lists what people need to know of it: its fields, who asks, who approved.
 
 #pragma once
 
@@ -17,14 +17,14 @@ struct LoadedRequest {
   statement::Statement statement;
 };
 
-// `usage` where the file holds no request that nodes would read.
+// Fails with `usage` if the file holds no request that nodes would accept. "-" is standard input.
 [[nodiscard]] CommandResult<LoadedRequest> load_request(const Path& file);
 
 // What a field is called, and what it says. Printable ASCII.
 using Fields = std::vector<std::pair<std::string, std::string>>;
 
-// All of the statement and the evidence, and what of it holds at that time. Signatures are
-// verified; whose keys they are, only nodes know.
+// Every field and piece of evidence, marked if it is expired or not valid. Signatures are verified,
+// but only the nodes know whose the keys are.
 Fields fields_of(const LoadedRequest& loaded, std::uint64_t now_s);
 
 // One line for each field, the names in a column.

@@ -1,5 +1,5 @@
-// ID tokens as evidence: read from where a script puts them, and looked at only as far as a mistake
-// can be told before nodes refuse it. Whether a token holds, each node judges itself.
+// Gets an ID token as evidence for a request. The client checks only that it is meant for this
+// request; each node verifies it.
 
 #pragma once
 
@@ -14,7 +14,7 @@
 
 namespace quorate::operations {
 
-// What a token says of itself. Nothing of it is verified: printable ASCII, whatever stands there.
+// The claims of an ID token, unverified, and escaped to printable ASCII.
 struct TokenClaims {
   std::string issuer;
   std::string subject;
@@ -26,10 +26,10 @@ struct TokenClaims {
   bool is_bound_to(const std::string& request_nonce) const;
 };
 
-// Of what a file or a command gives: a token may stand in a provider's whole answer.
+// The most that a file or a command may give: the ID token may be inside a provider's whole answer.
 inline constexpr std::size_t token_source_limit = 4 * request::token_limit;
 
-// Where a token comes from: --token, --token-command, or neither.
+// Where an ID token comes from: --token, --token-command, or neither.
 struct TokenSource {
   std::optional<Path> file;  // "-": `supply` gives it
   std::string command;       // token_command.h
@@ -39,15 +39,14 @@ struct TokenSource {
   explicit operator bool() const { return file || !command.empty(); }
 };
 
-// Nothing where it is no compact JWT whose middle part is a JSON object.
+// Returns nothing unless it is a compact JWT whose middle part is a JSON object.
 std::optional<TokenClaims> claims_of(std::string_view token);
 
-// Reads the token, or has the command fetch it; alone, or in the JSON object that providers answer
-// with (`value`, `id_token`). It must be bound to the statement; `usage` otherwise, with what it
-// must carry.
+// Takes a bare ID token, or a provider's JSON answer with `value` or `id_token`. Fails with `usage`
+// if it is not bound to the statement.
 [[nodiscard]] CommandResult<request::Evidence> read_token(const TokenSource& source,
                                                           const statement::Statement& statement);
-// The same for whoever knows the nonce. `next` says how to come by a token that has it.
+// The same for a given nonce. `next` tells the user how to get an ID token that has it.
 [[nodiscard]] CommandResult<std::string> read_token(const TokenSource& source,
                                                     const std::string& nonce,
                                                     const std::string& next);

@@ -1,11 +1,11 @@
-// A token from a command of the user's: what fetches one knows its provider, and not us.
+// Runs the user's command that fetches an ID token:
 //
 //   --token-command 'kubectl create token release --audience={audience}'
 //
-// `/bin/sh -c` runs it when the request is made, and only then is known what the token must say. So
-// {audience} and {nonce} stand for that in the command, and so do QUORATE_AUDIENCE and
-// QUORATE_NONCE in its environment. Both consist of letters, digits and `:_-`, so that no quoting
-// changes them. Its standard input is empty; what it writes on standard error goes where ours does.
+// `/bin/sh -c` runs it when the request is made. {audience} and {nonce} in it, and QUORATE_AUDIENCE
+// and QUORATE_NONCE in its environment, are the values that the ID token must carry. They consist
+// of letters, digits and `:_-`, so quoting does not change them. The command's standard input is
+// empty, and its standard error is ours.
 
 #pragma once
 

@@ -88,6 +88,17 @@ TEST(TokenCommand, LearnsWhatTheTokenMustSay) {
   }
 }
 
+TEST(TokenSource, ADashIsReadOnlyThroughWhatTheCallerSupplies) {
+  TokenSource source{Path("-"), {}};
+  const auto unasked = read_token(source, "n", "");
+  ASSERT_FALSE(unasked.has_value());
+  EXPECT_THAT(unasked.error().what, ::testing::HasSubstr("can't be read from standard input"));
+
+  const std::string token = a_token(R"({"nonce":"n"})");
+  source.supply = [&] { return CommandResult<std::string>(token + "\n"); };
+  EXPECT_EQ(read_token(source, "n", "").value_or(""), token);
+}
+
 // Braces, quotes, pipes and dollars mean what they mean in a script.
 TEST(TokenCommand, IsRunByTheShellAsItStands) {
   const auto run = run_token_command(
