@@ -35,8 +35,11 @@ def shows_what_it_showed(quorum):
             root["imported"] = False  # a field that this release did not have
     revoked["overdue"] = trust["revocation"]["overdue"] = time.time() > revoked["next_update"]
     trust["expired"] = time.time() > trust["expires"]
-    for command, expected in (("root list", roots), ("revoke --list", revoked), ("trust show", trust)):
-        shown = quorum.json(command)
+    if trust["expired"]:  # an expired bundle vouches for no list
+        trust["revocation"].update(number=0, overdue=False)
+    stale = 1 if revoked["overdue"] else 0
+    for command, expected, exit_code in (("root list", roots, 0), ("revoke --list", revoked, stale), ("trust show", trust, stale)):
+        shown = quorum.json(command, exit_code)
         assert shown == expected, f"`quorate {command}` shows\n{shown}\nand not\n{expected}"
 
 
@@ -70,8 +73,8 @@ def imported_root_keeps_its_key(quorum):
 def openpgp_root_signs_for_its_old_certificate(quorum):
     assert quorum.run("quorate root show downloads --format openpgp").stdout == (quorum.folder / "q/downloads.asc").read_text()
     quorum.run("cd q && quorate sign --root downloads f1 && sha256sum --check SHA256SUMS")
-    quorum.run("gpg --homedir . --batch --dearmor <q/downloads.asc >downloads.gpg && "
-               "gpgv --homedir . --keyring ./downloads.gpg q/SHA256SUMS.asc q/SHA256SUMS")
+    gpg = "gpg --homedir . --batch --no-autostart"
+    quorum.run(f"{gpg} --import q/downloads.asc && {gpg} --verify q/SHA256SUMS.asc q/SHA256SUMS")
 
 
 def is_revoked(quorum, certificate):
