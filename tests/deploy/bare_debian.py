@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Tries Quorate as a stranger would, on a Debian 12 that has nothing else, in folders of this machine:
 
-  - the packages: `apt install`, the lines of the README and of docs/tutorials/private-ca.md, removal that leaves no program behind and keeps data
+  - the packages: `apt install`, the lines of the README and of docs/tutorials/private-ca.md,
+    removal that leaves no program behind and keeps data
   - a fresh clone of this commit: `script/build`, `cmake --install`, and the same lines without the clone
 
 Usage: bare_debian.py PACKAGES [--only packages|clone]

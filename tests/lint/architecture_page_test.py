@@ -50,7 +50,8 @@ class ArchitecturePage(unittest.TestCase):
         self.assertEqual(gone, set(), "docs/explanation/architecture.md has lines for modules that are gone")
 
     def test_says_which_modules_are_drivers(self):
-        self.assertEqual({name for name, is_driver in shown() if is_driver}, drivers())
+        below_drivers = {name for name in modules() if any(f"{name}/".startswith(f"{driver}/") for driver in drivers())}
+        self.assertEqual({name for name, is_driver in shown() if is_driver}, below_drivers)
 
 
 if __name__ == "__main__":

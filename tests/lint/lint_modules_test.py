@@ -68,6 +68,11 @@ VIOLATIONS = [
     ("crypto/frost/signer.cpp", "void g() { crypto_box_seal(a, b); }", "crypto_box_seal draws its own key"),
     ("crypto/frost/signer.cpp", "void g() { crypto_box_keypair(a, b); }", "draws its own key"),
     ("crypto/frost/signer.cpp", "void g() { crypto_core_ed25519_scalar_random(a); }", "scalar_random"),
+    ("client/operations/sign/sign.cpp", '#include "client/cli/base/console.h"', "an operation must not include"),
+    ("client/operations/sign/sign.cpp", "#include <CLI/CLI.hpp>", "an operation must not include"),
+    ("client/operations/sign/sign.cpp", "void g() { std::fputs(text, stderr); }", "an operation uses no terminal"),
+    ("platform/text/saved.cpp", '#include "proto/wire/decode.h"', "platform/ must not include proto/"),
+    ("platform/text/saved.cpp", '#include "crypto/frost/signer.h"', "it knows nothing of Quorate"),
     ("crypto/base/bytes.cpp", "//\n" * 500, "it is two files"),
     ("tests/node/core/core_test.cpp", "//\n" * 500, "it is two files"),
     ("node/core/CMakeLists.txt", "target_link_libraries(x PUBLIC quorate::client_coordinator)", "node/ must not link"),
@@ -106,6 +111,13 @@ class LintModules(unittest.TestCase):
             result = run("lint-modules", root)
             self.assertEqual((result.returncode, result.stderr), (1, ""))
             self.assertTrue(result.stdout.startswith("crypto/base/bytes.cpp:1: "), result.stdout)
+
+    def test_finds_a_module_that_is_too_long(self):
+        with tempfile.TemporaryDirectory() as root:
+            write(root, {f"node/core/part_{number}.cpp": "//\n" * 500 for number in range(10)})
+            self.assertEqual(load().check(root), [])
+            write(root, {"node/core/core.h": "//\n"})
+            self.assertEqual(load().check(root), ["node/core/CMakeLists.txt:1: 5001 lines: a module has at most 5000"])
 
     def test_finds_each_violation_at_its_line(self):
         lint_modules = load()
