@@ -9,7 +9,7 @@
 #include "platform/command_line/command.h"
 #include "platform/command_line/completion.h"
 #include "platform/command_line/man_page.h"
-#include "platform/command_line/nearest.h"
+#include "platform/text/nearest.h"
 
 namespace quorate::command_line {
 namespace {
@@ -33,7 +33,7 @@ std::vector<Level> levels_of(const CLI::App& program) {
 }
 
 std::string did_you_mean(const std::string& word, const std::vector<std::string>& known) {
-  const std::string meant = nearest(word, known);
+  const std::string meant = spelling::nearest(word, known);
   return meant.empty() ? "" : "; did you mean `" + meant + "`?";
 }
 

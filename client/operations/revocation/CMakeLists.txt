@@ -3,4 +3,4 @@ quorate_module(client/operations/revocation
   SOURCES carried_revocations.cpp krl.cpp make_lists.cpp renew_crls.cpp revocation_entries.cpp
     revocation_root.cpp revocation_targets.cpp revoke.cpp revoked_in_ledgers.cpp
   PUBLIC quorate::client_operations_audit quorate::client_operations_trust
-  PRIVATE quorate::client_dev quorate::client_operations_certificates quorate::platform_command_line)
+  PRIVATE quorate::client_dev quorate::client_operations_certificates quorate::platform_text)

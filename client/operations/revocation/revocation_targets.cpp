@@ -5,7 +5,7 @@
 #include "client/home/file.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "platform/command_line/nearest.h"
+#include "platform/text/nearest.h"
 #include "proto/request/request.h"
 #include "proto/x509/read.h"
 
@@ -113,8 +113,8 @@ std::string how_to_say_it(const std::string& typed) {
 // Suggests the nearest known name; for an address, also by the part before the @.
 std::string meant_by(const std::string& name, const KnownPeople& people) {
   const std::vector<std::string> known(people.names().begin(), people.names().end());
-  std::string near = command_line::nearest(name, known);
-  if (near.empty()) near = command_line::nearest(name.substr(0, name.find('@')), known);
+  std::string near = spelling::nearest(name, known);
+  if (near.empty()) near = spelling::nearest(name.substr(0, name.find('@')), known);
   return near.empty() ? near : ". Did you mean " + near + "?";
 }
 

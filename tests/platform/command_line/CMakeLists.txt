@@ -1,3 +1,3 @@
 quorate_test(platform_command_line_test
-  SOURCES completion_test.cpp man_page_test.cpp nearest_test.cpp parse_test.cpp
+  SOURCES completion_test.cpp man_page_test.cpp parse_test.cpp
   LINK quorate::platform_command_line CLI11::CLI11)

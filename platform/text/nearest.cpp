@@ -1,10 +1,10 @@
-#include "platform/command_line/nearest.h"
+#include "platform/text/nearest.h"
 
 #include <algorithm>
 #include <array>
 #include <cstddef>
 
-namespace quorate::command_line {
+namespace quorate::spelling {
 namespace {
 
 // How many letters must be added, taken out, changed, or changed places with their neighbours, to
@@ -51,4 +51,4 @@ std::string nearest(std::string_view word, const std::vector<std::string>& known
   return closest;
 }
 
-}  // namespace quorate::command_line
+}  // namespace quorate::spelling

@@ -1,8 +1,8 @@
-#include "platform/command_line/nearest.h"
+#include "platform/text/nearest.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::command_line {
+namespace quorate::spelling {
 namespace {
 
 const std::vector<std::string> commands = {"sign", "ssh-cert", "status", "root", "revoke"};
@@ -30,4 +30,4 @@ TEST(Nearest, GuessesNothingWhereNothingIsClose) {
 }
 
 }  // namespace
-}  // namespace quorate::command_line
+}  // namespace quorate::spelling
