@@ -1,17 +1,23 @@
-# Real processes, real tokens, stock tools: this build's own programs from build/PRESET/bin/. main.cpp sees to it
+# Real processes, real tokens, stock tools: this build's own programs from build/PRESET/bin/. sees to it
 # that none is left.
+add_library(quorate_test_end_to_end STATIC)
+quorate_sources(quorate_test_end_to_end main.cpp dev_quorum.cpp port.cpp shell.cpp sshd.cpp)
+target_include_directories(quorate_test_end_to_end PRIVATE ${PROJECT_SOURCE_DIR})
+target_link_libraries(quorate_test_end_to_end PRIVATE
+  quorate::crypto_base quorate_test_main quorate_warnings GTest::gtest nlohmann_json::nlohmann_json)
+
 foreach(suite approvals artifacts attest audit ci failures trust)
   quorate_test(end_to_end_${suite}_test TOGETHER
-    SOURCES main.cpp dev_quorum.cpp port.cpp shell.cpp sshd.cpp ${suite}_test.cpp
-    LINK quorate::crypto_base quorate::proto_ssh
+    SOURCES ${suite}_test.cpp
+    LINK quorate_test_end_to_end quorate::crypto_base quorate::proto_ssh
     LABELS end_to_end)
   add_dependencies(end_to_end_${suite}_test quorate quorate-node)
 endforeach()
 
 # A service that calls the operations. It must not link client/cli.
 quorate_test(end_to_end_operations_test TOGETHER
-  SOURCES main.cpp dev_quorum.cpp operations_test.cpp shell.cpp
-  LINK quorate::client_operations_certificates quorate::client_operations_revocation
+  SOURCES operations_test.cpp
+  LINK quorate_test_end_to_end quorate::client_operations_certificates quorate::client_operations_revocation
   LABELS end_to_end)
 add_dependencies(end_to_end_operations_test quorate quorate-node)
 
@@ -27,8 +33,8 @@ add_dependencies(end_to_end_failures_test quorate_sick_token)
 set(besides_burst burst.cpp)
 foreach(suite burst ceremony lying_coordinator robust)
   quorate_test(end_to_end_${suite}_test TOGETHER
-    SOURCES main.cpp dev_quorum.cpp raw_client.cpp shell.cpp ${suite}_test.cpp ${besides_${suite}}
-    LINK quorate::client_audit quorate::client_driver quorate::proto_request quorate::proto_signing
+    SOURCES raw_client.cpp ${suite}_test.cpp ${besides_${suite}}
+    LINK quorate_test_end_to_end quorate::client_audit quorate::client_driver quorate::proto_request quorate::proto_signing
          quorate::proto_statement
     LABELS end_to_end)
   add_dependencies(end_to_end_${suite}_test quorate quorate-node)
@@ -39,53 +45,53 @@ add_library(quorate_failing_syncs MODULE failing_syncs.cpp)
 target_compile_options(quorate_failing_syncs PRIVATE -fno-sanitize=all)
 target_link_options(quorate_failing_syncs PRIVATE -fno-sanitize=all)
 target_link_libraries(quorate_failing_syncs PRIVATE quorate_warnings ${CMAKE_DL_LIBS})
-target_sources(end_to_end_burst_test PRIVATE port.cpp)
+target_sources(end_to_end_burst_test PRIVATE )
 target_compile_definitions(end_to_end_burst_test PRIVATE QUORATE_FAILING_SYNCS="$<TARGET_FILE:quorate_failing_syncs>")
 add_dependencies(end_to_end_burst_test quorate_failing_syncs)
 
 # Somebody with a node's disk in hand, and a SQL shell.
 quorate_test(end_to_end_tampering_test TOGETHER
-  SOURCES main.cpp dev_quorum.cpp shell.cpp tampering_test.cpp
-  LINK quorate::client_home quorate::node_ledger quorate::node_store quorate::proto_record
+  SOURCES tampering_test.cpp
+  LINK quorate_test_end_to_end quorate::client_home quorate::node_ledger quorate::node_store quorate::proto_record
   LABELS end_to_end)
 add_dependencies(end_to_end_tampering_test quorate quorate-node)
 
 # A real identity provider, and what a node has to judge its tokens with, in one process.
 quorate_test(end_to_end_provider_test TOGETHER
-  SOURCES main.cpp port.cpp provider.cpp provider_test.cpp shell.cpp
-  LINK quorate::crypto_base quorate::proto_oidc_fetch quorate_test_provider_key
+  SOURCES provider.cpp provider_test.cpp
+  LINK quorate_test_end_to_end quorate::crypto_base quorate::proto_oidc_fetch quorate_test_provider_key
   LABELS end_to_end heavy)
 
 quorate_test(end_to_end_oidc_test TOGETHER
-  SOURCES main.cpp dev_quorum.cpp oidc_test.cpp port.cpp provider.cpp shell.cpp
-  LINK quorate::crypto_base quorate::proto_request quorate_test_provider_key
+  SOURCES oidc_test.cpp provider.cpp
+  LINK quorate_test_end_to_end quorate::crypto_base quorate::proto_request quorate_test_provider_key
   LABELS end_to_end heavy)
 add_dependencies(end_to_end_oidc_test quorate quorate-node)
 
 quorate_test(end_to_end_attest_token_test TOGETHER
-  SOURCES main.cpp attest_token_test.cpp dev_quorum.cpp port.cpp provider.cpp shell.cpp
-  LINK quorate::crypto_base quorate_test_provider_key
+  SOURCES attest_token_test.cpp provider.cpp
+  LINK quorate_test_end_to_end quorate::crypto_base quorate_test_provider_key
   LABELS end_to_end heavy)
 add_dependencies(end_to_end_attest_token_test quorate quorate-node)
 
 # What an operator makes a node and reviews its policy with; no node runs.
 quorate_test(end_to_end_policy_test
-  SOURCES init_test.cpp policy_test.cpp shell.cpp
-  LINK quorate::client_home quorate::crypto_ed25519 quorate::proto_ssh quorate::proto_request quorate::proto_statement
+  SOURCES init_test.cpp policy_test.cpp
+  LINK quorate_test_end_to_end quorate::client_home quorate::crypto_ed25519 quorate::proto_ssh quorate::proto_request quorate::proto_statement
   LABELS end_to_end)
 add_dependencies(end_to_end_policy_test quorate quorate-node)
 
 # Bad days: a quorum that is rude on purpose, and what recordings of an incident say afterwards.
 quorate_test(end_to_end_rude_test TOGETHER
-  SOURCES main.cpp dev_quorum.cpp recording_test.cpp rude_test.cpp shell.cpp
-  LINK quorate::node_recording quorate::proto_recording quorate::sim_replay
+  SOURCES recording_test.cpp rude_test.cpp
+  LINK quorate_test_end_to_end quorate::node_recording quorate::proto_recording quorate::sim_replay
   LABELS end_to_end)
 add_dependencies(end_to_end_rude_test quorate quorate-node)
 
 # A browser, from the login page to the page behind it, by way of a provider and two quorums.
 quorate_test(end_to_end_login_test TOGETHER
-  SOURCES main.cpp dev_quorum.cpp example.cpp login_test.cpp port.cpp provider.cpp proxies.cpp server.cpp shell.cpp
-  LINK quorate::crypto_base quorate_test_provider_key
+  SOURCES example.cpp login_test.cpp provider.cpp proxies.cpp server.cpp
+  LINK quorate_test_end_to_end quorate::crypto_base quorate_test_provider_key
   LABELS end_to_end heavy)
 add_dependencies(end_to_end_login_test quorate quorate-node quorate-gateway)
 
@@ -93,15 +99,15 @@ add_dependencies(end_to_end_login_test quorate quorate-node quorate-gateway)
 set(labels_gateway heavy)
 foreach(suite gateway gateway_sshd)
   quorate_test(end_to_end_${suite}_test
-    SOURCES main.cpp example.cpp gateway.cpp port.cpp proxies.cpp server.cpp shell.cpp sshd.cpp ${suite}_test.cpp
-    LINK quorate::crypto_base quorate::proto_attestation quorate::proto_ssh quorate_test_gateway_fixture
+    SOURCES example.cpp gateway.cpp proxies.cpp server.cpp ${suite}_test.cpp
+    LINK quorate_test_end_to_end quorate::crypto_base quorate::proto_attestation quorate::proto_ssh quorate_test_gateway_fixture
     LABELS end_to_end ${labels_${suite}})
   add_dependencies(end_to_end_${suite}_test quorate-gateway)
 endforeach()
 
 # Clients and auditors whose pins are older than their roots.
 quorate_test(end_to_end_following_test TOGETHER
-  SOURCES main.cpp dev_quorum.cpp following_test.cpp shell.cpp
-  LINK quorate::crypto_base quorate::proto_ssh
+  SOURCES following_test.cpp
+  LINK quorate_test_end_to_end quorate::crypto_base quorate::proto_ssh
   LABELS end_to_end)
 add_dependencies(end_to_end_following_test quorate quorate-node)
