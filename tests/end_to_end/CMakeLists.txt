@@ -1,4 +1,4 @@
-# Real processes, real tokens, stock tools: this build's own programs from build/PRESET/bin/. sees to it
+# Real processes, real tokens, stock tools: this build's own programs from build/PRESET/bin/. main.cpp sees to it
 # that none is left.
 add_library(quorate_test_end_to_end STATIC)
 quorate_sources(quorate_test_end_to_end main.cpp dev_quorum.cpp port.cpp shell.cpp sshd.cpp)
@@ -45,7 +45,6 @@ add_library(quorate_failing_syncs MODULE failing_syncs.cpp)
 target_compile_options(quorate_failing_syncs PRIVATE -fno-sanitize=all)
 target_link_options(quorate_failing_syncs PRIVATE -fno-sanitize=all)
 target_link_libraries(quorate_failing_syncs PRIVATE quorate_warnings ${CMAKE_DL_LIBS})
-target_sources(end_to_end_burst_test PRIVATE )
 target_compile_definitions(end_to_end_burst_test PRIVATE QUORATE_FAILING_SYNCS="$<TARGET_FILE:quorate_failing_syncs>")
 add_dependencies(end_to_end_burst_test quorate_failing_syncs)
 
