@@ -28,7 +28,7 @@ Result<Lock> Lock::take(const Place& place) {
     return fail(Code::io, "can't write to " + place.folder().string() + ": " + why);
   }
   if (flock(file.number(), LOCK_EX | LOCK_NB) != 0) {
-    return fail(Code::usage, "another `quorate dev` is at work in " + place.folder().string());
+    return fail(Code::usage, "another `quorate dev` is running in " + place.folder().string());
   }
   return Lock(std::move(file));
 }

@@ -70,9 +70,9 @@ Status refuse_leftovers(const Place& place) {
   std::error_code failed;
   for (const Path& folder : {place.nodes(), place.client()}) {
     if (std::filesystem::exists(folder, failed)) {
-      return fail(Code::usage, folder.string() +
-                                   " is there already, and not from a `dev up` that came to its"
-                                   " end; choose another --dir");
+      return fail(Code::usage,
+                  folder.string() +
+                      " already exists, and no finished `dev up` made it; choose another --dir");
     }
   }
   return Done{};

@@ -53,7 +53,7 @@ Status move_to_another_port(const Place& place, home::Roster& roster, home::Rost
 
 Error ended(const Place& place, const LocalNode& node) {
   const Path log = place.node(node.name) / "log";
-  return {Code::tool_failed, "node " + node.name + " ended instead of answering; the end of " +
+  return {Code::tool_failed, "node " + node.name + " exited before it answered; the end of " +
                                  log.string() + ":\n" + tail(log, 10)};
 }
 

@@ -50,7 +50,7 @@ Result<Home> Home::locate(const std::optional<Path>& option, const Environment& 
   }
   if (is_set(environment.home)) return Home(Path(*environment.home) / ".config" / "quorate");
   return fail(Code::configuration,
-              "nothing says where your files are: give --home, or set QUORATE_HOME");
+              "the client's home folder is not set: give --home, or set QUORATE_HOME");
 }
 
 Result<Path> Home::requester_key(const std::optional<Path>& option) const {

@@ -27,7 +27,8 @@ Result<Wiped> first_line_in(const std::filesystem::path& path) {
   const OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY));
   if (file.number() < 0) return fail(Code::io, system_words());
   if (::isatty(file.number()) != 0) {
-    return fail(Code::usage, "a terminal would show it: leave the option out, and be asked");
+    return fail(Code::usage,
+                "a terminal would show it: leave the option out, and you will be prompted");
   }
   QUORATE_TRY(const Wiped text, read_up_to(file.number(), 2 * passphrase_limit));
   if (const Status encoding = saved::check_encoding(text.expose_text()); !encoding) {

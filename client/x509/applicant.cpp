@@ -29,10 +29,10 @@ Result<Bytes> csr_in(ByteView file) {
     return ssh::from_armour(has_label ? "CERTIFICATE REQUEST" : "NEW CERTIFICATE REQUEST", text,
                             csr_limit);
   if (has("BEGIN CERTIFICATE"))
-    return fail(Code::usage, "it is a certificate, and no CSR: --renew-in renews one");
+    return fail(Code::usage, "it is a certificate, not a CSR: --renew-in renews one");
   if (has(" KEY-----"))
     return fail(Code::usage,
-                "it is a key, and no CSR: `openssl req -new -key FILE` makes one of a private key");
+                "it is a key, not a CSR: `openssl req -new -key FILE` makes one of a private key");
   std::erase_if(text, [](char c) { return c == ' ' || c == '\n'; });
   if (text.empty()) return fail(Code::usage, "it is empty");
   if (Result<Bytes> bare = ssh::from_base64(text)) return bare;
@@ -66,7 +66,7 @@ Status take_names(const Extensions* extensions, Applicant& out) {
   if (X509v3_get_ext_by_NID(extensions, NID_subject_alt_name, -1) < 0) return Done{};
   const Owned<GENERAL_NAMES, GENERAL_NAMES_free> names(static_cast<GENERAL_NAMES*>(
       X509V3_get_d2i(extensions, NID_subject_alt_name, nullptr, nullptr)));
-  if (!names) return fail(Code::usage, "its subjectAltName is damaged, or stands there twice");
+  if (!names) return fail(Code::usage, "its subjectAltName is damaged, or appears twice");
   for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
     const GENERAL_NAME& one = *sk_GENERAL_NAME_value(names.get(), i);
     if (const std::optional<Name> name = name_in(one)) {
@@ -98,7 +98,7 @@ Status take_attributes(X509_REQ* csr, Applicant& out) {
   if (extension_requests == 0) return Done{};
   const Owned<Extensions, free_extensions> extensions(X509_REQ_get_extensions(csr));
   if (!extensions || extension_requests > 1)
-    return fail(Code::usage, "its extensionRequest is damaged, or stands there twice");
+    return fail(Code::usage, "its extensionRequest is damaged, or appears twice");
   for (int i = 0; i < sk_X509_EXTENSION_num(extensions.get()); ++i) {
     const ASN1_OBJECT* const type =
         X509_EXTENSION_get_object(sk_X509_EXTENSION_value(extensions.get(), i));

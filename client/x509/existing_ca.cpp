@@ -28,7 +28,8 @@ void shorten_to_limit(ExistingCa& ca, std::uint64_t now_s) {
   after = std::max(after, now_s - now_s % day_s - day_s);
   before = std::min(before, after + longest_root_validity_s);
   ca.notes.emplace_back(
-      "the certificate holds for more than 25 years; the quorum's own will hold for 25 at most");
+      "the certificate is valid for more than 25 years; the quorum's own will be valid for at most "
+      "25");
 }
 
 Status check_is_whole(X509_CRL* crl) {
@@ -72,7 +73,7 @@ Result<ExistingCa> read_existing_ca(ByteView file, std::uint64_t now_s) {
   X509* const certificate = owned.get();
   if (certificate == nullptr || X509_check_ca(certificate) == 0)
     return fail(Code::usage,
-                "it is no CA's certificate: give that of " + subject_text(read->issuer));
+                "it is not a CA certificate: give that of " + subject_text(read->issuer));
   if (now_s < read->validity.valid_after || now_s >= read->validity.valid_before)
     return fail(
         Code::usage,
@@ -95,7 +96,8 @@ Result<ExistingCa> read_existing_ca(ByteView file, std::uint64_t now_s) {
                        ": servers go on sending this certificate behind their own");
   if ((X509_get_key_usage(certificate) & KU_CRL_SIGN) == 0)
     ca.notes.emplace_back(
-        "the certificate lacks cRLSign: whoever checks CRLs needs the quorum's own in its place");
+        "the certificate lacks cRLSign: clients that check CRLs need the quorum's own certificate "
+        "instead");
   if (X509_get_ext_by_NID(certificate, NID_ext_key_usage, -1) >= 0)
     ca.notes.emplace_back("the quorum's own certificate will not have this one's extendedKeyUsage");
   if (const Status form = check_form(ca.issuer.terms); !form)

@@ -39,7 +39,8 @@ Result<std::string> ascii_host(std::string_view typed) {
         idn2_to_ascii_8z(host.c_str() + star.size(), &made, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL);
     const Owned<char, idn2_free> ascii(made);
     if (error != IDN2_OK)
-      return mistyped(typed, std::string("is no international host name: ") + idn2_strerror(error));
+      return mistyped(
+          typed, std::string("is not a valid international host name: ") + idn2_strerror(error));
     host = star + ascii.get();
   }
   if (host.ends_with('.')) host.pop_back();
@@ -154,7 +155,7 @@ Result<Bytes> typed_subject(std::string_view typed) {
   const char separator = rest.starts_with('/') ? '/' : ',';
   if (separator == '/') rest.remove_prefix(1);
   if (!begins_attribute(rest))
-    return mistyped(typed, "is no subject: write \"O=Example, CN=Example TLS Root 1\"");
+    return mistyped(typed, "is not a subject: write \"O=Example, CN=Example TLS Root 1\"");
   const Owned<X509_NAME, X509_NAME_free> name(X509_NAME_new());
   while (!rest.empty()) {
     QUORATE_TRY(const int type, attribute_type(rest.substr(0, rest.find('='))));
@@ -163,7 +164,7 @@ Result<Bytes> typed_subject(std::string_view typed) {
     if (type == NID_countryName &&
         (value.size() != 2 ||
          value.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ") != std::string::npos))
-      return mistyped(value, "is no country: C has two capitals, as in C=DE");
+      return mistyped(value, "is not a country: C has two capitals, as in C=DE");
     if (X509_NAME_add_entry_by_NID(name.get(), type, MBSTRING_UTF8, bytes_of(value).data(),
                                    static_cast<int>(value.size()), -1, 0) != 1)
       return mistyped(value, std::string("does not fit ") + OBJ_nid2sn(type) +

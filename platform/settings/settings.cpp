@@ -289,10 +289,10 @@ Result<std::vector<Item>> Section::items(std::string_view key) {
   std::vector<Item> items;
   if (node == nullptr) return items;
   const toml::array* array = node->as_array();
-  if (array == nullptr) return expected(key, "a list of texts in brackets");
+  if (array == nullptr) return expected(key, "a list of strings in brackets");
   for (const toml::node& item : *array) {
     const auto* value = item.as_string();
-    if (value == nullptr) return expected(key, "a list of texts in brackets");
+    if (value == nullptr) return expected(key, "a list of strings in brackets");
     items.push_back({value->get(), settings::line_of(item)});
   }
   return items;

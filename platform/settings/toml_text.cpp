@@ -16,7 +16,7 @@ struct Remedy {
 };
 constexpr std::string_view quotes_remedy = "these quotes are typographic: write \" or '";
 constexpr std::string_view backslash_remedy =
-    "in \"…\" a backslash begins a character's name: write '…' around a text with backslashes";
+    "in \"…\" a backslash begins an escape sequence: write '…' around a text with backslashes";
 constexpr std::array remedies = {
     Remedy{"escape sequence", backslash_remedy},
     Remedy{"expected hex digit", backslash_remedy},  // "\users"
@@ -27,9 +27,10 @@ constexpr std::array remedies = {
     Remedy{"’", quotes_remedy},
     Remedy{"«", quotes_remedy},
     Remedy{"»", quotes_remedy},
-    Remedy{"expected space or tab", "it looks like a blank and is none, as in text from web pages"},
+    Remedy{"expected space or tab", "it only looks like a space, as in text copied from web pages"},
     Remedy{"control characters other than TAB",
-           "a text ends in its own line: its last quote is missing, or the line was broken in two"},
+           "a string must end on its own line: its last quote is missing, or the line was broken "
+           "in two"},
     Remedy{"utf-8", "the file has another encoding: save it as UTF-8"},
 };
 

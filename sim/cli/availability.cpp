@@ -88,41 +88,41 @@ struct ScenarioCommand {
 
 void add_availability(CLI::App& app, Action& action) {
   CLI::App* command = app.add_subcommand(
-      "availability", "what a quorum survives, how fast it is, and which failures stop it");
+      "availability", "Show what a quorum survives, how fast it is, and which failures stop it");
   auto arguments = std::make_shared<AvailabilityCommand>();
-  command->add_option("FILE", arguments->file, "the quorum: docs/scenarios has examples")
+  command->add_option("FILE", arguments->file, "the scenario file; docs/scenarios has examples")
       ->required();
-  command->add_option("--years", arguments->options.years, "of each run; else the file's")
+  command
+      ->add_option("--years", arguments->options.years,
+                   "the length of each run (default: from the file)")
       ->check(CLI::Range(1, 10'000));
-  command->add_option("--seeds", arguments->options.seeds, "how many runs; else the file's")
+  command->add_option("--seeds", arguments->options.seeds, "how many runs (default: from the file)")
       ->check(CLI::Range(1, 10'000));
   command->add_option("--seed", arguments->options.first_seed, "the first one")
       ->capture_default_str();
   command->add_option("--compare", arguments->compare, "with other choices: 2of3,3of5")
       ->delimiter(',');
-  command->add_option("--report", arguments->report_file, "a page with plots, for a browser");
+  command->add_option("--report", arguments->report_file, "write an HTML page with plots");
   arguments->progress.add_to(*command);
   command->add_flag("--json", arguments->json, "the figures as JSON");
   command->add_flag("--every-request", arguments->options.every_request,
-                    "each request of the load, for a month, and not a sample: confirms the sample");
+                    "simulate every request for a month, to confirm the sampled figures");
   command->footer(
-      "Exit code 1 where simulation and formula differ though they may not.\n"
-      "Example: quorate-sim availability docs/scenarios/hsm.toml --compare 2of3,3of5 --report "
-      "hsm.html");
+      "Exits with 1 if the simulation contradicts a formula that should hold.\nExample: "
+      "quorate-sim availability docs/scenarios/hsm.toml --compare 2of3,3of5 --report hsm.html");
   command->callback([&action, arguments] { action = [arguments] { return arguments->act(); }; });
 }
 
 void add_scenario(CLI::App& app, Action& action) {
-  CLI::App* command =
-      app.add_subcommand("scenario", "one run of a described quorum, told as a story");
+  CLI::App* command = app.add_subcommand("scenario", "Run a scenario once, and print what happens");
   auto arguments = std::make_shared<ScenarioCommand>();
-  command->add_option("FILE", arguments->file, "the quorum: docs/scenarios has examples")
+  command->add_option("FILE", arguments->file, "the scenario file; docs/scenarios has examples")
       ->required();
   command->add_option("--seed", arguments->options.seed, "another run")->capture_default_str();
   command->add_option("--days", arguments->days, "how long it lasts")
       ->check(CLI::Range(1, 36'500))
       ->capture_default_str();
-  command->add_option("--lines", arguments->options.lines, "tell no more than this")
+  command->add_option("--lines", arguments->options.lines, "print at most this many lines")
       ->capture_default_str();
   command->footer("Example: quorate-sim scenario docs/scenarios/upgrade.toml --days 90");
   command->callback([&action, arguments] { action = [arguments] { return arguments->act(); }; });

@@ -118,13 +118,13 @@ struct HashesCommand {
 
 void add_hashes(CLI::App& app, Action& action) {
   CLI::App* command = app.add_subcommand(
-      "hashes", "the traces' hashes of some seeds: the same in every build, or something is wrong");
+      "hashes", "Print the trace hashes of some seeds; every build must give the same");
   auto arguments = std::make_shared<HashesCommand>();
   command->add_option("--first", arguments->first, "the first seed")->capture_default_str();
   auto* seeds = command->add_option("--seeds", arguments->seeds, "how many; 20 of them for --write")
                     ->capture_default_str();
   command->add_flag("--without-marks", arguments->without_marks,
-                    "with no choices in the cores' interior, which a release has none of");
+                    "without the random choices inside the cores, which a release build lacks");
   auto* golden = command->add_option("--golden", arguments->golden,
                                      "compare short runs with the list in this file");
   command->add_flag("--write", arguments->writes, "write that list anew")->needs(golden);

@@ -86,16 +86,18 @@ struct MutantsCommand {
 
 void add_mutants(CLI::App& app, Action& action) {
   CLI::App* command = app.add_subcommand(
-      "mutants", "whether each planted bug is caught, by the promise that it breaks");
+      "mutants", "Check that each planted bug is caught by the promise that it breaks");
   auto arguments = std::make_shared<MutantsCommand>();
-  command->add_option("--seeds", arguments->options.most_seeds, "how many may be needed")
+  command->add_option("--seeds", arguments->options.most_seeds, "the most seeds to try for one bug")
       ->capture_default_str();
-  command->add_option("--jobs", arguments->options.jobs, "processes; all processors where 0")
+  command
+      ->add_option("--jobs", arguments->options.jobs,
+                   "how many processes; 0 means one for each processor")
       ->capture_default_str();
   command->add_option("--only", arguments->only, "these bugs")->delimiter(',');
   command
       ->add_option("--without", arguments->without,
-                   "leave these kinds of faults out: whatever then gets away is seen by them alone")
+                   "leave out these kinds of faults, to see which bugs only they catch")
       ->delimiter(',');
   arguments->progress.add_to(*command);
   command->add_flag("--json", arguments->json, "the table as JSON");

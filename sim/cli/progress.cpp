@@ -38,7 +38,7 @@ Progress::Progress() : is_terminal_(::isatty(STDERR_FILENO) == 1), begun_(Clock:
 
 void Progress::add_to(CLI::App& command) {
   command.add_flag("--progress", is_wanted_elsewhere_,
-                   "a line every half a minute, also where nobody sits at a terminal");
+                   "print progress every 30 seconds, even without a terminal");
 }
 
 void Progress::show(const std::string& line) {

@@ -150,19 +150,19 @@ struct ReplayCommand {
 }  // namespace
 
 void add_replay(CLI::App& app, Action& action) {
-  CLI::App* command = app.add_subcommand(
-      "replay", "a run that was kept as a file, or a recording of a node or a client, once more");
+  CLI::App* command =
+      app.add_subcommand("replay", "Repeat a saved run, or a recording of a node or a client");
   auto arguments = std::make_shared<ReplayCommand>();
-  command->add_option("FILE", arguments->file, "of quorate-sim shrink, or of a recorder");
+  command->add_option("FILE", arguments->file, "a file from quorate-sim shrink, or a recording");
   command
       ->add_option("--diff", arguments->traces,
-                   "two traces of run --trace json: the first event that differs")
+                   "compare two traces of run --trace json, and print the first event that differs")
       ->expected(2)
       ->type_name("A B");
   arguments->telling.add_to(*command);
   command->add_flag("--expect-failure", arguments->expects_failure,
-                    "with the file's planted bug, if it names one; and 0 is the exit code when the "
-                    "file's property fails, 1 when it holds");
+                    "run with the file's planted bug, if any; exit with 0 if the file's property "
+                    "fails, and with 1 if it holds");
   command->callback([&action, arguments] { action = [arguments] { return arguments->act(); }; });
 }
 

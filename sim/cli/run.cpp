@@ -149,13 +149,12 @@ struct SwarmCommand {
 }  // namespace
 
 void add_run(CLI::App& app, Action& action) {
-  CLI::App* command =
-      app.add_subcommand("run", "one seed: what happens, and whether all promises hold");
+  CLI::App* command = app.add_subcommand("run", "Run one seed, and check that all promises hold");
   auto arguments = std::make_shared<RunCommand>();
   command->add_option("--seed", arguments->seed, "which run")->capture_default_str();
   arguments->telling.add_to(*command);
   command->add_option("--requests", arguments->overrides.requests,
-                      "so many, as for swarm; where nothing is said, as the seed draws");
+                      "how many requests (default: the seed chooses)");
   command->add_flag_function(
       "--epochs,!--no-epochs",
       [arguments](std::int64_t count) { arguments->overrides.epochs = count > 0; }, "as for swarm");
@@ -169,19 +168,22 @@ void add_run(CLI::App& app, Action& action) {
 }
 
 void add_swarm(CLI::App& app, Action& action) {
-  CLI::App* command = app.add_subcommand("swarm", "many seeds; failures are seeds to repeat");
+  CLI::App* command = app.add_subcommand("swarm", "Run many seeds, and name those that fail");
   auto arguments = std::make_shared<SwarmCommand>();
-  command->add_option("--minutes", arguments->options.minutes, "how long; 1 where nothing is said");
+  command->add_option("--minutes", arguments->options.minutes, "how long to run (default: 1)");
   command->add_option("--seeds", arguments->options.most_seeds, "how many at the most");
   command->add_option("--first", arguments->options.first, "the first seed")->capture_default_str();
-  command->add_option("--jobs", arguments->options.jobs, "processes; all processors where 0")
+  command
+      ->add_option("--jobs", arguments->options.jobs,
+                   "how many processes; 0 means one for each processor")
       ->default_val(0);
   command->add_option("--requests", arguments->options.overrides.requests,
-                      "requests of each seed; where nothing is said, 10 to 120, as the seed draws");
+                      "how many requests in each seed (default: the seed chooses 10 to 120)");
   command->add_flag_function(
       "--epochs,!--no-epochs",
       [arguments](std::int64_t count) { arguments->options.overrides.epochs = count > 0; },
-      "refresh, reshare, repair, import and retire in every seed, or in none; else in a third");
+      "refresh, reshare, repair, import and retire in every seed, or in none (default: in a "
+      "third)");
   command->add_flag_callback(
       "--rsa", [arguments] { arguments->options.overrides.rsa = true; },
       "deal RSA roots and ask them for certificates, in every seed");
@@ -190,7 +192,7 @@ void add_swarm(CLI::App& app, Action& action) {
   arguments->progress.add_to(*command);
   command
       ->add_option("--save", arguments->folder,
-                   "a folder, made where it is missing: each failure as a file, for replay")
+                   "save each failure as a file in this folder, for replay; the folder is created")
       ->check(CLI::NonexistentPath | CLI::ExistingDirectory);
   command->add_flag("--json", arguments->json, "the report as JSON");
   command->callback([&action, arguments] { action = [arguments] { return arguments->act(); }; });

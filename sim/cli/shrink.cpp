@@ -86,7 +86,7 @@ struct ShrinkCommand {
 
 void add_shrink(CLI::App& app, Action& action) {
   CLI::App* command =
-      app.add_subcommand("shrink", "a failing seed made small, and written to a file");
+      app.add_subcommand("shrink", "Shrink a failing seed, and write the result to a file");
   auto arguments = std::make_shared<ShrinkCommand>();
   command->add_option("SEED", arguments->options.seed, "that fails")->required();
   command->add_option("--plant", arguments->bug, "with this planted bug");
@@ -98,9 +98,9 @@ void add_shrink(CLI::App& app, Action& action) {
       "--rsa", [arguments] { arguments->options.overrides.rsa = true; }, "as for swarm");
   command->add_option("--requests", arguments->options.overrides.requests, "as for swarm");
   command->add_option("--property", arguments->options.property,
-                      "that is to fail still; where none is said, what fails first");
+                      "the property that must still fail (default: the first that fails)");
   command->add_option("-o,--output", arguments->file,
-                      "the file; standard output where none is said");
+                      "the file to write (default: standard output)");
   arguments->progress.add_to(*command);
   command->add_option("--seconds", arguments->seconds, "how long at the most")
       ->check(CLI::Range(1, 86'400))

@@ -90,19 +90,20 @@ class SweepCommand {
 
 void add_sweep(CLI::App& app, Action& action) {
   CLI::App* command = app.add_subcommand(
-      "sweep", "power fails at every operation of every disk in a short run: nothing may be lost");
+      "sweep",
+      "Cut the power at every disk operation of a short run, and check that nothing is lost");
   auto arguments = std::make_shared<SweepCommand>();
-  command->add_option("NAME", arguments->name, "which run; all where none is said")
+  command->add_option("NAME", arguments->name, "which run (default: all)")
       ->check(CLI::IsMember(sweep_names()));
   command
       ->add_option("--cut", arguments->cuts,
                    "what becomes of unsynced bytes: drop, keep, subset, torn, sector (whole "
-                   "sectors); the first four where none is said")
+                   "sectors) (default: the first four)")
       ->delimiter(',')
       ->check(CLI::IsMember({"drop", "keep", "subset", "torn", "sector"}));
-  command->add_option(
-      "--most", arguments->most,
-      "so many crash points of each, evenly spread, and fewer of long runs; all of them where 0");
+  command->add_option("--most", arguments->most,
+                      "try at most this many evenly spread crash points in each run, fewer in long "
+                      "runs; 0 means all");
   command->add_option("--seed", arguments->seed, "which run of that name")->capture_default_str();
   command->add_option("--plant", arguments->bug, "with this planted bug");
   arguments->progress.add_to(*command);

@@ -75,8 +75,8 @@ bool is_about(std::string_view subject, std::string_view host, std::string_view 
 void Telling::add_to(CLI::App& command) {
   command
       .add_option("--trace", trace_,
-                  "short: what a person wants to know; full: every message as well; json: the same "
-                  "for programs, and for replay --diff")
+                  "short: the main events; full: every message too; json: the full trace for "
+                  "programs and for replay --diff")
       ->check(CLI::IsMember({"short", "full", "json"}));
   command.add_option("--follow", follow_,
                      "only lines about this request (#17), host (node2) or root (files)");

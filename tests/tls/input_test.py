@@ -100,7 +100,7 @@ class Input(Case):
     def test_terms_are_read_before_a_root_is_made(self) -> None:
         self.assertEqual(self.sh(f"openssl x509 -in {root('ed')} -noout -subject -nameopt utf8,sep_semi_plus_space"),
                          "subject=C=DE; O=Zoë, Inc.; CN=Root ed\n")
-        for options, words in (("--subject CN=a", "--scope any"), ("--subject Root --scope any", "is no subject"),
+        for options, words in (("--subject CN=a", "--scope any"), ("--subject Root --scope any", "is not a subject"),
                                ("--subject 'O=a; CN=b' --scope any", "one value or two"), ("--subject C=Germany --scope any", "C=DE"),
                                ("--subject /CN=a --scope '*.corp.example'", "write corp.example"), ("--algorithm rsa-3072", "root deal"),
                                ("--subject CN=a --scope any --crl https://corp.example/", "http://")):

@@ -27,7 +27,8 @@ Status read_listen(Section& file, Config& config) {
   QUORATE_TRY(config.socket_file, file.text_or("socket", ""));
   if (!file.has("listen")) {
     if (!config.socket_file.empty()) return Done{};
-    return file.wrong("expected `socket`, a file, or `listen`, HOST:PORT: where it is asked");
+    return file.wrong(
+        "expected `socket`, a file, or `listen`, HOST:PORT: where the gateway listens");
   }
   QUORATE_TRY(const std::string listen, file.text("listen"));
   const auto address = settings::parse_address(listen, settings::Brackets::may_be_missing);
@@ -49,8 +50,8 @@ Status read_trusted(Section& file, Config& config) {
   }
   if (items.empty() && config.listen_port != 0) {
     config.notes.push_back(note(file, "trusted",
-                                "whom the gateway answers at `listen`; with none it answers "
-                                "nobody there, and leaving it out means this machine"));
+                                "the callers that may use `listen`; an empty list allows nobody, "
+                                "and without the key only this machine may"));
   }
   return Done{};
 }
@@ -66,8 +67,8 @@ Status read_certificate_header(Section& file, Config& config) {
   if (!is_name) return file.expected("certificate_header", "a header's name");
   if (name == "client-cert-chain") {
     config.notes.push_back(note(file, "certificate_header",
-                                "\"client-cert\": the chain of RFC 9440 names others, whose keys "
-                                "nobody has proved, and is refused"));
+                                "\"client-cert\": the chain header of RFC 9440 is refused, because "
+                                "the client did not prove that it holds those keys"));
   }
   return Done{};
 }
@@ -211,7 +212,8 @@ Result<Config> parse(std::string_view text, const std::string& file_name) {
     // SQLite would take that at its word, and forget with a restart what was used once.
     config.memory_file = "./:memory:";
     config.notes.push_back(
-        note(file, "memory", "a file's name; `:memory:` is one here, and not SQLite's"));
+        note(file, "memory",
+             "a file name; `:memory:` would be a file too, not SQLite's in-memory database"));
   }
   QUORATE_CHECK(read_trusted(file, config));
   QUORATE_CHECK(read_certificate_header(file, config));

@@ -107,9 +107,9 @@ Status read_path(Section& section, Route& route, std::vector<std::string>& notes
   // Other proxies have places and patterns there.
   if (route.path.find_first_of("{}^$|") != std::string::npos ||
       route.path.find("/:") != std::string::npos) {
-    notes.push_back(remark(section, "path",
-                           "a path to the letter: nothing in `" + route.path +
-                               "` stands for anything else, as only a last `/*` does"));
+    notes.push_back(remark(
+        section, "path",
+        "a literal path: nothing in `" + route.path + "` is a wildcard; only a final `/*` is"));
   }
   decode_path(section, route, notes);
   return Done{};
@@ -132,7 +132,7 @@ Status read_methods(Section& section, Route& route, std::vector<std::string>& no
     notes.push_back(
         section
             .expected("methods", item,
-                      "methods of HTTP, and `" + item.text + "` is none that is in use" +
+                      "methods of HTTP, and `" + item.text + "` is not a known one" +
                           (means_any ? "; leave `methods` out for any"
                                      : settings::did_you_mean(item.text, known_methods())))
             .value()

@@ -83,16 +83,16 @@ struct Advice {
 constexpr std::array<Advice, 12> advices = {{
     {"access_denied", 403, "You were not logged in", "If that was a mistake, try again."},
     {"expired", 400, "This login is over",
-     "A login serves once, in the browser that began it, and for ten minutes. Begin a new one."},
+     "A login works once, for ten minutes, in the browser that started it. Start a new one."},
     {"malformed", 400, "This link does not work", "Begin a new login."},
     {"timed_out", 504, "This took too long",
-     "Try again. If it stays so, tell the people who run this service."},
+     "Try again. If that does not help, tell the people who run this service."},
     {"provider_unavailable", 503, "Logging in does not work now",
-     "Try again in a minute. If it stays so, tell the people who run this service."},
+     "Try again in a minute. If that does not help, tell the people who run this service."},
     {"too_few_nodes", 503, "Too few can be reached who could vouch for you",
-     "Try again in a minute. If it stays so, tell the people who run this service."},
+     "Try again in a minute. If that does not help, tell the people who run this service."},
     {"unreachable", 503, "Those who could vouch for you can\u2019t be reached",
-     "Try again in a minute. If it stays so, tell the people who run this service."},
+     "Try again in a minute. If that does not help, tell the people who run this service."},
     {"busy", 503, "Too many at once", "Try again in a minute."},
     {"rule_unmet", 403, "Too few vouch for you",
      "Whoever runs a root that refuses can say more: give them its code. If one can\u2019t be "
@@ -190,8 +190,8 @@ Answer Pages::sessions(const std::vector<std::pair<SessionKey, Session>>& all,
   }
   return page(200, "You are logged in",
               "<p>You are " + strong(all.front().second.person) +
-                  " here. Each of these was vouched for; when its time is over that is done again, "
-                  "mostly without your noticing.</p>\n" +
+                  " here. Each of these permissions is renewed when it expires, usually without "
+                  "your noticing.</p>\n" +
                   list + "</ul>\n<form method=\"post\" action=\"" + std::string(logout_path) +
                   "\"><button class=\"button\">Log out</button></form>\n"
                   "<p><a href=\"/\">Back</a></p>");

@@ -61,7 +61,7 @@ Result<std::map<std::string, std::string>> read_persons(Section& section) {
     QUORATE_TRY(std::string subject, entry.text("subject"));
     QUORATE_CHECK(entry.finish());
     if (!persons.emplace(std::move(subject), std::move(name)).second) {
-      return entry.wrong("this subject is somebody's already");
+      return entry.wrong("another person already has this subject");
     }
   }
   return persons;
@@ -132,7 +132,9 @@ Result<oidc::Issuer> read_provider(Section& section, std::vector<std::string>& n
   QUORATE_TRY(const std::vector<Item> algorithms, section.items("algorithms"));
   for (const Item& item : algorithms) {
     const std::optional<oidc::Algorithm> algorithm = oidc::algorithm_of(item.text);
-    if (!algorithm) return section.expected("algorithms", item, "ES256, EdDSA, RS256 or their kin");
+    if (!algorithm)
+      return section.expected("algorithms", item,
+                              "a signature algorithm such as ES256, EdDSA or RS256");
     out.algorithms.insert(*algorithm);
   }
   if (out.algorithms.empty()) return section.expected("algorithms", "at least one: [\"ES256\"]");
@@ -149,8 +151,8 @@ Result<std::string> read_secret_file(Section& section) {
   QUORATE_TRY(const std::optional<bool> is_public, section.truth_if_present("public_client"));
   if (file.empty() != is_public.value_or(false)) {
     return section.expected("secret_file",
-                            "the file with the client's secret, or instead of it public_client = "
-                            "true, where every page of the sites is to be trusted");
+                            "the file with the client's secret, or public_client = true if you "
+                            "trust every page of the sites");
   }
   return file;
 }

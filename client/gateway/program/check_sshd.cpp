@@ -91,8 +91,8 @@ std::string format_findings(const SshdFindings& found, const std::string& about)
       for (const std::string& line : door.close) out += "      " + line + "\n";
     }
     out +=
-        "\nThe lines below each close it. They count where they come first: right below `Match "
-        "all` in deploy/sshd/quorate.conf.\n";
+        "\nThe lines under each finding close that way in. sshd uses the first value that it "
+        "reads, so put them right below `Match all` in deploy/sshd/quorate.conf.\n";
   }
   if (!found.takes_certificates) {
     out += "No certificate gets anybody in: `TrustedUserCAKeys` names no root.\n";

@@ -44,7 +44,7 @@ std::string formatted(const Config& config, const TrustState& trust_state,
   for (const std::string& note : config.notes) out += "warning: " + note + "\n";
   out += "\n" + attestation::formatted(attestation::lint(trust_state.policy), trust_state.policy) +
          "\n";
-  if (!config.needs_bundle) out += "Trust bundles are not looked at.\n";
+  if (!config.needs_bundle) out += "Trust bundles are not checked.\n";
   if (!config.needs_revocation) out += "Nobody can be revoked: there is no revocation list.\n";
   const std::uint64_t until = trust_state.open_until_s();
   if (until <= now_s) {

@@ -241,7 +241,8 @@ Result<std::string> check(const fs::path& file) {
           std::any_of(config.routes.begin(), config.routes.end(),
                       [&](const Route& route) { return route.nearly_fits(site.host, route.path); });
       notes += "browsers at " + site.url + " log in with " + provider.name +
-               (leads_somewhere ? "" : ", and get nowhere: no [[route]] is for that host") + "\n";
+               (leads_somewhere ? "" : ", but can reach nothing: no [[route]] has that host") +
+               "\n";
     }
     notes +=
         attestation::format_browsers({provider.name, provider.identifier}, trust_state->policy);

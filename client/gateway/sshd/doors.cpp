@@ -126,7 +126,7 @@ void Reader::look_at_methods() {
       {{"passwordauthentication", "a password"},
        {"kbdinteractiveauthentication", "an answer to PAM's questions"},
        {"challengeresponseauthentication", "an answer to PAM's questions"},  // before OpenSSH 8.7
-       {"hostbasedauthentication", "the word of another machine"},
+       {"hostbasedauthentication", "host-based authentication"},
        {"gssapiauthentication", "a ticket of Kerberos"},
        {"gssapikeyexchange", "a ticket of Kerberos"}}};
   std::string enough;
@@ -219,8 +219,8 @@ void Reader::look_at_matches(std::string_view debugging) {
   });
   if (!is_reading_again) {
     return add(
-        "this sshd does not tell which `Match` blocks it has: ask for those whom they are "
-        "for, with -C",
+        "this sshd does not list its `Match` blocks: use -C to check each user or host that they "
+        "match",
         {});
   }
   if (others.empty()) return;

@@ -15,11 +15,11 @@ constexpr const char* new_root =
 
 Result<Key> key_of(const KeyParts& halves, std::string format, std::string name) {
   SecretBytes<32> seed;
-  if (halves.seed.size() != 32) return damaged("the private key has not 32 bytes");
+  if (halves.seed.size() != 32) return damaged("the private key is not 32 bytes long");
   std::copy(halves.seed.begin(), halves.seed.end(), seed.writable().begin());
   const ed25519::Point public_key = ed25519::SigningKey(seed).public_key();
   if (halves.public_key && text_of(*halves.public_key) != text_of(public_key.bytes())) {
-    return damaged("the private key does not give the public key that stands beside it");
+    return damaged("the private key does not match the public key in the same file");
   }
   return Key{std::move(seed), public_key, std::move(format), std::move(name)};
 }

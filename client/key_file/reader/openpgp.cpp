@@ -125,7 +125,7 @@ Result<const Listed*> chosen_of(const std::vector<Listed>& keys, std::string_vie
   }
   if (key.algorithm != "Ed25519") return not_ed25519(key.algorithm);
   if (choice.empty() && key.is(rnp_key_is_revoked)) {
-    return must_choose("the key is revoked, and is taken only by name", keys);
+    return must_choose("the key is revoked, so you must name it to import it", keys);
   }
   return &key;
 }

@@ -136,7 +136,8 @@ Result<Key> key_in_der(ByteView bytes) {
   if (wrapped.empty() || !algorithm) return other_der(bytes);
   const int nid = OBJ_obj2nid(algorithm->algorithm);
   if (nid != NID_ED25519) return other_algorithm(nid);
-  if (!text_of(wrapped).starts_with("\x04\x20")) return damaged("the private key has not 32 bytes");
+  if (!text_of(wrapped).starts_with("\x04\x20"))
+    return damaged("the private key is not 32 bytes long");
   KeyParts halves{wrapped.subspan(2), std::nullopt};
   for (int place = 3; place < sk_ASN1_TYPE_num(fields.get()); ++place) {
     const ByteView tagged = field(place, V_ASN1_OTHER);

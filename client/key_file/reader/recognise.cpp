@@ -63,7 +63,7 @@ Result<Found> armoured(std::string_view label, std::string_view rest) {
   const std::size_t end = rest.find("-----END " + std::string(label));
   if (end == nowhere) return damaged("its line END is missing");
   std::optional<Wiped> bytes = secret_from_base64(base64_of_armour(rest.substr(0, end)));
-  if (!bytes) return damaged("what stands between BEGIN and END is not whole base64");
+  if (!bytes) return damaged("the text between BEGIN and END is not valid base64");
   std::string_view cipher = rest.substr(0, end).substr(std::min(rest.find("DEK-Info: "), end));
   return Found{format, *std::move(bytes), std::string(next_part(cipher, "\n"))};
 }
@@ -177,7 +177,7 @@ Result<Found> found_in_text(std::string_view saved_text) {
   }
   // Every binary key has such bytes, and destroying the file would lose one that nobody saw.
   if (text.find_first_of("\x01\x02\x03\x04") != nowhere) {
-    return damaged("binary data stands beside its text");
+    return damaged("it has binary data before or after its text");
   }
   return std::move(finds.front());
 }
@@ -206,7 +206,7 @@ Result<Found> found_in(std::string_view content) {
 Result<Key> key_in_file(ByteView content, const Passphrase& passphrase, std::string_view choice) {
   QUORATE_TRY(const Found found, found_in(text_of(content)));
   if (!choice.empty() && found.format != Format::openpgp) {
-    return fail(Code::usage, "--subkey is for OpenPGP keys, and this is none: leave it out");
+    return fail(Code::usage, "--subkey is for OpenPGP keys, and this is not one: leave it out");
   }
   const ByteView bytes = found.bytes.expose();
   switch (found.format) {

@@ -21,9 +21,7 @@ Health ready(PinState pin) {
   switch (pin) {
     case PinState::good: break;
     case PinState::count_low:
-    case PinState::final_try:
-      health.note = "it has seen wrong PINs, and counts few tries left";
-      break;
+    case PinState::final_try: health.note = "it has seen wrong PINs, and few tries are left"; break;
     case PinState::locked:
       health.note =
           "it has locked its PIN: the node is logged in, and would not be after a restart";
@@ -77,8 +75,8 @@ Health Connection::connect() {
     const std::lock_guard lock(link_mutex_);
     if (refused_pin_.is(*pin)) {
       return {refused_state_, "the token refused " + pin->origin +
-                                  ", and it is not tried again: correct it, or if it is right "
-                                  "(mended on the token's side) write it anew" +
+                                  ", and the node will not try it again: correct the PIN, or write "
+                                  "it again if you fixed the token instead" +
                                   advice_on_marks(*pin, config_.pin_text)};
     }
     seen = generation_;
@@ -105,9 +103,9 @@ Health Connection::link(const Module::Use& use) {
   if (const auto unwell = log_in(*session, slot->pin)) return *unwell;
   const Answer<ObjectHandle> key = session->find_one(seal_key());
   if (!key && key.error().remedy == Remedy::missing) {
-    return {State::key_missing, "the token is there, and " + key.error().text +
-                                    ": was it initialised anew? The node makes no new one by "
-                                    "itself"};
+    return {State::key_missing,
+            "the token is there, and " + key.error().text +
+                ": was the token initialised again? The node never creates a replacement"};
   }
   if (!key) return suspect(key.error());
   const auto began = std::chrono::steady_clock::now();
@@ -115,7 +113,7 @@ Health Connection::link(const Module::Use& use) {
   const auto took = std::chrono::steady_clock::now() - began;
   if (took > config_.deadline) {
     return {State::suspect, "the token takes " + format_seconds(took) +
-                                " for an operation, and nobody waits so long for it"};
+                                " for an operation, which is longer than the node waits"};
   }
   // The work is done in other sessions than this one.
   const Answer<Session> another = Session::open(functions_, slot->id, generation_, sealing_);

@@ -233,7 +233,7 @@ Engine::Outcome Engine::judge(Job& job, const Problem& problem, const Module::Us
   }
   if (well && problem.remedy == Remedy::missing) return {fail(Code::key_missing, problem.text)};
   if (well && problem.remedy == Remedy::report) {
-    complain(problem.text + ": a mistake of ours, or of `quorate-node init`");
+    complain(problem.text + ": this is a bug in quorate-node, or `quorate-node init` went wrong");
     return {fail(Code::internal, problem.text)};
   }
   if (well) {

@@ -201,7 +201,7 @@ Status look_again(const Site& site, const Sealing& sealing) {
   const KeyId seal_key{KeyKind::seal, sealing.seal_key};
   const auto unwell = [](const std::string& why) {
     return fail(Code::configuration,
-                "the token's new key is of no use once it is looked at anew: " + why);
+                "the token's new key is unusable when it is read back: " + why);
   };
   const Answer<Session> session = site.session(sealing);
   if (!session) return unwell(session.error().text);

@@ -209,7 +209,7 @@ Answer<Done> Session::check_attributes(ObjectHandle key) const {
     if (!told) return tl::unexpected(told.error());
     if (told->size() == sizeof(CK_BBOOL) && told->front() != demand.value) {
       return problem(Remedy::report,
-                     std::string("the key is not what we make: it ") + demand.otherwise);
+                     std::string("the key is not as `init` creates it: it ") + demand.otherwise);
     }
   }
   return Done{};

@@ -18,7 +18,7 @@ constexpr std::size_t longest_mac_key = 512;
 Result<Way> way_of(std::uint8_t number) {
   const Way way{number};
   if (std::find(every_way.begin(), every_way.end(), way) == every_way.end()) {
-    return fail(Code::io, "the token seals in a way that is not known here");
+    return fail(Code::io, "the token seals in a way that this release does not know");
   }
   return way;
 }
@@ -34,7 +34,8 @@ Result<Sealing> read_sealing(Reader reader) {
   QUORATE_TRY(sealing.seal_key, reader.array<16>("seal key"));
   if (is_longer) {
     QUORATE_TRY(const std::uint8_t shares, reader.u8("shares"));
-    if (shares > 1) return fail(Code::io, "shares are sealed in a way that is not known here");
+    if (shares > 1)
+      return fail(Code::io, "shares are sealed in a way that this release does not know");
     sealing.shares = shares == 0 ? Sealing::Shares::own_keys : Sealing::Shares::seal_key;
     QUORATE_TRY(const std::uint8_t length, reader.u8("label"));
     QUORATE_TRY(const ByteView label, reader.raw(length, "label"));

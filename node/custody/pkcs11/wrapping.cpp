@@ -161,7 +161,7 @@ Answer<DataKey> Session::unwrap(ObjectHandle key, ByteView wrapped, ByteView aad
   const ByteView ciphertext = wrapped.first(wrapped.size() - mac_size);
   if (sodium_memcmp(mac(**secret, aad, ciphertext).data(), wrapped.last(mac_size).data(),
                     mac_size) != 0) {
-    return problem(Remedy::suspect, "the wrapped data key is none of ours");
+    return problem(Remedy::suspect, "the wrapped data key was not made by this node");
   }
   Answer<DataKey> data_key = decrypt_oaep(key, ciphertext);
   // Nobody else made this, so whatever is wrong, it is the token.
@@ -197,7 +197,7 @@ Answer<Bytes> Session::encrypt(ObjectHandle key, ByteView iv, const DataKey& dat
   }
   // With one IV for all, GCM is worth nothing.
   if (mode_of(way) == WrapMode::gcm_device_iv && sodium_is_zero(used_iv.data(), used_iv.size())) {
-    return problem(Remedy::report, "the token drew no IV");
+    return problem(Remedy::report, "the token did not generate an IV");
   }
   append(used_iv, ciphertext);
   return used_iv;

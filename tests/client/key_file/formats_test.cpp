@@ -6,7 +6,7 @@ namespace {
 using KeyFormats = Workshop;
 
 constexpr const char* openssh_label = "OPENSSH PRIVATE KEY";
-constexpr const char* mismatch = "does not give the public key";
+constexpr const char* mismatch = "does not match the public key";
 
 std::string unhexed(const std::string& hex) { return std::string(text_of(from_hex(hex).value())); }
 

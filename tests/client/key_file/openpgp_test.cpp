@@ -99,7 +99,7 @@ TEST_F(OpenPgpKeys, LeadingZerosOfASeedArePutBackAndThePublicKeyIsCompared) {
   generate("ed25519 sign");
   // No protection, the number 1, its checksum.
   std::string file = with_secret(gpg("--export-secret-keys"), std::string("\0\0\1\1\0\2", 6));
-  EXPECT_THAT(outcome(file), HasSubstr("does not give the public key"));
+  EXPECT_THAT(outcome(file), HasSubstr("does not match the public key"));
   const ed25519::Point wanted = testing::signing_key(std::string(63, '0') + "1").public_key();
   file.replace(21, 32, text_of(wanted.bytes()));
   EXPECT_EQ(outcome(file), testing::hex_of(wanted));

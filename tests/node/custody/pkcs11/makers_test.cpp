@@ -161,7 +161,7 @@ TEST_F(MakersTest, AnExistingKeyMustBeThereAndOfTheTokensOwnMaking) {
   const auto imported = init({std::nullopt, "imported"});
   ASSERT_FALSE(imported);
   EXPECT_EQ(imported.error().code, Code::configuration);
-  EXPECT_THAT(imported.error().message, HasSubstr("not what we make"));
+  EXPECT_THAT(imported.error().message, HasSubstr("not as `init` creates it"));
 }
 
 TEST_F(MakersTest, ATokenWithoutAUserPinSaysHowToSetOne) {
