@@ -38,7 +38,7 @@ Known known_here(const blame::WrongPartial& evidence, const blame::Conviction& g
   }
   const auto pinned = home::KnownRoots(*home).find(evidence.record.root);
   if (pinned && !is_same_root(*pinned, evidence.record)) {
-    known.root_problem = "a different root of this name is pinned here";
+    known.root_problem = "the root of this name that is pinned here is another one";
   }
   return known;
 }

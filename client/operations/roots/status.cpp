@@ -52,7 +52,7 @@ std::vector<std::string> expiring_keys(Client& client) {
     lines.push_back("the OpenPGP key of " + record.root +
                     (end > now_s() ? " expires on " : " EXPIRED on ") + statement::utc(end) +
                     ": `quorate root certify " + record.root +
-                    "` renews it, and its users must then fetch it again");
+                    "` renews it, and its users must fetch it anew");
   }
   return lines;
 }

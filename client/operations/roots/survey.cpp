@@ -110,7 +110,7 @@ std::optional<NodeOutcome> why_absent(const home::Roster& roster, const Survey& 
     }
     if (answer.description->protocol != layout::Protocol::v1) return std::nullopt;
     return NodeOutcome{called, std::string(name(Code::unknown_kind)),
-                       "it runs an older release: upgrade it first"};
+                       "it is of an older release: upgrade it first"};
   }
   return NodeOutcome{called, std::string(name(Code::unreachable)),
                      "it is not in roster.toml, or not in --nodes"};
