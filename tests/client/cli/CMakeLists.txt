@@ -3,4 +3,5 @@ quorate_test(client_cli_test
     certificate_options_test.cpp command_line.cpp file_digest_test.cpp format_request_test.cpp
     revocation_targets_test.cpp format_root_test.cpp run_test.cpp saved_request.cpp status_test.cpp token_test.cpp
     read_artifact_test.cpp several_files_test.cpp ssh_cert_test.cpp validity_test.cpp verify_test.cpp
-  LINK quorate::client_cli quorate::proto_ssh_keygen quorate::proto_signing quorate_test_gateway_fixture)
+    ../operations/roots/reshare_test.cpp
+  LINK quorate::client_cli quorate::client_operations_roots quorate::proto_ssh_keygen quorate::proto_signing quorate_test_gateway_fixture)

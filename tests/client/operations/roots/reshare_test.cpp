@@ -1,0 +1,80 @@
+#include "client/operations/roots/reshare.h"
+
+#include <gtest/gtest.h>
+
+#include "tests/support/dealer.h"
+
+namespace quorate::operations {
+namespace {
+
+// The root `files` is held by alpha, bravo and charlie, any two of which sign. delta holds nothing.
+class PlanReshare : public ::testing::Test {
+ protected:
+  PlanReshare() {
+    const dkg::Commitments keys = testing::deal(4, 4, entropy_).commitments;
+    for (const char* name : {"alpha", "bravo", "charlie", "delta"}) {
+      const ed25519::Point& key = keys[roster_.nodes.size()];
+      roster_.nodes.push_back({name, "ops", {"127.0.0.1", 1}, key, key});
+      survey_.answers.push_back({roster_.nodes.back(), driver::Description{}});
+    }
+    for (std::uint16_t i = 0; i < 3; ++i)
+      record_.members.members.push_back({testing::identifier(i + 1u), keys[i]});
+  }
+
+  void stop(std::size_t node) {
+    survey_.answers[node].description = fail(Code::unreachable, "no route");
+  }
+
+  CommandResult<CeremonyParams> plan(const std::vector<Bytes>& begun = {}) {
+    return plan_reshare(params_, roster_, survey_, {record_}, begun, 1'800'000'000, entropy_);
+  }
+
+  std::string members_of(const CeremonyParams& planned) const {
+    return names_of(roster_, identities_of(planned.proposal.target));
+  }
+
+  testing::SeededEntropy entropy_{1};
+  home::Roster roster_;
+  Survey survey_;
+  EpochRecord record_{"files", "file", {1, 2, {}}, testing::deal(2, 3, entropy_).commitments, {}};
+  ReshareParams params_;
+};
+
+TEST_F(PlanReshare, NeedsEveryNewMemberButNoneThatLeaves) {
+  params_.threshold = 2;
+  params_.members = {"alpha", "bravo", "delta"};
+  stop(2);
+  EXPECT_EQ(members_of(plan().value()), "alpha, bravo, delta");
+  stop(3);
+  const auto refused = plan();
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().exit, Exit::too_few);
+  EXPECT_EQ(refused.error().nodes.at(0).node, "delta");
+}
+
+TEST_F(PlanReshare, ARepairDropsASilentMemberUnlessItHasBegunWithIt) {
+  params_.lost = {"bravo"};
+  const CeremonyParams begun = plan().value();
+  EXPECT_EQ(members_of(begun), "alpha, bravo, charlie");
+  stop(2);
+  EXPECT_EQ(members_of(plan().value()), "alpha, bravo");
+  const auto resumed = plan({encode(begun.proposal)});
+  ASSERT_FALSE(resumed);
+  EXPECT_EQ(resumed.error().nodes.at(0).node, "charlie");
+}
+
+TEST_F(PlanReshare, TheHandOverOffersAListUntilItIsTakenAndNamesWhoTookNone) {
+  const Bytes list{1};
+  HandOver hand_over;
+  EXPECT_FALSE(hand_over.is_uninformed("delta")) << "nobody has been revoked";
+  hand_over.on_answer(list, {roster_.nodes[3], fail(Code::unreachable, "no route")});
+  EXPECT_TRUE(hand_over.should_offer(list));
+  EXPECT_TRUE(hand_over.is_uninformed("delta"));
+  hand_over.on_answer(list, {roster_.nodes[3], 1U});
+  EXPECT_FALSE(hand_over.should_offer(list));
+  EXPECT_TRUE(hand_over.should_offer({2}));
+  EXPECT_FALSE(hand_over.is_uninformed("delta"));
+}
+
+}  // namespace
+}  // namespace quorate::operations
