@@ -1,5 +1,8 @@
 # Finds the libraries that the programs link. Where some are missing, one error names them all.
 set(missing "")
+if(POLICY CMP0167)
+  cmake_policy(SET CMP0167 NEW)  # Boost describes itself
+endif()
 
 # quorate_need(FOUND_VARIABLE "the library" "its package in Debian")
 macro(quorate_need found library package)
@@ -19,9 +22,6 @@ macro(quorate_pkg_config target name package)
   quorate_need(${target}_FOUND ${name} ${package})
 endmacro()
 
-if(POLICY CMP0167)
-  cmake_policy(SET CMP0167 NEW)  # Boost describes itself
-endif()
 find_package(Threads REQUIRED)
 quorate_cmake_package(PkgConfig pkgconf)
 quorate_cmake_package(Boost libboost-dev 1.74)
