@@ -36,11 +36,10 @@ void vote(Ballot<Key>& ballot, Key key, const NodeTerms& said) {
 // Of equals the greatest: the newer list, the newer bundle.
 template <typename Key>
 const Key* winner(const Ballot<Key>& ballot) {
-  const auto best =
-      std::max_element(ballot.begin(), ballot.end(), [](const auto& a, const auto& b) {
-        return a.second.weight() < b.second.weight() ||
-               (a.second.weight() == b.second.weight() && a.first < b.first);
-      });
+  const auto best = std::ranges::max_element(ballot, [](const auto& a, const auto& b) {
+    return a.second.weight() < b.second.weight() ||
+           (a.second.weight() == b.second.weight() && a.first < b.first);
+  });
   return best == ballot.end() ? nullptr : &best->first;
 }
 

@@ -325,9 +325,8 @@ void Leader::conclude_if_settled() {
     member.was_told = true;
     ask(member, Step::evidence);
   }
-  const bool is_waiting = std::any_of(members_.begin(), members_.end(), [](const auto& entry) {
-    return entry.second.owes_an_answer();
-  });
+  const bool is_waiting = std::ranges::any_of(
+      members_, [](const auto& entry) { return entry.second.owes_an_answer(); });
   if (!is_waiting || now_ >= settles_at_) finish(Failed{report()});
 }
 

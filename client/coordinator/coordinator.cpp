@@ -176,9 +176,8 @@ Status Coordinator::keep(Identifier who, Node& node, const Fresh& fresh) {
       return fail(Code::malformed,
                   "sent commitments of participant " + std::to_string(commitment.signer.number()));
     }
-    const bool is_here = std::any_of(node.pairs.begin(), node.pairs.end(), [&](const Pair& pair) {
-      return pair.commitment.hiding == commitment.hiding;
-    });
+    const bool is_here = std::ranges::any_of(
+        node.pairs, [&](const Pair& pair) { return pair.commitment.hiding == commitment.hiding; });
     if (is_here || used_.contains({who, commitment.hiding})) continue;
     if (node.pairs.size() < signing::most_pairs)
       node.pairs.push_back({commitment, fresh.boot, now_});

@@ -132,9 +132,8 @@ void Panel::leave_out(Identifier who, Conduct conduct, std::string reason, std::
 }
 
 void Panel::fail_if_hopeless() {
-  const auto left = std::count_if(nodes_.begin(), nodes_.end(), [](const auto& entry) {
-    return entry.second.place != Place::excluded;
-  });
+  const auto left = std::ranges::count_if(
+      nodes_, [](const auto& entry) { return entry.second.place != Place::excluded; });
   if (left < static_cast<std::ptrdiff_t>(threshold())) {
     finish(Failed{report(outcome(), Conduct::answered)});
   }

@@ -33,9 +33,8 @@ std::string Report::summary() const {
   for (const Conduct conduct :
        {Conduct::refused, Conduct::lied, Conduct::unreachable, Conduct::silent, Conduct::unstable,
         Conduct::malformed, Conduct::not_asked}) {
-    const auto count = std::count_if(nodes.begin(), nodes.end(), [&](const NodeReport& node) {
-      return node.conduct == conduct;
-    });
+    const auto count = std::ranges::count_if(
+        nodes, [&](const NodeReport& node) { return node.conduct == conduct; });
     if (count > 0) out += ", " + std::to_string(count) + ' ' + std::string(name(conduct));
   }
   return out;

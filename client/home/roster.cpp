@@ -56,9 +56,7 @@ Result<RosterNode> read_node(Section& section) {
 
 // Two nodes with one name, address or key are one node twice, and would count as two.
 Status check_unique(const Section& section, const Roster& roster, const RosterNode& node) {
-  const auto is_taken = [&](auto&& same) {
-    return std::any_of(roster.nodes.begin(), roster.nodes.end(), same);
-  };
+  const auto is_taken = [&](auto&& same) { return std::ranges::any_of(roster.nodes, same); };
   if (is_taken([&](const RosterNode& other) { return other.name == node.name; })) {
     return section.expected("name",
                             "a name that no other node has; " + node.name + " stands above");

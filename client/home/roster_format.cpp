@@ -17,9 +17,8 @@ const RosterNode* Roster::find(std::string_view name) const {
 }
 
 const RosterNode* Roster::find(const ed25519::Point& identity) const {
-  const auto found = std::find_if(nodes.begin(), nodes.end(), [&](const RosterNode& node) {
-    return node.identity == identity;
-  });
+  const auto found = std::ranges::find_if(
+      nodes, [&](const RosterNode& node) { return node.identity == identity; });
   return found == nodes.end() ? nullptr : &*found;
 }
 

@@ -92,11 +92,10 @@ bool has(const std::vector<std::string>& list, const std::string& text) {
 
 // One of [A-Za-z0-9._-]+ but not . or ..: what a `*` may stand for.
 bool is_segment(std::string_view text) {
-  return !text.empty() && text != "." && text != ".." &&
-         std::all_of(text.begin(), text.end(), [](char c) {
-           return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                  c == '.' || c == '_' || c == '-';
-         });
+  return !text.empty() && text != "." && text != ".." && std::ranges::all_of(text, [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
+           c == '_' || c == '-';
+  });
 }
 
 bool covers(const std::string& pattern, const std::string& resource) {

@@ -104,9 +104,8 @@ std::vector<Candidate> candidates_of(const Case& asked) {
   const auto& approvers = asked.facts.judgement.approvers;
   for (std::size_t i = 0; i < approvers.size(); ++i) {
     if (ruled_out(approvers[i], asked)) continue;
-    auto found = std::find_if(out.begin(), out.end(), [&](const Candidate& one) {
-      return one.person == approvers[i].person;
-    });
+    auto found = std::ranges::find_if(
+        out, [&](const Candidate& one) { return one.person == approvers[i].person; });
     if (found == out.end()) found = out.insert(out.end(), Candidate{approvers[i].person, {}});
     for (std::size_t rule = 0; rule < asked.profile.approvals.size(); ++rule) {
       if (judge(approvers[i], asked.profile.approvals[rule], asked) == Verdict::counts) {
@@ -131,8 +130,7 @@ std::string still_needed(const Case& asked, const std::vector<Candidate>& candid
     const std::vector<std::string> issuers = only_known_to(asked);
     std::vector<std::string> people;
     for (const Person& person : asked.contents.persons) {
-      const bool is_excluded =
-          std::find(excluded.begin(), excluded.end(), person.name) != excluded.end();
+      const bool is_excluded = std::ranges::find(excluded, person.name) != excluded.end();
       const bool has_key =
           rule.evidence == Evidence::key ? !person.keys.empty() : person.has_fido_key();
       if (!is_excluded && has_key && is_member(person.name, rule, asked.contents) &&

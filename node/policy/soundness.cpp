@@ -125,10 +125,9 @@ Status check_approvers_exist(const Section& section, const Profile& profile,
       std::any_of(
           requesters.persons.begin(), requesters.persons.end(),
           [&](const Person* person) { return can_be_met(profile, contents, person, ""); }) ||
-      std::any_of(requesters.open_issuers.begin(), requesters.open_issuers.end(),
-                  [&](const std::string& issuer) {
-                    return can_be_met(profile, contents, nullptr, issuer);
-                  });
+      std::ranges::any_of(requesters.open_issuers, [&](const std::string& issuer) {
+        return can_be_met(profile, contents, nullptr, issuer);
+      });
   if (!somebody_can) {
     return section.expected("count", first,
                             "counts that can be met: nobody can approve their own request, or "

@@ -103,8 +103,7 @@ Result<std::vector<OptionRule>> read_options(Section& section, std::string_view 
     } else if (has_value) {
       QUORATE_TRY(rule.value, parse_template(section, key, {value, item.line}));
     }
-    if (std::any_of(out.begin(), out.end(),
-                    [&](const OptionRule& one) { return one.text() == item.text; })) {
+    if (std::ranges::any_of(out, [&](const OptionRule& one) { return one.text() == item.text; })) {
       return section.expected(key, item, "each once; `" + item.text + "` is there twice");
     }
     out.push_back(std::move(rule));
@@ -217,8 +216,7 @@ Status SshRules::check_templates(const TemplateCheck& check) const {
     const bool is_host = check.profile.kind == statement::Kind::ssh_host;
     const bool is_pattern = is_host && principal.text().starts_with("*.");
     const std::string literal = principal.literal().substr(is_pattern ? 2 : 0);
-    if (!std::all_of(literal.begin(), literal.end(), is_in_principals) ||
-        principal.text() == "*.") {
+    if (!std::ranges::all_of(literal, is_in_principals) || principal.text() == "*.") {
       return check.section.expected(
           "principals", Item{principal.text(), check.profile.line_of("ssh.principals")},
           "principals of A-Z, a-z, 0-9 and ._@:+-" +

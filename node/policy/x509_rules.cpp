@@ -201,9 +201,7 @@ struct Filled {
   std::vector<std::string> texts = {};
   std::string unfilled = {};  // what no evidence fills: the others are allowed all the same
 
-  bool has(std::string_view text) const {
-    return std::find(texts.begin(), texts.end(), text) != texts.end();
-  }
+  bool has(std::string_view text) const { return std::ranges::find(texts, text) != texts.end(); }
 };
 
 // Whoever may choose his name at a provider must not get a wildcard by it, or a host in somebody else's domain.

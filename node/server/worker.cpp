@@ -94,9 +94,8 @@ bool Worker::has_room_for(const ed25519::Point& client) const {
 }
 
 bool Worker::can_park_for(const ed25519::Point& client) const {
-  const auto of_client = std::count_if(parked_.begin(), parked_.end(), [&](const Waiting& one) {
-    return one.asked.client == client;
-  });
+  const auto of_client = std::ranges::count_if(
+      parked_, [&](const Waiting& one) { return one.asked.client == client; });
   return parked_.size() < limits_.parked &&
          static_cast<std::size_t>(of_client) < limits_.parked_per_client;
 }

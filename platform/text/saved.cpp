@@ -32,9 +32,8 @@ constexpr std::array spellings = {
 const Spelling* spelling_at(std::string_view text) {
   const auto first = static_cast<unsigned char>(text.front());
   if (first >= 0x20 && first < 0x7f) return nullptr;
-  const auto* const found =
-      std::find_if(spellings.begin(), spellings.end(),
-                   [&](const Spelling& one) { return text.starts_with(one.written); });
+  const auto* const found = std::ranges::find_if(
+      spellings, [&](const Spelling& one) { return text.starts_with(one.written); });
   return found == spellings.end() ? nullptr : found;
 }
 

@@ -234,8 +234,7 @@ void Connection::refuse(unsigned status) {
 
 void Connection::write(Answer answer) {
   const bool is_whole =
-      is_safe(answer.type) &&
-      std::all_of(answer.headers.begin(), answer.headers.end(), [](const auto& header) {
+      is_safe(answer.type) && std::ranges::all_of(answer.headers, [](const auto& header) {
         return is_safe(header.first) && is_safe(header.second);
       });
   if (!is_whole) answer = {500, "text/plain; charset=utf-8", "no answer\n", {}};

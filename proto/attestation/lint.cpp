@@ -60,10 +60,9 @@ class Reach {
       if (holder == nullptr) continue;  // a provider
       const TrustRoot& other = holder->trust;
       if (other.type == Type::node) {
-        const bool is_member = std::any_of(root.members.begin(), root.members.end(),
-                                           [&](const ed25519::Point& member) {
-                                             return member.bytes() == *other.key->ed25519_point();
-                                           });
+        const bool is_member = std::ranges::any_of(root.members, [&](const ed25519::Point& member) {
+          return member.bytes() == *other.key->ed25519_point();
+        });
         nodes += is_member ? 1 : 0;
       }
       // Who broke the other quorum has t of its nodes, and those may be the ones that are here too.
@@ -190,10 +189,9 @@ void note_members(const Policy& policy, std::vector<std::string>& notes) {
 }
 
 const Root* provider_of(const Policy& policy, const std::string& issuer) {
-  const auto found =
-      std::find_if(policy.roots().begin(), policy.roots().end(), [&](const Root& root) {
-        return root.trust.type == Type::oidc && root.trust.issuer == issuer;
-      });
+  const auto found = std::ranges::find_if(policy.roots(), [&](const Root& root) {
+    return root.trust.type == Type::oidc && root.trust.issuer == issuer;
+  });
   return found == policy.roots().end() ? nullptr : &*found;
 }
 

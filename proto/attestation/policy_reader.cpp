@@ -145,9 +145,8 @@ Status PolicyReader::read_roots(const ReadFile& read) {
   }
   for (Section& section : sections) {
     QUORATE_TRY(Root root, read_root(section, read));
-    const bool is_second =
-        std::any_of(out_.roots_.begin(), out_.roots_.end(),
-                    [&](const Root& one) { return one.trust.name == root.trust.name; });
+    const bool is_second = std::ranges::any_of(
+        out_.roots_, [&](const Root& one) { return one.trust.name == root.trust.name; });
     if (is_second) return section.expected("name", "a name that no other root has");
     if (!out_.rule_.names().contains(root.trust.name)) {
       return section.expected("name", "one that the rule names: this root would never be asked");

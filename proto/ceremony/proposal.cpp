@@ -119,9 +119,8 @@ const Member* Side::find(Identifier index) const {
 }
 
 const Member* Side::find(const Point& identity) const {
-  const auto found = std::find_if(members.begin(), members.end(), [&](const Member& member) {
-    return member.identity == identity;
-  });
+  const auto found = std::ranges::find_if(
+      members, [&](const Member& member) { return member.identity == identity; });
   return found == members.end() ? nullptr : &*found;
 }
 

@@ -107,10 +107,7 @@ std::map<Identifier, dkg::ReceivePublicKey> Hellos::receive_keys(const Proposal&
 }
 
 Checked<Hellos> check_hellos(const Proposal& proposal, const std::vector<Signed>& messages) {
-  if (auto signatures = check_signatures(proposal.target, hello_label_of(proposal), messages);
-      !signatures) {
-    return tl::unexpected(signatures.error());
-  }
+  QUORATE_CHECK(check_signatures(proposal.target, hello_label_of(proposal), messages));
   const Id ceremony = id(proposal);
   Hellos hellos;
   for (std::size_t i = 0; i < messages.size(); ++i) {
@@ -183,9 +180,7 @@ Checked<Deals> check_deals(const Proposal& proposal, const layout::Hash& hellos,
 
 Checked<Done> check_confirms(const EpochRecord& record, const std::vector<Signed>& confirms) {
   QUORATE_IF_PLANTED(confirmed_by_threshold, return planted::check_confirms(record, confirms));
-  if (auto signatures = check_signatures(record.members, confirm_label, confirms); !signatures) {
-    return tl::unexpected(signatures.error());
-  }
+  QUORATE_CHECK(check_signatures(record.members, confirm_label, confirms));
   for (std::size_t i = 0; i < confirms.size(); ++i) {
     const Member& member = record.members.members[i];
     if (confirms[i].body != encode(Confirm{record.transcript, member.index})) {

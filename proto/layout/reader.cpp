@@ -15,8 +15,7 @@ bool is_lower_alphanumeric(char c) { return (c >= 'a' && c <= 'z') || (c >= '0' 
 
 bool is_name(std::string_view text) {
   if (text.empty() || text.size() > 63 || !is_lower_alphanumeric(text.front())) return false;
-  return std::all_of(text.begin(), text.end(),
-                     [](char c) { return is_lower_alphanumeric(c) || c == '-'; });
+  return std::ranges::all_of(text, [](char c) { return is_lower_alphanumeric(c) || c == '-'; });
 }
 
 template <typename Integer>

@@ -30,9 +30,8 @@ std::optional<std::uint64_t> max_age_of(std::string_view cache_control) {
     if (directive == "no-store" || directive == "no-cache") return 0;
     if (!directive.starts_with(name)) continue;
     const std::string digits = directive.substr(name.size());
-    const bool is_number = !digits.empty() && std::all_of(digits.begin(), digits.end(), [](char c) {
-      return c >= '0' && c <= '9';
-    });
+    const bool is_number =
+        !digits.empty() && std::ranges::all_of(digits, [](char c) { return c >= '0' && c <= '9'; });
     if (!is_number) continue;
     const std::uint64_t seconds =
         std::stoull(digits.size() > longest_number ? std::string(longest_number, '9') : digits);

@@ -97,10 +97,9 @@ Status check_nonce(const Token& token, std::string_view nonce) {
 
 Status check_other_audiences(const Token& token, const std::string& audience) {
   const std::vector<std::string>& said = audiences_of(token);
-  const bool holds =
-      !said.empty() && std::all_of(said.begin(), said.end(), [&](const std::string& one) {
-        return is_binding(one) || (!audience.empty() && one == audience);
-      });
+  const bool holds = !said.empty() && std::ranges::all_of(said, [&](const std::string& one) {
+    return is_binding(one) || (!audience.empty() && one == audience);
+  });
   if (holds) return Done{};
   return fail(Code::token_audience,
               "the token is for others: its `aud` is " + shown(said) + ", and must be " +

@@ -138,18 +138,16 @@ Status Providers::take(const Result<Documents>& answer, std::uint64_t now_ms,
 
 // The same page over the same authorities: what was learnt there holds.
 const Providers::Provider* Providers::same_place(const Issuer& issuer) const {
-  const auto found =
-      std::find_if(providers_.begin(), providers_.end(), [&](const Provider& provider) {
-        return !provider.issuer.is_pinned() && provider.issuer.identifier == issuer.identifier &&
-               provider.issuer.ca_file == issuer.ca_file;
-      });
+  const auto found = std::ranges::find_if(providers_, [&](const Provider& provider) {
+    return !provider.issuer.is_pinned() && provider.issuer.identifier == issuer.identifier &&
+           provider.issuer.ca_file == issuer.ca_file;
+  });
   return found == providers_.end() ? nullptr : &*found;
 }
 
 std::size_t Providers::place_of(const Issuer& issuer) const {
-  const auto found =
-      std::find_if(providers_.begin(), providers_.end(),
-                   [&](const Provider& provider) { return provider.issuer.name == issuer.name; });
+  const auto found = std::ranges::find_if(
+      providers_, [&](const Provider& provider) { return provider.issuer.name == issuer.name; });
   QUORATE_INVARIANT(found != providers_.end());  // issuer_of() gave it
   return static_cast<std::size_t>(found - providers_.begin());
 }

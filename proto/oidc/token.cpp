@@ -82,8 +82,7 @@ std::optional<std::vector<std::string>> texts_of(const json& value) {
 // What is in an object never takes the place of a claim that stands beside it.
 void add_claims(const json& object, const std::string& path, Token& token) {
   for (const auto& [name, value] : object.items()) {
-    const bool is_judged =
-        path.empty() && std::find(judged.begin(), judged.end(), name) != judged.end();
+    const bool is_judged = path.empty() && std::ranges::find(judged, name) != judged.end();
     if (is_judged) continue;
     if (auto texts = texts_of(value)) token.claims.emplace(path + name, *std::move(texts));
   }

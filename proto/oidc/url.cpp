@@ -43,8 +43,7 @@ Status check_authority(std::string_view authority) {
   if (port.empty()) return Done{};
   const std::string_view digits = port.substr(1);
   if (port.front() != ':' || digits.empty() || digits.size() > 5 ||
-      !std::all_of(digits.begin(), digits.end(), is_digit) ||
-      std::stoul(std::string(digits)) > 65535) {
+      !std::ranges::all_of(digits, is_digit) || std::stoul(std::string(digits)) > 65535) {
     return wrong("has an invalid port");
   }
   return Done{};

@@ -47,11 +47,10 @@ bool skip(std::string_view& text, std::string_view prefix) {
 }
 
 bool is_word(std::string_view text, std::size_t limit, std::string_view others) {
-  return !text.empty() && text.size() <= limit &&
-         std::all_of(text.begin(), text.end(), [&](char c) {
-           return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                  others.find(c) != std::string_view::npos;
-         });
+  return !text.empty() && text.size() <= limit && std::ranges::all_of(text, [&](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+           others.find(c) != std::string_view::npos;
+  });
 }
 
 bool is_path(std::string_view text, std::string_view others) {

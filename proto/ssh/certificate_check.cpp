@@ -174,8 +174,7 @@ bool is_critical_option(std::string_view name) {
 }
 
 bool is_extension(std::string_view name) {
-  return std::find(known_extensions.begin(), known_extensions.end(), name) !=
-             known_extensions.end() ||
+  return std::ranges::find(known_extensions, name) != known_extensions.end() ||
          is_option_of_others(name);
 }
 

@@ -212,10 +212,9 @@ Status check_update(const BundleContents& judge, ByteView payload,
   for (const std::string& name : judge.update.names()) {
     const TrustRoot* root = judge.find(name);
     QUORATE_INVARIANT(root != nullptr);  // parse_bundle() looked
-    const bool has_vouched =
-        std::any_of(signatures.begin(), signatures.end(), [&](const Bytes& signature) {
-          return root->check_signature(message, signature).has_value();
-        });
+    const bool has_vouched = std::ranges::any_of(signatures, [&](const Bytes& signature) {
+      return root->check_signature(message, signature).has_value();
+    });
     if (!has_vouched) continue;
     vouched.insert(name);
     names += names.empty() ? name : ", " + name;

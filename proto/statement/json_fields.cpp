@@ -44,9 +44,8 @@ Result<std::uint64_t> JsonFields::number(const char* field) {
 
 Result<std::string> JsonFields::lower_hex(std::size_t digits, const char* field) {
   QUORATE_TRY(std::string value, text(field));
-  const bool is_hex = std::all_of(value.begin(), value.end(), [](char c) {
-    return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
-  });
+  const bool is_hex = std::ranges::all_of(
+      value, [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'); });
   if (value.size() != digits || !is_hex) {
     return wrong(field, "must be " + std::to_string(digits) + " hex digits in lower case");
   }

@@ -61,8 +61,7 @@ std::string Template::literal() const {
 }
 
 bool Template::has(Place place) const {
-  return std::any_of(pieces_.begin(), pieces_.end(),
-                     [place](const Piece& piece) { return piece.place == place; });
+  return std::ranges::any_of(pieces_, [place](const Piece& piece) { return piece.place == place; });
 }
 
 bool Template::needs_token() const {

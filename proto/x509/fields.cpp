@@ -90,9 +90,8 @@ Status check_form(const Leaf& leaf) {
   QUORATE_CHECK(check_form(leaf.names));
   if (leaf.usages < Usages::server || leaf.usages > Usages::both)
     return fail(Code::malformed, "the usages are server, client, or both");
-  const bool can_be_reached =
-      std::any_of(leaf.names.begin(), leaf.names.end(),
-                  [](const Name& name) { return name.type != NameType::mailbox; });
+  const bool can_be_reached = std::ranges::any_of(
+      leaf.names, [](const Name& name) { return name.type != NameType::mailbox; });
   if (has_server(leaf.usages) && !can_be_reached)
     return fail(Code::malformed, "a server's certificate has a host or an address");
   return check_common_name(leaf);

@@ -214,8 +214,7 @@ bool covers(const std::vector<Base>& bases, const Name& name) {
 }
 
 bool covers(const std::vector<Base>& bases, const Base& inner) {
-  return std::any_of(bases.begin(), bases.end(),
-                     [&](const Base& outer) { return holds(outer, inner); });
+  return std::ranges::any_of(bases, [&](const Base& outer) { return holds(outer, inner); });
 }
 
 void write(layout::Writer& out, const std::vector<Name>& names) { write_items(out, names); }

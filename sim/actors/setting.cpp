@@ -146,8 +146,7 @@ Request Setting::request_like(std::uint64_t number, const Request& like, const P
 }
 
 bool Setting::has_files(std::string_view root) {
-  return root == "releases" ||
-         std::find(plain_roots.begin(), plain_roots.end(), root) != plain_roots.end();
+  return root == "releases" || std::ranges::find(plain_roots, root) != plain_roots.end();
 }
 
 Request Setting::with_approvals_of(std::uint64_t number, const ceremony::EpochRecord& root,

@@ -47,9 +47,8 @@ Bytes written(const request::Request& request) {
 
 bool mix_roots(RogueClient& client, const Orders& orders) {
   for (const Request& one : orders.approved) {
-    const auto other =
-        std::find_if(orders.approved.begin(), orders.approved.end(),
-                     [&](const Request& request) { return request.root != one.root; });
+    const auto other = std::ranges::find_if(
+        orders.approved, [&](const Request& request) { return request.root != one.root; });
     if (other == orders.approved.end()) continue;
     ask_all(client, other->root, {one.bytes});
     ask_all(client, one.root, {other->bytes});

@@ -37,8 +37,7 @@ void note_copies(const Scenario& scenario, const Quorum& quorum, std::vector<std
 }  // namespace
 
 bool AvailabilityReport::holds() const {
-  return std::all_of(choices.begin(), choices.end(),
-                     [](const ChoiceReport& choice) { return choice.agrees; });
+  return std::ranges::all_of(choices, [](const ChoiceReport& choice) { return choice.agrees; });
 }
 
 Result<AvailabilityReport> availability(const Scenario& scenario,

@@ -47,9 +47,8 @@ Cuts::Cuts(const Quorum& quorum) : quorum_(&quorum) {
 void Cuts::find(std::size_t size, std::size_t from, std::uint32_t parts) {
   if (found_.size() >= most_cuts) return;
   if (size == 0) {
-    const bool is_minimal = std::none_of(found_.begin(), found_.end(), [&](const Found& smaller) {
-      return (smaller.parts & parts) == smaller.parts;
-    });
+    const bool is_minimal = std::ranges::none_of(
+        found_, [&](const Found& smaller) { return (smaller.parts & parts) == smaller.parts; });
     if (is_minimal && stops(parts)) found_.push_back({parts, 0});
     return;
   }
@@ -74,8 +73,7 @@ void Cuts::blame(const Timeline& timeline, Time time) {
   std::uint32_t there = 0;
   for (std::size_t part = 0; part < parts_.size(); ++part) {
     const auto& causes = parts_[part].causes;
-    if (std::any_of(causes.begin(), causes.end(),
-                    [&](std::size_t cause) { return timeline.is_there(cause); })) {
+    if (std::ranges::any_of(causes, [&](std::size_t cause) { return timeline.is_there(cause); })) {
       there |= bit(part);
     }
   }

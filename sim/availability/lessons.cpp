@@ -77,9 +77,8 @@ void tell_costs(const Quorum& quorum, std::vector<std::string>& told) {
        {OutageKind::upgrade, "Upgrades"}}};
   for (const auto& [kind, name] : kinds) {
     const OutageKind wanted = kind;
-    const bool is_there =
-        std::any_of(quorum.causes.begin(), quorum.causes.end(),
-                    [wanted](const Cause& cause) { return cause.kind == wanted; });
+    const bool is_there = std::ranges::any_of(
+        quorum.causes, [wanted](const Cause& cause) { return cause.kind == wanted; });
     if (!is_there) continue;
     const double without = minutes_without(quorum, kind);
     told.push_back(std::string(name) + " cost " + said_figure(all - without) + " of " +

@@ -87,9 +87,7 @@ std::string told_of_nodes(const RunPlan& plan, const std::string& subject,
   std::vector<std::string> unasked;
   for (std::size_t i = 0; i < plan.machines(); ++i) {
     const std::string name = "node" + std::to_string(i + 1);
-    const auto any = [&](const auto& condition) {
-      return std::any_of(about.begin(), about.end(), condition);
-    };
+    const auto any = [&](const auto& condition) { return std::ranges::any_of(about, condition); };
     if (i < plan.liars) {
       liars.push_back(name);
     } else if (subject.starts_with('#') &&

@@ -219,11 +219,10 @@ std::optional<Disk::Flipped> Disk::flip_bit(const std::string& file) {
   constexpr int tries = 32;
   for (int i = 0; i < tries; ++i) {
     const Flipped flipped{drawn.below(size), static_cast<unsigned>(drawn.below(8))};
-    const bool is_hot =
-        std::any_of(there.unsynced.begin(), there.unsynced.end(), [&](const auto& operation) {
-          return flipped.offset >= operation.offset &&
-                 flipped.offset < operation.offset + operation.length;
-        });
+    const bool is_hot = std::ranges::any_of(there.unsynced, [&](const auto& operation) {
+      return flipped.offset >= operation.offset &&
+             flipped.offset < operation.offset + operation.length;
+    });
     ByteArray<1> byte{};
     there.durable.read(flipped.offset, byte);
     ByteArray<1> shown{};

@@ -42,9 +42,8 @@ std::optional<Answered> read(const Session& session, const BindingRule& binding)
       frost::challenge(*commitment, session.package.group_key(), session.package.message());
   Answered answered{{}, false};
   for (const frost::Commitment& nonces : session.package.commitments()) {
-    const auto partial =
-        std::find_if(session.partials.begin(), session.partials.end(),
-                     [&](const frost::Partial& each) { return each.signer == nonces.signer; });
+    const auto partial = std::ranges::find_if(
+        session.partials, [&](const frost::Partial& each) { return each.signer == nonces.signer; });
     if (partial == session.partials.end()) continue;
     const Scalar weight = frost::lagrange_coefficient(session.package, nonces.signer) * c;
     answered.answers.push_back({nonces, factors.at(nonces.signer), weight, partial->value});
@@ -159,9 +158,8 @@ std::vector<StolenShare> Attempt::known_shares() const {
       return pair_of(answer) != pair_of(*begin);
     });
     const std::optional<Scalar> share = share_behind({begin, end});
-    const bool is_news = std::none_of(shares.begin(), shares.end(), [&](const StolenShare& known) {
-      return known.holder == begin->nonces.signer;
-    });
+    const bool is_news = std::ranges::none_of(
+        shares, [&](const StolenShare& known) { return known.holder == begin->nonces.signer; });
     if (share && is_news) shares.push_back({begin->nonces.signer, *share});
     begin = end;
   }

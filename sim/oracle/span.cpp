@@ -158,8 +158,7 @@ bool Span::is_known(const LinearForm& form) const {
     }
   }
   return reduced(std::move(row)).empty() &&
-         std::all_of(never_seen.begin(), never_seen.end(),
-                     [](const auto& term) { return term.second.is_zero(); });
+         std::ranges::all_of(never_seen, [](const auto& term) { return term.second.is_zero(); });
 }
 
 }  // namespace quorate::sim

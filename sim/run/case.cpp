@@ -42,8 +42,7 @@ bool is_strategy(std::string_view name) {
   std::vector<Strategy> all = node_strategies();
   for (const Strategy& more : epoch_member_strategies()) all.push_back(more);
   for (const Strategy& more : rsa_member_strategies()) all.push_back(more);
-  return std::any_of(all.begin(), all.end(),
-                     [&](const Strategy& strategy) { return strategy.name == name; });
+  return std::ranges::any_of(all, [&](const Strategy& strategy) { return strategy.name == name; });
 }
 
 template <typename T>

@@ -100,14 +100,12 @@ class Swarm {
   bool has_what_was_sought() const {
     if (options_.is_stopped && options_.is_stopped()) return true;
     if (options_.stops_at_first && !report_.failures.empty()) return true;
-    return std::any_of(report_.failures.begin(), report_.failures.end(),
-                       [this](const SwarmFailure& failure) {
-                         return options_.stops_at.contains(failure.property);
-                       });
+    return std::ranges::any_of(report_.failures, [this](const SwarmFailure& failure) {
+      return options_.stops_at.contains(failure.property);
+    });
   }
   bool is_anybody_working() const {
-    return std::any_of(workers_.begin(), workers_.end(),
-                       [](const Worker& worker) { return worker.pipe >= 0; });
+    return std::ranges::any_of(workers_, [](const Worker& worker) { return worker.pipe >= 0; });
   }
   bool is_time_over() const {
     return options_.minutes > 0 &&

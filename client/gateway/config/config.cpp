@@ -61,9 +61,8 @@ Status read_certificate_header(Section& file, Config& config) {
   QUORATE_TRY(std::string header, file.text_or("certificate_header", ""));
   config.certificate_header = in_lower_case(std::move(header));
   const std::string& name = config.certificate_header;
-  const bool is_name = std::all_of(name.begin(), name.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
-  });
+  const bool is_name = std::ranges::all_of(
+      name, [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; });
   if (!is_name) return file.expected("certificate_header", "a header's name");
   if (name == "client-cert-chain") {
     config.notes.push_back(note(file, "certificate_header",

@@ -26,8 +26,7 @@ char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c
 
 // But for the case of ASCII letters.
 bool is_same_text(std::string_view one, std::string_view other) {
-  return std::equal(one.begin(), one.end(), other.begin(), other.end(),
-                    [](char a, char b) { return lower(a) == lower(b); });
+  return std::ranges::equal(one, other, [](char a, char b) { return lower(a) == lower(b); });
 }
 
 bool has_wildcard(const Route& route) { return route.host && route.host->starts_with("*."); }
@@ -76,9 +75,8 @@ bool are_for_one_place(const Route& one, const Route& other) {
 
 bool have_a_method_in_common(const Route& one, const Route& other) {
   return one.methods.empty() || other.methods.empty() ||
-         std::any_of(one.methods.begin(), one.methods.end(), [&](const std::string& method) {
-           return std::find(other.methods.begin(), other.methods.end(), method) !=
-                  other.methods.end();
+         std::ranges::any_of(one.methods, [&](const std::string& method) {
+           return std::ranges::find(other.methods, method) != other.methods.end();
          });
 }
 
@@ -178,9 +176,8 @@ std::string why_nobody_gets_there(const Route& route, const std::vector<Route>& 
 
 // The route of a path that has one reading.
 Result<const Route*> decide(const std::vector<Route>& routes, const Asked& asked) {
-  const auto first = std::find_if(routes.begin(), routes.end(), [&](const Route& route) {
-    return route.fits(asked.method, asked.host, asked.path);
-  });
+  const auto first = std::ranges::find_if(
+      routes, [&](const Route& route) { return route.fits(asked.method, asked.host, asked.path); });
   if (first == routes.end()) {
     const auto page = std::find_if(routes.begin(), routes.end(), [&](const Route& route) {
       return is_one_page(route) && is_for_host(route, asked.host) &&

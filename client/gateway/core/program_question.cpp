@@ -54,9 +54,8 @@ Status read_members(const json& from, Shown& shown, std::optional<OriginalReques
 // A misspelt member would silently mean that nothing was shown.
 Status check_known(const json& object, std::initializer_list<std::string_view> others) {
   for (const auto& [name, value] : object.items()) {
-    const bool is_known =
-        std::find(shown_members.begin(), shown_members.end(), name) != shown_members.end() ||
-        std::find(others.begin(), others.end(), name) != others.end();
+    const bool is_known = std::ranges::find(shown_members, name) != shown_members.end() ||
+                          std::ranges::find(others, name) != others.end();
     if (!is_known) return fail(Code::malformed, "there is no member `" + name + "`");
   }
   return Done{};

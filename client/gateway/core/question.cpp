@@ -51,11 +51,10 @@ Result<std::string> header(const http::Request& request, std::string_view name) 
 Result<std::string> host_of(std::string text) {
   std::transform(text.begin(), text.end(), text.begin(),
                  [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-  const bool is_host =
-      !text.empty() && text.size() <= 260 && std::all_of(text.begin(), text.end(), [](char c) {
-        return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ||
-               std::string_view(".-:[]_").find(c) != std::string_view::npos;
-      });
+  const bool is_host = !text.empty() && text.size() <= 260 && std::ranges::all_of(text, [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ||
+           std::string_view(".-:[]_").find(c) != std::string_view::npos;
+  });
   if (!is_host) return fail(Code::malformed, "the request names no host");
   return text;
 }

@@ -30,8 +30,7 @@ std::string revocable_name(const ssh::ParsedCertificate& certificate) {
 
 Result<SshLogin> read_certificate(std::string_view line, const SshSettings& settings) {
   QUORATE_TRY(const ssh::ParsedCertificate certificate, ssh::ParsedCertificate::parse_line(line));
-  if (std::find(settings.roots.begin(), settings.roots.end(), certificate.ca) ==
-      settings.roots.end()) {
+  if (std::ranges::find(settings.roots, certificate.ca) == settings.roots.end()) {
     return fail(Code::unknown_root, "the certificate is by " + certificate.ca.fingerprint() +
                                         ", which [ssh] does not name");
   }
@@ -66,12 +65,11 @@ Result<SshLogin> read_deposit(std::string_view body, const SshSettings& settings
 
 Result<SshLogin> read_login(std::string_view body, const SshSettings& settings) {
   const std::string_view user = take_line(body);
-  const bool is_user = !user.empty() && user.size() <= longest_user &&
-                       std::all_of(user.begin(), user.end(), [](char c) {
-                         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-                                (c >= '0' && c <= '9') ||
-                                std::string_view("._-@").find(c) != std::string_view::npos;
-                       });
+  const bool is_user =
+      !user.empty() && user.size() <= longest_user && std::ranges::all_of(user, [](char c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+               std::string_view("._-@").find(c) != std::string_view::npos;
+      });
   if (!is_user) return fail(Code::malformed, "this is not a user's name");
   QUORATE_TRY(SshLogin login, read_certificate(take_line(body), settings));
   login.user = user;

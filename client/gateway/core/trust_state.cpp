@@ -59,9 +59,8 @@ Result<TrustKeeper::Taken> TrustKeeper::take_bundle(std::string_view text) {
 void TrustKeeper::follow(const statement::TrustRoot& root, const std::string& list) {
   if (lists_ && lists_->are_by(*root.key, list)) return;
   if (lists_) former_.push_back(*std::move(lists_));
-  const auto known = std::find_if(former_.begin(), former_.end(), [&](const Lists& former) {
-    return former.are_by(*root.key, list);
-  });
+  const auto known = std::ranges::find_if(
+      former_, [&](const Lists& former) { return former.are_by(*root.key, list); });
   if (known == former_.end()) {
     lists_ = Lists{*root.key, list, attestation::HeldLists(root, list)};
   } else {

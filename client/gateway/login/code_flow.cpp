@@ -95,9 +95,8 @@ Result<Returned> parse_return(std::string_view query) {
   };
   Returned out{field("state"), field("code"), field("error"), std::nullopt};
   if (fields.contains("iss")) out.issuer = field("iss");
-  const bool is_short = std::all_of(fields.begin(), fields.end(), [](const auto& one) {
-    return one.second.size() <= longest_value;
-  });
+  const bool is_short = std::ranges::all_of(
+      fields, [](const auto& one) { return one.second.size() <= longest_value; });
   if (!is_short || out.state.empty() || out.code.empty() == out.error.empty()) {
     return fail(Code::malformed, "this is not what an identity provider answers");
   }

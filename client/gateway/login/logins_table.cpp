@@ -93,9 +93,8 @@ void Logins::drop_what_is_over(Moment now) {
 
 bool Logins::make_room(const std::string& browser) {
   const auto is_theirs = [&](const auto& entry) { return entry.second.browser == browser; };
-  if (static_cast<std::size_t>(std::count_if(logins_.begin(), logins_.end(), is_theirs)) >=
-      limits_.of_a_browser) {
-    logins_.erase(std::find_if(logins_.begin(), logins_.end(), is_theirs));
+  if (static_cast<std::size_t>(std::ranges::count_if(logins_, is_theirs)) >= limits_.of_a_browser) {
+    logins_.erase(std::ranges::find_if(logins_, is_theirs));
   }
   if (logins_.size() < limits_.all) return true;
   // Whoever has not logged in at the provider yet can begin again, and strangers are all of those.

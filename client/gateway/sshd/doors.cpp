@@ -139,8 +139,7 @@ void Reader::look_at_methods() {
 
 void Reader::look_at_keys() {
   const Words files = words_of(value("authorizedkeysfile"));
-  if (std::any_of(files.begin(), files.end(),
-                  [](const std::string& file) { return lower(file) != "none"; })) {
+  if (std::ranges::any_of(files, [](const std::string& file) { return lower(file) != "none"; })) {
     add("a key in " + value("authorizedkeysfile") + " is enough", {keys_file});
   }
   if (!is_none("authorizedkeyscommand")) {

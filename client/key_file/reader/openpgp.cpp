@@ -201,8 +201,7 @@ Result<Key> read_openpgp(ByteView bytes, const Passphrase& passphrase, std::stri
   }
   const Owned<rnp_ffi_st, rnp_ffi_destroy> owned(ring);
   QUORATE_TRY(const std::vector<Listed> keys, load_keys(ring, bytes));
-  if (std::none_of(keys.begin(), keys.end(),
-                   [](const Listed& one) { return one.is(rnp_key_have_secret); })) {
+  if (std::ranges::none_of(keys, [](const Listed& one) { return one.is(rnp_key_have_secret); })) {
     return not_private("a public key");
   }
   QUORATE_TRY(const Listed* const chosen, chosen_of(keys, choice));
@@ -214,9 +213,8 @@ Result<Key> read_openpgp(ByteView bytes, const Passphrase& passphrase, std::stri
   QUORATE_TRY(Key key,
               key_of({seed.expose(), numbers->public_key}, "OpenPGP", chosen->fingerprint));
   QUORATE_TRY(key.public_file, public_file_of(*chosen, keys));
-  key.holds_other_keys = std::any_of(keys.begin(), keys.end(), [&](const Listed& one) {
-    return &one != chosen && one.secret == Secret::here;
-  });
+  key.holds_other_keys = std::ranges::any_of(
+      keys, [&](const Listed& one) { return &one != chosen && one.secret == Secret::here; });
   return key;
 }
 

@@ -64,8 +64,7 @@ std::string taken_out(std::string text) {
 
 bool TokenClaims::is_bound_to(const std::string& request_nonce) const {
   return nonce == request_nonce ||
-         std::find(audiences.begin(), audiences.end(), statement::token_audience(request_nonce)) !=
-             audiences.end();
+         std::ranges::find(audiences, statement::token_audience(request_nonce)) != audiences.end();
 }
 
 std::optional<TokenClaims> claims_of(std::string_view token) {

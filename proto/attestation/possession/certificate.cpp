@@ -55,8 +55,7 @@ constexpr std::array<std::string_view, 7> envoy_keys = {"By",      "Hash", "Cert
 
 bool is_of_envoy(std::string_view text) {
   const std::string_view first = text.substr(0, text.find('='));
-  return first.size() < text.size() &&
-         std::find(envoy_keys.begin(), envoy_keys.end(), first) != envoy_keys.end();
+  return first.size() < text.size() && std::ranges::find(envoy_keys, first) != envoy_keys.end();
 }
 
 // Where a `KEY=VALUE` ends. Quotes are around a whole value: else a client could hide what Envoy adds
