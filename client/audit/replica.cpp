@@ -9,6 +9,7 @@
 #include "crypto/base/hex.h"
 #include "proto/layout/writer.h"
 #include "proto/record/record.h"
+#include "platform/text/whole_number.h"
 
 namespace quorate::audit {
 namespace {
@@ -42,13 +43,11 @@ class Lines {
   }
   Result<std::uint64_t> number(std::string_view name) {
     QUORATE_TRY(const std::string_view digits, value(name));
-    std::uint64_t number = 0;
-    const char* const end = digits.data() + digits.size();
-    const auto [stopped, error] = std::from_chars(digits.data(), end, number);
-    if (error != std::errc{} || stopped != end) {
+    const auto number = whole_number(digits);
+if (!number) {
       return fail(Code::malformed, "expected a number after `" + std::string(name) + "`");
     }
-    return number;
+    return *number;
   }
   std::string_view rest() const { return rest_; }
 

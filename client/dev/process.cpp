@@ -19,6 +19,8 @@
 #include <string_view>
 #include <utility>
 
+#include "platform/text/joined.h"
+
 namespace quorate::dev {
 namespace {
 
@@ -205,9 +207,7 @@ std::string tail(const Path& file, std::size_t lines) {
     all.push_back(line);
     if (all.size() > lines) all.erase(all.begin());
   }
-  std::string out;
-  for (const std::string& line : all) out += (out.empty() ? "" : "\n") + line;
-  return out;
+  return joined(all, "\n");
 }
 
 std::optional<pid_t> running_node(const Path& dir) {

@@ -5,6 +5,7 @@
 #include <system_error>
 
 #include "client/home/file.h"
+#include "platform/text/whole_number.h"
 namespace quorate::home {
 
 using attestation::Envelope;
@@ -21,10 +22,7 @@ std::optional<std::uint64_t> version_in(std::string_view name) {
   name.remove_prefix(before_version.size());
   if (name.size() <= behind_version.size()) return std::nullopt;
   name.remove_suffix(behind_version.size());
-  std::uint64_t version = 0;
-  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), version);
-  if (error != std::errc() || end != name.data() + name.size()) return std::nullopt;
-  return version;
+  return whole_number(name);
 }
 
 }  // namespace

@@ -13,7 +13,6 @@
 
 namespace quorate::trust {
 
-using statement::RevocationEntry;
 using statement::RevocationType;
 
 namespace {

@@ -8,6 +8,8 @@
 #include "crypto/base/printable.h"
 #include "proto/layout/reader.h"
 #include "proto/ssh/key_text.h"
+#include "platform/text/lower_case.h"
+#include "platform/text/whole_number.h"
 
 namespace quorate::trust {
 
@@ -26,14 +28,6 @@ bool consists_of(std::string_view text, std::string_view characters) {
 bool is_number(std::string_view text) { return consists_of(text, "0123456789"); }
 bool is_hex(std::string_view text) { return consists_of(text, "0123456789abcdefABCDEF"); }
 bool is_hash(std::string_view text) { return text.size() == hash_digits && is_hex(text); }
-
-std::string in_small_letters(std::string_view text) {
-  std::string out(text);
-  std::ranges::transform(out, out.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  });
-  return out;
-}
 
 std::string_view trimmed(std::string_view text) {
   const std::size_t begin = text.find_first_not_of(blanks);
@@ -60,7 +54,7 @@ tl::unexpected<Error> misread(std::string_view text, std::string_view what) {
 
 // --- keys
 
-bool is_sha256(std::string_view word) { return in_small_letters(word).starts_with("sha256:"); }
+bool is_sha256(std::string_view word) { return in_lower_case(word).starts_with("sha256:"); }
 
 // `SHA256:` as ssh-keygen writes it; other tools write it in small letters, or with a `=` behind.
 Result<Reading> read_fingerprint(std::string_view word) {
@@ -71,7 +65,7 @@ Result<Reading> read_fingerprint(std::string_view word) {
     return misread(word,
                    "is not a fingerprint as `ssh-keygen -l` shows it: " + whole.error().message);
   }
-  if (in_small_letters(digits) == digits) {
+  if (in_lower_case(digits) == digits) {
     return misread(word,
                    "has no capital letters, and a fingerprint without them is another one: copy "
                    "it as `ssh-keygen -l` shows it");
@@ -81,7 +75,7 @@ Result<Reading> read_fingerprint(std::string_view word) {
 
 bool is_md5(std::string_view word) {
   constexpr std::size_t with_colons = 47;  // 16 bytes
-  return in_small_letters(word).starts_with("md5:") ||
+  return in_lower_case(word).starts_with("md5:") ||
          (word.size() == with_colons && consists_of(word, "0123456789abcdefABCDEF:"));
 }
 
@@ -127,11 +121,9 @@ std::optional<std::string> decimal(std::string_view digits) {
     return is_number(digits) ? std::optional(std::string(digits)) : std::nullopt;
   }
   digits.remove_prefix(2);
-  std::uint64_t serial = 0;
-  const char* const end = digits.data() + digits.size();
-  const auto [stopped, error] = std::from_chars(digits.data(), end, serial, 16);
-  if (digits.empty() || error != std::errc() || stopped != end) return std::nullopt;
-  return std::to_string(serial);
+  const auto serial = whole_number(digits, 16);
+if (!serial) return std::nullopt;
+return std::to_string(*serial);
 }
 
 Result<Reading> read_serial(std::string_view text, const RootIds& roots) {
@@ -141,7 +133,7 @@ Result<Reading> read_serial(std::string_view text, const RootIds& roots) {
   }
   const std::string_view root = text.substr(0, colon);
   const auto named = roots.find(root);
-  std::string id = in_small_letters(root);
+  std::string id = in_lower_case(root);
   if (named != roots.end()) {
     id = to_hex(named->second);
   } else if (!is_hash(root) || !is_known(roots, *from_hex_exactly<32>(id))) {
@@ -257,7 +249,7 @@ Result<Reading> read_revocable(std::string_view typed, const RootIds& roots) {
   if (text.starts_with("request:")) {
     const std::string_view id = text.substr(text.find(':') + 1);
     if (!is_hash(id)) return misread(text, "is not a request id: those have 64 hex digits");
-    return Reading{{RevocationType::request, in_small_letters(id)}};
+    return Reading{{RevocationType::request, in_lower_case(id)}};
   }
   const bool is_serial = text.starts_with("serial:");
   const bool is_key = text.starts_with("key:");
@@ -283,7 +275,7 @@ Result<Reading> read_revocable(std::string_view typed, const RootIds& roots) {
                    "characters");
   }
   if (is_serial) return read_serial(rest, roots);
-  if (is_hash(text)) return Reading{{RevocationType::request, in_small_letters(text)}};
+  if (is_hash(text)) return Reading{{RevocationType::request, in_lower_case(text)}};
   if (looks_like_serial(text, roots)) return read_serial(text, roots);
   if (is_number(text)) {
     return misread(text, "could be anything: write ROOT:SERIAL for a certificate, or person:" +

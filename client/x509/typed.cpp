@@ -7,6 +7,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/saved.h"
+#include "platform/text/lower_case.h"
 
 namespace quorate::x509 {
 
@@ -21,16 +22,8 @@ std::string_view without_blanks(std::string_view text) {
   return text.substr(0, text.find_last_not_of(" \n") + 1);
 }
 
-std::string small_letters(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return out;
-}
-
 Result<std::string> ascii_host(std::string_view typed) {
-  std::string host = small_letters(typed);
+  std::string host = in_lower_case(typed);
   // IDNA forbids `r3--a`, which DNS allows: it is asked only where it has a say.
   if (!is_printable(host) || host.find("xn--") != std::string::npos) {
     const std::string star = host.starts_with("*.") ? "*." : "";
@@ -55,7 +48,7 @@ Result<std::string> plain_form(std::string_view typed) {
   if (text.find("://") != std::string_view::npos)
     return mistyped(typed, "is a URL: write its host alone");
   for (const std::string_view prefix : {"dns:", "ip:", "ip address:", "email:"}) {
-    if (small_letters(text).starts_with(prefix)) text = without_blanks(text.substr(prefix.size()));
+    if (in_lower_case(text).starts_with(prefix)) text = without_blanks(text.substr(prefix.size()));
   }
   if (text.starts_with('[') && text.ends_with(']')) text = text.substr(1, text.size() - 2);
   const auto colons = std::ranges::count(text, ':');
@@ -69,7 +62,7 @@ Result<std::string> plain_form(std::string_view typed) {
 }
 
 bool begins_attribute(std::string_view text) {
-  const std::string type = small_letters(without_blanks(text.substr(0, text.find('='))));
+  const std::string type = in_lower_case(without_blanks(text.substr(0, text.find('='))));
   return text.find('=') != std::string_view::npos && !type.empty() &&
          type.find_first_not_of("abcdefghijklmnopqrstuvwxyz") == std::string::npos;
 }
@@ -82,7 +75,7 @@ Result<std::string> take_value(std::string_view& rest, char separator) {
     const char c = rest.front();
     rest.remove_prefix(1);
     if (c == '\\' && !rest.empty()) {
-      const auto byte = from_hex_exactly<1>(small_letters(rest.substr(0, 2)));
+      const auto byte = from_hex_exactly<1>(in_lower_case(rest.substr(0, 2)));
       value += byte ? static_cast<char>(byte->front()) : rest.front();
       rest.remove_prefix(byte ? 2 : 1);
     } else if (c == '"') {
@@ -103,12 +96,12 @@ Result<std::string> take_value(std::string_view& rest, char separator) {
 }
 
 Result<int> attribute_type(std::string_view typed) {
-  const std::string type = small_letters(without_blanks(typed));
+  const std::string type = in_lower_case(without_blanks(typed));
   if (type == "s") return NID_stateOrProvinceName;  // as Windows has it
   for (const int nid :
        {NID_commonName, NID_organizationName, NID_organizationalUnitName, NID_countryName,
         NID_stateOrProvinceName, NID_localityName, NID_domainComponent, NID_serialNumber}) {
-    if (type == small_letters(OBJ_nid2sn(nid)) || type == small_letters(OBJ_nid2ln(nid)))
+    if (type == in_lower_case(OBJ_nid2sn(nid)) || type == in_lower_case(OBJ_nid2ln(nid)))
       return nid;
   }
   return mistyped(without_blanks(typed), "is none of CN, O, OU, C, ST, L, DC and serialNumber");

@@ -5,7 +5,6 @@
 
 namespace quorate::node {
 
-using layout::Signed;
 namespace v1 = wire::v1;
 
 namespace {

@@ -9,6 +9,7 @@
 #include "platform/settings/settings.h"
 #include "proto/layout/reader.h"
 #include "proto/ssh/key_text.h"
+#include "platform/text/whole_number.h"
 
 namespace quorate::config {
 
@@ -49,11 +50,7 @@ Result<std::uint64_t> read_share_exposure(Section& section) {
   if (text == "each-use") return std::uint64_t{0};
   if (text == "while-running") return CustodySettings::while_running;
   std::uint64_t count = 0;
-  if (text.starts_with(seconds)) {
-    const char* end = text.data() + text.size();
-    const auto [stopped, error] = std::from_chars(text.data() + seconds.size(), end, count);
-    if (error != std::errc() || stopped != end) count = 0;
-  }
+  if (text.starts_with(seconds)) count = whole_number(text.substr(seconds.size())).value_or(0);
   if (count == 0 || count > most_s) {
     return section.expected("share_exposure",
                             "\"each-use\", \"seconds:N\" with N from 1 to 86400, or"

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "proto/ssh/key_fields.h"
+#include "platform/text/whole_number.h"
 
 namespace quorate::policy {
 
@@ -20,10 +21,8 @@ std::optional<SubjectKey> parse_subject_key(std::string_view text) {
   }
   if (!text.starts_with("rsa-")) return std::nullopt;
   text.remove_prefix(4);
-  std::uint32_t bits = 0;
-  const auto [stopped, error] = std::from_chars(text.data(), text.data() + text.size(), bits);
-  const bool is_number = error == std::errc() && stopped == text.data() + text.size();
-  if (!is_number || bits < least_rsa_bits || bits > most_rsa_bits) return std::nullopt;
+  const std::uint32_t bits = whole_number<std::uint32_t>(text).value_or(0);
+if (bits < least_rsa_bits || bits > most_rsa_bits) return std::nullopt;
   return SubjectKey{ssh::KeyKind::rsa, bits};
 }
 

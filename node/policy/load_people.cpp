@@ -6,6 +6,7 @@
 #include "proto/layout/reader.h"
 #include "proto/ssh/key_text.h"
 #include "proto/statement/to_be_signed.h"
+#include "platform/text/lower_case.h"
 
 namespace quorate::policy {
 
@@ -131,8 +132,7 @@ Status read_domains(Section& section, oidc::Issuer& issuer) {
     return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '.';
   };
   for (const Item& item : domains) {
-    std::string domain = item.text;
-    for (char& c : domain) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    std::string domain = in_lower_case(item.text);
     if (domain.empty() || !std::all_of(domain.begin(), domain.end(), fits)) {
       return section.expected("email_domains", item, "domains, like \"example.com\"");
     }

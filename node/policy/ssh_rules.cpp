@@ -8,6 +8,7 @@
 #include "node/policy/certificate_rules.h"
 #include "node/policy/sections.h"
 #include "proto/ssh/network.h"
+#include "platform/text/lower_case.h"
 
 namespace quorate::policy {
 
@@ -130,9 +131,7 @@ Status read_source_address(Section& section, SshRules& rules) {
 
 // "Forbidden", "allow", "none": a rule that was written otherwise, and not the name of a program.
 std::string misread_rule(const std::string& text) {
-  std::string word = text;
-  std::transform(word.begin(), word.end(), word.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
+  const std::string word = in_lower_case(text);
   const bool is_known = std::find(rule_words.begin(), rule_words.end(), word) != rule_words.end();
   const std::string meant = settings::did_you_mean(text, {"forbidden", "allowed"});
   if (!is_known && meant.empty()) return {};

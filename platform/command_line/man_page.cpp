@@ -4,6 +4,8 @@
 #include <sstream>
 #include <string_view>
 
+#include "platform/text/joined.h"
+
 namespace quorate::command_line {
 namespace {
 
@@ -67,12 +69,6 @@ std::string notes(const std::string& text) {
     out += line(next);
   }
   return out + (is_example ? ".EE\n" : "");
-}
-
-std::string joined(const std::vector<std::string>& words) {
-  std::string out;
-  for (const std::string& word : words) out += (out.empty() ? "" : ", ") + word;
-  return out;
 }
 
 std::string entry(const Option& option) {

@@ -5,6 +5,8 @@
 
 #include <arpa/inet.h>
 
+#include "platform/text/whole_number.h"
+
 namespace quorate::settings {
 namespace {
 
@@ -64,9 +66,8 @@ Result<Address> parse_address(std::string_view text, Brackets brackets) {
     return fail(Code::malformed, expected);
   }
   if (!is_host(host)) return fail(Code::malformed, expected);
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
-  if (error != std::errc() || end != digits.data() + digits.size() || port == 0) {
+  const std::uint16_t port = whole_number<std::uint16_t>(digits).value_or(0);
+if (port == 0) {
     return fail(Code::malformed, "expected a port from 1 to 65535");
   }
   return Address{std::string(host), port};

@@ -9,6 +9,8 @@
 
 #include "crypto/base/printable.h"
 #include "platform/settings/toml_text.h"
+#include "platform/text/lower_case.h"
+#include "platform/text/whole_number.h"
 
 namespace quorate::settings {
 namespace {
@@ -34,11 +36,8 @@ std::optional<std::uint64_t> seconds_of_unit(char unit) {
 // Decimal digits and nothing else, at least 1; of so few digits that no unit makes it overflow.
 std::optional<std::uint64_t> parse_count(std::string_view text) {
   if (text.empty() || text.size() > 8) return std::nullopt;
-  const char* end = text.data() + text.size();
-  std::uint64_t count = 0;
-  const auto [stopped, error] = std::from_chars(text.data(), end, count);
-  if (error != std::errc() || stopped != end || count == 0) return std::nullopt;
-  return count;
+  const auto count = whole_number(text);
+return count == 0U ? std::nullopt : count;
 }
 
 std::optional<std::uint64_t> parse_duration(std::string_view text) {
@@ -81,14 +80,6 @@ std::size_t distance(std::string_view one, std::string_view other) {
     }
   }
   return row.back();
-}
-
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; }
-
-std::string in_lower_case(std::string_view text) {
-  std::string out(text);
-  std::transform(out.begin(), out.end(), out.begin(), lower);
-  return out;
 }
 
 // By how many letters the two differ, if one may have been meant by the other.

@@ -4,6 +4,8 @@
 #include <charconv>
 #include <string>
 
+#include "platform/text/whole_number.h"
+
 namespace quorate::store {
 
 namespace fs = std::filesystem;
@@ -24,10 +26,8 @@ unsigned number_of(const fs::path& file, const std::string& name) {
   if (name == own) return first_generation;
   const std::string prefix = own + std::string(mark);
   if (!name.starts_with(prefix)) return 0;
-  unsigned number = 0;
-  const char* end = name.data() + name.size();
-  const auto [stopped, error] = std::from_chars(name.data() + prefix.size(), end, number);
-  const bool is_ours = error == std::errc{} && stopped == end && number > first_generation &&
+  const unsigned number = whole_number<unsigned>(name.substr(prefix.size())).value_or(0);
+const bool is_ours = number > first_generation &&
                        name == generation(own, number).string();
   return is_ours ? number : 0;
 }

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "platform/http/target.h"
+#include "platform/text/lower_case.h"
 
 namespace quorate::web {
 
@@ -44,9 +45,7 @@ std::string address_of(const asio::generic::stream_protocol::socket& socket) {
 
 void read_fields(const beast::http::fields& fields, Request& request) {
   for (const auto& field : fields) {
-    std::string name(field.name_string());
-    std::transform(name.begin(), name.end(), name.begin(),
-                   [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
+    const std::string name = in_lower_case(std::string(field.name_string()));
     if (request.is_repeated(name)) continue;
     if (request.headers.try_emplace(name, std::string(field.value())).second) continue;
     request.headers.erase(name);

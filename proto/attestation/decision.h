@@ -31,7 +31,6 @@ enum class Reason : std::uint8_t {
   replay,
   revoked,
 };
-inline constexpr std::size_t reason_count = 14;
 
 // "rule_unmet"
 std::string_view name(Reason reason);

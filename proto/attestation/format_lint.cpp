@@ -1,5 +1,7 @@
 #include "proto/attestation/lint.h"
 
+#include "platform/text/joined.h"
+
 namespace quorate::attestation {
 namespace {
 
@@ -21,9 +23,7 @@ std::string listed(const std::vector<std::string>& items) {
 std::vector<std::string> sums(const std::vector<std::set<std::string>>& sets) {
   std::vector<std::string> out;
   for (const std::set<std::string>& set : sets) {
-    std::string sum;
-    for (const std::string& name : set) sum += (sum.empty() ? "" : " + ") + name;
-    out.push_back(std::move(sum));
+    out.push_back(joined(set, " + "));
   }
   return out;
 }

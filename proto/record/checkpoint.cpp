@@ -11,6 +11,7 @@
 #include "crypto/base/invariant.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
+#include "platform/text/whole_number.h"
 
 namespace quorate::record {
 namespace {
@@ -57,10 +58,8 @@ tl::unexpected<Error> no_checkpoint(std::string_view why) {
 }
 
 Result<std::uint64_t> parse_size(std::string_view digits) {
-  std::uint64_t size = 0;
-  const char* end = digits.data() + digits.size();
-  const auto [stopped, error] = std::from_chars(digits.data(), end, size);
-  if (error != std::errc{} || stopped != end || std::to_string(size) != digits) {
+  const std::uint64_t size = whole_number(digits).value_or(0);
+if (std::to_string(size) != digits) {
     return no_checkpoint("its size is not a decimal number without leading zeros");
   }
   return size;

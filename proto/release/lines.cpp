@@ -5,6 +5,7 @@
 
 #include "crypto/base/printable.h"
 #include "platform/text/saved.h"
+#include "platform/text/whole_number.h"
 
 namespace quorate::release {
 
@@ -63,10 +64,7 @@ bool is_hex(std::string_view text, std::size_t digits) {
 }
 
 std::optional<std::uint64_t> decimal(std::string_view text) {
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.begin(), text.end(), value);
-  if (error != std::errc() || end != text.end()) return std::nullopt;
-  return value;
+  return whole_number(text);
 }
 
 std::string upper_case(std::string_view text) {

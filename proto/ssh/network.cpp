@@ -8,16 +8,15 @@
 #include <arpa/inet.h>
 
 #include "crypto/base/printable.h"
+#include "platform/text/whole_number.h"
 
 namespace quorate::ssh {
 namespace {
 
 // The prefix length in decimal, without sign and leading zeros.
 std::optional<unsigned> prefix_length(std::string_view text, unsigned most) {
-  unsigned value = 0;
-  const char* const end = text.data() + text.size();
-  const auto [parsed_to, error] = std::from_chars(text.data(), end, value);
-  if (error != std::errc() || parsed_to != end || value > most) return std::nullopt;
+  const auto value = whole_number<unsigned>(text);
+if (!value || *value > most) return std::nullopt;
   if (text.size() > 1 && text.front() == '0') return std::nullopt;
   return value;
 }

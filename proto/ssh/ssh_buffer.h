@@ -36,7 +36,6 @@ class Reader {
   [[nodiscard]] Result<ByteView> mpint(std::size_t limit, std::string_view field);
 
   std::size_t left() const { return rest_.size(); }
-  ByteView rest() const { return rest_; }
   [[nodiscard]] Status finish(std::string_view what) const;
 
  private:

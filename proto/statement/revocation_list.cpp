@@ -13,6 +13,7 @@
 #include "proto/statement/canonical_json.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/json_fields.h"
+#include "platform/text/whole_number.h"
 
 namespace quorate::statement {
 namespace {
@@ -141,9 +142,8 @@ Result<RevokedSerial> parse_serial(std::string_view value) {
   RevokedSerial out{};
   QUORATE_TRY(out.root_id, from_hex_exactly<32>(value.substr(0, root_digits)));
   const std::string_view digits = value.substr(root_digits + 1);
-  const char* end = digits.data() + digits.size();
-  const auto [stopped, error] = std::from_chars(digits.data(), end, out.serial);
-  if (error != std::errc{} || stopped != end || std::to_string(out.serial) != digits ||
+  out.serial = whole_number(digits).value_or(0);
+if (std::to_string(out.serial) != digits ||
       out.serial == 0) {
     return fail(Code::malformed, "a serial is 1 to 2^64-1 without leading zeros");
   }

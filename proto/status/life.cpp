@@ -6,18 +6,13 @@
 
 #include "proto/ceremony/format.h"
 #include "proto/ceremony/limits.h"
+#include "platform/text/joined.h"
 
 namespace quorate::status {
 namespace {
 
 using ceremony::format_minute;
 using NameSet = std::set<std::string>;
-
-std::string listed(const NameSet& names, const std::string& between = ", ") {
-  std::string out;
-  for (const std::string& one : names) out += (out.empty() ? "" : between) + one;
-  return out;
-}
 
 // Of those that are not 0; the smaller of two in the middle.
 std::uint64_t median(std::vector<std::uint64_t> values) {
@@ -141,13 +136,13 @@ class LifeJudge {
     }
     for (const auto& [what, at] : nodes) {
       say(Weight::worn, what.first, "",
-          what.first + " at " + listed(at) + what.second + "; `quorate root retire " +
+          what.first + " at " + joined(at) + what.second + "; `quorate root retire " +
               record_.root + " --take-back` ends it");
     }
     if (!has_begun && turned_away.empty()) return;
     say(Weight::note, "turned_away", "",
         "turned away by the last drill or retirement: " +
-            (turned_away.empty() ? "nobody" : listed(turned_away)));
+            (turned_away.empty() ? "nobody" : joined(turned_away)));
   }
 
   void look_at_releases() {
@@ -160,7 +155,7 @@ class LifeJudge {
     }
     if (clients.empty()) return;
     say(Weight::note, "old_clients", "",
-        "clients of an older release, which a new epoch would leave behind: " + listed(clients));
+        "clients of an older release, which a new epoch would leave behind: " + joined(clients));
   }
 
   void look_at_refresh() {
@@ -198,7 +193,7 @@ class LifeJudge {
     NameSet missing;
     for (const Missing& one : life_.missing_from_refresh)
       missing.insert(one.node + " (" + one.why + ")");
-    const std::string who = "missing from the refresh: " + listed(missing);
+    const std::string who = "missing from the refresh: " + joined(missing);
     if (beyond == 1 && !missing.empty()) say(Weight::note, "refresh_waits", "", who);
     if (beyond < 2) return;
     const std::string otherwise =
@@ -223,8 +218,8 @@ class LifeJudge {
     const std::size_t threshold = record_.members.threshold;
     if (leaving.empty() || staying.size() < threshold) return;
     say(Weight::worn, "reshare_without", "",
-        "to do without " + listed(leaving) + ": `quorate root reshare " + record_.root +
-            " --threshold " + std::to_string(threshold) + " --members " + listed(staying, ",") +
+        "to do without " + joined(leaving) + ": `quorate root reshare " + record_.root +
+            " --threshold " + std::to_string(threshold) + " --members " + joined(staying, ",") +
             "`" +
             (staying.size() == threshold ? "; add a node to these, or it survives no failure"
                                          : ""));
@@ -239,7 +234,7 @@ class LifeJudge {
     }
     if (files.empty()) return;
     say(Weight::note, "best_effort", "",
-        "custody file at " + listed(files) +
+        "custody file at " + joined(files) +
             " destroys old shares by best effort: a copy of the disk may still open them");
   }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/printable.h"
+#include "platform/text/lower_case.h"
 
 namespace quorate::subject {
 namespace {
@@ -18,14 +19,8 @@ std::string claim(const TokenFacts& token, const std::string& name) {
 
 // Domains have no case.
 bool is_among(const std::string& domain, const std::set<std::string>& domains) {
-  const auto lower = [](std::string text) {
-    for (char& c : text) {
-      if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
-    return text;
-  };
   return std::any_of(domains.begin(), domains.end(),
-                     [&](const std::string& one) { return lower(one) == lower(domain); });
+                     [&](const std::string& one) { return in_lower_case(one) == in_lower_case(domain); });
 }
 
 std::string listed_domains(const std::set<std::string>& domains) {

@@ -194,8 +194,4 @@ const ceremony::EpochRecord& ClientHost::pinned(const ceremony::EpochRecord& roo
   return pinned_.try_emplace(root.root_id(), root).first->second;
 }
 
-void ClientHost::end_all() {
-  tell_jobs([](Job& job) { job.deadline(); });
-}
-
 }  // namespace quorate::sim

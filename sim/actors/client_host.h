@@ -67,17 +67,10 @@ class ClientHost final : public End {
   HostId host() const { return host_; }
   const ed25519::SigningKey& identity() const { return identity_; }
   std::size_t jobs() const { return jobs_.size(); }
-  // Ends every job as its deadline would.
-  void end_all();
-  coordinator::Latencies& latencies() { return latencies_; }
   coordinator::HedgeBounds hedge;
 
   // --- for jobs
   using Answered = std::function<void(const wire::v1::Answer&)>;
-  struct LinkObserver {
-    std::function<void(const std::string& why)> lost;
-    std::function<void()> back;
-  };
   // By the node's place in the roster. A job's next question to a node replaces the one before it in its lane.
   void ask(std::size_t node, std::uint64_t job, wire::v1::Ask ask, Answered answered,
            std::size_t lane = 0);

@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "sim/availability/scenario.h"
+#include "platform/text/whole_number.h"
 
 namespace quorate::sim::availability {
 namespace {
@@ -25,11 +26,7 @@ constexpr std::array<Unit, 9> units = {{{"ns", 1},
 std::optional<std::uint64_t> digits(std::string_view text) {
   constexpr std::size_t most = 9;
   if (text.empty() || text.size() > most) return std::nullopt;
-  std::uint64_t value = 0;
-  const char* end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, value);
-  if (error != std::errc() || stopped != end) return std::nullopt;
-  return value;
+  return whole_number(text);
 }
 
 }  // namespace

@@ -5,16 +5,13 @@
 #include <optional>
 
 #include "platform/text/saved.h"
+#include "platform/text/whole_number.h"
 
 namespace quorate::sim::availability {
 namespace {
 
 std::optional<std::int64_t> number(std::string_view text) {
-  std::int64_t value = 0;
-  const char* end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, value);
-  if (error != std::errc() || stopped != end || text.front() == '-') return std::nullopt;
-  return value;
+  return text.starts_with('-') ? std::nullopt : whole_number<std::int64_t>(text);
 }
 
 // Days since 1970-01-01 of a date of the Gregorian calendar, from March on so that the leap day

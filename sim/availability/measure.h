@@ -15,7 +15,6 @@ namespace quorate::sim::availability {
 class Latency {
  public:
   void add(Time took, double weight) { samples_.emplace_back(took, weight); }
-  bool is_empty() const { return samples_.empty(); }
 
   LatencyFigures figures() const;
   // Of the whole, in at most `points` steps that lie closer where it matters, at the slow end.

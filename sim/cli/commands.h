@@ -17,13 +17,6 @@ namespace quorate::sim {
 
 using Action = std::function<int()>;
 
-// What a command is called with, for all that say how a run is made.
-struct RunArguments {
-  std::uint64_t seed = 1;
-  std::string bug;
-  Overrides overrides;
-};
-
 void add_run(CLI::App& app, Action& action);
 void add_swarm(CLI::App& app, Action& action);
 void add_sweep(CLI::App& app, Action& action);

@@ -13,6 +13,7 @@
 #include "sim/gateway/tricks.h"
 #include "sim/run/mutants.h"
 #include "sim/run/probes.h"
+#include "platform/text/joined.h"
 
 namespace quorate::sim {
 namespace {
@@ -263,10 +264,7 @@ std::string list_of(std::string_view what) {
     }
   } else if (what == "bugs") {
     for (const Mutant& mutant : mutants()) {
-      std::string by;
-      for (const std::string& property : mutant.properties) {
-        by += (by.empty() ? "" : ", ") + property;
-      }
+      std::string by = joined(mutant.properties);
       if (!mutant.where.empty()) by = mutant.where;
       out << std::left << std::setw(29) << plant::name(mutant.bug) << "caught by " << by << '\n';
     }

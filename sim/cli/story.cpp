@@ -7,6 +7,7 @@
 
 #include "sim/cli/format.h"
 #include "sim/cli/telling.h"
+#include "platform/text/joined.h"
 
 namespace quorate::sim {
 namespace {
@@ -73,12 +74,6 @@ std::string told(const std::vector<Line>& lines, std::size_t most) {
   return out;
 }
 
-std::string names_of(const std::vector<std::string>& names) {
-  std::string out;
-  for (const std::string& name : names) out += (out.empty() ? "" : ", ") + name;
-  return out;
-}
-
 // Who is the adversary's, and which honest nodes said nothing to a request.
 std::string told_of_nodes(const RunPlan& plan, const std::string& subject,
                           const std::vector<Line>& about) {
@@ -97,9 +92,9 @@ std::string told_of_nodes(const RunPlan& plan, const std::string& subject,
     }
   }
   std::string out;
-  if (!silent.empty()) out += "  asked, and said nothing: " + names_of(silent) + "\n";
-  if (!unasked.empty()) out += "  never asked: " + names_of(unasked) + "\n";
-  if (!liars.empty()) out += "  the adversary's: " + names_of(liars) + "\n";
+  if (!silent.empty()) out += "  asked, and said nothing: " + joined(silent) + "\n";
+  if (!unasked.empty()) out += "  never asked: " + joined(unasked) + "\n";
+  if (!liars.empty()) out += "  the adversary's: " + joined(liars) + "\n";
   return out;
 }
 

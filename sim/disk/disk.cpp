@@ -148,7 +148,6 @@ std::optional<std::size_t> Disk::read_at(Inode inode, std::uint64_t offset,
 
 Disk::Outcome Disk::sync_inode(Inode inode) {
   if (!begin_operation()) return Outcome::failed;
-  ++syncs_;
   latency_ += sync_time_;
   State::File& file = state_->files.at(inode);
   if (failing_syncs_ > 0) {
@@ -185,7 +184,6 @@ Disk::Outcome Disk::sync_inode(Inode inode) {
 
 Disk::Outcome Disk::sync_names() {
   if (!begin_operation()) return Outcome::failed;
-  ++syncs_;
   latency_ += sync_time_;
   if (failing_syncs_ > 0) {
     --failing_syncs_;

@@ -92,11 +92,6 @@ class Disk final : public store::Files {
   void set_capacity(std::optional<std::uint64_t> bytes) { capacity_ = bytes; }
   // A drive that answers a flush at once and keeps the data in its cache, until that is full.
   void ignore_flushes(bool ignores) { ignores_flushes_ = ignores; }
-  // Locks are refused, as by another process.
-  void refuse_locks(bool refuses) { refuses_locks_ = refuses; }
-  // Whether overwriting part of a sector is claimed to leave the rest of it alone, by default; the
-  // URI parameter `psow` overrules it.
-  void claim_powersafe(bool claims) { claims_powersafe_ = claims; }
   // One bit of what is durable and has no operation pending. Nothing where the file has none such.
   struct Flipped {
     std::uint64_t offset;
@@ -136,7 +131,6 @@ class Disk final : public store::Files {
   // Called with each stretch of bytes that is written: it may become durable at any time from then.
   using Witness = std::function<void(std::string_view file, ByteView bytes)>;
   void set_witness(Witness witness) { witness_ = std::move(witness); }
-  std::uint64_t syncs() const { return syncs_; }
 
   // --- plain files, one step at a time; fail with `io`
 
@@ -200,11 +194,8 @@ class Disk final : public store::Files {
   std::uint64_t failing_reads_ = 0;
   std::optional<std::uint64_t> capacity_;
   bool ignores_flushes_ = false;
-  bool refuses_locks_ = false;
-  bool claims_powersafe_ = true;
   Time sync_time_ = 0;
   Time latency_ = 0;
-  std::uint64_t syncs_ = 0;
   std::uint64_t flips_ = 0;
   Witness witness_;
 };

@@ -84,7 +84,7 @@ int SqliteFile::open(sqlite3_vfs* vfs, const char* name, sqlite3_file* out, int 
   file->syncs_folder_ = is_new && (flags & journals) != 0;
   const char* parameters = (flags & SQLITE_OPEN_URI) != 0 ? name : nullptr;
   file->is_powersafe_ =
-      sqlite3_uri_boolean(parameters, "psow", disk.claims_powersafe_ ? 1 : 0) != 0;
+      sqlite3_uri_boolean(parameters, "psow", 1) != 0;
   if (name != nullptr && (flags & SQLITE_OPEN_DELETEONCLOSE) != 0) file->removed_at_close_ = name;
   file->pMethods = methods();
   if (out_flags != nullptr) *out_flags = flags;
@@ -164,7 +164,6 @@ int SqliteFile::lock(sqlite3_file* base, int level) {
   SqliteFile& file = of(base);
   if (file.is_dead()) return SQLITE_IOERR_LOCK;
   if (file.level_ >= level) return SQLITE_OK;
-  if (file.disk_.refuses_locks_) return SQLITE_BUSY;
   if (level == SQLITE_LOCK_SHARED) {
     if (file.is_held_elsewhere(SQLITE_LOCK_PENDING)) return SQLITE_BUSY;
   } else {

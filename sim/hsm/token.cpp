@@ -62,7 +62,6 @@ custody::Health SimToken::health() const {
 
 // Each chance is drawn whether or not another has struck, so that none moves the others.
 Status SimToken::begin_call() {
-  ++calls_;
   latency_ += call_time_;
   const bool is_lost = stream_.chance(rates_.lost);
   const bool is_busy = stream_.chance(rates_.busy);

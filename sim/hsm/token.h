@@ -75,7 +75,6 @@ class SimToken final : public custody::Backend {
   void lose_key(const custody::KeyId& key) { card_.keys.erase(key); }
   // Erased and made anew: the same serial, and nothing on it.
   void initialise() { card_.keys.clear(); }
-  std::uint64_t calls() const { return calls_; }
 
   // --- custody::Backend
 
@@ -110,7 +109,6 @@ class SimToken final : public custody::Backend {
   bool fails_after_effect_ = false;
   Time call_time_ = 0;
   Time latency_ = 0;
-  std::uint64_t calls_ = 0;
 };
 
 }  // namespace quorate::sim

@@ -99,7 +99,6 @@ class Network {
   void forget_guests(HostId host, Time untold);
   void tell_the_forgotten();
   const std::string& name(HostId host) const { return hosts_[host].name; }
-  std::size_t open_connections() const { return connections_.size(); }
 
  private:
   struct Host {

@@ -20,7 +20,6 @@ class Secrets {
   void add(std::string name, ByteView secret);
   // The name and form of a secret that stands in these bytes.
   std::optional<std::string> find(ByteView bytes) const;
-  std::size_t forms() const { return forms_.size(); }
 
  private:
   struct Form {

@@ -7,6 +7,7 @@
 
 #include "platform/settings/settings.h"
 #include "sim/adversary/liar.h"
+#include "platform/text/whole_number.h"
 
 namespace quorate::sim {
 namespace {
@@ -19,11 +20,7 @@ constexpr std::int64_t most_of_anything = 100'000;
 constexpr std::int64_t least_length = 1 << 20;  // times are drawn in fractions of 2^-20
 
 std::optional<std::uint64_t> parse_number(std::string_view text) {
-  std::uint64_t number = 0;
-  const char* end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, number);
-  if (error != std::errc() || stopped != end || text.empty()) return std::nullopt;
-  return number;
+  return whole_number(text);
 }
 
 bool is_fault_kind(std::string_view name) {

@@ -8,6 +8,7 @@
 #include "platform/http/message.h"
 #include "platform/settings/address.h"
 #include "proto/ssh/key_text.h"
+#include "platform/text/lower_case.h"
 
 namespace quorate::gateway {
 namespace {
@@ -59,7 +60,7 @@ Status read_trusted(Section& file, Config& config) {
 // In this header a proxy puts the client's own certificate, of which TLS has proved the key.
 Status read_certificate_header(Section& file, Config& config) {
   QUORATE_TRY(std::string header, file.text_or("certificate_header", ""));
-  config.certificate_header = in_lower_case(std::move(header));
+  config.certificate_header = in_lower_case(header);
   const std::string& name = config.certificate_header;
   const bool is_name = std::ranges::all_of(
       name, [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; });

@@ -6,6 +6,7 @@
 #include "client/gateway/config/method.h"
 #include "client/gateway/config/route.h"
 #include "platform/http/target.h"
+#include "platform/text/lower_case.h"
 
 namespace quorate::gateway {
 namespace {
@@ -22,11 +23,9 @@ std::string_view without_port(std::string_view host) {
   return host.substr(0, host.find(':', end));
 }
 
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; }
-
 // But for the case of ASCII letters.
 bool is_same_text(std::string_view one, std::string_view other) {
-  return std::ranges::equal(one, other, [](char a, char b) { return lower(a) == lower(b); });
+  return std::ranges::equal(one, other, [](char a, char b) { return lower_case(a) == lower_case(b); });
 }
 
 bool has_wildcard(const Route& route) { return route.host && route.host->starts_with("*."); }

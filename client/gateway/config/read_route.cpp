@@ -8,6 +8,7 @@
 #include "client/gateway/config/text.h"
 #include "platform/http/fields.h"
 #include "platform/http/target.h"
+#include "platform/text/lower_case.h"
 
 namespace quorate::gateway {
 namespace {

@@ -2,20 +2,12 @@
 
 #pragma once
 
-#include <algorithm>
 #include <string>
 #include <string_view>
 
 #include "platform/settings/settings.h"
 
 namespace quorate::gateway {
-
-// Of ASCII letters; others stay.
-inline std::string in_lower_case(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-  return text;
-}
 
 [[nodiscard]] inline Result<std::string> some_text(settings::Section& section,
                                                    std::string_view key) {

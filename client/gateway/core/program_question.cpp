@@ -7,6 +7,7 @@
 
 #include "proto/oidc/strict_json.h"
 #include "proto/ssh/armour.h"
+#include "platform/text/lower_case.h"
 
 namespace quorate::gateway {
 namespace {
@@ -111,10 +112,8 @@ Result<Value> one_of(const std::optional<Result<Value>>& own,
 
 // Or nothing, or a form, which is what curl calls all that it sends.
 bool is_called_json(const http::Request& request) {
-  std::string type(request.header("content-type").value_or("application/json"));
+  std::string type = in_lower_case(request.header("content-type").value_or("application/json"));
   type.resize(std::min(type.find_first_of("; "), type.size()));
-  std::transform(type.begin(), type.end(), type.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
   return type == "application/json" || type == "application/x-www-form-urlencoded";
 }
 

@@ -6,6 +6,7 @@
 
 #include "client/gateway/core/program_question.h"
 #include "platform/http/target.h"
+#include "platform/text/lower_case.h"
 
 namespace quorate::gateway {
 namespace {
@@ -49,8 +50,7 @@ Result<std::string> header(const http::Request& request, std::string_view name) 
 }
 
 Result<std::string> host_of(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
+  text = in_lower_case(text);
   const bool is_host = !text.empty() && text.size() <= 260 && std::ranges::all_of(text, [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ||
            std::string_view(".-:[]_").find(c) != std::string_view::npos;

@@ -85,7 +85,6 @@ struct Shown {
   std::string signature;    // an SSHSIG blob
   std::string certificate;  // as the proxy writes it
 
-  bool is_something() const { return !attestation.empty() || !session.empty(); }
 };
 
 // An attestation that the login pages hold for a browser, and the key that its cookie is.

@@ -14,7 +14,6 @@
 namespace quorate::login {
 namespace {
 
-using nlohmann::json;
 
 constexpr std::size_t longest_value = 4096;
 // nginx hands on headers of 4 KiB in all, where nobody told it otherwise; and servers read request

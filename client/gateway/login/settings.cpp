@@ -5,6 +5,7 @@
 
 #include "proto/oidc/url.h"
 #include "proto/statement/access_payload.h"
+#include "platform/text/lower_case.h"
 
 namespace quorate::login {
 namespace {
@@ -104,9 +105,7 @@ Result<std::set<std::string>> read_domains(Section& section, std::vector<std::st
   QUORATE_TRY(const std::vector<Item> domains, section.items("email_domains"));
   std::set<std::string> out;
   for (const Item& domain : domains) {
-    std::string name = domain.text.substr(domain.text.starts_with('@') ? 1 : 0);
-    std::transform(name.begin(), name.end(), name.begin(),
-                   [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
+    std::string name = in_lower_case(domain.text.substr(domain.text.starts_with('@') ? 1 : 0));
     if (name.empty() ||
         name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-.") != name.npos) {
       notes.push_back(section

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "proto/ssh/sshd_word.h"
+#include "platform/text/lower_case.h"
 
 namespace quorate::gateway {
 namespace {
@@ -21,15 +22,8 @@ constexpr const char* keys_file = "AuthorizedKeysFile none";
 constexpr const char* principals_file = "AuthorizedPrincipalsFile none";
 constexpr const char* command_user = "AuthorizedPrincipalsCommandUser quorate-sshd";
 
-std::string lower(std::string_view text) {
-  std::string out(text);
-  std::transform(out.begin(), out.end(), out.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-  return out;
-}
-
 std::string first_word(std::string_view line) {
-  return lower(line.substr(0, line.find_first_of(" \t")));
+  return in_lower_case(line.substr(0, line.find_first_of(" \t")));
 }
 
 template <typename Take>
@@ -76,7 +70,7 @@ Settings read_settings(std::string_view text) {
   Settings settings;
   for_each_line(text, [&](std::string_view line) {
     const std::size_t end = std::min(line.find(' '), line.size());
-    settings.try_emplace(lower(line.substr(0, end)), line.substr(std::min(end + 1, line.size())));
+    settings.try_emplace(in_lower_case(line.substr(0, end)), line.substr(std::min(end + 1, line.size())));
   });
   return settings;
 }
@@ -93,8 +87,8 @@ class Reader {
     const auto found = settings_.find(key);
     return found == settings_.end() ? "none" : found->second;
   }
-  bool is_none(std::string_view key) const { return lower(value(key)) == "none"; }
-  bool is_on(std::string_view key) const { return lower(value(key)) == "yes"; }
+  bool is_none(std::string_view key) const { return in_lower_case(value(key)) == "none"; }
+  bool is_on(std::string_view key) const { return in_lower_case(value(key)) == "yes"; }
   void add(std::string what, Words close) {
     findings_.doors.push_back({std::move(what), std::move(close)});
   }
@@ -139,7 +133,7 @@ void Reader::look_at_methods() {
 
 void Reader::look_at_keys() {
   const Words files = words_of(value("authorizedkeysfile"));
-  if (std::ranges::any_of(files, [](const std::string& file) { return lower(file) != "none"; })) {
+  if (std::ranges::any_of(files, [](const std::string& file) { return in_lower_case(file) != "none"; })) {
     add("a key in " + value("authorizedkeysfile") + " is enough", {keys_file});
   }
   if (!is_none("authorizedkeyscommand")) {

@@ -7,6 +7,7 @@
 #include "client/operations/base/validity.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/release.h"
+#include "platform/text/whole_number.h"
 
 namespace quorate::operations {
 namespace {
@@ -39,10 +40,7 @@ CommandResult<std::uint64_t> parse_since(const std::string& text) {
 }
 
 CommandResult<std::uint16_t> parse_code(const std::string& text) {
-  std::uint16_t number = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, number);
-  if (error == std::errc{} && stopped == end) return number;
+  if (const auto number = whole_number<std::uint16_t>(text)) return *number;
   for (std::uint32_t code = 100; code < 1000; ++code) {
     const std::optional<Code> known = code_of_number(code);
     if (known && name(*known) == text) return static_cast<std::uint16_t>(code);

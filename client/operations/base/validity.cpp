@@ -8,6 +8,7 @@
 
 #include "crypto/base/printable.h"
 #include "proto/statement/statement.h"
+#include "platform/text/whole_number.h"
 
 namespace quorate::operations {
 namespace {
@@ -85,11 +86,9 @@ Result<std::uint64_t> parse_date(std::string_view text) {
 }
 
 Result<std::uint64_t> parse_seconds(std::string_view text) {
-  std::uint64_t seconds = 0;
-  const char* const end = text.data() + text.size();
-  const auto [parsed_to, error] = std::from_chars(text.data() + 2, end, seconds, 16);
-  if (error != std::errc() || parsed_to != end) return not_understood(text);
-  return seconds;
+  const auto seconds = whole_number(text.substr(2), 16);
+if (!seconds) return not_understood(text);
+return *seconds;
 }
 
 // As ssh-keygen reads it: M is minutes, too.

@@ -8,6 +8,7 @@
 
 #include "crypto/base/printable.h"
 #include "proto/ssh/network.h"
+#include "platform/text/lower_case.h"
 
 namespace quorate::operations {
 namespace {
@@ -41,9 +42,7 @@ constexpr std::array restrictions = {
 
 // ssh-keygen takes the names in either case.
 bool is_same(std::string_view a, std::string_view b) {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
-  return a.size() == b.size() && std::equal(a.begin(), a.end(), b.begin(),
-                                            [&](char x, char y) { return lower(x) == lower(y); });
+  return in_lower_case(a) == in_lower_case(b);
 }
 
 // Without the prefix; none where the word begins otherwise.

@@ -5,6 +5,7 @@
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/certificate_options.h"
 #include "proto/ssh/key_text.h"
+#include "platform/text/lower_case.h"
 
 namespace quorate::operations {
 namespace {
@@ -32,10 +33,7 @@ bool is_for_host(const SshCertificateParams& params, const ceremony::EpochRecord
 // A host name with capitals is certified as asked, but ssh would never accept it.
 void warn_of_capitals(const SshCertificateParams& params, const Observer& observer) {
   for (const std::string& name : params.principals) {
-    std::string small = name;
-    std::ranges::transform(small, small.begin(), [](char c) {
-      return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
-    });
+    const std::string small = in_lower_case(name);
     if (small == name) continue;
     std::string line = "ssh looks up host names in lower case, so ";
     observer.warn(line.append(name).append(" never matches: write ").append(small));

@@ -9,6 +9,7 @@
 #include "crypto/base/base64url.h"
 #include "crypto/base/printable.h"
 #include "proto/statement/to_be_signed.h"
+#include "platform/text/joined.h"
 
 namespace quorate::operations {
 namespace {
@@ -99,10 +100,7 @@ CommandResult<std::string> read_token(const TokenSource& source, const std::stri
         "that is not an ID token: expected three parts of base64url, with dots between them");
   }
   if (claims->is_bound_to(nonce)) return token;
-  std::string audiences;
-  for (const std::string& one : claims->audiences) {
-    audiences += (audiences.empty() ? "" : ", ") + one;
-  }
+  const std::string audiences = joined(claims->audiences);
   return usage("the ID token is for another request: its nonce is \"" + claims->nonce +
                    "\", and this request's " + nonce + "; in a CI job, its audience is \"" +
                    audiences + "\", and this request's " + statement::token_audience(nonce),

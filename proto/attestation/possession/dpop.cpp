@@ -8,6 +8,7 @@
 #include "proto/attestation/possession/thumbprint.h"
 #include "proto/oidc/public_key.h"
 #include "proto/oidc/strict_json.h"
+#include "platform/text/lower_case.h"
 
 namespace quorate::attestation {
 namespace {
@@ -99,11 +100,9 @@ Status check_time(std::uint64_t issued_s, std::uint64_t now_s) {
   return Done{};
 }
 
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
 int value_of(char hex) {
   if (hex >= '0' && hex <= '9') return hex - '0';
-  const char letter = lower(hex);
+  const char letter = lower_case(hex);
   return letter >= 'a' && letter <= 'f' ? letter - 'a' + 10 : -1;
 }
 
@@ -120,7 +119,7 @@ std::string with_usual_escapes(std::string_view path) {
       continue;
     }
     const auto byte = static_cast<char>(high * 16 + low);
-    const bool is_plain = (lower(byte) >= 'a' && lower(byte) <= 'z') ||
+    const bool is_plain = (lower_case(byte) >= 'a' && lower_case(byte) <= 'z') ||
                           (byte >= '0' && byte <= '9') ||
                           std::string_view("-._~").find(byte) != std::string_view::npos;
     if (is_plain) {
