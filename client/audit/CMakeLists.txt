@@ -4,4 +4,4 @@ quorate_module(client/audit
     replica.cpp texts.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_layout quorate::proto_record
          quorate::proto_ceremony quorate::proto_statement quorate::client_home
-  PRIVATE nlohmann_json::nlohmann_json)
+  PRIVATE nlohmann_json::nlohmann_json quorate::platform_text)

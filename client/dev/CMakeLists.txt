@@ -2,4 +2,4 @@
 quorate_module(client/dev
   SOURCES gateway_policy.cpp local_quorum.cpp make.cpp node_file.cpp place.cpp port.cpp process.cpp start.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::client_home quorate::proto_ceremony quorate::platform_open_file
-  PRIVATE quorate::platform_process quorate::client_driver Boost::headers nlohmann_json::nlohmann_json)
+  PRIVATE quorate::platform_process quorate::client_driver Boost::headers nlohmann_json::nlohmann_json quorate::platform_text)

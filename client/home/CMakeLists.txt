@@ -6,4 +6,4 @@ quorate_module(client/home
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_layout quorate::platform_open_file
          quorate::proto_attestation quorate::proto_blame quorate::proto_ceremony quorate::proto_record quorate::proto_request
          quorate::platform_settings
-  PRIVATE quorate::proto_ssh sodium)
+  PRIVATE quorate::proto_ssh sodium quorate::platform_text)

@@ -4,4 +4,4 @@ quorate_module(client/trust
     revocation_steps.cpp
   PUBLIC quorate::crypto_base quorate::proto_attestation quorate::proto_ceremony
          quorate::proto_record quorate::proto_statement
-  PRIVATE quorate::proto_layout quorate::proto_ssh quorate::platform_settings nlohmann_json::nlohmann_json)
+  PRIVATE quorate::proto_layout quorate::proto_ssh quorate::platform_settings nlohmann_json::nlohmann_json quorate::platform_text)

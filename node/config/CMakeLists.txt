@@ -2,4 +2,4 @@
 quorate_module(node/config
   SOURCES config.cpp people.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ssh quorate::proto_request
-  PRIVATE quorate::proto_layout quorate::platform_settings sodium)
+  PRIVATE quorate::proto_layout quorate::platform_settings sodium quorate::platform_text)

@@ -8,4 +8,4 @@ quorate_module(node/policy
          quorate::proto_ssh quorate::proto_record quorate::proto_request
          quorate::proto_statement quorate::proto_subject
   PRIVATE quorate::proto_layout quorate::platform_settings date::date-tz nlohmann_json::nlohmann_json
-          sodium)
+          sodium quorate::platform_text)

@@ -2,4 +2,4 @@
 quorate_module(platform/sqlite
   SOURCES database.cpp files.cpp generations.cpp
   PUBLIC quorate::crypto_base
-  PRIVATE SQLite::SQLite3)
+  PRIVATE SQLite::SQLite3 quorate::platform_text)

@@ -2,4 +2,4 @@
 quorate_module(platform/web
   SOURCES connection.cpp server.cpp
   PUBLIC quorate::crypto_base quorate::platform_http Boost::headers Threads::Threads
-  PRIVATE quorate::platform_listener)
+  PRIVATE quorate::platform_listener quorate::platform_text)

@@ -4,4 +4,4 @@ quorate_module(proto/attestation
     provider_keys.cpp revocations.cpp root_keys.cpp trust_chain.cpp verify.cpp vouching.cpp
   PUBLIC quorate::crypto_base quorate::proto_statement quorate::proto_oidc
   PRIVATE quorate::crypto_ed25519 quorate::proto_ssh quorate::proto_layout quorate::proto_record
-    quorate::platform_settings nlohmann_json::nlohmann_json PkgConfig::simdjson sodium)
+    quorate::platform_settings nlohmann_json::nlohmann_json PkgConfig::simdjson sodium quorate::platform_text)

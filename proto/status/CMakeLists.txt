@@ -2,4 +2,4 @@
 quorate_module(proto/status
   SOURCES html.cpp life.cpp look.cpp metrics.cpp overview.cpp page.cpp tally.cpp
   PUBLIC quorate::proto_ceremony
-  PRIVATE PkgConfig::prometheus sodium)
+  PRIVATE PkgConfig::prometheus sodium quorate::platform_text)

@@ -2,4 +2,5 @@
 # statement must come to the same.
 quorate_module(proto/subject
   SOURCES identity.cpp template.cpp
-  PUBLIC quorate::crypto_base quorate::proto_request)
+  PUBLIC quorate::crypto_base quorate::proto_request
+  PRIVATE quorate::platform_text)

@@ -17,7 +17,7 @@ quorate_module(sim/cli
     format.cpp
   PUBLIC quorate::sim_run
   PRIVATE quorate::client_home quorate::platform_command_line quorate::proto_layout quorate::proto_wire quorate::sim_adversary quorate::sim_availability quorate::sim_gateway quorate::sim_replay quorate::sim_report CLI11::CLI11 nlohmann_json::nlohmann_json
-          quorate_version)
+          quorate_version quorate::platform_text)
 quorate_program(quorate-sim SOURCES fast.cpp
   LINK $<TARGET_OBJECTS:quorate_sim_group> $<TARGET_OBJECTS:quorate_sim_memory> quorate_sim_hashes quorate_sim_primes quorate::sim_cli)
 quorate_program(quorate-sim-real SOURCES real.cpp

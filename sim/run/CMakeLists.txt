@@ -22,4 +22,4 @@ quorate_module(sim/run
          quorate::sim_net quorate::sim_node quorate::sim_actors quorate::sim_oracle quorate::sim_adversary quorate::sim_gateway
          quorate::sim_operators quorate::node_core quorate::client_ceremony_leader quorate::client_audit
   PRIVATE quorate::client_driver quorate::proto_record quorate::proto_signing quorate::proto_request quorate::proto_statement quorate::proto_ceremony
-          quorate::platform_settings nlohmann_json::nlohmann_json quorate_version)
+          quorate::platform_settings nlohmann_json::nlohmann_json quorate_version quorate::platform_text)

@@ -5,4 +5,4 @@ quorate_module(client/gateway/core
   PUBLIC quorate::crypto_base quorate::client_gateway_config quorate::client_gateway_memory
          quorate::proto_attestation quorate::platform_http quorate::proto_x509
   PRIVATE quorate::proto_attestation_possession quorate::proto_ssh quorate::proto_oidc
-          quorate::proto_statement nlohmann_json::nlohmann_json sodium OpenSSL::Crypto)
+          quorate::proto_statement nlohmann_json::nlohmann_json sodium OpenSSL::Crypto quorate::platform_text)

@@ -3,4 +3,4 @@
 quorate_module(client/gateway/sshd
   SOURCES doors.cpp principals.cpp
   PUBLIC quorate::crypto_base
-  PRIVATE quorate::proto_ssh Boost::headers Threads::Threads)
+  PRIVATE quorate::proto_ssh Boost::headers Threads::Threads quorate::platform_text)
