@@ -16,11 +16,6 @@ namespace {
 
 constexpr std::size_t file_limit = std::size_t{1} << 20;
 
-int give_up(const Error& error) {
-  std::cerr << "quorate-sim: " << error.message << '\n';
-  return 2;
-}
-
 // What a scenario names stands beside it.
 Result<availability::Scenario> read_scenario(const std::string& file) {
   QUORATE_TRY(const std::string text, home::read_file(file, file_limit));
@@ -40,13 +35,13 @@ struct AvailabilityCommand {
 
   int act() {
     const Result<availability::Scenario> scenario = read_scenario(file);
-    if (!scenario) return give_up(scenario.error());
+    if (!scenario) return complain(scenario.error());
     if (!compare.empty()) {
       options.compare.emplace();
       for (const std::string& choice : compare) {
         const auto threshold = availability::threshold_of(choice);
         if (!threshold) {
-          return give_up({Code::usage, "--compare: '" + choice +
+          return complain({Code::usage, "--compare: '" + choice +
                                            "' is not a choice; write it like 3of5, and several "
                                            "like 2of3,3of5"});
         }
@@ -56,12 +51,12 @@ struct AvailabilityCommand {
     options.progress = [this](const std::string& doing) { progress.show(doing); };
     const auto report = availability::availability(*scenario, options);
     progress.clear();
-    if (!report) return give_up(report.error());
+    if (!report) return complain(report.error());
     std::cout << (json ? report::json(*report) + "\n" : report::text(*report));
     if (!report_file.empty()) {
       const Status written =
           home::write_file(report_file, report::html(*report), 0644, home::Existing::replace);
-      if (!written) return give_up(written.error());
+      if (!written) return complain(written.error());
       std::cerr << "the page is " << report_file << '\n';
     }
     return report->holds() ? 0 : 1;
@@ -75,10 +70,10 @@ struct ScenarioCommand {
 
   int act() {
     const Result<availability::Scenario> scenario = read_scenario(file);
-    if (!scenario) return give_up(scenario.error());
+    if (!scenario) return complain(scenario.error());
     options.length = static_cast<Time>(days) * day;
     const Result<std::string> told = availability::story(*scenario, options);
-    if (!told) return give_up(told.error());
+    if (!told) return complain(told.error());
     std::cout << *told;
     return 0;
   }

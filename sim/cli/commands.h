@@ -37,5 +37,7 @@ int run_real(const std::vector<std::string>& words);
 bool plant_named(const std::string& id);
 // An unsigned number of jobs: that of the processors where 0.
 unsigned jobs_or_all(unsigned jobs);
+// Says it on stderr, and returns the exit code.
+int complain(const Error& error);
 
 }  // namespace quorate::sim

@@ -75,10 +75,6 @@ struct HashesCommand {
     overrides.length = 10 * minute;
     return to_hex(simulate(draw_plan(seed, overrides), {}).hash);
   }
-  static int complain(const Error& error) {
-    std::cerr << "quorate-sim: " << error.message << '\n';
-    return 2;
-  }
   std::string how_to_write() const { return "quorate-sim hashes --golden " + golden + " --write"; }
 
   int compare_with_golden() const {

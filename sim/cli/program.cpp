@@ -82,6 +82,11 @@ bool plant_named(const std::string& id) {
   return false;
 }
 
+int complain(const Error& error) {
+  std::cerr << "quorate-sim: " << error.message << '\n';
+  return 2;
+}
+
 unsigned jobs_or_all(unsigned jobs) {
   return jobs != 0 ? jobs : std::max(1U, std::thread::hardware_concurrency());
 }

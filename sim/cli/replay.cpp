@@ -36,11 +36,6 @@ std::string text_of_replay(const replay::Report& report) {
   return out + "decided as it was then\n";
 }
 
-int complain(const Error& error) {
-  std::cerr << "quorate-sim: " << error.message << '\n';
-  return 2;
-}
-
 // A folder that is gone when the replay is over.
 class Folder {
  public:
