@@ -1,7 +1,6 @@
 #include "client/attest/gather.h"
 
 #include <algorithm>
-#include <optional>
 
 #include "client/attest/root_request.h"
 #include "client/driver/timer.h"

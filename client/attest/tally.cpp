@@ -1,6 +1,5 @@
 #include "client/attest/tally.h"
 
-#include <algorithm>
 #include <utility>
 
 namespace quorate::attest {

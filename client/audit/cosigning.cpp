@@ -1,7 +1,5 @@
 #include "client/audit/cosigning.h"
 
-#include <algorithm>
-
 #include "proto/record/merkle.h"
 
 namespace quorate::audit {

@@ -1,15 +1,14 @@
 #include "client/audit/replica.h"
 
-#include <charconv>
 #include <system_error>
 
 #include <nlohmann/json.hpp>
 
 #include "client/home/file.h"
 #include "crypto/base/hex.h"
+#include "platform/text/whole_number.h"
 #include "proto/layout/writer.h"
 #include "proto/record/record.h"
-#include "platform/text/whole_number.h"
 
 namespace quorate::audit {
 namespace {
@@ -44,7 +43,7 @@ class Lines {
   Result<std::uint64_t> number(std::string_view name) {
     QUORATE_TRY(const std::string_view digits, value(name));
     const auto number = whole_number(digits);
-if (!number) {
+    if (!number) {
       return fail(Code::malformed, "expected a number after `" + std::string(name) + "`");
     }
     return *number;

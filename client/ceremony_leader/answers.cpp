@@ -8,7 +8,6 @@
 #include "client/coordinator/waits.h"
 #include "crypto/base/invariant.h"
 #include "proto/ceremony/blame.h"
-#include "proto/ceremony/certificate.h"
 
 namespace quorate::ceremony_leader {
 

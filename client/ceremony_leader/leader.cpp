@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "client/coordinator/reason.h"
 #include "crypto/base/invariant.h"
 #include "proto/ceremony/rsa_dealing.h"
 

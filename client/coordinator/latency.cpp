@@ -1,7 +1,6 @@
 #include "client/coordinator/latency.h"
 
 #include <algorithm>
-#include <vector>
 
 namespace quorate::coordinator {
 

@@ -1,6 +1,5 @@
 #include "client/coordinator/reason.h"
 #include "client/coordinator/report.h"
-#include "crypto/base/code.h"
 
 namespace quorate::coordinator {
 namespace {

@@ -1,7 +1,5 @@
 // What `dev up` does once.
 
-#include <sys/stat.h>
-
 #include <nlohmann/json.hpp>
 
 #include "client/dev/local_quorum.h"

@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
 
 #include "client/coordinator/reason.h"
 #include "client/driver/answer.h"
-#include "client/driver/round.h"
 #include "proto/record/checkpoint.h"
 
 namespace quorate::driver {

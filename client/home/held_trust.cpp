@@ -1,7 +1,6 @@
 #include "client/home/held_trust.h"
 
 #include <set>
-#include <system_error>
 #include <utility>
 
 #include "client/home/file.h"

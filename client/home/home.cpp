@@ -1,7 +1,6 @@
 #include "client/home/home.h"
 
 #include <cstdlib>
-#include <system_error>
 
 #include "client/home/file.h"
 namespace quorate::home {

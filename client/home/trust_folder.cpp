@@ -1,10 +1,8 @@
 #include "client/home/trust_folder.h"
 
-#include <charconv>
 #include <set>
 #include <system_error>
 
-#include "client/home/file.h"
 #include "platform/text/whole_number.h"
 namespace quorate::home {
 

@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include <array>
-#include <cerrno>
 
 #include "client/key_file/exchange.h"
 #include "client/key_file/passphrase.h"

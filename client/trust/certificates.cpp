@@ -1,7 +1,6 @@
 #include "client/trust/certificates.h"
 
 #include <algorithm>
-#include <set>
 
 #include <nlohmann/json.hpp>
 

@@ -6,10 +6,10 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "proto/layout/reader.h"
-#include "proto/ssh/key_text.h"
 #include "platform/text/lower_case.h"
 #include "platform/text/whole_number.h"
+#include "proto/layout/reader.h"
+#include "proto/ssh/key_text.h"
 
 namespace quorate::trust {
 
@@ -122,8 +122,8 @@ std::optional<std::string> decimal(std::string_view digits) {
   }
   digits.remove_prefix(2);
   const auto serial = whole_number(digits, 16);
-if (!serial) return std::nullopt;
-return std::to_string(*serial);
+  if (!serial) return std::nullopt;
+  return std::to_string(*serial);
 }
 
 Result<Reading> read_serial(std::string_view text, const RootIds& roots) {

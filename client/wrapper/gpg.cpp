@@ -1,6 +1,5 @@
 // What git, aptly and rpmsign ask of gpg.
 
-#include <unistd.h>
 #include <climits>
 
 #include "client/key_file/exchange.h"

@@ -1,7 +1,6 @@
 #include "client/wrapper/gpg_call.h"
 
 #include <algorithm>
-#include <optional>
 
 #include "proto/release/lines.h"
 

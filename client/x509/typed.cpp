@@ -6,8 +6,8 @@
 #include "client/x509/openssl_values.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "platform/text/saved.h"
 #include "platform/text/lower_case.h"
+#include "platform/text/saved.h"
 
 namespace quorate::x509 {
 

@@ -1,15 +1,12 @@
 #include "node/config/config.h"
 #include "node/config/web.h"
 
-#include <algorithm>
-#include <charconv>
-
 #include "crypto/base/hex.h"
 #include "platform/settings/address.h"
 #include "platform/settings/settings.h"
+#include "platform/text/whole_number.h"
 #include "proto/layout/reader.h"
 #include "proto/ssh/key_text.h"
-#include "platform/text/whole_number.h"
 
 namespace quorate::config {
 

@@ -6,7 +6,6 @@
 
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
-#include "proto/signing/session.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/statement/build_krl.h"
 #include "proto/statement/release.h"

@@ -6,7 +6,6 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
-#include "node/core/judge.h"
 #include "node/core/limits.h"
 #include "node/core/planted.h"
 #include "proto/signing/session.h"

@@ -6,7 +6,6 @@
 #include "node/core/judge.h"
 #include "node/core/limits.h"
 #include "node/core/veiler.h"
-#include "proto/signing/session.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::node {

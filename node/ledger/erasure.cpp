@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "node/ledger/rows.h"
 #include "node/ledger/veils.h"
 
 namespace quorate::ledger {

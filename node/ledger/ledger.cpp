@@ -1,7 +1,6 @@
 #include "node/ledger/ledger.h"
 
 #include <algorithm>
-#include <bit>
 #include <set>
 
 #include "crypto/base/hex.h"

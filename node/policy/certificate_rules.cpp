@@ -1,10 +1,9 @@
 #include "node/policy/certificate_rules.h"
 
 #include <algorithm>
-#include <charconv>
 
-#include "proto/ssh/key_fields.h"
 #include "platform/text/whole_number.h"
+#include "proto/ssh/key_fields.h"
 
 namespace quorate::policy {
 
@@ -22,7 +21,7 @@ std::optional<SubjectKey> parse_subject_key(std::string_view text) {
   if (!text.starts_with("rsa-")) return std::nullopt;
   text.remove_prefix(4);
   const std::uint32_t bits = whole_number<std::uint32_t>(text).value_or(0);
-if (bits < least_rsa_bits || bits > most_rsa_bits) return std::nullopt;
+  if (bits < least_rsa_bits || bits > most_rsa_bits) return std::nullopt;
   return SubjectKey{ssh::KeyKind::rsa, bits};
 }
 

@@ -1,7 +1,6 @@
 #include "node/policy/hours.h"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <stdexcept>
 

@@ -3,10 +3,10 @@
 #include <set>
 
 #include "node/policy/load.h"
+#include "platform/text/lower_case.h"
 #include "proto/layout/reader.h"
 #include "proto/ssh/key_text.h"
 #include "proto/statement/to_be_signed.h"
-#include "platform/text/lower_case.h"
 
 namespace quorate::policy {
 

@@ -2,7 +2,6 @@
 #include <array>
 
 #include "node/policy/sections.h"
-#include "proto/request/approval.h"
 #include "proto/request/request.h"
 #include "proto/statement/kinds.h"
 

@@ -7,8 +7,8 @@
 
 #include "node/policy/certificate_rules.h"
 #include "node/policy/sections.h"
-#include "proto/ssh/network.h"
 #include "platform/text/lower_case.h"
+#include "proto/ssh/network.h"
 
 namespace quorate::policy {
 

@@ -3,12 +3,9 @@
 #include <csignal>
 
 #include <spdlog/spdlog.h>
-#include <unistd.h>
 #include <boost/asio.hpp>
 
 #include "crypto/base/hex.h"
-#include "crypto/base/invariant.h"
-#include "crypto/base/plant.h"
 #include "crypto/base/system_entropy.h"
 #include "crypto/rsa/integer.h"
 #include "node/codec/codec.h"

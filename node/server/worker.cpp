@@ -1,8 +1,6 @@
 #include "node/server/worker.h"
 
 #include <algorithm>
-#include <string>
-#include <utility>
 
 #include "crypto/base/invariant.h"
 #include "node/server/refusal.h"

@@ -1,7 +1,5 @@
 // Of which revocation list this node lets a CRL be made.
 
-#include <algorithm>
-
 #include "crypto/base/hex.h"
 #include "node/trust/held_trust.h"
 #include "node/trust/rows.h"

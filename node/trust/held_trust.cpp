@@ -9,7 +9,6 @@
 #include "node/trust/verify.h"
 #include "proto/layout/labelled.h"
 #include "proto/layout/writer.h"
-#include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/statement/access_payload.h"
 #include "proto/statement/dsse.h"

@@ -5,7 +5,6 @@
 #include <set>
 #include <tuple>
 
-#include "crypto/base/hex.h"
 #include "node/trust/held_trust.h"
 #include "node/trust/rows.h"
 #include "proto/statement/access_payload.h"

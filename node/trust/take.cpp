@@ -7,7 +7,6 @@
 #include "node/trust/rows.h"
 #include "node/trust/verify.h"
 #include "proto/statement/dsse.h"
-#include "proto/statement/to_be_signed.h"
 
 namespace quorate::node::trust {
 

@@ -6,7 +6,6 @@
 #include "crypto/base/hex.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/root_id.h"
-#include "proto/statement/to_be_signed.h"
 
 namespace quorate::node::trust {
 

@@ -1,7 +1,6 @@
 #include "platform/settings/address.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <arpa/inet.h>
 
@@ -67,7 +66,7 @@ Result<Address> parse_address(std::string_view text, Brackets brackets) {
   }
   if (!is_host(host)) return fail(Code::malformed, expected);
   const std::uint16_t port = whole_number<std::uint16_t>(digits).value_or(0);
-if (port == 0) {
+  if (port == 0) {
     return fail(Code::malformed, "expected a port from 1 to 65535");
   }
   return Address{std::string(host), port};

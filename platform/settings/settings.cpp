@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <numeric>
 
 #include <toml++/toml.h>
@@ -37,7 +36,7 @@ std::optional<std::uint64_t> seconds_of_unit(char unit) {
 std::optional<std::uint64_t> parse_count(std::string_view text) {
   if (text.empty() || text.size() > 8) return std::nullopt;
   const auto count = whole_number(text);
-return count == 0U ? std::nullopt : count;
+  return count == 0U ? std::nullopt : count;
 }
 
 std::optional<std::uint64_t> parse_duration(std::string_view text) {

@@ -1,7 +1,6 @@
 #include "platform/sqlite/generations.h"
 
 #include <algorithm>
-#include <charconv>
 #include <string>
 
 #include "platform/text/whole_number.h"
@@ -27,8 +26,7 @@ unsigned number_of(const fs::path& file, const std::string& name) {
   const std::string prefix = own + std::string(mark);
   if (!name.starts_with(prefix)) return 0;
   const unsigned number = whole_number<unsigned>(name.substr(prefix.size())).value_or(0);
-const bool is_ours = number > first_generation &&
-                       name == generation(own, number).string();
+  const bool is_ours = number > first_generation && name == generation(own, number).string();
   return is_ours ? number : 0;
 }
 

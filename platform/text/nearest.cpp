@@ -1,7 +1,6 @@
 #include "platform/text/nearest.h"
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 
 namespace quorate::spelling {

@@ -1,7 +1,6 @@
 #include "proto/attestation/vouching.h"
 
 #include <algorithm>
-#include <optional>
 
 #include "crypto/base/base64url.h"
 #include "crypto/base/invariant.h"

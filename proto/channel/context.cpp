@@ -3,8 +3,6 @@
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
 
-#include <algorithm>
-
 #include "crypto/base/invariant.h"
 #include "proto/channel/certificate.h"
 

@@ -7,7 +7,6 @@
 #include <cjose/cjose.h>
 #include <nlohmann/json.hpp>
 
-#include "crypto/base/invariant.h"
 #include "crypto/base/owned.h"
 #include "crypto/ed25519/signing_key.h"
 #include "proto/oidc/strict_json.h"

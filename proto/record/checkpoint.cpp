@@ -3,15 +3,13 @@
 #include <sodium.h>
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
-#include <vector>
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
+#include "platform/text/whole_number.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
-#include "platform/text/whole_number.h"
 
 namespace quorate::record {
 namespace {
@@ -59,7 +57,7 @@ tl::unexpected<Error> no_checkpoint(std::string_view why) {
 
 Result<std::uint64_t> parse_size(std::string_view digits) {
   const std::uint64_t size = whole_number(digits).value_or(0);
-if (std::to_string(size) != digits) {
+  if (std::to_string(size) != digits) {
     return no_checkpoint("its size is not a decimal number without leading zeros");
   }
   return size;

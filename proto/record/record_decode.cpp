@@ -1,4 +1,3 @@
-#include <algorithm>
 
 #include "crypto/base/code.h"
 #include "proto/layout/reader.h"

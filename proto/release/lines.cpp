@@ -1,7 +1,6 @@
 #include "proto/release/lines.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "crypto/base/printable.h"
 #include "platform/text/saved.h"
@@ -63,9 +62,7 @@ bool is_hex(std::string_view text, std::size_t digits) {
          text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
 }
 
-std::optional<std::uint64_t> decimal(std::string_view text) {
-  return whole_number(text);
-}
+std::optional<std::uint64_t> decimal(std::string_view text) { return whole_number(text); }
 
 std::string upper_case(std::string_view text) {
   std::string out(text);

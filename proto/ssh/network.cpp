@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <bit>
-#include <charconv>
 
 #include <arpa/inet.h>
 
@@ -16,7 +15,7 @@ namespace {
 // The prefix length in decimal, without sign and leading zeros.
 std::optional<unsigned> prefix_length(std::string_view text, unsigned most) {
   const auto value = whole_number<unsigned>(text);
-if (!value || *value > most) return std::nullopt;
+  if (!value || *value > most) return std::nullopt;
   if (text.size() > 1 && text.front() == '0') return std::nullopt;
   return value;
 }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <memory>
 
 #include <openssl/ec.h>
 #include <openssl/obj_mac.h>

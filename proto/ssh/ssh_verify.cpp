@@ -1,5 +1,3 @@
-#include <algorithm>
-#include <memory>
 
 #include <openssl/bn.h>
 #include <openssl/core_names.h>

@@ -1,6 +1,5 @@
 #include "proto/ssh/sshsig.h"
 
-#include <algorithm>
 #include <optional>
 
 #include <sodium.h>

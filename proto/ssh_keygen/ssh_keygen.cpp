@@ -6,11 +6,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <algorithm>
-#include <array>
 #include <cerrno>
 #include <system_error>
-#include <vector>
 
 #include "platform/process/pidfd.h"
 #include "platform/process/spawning.h"

@@ -1,19 +1,18 @@
 #include "proto/statement/revocation_list.h"
 
 #include <algorithm>
-#include <charconv>
 #include <tuple>
 
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/text/whole_number.h"
 #include "proto/ssh/armour.h"
 #include "proto/statement/body_format.h"
 #include "proto/statement/canonical_json.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/json_fields.h"
-#include "platform/text/whole_number.h"
 
 namespace quorate::statement {
 namespace {
@@ -143,8 +142,7 @@ Result<RevokedSerial> parse_serial(std::string_view value) {
   QUORATE_TRY(out.root_id, from_hex_exactly<32>(value.substr(0, root_digits)));
   const std::string_view digits = value.substr(root_digits + 1);
   out.serial = whole_number(digits).value_or(0);
-if (std::to_string(out.serial) != digits ||
-      out.serial == 0) {
+  if (std::to_string(out.serial) != digits || out.serial == 0) {
     return fail(Code::malformed, "a serial is 1 to 2^64-1 without leading zeros");
   }
   return out;

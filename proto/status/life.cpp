@@ -4,9 +4,9 @@
 #include <map>
 #include <set>
 
+#include "platform/text/joined.h"
 #include "proto/ceremony/format.h"
 #include "proto/ceremony/limits.h"
-#include "platform/text/joined.h"
 
 namespace quorate::status {
 namespace {

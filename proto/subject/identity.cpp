@@ -19,8 +19,9 @@ std::string claim(const TokenFacts& token, const std::string& name) {
 
 // Domains have no case.
 bool is_among(const std::string& domain, const std::set<std::string>& domains) {
-  return std::any_of(domains.begin(), domains.end(),
-                     [&](const std::string& one) { return in_lower_case(one) == in_lower_case(domain); });
+  return std::any_of(domains.begin(), domains.end(), [&](const std::string& one) {
+    return in_lower_case(one) == in_lower_case(domain);
+  });
 }
 
 std::string listed_domains(const std::set<std::string>& domains) {

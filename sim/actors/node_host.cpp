@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
-#include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 #include "node/codec/codec.h"
 #include "proto/wire/decode.h"

@@ -8,7 +8,6 @@
 #include "proto/request/approval.h"
 #include "proto/request/request.h"
 #include "proto/ssh/ssh_key.h"
-#include "proto/statement/root_id.h"
 #include "proto/statement/to_be_signed.h"
 #include "sim/node/files.h"
 

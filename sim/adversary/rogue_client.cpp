@@ -1,11 +1,8 @@
 #include "sim/adversary/rogue_client.h"
 
 #include <algorithm>
-#include <array>
 
-#include "crypto/base/invariant.h"
 #include "proto/wire/decode.h"
-#include "sim/actors/person.h"
 #include "sim/adversary/attacks.h"
 
 namespace quorate::sim {

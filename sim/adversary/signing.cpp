@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "proto/layout/writer.h"
 #include "sim/actors/person.h"
 #include "sim/adversary/lines.h"
 

@@ -1,9 +1,8 @@
 #include <array>
-#include <charconv>
 #include <optional>
 
-#include "sim/availability/scenario.h"
 #include "platform/text/whole_number.h"
+#include "sim/availability/scenario.h"
 
 namespace quorate::sim::availability {
 namespace {

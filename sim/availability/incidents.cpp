@@ -1,7 +1,6 @@
 #include "sim/availability/incidents.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 #include "platform/text/saved.h"

@@ -1,7 +1,6 @@
 #include "sim/availability/requests.h"
 
 #include <algorithm>
-#include <map>
 #include <set>
 #include <utility>
 

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <cmath>
 
-#include "crypto/base/invariant.h"
-
 namespace quorate::sim::availability {
 namespace {
 

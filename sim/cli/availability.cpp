@@ -42,8 +42,8 @@ struct AvailabilityCommand {
         const auto threshold = availability::threshold_of(choice);
         if (!threshold) {
           return complain({Code::usage, "--compare: '" + choice +
-                                           "' is not a choice; write it like 3of5, and several "
-                                           "like 2of3,3of5"});
+                                            "' is not a choice; write it like 3of5, and several "
+                                            "like 2of3,3of5"});
         }
         options.compare->push_back(*threshold);
       }

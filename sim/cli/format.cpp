@@ -3,17 +3,16 @@
 #include <algorithm>
 #include <array>
 #include <iomanip>
-#include <set>
 #include <sstream>
 
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
+#include "platform/text/joined.h"
 #include "sim/adversary/adversary.h"
 #include "sim/gateway/tricks.h"
 #include "sim/run/mutants.h"
 #include "sim/run/probes.h"
-#include "platform/text/joined.h"
 
 namespace quorate::sim {
 namespace {

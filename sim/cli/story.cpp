@@ -5,9 +5,9 @@
 #include <sstream>
 #include <vector>
 
+#include "platform/text/joined.h"
 #include "sim/cli/format.h"
 #include "sim/cli/telling.h"
-#include "platform/text/joined.h"
 
 namespace quorate::sim {
 namespace {

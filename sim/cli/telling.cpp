@@ -1,6 +1,5 @@
 #include "sim/cli/telling.h"
 
-#include <algorithm>
 #include <cctype>
 #include <cstdlib>
 #include <iostream>

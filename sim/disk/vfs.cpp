@@ -83,8 +83,7 @@ int SqliteFile::open(sqlite3_vfs* vfs, const char* name, sqlite3_file* out, int 
   constexpr int journals = SQLITE_OPEN_MAIN_JOURNAL | SQLITE_OPEN_SUPER_JOURNAL | SQLITE_OPEN_WAL;
   file->syncs_folder_ = is_new && (flags & journals) != 0;
   const char* parameters = (flags & SQLITE_OPEN_URI) != 0 ? name : nullptr;
-  file->is_powersafe_ =
-      sqlite3_uri_boolean(parameters, "psow", 1) != 0;
+  file->is_powersafe_ = sqlite3_uri_boolean(parameters, "psow", 1) != 0;
   if (name != nullptr && (flags & SQLITE_OPEN_DELETEONCLOSE) != 0) file->removed_at_close_ = name;
   file->pMethods = methods();
   if (out_flags != nullptr) *out_flags = flags;

@@ -2,9 +2,6 @@
 
 #include <openssl/evp.h>
 
-#include <memory>
-#include <optional>
-
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/owned.h"

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include <malloc.h>
-#include <sodium.h>
 
 #include "crypto/base/invariant.h"
 #include "node/custody/guarded.h"

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "crypto/base/invariant.h"
-
 namespace quorate::sim {
 namespace {
 

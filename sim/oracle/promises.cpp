@@ -4,8 +4,6 @@
 
 #include <sodium.h>
 
-#include "crypto/base/hex.h"
-#include "crypto/base/plant.h"
 #include "node/journal/journal.h"
 #include "proto/record/signed_verdict.h"
 #include "proto/request/request.h"

@@ -1,7 +1,6 @@
 #include "sim/oracle/secrets.h"
 
 #include <algorithm>
-#include <array>
 #include <cstring>
 
 #include <sodium.h>

@@ -1,7 +1,6 @@
 #include "sim/oracle/theatre.h"
 
 #include <algorithm>
-#include <array>
 
 #include <sodium.h>
 

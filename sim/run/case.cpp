@@ -1,13 +1,12 @@
 #include "sim/run/case.h"
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 #include <sstream>
 
 #include "platform/settings/settings.h"
-#include "sim/adversary/liar.h"
 #include "platform/text/whole_number.h"
+#include "sim/adversary/liar.h"
 
 namespace quorate::sim {
 namespace {
@@ -19,9 +18,7 @@ constexpr std::int64_t most_nodes = 64;
 constexpr std::int64_t most_of_anything = 100'000;
 constexpr std::int64_t least_length = 1 << 20;  // times are drawn in fractions of 2^-20
 
-std::optional<std::uint64_t> parse_number(std::string_view text) {
-  return whole_number(text);
-}
+std::optional<std::uint64_t> parse_number(std::string_view text) { return whole_number(text); }
 
 bool is_fault_kind(std::string_view name) {
   return std::any_of(fault_kinds().begin(), fault_kinds().end(),

@@ -1,7 +1,5 @@
 #include "sim/run/mutants.h"
 
-#include <algorithm>
-
 namespace quorate::sim {
 
 using plant::Bug;

@@ -1,11 +1,9 @@
 #include "sim/run/plan.h"
 
 #include <algorithm>
-#include <array>
 
 #include "sim/adversary/liar.h"
 #include "sim/adversary/rogue_client.h"
-#include "sim/disk/disk.h"
 #include "sim/run/epoch_plan.h"
 
 namespace quorate::sim {

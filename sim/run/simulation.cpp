@@ -1,10 +1,7 @@
 #include "sim/run/simulation.h"
 
-#include <algorithm>
-#include <map>
 #include <memory>
 
-#include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "sim/actors/setting.h"
 #include "sim/operators/operators.h"

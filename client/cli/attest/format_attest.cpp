@@ -8,7 +8,6 @@
 #include "proto/statement/access_payload.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/dsse.h"
-#include "proto/statement/to_be_signed.h"
 
 namespace quorate::cli {
 

@@ -7,8 +7,8 @@
 #include "crypto/base/hex.h"
 #include "platform/http/message.h"
 #include "platform/settings/address.h"
-#include "proto/ssh/key_text.h"
 #include "platform/text/lower_case.h"
+#include "proto/ssh/key_text.h"
 
 namespace quorate::gateway {
 namespace {

@@ -25,7 +25,8 @@ std::string_view without_port(std::string_view host) {
 
 // But for the case of ASCII letters.
 bool is_same_text(std::string_view one, std::string_view other) {
-  return std::ranges::equal(one, other, [](char a, char b) { return lower_case(a) == lower_case(b); });
+  return std::ranges::equal(one, other,
+                            [](char a, char b) { return lower_case(a) == lower_case(b); });
 }
 
 bool has_wildcard(const Route& route) { return route.host && route.host->starts_with("*."); }

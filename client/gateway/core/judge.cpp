@@ -5,7 +5,6 @@
 
 #include <sodium.h>
 
-#include "client/gateway/core/proofs.h"
 #include "client/gateway/core/ssh_login.h"
 #include "crypto/base/hex.h"
 

@@ -5,9 +5,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "platform/text/lower_case.h"
 #include "proto/oidc/strict_json.h"
 #include "proto/ssh/armour.h"
-#include "platform/text/lower_case.h"
 
 namespace quorate::gateway {
 namespace {

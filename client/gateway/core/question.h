@@ -84,7 +84,6 @@ struct Shown {
   std::string challenge;
   std::string signature;    // an SSHSIG blob
   std::string certificate;  // as the proxy writes it
-
 };
 
 // An attestation that the login pages hold for a browser, and the key that its cookie is.

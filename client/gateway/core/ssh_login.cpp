@@ -4,7 +4,6 @@
 
 #include "crypto/base/hex.h"
 #include "proto/ssh/ssh_certificate.h"
-#include "proto/statement/bundle.h"
 
 namespace quorate::gateway {
 namespace {

@@ -5,7 +5,6 @@
 #include <vector>
 
 #include <sodium.h>
-#include <nlohmann/json.hpp>
 
 #include "crypto/base/base64url.h"
 #include "platform/http/fields.h"
@@ -13,7 +12,6 @@
 
 namespace quorate::login {
 namespace {
-
 
 constexpr std::size_t longest_value = 4096;
 // nginx hands on headers of 4 KiB in all, where nobody told it otherwise; and servers read request

@@ -1,6 +1,5 @@
 #include "client/gateway/login/logins.h"
 
-#include <algorithm>
 #include <charconv>
 
 #include <sodium/utils.h>
@@ -9,7 +8,6 @@
 #include "crypto/base/base64url.h"
 #include "proto/statement/access_payload.h"
 #include "proto/statement/dsse.h"
-#include "proto/statement/to_be_signed.h"
 
 namespace quorate::login {
 namespace {

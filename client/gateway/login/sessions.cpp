@@ -1,7 +1,5 @@
 #include "client/gateway/login/sessions.h"
 
-#include <algorithm>
-
 namespace quorate::login {
 
 template <typename Condition>

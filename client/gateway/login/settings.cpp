@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "proto/oidc/url.h"
-#include "proto/statement/access_payload.h"
 #include "platform/text/lower_case.h"
+#include "proto/oidc/url.h"
 
 namespace quorate::login {
 namespace {

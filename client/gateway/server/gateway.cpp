@@ -1,6 +1,5 @@
 #include "client/gateway/server/gateway.h"
 
-#include <algorithm>
 #include <boost/asio/post.hpp>
 #include <future>
 #include <utility>

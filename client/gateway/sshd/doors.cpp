@@ -8,8 +8,8 @@
 #include <string_view>
 #include <utility>
 
-#include "proto/ssh/sshd_word.h"
 #include "platform/text/lower_case.h"
+#include "proto/ssh/sshd_word.h"
 
 namespace quorate::gateway {
 namespace {
@@ -70,7 +70,8 @@ Settings read_settings(std::string_view text) {
   Settings settings;
   for_each_line(text, [&](std::string_view line) {
     const std::size_t end = std::min(line.find(' '), line.size());
-    settings.try_emplace(in_lower_case(line.substr(0, end)), line.substr(std::min(end + 1, line.size())));
+    settings.try_emplace(in_lower_case(line.substr(0, end)),
+                         line.substr(std::min(end + 1, line.size())));
   });
   return settings;
 }
@@ -133,7 +134,8 @@ void Reader::look_at_methods() {
 
 void Reader::look_at_keys() {
   const Words files = words_of(value("authorizedkeysfile"));
-  if (std::ranges::any_of(files, [](const std::string& file) { return in_lower_case(file) != "none"; })) {
+  if (std::ranges::any_of(files,
+                          [](const std::string& file) { return in_lower_case(file) != "none"; })) {
     add("a key in " + value("authorizedkeysfile") + " is enough", {keys_file});
   }
   if (!is_none("authorizedkeyscommand")) {

@@ -7,7 +7,6 @@
 #include "crypto/base/hex.h"
 #include "platform/text/joined.h"
 #include "proto/statement/dsse.h"
-#include "proto/statement/to_be_signed.h"
 
 namespace quorate::operations {
 namespace {

@@ -1,13 +1,12 @@
 #include "client/operations/audit/find_records.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "client/driver/holdings.h"
 #include "client/operations/base/validity.h"
 #include "crypto/base/hex.h"
-#include "proto/statement/release.h"
 #include "platform/text/whole_number.h"
+#include "proto/statement/release.h"
 
 namespace quorate::operations {
 namespace {

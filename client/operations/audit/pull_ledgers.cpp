@@ -1,6 +1,5 @@
 // Pulling: all ledgers at once, page by page, then every node's checkpoint to every other.
 
-#include <algorithm>
 #include <chrono>
 
 #include "client/audit/cosigning.h"

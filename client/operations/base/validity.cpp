@@ -7,8 +7,8 @@
 #include <string>
 
 #include "crypto/base/printable.h"
-#include "proto/statement/statement.h"
 #include "platform/text/whole_number.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::operations {
 namespace {
@@ -87,8 +87,8 @@ Result<std::uint64_t> parse_date(std::string_view text) {
 
 Result<std::uint64_t> parse_seconds(std::string_view text) {
   const auto seconds = whole_number(text.substr(2), 16);
-if (!seconds) return not_understood(text);
-return *seconds;
+  if (!seconds) return not_understood(text);
+  return *seconds;
 }
 
 // As ssh-keygen reads it: M is minutes, too.

@@ -1,14 +1,13 @@
 #include "client/operations/certificates/certificate_options.h"
 
-#include <algorithm>
 #include <array>
 #include <map>
 #include <optional>
 #include <string_view>
 
 #include "crypto/base/printable.h"
-#include "proto/ssh/network.h"
 #include "platform/text/lower_case.h"
+#include "proto/ssh/network.h"
 
 namespace quorate::operations {
 namespace {

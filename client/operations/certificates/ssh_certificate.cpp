@@ -1,11 +1,9 @@
 #include "client/operations/certificates/ssh_certificate.h"
 
-#include <algorithm>
-
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/certificate_options.h"
-#include "proto/ssh/key_text.h"
 #include "platform/text/lower_case.h"
+#include "proto/ssh/key_text.h"
 
 namespace quorate::operations {
 namespace {

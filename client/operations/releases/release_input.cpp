@@ -1,7 +1,5 @@
 #include "client/operations/releases/release_input.h"
 
-#include <algorithm>
-
 #include "client/home/mapped_file.h"
 #include "client/operations/signing/file_digest.h"
 #include "crypto/base/hex.h"

@@ -9,7 +9,6 @@
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/describe.h"
-#include "proto/statement/to_be_signed.h"
 
 namespace quorate::operations {
 namespace {

@@ -1,6 +1,5 @@
 #include "client/operations/roots/accept.h"
 
-#include <algorithm>
 #include <map>
 
 #include "client/home/proposals.h"

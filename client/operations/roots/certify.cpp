@@ -2,8 +2,6 @@
 
 #include "client/operations/base/validity.h"
 #include "client/operations/releases/release_key.h"
-#include "proto/statement/describe.h"
-#include "proto/statement/release.h"
 #include "proto/x509/read.h"
 
 namespace quorate::operations {

@@ -7,7 +7,6 @@
 #include "client/operations/trust/trust_sync.h"
 #include "crypto/base/system_entropy.h"
 #include "proto/statement/dsse.h"
-#include "proto/statement/revocation_list.h"
 
 namespace quorate::operations {
 

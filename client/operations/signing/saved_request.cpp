@@ -5,7 +5,6 @@
 #include "client/home/request_file.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/signing/token.h"
-#include "crypto/base/hex.h"
 #include "proto/request/approval.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/describe.h"

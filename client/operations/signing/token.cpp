@@ -8,8 +8,8 @@
 #include "client/operations/signing/token_command.h"
 #include "crypto/base/base64url.h"
 #include "crypto/base/printable.h"
-#include "proto/statement/to_be_signed.h"
 #include "platform/text/joined.h"
+#include "proto/statement/to_be_signed.h"
 
 namespace quorate::operations {
 namespace {

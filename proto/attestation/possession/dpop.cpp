@@ -5,10 +5,10 @@
 
 #include <nlohmann/json.hpp>
 
+#include "platform/text/lower_case.h"
 #include "proto/attestation/possession/thumbprint.h"
 #include "proto/oidc/public_key.h"
 #include "proto/oidc/strict_json.h"
-#include "platform/text/lower_case.h"
 
 namespace quorate::attestation {
 namespace {

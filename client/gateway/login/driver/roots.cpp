@@ -4,7 +4,6 @@
 
 #include <boost/asio/post.hpp>
 
-#include "proto/statement/access_payload.h"
 #include "proto/subject/template.h"
 
 namespace quorate::login {
