@@ -7,7 +7,6 @@
 
 namespace quorate::attest {
 
-using attestation::Root;
 using driver::NodeDescription;
 using Type = attestation::TrustRoot::Type;
 
@@ -70,7 +69,7 @@ bool signs_access(const ceremony::EpochRecord& record) {
 
 Result<std::optional<RootSource>> source_in(const Heard& heard,
                                             std::shared_ptr<const QuorumHome> home,
-                                            const Root& root) {
+                                            const attestation::Root& root) {
   const std::optional<ByteArray<32>> key = root.trust.key->ed25519_point();
   if (root.trust.type == Type::ed25519) {
     QUORATE_TRY(auto record, record_of(heard, [&](const ceremony::EpochRecord& one) {
@@ -181,7 +180,7 @@ void Discovery::conclude() {
       std::ranges::all_of(asked_, [](const auto& one) { return one->updated.has_value(); });
   if (!found_ || !is_complete) return;
   Found found;
-  for (const Root& root : policy_.roots()) {
+  for (const attestation::Root& root : policy_.roots()) {
     if (root.trust.type != Type::ed25519 && root.trust.type != Type::node) continue;
     Error why{Code::unknown_root, "none of the quorums that are asked has this root"};
     bool has_seat = false;

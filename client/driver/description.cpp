@@ -12,11 +12,6 @@ namespace {
 
 constexpr int most_roots = 64;
 
-Bytes copy(const std::string& field) {
-  const ByteView bytes = wire::view(field);
-  return {bytes.begin(), bytes.end()};
-}
-
 Result<Description> description_of(const wire::v1::Answer& answer, const home::RosterNode& node) {
   if (answer.has_refused()) return tl::unexpected<Error>(refusal(answer.refused()));
   if (answer.has_description()) return decode(answer.description(), node);
@@ -55,7 +50,7 @@ Result<Description> decode(const wire::v1::Description& message, const home::Ros
     return fail(Code::malformed, "it describes more roots than any node has");
   }
   for (const wire::v1::Root& root : message.roots()) {
-    Bytes bytes = copy(root.record());
+    Bytes bytes = wire::copied(root.record());
     QUORATE_TRY(ceremony::EpochRecord record, ceremony::decode_epoch_record(bytes));
     QUORATE_TRY(ceremony::RootLife life, wire::decode(root));
     out.roots.push_back(
@@ -66,7 +61,7 @@ Result<Description> decode(const wire::v1::Description& message, const home::Ros
     QUORATE_TRY(out.waiting.emplace_back(), wire::decode(waiting));
   }
   for (const wire::v1::Ceremony& open : message.ceremonies()) {
-    Bytes bytes = copy(open.proposal());
+    Bytes bytes = wire::copied(open.proposal());
     QUORATE_TRY(ceremony::Proposal proposal, ceremony::decode_proposal(bytes));
     out.ceremonies.push_back({std::move(bytes), std::move(proposal), printable(open.state())});
   }

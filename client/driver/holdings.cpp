@@ -7,8 +7,6 @@
 namespace quorate::driver {
 namespace {
 
-using attestation::Envelope;
-
 tl::unexpected<Error> other_answer() {
   return fail(Code::malformed, "it answered something else than it was asked");
 }
@@ -29,7 +27,7 @@ Result<Holding> holding_of(const Result<wire::v1::Answer>& answer, const WantedH
     const ByteView view = wire::view(field);
     return Bytes(view.begin(), view.end());
   };
-  Envelope envelope{held.type(), bytes(held.payload()), {}};
+  attestation::Envelope envelope{held.type(), bytes(held.payload()), {}};
   for (const std::string& signature : held.signatures()) {
     envelope.signatures.push_back({"", bytes(signature)});
   }
@@ -67,7 +65,7 @@ std::vector<NodeHolding> ask_what_is_held(NodeConnections& quorum, const WantedH
 }
 
 std::vector<NodeTaken> publish(NodeConnections& quorum, const std::vector<home::RosterNode>& nodes,
-                               const Envelope& envelope, Milliseconds timeout) {
+                               const attestation::Envelope& envelope, Milliseconds timeout) {
   std::vector<Question> questions;
   for (const home::RosterNode& node : nodes) {
     wire::v1::Ask ask;

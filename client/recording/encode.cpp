@@ -5,8 +5,6 @@
 namespace quorate::recording {
 namespace {
 
-using coordinator::Fresh;
-using frost::Identifier;
 using layout::Writer;
 
 void put(Writer& out, const frost::Commitment& commitment) {
@@ -20,13 +18,13 @@ void put(Writer& out, const std::vector<frost::Commitment>& commitments) {
   for (const frost::Commitment& commitment : commitments) put(out, commitment);
 }
 
-void put(Writer& out, const Fresh& fresh) {
+void put(Writer& out, const coordinator::Fresh& fresh) {
   out.raw(fresh.boot);
   put(out, fresh.pairs);
 }
 
 Writer& begin(Writer& out, EventTag tag) { return out.u8(static_cast<std::uint8_t>(tag)); }
-Writer& begin(Writer& out, EventTag tag, Identifier node) {
+Writer& begin(Writer& out, EventTag tag, frost::Identifier node) {
   return begin(out, tag).u16(node.number());
 }
 Writer& begin(Writer& out, ActionTag tag) { return out.u8(static_cast<std::uint8_t>(tag)); }
@@ -141,7 +139,7 @@ Bytes encode(const coordinator::Task& task, const coordinator::Latencies& latenc
       .u64(task.hedge.least_ms)
       .u64(task.hedge.most_ms)
       .count(task.blamed.size());
-  for (const Identifier who : task.blamed) out.u16(who.number());
+  for (const frost::Identifier who : task.blamed) out.u16(who.number());
   out.count(task.record.members.members.size());
   for (const ceremony::Member& member : task.record.members.members) {
     const std::vector<std::uint64_t> recent = latencies.recent(member.identity);

@@ -4,9 +4,7 @@
 namespace quorate::recording {
 namespace {
 
-using frost::Identifier;
-
-std::string who(const coordinator::Task& task, Identifier node) {
+std::string who(const coordinator::Task& task, frost::Identifier node) {
   const auto found = task.names.find(node);
   if (found != task.names.end()) return coordinator::fit_to_show(found->second);
   return "participant " + std::to_string(node.number());

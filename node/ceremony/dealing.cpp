@@ -12,7 +12,6 @@
 
 namespace quorate::node {
 
-using ceremony::AbortReason;
 using ceremony::Kind;
 using ceremony::Member;
 using record::CeremonyEvent;
@@ -68,7 +67,7 @@ Answered<ceremony::Hellos> Ceremonies::hear(const Row& row, const Proposal& prop
     const ceremony::Fault& fault = heard.error();
     if (!fault.guilty) return refuse(fault.error);
     // What its own signature proves can't be taken back: this ceremony will never end well.
-    QUORATE_CHECK(abort(row, AbortReason::guilty_message));
+    QUORATE_CHECK(abort(row, ceremony::AbortReason::guilty_message));
     return proven_by(hellos[ceremony::position(proposal.target, *fault.guilty)], fault);
   }
   const Member* self = proposal.target.find(identity_.public_key());
@@ -150,7 +149,7 @@ Answered<Received> Ceremonies::receive(const Row& row, const std::vector<Signed>
     const ceremony::Fault& fault = decoded.error();
     if (!fault.guilty) return refuse(fault.error);
     if (is_needed(proposal, ceremony::Role::dealer))
-      QUORATE_CHECK(abort(row, AbortReason::guilty_message));
+      QUORATE_CHECK(abort(row, ceremony::AbortReason::guilty_message));
     return proven_by(deal_of(proposal, deals, *fault.guilty), fault);
   }
 

@@ -14,7 +14,6 @@ namespace quorate::node {
 using ceremony::Kind;
 using ceremony::Member;
 using record::CeremonyEvent;
-using store::CeremonyState;
 using store::Mark;
 
 namespace {
@@ -41,7 +40,7 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Open& ask) {
   }
   const ceremony::Id id = ceremony::id(proposal);
   QUORATE_TRY(const std::optional<Row> known, store_.ceremonies().find(id));
-  if (known && known->state == CeremonyState::aborted) return ended(*known);
+  if (known && known->state == store::CeremonyState::aborted) return ended(*known);
   if (known) return greeting(*known);
 
   QUORATE_CHECK(ceremony::check(proposal));
@@ -159,7 +158,7 @@ Status Ceremonies::write_end_of_timed(const std::string& root) {
   QUORATE_TRY(std::vector<Row> rows, store_.ceremonies().unfinished(root));
   for (Row& row : rows) {
     QUORATE_TRY(const bool is_timed, store_.marks().has(Mark::timed, row.id));
-    if (!is_timed || row.state == CeremonyState::confirmed) continue;
+    if (!is_timed || row.state == store::CeremonyState::confirmed) continue;
     QUORATE_CHECK(write_abort(row, ceremony::AbortReason::superseded));
   }
   return Done{};

@@ -12,11 +12,6 @@ namespace v1 = wire::v1;
 
 namespace {
 
-Bytes bytes(const std::string& field) {
-  const ByteView view = wire::view(field);
-  return Bytes(view.begin(), view.end());
-}
-
 Result<ByteArray<32>> id(const std::string& field, std::string_view what) {
   if (field.size() != 32) {
     return fail(Code::malformed,
@@ -42,7 +37,7 @@ Status check_count(int count, int most, std::string_view what) {
 
 std::vector<Bytes> list(const google::protobuf::RepeatedPtrField<std::string>& fields) {
   std::vector<Bytes> out;
-  for (const std::string& field : fields) out.push_back(bytes(field));
+  for (const std::string& field : fields) out.push_back(wire::copied(field));
   return out;
 }
 
@@ -60,8 +55,8 @@ Result<CeremonyAsk> decode_open(const v1::Open& message) {
     return fail(Code::too_large, "an operator's signature has at most 8 KiB");
   }
   QUORATE_TRY(auto administrators, wire::decode_administrators(message.administrators()));
-  return CeremonyAsk(
-      Step{bytes(message.proposal()), std::move(administrators), bytes(message.operator_())});
+  return CeremonyAsk(Step{wire::copied(message.proposal()), std::move(administrators),
+                          wire::copied(message.operator_())});
 }
 
 Result<CeremonyAsk> decode_activate(const v1::Activate& message) {
@@ -71,7 +66,7 @@ Result<CeremonyAsk> decode_activate(const v1::Activate& message) {
 
 Result<CeremonyAsk> decode_reject(const v1::Reject& message) {
   QUORATE_TRY(const ByteArray<32> ceremony, id(message.ceremony(), "a ceremony's id"));
-  return CeremonyAsk(ceremony::ask::Reject{ceremony, bytes(message.signature())});
+  return CeremonyAsk(ceremony::ask::Reject{ceremony, wire::copied(message.signature())});
 }
 
 Result<CeremonyAsk> decode_ceremony(const v1::CeremonyAsk& message) {
@@ -108,8 +103,9 @@ Result<Ask> decode(const v1::Ask& message) {
       QUORATE_CHECK(check_count(sign.commitments_size(), most_commitments, "commitments"));
       if (sign.proof() > 1) return fail(Code::malformed, "`proof` is 0 or 1");
       QUORATE_TRY(const RootId root, id(sign.root(), "a root id"));
-      return Ask(SignAsk{bytes(sign.request()), root, sign.epoch(),
-                         wire::decode(sign.commitments()), bytes(sign.first()), sign.proof() == 1});
+      return Ask(SignAsk{wire::copied(sign.request()), root, sign.epoch(),
+                         wire::decode(sign.commitments()), wire::copied(sign.first()),
+                         sign.proof() == 1});
     }
     case v1::Ask::kCeremony: {
       QUORATE_TRY(CeremonyAsk step, decode_ceremony(message.ceremony()));
@@ -121,7 +117,8 @@ Result<Ask> decode(const v1::Ask& message) {
     case v1::Ask::kPublish: {
       const v1::Publish& publish = message.publish();
       QUORATE_CHECK(check_count(publish.signatures_size(), most_published, "signatures"));
-      return Ask(Publish{publish.type(), bytes(publish.payload()), list(publish.signatures())});
+      return Ask(
+          Publish{publish.type(), wire::copied(publish.payload()), list(publish.signatures())});
     }
     case v1::Ask::kCosign: {
       const v1::Cosign& cosign = message.cosign();
@@ -134,8 +131,8 @@ Result<Ask> decode(const v1::Ask& message) {
       return Ask(std::move(ask));
     }
     case v1::Ask::kHeld:
-      return Ask(Held{message.held().type(), bytes(message.held().root()), message.held().number(),
-                      message.held().place()});
+      return Ask(Held{message.held().type(), wire::copied(message.held().root()),
+                      message.held().number(), message.held().place()});
     case v1::Ask::BODY_NOT_SET: break;
   }
   return fail(Code::malformed, "an ask without a body");

@@ -5,15 +5,13 @@
 
 namespace quorate::node {
 
-using ed25519::Point;
-
 namespace {
 
 constexpr std::size_t ceremonies_described = 16;
 
 }  // namespace
 
-Answer Core::answer(const Point& /*client*/, const Describe& ask, const Now& now) {
+Answer Core::answer(const ed25519::Point& /*client*/, const Describe& ask, const Now& now) {
   Description answer{parts_.identity.public_key().bytes(),
                      parts_.cosigner.public_key().bytes(),
                      parts_.config.name,

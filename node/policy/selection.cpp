@@ -9,8 +9,6 @@
 
 namespace quorate::policy {
 
-using statement::Kind;
-
 namespace {
 
 using Profiles = std::vector<const Profile*>;
@@ -117,7 +115,7 @@ Selection select(const Contents& contents, const Facts& facts) {
 }
 
 std::vector<std::string> must_be_named(const Contents& contents) {
-  std::map<std::pair<std::string, Kind>, Profiles> places;
+  std::map<std::pair<std::string, statement::Kind>, Profiles> places;
   for (const Profile& profile : contents.profiles) {
     places[{profile.root, profile.kind}].push_back(&profile);
   }

@@ -19,7 +19,6 @@ namespace quorate::node {
 
 namespace fs = std::filesystem;
 using nlohmann::json;
-using policy::Policy;
 
 namespace {
 
@@ -46,7 +45,7 @@ Result<PolicyFiles> read_from(const fs::path& path) {
     return files;
   }
   QUORATE_TRY(const std::string text, read_text(path));
-  QUORATE_TRY(files.policy, Policy::load(text, path.string()));
+  QUORATE_TRY(files.policy, policy::Policy::load(text, path.string()));
   for (const oidc::Issuer& issuer : files.policy.issuers()) {
     const fs::path keys = path.parent_path() / issuer.keys_file;
     if (!issuer.is_pinned() || !fs::exists(keys, failed)) continue;

@@ -16,10 +16,6 @@
 
 namespace quorate::node::trust {
 
-using statement::Access;
-using statement::AccessPayload;
-using statement::SshCertificate;
-
 namespace {
 
 Result<std::optional<CountingList>> list_of(Rows& rows, const RootId& root_id) {
@@ -144,7 +140,7 @@ Status HeldTrust::check_revoked(const Statement& statement,
   };
   std::vector<Mentioned> mentioned = {
       {RevocationType::request, to_hex(request_id), "this request"}};
-  if (const auto* certificate = std::get_if<SshCertificate>(&statement.body)) {
+  if (const auto* certificate = std::get_if<statement::SshCertificate>(&statement.body)) {
     QUORATE_TRY(const ssh::PublicKey subject, ssh::PublicKey::parse(certificate->subject));
     mentioned.push_back({RevocationType::key, subject.fingerprint(), "the subject key"});
     mentioned.push_back(
@@ -161,9 +157,9 @@ Status HeldTrust::check_revoked(const Statement& statement,
                          statement::entry_value(statement.root_id, request_id),
                          "the certificate's serial"});
   }
-  if (const auto* access = std::get_if<Access>(&statement.body)) {
-    QUORATE_TRY(const AccessPayload payload, statement::parse_access(access->payload));
-    if (payload.cnf_type == AccessPayload::Confirmation::ssh) {
+  if (const auto* access = std::get_if<statement::Access>(&statement.body)) {
+    QUORATE_TRY(const statement::AccessPayload payload, statement::parse_access(access->payload));
+    if (payload.cnf_type == statement::AccessPayload::Confirmation::ssh) {
       mentioned.push_back({RevocationType::key, payload.cnf, "the key in cnf.ssh"});
     }
     mentioned.push_back({RevocationType::person, payload.sub_id, "the person in sub.id"});

@@ -4,8 +4,6 @@
 
 namespace quorate::attestation {
 
-using statement::RevocationContents;
-
 HeldLists::HeldLists(statement::TrustRoot root, std::string list)
     : root_(std::move(root)), list_(std::move(list)) {}
 
@@ -21,7 +19,7 @@ Result<HeldLists::Taken> HeldLists::take(const Envelope& envelope) {
     return fail(Code::signature_invalid,
                 "this revocation list is not signed by the root " + root_.name);
   }
-  QUORATE_TRY(RevocationContents list, statement::parse_revocation(envelope.payload));
+  QUORATE_TRY(statement::RevocationContents list, statement::parse_revocation(envelope.payload));
   QUORATE_CHECK(statement::check_times(list));
   if (!list_.empty() && list.list != list_) {
     return fail(Code::field_not_allowed, "list: this root's list is called " + list_);
@@ -43,7 +41,7 @@ Result<HeldLists::Taken> HeldLists::take(const Envelope& envelope) {
 
 void HeldLists::overtake() {
   newest_.clear();
-  for (RevocationContents& older : contents_) older.entries.clear();
+  for (statement::RevocationContents& older : contents_) older.entries.clear();
   if (contents_.size() > older_limit) {
     contents_.erase(contents_.begin(), contents_.end() - static_cast<std::ptrdiff_t>(older_limit));
   }

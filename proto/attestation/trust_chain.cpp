@@ -7,8 +7,6 @@
 
 namespace quorate::attestation {
 
-using statement::BundleContents;
-
 namespace {
 
 std::vector<Bytes> signatures_of(const Envelope& envelope) {
@@ -17,7 +15,7 @@ std::vector<Bytes> signatures_of(const Envelope& envelope) {
   return out;
 }
 
-Status check_signed(const BundleContents& judge, const Envelope& envelope) {
+Status check_signed(const statement::BundleContents& judge, const Envelope& envelope) {
   return statement::check_update(judge, envelope.payload, signatures_of(envelope));
 }
 
@@ -28,7 +26,7 @@ Result<TrustChain::Taken> TrustChain::take(const Envelope& envelope) {
   if (envelope.payload_type != statement::bundle_type) {
     return fail(Code::unknown_kind, "this is not a trust bundle, but " + envelope.payload_type);
   }
-  QUORATE_TRY(BundleContents contents, statement::parse_bundle(envelope.payload));
+  QUORATE_TRY(statement::BundleContents contents, statement::parse_bundle(envelope.payload));
   const std::uint64_t version = contents.version;
   Link link{envelope, std::move(contents), statement::bundle_hash(envelope.payload)};
   if (links_.empty()) return take_first(std::move(link));

@@ -8,13 +8,12 @@
 
 namespace quorate::ceremony {
 
-using ed25519::Point;
 using frost::Identifier;
 
 namespace {
 
 void write_dealt(layout::Writer& writer, const FrostDeal& deal) {
-  for (const Point& commitment : deal.commitments) writer.raw(commitment.bytes());
+  for (const ed25519::Point& commitment : deal.commitments) writer.raw(commitment.bytes());
   if (deal.proof) writer.raw(deal.proof->bytes());
   for (const dkg::Envelope& envelope : deal.envelopes) writer.raw(envelope);
 }
@@ -32,7 +31,7 @@ Result<FrostDeal> read_frost_deal(layout::Reader& reader, const Proposal& propos
   dkg::Commitments commitments;
   for (std::size_t k = 0; k < count; ++k) {
     QUORATE_TRY(const ByteView bytes, reader.raw(32, "commitment"));
-    QUORATE_TRY(const Point commitment, parse_known_point_vartime(bytes));
+    QUORATE_TRY(const ed25519::Point commitment, parse_known_point_vartime(bytes));
     commitments.push_back(commitment);
   }
   std::optional<dkg::Proof> proof;

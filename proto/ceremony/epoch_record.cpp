@@ -14,7 +14,6 @@
 namespace quorate::ceremony {
 
 using ed25519::Point;
-using frost::Identifier;
 
 namespace {
 
@@ -24,7 +23,7 @@ Status read_members(layout::Reader& reader, EpochRecord& record) {
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const std::uint16_t number, reader.u16("index"));
     QUORATE_TRY(const ByteView key, reader.raw(32, "identity"));
-    QUORATE_TRY(const Identifier index, Identifier::make(number));
+    QUORATE_TRY(const frost::Identifier index, frost::Identifier::make(number));
     QUORATE_TRY(const Point identity, parse_known_point_vartime(key));
     const bool ascending =
         record.members.members.empty() || record.members.members.back().index < index;

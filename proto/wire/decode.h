@@ -30,6 +30,7 @@ Bytes encode(const google::protobuf::Message& message);
 
 // `bytes` fields, both ways.
 inline ByteView view(const std::string& field) { return bytes_of(field); }
+inline Bytes copied(const std::string& field) { return Bytes(field.begin(), field.end()); }
 inline std::string field(ByteView bytes) { return std::string(text_of(bytes)); }
 
 }  // namespace quorate::wire

@@ -13,7 +13,6 @@ class HostClock {
  public:
   // wall = true + offset + drift·t + steps. Monotonic time never goes back, and does not count
   // pauses of the machine.
-  void set_offset_ms(std::int64_t offset) { offset_ms_ = offset; }
   void set_drift_ppm(std::int64_t drift) { drift_ppm_ = drift; }
   void jump_ms(std::int64_t by) { offset_ms_ += by; }
   void pause(Time time) { paused_ += time; }

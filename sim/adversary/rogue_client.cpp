@@ -118,8 +118,6 @@ void RogueClient::answer(Link& link, const wire::v1::Answer& message) {
     ++counts_.partials;
   } else if (message.has_refused()) {
     ++counts_.refusals;
-  } else {
-    ++counts_.other_answers;
   }
   const auto question = link.questions.find(message.id());
   if (question == link.questions.end()) return;

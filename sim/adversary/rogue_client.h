@@ -57,7 +57,6 @@ class RogueClient final : public End {
     std::uint64_t asks = 0;
     std::uint64_t partials = 0;
     std::uint64_t refusals = 0;
-    std::uint64_t other_answers = 0;
     std::uint64_t closed = 0;  // connections, by the other side
   };
   const Counts& counts() const { return counts_; }

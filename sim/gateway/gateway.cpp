@@ -11,7 +11,6 @@ namespace {
 
 using attestation::Challenges;
 using attestation::HeldKey;
-using attestation::KnownBundles;
 
 constexpr std::uint64_t day_s = 86'400;
 constexpr std::uint64_t long_enough_s = 400 * day_s;  // for every run
@@ -111,7 +110,7 @@ Gateway::Gateway(Seed seed, std::uint64_t begin_s)
   context_.action = described_.action;
   context_.held_keys =
       std::set<HeldKey>{{statement::AccessPayload::Confirmation::ssh, described_.held_ssh_key}};
-  KnownBundles bundles{described_.bundles.begin()->first, {}, begin_s + long_enough_s};
+  attestation::KnownBundles bundles{described_.bundles.begin()->first, {}, begin_s + long_enough_s};
   for (const auto& [version, hash] : described_.bundles) {
     bundles.hashes[version] = from_hex_exactly<32>(hash).value();
   }

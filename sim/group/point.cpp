@@ -10,14 +10,12 @@
 
 namespace quorate::ed25519 {
 
-using sim::Residue;
-
 Result<Point> Point::parse(ByteView encoded) {
   if (encoded.size() != 32) return fail(Code::malformed, "a point has 32 bytes");
   Point point;
   std::copy(encoded.begin(), encoded.end(), point.bytes_.begin());
   if (QUORATE_PLANTED(identity_point) && point.bytes_ == ByteArray<32>{}) return point;
-  const std::optional<Residue> value = Residue::parse(point.bytes_);
+  const std::optional<sim::Residue> value = sim::Residue::parse(point.bytes_);
   if (!value || value->is_zero()) {
     return fail(Code::malformed, "not a point of the transparent group");
   }

@@ -7,9 +7,7 @@
 namespace quorate::sim {
 
 using ed25519::Point;
-using ed25519::PublicSum;
 using ed25519::Scalar;
-using ed25519::SecretScalar;
 using frost::Commitment;
 
 namespace {
@@ -19,8 +17,8 @@ bool bit(const Scalar& number, std::size_t at) {
 }
 
 frost::Commitment drawn(frost::Identifier signer, Entropy& entropy) {
-  const Point hiding = Point::base_times(SecretScalar::draw(entropy));
-  const Point binding = Point::base_times(SecretScalar::draw(entropy));
+  const Point hiding = Point::base_times(ed25519::SecretScalar::draw(entropy));
+  const Point binding = Point::base_times(ed25519::SecretScalar::draw(entropy));
   return {signer, hiding, binding};
 }
 
@@ -41,7 +39,7 @@ Result<Choice> choose(const frost::Quorum& quorum, const std::vector<StolenShare
               frost::Package::make(quorum, session.message, std::move(chosen)));
   const frost::BindingFactors factors = binding(package);
   QUORATE_TRY(const Point commitment, frost::group_commitment(package, factors));
-  PublicSum honest;
+  ed25519::PublicSum honest;
   for (const Commitment& nonces : session.honest) {
     honest.add(nonces.hiding).add_product(factors.at(nonces.signer), nonces.binding);
   }
@@ -86,7 +84,7 @@ Result<Ros> Ros::plan(const frost::Quorum& quorum, const std::vector<StolenShare
 
   std::vector<std::pair<Choice, Choice>> choices;
   std::vector<Scalar> weights;
-  PublicSum sum;
+  ed25519::PublicSum sum;
   Scalar answered;  // the sum of weight times challenge, if the first choice is taken everywhere
   Scalar power = Scalar::of(1);
   for (std::size_t i = 0; i < needed; ++i) {

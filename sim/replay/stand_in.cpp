@@ -10,9 +10,7 @@ namespace quorate::sim::replay {
 
 using ceremony::EpochRecord;
 using ed25519::Point;
-using ed25519::PublicSum;
 using ed25519::Scalar;
-using ed25519::SecretScalar;
 
 Result<Bytes> StandInToken::wrap(const custody::KeyId& /*key*/, const custody::DataKey& data_key,
                                  ByteView /*aad*/, Entropy& /*entropy*/) {
@@ -43,7 +41,7 @@ Result<Point> fitting_coefficient(const EpochRecord& record, frost::Identifier p
                                   const Point& share) {
   const Scalar i = Scalar::of(place.number());
   const Scalar minus = Scalar() - i.inverted();
-  PublicSum sum;
+  ed25519::PublicSum sum;
   sum.add_product(i.inverted(), share).add_product(minus, record.commitments().front());
   Scalar power = i;
   for (std::size_t k = 2; k < record.commitments().size(); ++k) {
@@ -87,7 +85,7 @@ Result<store::RootRow> stand_in_root(ByteView record, const Point& recorded, con
   }
   self->identity = own;
   if (is_rsa) return stand_in_rsa_root(changed, self->index, token, entropy);
-  const SecretScalar share = SecretScalar::draw(entropy);
+  const ed25519::SecretScalar share = ed25519::SecretScalar::draw(entropy);
   const Point public_share = Point::base_times(share);
   QUORATE_TRY(changed.commitments()[1], fitting_coefficient(changed, self->index, public_share));
 

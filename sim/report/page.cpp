@@ -13,7 +13,6 @@ namespace {
 
 using availability::AvailabilityReport;
 using availability::ChoiceReport;
-using availability::Cut;
 using availability::said;
 using availability::said_figure;
 using availability::said_hours;
@@ -198,7 +197,7 @@ std::string stops(const ChoiceReport& own) {
       "minutes.",
       {"Together", "Failures", "Minutes a year"});
   for (std::size_t i = 0; i < std::min(own.cuts.size(), most_cuts); ++i) {
-    const Cut& cut = own.cuts[i];
+    const availability::Cut& cut = own.cuts[i];
     grid.add({cut.text, std::to_string(cut.names.size()), said_figure(cut.minutes_per_year)});
   }
   made += grid.text();

@@ -10,8 +10,6 @@ namespace quorate::sim::report {
 namespace {
 
 using availability::ChoiceReport;
-using availability::Share;
-using availability::Step;
 
 constexpr double width = 720;
 constexpr double left = 96;  // room for labels, which a phone shows larger
@@ -85,7 +83,7 @@ std::string timeline(const ChoiceReport& choice) {
   std::string path;
   std::string outages;
   for (std::size_t i = 0; i < choice.worst_year.size(); ++i) {
-    const Step& one = choice.worst_year[i];
+    const availability::Step& one = choice.worst_year[i];
     const double end =
         i + 1 < choice.worst_year.size() ? choice.worst_year[i + 1].day : days_a_year;
     path += (i == 0 ? "M" : "L") + at(x(one.day)) + " " + at(y(one.able)) + "L" + at(x(end)) + " " +
@@ -110,7 +108,7 @@ std::string latencies(const std::vector<ChoiceReport>& choices) {
   double least = 1e9;
   double most = 1;
   for (const ChoiceReport& choice : choices) {
-    for (const Share& share : choice.latencies) {
+    for (const availability::Share& share : choice.latencies) {
       least = std::min(least, std::max(share.at, 0.1));
       if (share.below < 1 - std::pow(10, -rarest)) most = std::max(most, share.at);
     }
@@ -150,7 +148,7 @@ std::string latencies(const std::vector<ChoiceReport>& choices) {
     if (choices[i].latencies.empty()) continue;
     std::string path = "M" + at(x(choices[i].latencies.front().at)) + " " + at(y(1));
     double before = 1;
-    for (const Share& share : choices[i].latencies) {
+    for (const availability::Share& share : choices[i].latencies) {
       path += "L" + at(x(share.at)) + " " + at(y(before));
       before = 1 - share.below;
       path += "L" + at(x(share.at)) + " " + at(y(before));

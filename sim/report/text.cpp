@@ -14,7 +14,6 @@ namespace {
 
 using availability::AvailabilityReport;
 using availability::ChoiceReport;
-using availability::Cut;
 using availability::said;
 using availability::said_figure;
 using availability::said_hours;
@@ -91,7 +90,7 @@ std::string stops(const ChoiceReport& own) {
   if (own.cuts.empty()) return "  nothing in this file\n";
   Table table({"together", "failures", "min/year"});
   for (std::size_t i = 0; i < std::min(own.cuts.size(), most_cuts); ++i) {
-    const Cut& cut = own.cuts[i];
+    const availability::Cut& cut = own.cuts[i];
     table.add({cut.text, std::to_string(cut.names.size()), said_figure(cut.minutes_per_year)});
   }
   std::string text = table.text();

@@ -11,7 +11,6 @@
 namespace quorate::sim {
 namespace {
 
-using settings::Item;
 using settings::Section;
 
 constexpr std::int64_t most_nodes = 64;
@@ -53,9 +52,9 @@ Result<std::optional<Names>> read_names(Section& from, std::string_view key,
                                         const std::function<bool(std::string_view)>& is_one,
                                         std::string_view expected) {
   if (!from.has(key)) return std::optional<Names>();
-  QUORATE_TRY(const std::vector<Item> items, from.items(key));
+  QUORATE_TRY(const std::vector<settings::Item> items, from.items(key));
   Names names;
-  for (const Item& item : items) {
+  for (const settings::Item& item : items) {
     if (!is_one(item.text)) return from.expected(key, item, expected);
     names.push_back(item.text);
   }

@@ -7,7 +7,6 @@
 namespace quorate::cli {
 namespace {
 
-using status::MemberStatus;
 using status::NodeStatus;
 using status::RootStatus;
 using status::StatusReport;
@@ -136,7 +135,7 @@ std::string format_roots(const std::vector<RootStatus>& roots, std::uint64_t now
            std::to_string(root.record.members.threshold) + " of " +
            std::to_string(root.members.size()) + ", " + std::to_string(root.usable()) +
            " usable: " + format_failures(root) + "\n";
-    for (const MemberStatus& member : root.members) {
+    for (const status::MemberStatus& member : root.members) {
       if (member.is_usable || !root.life.is_in_use()) continue;
       out += "    not " + member.name + ": " + member.problem + "\n";
     }
@@ -171,7 +170,7 @@ Json json_of(const home::Roster& roster, const StatusReport& report) {
   Json roots = Json::array();
   for (const RootStatus& root : report.roots) {
     Json members = Json::array();
-    for (const MemberStatus& member : root.members) {
+    for (const status::MemberStatus& member : root.members) {
       members.push_back(
           {{"name", member.name}, {"usable", member.is_usable}, {"trouble", member.problem}});
     }

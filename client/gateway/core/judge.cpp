@@ -14,7 +14,6 @@ using attestation::Decision;
 using attestation::HeldKey;
 using attestation::NotDemanded;
 using attestation::Reason;
-using attestation::Revocations;
 
 // What everything in one question is judged by.
 struct Judge::Moment {
@@ -22,7 +21,7 @@ struct Judge::Moment {
   std::uint64_t now_s;
   std::string challenge;  // the open one that the question came with; empty: none
 
-  const Revocations* revocations() const {
+  const attestation::Revocations* revocations() const {
     return trust_state.revocations ? &*trust_state.revocations : nullptr;
   }
 };

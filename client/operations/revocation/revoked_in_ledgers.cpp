@@ -9,14 +9,13 @@
 namespace quorate::operations {
 
 using trust::Certificates;
-using trust::KnownPeople;
 using trust::Revocable;
 
 namespace {
 
 // The names that the node has not erased.
 Certificates::Known known_of(const record::Verdict& verdict, const audit::Texts& texts,
-                             const std::string& node, KnownPeople& people) {
+                             const std::string& node, trust::KnownPeople& people) {
   Certificates::Known known{
       {}, true, texts.find(verdict.request_id), texts.find(verdict.profile), node};
   for (const record::SeenEvidence& evidence : verdict.evidence) {
@@ -74,7 +73,7 @@ CommandResult<InLedgers> look_up_in_ledgers(Client& client, const std::vector<Re
       if (const auto* people = std::get_if<record::People>(&read.record.body)) {
         for (const record::Hash& veil : {people->before, people->now}) {
           const Bytes* const policy = texts.find(veil);
-          if (policy != nullptr) found.people.see_policy(*policy, KnownPeople::Age::former);
+          if (policy != nullptr) found.people.see_policy(*policy, trust::KnownPeople::Age::former);
         }
         newest_policy = texts.find(people->now);
       }

@@ -9,7 +9,6 @@ namespace quorate::operations {
 namespace {
 
 using attestation::Envelope;
-using attestation::TrustChain;
 using driver::NodeHolding;
 using home::HeldTrust;
 
@@ -83,7 +82,7 @@ CommandResult<Done> bring_bundles(Client& client, const HeldTrust& held) {
   QUORATE_TRY(const std::vector<NodeHolding> answers, ask_for_bundle(client, 0));
   for (const NodeHolding& answer : answers) {
     if (!answer.holding) continue;
-    for (const TrustChain::Link& link : held.chain()->links()) {
+    for (const attestation::TrustChain::Link& link : held.chain()->links()) {
       if (link.contents.version <= answer.holding->newest) continue;
       const auto taken =
           driver::publish(*quorum, {answer.node}, link.envelope, client.options().timeout());
@@ -215,7 +214,7 @@ CommandResult<Done> write_copy(const HeldTrust& held, const std::optional<Path>&
   if (!to) return Done{};
   const home::TrustFolder target(*to);
   if (held.chain()) {
-    for (const TrustChain::Link& link : held.chain()->links()) {
+    for (const attestation::TrustChain::Link& link : held.chain()->links()) {
       QUORATE_CHECK(target.write_bundle(link.contents.version, link.envelope));
     }
   }

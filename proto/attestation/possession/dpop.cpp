@@ -158,7 +158,7 @@ std::optional<std::string> normalised(std::string_view url) {
   if (scheme_end == url.npos || url.find('@') < url.find('/', scheme_end + 3)) return std::nullopt;
   const std::size_t path = std::min(url.find('/', scheme_end + 3), url.size());
   std::string out(url.substr(0, path));
-  std::transform(out.begin(), out.end(), out.begin(), lower);
+  std::transform(out.begin(), out.end(), out.begin(), lower_case);
   const std::string_view port = out.starts_with("https:") ? ":443" : ":80";
   if (out.ends_with(port)) out.resize(out.size() - port.size());
   if (out.ends_with(':')) out.pop_back();
