@@ -1,7 +1,5 @@
 #include "client/agent/agent.h"
 
-#include <algorithm>
-
 namespace quorate::agent {
 
 ssh::PublicKey Settings::subject_key() const {

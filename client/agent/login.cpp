@@ -1,7 +1,5 @@
 #include "client/agent/login.h"
 
-#include <algorithm>
-
 namespace quorate::agent {
 namespace {
 

@@ -1,7 +1,5 @@
 #include "client/agent/params.h"
 
-#include <algorithm>
-
 #include "proto/ssh/ssh_buffer.h"
 #include "proto/ssh/sshsig.h"
 

@@ -1,9 +1,6 @@
 #include "client/attest/discovery.h"
 
-#include <algorithm>
-
 #include "client/driver/updating_roots.h"
-#include "proto/statement/statement.h"
 
 namespace quorate::attest {
 

@@ -1,7 +1,5 @@
 #include "client/attest/tally.h"
 
-#include <utility>
-
 namespace quorate::attest {
 
 using Kind = RootOutcome::Kind;

@@ -1,7 +1,5 @@
 #include "client/audit/approvals.h"
 
-#include <algorithm>
-
 namespace quorate::audit {
 
 std::vector<EpochCount> count_approvals(const Epochs& epochs,

@@ -1,7 +1,5 @@
 #include "client/audit/cosigning.h"
 
-#include "proto/record/merkle.h"
-
 namespace quorate::audit {
 namespace {
 

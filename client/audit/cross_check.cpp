@@ -1,9 +1,5 @@
 #include "client/audit/cross_check.h"
 
-#include <algorithm>
-#include <map>
-#include <set>
-#include <span>
 #include <tuple>
 
 #include "client/audit/approvals.h"

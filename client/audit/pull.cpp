@@ -1,8 +1,5 @@
 #include "client/audit/pull.h"
 
-#include <algorithm>
-#include <utility>
-
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 #include "proto/record/record.h"

@@ -1,7 +1,5 @@
 #include "client/ceremony_leader/holder.h"
 
-#include <algorithm>
-
 #include "crypto/base/plant.h"
 
 namespace quorate::ceremony_leader {

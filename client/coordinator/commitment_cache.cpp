@@ -1,7 +1,5 @@
 #include "client/coordinator/commitment_cache.h"
 
-#include <algorithm>
-
 #include "crypto/base/probe.h"
 #include "proto/signing/limits.h"
 

@@ -1,7 +1,5 @@
 #include "client/coordinator/latency.h"
 
-#include <algorithm>
-
 namespace quorate::coordinator {
 
 void Latencies::record(const ed25519::Point& node, std::uint64_t latency_ms) {

@@ -1,7 +1,5 @@
 #include "client/coordinator/report.h"
 
-#include <algorithm>
-
 #include "client/coordinator/reason.h"
 
 namespace quorate::coordinator {

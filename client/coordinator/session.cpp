@@ -1,9 +1,6 @@
 // The sessions of one request, and what their answers lead to.
 
-#include <algorithm>
-
 #include "client/coordinator/coordinator.h"
-#include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 #include "proto/signing/session.h"

@@ -4,7 +4,6 @@
 #include <sys/file.h>
 #include <unistd.h>
 #include <cerrno>
-#include <utility>
 
 #include "client/dev/process.h"
 

@@ -1,7 +1,5 @@
 #include "client/dev/node_file.h"
 
-#include <algorithm>
-
 #include "crypto/base/hex.h"
 
 namespace quorate::dev {

@@ -16,8 +16,6 @@
 #include <ctime>
 #include <fstream>
 #include <sstream>
-#include <string_view>
-#include <utility>
 
 #include "platform/text/joined.h"
 

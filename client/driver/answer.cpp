@@ -1,7 +1,5 @@
 #include "client/driver/answer.h"
 
-#include <algorithm>
-
 #include "crypto/base/printable.h"
 #include "proto/wire/ceremony.h"
 #include "proto/wire/convert.h"

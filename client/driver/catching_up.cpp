@@ -1,7 +1,5 @@
 #include "client/driver/catching_up.h"
 
-#include <algorithm>
-
 #include "client/driver/answer.h"
 #include "proto/wire/ceremony.h"
 

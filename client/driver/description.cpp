@@ -1,7 +1,5 @@
 #include "client/driver/description.h"
 
-#include <algorithm>
-
 #include "client/driver/answer.h"
 #include "crypto/base/printable.h"
 #include "proto/wire/ceremony.h"

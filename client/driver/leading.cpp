@@ -1,8 +1,5 @@
 #include "client/driver/leading.h"
 
-#include <map>
-#include <optional>
-
 #include "client/driver/answer.h"
 #include "client/driver/timer.h"
 

@@ -1,8 +1,6 @@
 #include "client/driver/link.h"
 
 #include <sodium/randombytes.h>
-#include <algorithm>
-#include <utility>
 
 namespace quorate::driver {
 namespace {

@@ -1,7 +1,5 @@
 #include "client/driver/signing.h"
 
-#include <algorithm>
-
 #include "client/driver/answer.h"
 #include "client/driver/catching_up.h"
 

@@ -1,7 +1,5 @@
 #include "client/driver/updating_roots.h"
 
-#include <algorithm>
-
 namespace quorate::driver {
 namespace {
 

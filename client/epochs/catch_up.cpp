@@ -1,8 +1,5 @@
 #include "client/epochs/catch_up.h"
 
-#include <algorithm>
-#include <utility>
-
 #include "proto/ceremony/limits.h"
 
 namespace quorate::epochs {

@@ -1,7 +1,5 @@
 #include "client/epochs/chain.h"
 
-#include <algorithm>
-
 namespace quorate::epochs {
 
 bool has_threshold(const EpochRecord& record, const std::set<Point>& nodes) {

@@ -1,8 +1,5 @@
 #include "client/epochs/follower.h"
 
-#include <algorithm>
-#include <utility>
-
 namespace quorate::epochs {
 
 using coordinator::AnyCoordinator;

@@ -1,7 +1,6 @@
 #include "client/home/blames.h"
 
 #include <sodium.h>
-#include <algorithm>
 #include <system_error>
 
 #include "client/home/file.h"

@@ -9,8 +9,6 @@
 
 #include <sodium.h>
 
-#include "crypto/base/secret_bytes.h"
-
 namespace quorate::home {
 
 namespace {

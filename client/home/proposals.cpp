@@ -1,7 +1,5 @@
 #include "client/home/proposals.h"
 
-#include <algorithm>
-
 #include "client/home/file.h"
 #include "crypto/base/hex.h"
 

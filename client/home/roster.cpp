@@ -1,7 +1,5 @@
 #include "client/home/roster.h"
 
-#include <algorithm>
-
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/settings/settings.h"

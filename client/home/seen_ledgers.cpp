@@ -1,6 +1,5 @@
 #include "client/home/seen_ledgers.h"
 
-#include <optional>
 #include <system_error>
 
 #include "client/home/file.h"

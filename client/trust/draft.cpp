@@ -1,7 +1,5 @@
 #include "client/trust/draft.h"
 
-#include <algorithm>
-
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"

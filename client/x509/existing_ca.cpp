@@ -1,6 +1,5 @@
 #include "client/x509/existing_ca.h"
 
-#include <algorithm>
 #include <ctime>
 #include <set>
 

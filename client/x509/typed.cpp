@@ -1,7 +1,6 @@
 #include "client/x509/typed.h"
 
 #include <idn2.h>
-#include <algorithm>
 
 #include "client/x509/openssl_values.h"
 #include "crypto/base/hex.h"

@@ -1,7 +1,5 @@
 #include "node/ceremony/consent.h"
 
-#include <set>
-
 #include "proto/ceremony/format.h"
 #include "proto/ssh/sshsig.h"
 

@@ -2,7 +2,6 @@
 
 #include <sodium.h>
 
-#include "proto/layout/labelled.h"
 #include "proto/layout/writer.h"
 #include "proto/record/record.h"
 

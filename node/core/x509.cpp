@@ -1,7 +1,5 @@
 // What a node keeps of X.509: its roots' own certificates, and when those of servers end.
 
-#include <algorithm>
-
 #include "node/core/judge.h"
 #include "node/store/server_certificates.h"
 #include "proto/statement/x509.h"

@@ -1,6 +1,5 @@
 #include "node/journal/journal.h"
 
-#include <algorithm>
 #include <ctime>
 
 #include "crypto/base/plant.h"

@@ -1,7 +1,5 @@
 #include "node/ledger/erasure.h"
 
-#include <algorithm>
-
 #include "node/ledger/veils.h"
 
 namespace quorate::ledger {

@@ -1,6 +1,5 @@
 #include "node/ledger/ledger.h"
 
-#include <algorithm>
 #include <set>
 
 #include "crypto/base/hex.h"

@@ -1,7 +1,5 @@
 #include "node/policy/profile.h"
 
-#include <algorithm>
-
 #include <nlohmann/json.hpp>
 
 #include "node/policy/rules.h"

@@ -1,8 +1,5 @@
 #include "node/policy/rules.h"
 
-#include <algorithm>
-#include <set>
-
 #include "node/policy/pattern.h"
 #include "proto/oidc/claim_checks.h"
 

@@ -1,7 +1,6 @@
 #include "node/program/rsa_signer.h"
 
 #include <spdlog/spdlog.h>
-#include <algorithm>
 
 #include "node/codec/codec.h"
 #include "node/custody/pkcs11/config.h"

@@ -1,6 +1,5 @@
 #include "node/program/waiting_folder.h"
 
-#include <algorithm>
 #include <sstream>
 
 #include "crypto/base/hex.h"

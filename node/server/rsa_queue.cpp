@@ -2,7 +2,6 @@
 
 #include <sys/resource.h>
 #include <boost/asio/post.hpp>
-#include <utility>
 
 #include "node/refusal/refusal.h"
 #include "node/server/refusal.h"

@@ -1,8 +1,6 @@
 #include "node/server/server.h"
 
-#include <algorithm>
 #include <boost/asio/post.hpp>
-#include <utility>
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"

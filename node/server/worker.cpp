@@ -1,7 +1,5 @@
 #include "node/server/worker.h"
 
-#include <algorithm>
-
 #include "crypto/base/invariant.h"
 #include "node/server/refusal.h"
 

@@ -1,7 +1,5 @@
 #include "node/store/newest_verdicts.h"
 
-#include <algorithm>
-
 namespace quorate::store {
 
 Result<std::vector<Bytes>> newest_verdicts(Store& store, std::size_t most) {

@@ -1,7 +1,6 @@
 #include "platform/command_line/completion.h"
 
 #include <algorithm>
-#include <string_view>
 
 namespace quorate::command_line {
 namespace {

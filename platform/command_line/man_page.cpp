@@ -2,7 +2,6 @@
 
 #include <cctype>
 #include <sstream>
-#include <string_view>
 
 #include "platform/text/joined.h"
 

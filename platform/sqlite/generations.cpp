@@ -1,7 +1,6 @@
 #include "platform/sqlite/generations.h"
 
 #include <algorithm>
-#include <string>
 
 #include "platform/text/whole_number.h"
 

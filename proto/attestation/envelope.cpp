@@ -1,7 +1,5 @@
 #include "proto/attestation/envelope.h"
 
-#include <algorithm>
-
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/invariant.h"

@@ -1,7 +1,5 @@
 #include "proto/attestation/held_lists.h"
 
-#include <algorithm>
-
 namespace quorate::attestation {
 
 HeldLists::HeldLists(statement::TrustRoot root, std::string list)

@@ -1,8 +1,5 @@
 #include "proto/attestation/lint.h"
 
-#include <algorithm>
-#include <map>
-
 namespace quorate::attestation {
 namespace {
 

@@ -1,7 +1,5 @@
 #include "proto/attestation/policy.h"
 
-#include <algorithm>
-
 #include <sodium.h>
 
 #include "crypto/base/hex.h"

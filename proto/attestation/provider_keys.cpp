@@ -1,7 +1,6 @@
 #include "proto/attestation/provider_keys.h"
 
 #include "proto/oidc/claim_checks.h"
-#include "proto/oidc/token.h"
 
 namespace quorate::attestation {
 

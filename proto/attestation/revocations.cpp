@@ -1,6 +1,5 @@
 #include "proto/attestation/revocations.h"
 
-#include <algorithm>
 #include <limits>
 
 namespace quorate::attestation {

@@ -1,8 +1,5 @@
 #include "proto/attestation/verify.h"
 
-#include <algorithm>
-#include <optional>
-
 #include "crypto/base/hex.h"
 
 namespace quorate::attestation {

@@ -1,7 +1,5 @@
 #include "proto/ceremony/blame.h"
 
-#include <algorithm>
-
 #include "proto/ceremony/rsa_dealing.h"
 
 namespace quorate::ceremony {

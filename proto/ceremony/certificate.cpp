@@ -2,8 +2,6 @@
 
 #include "proto/ceremony/administrators.h"
 #include "proto/ceremony/limits.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
 
 namespace quorate::ceremony {
 namespace {

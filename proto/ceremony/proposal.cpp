@@ -1,6 +1,5 @@
 #include "proto/ceremony/proposal.h"
 
-#include <algorithm>
 #include <set>
 
 #include "proto/ceremony/epoch_record.h"

@@ -1,6 +1,5 @@
 #include "proto/ceremony/retirement.h"
 
-#include "crypto/base/invariant.h"
 #include "proto/ceremony/limits.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/sha256.h"

@@ -1,8 +1,5 @@
 #include "proto/ceremony/transcript.h"
 
-#include <algorithm>
-
-#include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "proto/ceremony/planted.h"
 

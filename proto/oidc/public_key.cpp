@@ -1,7 +1,6 @@
 #include "proto/oidc/public_key.h"
 
 #include <algorithm>
-#include <array>
 #include <bit>
 
 #include <cjose/cjose.h>

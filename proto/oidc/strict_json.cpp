@@ -1,7 +1,6 @@
 #include "proto/oidc/strict_json.h"
 
 #include <set>
-#include <vector>
 
 #include <nlohmann/json.hpp>
 

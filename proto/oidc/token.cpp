@@ -1,7 +1,6 @@
 #include "proto/oidc/token.h"
 
 #include <algorithm>
-#include <array>
 
 #include <nlohmann/json.hpp>
 

@@ -2,9 +2,6 @@
 
 #include <sodium.h>
 
-#include <algorithm>
-#include <optional>
-
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "platform/text/whole_number.h"

@@ -2,8 +2,6 @@
 
 #include <sodium.h>
 
-#include <algorithm>
-
 #include "crypto/base/invariant.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"

@@ -1,6 +1,5 @@
 #include "proto/release/nix.h"
 
-#include <algorithm>
 #include <map>
 #include <set>
 

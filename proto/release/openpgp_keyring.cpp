@@ -1,7 +1,5 @@
 #include "proto/release/openpgp_keyring.h"
 
-#include <algorithm>
-
 #include "proto/release/openpgp_armour.h"
 
 namespace quorate::openpgp {

@@ -1,7 +1,6 @@
 #include "proto/ssh/network.h"
 
 #include <algorithm>
-#include <array>
 #include <bit>
 
 #include <arpa/inet.h>

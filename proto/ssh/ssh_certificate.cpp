@@ -1,8 +1,5 @@
 #include "proto/ssh/ssh_certificate.h"
 
-#include <algorithm>
-#include <array>
-
 #include <sodium.h>
 
 #include "crypto/base/invariant.h"

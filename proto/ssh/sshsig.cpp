@@ -1,7 +1,5 @@
 #include "proto/ssh/sshsig.h"
 
-#include <optional>
-
 #include <sodium.h>
 
 #include "crypto/base/invariant.h"

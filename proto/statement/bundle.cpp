@@ -1,8 +1,5 @@
 #include "proto/statement/bundle.h"
 
-#include <algorithm>
-#include <set>
-
 #include <sodium.h>
 
 #include <nlohmann/json.hpp>

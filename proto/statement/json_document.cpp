@@ -1,7 +1,6 @@
 #include "proto/statement/json_document.h"
 
 #include <algorithm>
-#include <string>
 #include <vector>
 
 namespace quorate::statement {

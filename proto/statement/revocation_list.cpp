@@ -1,6 +1,5 @@
 #include "proto/statement/revocation_list.h"
 
-#include <algorithm>
 #include <tuple>
 
 #include <nlohmann/json.hpp>

@@ -1,7 +1,5 @@
 #include "proto/status/life.h"
 
-#include <algorithm>
-#include <map>
 #include <set>
 
 #include "platform/text/joined.h"

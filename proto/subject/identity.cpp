@@ -1,7 +1,5 @@
 #include "proto/subject/identity.h"
 
-#include <algorithm>
-
 #include "crypto/base/printable.h"
 #include "platform/text/lower_case.h"
 

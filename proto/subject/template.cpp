@@ -1,8 +1,5 @@
 #include "proto/subject/template.h"
 
-#include <algorithm>
-#include <array>
-
 namespace quorate::subject {
 namespace {
 

@@ -1,7 +1,5 @@
 #include "proto/wire/convert.h"
 
-#include <algorithm>
-
 #include "proto/wire/decode.h"
 
 namespace quorate::wire {

@@ -1,7 +1,5 @@
 #include "proto/wire/frame.h"
 
-#include <string>
-
 namespace quorate::wire {
 namespace {
 

@@ -2,8 +2,6 @@
 
 #include <google/protobuf/io/coded_stream.h>
 
-#include <string>
-
 #include "crypto/base/invariant.h"
 
 namespace quorate::wire {

@@ -1,7 +1,5 @@
 #include "proto/x509/name.h"
 
-#include <algorithm>
-
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "proto/ssh/network.h"

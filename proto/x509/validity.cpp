@@ -1,7 +1,5 @@
 #include "proto/x509/validity.h"
 
-#include <algorithm>
-
 #include "platform/text/calendar.h"
 #include "proto/ssh/der.h"
 

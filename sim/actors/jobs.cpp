@@ -1,11 +1,7 @@
 // What a client host does at a time: one signature, one ceremony. The cores decide; this carries.
 
-#include <algorithm>
-#include <utility>
-
 #include "client/driver/answer.h"
 #include "client/epochs/follower.h"
-#include "crypto/base/invariant.h"
 #include "sim/actors/client_host.h"
 
 namespace quorate::sim {

@@ -1,7 +1,5 @@
 #include "sim/adversary/liar.h"
 
-#include <algorithm>
-
 #include "sim/adversary/lines.h"
 
 namespace quorate::sim {

@@ -1,7 +1,6 @@
 #include "sim/availability/incidents.h"
 
 #include <algorithm>
-#include <optional>
 
 #include "platform/text/saved.h"
 #include "platform/text/whole_number.h"

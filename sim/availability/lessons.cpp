@@ -4,7 +4,6 @@
 #include <array>
 #include <cmath>
 #include <cstdio>
-#include <utility>
 
 #include "sim/availability/analytic.h"
 #include "sim/availability/quorum.h"

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <set>
-#include <utility>
 
 #include "client/coordinator/commitment_cache.h"
 #include "crypto/base/invariant.h"

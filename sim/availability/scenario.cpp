@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <set>
-#include <utility>
 
 #include "platform/settings/settings.h"
 #include "sim/availability/incidents.h"

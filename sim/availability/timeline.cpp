@@ -1,7 +1,6 @@
 #include "sim/availability/timeline.h"
 
 #include <algorithm>
-#include <array>
 
 #include "crypto/base/invariant.h"
 

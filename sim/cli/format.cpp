@@ -1,7 +1,5 @@
 #include "sim/cli/format.h"
 
-#include <algorithm>
-#include <array>
 #include <iomanip>
 #include <sstream>
 

@@ -1,9 +1,6 @@
 #include "sim/cli/story.h"
 
-#include <algorithm>
-#include <set>
 #include <sstream>
-#include <vector>
 
 #include "platform/text/joined.h"
 #include "sim/cli/format.h"

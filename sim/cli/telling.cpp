@@ -3,8 +3,6 @@
 #include <cctype>
 #include <cstdlib>
 #include <iostream>
-#include <map>
-#include <optional>
 
 #include <unistd.h>
 

@@ -1,7 +1,6 @@
 #include "sim/gateway/tricks.h"
 
 #include <algorithm>
-#include <array>
 
 #include "proto/statement/dsse.h"
 

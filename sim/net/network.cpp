@@ -1,7 +1,5 @@
 #include "sim/net/network.h"
 
-#include <algorithm>
-
 namespace quorate::sim {
 namespace {
 

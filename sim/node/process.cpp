@@ -1,7 +1,5 @@
 #include "sim/node/process.h"
 
-#include <span>
-
 namespace quorate::sim {
 
 Status NodeProcess::open(const custody::NonceLimits& limits) {

@@ -2,10 +2,6 @@
 
 #include "sim/operators/operators.h"
 
-#include <algorithm>
-
-#include "crypto/base/invariant.h"
-
 namespace quorate::sim {
 namespace {
 

@@ -1,7 +1,5 @@
 #include "sim/oracle/bounds.h"
 
-#include "proto/wire/frame.h"
-
 namespace quorate::sim {
 namespace {
 

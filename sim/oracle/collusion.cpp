@@ -1,7 +1,5 @@
 #include "sim/oracle/collusion.h"
 
-#include <algorithm>
-#include <optional>
 #include <tuple>
 
 #include "crypto/ed25519/public_arithmetic.h"

@@ -1,13 +1,7 @@
 #include "sim/oracle/secrecy.h"
 
-#include <algorithm>
-
-#include "proto/ceremony/message.h"
-#include "proto/ceremony/proposal.h"
-#include "proto/request/request.h"
 #include "proto/signing/session.h"
 #include "proto/statement/root_id.h"
-#include "proto/statement/statement.h"
 #include "proto/statement/to_be_signed.h"
 
 namespace quorate::sim {

@@ -1,7 +1,5 @@
 #include "sim/oracle/theatre.h"
 
-#include <algorithm>
-
 #include <sodium.h>
 
 namespace quorate::sim {

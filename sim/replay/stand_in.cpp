@@ -1,7 +1,5 @@
 #include "sim/replay/stand_in.h"
 
-#include <algorithm>
-
 #include "crypto/ed25519/public_arithmetic.h"
 #include "node/custody/places.h"
 #include "node/custody/rsa.h"

@@ -1,7 +1,5 @@
 #include "sim/run/chaos.h"
 
-#include <algorithm>
-
 #include "sim/oracle/promises.h"
 
 namespace quorate::sim {

@@ -1,8 +1,5 @@
 #include "sim/run/shrink.h"
 
-#include <algorithm>
-#include <set>
-
 #include "crypto/base/hex.h"
 #include "version.h"
 

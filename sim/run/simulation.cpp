@@ -1,8 +1,5 @@
 #include "sim/run/simulation.h"
 
-#include <memory>
-
-#include "crypto/base/plant.h"
 #include "sim/actors/setting.h"
 #include "sim/operators/operators.h"
 #include "sim/run/attackers.h"

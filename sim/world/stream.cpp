@@ -1,6 +1,5 @@
 #include "sim/world/stream.h"
 
-#include <array>
 #include <bit>
 #include <cstdlib>
 

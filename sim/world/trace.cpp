@@ -1,7 +1,5 @@
 #include "sim/world/trace.h"
 
-#include <array>
-
 namespace quorate::sim {
 
 Trace::Trace(Reader reader, Watcher watcher)

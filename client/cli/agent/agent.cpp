@@ -1,8 +1,6 @@
 #include "client/cli/agent/agent.h"
 
-#include <algorithm>
 #include <cstdlib>
-#include <map>
 
 #include "client/agent/driver/server.h"
 #include "client/cli/base/signing.h"

@@ -1,7 +1,5 @@
 #include "client/cli/audit/audit.h"
 
-#include <algorithm>
-
 #include "client/cli/audit/format_audit.h"
 #include "client/cli/status/blame.h"
 #include "client/operations/audit/find_records.h"

@@ -1,7 +1,5 @@
 #include "client/cli/base/arguments.h"
 
-#include <algorithm>
-
 #include <CLI/CLI.hpp>
 
 namespace quorate::cli {

@@ -1,7 +1,6 @@
 #include "client/cli/base/console.h"
 
 #include <unistd.h>
-#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>

@@ -1,6 +1,5 @@
 #include "client/cli/base/format_verdict.h"
 
-#include "crypto/base/code.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::cli {

@@ -1,7 +1,5 @@
 #include "client/cli/status/format_status.h"
 
-#include <algorithm>
-
 #include "crypto/base/hex.h"
 
 namespace quorate::cli {

@@ -1,8 +1,5 @@
 #include "client/gateway/config/config.h"
 
-#include <algorithm>
-#include <utility>
-
 #include "client/gateway/config/text.h"
 #include "crypto/base/hex.h"
 #include "platform/http/message.h"

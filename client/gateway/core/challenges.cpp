@@ -1,7 +1,5 @@
 #include "client/gateway/core/challenges.h"
 
-#include <algorithm>
-
 #include <sodium.h>
 
 #include "crypto/base/hex.h"

@@ -1,8 +1,5 @@
 #include "client/gateway/core/decision_log.h"
 
-#include <array>
-#include <utility>
-
 #include <nlohmann/json.hpp>
 
 namespace quorate::gateway {

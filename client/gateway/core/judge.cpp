@@ -1,8 +1,5 @@
 #include "client/gateway/core/judge.h"
 
-#include <set>
-#include <utility>
-
 #include <sodium.h>
 
 #include "client/gateway/core/ssh_login.h"

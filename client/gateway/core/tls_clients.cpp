@@ -1,7 +1,6 @@
 #include "client/gateway/core/tls_clients.h"
 
 #include <openssl/x509v3.h>
-#include <algorithm>
 
 #include "client/gateway/core/proofs.h"
 #include "crypto/base/printable.h"

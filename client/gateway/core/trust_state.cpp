@@ -1,6 +1,5 @@
 #include "client/gateway/core/trust_state.h"
 
-#include <algorithm>
 #include <limits>
 
 namespace quorate::gateway {

@@ -1,8 +1,5 @@
 #include "client/gateway/login/pages.h"
 
-#include <algorithm>
-#include <array>
-
 #include <sodium.h>
 
 #include "client/gateway/login/style.h"

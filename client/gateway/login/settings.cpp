@@ -1,8 +1,5 @@
 #include "client/gateway/login/settings.h"
 
-#include <algorithm>
-#include <set>
-
 #include "platform/text/lower_case.h"
 #include "proto/oidc/url.h"
 

@@ -1,8 +1,5 @@
 #include "client/gateway/memory/memory.h"
 
-#include <algorithm>
-#include <utility>
-
 #include "crypto/base/invariant.h"
 
 namespace quorate::gateway {

@@ -2,7 +2,6 @@
 
 #include <boost/asio/post.hpp>
 #include <future>
-#include <utility>
 
 #include "client/gateway/core/answer.h"
 

@@ -1,8 +1,5 @@
 #include "client/key_file/reader/recognise.h"
 
-#include <algorithm>
-#include <vector>
-
 #include "crypto/base/printable.h"
 #include "platform/text/saved.h"
 #include "proto/release/nix.h"

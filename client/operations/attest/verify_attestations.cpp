@@ -1,9 +1,5 @@
 #include "client/operations/attest/verify_attestations.h"
 
-#include <algorithm>
-#include <memory>
-
-#include "client/home/file.h"
 #include "proto/attestation/provider_keys.h"
 
 namespace quorate::operations {

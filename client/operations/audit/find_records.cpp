@@ -1,7 +1,5 @@
 #include "client/operations/audit/find_records.h"
 
-#include <algorithm>
-
 #include "client/driver/holdings.h"
 #include "client/operations/base/validity.h"
 #include "crypto/base/hex.h"

@@ -1,7 +1,5 @@
 #include "client/operations/audit/root_history.h"
 
-#include <algorithm>
-
 #include "client/driver/catching_up.h"
 
 namespace quorate::operations {

@@ -1,7 +1,5 @@
 #include "client/operations/base/client.h"
 
-#include <algorithm>
-
 #include "client/driver/updating_roots.h"
 #include "client/home/identity.h"
 #include "client/status/report.h"

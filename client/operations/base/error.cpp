@@ -1,7 +1,5 @@
 #include "client/operations/base/error.h"
 
-#include <utility>
-
 namespace quorate::operations {
 namespace {
 

@@ -1,10 +1,8 @@
 #include "client/operations/base/validity.h"
 
-#include <algorithm>
 #include <charconv>
 #include <chrono>
 #include <ctime>
-#include <string>
 
 #include "crypto/base/printable.h"
 #include "platform/text/whole_number.h"

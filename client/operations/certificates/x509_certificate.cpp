@@ -1,7 +1,5 @@
 #include "client/operations/certificates/x509_certificate.h"
 
-#include <algorithm>
-
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/x509/new_key.h"

@@ -1,7 +1,5 @@
 #include "client/operations/certificates/x509_root.h"
 
-#include <algorithm>
-
 #include "client/driver/holdings.h"
 #include "client/operations/base/validity.h"
 #include "proto/statement/describe.h"

@@ -1,7 +1,5 @@
 #include "client/operations/revocation/make_lists.h"
 
-#include <algorithm>
-
 #include "client/operations/trust/trust_sync.h"
 
 namespace quorate::operations {

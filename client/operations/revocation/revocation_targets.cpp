@@ -1,8 +1,5 @@
 #include "client/operations/revocation/revocation_targets.h"
 
-#include <algorithm>
-
-#include "client/home/file.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/nearest.h"

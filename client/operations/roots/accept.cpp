@@ -1,7 +1,5 @@
 #include "client/operations/roots/accept.h"
 
-#include <map>
-
 #include "client/home/proposals.h"
 #include "client/operations/roots/lead_ceremony.h"
 #include "crypto/base/hex.h"

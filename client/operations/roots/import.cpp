@@ -1,7 +1,5 @@
 #include "client/operations/roots/import.h"
 
-#include <algorithm>
-
 #include "client/ceremony_leader/holder.h"
 #include "client/home/proposals.h"
 #include "client/key_file/destroy.h"

@@ -1,6 +1,5 @@
 #include "client/operations/roots/lead_ceremony.h"
 
-#include <algorithm>
 #include <tuple>
 
 #include "client/home/proposals.h"

@@ -1,7 +1,5 @@
 #include "client/operations/roots/refresh.h"
 
-#include <algorithm>
-
 #include "crypto/base/system_entropy.h"
 #include "proto/ceremony/limits.h"
 

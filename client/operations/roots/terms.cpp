@@ -1,7 +1,5 @@
 #include "client/operations/roots/terms.h"
 
-#include <algorithm>
-
 #include "client/operations/base/validity.h"
 #include "client/x509/typed.h"
 

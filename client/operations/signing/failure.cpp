@@ -1,7 +1,5 @@
 #include "client/operations/signing/failure.h"
 
-#include <algorithm>
-
 #include "crypto/base/hex.h"
 
 namespace quorate::operations {

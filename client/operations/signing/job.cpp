@@ -1,7 +1,5 @@
 #include "client/operations/signing/job.h"
 
-#include <algorithm>
-
 namespace quorate::operations {
 namespace {
 

@@ -1,7 +1,5 @@
 #include "client/operations/signing/saved_request.h"
 
-#include <algorithm>
-
 #include "client/home/request_file.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/signing/token.h"

@@ -6,7 +6,6 @@
 
 #include <cerrno>
 #include <system_error>
-#include <vector>
 
 #include "client/operations/signing/token.h"
 #include "platform/open_file/open_file.h"

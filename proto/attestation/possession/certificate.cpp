@@ -1,9 +1,6 @@
 #include "proto/attestation/possession/certificate.h"
 
-#include <algorithm>
-#include <array>
 #include <memory>
-#include <optional>
 
 #include <openssl/x509.h>
 

@@ -1,7 +1,5 @@
 #include "proto/oidc/fetch/code_exchange.h"
 
-#include <chrono>
-
 #include <curl/curl.h>
 
 #include "crypto/base/invariant.h"

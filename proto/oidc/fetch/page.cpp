@@ -1,7 +1,5 @@
 #include "proto/oidc/fetch/page.h"
 
-#include <array>
-
 #include <curl/curl.h>
 
 #include "crypto/base/invariant.h"
