@@ -1,9 +1,9 @@
 // The sessions of one request, and what their answers lead to.
 
+#include "proto/signing/session.h"
 #include "client/coordinator/coordinator.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
-#include "proto/signing/session.h"
 
 namespace quorate::coordinator {
 

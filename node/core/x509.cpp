@@ -1,8 +1,8 @@
 // What a node keeps of X.509: its roots' own certificates, and when those of servers end.
 
+#include "proto/statement/x509.h"
 #include "node/core/judge.h"
 #include "node/store/server_certificates.h"
-#include "proto/statement/x509.h"
 #include "proto/x509/read.h"
 
 namespace quorate::node {
