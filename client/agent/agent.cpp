@@ -1,5 +1,7 @@
 #include "client/agent/agent.h"
 
+#include <algorithm>
+
 namespace quorate::agent {
 
 ssh::PublicKey Settings::subject_key() const {

@@ -1,5 +1,7 @@
 #include "client/agent/login.h"
 
+#include <algorithm>
+
 namespace quorate::agent {
 namespace {
 

@@ -1,5 +1,7 @@
 #include "client/agent/params.h"
 
+#include <algorithm>
+
 #include "proto/ssh/ssh_buffer.h"
 #include "proto/ssh/sshsig.h"
 

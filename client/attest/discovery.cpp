@@ -1,6 +1,9 @@
 #include "client/attest/discovery.h"
 
+#include <algorithm>
+
 #include "client/driver/updating_roots.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::attest {
 

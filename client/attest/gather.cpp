@@ -1,6 +1,10 @@
 #include "client/attest/gather.h"
 
+#include <algorithm>
+
 #include "client/attest/root_request.h"
+#include "client/driver/timer.h"
+#include "proto/statement/dsse.h"
 
 namespace quorate::attest {
 

@@ -1,5 +1,8 @@
 #include "client/attest/root_request.h"
 
+#include <algorithm>
+
+#include "proto/ssh/ssh_key.h"
 #include "proto/statement/to_be_signed.h"
 
 namespace quorate::attest {

@@ -1,5 +1,7 @@
 #include "client/attest/tally.h"
 
+#include <utility>
+
 namespace quorate::attest {
 
 using Kind = RootOutcome::Kind;

@@ -1,5 +1,7 @@
 #include "client/audit/approvals.h"
 
+#include <algorithm>
+
 namespace quorate::audit {
 
 std::vector<EpochCount> count_approvals(const Epochs& epochs,

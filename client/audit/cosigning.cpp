@@ -1,5 +1,7 @@
 #include "client/audit/cosigning.h"
 
+#include "proto/record/merkle.h"
+
 namespace quorate::audit {
 namespace {
 

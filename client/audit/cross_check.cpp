@@ -1,5 +1,9 @@
 #include "client/audit/cross_check.h"
 
+#include <algorithm>
+#include <map>
+#include <set>
+#include <span>
 #include <tuple>
 
 #include "client/audit/approvals.h"

@@ -1,5 +1,8 @@
 #include "client/audit/pull.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 #include "proto/record/record.h"

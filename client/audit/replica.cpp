@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "client/home/file.h"
 #include "crypto/base/hex.h"
 #include "platform/text/whole_number.h"
 #include "proto/layout/writer.h"

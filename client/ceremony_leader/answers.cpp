@@ -1,8 +1,13 @@
 // What members say, and what is made of each answer.
 
+#include <algorithm>
+#include <array>
+
 #include "client/ceremony_leader/leader.h"
 #include "client/coordinator/reason.h"
 #include "client/coordinator/waits.h"
+#include "crypto/base/invariant.h"
+#include "proto/ceremony/blame.h"
 
 namespace quorate::ceremony_leader {
 

@@ -1,5 +1,7 @@
 #include "client/ceremony_leader/holder.h"
 
+#include <algorithm>
+
 #include "crypto/base/plant.h"
 
 namespace quorate::ceremony_leader {

@@ -1,5 +1,8 @@
 #include "client/ceremony_leader/leader.h"
 
+#include <algorithm>
+
+#include "crypto/base/invariant.h"
 #include "proto/ceremony/rsa_dealing.h"
 
 namespace quorate::ceremony_leader {

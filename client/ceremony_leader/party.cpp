@@ -1,5 +1,7 @@
 #include "client/ceremony_leader/party.h"
 
+#include "crypto/base/invariant.h"
+
 namespace quorate::ceremony_leader {
 
 frost::Identifier free_index(const ceremony::Side& side, std::uint16_t after) {

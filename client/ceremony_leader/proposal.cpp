@@ -1,9 +1,11 @@
 #include "client/ceremony_leader/proposal.h"
 
+#include <algorithm>
 #include <set>
 
 #include "client/ceremony_leader/party.h"
 #include "proto/ceremony/limits.h"
+#include "proto/layout/reader.h"
 
 namespace quorate::ceremony_leader {
 

@@ -2,6 +2,7 @@
 
 #include "client/ceremony_leader/leader.h"
 #include "client/coordinator/reason.h"
+#include "crypto/base/invariant.h"
 
 namespace quorate::ceremony_leader {
 

@@ -1,5 +1,7 @@
 // A ceremony that is taken up again: what is made of the messages that its members have kept.
 
+#include <utility>
+
 #include "client/ceremony_leader/leader.h"
 
 namespace quorate::ceremony_leader {

@@ -1,5 +1,7 @@
 #include "client/coordinator/commitment_cache.h"
 
+#include <algorithm>
+
 #include "crypto/base/probe.h"
 #include "proto/signing/limits.h"
 

@@ -1,6 +1,9 @@
 #include "client/coordinator/coordinator.h"
 
+#include <algorithm>
+
 #include "client/coordinator/reason.h"
+#include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 #include "proto/signing/limits.h"

@@ -1,5 +1,7 @@
 #include "client/coordinator/latency.h"
 
+#include <algorithm>
+
 namespace quorate::coordinator {
 
 void Latencies::record(const ed25519::Point& node, std::uint64_t latency_ms) {

@@ -1,5 +1,6 @@
 #include "client/coordinator/panel.h"
 
+#include <algorithm>
 #include <functional>
 #include <tuple>
 
@@ -7,6 +8,7 @@
 #include "client/coordinator/waits.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
+#include "proto/record/checkpoint.h"
 
 namespace quorate::coordinator {
 

@@ -1,5 +1,7 @@
 #include "client/coordinator/report.h"
 
+#include <algorithm>
+
 #include "client/coordinator/reason.h"
 
 namespace quorate::coordinator {

@@ -1,6 +1,10 @@
 #include "client/coordinator/rsa_coordinator.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "client/coordinator/reason.h"
+#include "crypto/base/invariant.h"
 #include "crypto/base/probe.h"
 #include "crypto/rsa/partial.h"
 #include "proto/signing/rsa.h"

@@ -1,7 +1,9 @@
 // The sessions of one request, and what their answers lead to.
 
-#include "proto/signing/session.h"
+#include <algorithm>
+
 #include "client/coordinator/coordinator.h"
+#include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 

@@ -1,5 +1,7 @@
 #include "client/dev/node_file.h"
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
 
 namespace quorate::dev {

@@ -16,6 +16,8 @@
 #include <ctime>
 #include <fstream>
 #include <sstream>
+#include <string_view>
+#include <utility>
 
 #include "platform/text/joined.h"
 

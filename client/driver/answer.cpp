@@ -1,5 +1,7 @@
 #include "client/driver/answer.h"
 
+#include <algorithm>
+
 #include "crypto/base/printable.h"
 #include "proto/wire/ceremony.h"
 #include "proto/wire/convert.h"

@@ -1,5 +1,7 @@
 #include "client/driver/catching_up.h"
 
+#include <algorithm>
+
 #include "client/driver/answer.h"
 #include "proto/wire/ceremony.h"
 

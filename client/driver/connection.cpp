@@ -2,6 +2,7 @@
 
 #include <boost/asio/connect.hpp>
 #include <boost/asio/post.hpp>
+#include <utility>
 
 #include "client/driver/answer.h"
 #include "crypto/base/hex.h"

@@ -1,5 +1,7 @@
 #include "client/driver/description.h"
 
+#include <algorithm>
+
 #include "client/driver/answer.h"
 #include "crypto/base/printable.h"
 #include "proto/wire/ceremony.h"

@@ -1,5 +1,8 @@
 #include "client/driver/leading.h"
 
+#include <map>
+#include <optional>
+
 #include "client/driver/answer.h"
 #include "client/driver/timer.h"
 

@@ -1,6 +1,8 @@
 #include "client/driver/link.h"
 
 #include <sodium/randombytes.h>
+#include <algorithm>
+#include <utility>
 
 namespace quorate::driver {
 namespace {

@@ -2,6 +2,8 @@
 
 #include <boost/asio/posix/stream_descriptor.hpp>
 
+#include "crypto/base/invariant.h"
+
 namespace quorate::driver {
 
 NodeConnections::NodeConnections(channel::Context context, Loop* callers)

@@ -1,7 +1,11 @@
 #include "client/driver/showing.h"
 
+#include <algorithm>
+#include <map>
+
 #include "client/coordinator/reason.h"
 #include "client/driver/answer.h"
+#include "proto/record/checkpoint.h"
 
 namespace quorate::driver {
 namespace {

@@ -1,5 +1,7 @@
 #include "client/driver/signing.h"
 
+#include <algorithm>
+
 #include "client/driver/answer.h"
 #include "client/driver/catching_up.h"
 

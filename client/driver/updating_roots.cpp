@@ -1,5 +1,7 @@
 #include "client/driver/updating_roots.h"
 
+#include <algorithm>
+
 namespace quorate::driver {
 namespace {
 

@@ -1,5 +1,8 @@
 #include "client/epochs/catch_up.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "proto/ceremony/limits.h"
 
 namespace quorate::epochs {

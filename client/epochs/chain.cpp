@@ -1,5 +1,7 @@
 #include "client/epochs/chain.h"
 
+#include <algorithm>
+
 namespace quorate::epochs {
 
 bool has_threshold(const EpochRecord& record, const std::set<Point>& nodes) {

@@ -1,5 +1,8 @@
 #include "client/epochs/follower.h"
 
+#include <algorithm>
+#include <utility>
+
 namespace quorate::epochs {
 
 using coordinator::AnyCoordinator;

@@ -1,6 +1,7 @@
 #include "client/home/blames.h"
 
 #include <sodium.h>
+#include <algorithm>
 #include <system_error>
 
 #include "client/home/file.h"

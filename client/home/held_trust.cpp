@@ -1,5 +1,9 @@
 #include "client/home/held_trust.h"
 
+#include <set>
+#include <utility>
+
+#include "client/home/file.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 

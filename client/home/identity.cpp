@@ -9,6 +9,8 @@
 
 #include <sodium.h>
 
+#include "crypto/base/secret_bytes.h"
+
 namespace quorate::home {
 
 namespace {

@@ -3,13 +3,16 @@
 #include <fcntl.h>
 #include <sys/file.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <map>
 #include <set>
 #include <sstream>
 #include <system_error>
 
 #include "crypto/base/hex.h"
 #include "platform/open_file/open_file.h"
+#include "proto/layout/reader.h"
 
 namespace quorate::home {
 

@@ -1,5 +1,7 @@
 #include "client/home/proposals.h"
 
+#include <algorithm>
+
 #include "client/home/file.h"
 #include "crypto/base/hex.h"
 

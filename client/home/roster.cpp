@@ -1,5 +1,7 @@
 #include "client/home/roster.h"
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/settings/settings.h"

@@ -1,5 +1,7 @@
 // A roster as text, and what is asked of one.
 
+#include <algorithm>
+
 #include "client/home/roster.h"
 #include "crypto/base/hex.h"
 #include "platform/settings/settings.h"

@@ -1,5 +1,6 @@
 #include "client/home/seen_ledgers.h"
 
+#include <optional>
 #include <system_error>
 
 #include "client/home/file.h"

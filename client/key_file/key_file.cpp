@@ -4,6 +4,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <array>
+
 #include "client/key_file/exchange.h"
 #include "client/key_file/passphrase.h"
 #include "platform/process/spawning.h"

@@ -1,5 +1,8 @@
 #include "client/status/report.h"
 
+#include <algorithm>
+
+#include "client/home/known_roots.h"
 #include "client/home/seen_ledgers.h"
 #include "crypto/base/hex.h"
 #include "proto/status/life.h"

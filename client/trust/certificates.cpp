@@ -1,9 +1,14 @@
 #include "client/trust/certificates.h"
 
+#include <algorithm>
+
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
+#include "proto/ssh/ssh_certificate.h"
+#include "proto/ssh/ssh_key.h"
 #include "proto/statement/kinds.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::trust {
 

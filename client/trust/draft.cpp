@@ -1,5 +1,7 @@
 #include "client/trust/draft.h"
 
+#include <algorithm>
+
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"

@@ -1,5 +1,8 @@
 #include "client/trust/next_list.h"
 
+#include <algorithm>
+#include <map>
+
 #include <nlohmann/json.hpp>
 
 #include "proto/statement/canonical_json.h"

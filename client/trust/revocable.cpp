@@ -1,11 +1,14 @@
 #include "client/trust/revocable.h"
 
+#include <algorithm>
 #include <charconv>
+#include <vector>
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/lower_case.h"
 #include "platform/text/whole_number.h"
+#include "proto/layout/reader.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::trust {

@@ -1,5 +1,7 @@
 #include "client/trust/revocable_x509.h"
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "proto/x509/read.h"

@@ -1,5 +1,7 @@
 #include "client/x509/applicant.h"
 
+#include <algorithm>
+
 #include "client/x509/openssl_values.h"
 #include "client/x509/typed.h"
 #include "crypto/base/printable.h"

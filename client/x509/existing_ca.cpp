@@ -1,5 +1,6 @@
 #include "client/x509/existing_ca.h"
 
+#include <algorithm>
 #include <ctime>
 #include <set>
 

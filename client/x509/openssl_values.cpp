@@ -1,5 +1,7 @@
 #include "client/x509/openssl_values.h"
 
+#include <algorithm>
+
 #include "client/x509/typed.h"
 #include "proto/x509/key.h"
 

@@ -1,6 +1,7 @@
 #include "client/x509/typed.h"
 
 #include <idn2.h>
+#include <algorithm>
 
 #include "client/x509/openssl_values.h"
 #include "crypto/base/hex.h"

@@ -2,6 +2,8 @@
 // epoch on only for the confirm that it has stored, and gives its share up only on the word of its
 // administrators and of its own quorum.
 
+#include <algorithm>
+
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 #include "node/ceremony/admission.h"

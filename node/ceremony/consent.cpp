@@ -1,5 +1,7 @@
 #include "node/ceremony/consent.h"
 
+#include <set>
+
 #include "proto/ceremony/format.h"
 #include "proto/ssh/sshsig.h"
 

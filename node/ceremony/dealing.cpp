@@ -1,5 +1,8 @@
 // Dealing and receiving: the steps that make something secret.
 
+#include <algorithm>
+
+#include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 #include "node/ceremony/admission.h"

@@ -1,5 +1,8 @@
 #include "node/ceremony/held_root.h"
 
+#include <algorithm>
+
+#include "crypto/base/invariant.h"
 #include "proto/ceremony/limits.h"
 #include "proto/statement/statement.h"
 

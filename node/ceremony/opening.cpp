@@ -1,5 +1,7 @@
 // From a proposal to this node's hello: who must have agreed, and what waits until they have.
 
+#include <algorithm>
+
 #include "crypto/base/probe.h"
 #include "node/ceremony/admission.h"
 #include "node/ceremony/ceremonies.h"

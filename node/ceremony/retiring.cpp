@@ -1,5 +1,7 @@
 // Turning a root off, for a drill or for good, and taking that back.
 
+#include <algorithm>
+
 #include "crypto/base/probe.h"
 #include "node/ceremony/ceremonies.h"
 #include "proto/ceremony/limits.h"

@@ -5,6 +5,7 @@
 #include "platform/settings/address.h"
 #include "platform/settings/settings.h"
 #include "platform/text/whole_number.h"
+#include "proto/layout/reader.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::config {

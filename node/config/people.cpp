@@ -1,5 +1,7 @@
 #include "node/config/people.h"
 
+#include <algorithm>
+
 namespace quorate::config {
 
 bool People::add(const std::string& person, const ssh::PublicKey& key) {

@@ -1,8 +1,12 @@
 #include "node/core/core.h"
 
+#include <algorithm>
+
 #include "crypto/base/probe.h"
 #include "node/core/limits.h"
 #include "node/core/planted.h"
+#include "proto/record/checkpoint.h"
+#include "proto/signing/limits.h"
 #include "proto/statement/release.h"
 #include "proto/x509/read.h"
 #include "version.h"

@@ -2,7 +2,11 @@
 
 #include "node/core/judge.h"
 
+#include <algorithm>
+
+#include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
+#include "proto/ssh/ssh_certificate.h"
 #include "proto/statement/build_krl.h"
 #include "proto/statement/release.h"
 

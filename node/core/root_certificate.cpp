@@ -1,6 +1,7 @@
 // A root's own certificate: administrators have it signed, anybody brings and fetches it.
 
 #include "node/core/judge.h"
+#include "proto/layout/reader.h"
 #include "proto/ssh/der.h"
 #include "proto/statement/x509.h"
 #include "proto/x509/read.h"

@@ -1,5 +1,7 @@
 // Which roots sign here, in which epoch, and which clients a change of that would hurt.
 
+#include <algorithm>
+
 #include "node/core/core.h"
 #include "proto/ceremony/format.h"
 

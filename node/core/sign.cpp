@@ -1,6 +1,10 @@
 // The order of one signature: epoch and commitments, then the judgement, then the verdict on disk,
 // then and only then the nonce. What comes together shares the disk's sync.
 
+#include <algorithm>
+
+#include "crypto/base/invariant.h"
+#include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 #include "node/core/limits.h"
 #include "node/core/planted.h"

@@ -2,6 +2,7 @@
 
 #include <sodium.h>
 
+#include "proto/layout/labelled.h"
 #include "proto/layout/writer.h"
 #include "proto/record/record.h"
 

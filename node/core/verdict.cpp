@@ -1,5 +1,7 @@
 // How this node writes down what it thinks of a request.
 
+#include <algorithm>
+
 #include "crypto/base/probe.h"
 #include "node/core/judge.h"
 #include "node/core/limits.h"

@@ -1,6 +1,7 @@
 // What a node keeps of X.509: its roots' own certificates, and when those of servers end.
 
-#include "proto/statement/x509.h"
+#include <algorithm>
+
 #include "node/core/judge.h"
 #include "node/store/server_certificates.h"
 #include "proto/x509/read.h"

@@ -1,5 +1,6 @@
 #include "node/journal/journal.h"
 
+#include <algorithm>
 #include <ctime>
 
 #include "crypto/base/plant.h"

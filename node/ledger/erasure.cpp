@@ -1,5 +1,7 @@
 #include "node/ledger/erasure.h"
 
+#include <algorithm>
+
 #include "node/ledger/veils.h"
 
 namespace quorate::ledger {

@@ -1,5 +1,6 @@
 #include "node/ledger/ledger.h"
 
+#include <algorithm>
 #include <set>
 
 #include "crypto/base/hex.h"

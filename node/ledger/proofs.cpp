@@ -1,6 +1,8 @@
 // RFC 9162 section 2.1.3.1 and 2.1.4.1 over stored subtrees. Each proof has at most one hash of a
 // range that is no complete subtree, at the tree's right edge; so it reads O(log n) rows in all.
 
+#include <algorithm>
+
 #include "crypto/base/invariant.h"
 #include "node/ledger/ledger.h"
 #include "node/ledger/rows.h"

@@ -1,5 +1,7 @@
 #include "node/policy/certificate_rules.h"
 
+#include <algorithm>
+
 #include "platform/text/whole_number.h"
 #include "proto/ssh/key_fields.h"
 

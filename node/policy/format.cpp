@@ -1,5 +1,7 @@
 #include "node/policy/format.h"
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
 #include "node/policy/rules.h"
 #include "node/policy/selection.h"

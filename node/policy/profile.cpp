@@ -1,5 +1,7 @@
 #include "node/policy/profile.h"
 
+#include <algorithm>
+
 #include <nlohmann/json.hpp>
 
 #include "node/policy/rules.h"

@@ -1,5 +1,8 @@
 #include "node/policy/rules.h"
 
+#include <algorithm>
+#include <set>
+
 #include "node/policy/pattern.h"
 #include "proto/oidc/claim_checks.h"
 

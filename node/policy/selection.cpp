@@ -1,5 +1,9 @@
 #include "node/policy/selection.h"
 
+#include <algorithm>
+#include <map>
+#include <utility>
+
 #include "node/policy/format.h"
 #include "node/policy/rules.h"
 

@@ -1,8 +1,12 @@
 // Whether what a profile asks for can be given at all: by whom, with what, often enough.
 
+#include <algorithm>
+#include <set>
+
 #include "node/policy/assignment.h"
 #include "node/policy/load.h"
 #include "node/policy/rules.h"
+#include "proto/request/request.h"
 
 namespace quorate::policy {
 

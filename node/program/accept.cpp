@@ -7,6 +7,7 @@
 #include <iostream>
 #include <thread>
 
+#include "node/config/config.h"
 #include "node/program/exit.h"
 #include "node/program/system.h"
 #include "proto/ssh_keygen/ssh_keygen.h"

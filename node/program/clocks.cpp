@@ -1,5 +1,7 @@
 #include "node/program/clocks.h"
 
+#include "crypto/base/invariant.h"
+
 namespace quorate::node {
 
 std::int64_t read_clock_us(clockid_t clock) {

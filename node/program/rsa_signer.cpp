@@ -1,6 +1,7 @@
 #include "node/program/rsa_signer.h"
 
 #include <spdlog/spdlog.h>
+#include <algorithm>
 
 #include "node/codec/codec.h"
 #include "node/custody/pkcs11/config.h"

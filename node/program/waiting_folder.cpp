@@ -1,5 +1,6 @@
 #include "node/program/waiting_folder.h"
 
+#include <algorithm>
 #include <sstream>
 
 #include "crypto/base/hex.h"

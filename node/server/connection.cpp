@@ -1,11 +1,13 @@
 #include "node/server/connection.h"
 
 #include <boost/asio/post.hpp>
+#include <utility>
 
 #include "crypto/base/invariant.h"
 #include "node/server/refusal.h"
 #include "proto/wire/decode.h"
 #include "proto/wire/downgrade.h"
+#include "proto/wire/frame.h"
 
 namespace quorate::server {
 namespace {

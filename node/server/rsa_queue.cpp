@@ -2,6 +2,7 @@
 
 #include <sys/resource.h>
 #include <boost/asio/post.hpp>
+#include <utility>
 
 #include "node/refusal/refusal.h"
 #include "node/server/refusal.h"

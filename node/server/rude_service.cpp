@@ -2,6 +2,7 @@
 
 #include <boost/asio/post.hpp>
 #include <chrono>
+#include <utility>
 
 #include "node/refusal/refusal.h"
 #include "node/server/refusal.h"

@@ -1,6 +1,8 @@
 #include "node/server/server.h"
 
+#include <algorithm>
 #include <boost/asio/post.hpp>
+#include <utility>
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"

@@ -1,5 +1,7 @@
 #include "node/server/worker.h"
 
+#include <algorithm>
+
 #include "crypto/base/invariant.h"
 #include "node/server/refusal.h"
 

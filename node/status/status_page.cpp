@@ -1,6 +1,12 @@
 #include "node/status/status_page.h"
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
+#include "proto/ceremony/epoch_record.h"
+#include "proto/record/checkpoint.h"
+#include "proto/record/signed_verdict.h"
+#include "proto/statement/statement.h"
 #include "proto/status/life.h"
 
 namespace quorate::node {

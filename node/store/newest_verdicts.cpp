@@ -1,5 +1,7 @@
 #include "node/store/newest_verdicts.h"
 
+#include <algorithm>
+
 namespace quorate::store {
 
 Result<std::vector<Bytes>> newest_verdicts(Store& store, std::size_t most) {

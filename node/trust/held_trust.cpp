@@ -2,9 +2,14 @@
 
 #include "node/trust/held_trust.h"
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
 #include "node/trust/rows.h"
 #include "node/trust/verify.h"
+#include "proto/layout/labelled.h"
+#include "proto/layout/writer.h"
+#include "proto/ssh/ssh_key.h"
 #include "proto/statement/access_payload.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/x509.h"

@@ -1,6 +1,10 @@
 #include "node/trust/rows.h"
 
+#include <algorithm>
+
 #include "node/trust/held_trust.h"
+#include "proto/layout/reader.h"
+#include "proto/layout/writer.h"
 
 namespace quorate::node::trust {
 

@@ -1,6 +1,8 @@
 // Which access statements, bundles, revocation lists and KRLs this node may sign, and what it
 // remembers of those that it approved.
 
+#include <algorithm>
+#include <set>
 #include <tuple>
 
 #include "node/trust/held_trust.h"

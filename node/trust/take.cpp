@@ -1,5 +1,7 @@
 // What clients bring, and the operator's word about it.
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
 #include "node/trust/held_trust.h"
 #include "node/trust/rows.h"

@@ -1,5 +1,8 @@
 #include "node/trust/verify.h"
 
+#include <algorithm>
+#include <map>
+
 #include "crypto/base/hex.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/root_id.h"

@@ -1,6 +1,7 @@
 #include "platform/command_line/completion.h"
 
 #include <algorithm>
+#include <string_view>
 
 namespace quorate::command_line {
 namespace {

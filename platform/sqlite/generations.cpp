@@ -1,6 +1,7 @@
 #include "platform/sqlite/generations.h"
 
 #include <algorithm>
+#include <string>
 
 #include "platform/text/whole_number.h"
 

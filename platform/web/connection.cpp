@@ -2,12 +2,15 @@
 
 #include <algorithm>
 #include <atomic>
+#include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/write.hpp>
 #include <boost/beast/http/error.hpp>
 #include <boost/beast/http/read.hpp>
 #include <boost/beast/http/rfc7230.hpp>
 #include <cstring>
+#include <string>
+#include <utility>
 
 #include "platform/http/target.h"
 #include "platform/text/lower_case.h"

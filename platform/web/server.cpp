@@ -1,6 +1,7 @@
 #include "platform/web/server.h"
 
 #include <boost/asio/post.hpp>
+#include <utility>
 
 #include "crypto/base/invariant.h"
 #include "platform/listener/listen.h"

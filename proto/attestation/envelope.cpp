@@ -1,5 +1,7 @@
 #include "proto/attestation/envelope.h"
 
+#include <algorithm>
+
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/invariant.h"

@@ -1,5 +1,7 @@
 #include "proto/attestation/held_lists.h"
 
+#include <algorithm>
+
 namespace quorate::attestation {
 
 HeldLists::HeldLists(statement::TrustRoot root, std::string list)

@@ -1,5 +1,8 @@
 #include "proto/attestation/lint.h"
 
+#include <algorithm>
+#include <map>
+
 namespace quorate::attestation {
 namespace {
 

@@ -1,5 +1,7 @@
 #include "proto/attestation/policy.h"
 
+#include <algorithm>
+
 #include <sodium.h>
 
 #include "crypto/base/hex.h"

@@ -1,6 +1,9 @@
 #include "proto/attestation/policy_reader.h"
 
+#include <algorithm>
+
 #include "proto/attestation/root_keys.h"
+#include "proto/layout/reader.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::attestation {

@@ -1,6 +1,7 @@
 #include "proto/attestation/provider_keys.h"
 
 #include "proto/oidc/claim_checks.h"
+#include "proto/oidc/token.h"
 
 namespace quorate::attestation {
 

@@ -1,5 +1,6 @@
 #include "proto/attestation/revocations.h"
 
+#include <algorithm>
 #include <limits>
 
 namespace quorate::attestation {

@@ -1,5 +1,8 @@
 #include "proto/attestation/trust_chain.h"
 
+#include <algorithm>
+#include <string>
+
 #include "crypto/base/hex.h"
 
 namespace quorate::attestation {

@@ -1,5 +1,8 @@
 #include "proto/attestation/verify.h"
 
+#include <algorithm>
+#include <optional>
+
 #include "crypto/base/hex.h"
 
 namespace quorate::attestation {

@@ -1,11 +1,14 @@
 #include "proto/attestation/vouching.h"
 
+#include <algorithm>
+
 #include "crypto/base/base64url.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "proto/attestation/planted.h"
 #include "proto/record/signed_verdict.h"
 #include "proto/ssh/sshsig.h"
+#include "proto/statement/dsse.h"
 #include "proto/statement/to_be_signed.h"
 
 namespace quorate::attestation {

@@ -1,5 +1,6 @@
 #include "proto/blame/blame.h"
 
+#include "crypto/frost/aggregator.h"
 #include "crypto/rsa/partial.h"
 #include "proto/signing/rsa.h"
 #include "proto/signing/session.h"

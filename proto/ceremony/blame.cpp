@@ -1,5 +1,7 @@
 #include "proto/ceremony/blame.h"
 
+#include <algorithm>
+
 #include "proto/ceremony/rsa_dealing.h"
 
 namespace quorate::ceremony {

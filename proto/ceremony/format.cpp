@@ -1,8 +1,11 @@
 #include "proto/ceremony/format.h"
 
+#include <algorithm>
+#include <array>
 #include <ctime>
 
 #include "crypto/base/hex.h"
+#include "crypto/base/invariant.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/retirement.h"
 #include "proto/ssh/sshsig.h"

@@ -1,5 +1,9 @@
 #include "proto/ceremony/known_points.h"
 
+#include <algorithm>
+#include <array>
+#include <optional>
+
 #include "crypto/base/plant.h"
 
 namespace quorate::ceremony {

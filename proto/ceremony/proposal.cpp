@@ -1,5 +1,6 @@
 #include "proto/ceremony/proposal.h"
 
+#include <algorithm>
 #include <set>
 
 #include "proto/ceremony/epoch_record.h"

@@ -1,5 +1,6 @@
 #include "proto/ceremony/retirement.h"
 
+#include "crypto/base/invariant.h"
 #include "proto/ceremony/limits.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/sha256.h"

@@ -1,5 +1,10 @@
 #include "proto/ceremony/rsa_dealing.h"
 
+#include <algorithm>
+
+#include "crypto/rsa/dealing.h"
+#include "crypto/rsa/envelope.h"
+
 namespace quorate::ceremony {
 
 namespace {

@@ -1,5 +1,8 @@
 #include "proto/ceremony/transcript.h"
 
+#include <algorithm>
+
+#include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "proto/ceremony/planted.h"
 

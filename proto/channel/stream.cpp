@@ -8,6 +8,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/ssl/error.hpp>
 #include <boost/asio/write.hpp>
+#include <utility>
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"

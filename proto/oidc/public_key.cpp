@@ -1,6 +1,7 @@
 #include "proto/oidc/public_key.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 
 #include <cjose/cjose.h>

@@ -1,6 +1,7 @@
 #include "proto/oidc/strict_json.h"
 
 #include <set>
+#include <vector>
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,7 @@
 #include "proto/oidc/token.h"
 
 #include <algorithm>
+#include <array>
 
 #include <nlohmann/json.hpp>
 

@@ -2,6 +2,9 @@
 
 #include <sodium.h>
 
+#include <algorithm>
+#include <optional>
+
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "platform/text/whole_number.h"

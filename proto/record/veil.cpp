@@ -2,6 +2,8 @@
 
 #include <sodium.h>
 
+#include <algorithm>
+
 #include "crypto/base/invariant.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"

@@ -1,5 +1,6 @@
 #include "proto/release/nix.h"
 
+#include <algorithm>
 #include <map>
 #include <set>
 

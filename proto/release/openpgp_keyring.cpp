@@ -1,5 +1,7 @@
 #include "proto/release/openpgp_keyring.h"
 
+#include <algorithm>
+
 #include "proto/release/openpgp_armour.h"
 
 namespace quorate::openpgp {

@@ -1,6 +1,10 @@
 #include "proto/request/approval.h"
 
+#include <algorithm>
+
 #include "crypto/base/invariant.h"
+#include "proto/layout/reader.h"
+#include "proto/layout/writer.h"
 
 namespace quorate::request {
 

@@ -1,5 +1,7 @@
 #include "proto/request/judgement.h"
 
+#include <algorithm>
+
 #include "crypto/base/plant.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/to_be_signed.h"

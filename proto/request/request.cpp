@@ -1,6 +1,7 @@
 #include "proto/request/request.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "crypto/base/invariant.h"
 #include "proto/layout/reader.h"

@@ -1,5 +1,10 @@
 #include "proto/ssh/key_text.h"
 
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <vector>
+
 #include "platform/text/saved.h"
 
 namespace quorate::ssh {

@@ -1,6 +1,7 @@
 #include "proto/ssh/network.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 
 #include <arpa/inet.h>

@@ -1,5 +1,8 @@
 #include "proto/ssh/spki.h"
 
+#include <algorithm>
+#include <array>
+
 #include "proto/ssh/der.h"
 #include "proto/ssh/ssh_buffer.h"
 

@@ -1,5 +1,8 @@
 #include "proto/ssh/ssh_certificate.h"
 
+#include <algorithm>
+#include <array>
+
 #include <sodium.h>
 
 #include "crypto/base/invariant.h"

@@ -1,5 +1,8 @@
 #include "proto/ssh/ssh_key.h"
 
+#include <algorithm>
+#include <array>
+
 #include <openssl/ec.h>
 #include <openssl/obj_mac.h>
 #include <sodium.h>

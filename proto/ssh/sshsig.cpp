@@ -1,5 +1,7 @@
 #include "proto/ssh/sshsig.h"
 
+#include <optional>
+
 #include <sodium.h>
 
 #include "crypto/base/invariant.h"

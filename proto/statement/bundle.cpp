@@ -1,5 +1,8 @@
 #include "proto/statement/bundle.h"
 
+#include <algorithm>
+#include <set>
+
 #include <sodium.h>
 
 #include <nlohmann/json.hpp>

@@ -1,6 +1,7 @@
 #include "proto/statement/json_document.h"
 
 #include <algorithm>
+#include <string>
 #include <vector>
 
 namespace quorate::statement {

@@ -1,5 +1,6 @@
 #include "proto/statement/revocation_list.h"
 
+#include <algorithm>
 #include <tuple>
 
 #include <nlohmann/json.hpp>

@@ -1,6 +1,8 @@
 #include "proto/statement/root_id.h"
 
 #include "crypto/base/invariant.h"
+#include "crypto/ed25519/point.h"
+#include "proto/layout/writer.h"
 #include "proto/ssh/key_fields.h"
 
 namespace quorate::statement {

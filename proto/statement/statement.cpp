@@ -1,5 +1,7 @@
 #include "proto/statement/statement.h"
 
+#include <algorithm>
+
 #include "crypto/base/invariant.h"
 #include "crypto/base/printable.h"
 #include "proto/statement/body_format.h"

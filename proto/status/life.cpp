@@ -1,5 +1,7 @@
 #include "proto/status/life.h"
 
+#include <algorithm>
+#include <map>
 #include <set>
 
 #include "platform/text/joined.h"

@@ -1,5 +1,7 @@
 #include "proto/subject/identity.h"
 
+#include <algorithm>
+
 #include "crypto/base/printable.h"
 #include "platform/text/lower_case.h"
 

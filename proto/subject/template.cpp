@@ -1,5 +1,8 @@
 #include "proto/subject/template.h"
 
+#include <algorithm>
+#include <array>
+
 namespace quorate::subject {
 namespace {
 

@@ -1,7 +1,10 @@
 #include "proto/wire/ceremony.h"
 
+#include <algorithm>
+
 #include "crypto/base/printable.h"
 #include "proto/ceremony/limits.h"
+#include "proto/layout/reader.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
 

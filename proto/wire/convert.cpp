@@ -1,5 +1,7 @@
 #include "proto/wire/convert.h"
 
+#include <algorithm>
+
 #include "proto/wire/decode.h"
 
 namespace quorate::wire {

@@ -1,5 +1,7 @@
 #include "proto/wire/frame.h"
 
+#include <string>
+
 namespace quorate::wire {
 namespace {
 

@@ -2,6 +2,8 @@
 
 #include <google/protobuf/io/coded_stream.h>
 
+#include <string>
+
 #include "crypto/base/invariant.h"
 
 namespace quorate::wire {

@@ -1,5 +1,7 @@
 #include "proto/x509/build.h"
 
+#include <algorithm>
+
 #include "proto/layout/sha256.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/der.h"

@@ -1,5 +1,7 @@
 #include "proto/x509/fields.h"
 
+#include <algorithm>
+
 #include "crypto/base/printable.h"
 #include "proto/ssh/network.h"
 #include "proto/ssh/ssh_key.h"

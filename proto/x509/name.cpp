@@ -1,5 +1,7 @@
 #include "proto/x509/name.h"
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "proto/ssh/network.h"

@@ -1,5 +1,7 @@
 #include "proto/x509/validity.h"
 
+#include <algorithm>
+
 #include "platform/text/calendar.h"
 #include "proto/ssh/der.h"
 

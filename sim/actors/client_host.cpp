@@ -1,5 +1,8 @@
 #include "sim/actors/client_host.h"
 
+#include <algorithm>
+
+#include "crypto/base/invariant.h"
 #include "proto/wire/decode.h"
 #include "sim/actors/person.h"
 

@@ -1,7 +1,11 @@
 // What a client host does at a time: one signature, one ceremony. The cores decide; this carries.
 
+#include <algorithm>
+#include <utility>
+
 #include "client/driver/answer.h"
 #include "client/epochs/follower.h"
+#include "crypto/base/invariant.h"
 #include "sim/actors/client_host.h"
 
 namespace quorate::sim {

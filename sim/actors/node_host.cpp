@@ -1,5 +1,8 @@
 #include "sim/actors/node_host.h"
 
+#include <algorithm>
+
+#include "crypto/base/invariant.h"
 #include "crypto/base/probe.h"
 #include "node/codec/codec.h"
 #include "proto/wire/decode.h"

@@ -1,6 +1,13 @@
 #include "sim/actors/setting.h"
 
+#include <algorithm>
+#include <array>
+
 #include "client/ceremony_leader/proposal.h"
+#include "crypto/base/invariant.h"
+#include "proto/request/approval.h"
+#include "proto/request/request.h"
+#include "proto/ssh/ssh_key.h"
 #include "proto/statement/to_be_signed.h"
 #include "sim/node/files.h"
 

@@ -1,5 +1,7 @@
 #include "sim/adversary/adversary.h"
 
+#include <algorithm>
+
 #include "client/driver/answer.h"
 #include "proto/signing/session.h"
 #include "sim/adversary/liar.h"

@@ -1,5 +1,7 @@
 #include "sim/adversary/liar.h"
 
+#include <algorithm>
+
 #include "sim/adversary/lines.h"
 
 namespace quorate::sim {

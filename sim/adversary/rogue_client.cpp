@@ -1,5 +1,7 @@
 #include "sim/adversary/rogue_client.h"
 
+#include <algorithm>
+
 #include "proto/wire/decode.h"
 #include "sim/adversary/attacks.h"
 

@@ -1,7 +1,13 @@
 #include "sim/availability/cores.h"
 
+#include <deque>
+#include <map>
+
+#include "crypto/base/invariant.h"
+#include "proto/ceremony/epoch_record.h"
 #include "proto/signing/session.h"
 #include "sim/actors/world.h"
+#include "sim/disk/disk.h"
 #include "sim/hsm/token.h"
 #include "sim/node/events.h"
 #include "sim/node/process.h"

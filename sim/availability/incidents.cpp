@@ -1,6 +1,7 @@
 #include "sim/availability/incidents.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "platform/text/saved.h"
 #include "platform/text/whole_number.h"

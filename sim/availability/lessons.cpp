@@ -4,6 +4,7 @@
 #include <array>
 #include <cmath>
 #include <cstdio>
+#include <utility>
 
 #include "sim/availability/analytic.h"
 #include "sim/availability/quorum.h"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "client/coordinator/commitment_cache.h"
 #include "crypto/base/invariant.h"

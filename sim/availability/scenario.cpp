@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <set>
+#include <utility>
 
 #include "platform/settings/settings.h"
 #include "sim/availability/incidents.h"

@@ -1,6 +1,7 @@
 #include "sim/availability/timeline.h"
 
 #include <algorithm>
+#include <array>
 
 #include "crypto/base/invariant.h"
 

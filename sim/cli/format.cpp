@@ -1,5 +1,7 @@
 #include "sim/cli/format.h"
 
+#include <algorithm>
+#include <array>
 #include <iomanip>
 #include <sstream>
 

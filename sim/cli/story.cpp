@@ -1,6 +1,9 @@
 #include "sim/cli/story.h"
 
+#include <algorithm>
+#include <set>
 #include <sstream>
+#include <vector>
 
 #include "platform/text/joined.h"
 #include "sim/cli/format.h"

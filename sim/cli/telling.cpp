@@ -3,6 +3,8 @@
 #include <cctype>
 #include <cstdlib>
 #include <iostream>
+#include <map>
+#include <optional>
 
 #include <unistd.h>
 

@@ -1,5 +1,7 @@
 #include "sim/gateway/gateway.h"
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "crypto/ed25519/foreign_key.h"

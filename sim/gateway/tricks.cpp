@@ -1,6 +1,7 @@
 #include "sim/gateway/tricks.h"
 
 #include <algorithm>
+#include <array>
 
 #include "proto/statement/dsse.h"
 

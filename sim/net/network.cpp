@@ -1,5 +1,7 @@
 #include "sim/net/network.h"
 
+#include <algorithm>
+
 namespace quorate::sim {
 namespace {
 

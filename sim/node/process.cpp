@@ -1,5 +1,7 @@
 #include "sim/node/process.h"
 
+#include <span>
+
 namespace quorate::sim {
 
 Status NodeProcess::open(const custody::NonceLimits& limits) {

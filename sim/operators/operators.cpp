@@ -2,6 +2,10 @@
 
 #include "sim/operators/operators.h"
 
+#include <algorithm>
+
+#include "crypto/base/invariant.h"
+
 namespace quorate::sim {
 namespace {
 

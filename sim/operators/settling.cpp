@@ -1,5 +1,7 @@
 // What operators do when all faults have ended.
 
+#include <algorithm>
+
 #include "sim/operators/operators.h"
 
 namespace quorate::sim {

@@ -1,6 +1,9 @@
 #include "sim/oracle/blame.h"
 
+#include <algorithm>
+
 #include "crypto/ed25519/public_arithmetic.h"
+#include "proto/ceremony/blame.h"
 
 namespace quorate::sim {
 

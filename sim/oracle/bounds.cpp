@@ -1,5 +1,7 @@
 #include "sim/oracle/bounds.h"
 
+#include "proto/wire/frame.h"
+
 namespace quorate::sim {
 namespace {
 

@@ -1,5 +1,7 @@
 #include "sim/oracle/collusion.h"
 
+#include <algorithm>
+#include <optional>
 #include <tuple>
 
 #include "crypto/ed25519/public_arithmetic.h"

@@ -1,5 +1,7 @@
 #include "sim/oracle/epoch_promises.h"
 
+#include <algorithm>
+
 #include "proto/ceremony/limits.h"
 #include "proto/signing/rsa.h"
 #include "proto/signing/session.h"

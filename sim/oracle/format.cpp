@@ -1,5 +1,8 @@
 #include "sim/oracle/format.h"
 
+#include "proto/record/receipt.h"
+#include "proto/record/signed_verdict.h"
+
 namespace quorate::sim {
 namespace {
 

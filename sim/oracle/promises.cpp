@@ -1,5 +1,12 @@
 #include "sim/oracle/promises.h"
 
+#include <algorithm>
+
+#include <sodium.h>
+
+#include "node/journal/journal.h"
+#include "proto/record/signed_verdict.h"
+#include "proto/request/request.h"
 #include "proto/signing/session.h"
 #include "proto/ssh/ssh_buffer.h"
 #include "sim/oracle/blame.h"

@@ -1,5 +1,7 @@
 #include "sim/oracle/ros.h"
 
+#include <algorithm>
+
 #include "crypto/ed25519/public_arithmetic.h"
 
 namespace quorate::sim {

@@ -1,7 +1,13 @@
 #include "sim/oracle/secrecy.h"
 
+#include <algorithm>
+
+#include "proto/ceremony/message.h"
+#include "proto/ceremony/proposal.h"
+#include "proto/request/request.h"
 #include "proto/signing/session.h"
 #include "proto/statement/root_id.h"
+#include "proto/statement/statement.h"
 #include "proto/statement/to_be_signed.h"
 
 namespace quorate::sim {

@@ -1,5 +1,8 @@
 #include "sim/oracle/span.h"
 
+#include <algorithm>
+#include <optional>
+
 #include "crypto/base/invariant.h"
 #include "crypto/ed25519/public_arithmetic.h"
 

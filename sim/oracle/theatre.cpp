@@ -1,5 +1,7 @@
 #include "sim/oracle/theatre.h"
 
+#include <algorithm>
+
 #include <sodium.h>
 
 namespace quorate::sim {

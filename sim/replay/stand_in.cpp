@@ -1,5 +1,7 @@
 #include "sim/replay/stand_in.h"
 
+#include <algorithm>
+
 #include "crypto/ed25519/public_arithmetic.h"
 #include "node/custody/places.h"
 #include "node/custody/rsa.h"

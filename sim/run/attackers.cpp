@@ -1,5 +1,7 @@
 #include "sim/run/attackers.h"
 
+#include "crypto/base/invariant.h"
+
 namespace quorate::sim {
 
 Attackers::Attackers(const RunPlan& plan, World& world, const std::vector<NodeHost*>& nodes,

@@ -1,5 +1,7 @@
 #include "sim/run/chaos.h"
 
+#include <algorithm>
+
 #include "sim/oracle/promises.h"
 
 namespace quorate::sim {

@@ -1,6 +1,7 @@
 #include "sim/run/epoch_plan.h"
 
 #include <algorithm>
+#include <array>
 
 #include "sim/adversary/liar.h"
 #include "sim/adversary/rogue_client.h"

@@ -1,5 +1,8 @@
 #include "sim/run/shrink.h"
 
+#include <algorithm>
+#include <set>
+
 #include "crypto/base/hex.h"
 #include "version.h"
 

@@ -1,5 +1,8 @@
 #include "sim/run/simulation.h"
 
+#include <memory>
+
+#include "crypto/base/plant.h"
 #include "sim/actors/setting.h"
 #include "sim/operators/operators.h"
 #include "sim/run/attackers.h"

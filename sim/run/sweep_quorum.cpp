@@ -1,5 +1,12 @@
 #include "sim/run/sweep_quorum.h"
 
+#include <algorithm>
+#include <array>
+#include <deque>
+
+#include "crypto/base/invariant.h"
+#include "proto/record/receipt.h"
+#include "proto/record/signed_verdict.h"
 #include "proto/signing/session.h"
 #include "sim/node/events.h"
 

@@ -1,5 +1,6 @@
 #include "sim/world/stream.h"
 
+#include <array>
 #include <bit>
 #include <cstdlib>
 

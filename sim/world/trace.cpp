@@ -1,5 +1,7 @@
 #include "sim/world/trace.h"
 
+#include <array>
+
 namespace quorate::sim {
 
 Trace::Trace(Reader reader, Watcher watcher)

@@ -1,6 +1,8 @@
 #include "client/cli/agent/agent.h"
 
+#include <algorithm>
 #include <cstdlib>
+#include <map>
 
 #include "client/agent/driver/server.h"
 #include "client/cli/base/signing.h"

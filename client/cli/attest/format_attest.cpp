@@ -1,9 +1,13 @@
 #include "client/cli/attest/format_attest.h"
 
+#include <algorithm>
+
 #include "client/operations/attest/outcomes.h"
 #include "crypto/base/hex.h"
 #include "platform/text/joined.h"
+#include "proto/statement/access_payload.h"
 #include "proto/statement/describe.h"
+#include "proto/statement/dsse.h"
 
 namespace quorate::cli {
 

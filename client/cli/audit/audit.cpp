@@ -1,5 +1,7 @@
 #include "client/cli/audit/audit.h"
 
+#include <algorithm>
+
 #include "client/cli/audit/format_audit.h"
 #include "client/cli/status/blame.h"
 #include "client/operations/audit/find_records.h"

@@ -1,9 +1,12 @@
 #include "client/cli/audit/format_audit.h"
 
+#include <algorithm>
+
 #include "client/cli/base/format_verdict.h"
 #include "crypto/base/hex.h"
 #include "platform/text/joined.h"
 #include "proto/statement/describe.h"
+#include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::cli {

@@ -1,5 +1,7 @@
 #include "client/cli/base/arguments.h"
 
+#include <algorithm>
+
 #include <CLI/CLI.hpp>
 
 namespace quorate::cli {

@@ -1,6 +1,7 @@
 #include "client/cli/base/console.h"
 
 #include <unistd.h>
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>

@@ -1,5 +1,6 @@
 #include "client/cli/base/format_verdict.h"
 
+#include "crypto/base/code.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::cli {

@@ -1,5 +1,7 @@
 #include "client/cli/dev/dev.h"
 
+#include <algorithm>
+
 #include "client/dev/gateway_policy.h"
 #include "client/dev/local_quorum.h"
 #include "client/operations/roots/create.h"

@@ -1,5 +1,7 @@
 #include "client/cli/revoke/revoke.h"
 
+#include <algorithm>
+
 #include "client/cli/base/signing.h"
 #include "client/cli/trust/trust.h"
 #include "client/operations/base/validity.h"

@@ -2,6 +2,8 @@
 
 #include "client/cli/root/root.h"
 
+#include <algorithm>
+
 #include "client/cli/root/format_root.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/releases/release_key.h"

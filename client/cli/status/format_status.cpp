@@ -1,5 +1,7 @@
 #include "client/cli/status/format_status.h"
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
 
 namespace quorate::cli {

@@ -3,6 +3,7 @@
 #include "client/cli/status/status.h"
 
 #include "client/cli/status/format_status.h"
+#include "client/home/file.h"
 #include "client/operations/roots/status.h"
 #include "client/status/shown.h"
 #include "proto/status/page.h"

@@ -1,5 +1,7 @@
 #include "client/cli/trust/trust.h"
 
+#include <algorithm>
+
 #include "client/cli/base/signing.h"
 #include "client/operations/trust/follow_trust.h"
 #include "client/operations/trust/propose_bundle.h"

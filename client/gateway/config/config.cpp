@@ -1,5 +1,8 @@
 #include "client/gateway/config/config.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "client/gateway/config/text.h"
 #include "crypto/base/hex.h"
 #include "platform/http/message.h"

@@ -1,6 +1,7 @@
 // Which route decides, and when none does, though one fits.
 
 #include <algorithm>
+#include <set>
 
 #include "client/gateway/config/method.h"
 #include "client/gateway/config/route.h"

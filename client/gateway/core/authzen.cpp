@@ -1,5 +1,9 @@
 #include "client/gateway/core/authzen.h"
 
+#include <algorithm>
+#include <array>
+#include <utility>
+
 #include <nlohmann/json.hpp>
 
 #include "client/gateway/core/answer.h"

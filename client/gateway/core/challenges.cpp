@@ -1,5 +1,7 @@
 #include "client/gateway/core/challenges.h"
 
+#include <algorithm>
+
 #include <sodium.h>
 
 #include "crypto/base/hex.h"

@@ -1,5 +1,8 @@
 #include "client/gateway/core/decision_log.h"
 
+#include <array>
+#include <utility>
+
 #include <nlohmann/json.hpp>
 
 namespace quorate::gateway {

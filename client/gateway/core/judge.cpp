@@ -1,5 +1,8 @@
 #include "client/gateway/core/judge.h"
 
+#include <set>
+#include <utility>
+
 #include <sodium.h>
 
 #include "client/gateway/core/ssh_login.h"

@@ -1,5 +1,8 @@
 #include "client/gateway/core/program_question.h"
 
+#include <algorithm>
+#include <array>
+
 #include <nlohmann/json.hpp>
 
 #include "platform/text/lower_case.h"

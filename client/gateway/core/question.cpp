@@ -1,5 +1,9 @@
 #include "client/gateway/core/question.h"
 
+#include <algorithm>
+#include <array>
+#include <utility>
+
 #include "client/gateway/core/program_question.h"
 #include "platform/http/target.h"
 #include "platform/text/lower_case.h"

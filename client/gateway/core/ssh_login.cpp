@@ -1,6 +1,9 @@
 #include "client/gateway/core/ssh_login.h"
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
+#include "proto/ssh/ssh_certificate.h"
 
 namespace quorate::gateway {
 namespace {

@@ -1,6 +1,7 @@
 #include "client/gateway/core/tls_clients.h"
 
 #include <openssl/x509v3.h>
+#include <algorithm>
 
 #include "client/gateway/core/proofs.h"
 #include "crypto/base/printable.h"

@@ -1,5 +1,6 @@
 #include "client/gateway/core/trust_state.h"
 
+#include <algorithm>
 #include <limits>
 
 namespace quorate::gateway {

@@ -1,5 +1,9 @@
 #include "client/gateway/login/code_flow.h"
 
+#include <algorithm>
+#include <utility>
+#include <vector>
+
 #include <sodium.h>
 
 #include "crypto/base/base64url.h"

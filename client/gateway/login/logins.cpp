@@ -2,6 +2,8 @@
 
 #include <charconv>
 
+#include <sodium/utils.h>
+
 #include "client/gateway/login/session_key.h"
 #include "crypto/base/base64url.h"
 #include "proto/statement/access_payload.h"

@@ -1,5 +1,8 @@
 // Which logins there are: bounds, time limits, and whom a browser belonged to before.
 
+#include <algorithm>
+#include <utility>
+
 #include "client/gateway/login/logins.h"
 
 namespace quorate::login {

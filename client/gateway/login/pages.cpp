@@ -1,5 +1,8 @@
 #include "client/gateway/login/pages.h"
 
+#include <algorithm>
+#include <array>
+
 #include <sodium.h>
 
 #include "client/gateway/login/style.h"

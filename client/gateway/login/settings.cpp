@@ -1,5 +1,8 @@
 #include "client/gateway/login/settings.h"
 
+#include <algorithm>
+#include <set>
+
 #include "platform/text/lower_case.h"
 #include "proto/oidc/url.h"
 

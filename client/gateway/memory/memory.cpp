@@ -1,5 +1,8 @@
 #include "client/gateway/memory/memory.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "crypto/base/invariant.h"
 
 namespace quorate::gateway {

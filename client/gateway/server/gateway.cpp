@@ -2,6 +2,7 @@
 
 #include <boost/asio/post.hpp>
 #include <future>
+#include <utility>
 
 #include "client/gateway/core/answer.h"
 

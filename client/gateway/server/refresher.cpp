@@ -1,10 +1,15 @@
 #include "client/gateway/server/refresher.h"
 
+#include <algorithm>
+#include <chrono>
 #include <fstream>
 #include <iterator>
+#include <utility>
 
+#include "proto/attestation/envelope.h"
 #include "proto/attestation/lint.h"
 #include "proto/oidc/fetch/page.h"
+#include "proto/statement/bundle.h"
 
 namespace quorate::gateway {
 namespace {

@@ -1,5 +1,7 @@
 #include "client/key_file/reader/formats.h"
 
+#include <algorithm>
+
 #include "crypto/base/printable.h"
 #include "crypto/ed25519/signing_key.h"
 

@@ -1,5 +1,8 @@
 #include "client/key_file/reader/recognise.h"
 
+#include <algorithm>
+#include <vector>
+
 #include "crypto/base/printable.h"
 #include "platform/text/saved.h"
 #include "proto/release/nix.h"

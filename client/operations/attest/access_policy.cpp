@@ -1,8 +1,12 @@
 #include "client/operations/attest/access_policy.h"
 
+#include <array>
+
+#include "client/home/file.h"
 #include "client/operations/trust/trust_sync.h"
 #include "proto/attestation/possession/certificate.h"
 #include "proto/ssh/key_text.h"
+#include "proto/ssh/ssh_key.h"
 
 namespace quorate::operations {
 namespace {

@@ -1,5 +1,8 @@
 #include "client/operations/attest/attest.h"
 
+#include <boost/asio/io_context.hpp>
+
+#include "client/home/file.h"
 #include "client/operations/attest/outcomes.h"
 #include "client/operations/attest/voucher.h"
 #include "client/operations/base/validity.h"
@@ -7,6 +10,8 @@
 #include "proto/attestation/provider_keys.h"
 #include "proto/ssh/key_text.h"
 #include "proto/ssh_keygen/ssh_keygen.h"
+#include "proto/statement/access_payload.h"
+#include "proto/statement/dsse.h"
 
 namespace quorate::operations {
 namespace {

@@ -1,8 +1,12 @@
 #include "client/operations/attest/outcomes.h"
 
+#include <algorithm>
+
+#include "client/home/file.h"
 #include "client/home/request_file.h"
 #include "crypto/base/hex.h"
 #include "platform/text/joined.h"
+#include "proto/statement/dsse.h"
 
 namespace quorate::operations {
 namespace {

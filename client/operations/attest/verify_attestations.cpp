@@ -1,5 +1,9 @@
 #include "client/operations/attest/verify_attestations.h"
 
+#include <algorithm>
+#include <memory>
+
+#include "client/home/file.h"
 #include "proto/attestation/provider_keys.h"
 
 namespace quorate::operations {

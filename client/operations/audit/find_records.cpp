@@ -1,5 +1,7 @@
 #include "client/operations/audit/find_records.h"
 
+#include <algorithm>
+
 #include "client/driver/holdings.h"
 #include "client/operations/base/validity.h"
 #include "crypto/base/hex.h"

@@ -1,6 +1,9 @@
 #include "client/operations/audit/ledgers.h"
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
+#include "proto/record/checkpoint.h"
 #include "proto/request/request.h"
 
 namespace quorate::operations {

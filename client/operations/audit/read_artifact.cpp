@@ -1,8 +1,10 @@
 #include "client/operations/audit/read_artifact.h"
 
+#include "client/home/file.h"
 #include "client/operations/signing/file_digest.h"
 #include "client/operations/signing/saved_request.h"
 #include "proto/ssh/key_text.h"
+#include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/release.h"
 #include "proto/statement/root_id.h"

@@ -1,5 +1,7 @@
 #include "client/operations/audit/root_history.h"
 
+#include <algorithm>
+
 #include "client/driver/catching_up.h"
 
 namespace quorate::operations {

@@ -1,5 +1,7 @@
 #include "client/operations/audit/trace.h"
 
+#include <algorithm>
+
 #include "client/audit/approvals.h"
 #include "client/operations/audit/root_history.h"
 

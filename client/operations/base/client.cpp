@@ -1,5 +1,7 @@
 #include "client/operations/base/client.h"
 
+#include <algorithm>
+
 #include "client/driver/updating_roots.h"
 #include "client/home/identity.h"
 #include "client/status/report.h"

@@ -1,5 +1,7 @@
 #include "client/operations/base/error.h"
 
+#include <utility>
+
 namespace quorate::operations {
 namespace {
 

@@ -1,8 +1,10 @@
 #include "client/operations/base/validity.h"
 
+#include <algorithm>
 #include <charconv>
 #include <chrono>
 #include <ctime>
+#include <string>
 
 #include "crypto/base/printable.h"
 #include "platform/text/whole_number.h"

@@ -1,6 +1,9 @@
 #include "client/operations/certificates/certificate_options.h"
 
+#include <array>
 #include <map>
+#include <optional>
+#include <string_view>
 
 #include "crypto/base/printable.h"
 #include "platform/text/lower_case.h"

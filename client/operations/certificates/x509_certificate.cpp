@@ -1,5 +1,7 @@
 #include "client/operations/certificates/x509_certificate.h"
 
+#include <algorithm>
+
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/x509/new_key.h"

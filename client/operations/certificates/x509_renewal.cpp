@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <algorithm>
 
 #include "client/driver/holdings.h"
 #include "client/operations/base/validity.h"

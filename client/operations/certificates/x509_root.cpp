@@ -1,5 +1,7 @@
 #include "client/operations/certificates/x509_root.h"
 
+#include <algorithm>
+
 #include "client/driver/holdings.h"
 #include "client/operations/base/validity.h"
 #include "proto/statement/describe.h"

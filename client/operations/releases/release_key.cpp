@@ -1,6 +1,7 @@
 #include "client/operations/releases/release_key.h"
 
 #include "client/driver/holdings.h"
+#include "client/home/file.h"
 #include "client/key_file/key_file.h"
 #include "platform/text/saved.h"
 #include "proto/statement/release.h"

@@ -1,5 +1,7 @@
 #include "client/operations/releases/sign_files.h"
 
+#include <algorithm>
+
 #include "client/operations/signing/file_digest.h"
 #include "crypto/base/printable.h"
 #include "proto/statement/form.h"

@@ -1,5 +1,7 @@
 #include "client/operations/requests/approve.h"
 
+#include <algorithm>
+
 #include "client/operations/base/validity.h"
 #include "client/operations/releases/release_input.h"
 #include "client/operations/signing/saved_request.h"

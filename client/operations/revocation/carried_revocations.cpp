@@ -1,5 +1,8 @@
 #include "client/operations/revocation/carried_revocations.h"
 
+#include <algorithm>
+#include <map>
+
 #include "client/driver/holdings.h"
 #include "client/operations/revocation/make_lists.h"
 #include "proto/statement/x509.h"

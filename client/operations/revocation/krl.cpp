@@ -1,5 +1,7 @@
 #include "client/operations/revocation/krl.h"
 
+#include <algorithm>
+
 #include "client/dev/process.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/revocation/revocation_root.h"

@@ -1,5 +1,7 @@
 #include "client/operations/revocation/make_lists.h"
 
+#include <algorithm>
+
 #include "client/operations/trust/trust_sync.h"
 
 namespace quorate::operations {

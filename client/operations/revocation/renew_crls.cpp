@@ -1,5 +1,7 @@
 #include "client/operations/revocation/renew_crls.h"
 
+#include <algorithm>
+
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/signing/crl_files.h"
 #include "proto/statement/x509.h"

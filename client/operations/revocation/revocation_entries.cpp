@@ -1,5 +1,7 @@
 #include "client/operations/revocation/revocation_entries.h"
 
+#include <algorithm>
+
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/revocation/renew_crls.h"

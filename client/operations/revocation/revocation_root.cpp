@@ -1,5 +1,7 @@
 #include "client/operations/revocation/revocation_root.h"
 
+#include <algorithm>
+
 #include "client/operations/signing/crl_files.h"
 #include "client/operations/signing/krl_from_home.h"
 #include "client/operations/trust/trust_sync.h"

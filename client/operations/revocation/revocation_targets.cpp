@@ -1,5 +1,8 @@
 #include "client/operations/revocation/revocation_targets.h"
 
+#include <algorithm>
+
+#include "client/home/file.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/nearest.h"

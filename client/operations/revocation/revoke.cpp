@@ -1,5 +1,7 @@
 #include "client/operations/revocation/revoke.h"
 
+#include <algorithm>
+
 #include "client/operations/revocation/carried_revocations.h"
 #include "client/operations/trust/trust_sync.h"
 #include "proto/statement/describe.h"

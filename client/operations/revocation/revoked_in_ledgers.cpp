@@ -1,7 +1,10 @@
 #include "client/operations/revocation/revoked_in_ledgers.h"
 
+#include <algorithm>
+
 #include "client/operations/audit/ledgers.h"
 #include "proto/request/request.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::operations {
 

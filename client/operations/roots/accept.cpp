@@ -1,5 +1,7 @@
 #include "client/operations/roots/accept.h"
 
+#include <map>
+
 #include "client/home/proposals.h"
 #include "client/operations/roots/lead_ceremony.h"
 #include "crypto/base/hex.h"

@@ -1,5 +1,7 @@
 #include "client/operations/roots/import.h"
 
+#include <algorithm>
+
 #include "client/ceremony_leader/holder.h"
 #include "client/home/proposals.h"
 #include "client/key_file/destroy.h"

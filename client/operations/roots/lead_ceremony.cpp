@@ -1,5 +1,6 @@
 #include "client/operations/roots/lead_ceremony.h"
 
+#include <algorithm>
 #include <tuple>
 
 #include "client/home/proposals.h"

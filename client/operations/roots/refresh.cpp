@@ -1,5 +1,7 @@
 #include "client/operations/roots/refresh.h"
 
+#include <algorithm>
+
 #include "crypto/base/system_entropy.h"
 #include "proto/ceremony/limits.h"
 

@@ -1,9 +1,12 @@
 #include "client/operations/roots/reshare.h"
 
+#include <algorithm>
+
 #include "client/home/proposals.h"
 #include "client/operations/roots/certify.h"
 #include "client/operations/trust/trust_sync.h"
 #include "crypto/base/system_entropy.h"
+#include "proto/statement/dsse.h"
 
 namespace quorate::operations {
 

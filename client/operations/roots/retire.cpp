@@ -1,5 +1,8 @@
 #include "client/operations/roots/retire.h"
 
+#include <algorithm>
+#include <map>
+
 #include "client/home/proposals.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/roots/lead_ceremony.h"

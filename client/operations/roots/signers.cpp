@@ -1,5 +1,7 @@
 #include "client/operations/roots/signers.h"
 
+#include <map>
+
 #include "proto/ceremony/limits.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh_keygen/ssh_keygen.h"

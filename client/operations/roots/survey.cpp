@@ -1,5 +1,8 @@
 #include "client/operations/roots/survey.h"
 
+#include <algorithm>
+#include <set>
+
 #include "client/driver/answer.h"
 #include "crypto/base/printable.h"
 #include "proto/wire/ceremony.h"

@@ -1,5 +1,7 @@
 #include "client/operations/roots/terms.h"
 
+#include <algorithm>
+
 #include "client/operations/base/validity.h"
 #include "client/x509/typed.h"
 

@@ -1,6 +1,7 @@
 #include "client/operations/signing/artifact.h"
 
 #include "client/home/request_file.h"
+#include "crypto/base/invariant.h"
 #include "proto/release/lines.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/sshsig.h"

@@ -1,5 +1,7 @@
 #include "client/operations/signing/failure.h"
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
 
 namespace quorate::operations {

@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <cstring>
 #include <system_error>
+#include <vector>
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/owned.h"

@@ -1,5 +1,7 @@
 #include "client/operations/signing/job.h"
 
+#include <algorithm>
+
 namespace quorate::operations {
 namespace {
 

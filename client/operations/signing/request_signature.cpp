@@ -1,5 +1,8 @@
 #include "client/operations/signing/request_signature.h"
 
+#include <algorithm>
+#include <set>
+
 #include "client/driver/showing.h"
 #include "client/driver/signing.h"
 #include "client/home/request_file.h"
@@ -10,6 +13,7 @@
 #include "client/operations/signing/krl_from_home.h"
 #include "client/recording/recording.h"
 #include "crypto/base/hex.h"
+#include "crypto/base/invariant.h"
 #include "crypto/base/system_entropy.h"
 #include "proto/ssh/key_text.h"
 #include "proto/ssh_keygen/ssh_keygen.h"

@@ -1,5 +1,7 @@
 #include "client/operations/signing/saved_request.h"
 
+#include <algorithm>
+
 #include "client/home/request_file.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/signing/token.h"

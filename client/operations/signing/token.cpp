@@ -1,7 +1,10 @@
 #include "client/operations/signing/token.h"
 
+#include <algorithm>
+
 #include <nlohmann/json.hpp>
 
+#include "client/home/file.h"
 #include "client/operations/signing/token_command.h"
 #include "crypto/base/base64url.h"
 #include "crypto/base/printable.h"

@@ -6,6 +6,7 @@
 
 #include <cerrno>
 #include <system_error>
+#include <vector>
 
 #include "client/operations/signing/token.h"
 #include "platform/open_file/open_file.h"

@@ -1,5 +1,8 @@
 #include "client/operations/trust/propose_bundle.h"
 
+#include <algorithm>
+#include <set>
+
 #include "client/operations/trust/trust_sync.h"
 #include "client/trust/draft.h"
 #include "client/trust/next_bundle.h"

@@ -1,5 +1,7 @@
 #include "client/operations/trust/trust_sync.h"
 
+#include <algorithm>
+
 #include "client/driver/holdings.h"
 #include "crypto/base/hex.h"
 

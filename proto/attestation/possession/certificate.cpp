@@ -1,6 +1,9 @@
 #include "proto/attestation/possession/certificate.h"
 
+#include <algorithm>
+#include <array>
 #include <memory>
+#include <optional>
 
 #include <openssl/x509.h>
 

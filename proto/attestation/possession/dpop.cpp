@@ -1,5 +1,8 @@
 #include "proto/attestation/possession/dpop.h"
 
+#include <algorithm>
+#include <vector>
+
 #include <nlohmann/json.hpp>
 
 #include "platform/text/lower_case.h"

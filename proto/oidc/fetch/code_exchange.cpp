@@ -1,5 +1,7 @@
 #include "proto/oidc/fetch/code_exchange.h"
 
+#include <chrono>
+
 #include <curl/curl.h>
 
 #include "crypto/base/invariant.h"

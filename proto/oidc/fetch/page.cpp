@@ -1,5 +1,7 @@
 #include "proto/oidc/fetch/page.h"
 
+#include <array>
+
 #include <curl/curl.h>
 
 #include "crypto/base/invariant.h"

@@ -2,6 +2,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "client/home/file.h"
 #include "platform/text/saved.h"
 
 namespace quorate::login {

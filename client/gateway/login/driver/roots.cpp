@@ -1,5 +1,7 @@
 #include "client/gateway/login/driver/roots.h"
 
+#include <algorithm>
+
 #include <boost/asio/post.hpp>
 
 #include "proto/subject/template.h"
