@@ -10,13 +10,14 @@ namespace quorate::ceremony {
 
 using frost::Identifier;
 
-namespace {
-
-void write_dealt(layout::Writer& writer, const FrostDeal& deal) {
+// Beside the overloads of rsa_dealing.h, which an anonymous namespace would hide.
+static void write_dealt(layout::Writer& writer, const FrostDeal& deal) {
   for (const ed25519::Point& commitment : deal.commitments) writer.raw(commitment.bytes());
   if (deal.proof) writer.raw(deal.proof->bytes());
   for (const dkg::Envelope& envelope : deal.envelopes) writer.raw(envelope);
 }
+
+namespace {
 
 Result<FrostDeal> read_frost_deal(layout::Reader& reader, const Proposal& proposal) {
   const std::size_t members = proposal.target.members.size();
