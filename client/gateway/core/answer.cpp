@@ -9,6 +9,7 @@ using http::Answer;
 using nlohmann::json;
 
 constexpr const char* json_type = "application/json";
+constexpr const char* text_type = "text/plain; charset=utf-8";
 
 // Names may hold anything that JSON can, and a header only printable ASCII.
 std::string as_header(std::string_view text) {
@@ -25,9 +26,7 @@ std::string as_header(std::string_view text) {
   return out;
 }
 
-Answer unavailable() {
-  return {503, "text/plain; charset=utf-8", "unavailable\n", {{"Retry-After", "1"}}};
-}
+Answer unavailable() { return {503, text_type, "unavailable\n", {{"Retry-After", "1"}}}; }
 
 // To a person or a proxy.
 Answer formatted(const Question& question, const Verdict& verdict, const std::string& login) {
@@ -36,26 +35,21 @@ Answer formatted(const Question& question, const Verdict& verdict, const std::st
     case Verdict::Kind::allowed: {
       const std::string body =
           question.endpoint == Endpoint::ssh_principals ? verdict.text + "\n" : "";
-      return {200,
-              "text/plain; charset=utf-8",
-              body,
-              {{"Quorate-Subject", as_header(verdict.subject)}}};
+      return {200, text_type, body, {{"Quorate-Subject", as_header(verdict.subject)}}};
     }
     case Verdict::Kind::refused:
-      return {403, "text/plain; charset=utf-8", reason + "\n", {{"Quorate-Reason", reason}}};
+      return {403, text_type, reason + "\n", {{"Quorate-Reason", reason}}};
     case Verdict::Kind::unshown: {
       const bool may_log_in = !login.empty() && question.wants_page;
       if (may_log_in && !is_auth_request(question.endpoint)) {
         return {303, "", "", {{"Location", login}, {"Cache-Control", "no-store"}}};
       }
-      Answer answer = {
-          401, "text/plain; charset=utf-8", "no attestation\n", {{"WWW-Authenticate", "Quorate"}}};
+      Answer answer = {401, text_type, "no attestation\n", {{"WWW-Authenticate", "Quorate"}}};
       if (may_log_in) answer.headers.emplace_back("Quorate-Login", login);  // for its error_page
       return answer;
     }
     case Verdict::Kind::given:
-      return {
-          200, "text/plain; charset=utf-8", verdict.text + "\n", {{"Cache-Control", "no-store"}}};
+      return {200, text_type, verdict.text + "\n", {{"Cache-Control", "no-store"}}};
     case Verdict::Kind::unavailable: break;
   }
   return unavailable();
@@ -89,7 +83,7 @@ Answer answer_of(const Error& error, Endpoint endpoint) {
   const bool may_ask = error.code != Code::requester_not_allowed;
   const unsigned status = is_of_a_program && may_ask ? 400 : 403;
   const std::string code(name(error.code));
-  return {status, "text/plain; charset=utf-8", code + "\n", {{"Quorate-Reason", code}}};
+  return {status, text_type, code + "\n", {{"Quorate-Reason", code}}};
 }
 
 }  // namespace quorate::gateway

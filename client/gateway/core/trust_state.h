@@ -3,7 +3,7 @@
 //
 //   TrustKeeper trust(first);
 //   trust.take(TrustKeeper::Kind::bundle, text)       whatever was kept, or is found; in any order
-//   Knowledge::of(config, policy, …, &trust)          then Gateway::learn()
+//   TrustState::of(config, policy, …, &trust)          then Gateway::learn()
 
 #pragma once
 

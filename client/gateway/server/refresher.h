@@ -1,10 +1,9 @@
-// Keeps a gateway's knowledge fresh: reads its policy, and follows the trust folder (a folder, or a
-// web server with the same names: docs/reference/lists-and-bundles.md), without a restart and without a word
-// to those who are being answered.
+// Keeps a gateway's TrustState fresh without a restart: reads the policy, and follows the trust folder
+// on disk or on a web server (docs/reference/lists-and-bundles.md).
 //
 //   Refresher refresher(config, folder, log);
-//   QUORATE_TRY(auto knowledge, refresher.begin(memory));     before the gateway listens
-//   gateway.learn(knowledge);
+//   QUORATE_TRY(auto state, refresher.begin(memory));         before the gateway listens
+//   gateway.learn(state);
 //   gateway.add(refresher);                                   hears of lists that it has not seen
 //   refresher.follow(gateway);                                from now on, by a thread of its own
 //   refresher.hurry();                                        SIGHUP: the policy is read again, too

@@ -55,11 +55,11 @@ CommandResult<ceremony::EpochRecord> follow_revocation_root(Client& client, home
   statement::TrustRoot root;
   root.name = record.root;
   root.key = record.public_key();
-  const statement::BundleContents* const bundle =
-      held.newest_bundle() != nullptr ? &held.newest_bundle()->contents : nullptr;
+  const auto* const link = held.newest_bundle();
   const bool is_named =
-      bundle != nullptr && bundle->find(bundle->revocation_root)->root_id() == record.root_id();
-  QUORATE_CHECK(held.follow(root, is_named ? bundle->revocation_list : ""));
+      link != nullptr &&
+      link->contents.find(link->contents.revocation_root)->root_id() == record.root_id();
+  QUORATE_CHECK(held.follow(root, is_named ? link->contents.revocation_list : ""));
   return record;
 }
 
