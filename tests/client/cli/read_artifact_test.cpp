@@ -19,6 +19,8 @@
 namespace quorate::cli {
 namespace {
 
+using namespace operations;
+
 using ::testing::HasSubstr;
 
 // A root with one member, to sign without a quorum.
