@@ -7,13 +7,11 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "client/ceremony_leader/leader.h"
 #include "client/coordinator/commitment_cache.h"
-#include "client/coordinator/coordinator.h"
 #include "client/epochs/catch_up.h"
 #include "proto/wire/frame.h"
 #include "proto/wire/quorate.pb.h"

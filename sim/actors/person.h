@@ -5,7 +5,6 @@
 #include <string>
 #include <string_view>
 
-#include "crypto/base/entropy.h"
 #include "crypto/ed25519/signing_key.h"
 #include "sim/world/stream.h"
 

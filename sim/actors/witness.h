@@ -3,8 +3,6 @@
 
 #pragma once
 
-#include <string>
-
 #include "client/ceremony_leader/leader.h"
 #include "client/coordinator/coordinator.h"
 #include "node/core/core.h"

@@ -3,15 +3,11 @@
 
 #pragma once
 
-#include <functional>
 #include <map>
-#include <memory>
-#include <set>
 #include <span>
 
 #include "crypto/dkg/envelope.h"
 #include "proto/ceremony/transcript.h"
-#include "proto/record/receipt.h"
 #include "proto/signing/session.h"
 #include "sim/adversary/adversary.h"
 

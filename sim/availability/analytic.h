@@ -8,8 +8,6 @@
 
 #pragma once
 
-#include <vector>
-
 #include "sim/availability/quorum.h"
 
 namespace quorate::sim::availability {

@@ -8,10 +8,8 @@
 
 #include <cstdint>
 #include <memory>
-#include <string>
 #include <vector>
 
-#include "client/coordinator/coordinator.h"
 #include "sim/actors/setting.h"
 #include "sim/availability/quorum.h"
 

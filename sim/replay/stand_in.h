@@ -2,8 +2,6 @@
 
 #pragma once
 
-#include <map>
-
 #include "node/custody/backend.h"
 #include "node/custody/custody.h"
 #include "node/store/roots.h"

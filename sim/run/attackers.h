@@ -9,7 +9,6 @@
 
 #include "sim/adversary/liar.h"
 #include "sim/adversary/rogue_client.h"
-#include "sim/oracle/promises.h"
 #include "sim/run/plan.h"
 
 namespace quorate::sim {

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "crypto/base/plant.h"
-#include "sim/run/plan.h"
 #include "sim/run/swarm.h"
 
 namespace quorate::sim {

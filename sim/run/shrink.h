@@ -14,7 +14,6 @@
 #include <chrono>
 #include <functional>
 #include <string>
-#include <vector>
 
 #include "sim/run/case.h"
 #include "sim/run/child.h"

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "crypto/base/plant.h"
-#include "crypto/base/result.h"
 #include "sim/run/plan.h"
 
 namespace quorate::sim {

@@ -1,6 +1,5 @@
 #include "sim/run/sweep.h"
 
-#include <functional>
 #include <memory>
 
 #include "crypto/base/invariant.h"

@@ -1,6 +1,5 @@
 #include "node/custody/pkcs11/connection.h"
 
-#include "crypto/base/invariant.h"
 #include "node/custody/blob.h"
 #include "node/custody/pkcs11/cryptoki.h"
 #include "node/custody/pkcs11/pulse.h"

@@ -1,7 +1,6 @@
 #include "node/custody/pkcs11/fault.h"
 
 #include <cstdio>
-#include <string_view>
 #include <utility>
 
 #include <p11-kit/p11-kit.h>

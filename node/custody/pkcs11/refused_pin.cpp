@@ -1,7 +1,6 @@
 #include "node/custody/pkcs11/refused_pin.h"
 
 #include <fstream>
-#include <iterator>
 #include <system_error>
 
 #include <sodium.h>

@@ -1,6 +1,5 @@
 #include "node/custody/pkcs11/uri.h"
 
-#include <memory>
 #include <string_view>
 
 #include <p11-kit/uri.h>

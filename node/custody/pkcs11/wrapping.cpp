@@ -1,7 +1,5 @@
 // How the keys of a session wrap data keys, each way with its parameters.
 
-#include <algorithm>
-
 #include <sodium.h>
 
 #include "crypto/base/invariant.h"
