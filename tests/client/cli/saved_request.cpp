@@ -14,7 +14,7 @@ namespace quorate::cli {
 statement::Statement a_statement() {
   testing::SeededEntropy entropy(1);
   const testing::DealtRoot root = testing::deal(2, 3, entropy);
-  const std::uint64_t now = now_s();
+  const std::uint64_t now = operations::now_s();
   return {statement::Kind::file,
           root.commitments.front().bytes(),
           "files",
