@@ -1,6 +1,8 @@
 #include "node/config/config.h"
 #include "node/config/web.h"
 
+#include <charconv>
+
 #include "crypto/base/hex.h"
 #include "platform/settings/address.h"
 #include "platform/settings/settings.h"
@@ -80,7 +82,7 @@ Status read_custody(Section& file, CustodySettings& custody) {
   QUORATE_TRY(const std::string rsa_shares, section.text_or("rsa_shares", "sealed"));
   custody.has_resident_rsa = rsa_shares == "resident" && kind == "pkcs11";
   if (rsa_shares != "sealed" && !custody.has_resident_rsa)
-    return section.expected("rsa_shares", "\"sealed\", or \"resident\" where `kind` is \"pkcs11\"");
+    return section.expected("rsa_shares", "\"sealed\", or \"resident\" if `kind` is \"pkcs11\"");
   QUORATE_TRY(custody.share_idle_ms, read_share_exposure(section));
   return section.finish();
 }
@@ -131,7 +133,7 @@ Status read_person(Section& section, NodeConfig& config) {
   if (roles.empty()) {
     return section.expected(
         "roles",
-        "\"administrator\" or \"operator\"; who may ask and approve is said in policy.toml");
+        "\"administrator\" or \"operator\"; requesters and approvers belong in policy.toml");
   }
   for (const std::string& role : roles) {
     if (role == "administrator") {
@@ -153,15 +155,6 @@ Status read_each(Section& file, std::string_view key, ReadSection read, NodeConf
   return Done{};
 }
 
-std::string quoted(std::string_view text) {
-  std::string out = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') out += '\\';
-    out += c;
-  }
-  return out + "\"";
-}
-
 }  // namespace
 
 const Client* NodeConfig::find_client(const Point& identity) const {
@@ -172,8 +165,7 @@ const Client* NodeConfig::find_client(const Point& identity) const {
 Result<NodeConfig> parse(std::string_view text, const std::string& file) {
   QUORATE_TRY(Section section, Section::parse(text, file));
   NodeConfig config;
-  QUORATE_TRY(const std::int64_t version, section.integer("version", 1, 1));
-  (void)version;  // there is one
+  QUORATE_CHECK(section.integer("version", 1, 1));
   QUORATE_TRY(config.name, read_name(section, "name"));
   QUORATE_TRY(config.quorum, read_name(section, "quorum"));
   QUORATE_TRY(config.operator_name, read_name(section, "operator"));
@@ -190,13 +182,11 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file) {
   }
   QUORATE_CHECK(read_custody(section, config.custody));
   QUORATE_CHECK(read_memory(section, config));
-  QUORATE_TRY(const std::optional<WebSettings> web, read_web(section));
-  (void)web;  // web.h: for the program, and not for the core
+  QUORATE_CHECK(read_web(section));  // the program asks parse_web(); the core needs none of it
   QUORATE_CHECK(read_each(section, "client", read_client, config));
   QUORATE_CHECK(read_each(section, "person", read_person, config));
   if (section.has("allow")) {
-    return section.expected("allow",
-                            "no such section: who may ask for what is said in policy.toml");
+    return section.expected("allow", "no such section: policy.toml says who may ask for what");
   }
   QUORATE_CHECK(section.finish());
   const std::size_t administrators = config.people.count(PersonRole::administrator);
@@ -214,54 +204,44 @@ Result<std::optional<WebSettings>> parse_web(std::string_view text, const std::s
 }
 
 Result<std::string> initial_text(const InitialConfig& initial) {
-  std::string custody = "[custody]\n";
-  if (initial.custody.kind == CustodySettings::Kind::pkcs11) {
-    custody += "kind = \"pkcs11\"\nuri = " + quoted(initial.custody.uri) + "\n";
-    if (!initial.custody.pin_file.empty()) {
-      custody += "pin_file = " + quoted(initial.custody.pin_file) + "\n";
-    }
-  } else {
-    custody += "kind = \"file\"        # a passphrase, not an HSM\n";
-    if (!initial.custody.pin_file.empty()) {
-      custody += "passphrase_file = " + quoted(initial.custody.pin_file) + "\n";
-    }
-  }
   std::string text =
-      "# A signer node of Quorate. Who may connect and who administrates is at the end; until you\n"
-      "# add it, this node serves nobody. What it signs, for whom, is in policy.toml.\n"
-      "version = 1\n"
-      "name = " +
-      quoted(initial.name) +
-      "\n"
-      "quorum = " +
-      quoted(initial.quorum) +
-      "        # with the name: fixed for the ledger's life\n"
-      "operator = " +
-      quoted(initial.operator_name) +
-      "\n"
-      "listen = " +
-      quoted(initial.listen) +
-      "\n"
-      "administrators_needed = 1      # how many persons must sign the proposal of a ceremony\n"
-      "# refresh_every = \"7d\"         # shares of that age may be refreshed without them\n"
-      "\n" +
-      custody +
-      "\n"
-      "# [web]                        # a status page, and metrics for Prometheus at /metrics\n"
-      "# listen = \"127.0.0.1:9201\"\n"
-      "\n"
-      "# [[client]]                   # who may connect; `quorate status` prints a home's own key\n"
-      "# name = \"desk\"\n"
-      "# identity = \"<64 hex digits>\"\n"
-      "# roles = [\"operator\"]         # may lead ceremonies\n"
-      "#\n"
-      "# [[person]]\n"
-      "# name = \"alice\"\n"
-      "# keys = [\"ssh-ed25519 AAAA...\"]\n"
-      "# roles = [\"administrator\"]    # and \"operator\": accepts reshares and imports for this "
-      "node\n";
-  QUORATE_TRY(const NodeConfig parsed, parse(text, "the new node.toml"));
-  (void)parsed;  // only that it is accepted
+      "# A node of Quorate. It serves nobody until you add clients and administrators at the end "
+      "of\n"
+      "# this file. policy.toml says what it signs, and for whom.\n"
+      "version = 1\n";
+  const auto add = [&text](const char* key, std::string_view value, const char* comment = "") {
+    text.append(key).append(" = ").append(settings::in_quotes(value)).append(comment) += '\n';
+  };
+  add("name", initial.name);
+  add("quorum", initial.quorum, "        # neither this nor the name can change later");
+  add("operator", initial.operator_name);
+  add("listen", initial.listen);
+  text +=
+      R"(administrators_needed = 1      # how many administrators must sign the proposal of a ceremony
+# refresh_every = "7d"         # shares of that age may be refreshed without an administrator
+
+[custody]
+)";
+  const CustodySettings& custody = initial.custody;
+  const bool is_hsm = custody.kind == CustodySettings::Kind::pkcs11;
+  add("kind", is_hsm ? "pkcs11" : "file", is_hsm ? "" : "        # a passphrase, not an HSM");
+  if (is_hsm) add("uri", custody.uri);
+  if (!custody.pin_file.empty()) add(is_hsm ? "pin_file" : "passphrase_file", custody.pin_file);
+  text += R"(
+# [web]                        # a status page, and metrics for Prometheus at /metrics
+# listen = "127.0.0.1:9201"
+
+# [[client]]                   # who may connect; `quorate introduce` prints this section
+# name = "desk"
+# identity = "<64 hex digits>"
+# roles = ["operator"]         # may lead ceremonies
+#
+# [[person]]
+# name = "alice"
+# keys = ["ssh-ed25519 AAAA..."]
+# roles = ["administrator"]    # and "operator": accepts reshares and imports for this node
+)";
+  QUORATE_CHECK(parse(text, "the new node.toml"));
   return text;
 }
 

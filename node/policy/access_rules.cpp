@@ -53,7 +53,7 @@ Result<std::vector<std::string>> read_texts(Section& section, std::string_view k
           key, item, "`*` as a whole last segment only, as in \"prod/*\", not `" + item.text + "`");
     }
     if (key != "resources" && item.text.find('*') != std::string::npos) {
-      return section.expected(key, item, "exact texts; `*` stands in `resources` only");
+      return section.expected(key, item, "exact texts; only `resources` may contain `*`");
     }
     texts.push_back(item.text);
   }

@@ -75,7 +75,7 @@ Result<WeeklyHours> WeeklyHours::parse(std::string_view text) {
     return wrong(std::string(form));
   }
   if (*begin >= *end) {
-    return wrong("an end after the beginning; what goes over midnight takes two windows");
+    return wrong("an end after the beginning; to span midnight, write two windows");
   }
   out.begin_ = *begin;
   out.end_ = *end;

@@ -45,8 +45,8 @@ Status read_keys(Section& section, Person& person, Contents& contents) {
     }
     if (!contents.keys.emplace(*key, person.name).second) {
       return section.expected("keys", line,
-                              "keys that are here once: " + key->fingerprint() + " belongs to " +
-                                  contents.keys.at(*key) + " already");
+                              "each key only once in this file: " + key->fingerprint() +
+                                  " belongs to " + contents.keys.at(*key) + " already");
     }
     person.keys.push_back(*key);
   }
@@ -61,7 +61,7 @@ Status read_subjects(Section& section, Person& person, Contents& contents) {
     QUORATE_TRY(subject.subject, read_claim_text(entry, "subject"));
     QUORATE_CHECK(entry.finish());
     if (!contents.subjects.emplace(subject, person.name).second) {
-      return entry.expected("subject", "subjects that are here once: this one is " +
+      return entry.expected("subject", "each subject only once in this file: this one belongs to " +
                                            contents.subjects.at(subject) + " already");
     }
     person.subjects.push_back(std::move(subject));
@@ -101,7 +101,7 @@ Status read_source(Section& section, oidc::Issuer& issuer) {
     return section.expected("keys_file", "the name of a file with a JWK set");
   }
   if (section.has("ca_file") && (issuer.ca_file.empty() || issuer.is_pinned())) {
-    return section.expected("ca_file", "the name of a PEM file, beside `url` only");
+    return section.expected("ca_file", "the name of a PEM file, and only together with `url`");
   }
   return Done{};
 }
@@ -119,8 +119,8 @@ Status read_binding(Section& section, oidc::Issuer& issuer) {
   QUORATE_TRY(issuer.audience, read_claim_text(section, "audience"));
   if (is_by_audience && issuer.audience.starts_with(statement::token_audience_label)) {
     return section.expected("audience",
-                            "a text that does not begin with `quorate:`: the request's "
-                            "own audience does, and needs no place here");
+                            "a text that does not begin with `quorate:`: the node adds that "
+                            "audience for each request by itself");
   }
   return Done{};
 }
@@ -146,9 +146,9 @@ Status read_patterns(Section& section, ClaimRule& rule) {
   QUORATE_TRY(Section claims, section.section("claims"));
   for (const std::string& claim : claims.keys()) {
     if (std::find(unchosen.begin(), unchosen.end(), claim) != unchosen.end()) {
-      return claims.expected(claim,
-                             "another claim: this one is compared with what the [[issuer]] "
-                             "says, or with the request");
+      return claims.expected(
+          claim,
+          "another claim: the node already checks this one against the [[issuer]] or the request");
     }
     QUORATE_TRY(std::string value, read_claim_text(claims, claim));
     rule.tests.push_back({claim, std::move(value), ClaimTest::Match::as_pattern});
@@ -166,7 +166,7 @@ Status read_claims(Section& section, ClaimRule& rule) {
   if (section.has("claims")) return read_patterns(section, rule);
   QUORATE_TRY(std::string claim, read_claim_text(section, "claim"));
   QUORATE_TRY(std::string value, read_claim_text(section, "value"));
-  if (value == "*") return section.expected("value", "an exact text; patterns stand in `claims`");
+  if (value == "*") return section.expected("value", "an exact text; for a pattern, use `claims`");
   rule.tests.push_back({std::move(claim), std::move(value), ClaimTest::Match::exactly});
   return Done{};
 }
@@ -185,7 +185,7 @@ Result<std::vector<Item>> read_list(Section& section, std::string_view key, std:
   std::set<std::string_view> seen;
   for (const Item& item : items) {
     if (!seen.insert(item.text).second) {
-      return section.expected(key, item, "each once; `" + item.text + "` is there twice");
+      return section.expected(key, item, "each item only once; `" + item.text + "` is there twice");
     }
   }
   return items;
@@ -212,7 +212,7 @@ Status read_issuer(Section& section, Contents& contents) {
     if (other.identifier != issuer.identifier || other.binding != issuer.binding) continue;
     return section.expected(
         section.has("url") ? "url" : "issuer",
-        "a provider that no other [[issuer]] names; `" + other.name + "` is this one");
+        "a provider that no other [[issuer]] names; `" + other.name + "` already names it");
   }
   QUORATE_CHECK(read_algorithms(section, issuer));
   if (section.has("max_age")) {

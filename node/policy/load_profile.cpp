@@ -112,7 +112,7 @@ Status check_root(const Section& section, const Profile& profile, const Contents
     }
     return section.expected("root", "another root: `" + profile.root + "` has the purpose " +
                                         std::string(statement::purpose(other.kind)) +
-                                        " by the profile " + other.name + ", and `" +
+                                        " because of the profile " + other.name + ", and `" +
                                         std::string(word(profile.kind)) + "` needs the purpose " +
                                         std::string(statement::purpose(profile.kind)));
   }
@@ -169,14 +169,15 @@ Status read_limits(Section& section, Profile& profile) {
 
 Result<Template> parse_template(Section& section, std::string_view key, const Item& item) {
   if (item.text == "*") {
-    return section.expected(key, item, "an exact text; `*` stands for no others here");
+    return section.expected(key, item, "an exact text; `*` is not a wildcard here");
   }
   const std::optional<Template> parsed = Template::parse(item.text);
   if (item.text.empty() || !is_printable(item.text) || !parsed) {
-    return section.expected(key, item,
-                            "a printable text, with no places but {person}, {oidc.sub}, "
-                            "{oidc.email} and {oidc.email.local}" +
-                                (is_printable(item.text) ? ", not `" + item.text + "`" : ""));
+    return section.expected(
+        key, item,
+        "a printable text, with no placeholders other than {person}, {oidc.sub}, "
+        "{oidc.email} and {oidc.email.local}" +
+            (is_printable(item.text) ? ", not `" + item.text + "`" : ""));
   }
   return *parsed;
 }
@@ -209,8 +210,8 @@ Status read_profile(Section& section, Contents& contents) {
   QUORATE_CHECK(section.finish());
   if (profile.kind == Kind::issuing_ca && profile.approvals.empty()) {
     return section.wrong(
-        "a profile of the statement `issuing-ca` needs a [[profile.approval]]: such a CA issues "
-        "without the quorum");
+        "a profile of the statement `issuing-ca` needs a [[profile.approval]]: such a CA can issue "
+        "certificates without the quorum");
   }
   QUORATE_CHECK(check_sound(section, profile, contents));
   profile.hash = record::profile_hash(bytes_of(canonical_json(profile)));

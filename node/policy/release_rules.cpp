@@ -42,9 +42,10 @@ Status read_names(Section& section, const std::string& key, ReleaseRules& rules)
     if (item.text.empty() || item.text.size() > 255 || !is_printable(item.text))
       return section.expected(key, item, "1 to 255 characters of printable ASCII");
     if (!ReleaseRules::has_patterns(key) && item.text.find('*') != std::string::npos)
-      return section.expected(key, item, "exact names: this list has no patterns");
+      return section.expected(key, item, "exact names: `*` is not allowed in this list");
     if (key == "paths" && item.text.find('/') != std::string::npos)
-      return section.expected(key, item, "the name behind a store path's hash, like \"hello-*\"");
+      return section.expected(key, item,
+                              "the name that follows the hash in a store path, like \"hello-*\"");
     if (key == "tags" && item.text.starts_with("refs/tags/"))
       return section.expected(key, item, "names without refs/tags/");
     rules.lists[key].push_back(item.text);

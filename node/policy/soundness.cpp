@@ -110,7 +110,7 @@ Status check_approvers_exist(const Section& section, const Profile& profile,
     if (people < rule.count) {
       return section.expected("count", Item{"", rule.line},
                               "at most " + std::to_string(people) +
-                                  ": so many persons who are named in " + listed(rule.groups) +
+                                  ": that is how many persons in " + listed(rule.groups) +
                                   " have " + what_it_takes(rule.evidence));
     }
     total += rule.count;
@@ -119,7 +119,7 @@ Status check_approvers_exist(const Section& section, const Profile& profile,
   if (total > request::evidence_limit - 1) {
     return section.expected("count", first,
                             "at most " + std::to_string(request::evidence_limit - 1) +
-                                " approvals in all: no request holds more");
+                                " approvals in total: a request can't hold more");
   }
   const bool somebody_can =
       std::any_of(
@@ -130,9 +130,9 @@ Status check_approvers_exist(const Section& section, const Profile& profile,
       });
   if (!somebody_can) {
     return section.expected("count", first,
-                            "counts that can be met: nobody can approve their own request, or "
-                            "count in two rules, and where a token alone names the requester only "
-                            "persons with an `oidc` entry of its issuer count");
+                            "counts that can be met: nobody can approve their own request or count "
+                            "for two rules. If the requester is known only by an ID token, "
+                            "approvers need an `oidc` entry for the same issuer");
   }
   return Done{};
 }
@@ -144,13 +144,15 @@ Status TemplateCheck::operator()(const Template& text, const std::string& key) c
   const std::string name = key.substr(key.find('.') + 1);
   if (text.needs_token() && !takes_token(profile.evidence)) {
     return section.expected(name, place,
-                            "no place of a token in `" + text.text() + "`: the evidence `" +
-                                std::string(policy::name(profile.evidence)) + "` brings none");
+                            "no ID token placeholder in `" + text.text() + "`: the evidence `" +
+                                std::string(policy::name(profile.evidence)) +
+                                "` includes no ID token");
   }
   if (text.has(Template::Place::email_local) && !has_email_domains) {
-    return section.expected(name, place,
-                            "an issuer with `email_domains` for `" + text.text() +
-                                "`: else whoever may choose an address chooses what it says");
+    return section.expected(
+        name, place,
+        "an issuer with `email_domains` for `" + text.text() +
+            "`: otherwise anyone who can choose their email address could choose this value");
   }
   return Done{};
 }

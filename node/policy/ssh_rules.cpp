@@ -99,13 +99,14 @@ Result<std::vector<OptionRule>> read_options(Section& section, std::string_view 
     if (value == "*") {
       rule.value = Template::parse(value);
     } else if (value.find('*') != std::string::npos) {
-      return section.expected(
-          key, item, "`*` as a whole value only, which is any, not `" + printable(item.text) + "`");
+      return section.expected(key, item,
+                              "`*` only as the whole value, where it allows any value, not `" +
+                                  printable(item.text) + "`");
     } else if (has_value) {
       QUORATE_TRY(rule.value, parse_template(section, key, {value, item.line}));
     }
     if (std::ranges::any_of(out, [&](const OptionRule& one) { return one.text() == item.text; })) {
-      return section.expected(key, item, "each once; `" + item.text + "` is there twice");
+      return section.expected(key, item, "each item only once; `" + item.text + "` is there twice");
     }
     out.push_back(std::move(rule));
   }
@@ -135,7 +136,7 @@ std::string misread_rule(const std::string& text) {
   const bool is_known = std::find(rule_words.begin(), rule_words.end(), word) != rule_words.end();
   const std::string meant = settings::did_you_mean(text, {"forbidden", "allowed"});
   if (!is_known && meant.empty()) return {};
-  return ", not `" + text + "`" + meant + " (a command of that name is written with its path)";
+  return ", not `" + text + "`" + meant + " (if you mean a command of that name, write its path)";
 }
 
 Status read_force_command(Section& section, SshRules& rules) {
@@ -161,7 +162,7 @@ Status refuse_user_options(const Section& section) {
   for (const std::string_view key :
        {"extensions", "critical_options", "source_address", "force_command"}) {
     if (section.has(key)) {
-      return section.expected(key, "nothing of the kind: a host certificate has no options");
+      return section.expected(key, "no such key: a host certificate has no options");
     }
   }
   return Done{};
@@ -422,11 +423,11 @@ Result<RulesPointer> read_ssh(Section& section, const Profile& profile) {
               read_options(section, "extensions", ssh::is_extension,
                            "permit-X11-forwarding, permit-agent-forwarding, "
                            "permit-port-forwarding, permit-pty, permit-user-rc, "
-                           "no-touch-required, or one of others with its domain, as in "
+                           "no-touch-required, or a vendor's extension with its domain, as in "
                            "\"login@github.com={person}\""));
   QUORATE_TRY(rules.critical_options,
               read_options(section, "critical_options", ssh::is_option_of_others,
-                           "options of others with their domain, as in \"name@example.com\""));
+                           "vendors' options with their domain, as in \"name@example.com\""));
   QUORATE_CHECK(read_source_address(section, rules));
   QUORATE_CHECK(read_force_command(section, rules));
   QUORATE_TRY(const std::optional<bool> chosen, section.truth_if_present("chosen_serials"));

@@ -50,7 +50,7 @@ constexpr NameForm host_form{
     [](std::string_view text) { return is_name_of_type(text, x509::NameType::host); },
     "hosts in lower case and punycode, as in db.corp.example or *.corp.example"};
 constexpr NameForm domain_form{
-    x509::is_host, "hosts in lower case and without `*.`: each stands for all below it"};
+    x509::is_host, "hosts in lower case and without `*.`: each includes its subdomains"};
 constexpr NameForm mailbox_form{
     [](std::string_view text) { return is_name_of_type(text, x509::NameType::mailbox); },
     "exact mailboxes, as in {person}@corp.example"};
@@ -111,21 +111,22 @@ Status read_leaf_rules(Section& section, X509Rules& rules) {
     return section.wrong("a profile for servers needs `dns` or `ip`");
   if (has_server(rules.usages) || rules.common_name) return Done{};
   return section.wrong(
-      "a profile for clients needs `common_name`, as in \"{person}\": to a server it says who the "
-      "client is");
+      "a profile for clients needs `common_name`, as in \"{person}\": servers identify the client "
+      "by it");
 }
 
 Status read_issuing_rules(Section& section, X509Rules& rules) {
   for (const std::string_view key : {"usages", "wildcards", "email"}) {
     if (section.has(key))
-      return section.expected(
-          key, "nothing of the kind: an issuing CA is for all servers within its scope");
+      return section.expected(key,
+                              "no such key: an issuing CA may certify any server within its scope");
   }
   QUORATE_TRY(rules.dns, read_name_rules(section, "dns", domain_form));
   QUORATE_CHECK(section.finish());
   if (rules.common_name && !rules.dns.empty()) return Done{};
   return section.wrong(
-      "a profile for issuing CAs needs `common_name`, and in `dns` their widest scope");
+      "a profile for issuing CAs needs `common_name`, and `dns` with the domains that they may "
+      "certify");
 }
 
 json X509Rules::to_json() const {

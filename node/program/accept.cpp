@@ -1,5 +1,3 @@
-#include "node/program/accept.h"
-
 #include <unistd.h>
 #include <charconv>
 #include <chrono>
@@ -7,16 +5,16 @@
 #include <iostream>
 #include <thread>
 
-#include "node/config/config.h"
-#include "node/program/exit.h"
+#include "node/program/commands.h"
 #include "node/program/system.h"
+#include "node/program/waiting_folder.h"
 #include "proto/ssh_keygen/ssh_keygen.h"
 
 namespace quorate::node {
 
 namespace {
 
-constexpr int exit_not_agreed = 1;
+using Word = WaitingFolder::Word;
 
 Result<ceremony::Shown> show_waiting(const WaitingFolder& folder, const config::NodeConfig& config,
                                      const ceremony::Id& id) {
@@ -53,54 +51,26 @@ std::optional<std::string> await_answer(const WaitingFolder& folder, const cerem
   return std::nullopt;
 }
 
-}  // namespace
-
-AcceptCommands::AcceptCommands(CLI::App& app)
-    : accept_(
-          app.add_subcommand("accept", "Agree to a reshare, import or retirement that waits here")),
-      reject_(app.add_subcommand("reject", "Refuse one that waits here, for good")) {
-  for (CLI::App* command : {accept_, reject_}) {
-    command->add_option("DIR", directory_, "The node's directory")->required();
-    command->add_option("CEREMONY", ceremony_,
-                        "Its id, or the first 8 digits; without it: show what waits");
-    CLI::Option* key = command->add_option("--key", key_, "The operator's SSH key");
-    command->add_option("--signature", signature_, "Or his signature, made elsewhere")
-        ->excludes(key)
-        ->check(CLI::ExistingFile);
-    command->add_flag("--yes", is_answered_, "Do not ask");
-    command->footer("Example:\n  quorate-node " + command->get_name() +
-                    " /var/lib/quorate/alpha 6966e5d1 --key ~/.ssh/id_ed25519");
-  }
-}
-
-int AcceptCommands::run() {
-  const Result<int> done = give_word();
-  if (!done) std::cerr << "quorate-node: " << done.error().message << "\n";
-  return done.value_or(exit_configuration);
-}
-
-Result<Bytes> AcceptCommands::signature_of(const ceremony::Id& id) const {
-  if (signature_.empty()) {
-    const std::string name_space(accept_->parsed() ? ceremony::operator_namespace
-                                                   : ceremony::reject_namespace);
+Result<Bytes> signature_of(const Arguments& arguments, Word word, const ceremony::Id& id) {
+  if (arguments.signature.empty()) {
+    const std::string name_space(word == Word::accept ? ceremony::operator_namespace
+                                                      : ceremony::reject_namespace);
     QUORATE_TRY(const ssh::Sshsig made,
-                ssh_keygen::sign({name_space, key_, Bytes(id.begin(), id.end())}));
+                ssh_keygen::sign({name_space, arguments.key, Bytes(id.begin(), id.end())}));
     return made.blob();
   }
-  QUORATE_TRY(const std::string text, read_text(signature_));
+  QUORATE_TRY(const std::string text, read_text(arguments.signature));
   if (const auto saved = ceremony::decode_waiting_file(text)) return saved->operator_word;
   QUORATE_TRY(const ssh::Sshsig given, ssh::Sshsig::parse_armour(text));
   return given.blob();
 }
 
-Result<int> AcceptCommands::give_word() {
-  const std::string file = directory_ + "/node.toml";
-  QUORATE_TRY(const std::string text, read_text(file));
-  QUORATE_TRY(const config::NodeConfig config, config::parse(text, file));
-  const WaitingFolder folder(directory_);
+Result<int> decide(const Arguments& arguments, Word word) {
+  QUORATE_TRY(const config::NodeConfig config, read_config(arguments.directory));
+  const WaitingFolder folder(arguments.directory);
   std::vector<ceremony::Id> ids = folder.ids();
-  if (!ceremony_.empty()) {
-    QUORATE_TRY(const ceremony::Id named, ceremony::id_as_typed(ceremony_, ids));
+  if (!arguments.ceremony.empty()) {
+    QUORATE_TRY(const ceremony::Id named, ceremony::id_as_typed(arguments.ceremony, ids));
     ids = {named};
   }
   for (const ceremony::Id& id : ids) {
@@ -108,36 +78,42 @@ Result<int> AcceptCommands::give_word() {
     std::cout << shown.text << std::flush;
   }
   if (ids.empty()) std::cout << "nothing waits for the operator of " << config.name << "\n";
-  const bool has_signer = !key_.empty() || !signature_.empty();
-  if (ceremony_.empty() && !has_signer) return 0;
-  if (ceremony_.empty() || !has_signer)
-    return fail(Code::usage, "name the ceremony, and --key or --signature");
+  const bool has_signer = !arguments.key.empty() || !arguments.signature.empty();
+  if (arguments.ceremony.empty() && !has_signer) return 0;
+  if (arguments.ceremony.empty() || !has_signer)
+    return fail(Code::usage, "give the ceremony's id, and either --key or --signature");
 
-  const bool accepts = accept_->parsed();
-  if (accepts && signature_.empty() && !is_answered_) {
+  const bool accepts = word == Word::accept;
+  if (accepts && arguments.signature.empty() && !arguments.is_answered) {
     if (::isatty(STDIN_FILENO) != 1)
-      return fail(Code::usage,
-                  "a person at a terminal has to read this first; --yes does without asking");
+      return fail(
+          Code::usage,
+          "there is no terminal to ask for confirmation; read the ceremony above, then add --yes");
     std::cout << "Type yes to accept it as the operator of " << config.name << ": " << std::flush;
     std::string answer;
     if (!std::getline(std::cin, answer) || answer != "yes") {
       std::cerr << "quorate-node: you did not accept it: nothing was signed\n";
-      return exit_not_agreed;
+      return exit_refused;
     }
   }
-  QUORATE_TRY(const Bytes signature, signature_of(ids.front()));
-  QUORATE_CHECK(folder.leave(
-      ids.front(), accepts ? WaitingFolder::Word::accept : WaitingFolder::Word::reject, signature));
-  const auto answer = wake_node(directory_) ? await_answer(folder, ids.front()) : std::nullopt;
+  QUORATE_TRY(const Bytes signature, signature_of(arguments, word, ids.front()));
+  QUORATE_CHECK(folder.leave(ids.front(), word, signature));
+  const auto answer =
+      wake_node(arguments.directory) ? await_answer(folder, ids.front()) : std::nullopt;
   if (!answer)
     return fail(Code::unreachable,
-                "the node does not answer; it takes your word at its next start or SIGHUP");
+                "the node does not answer; it will read your decision at its next start or SIGHUP");
   if (!answer->empty()) {
     std::cerr << "quorate-node: refused: " << *answer << "\n";
-    return exit_not_agreed;
+    return exit_refused;
   }
   std::cout << (accepts ? "accepted\n" : "rejected\n");
   return 0;
 }
+
+}  // namespace
+
+Result<int> accept_ceremony(const Arguments& arguments) { return decide(arguments, Word::accept); }
+Result<int> reject_ceremony(const Arguments& arguments) { return decide(arguments, Word::reject); }
 
 }  // namespace quorate::node

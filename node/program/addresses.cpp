@@ -26,9 +26,10 @@ Status settle_addresses(InitOptions& options) {
   }
   QUORATE_TRY(const settings::Address address, address_in("--address", options.address));
   if (address.is_every_address()) {
-    return fail(Code::configuration, "--address " + address.text() +
-                                         ": nobody is reached there; expected the name or address"
-                                         " by which clients know this machine");
+    return fail(Code::configuration,
+                "--address " + address.text() +
+                    ": clients can't connect to this address; expected the name or address"
+                    " by which clients know this machine");
   }
   options.address = address.text();
   return Done{};

@@ -1,5 +1,3 @@
-#include "node/program/custody.h"
-
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
@@ -9,10 +7,9 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/system_entropy.h"
-#include "node/config/config.h"
 #include "node/custody/guarded.h"
 #include "node/custody/pkcs11/softhsm.h"
-#include "node/program/exit.h"
+#include "node/program/commands.h"
 #include "node/program/keys.h"
 #include "node/program/system.h"
 
@@ -56,31 +53,9 @@ Status reveal_once() {
 
 }  // namespace
 
-CustodyCommands::CustodyCommands(CLI::App& app)
-    : custody_(app.add_subcommand("custody", "Look at the token of a node that is stopped")) {
-  custody_->require_subcommand(1);
-  CLI::App* const bench = custody_->add_subcommand(
-      "bench", "Measure what a use of the token costs, and so each value of share_exposure");
-  bench->add_option("DIR", directory_, "The node's directory")->required();
-  bench->add_flag("--json", as_json_, "Print one JSON object");
-  bench->footer(
-      "Uses the token up to 200 times, for 5 seconds at most. Some devices count their uses in an"
-      " audit log.\n"
-      "Example:\n  quorate-node custody bench /var/lib/quorate/alpha");
-}
-
-int CustodyCommands::run() {
-  const Status done = bench();
-  if (done) return 0;
-  (void)std::fprintf(stderr, "quorate-node: %s\n", done.error().message.c_str());
-  return exit_configuration;
-}
-
-Status CustodyCommands::bench() const {
-  const fs::path directory = directory_;
-  const std::string file = (directory / "node.toml").string();
-  QUORATE_TRY(const std::string text, read_text(file));
-  QUORATE_TRY(const config::NodeConfig config, config::parse(text, file));
+Result<int> bench_custody(const Arguments& arguments) {
+  const fs::path directory = arguments.directory;
+  QUORATE_TRY(const config::NodeConfig config, read_config(directory));
   custody::pkcs11::use_softhsm_configuration(directory);
   QUORATE_TRY(const auto store, store_of_stopped(directory));
   QUORATE_TRY(const auto backend, open_backend(directory, config.custody, *store, {}));
@@ -88,15 +63,13 @@ Status CustodyCommands::bench() const {
   custody::Custody custody(*backend, entropy);
   QUORATE_TRY(const Bytes sealed, stored_identity(*store));
   QUORATE_TRY(const Price use, price_of([&]() -> Status {
-                QUORATE_TRY(const auto opened,
-                            custody.open_seed(custody::Purpose::identity, sealed));
-                (void)opened;
+                QUORATE_CHECK(custody.open_seed(custody::Purpose::identity, sealed));
                 return Done{};
               }));
   QUORATE_TRY(const Price kept, price_of(reveal_once));
   const double each_use_ms = uses_a_signature * use.median_ms;
   const double open_ms = uses_a_signature * kept.median_ms;
-  if (as_json_) {
+  if (arguments.as_json) {
     (void)std::puts(nlohmann::json{{"custody", custody.description()},
                                    {"uses", use.uses},
                                    {"median_ms", use.median_ms},
@@ -105,7 +78,7 @@ Status CustodyCommands::bench() const {
                                    {"open_ms", open_ms}}
                         .dump()
                         .c_str());
-    return Done{};
+    return 0;
   }
   (void)std::printf("custody %s, used %zu times\n  one use   %.3f ms, the slowest %.3f ms\n",
                     custody.description().c_str(), use.uses, use.median_ms, use.slowest_ms);
@@ -114,7 +87,7 @@ Status CustodyCommands::bench() const {
       "  each-use                    %.3f ms: the share is open only while it is used\n"
       "  seconds:N, while-running    %.3f ms: it stays in this machine's memory between uses\n",
       each_use_ms, open_ms);
-  return Done{};
+  return 0;
 }
 
 }  // namespace quorate::node

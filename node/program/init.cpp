@@ -54,7 +54,8 @@ Result<custody::pkcs11::Params> params_of(const InitOptions& options) {
   }
   QUORATE_INVARIANT(options.mode.empty() || params.mode);
   if (!params.existing_key.empty() && options.uri.empty()) {
-    return fail(Code::configuration, "an existing key is in an existing token: name that by --uri");
+    return fail(Code::configuration,
+                "--existing-key needs --uri, to name the PKCS#11 token that holds the key");
   }
   if (params.existing_key.size() > longest_label) {
     return fail(Code::configuration, "the label of an existing key has at most 255 bytes");
@@ -71,7 +72,8 @@ Result<Made> make_token(const InitOptions& options, store::Store& store, Entropy
                 custody::pkcs11::make_softhsm_token(options.directory, options.name, entropy));
     made.settings.uri = custody::pkcs11::to_string(token);
     made.settings.pin_file = "pin";
-    made.note = "a SoftHSM token is software: good for trying out, no protection of its own";
+    made.note =
+        "a SoftHSM token is software: it is good for trying out, but does not protect the keys";
   }
   custody::pkcs11::use_softhsm_configuration(options.directory);
   QUORATE_TRY(const auto uri, custody::pkcs11::parse_uri(made.settings.uri));
@@ -118,10 +120,8 @@ Result<Initialized> init_in(const InitOptions& options, std::optional<SealKey>& 
   SystemEntropy entropy;
   // The names are judged before anything is made.
   CustodySettings any{CustodySettings::Kind::file, {}, {}};
-  QUORATE_TRY(const std::string trial,
-              config::initial_text(
-                  {options.name, options.quorum, options.operator_name, options.listen, any}));
-  (void)trial;
+  QUORATE_CHECK(config::initial_text(
+      {options.name, options.quorum, options.operator_name, options.listen, any}));
   QUORATE_TRY(const std::unique_ptr<store::Store> store,
               store::Store::open(options.directory / "node.db"));
   QUORATE_TRY(const Made made, options.custody == "pkcs11"

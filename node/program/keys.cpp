@@ -29,8 +29,9 @@ custody::PinSource pin_source(const std::filesystem::path& directory,
 Result<Bytes> required(store::Store& store, std::string_view fact) {
   QUORATE_TRY(std::optional<Bytes> value, store.fact(fact));
   if (!value) {
-    return fail(Code::configuration, "node.db holds no " + std::string(fact) +
-                                         ": was `quorate-node init` interrupted? Run it anew");
+    return fail(Code::configuration,
+                "node.db holds no " + std::string(fact) +
+                    ": was `quorate-node init` interrupted? Run it again in an empty directory");
   }
   return std::move(*value);
 }
@@ -118,9 +119,8 @@ Result<std::unique_ptr<store::Store>> store_of_stopped(const std::filesystem::pa
   }
   auto store = store::Store::open(directory / "node.db");
   if (!store) {
-    return fail(store.error().code, store.error().message +
-                                        " (a node that runs has its database for itself: stop it"
-                                        " first)");
+    return fail(store.error().code,
+                store.error().message + " (a running node locks its database: stop it first)");
   }
   return store;
 }

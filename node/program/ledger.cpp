@@ -1,16 +1,14 @@
-#include "node/program/ledger.h"
-
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
+#include <iostream>
 
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
-#include "node/config/config.h"
 #include "node/ledger/erasure.h"
 #include "node/ledger/ledger.h"
-#include "node/program/exit.h"
+#include "node/program/commands.h"
 #include "node/program/keys.h"
 #include "node/program/system.h"
 
@@ -21,12 +19,7 @@ using nlohmann::json;
 
 namespace {
 
-constexpr int exit_rewritten = 1;
 constexpr std::uint64_t steps = 20;  // that a long work reports
-
-void complain(const std::string& line) {
-  (void)std::fprintf(stderr, "quorate-node: %s\n", line.c_str());
-}
 
 // Says how far a long work is, a few times in all.
 class Reporter {
@@ -34,7 +27,7 @@ class Reporter {
   void operator()(std::uint64_t done, std::uint64_t all) {
     if (all == 0 || done == all || done * steps / all == step_) return;
     step_ = done * steps / all;
-    complain(std::to_string(done) + " of " + std::to_string(all) + " leaves");
+    std::cerr << "quorate-node: " << done << " of " << all << " leaves\n";
   }
 
  private:
@@ -48,9 +41,7 @@ struct Opened {
 };
 
 Result<Opened> open_directory(const fs::path& directory) {
-  QUORATE_TRY(const std::string text, read_text(directory / "node.toml"));
-  QUORATE_TRY(const config::NodeConfig config,
-              config::parse(text, (directory / "node.toml").string()));
+  QUORATE_TRY(const config::NodeConfig config, read_config(directory));
   QUORATE_TRY(std::unique_ptr<store::Store> store, store_of_stopped(directory));
   QUORATE_TRY(const ed25519::Point identity, public_identity(*store));
   return Opened{record::origin_of(config.quorum, config.name), identity, std::move(store)};
@@ -67,7 +58,7 @@ Result<std::uint64_t> parse_date(const std::string& text) {
                                          std::chrono::day(day)};
   const bool is_whole = fields == 3 && text.size() == 10 && read == 10;
   if (!is_whole || !date.ok() || year < 1970) {
-    return fail(Code::usage, "--before takes a date like 2026-01-31 (UTC), and not " + text);
+    return fail(Code::usage, "--before takes a date like 2026-01-31 (UTC), not " + text);
   }
   const auto since = std::chrono::sys_days(date).time_since_epoch();
   return static_cast<std::uint64_t>(std::chrono::milliseconds(since).count());
@@ -81,52 +72,15 @@ std::uint64_t wall_clock_ms() {
 
 }  // namespace
 
-LedgerCommands::LedgerCommands(CLI::App& app)
-    : ledger_(app.add_subcommand("ledger", "Look after the ledger of a node that is stopped")) {
-  ledger_->require_subcommand(1);
-  verify_ = ledger_->add_subcommand(
-      "verify", "Hash every record again, up to the checkpoint that the node signed last");
-  verify_->add_option("DIR", directory_, "The node's directory")->required();
-  verify_->add_flag("--json", as_json_, "Print one JSON object");
-  verify_->footer(
-      "Exits with 1, and says what differs and what was expected, where the ledger was rewritten.\n"
-      "Example:\n  quorate-node ledger verify /var/lib/quorate/alpha");
-  erase_ = ledger_->add_subcommand(
-      "erase", "Forget names, tokens and reasons of old records; the records stay");
-  erase_->add_option("DIR", directory_, "The node's directory")->required();
-  erase_->add_option("--before", before_, "Of records older than this day, YYYY-MM-DD in UTC")
-      ->required();
-  erase_->add_flag("--json", as_json_, "Print one JSON object");
-  erase_->footer(
-      "The ledger still verifies. Requests that are still good keep what they need.\n"
-      "Example:\n  quorate-node ledger erase /var/lib/quorate/alpha --before 2026-01-01");
-}
-
-int LedgerCommands::run() {
-  const Result<int> done = verify_->parsed() ? verify() : erase();
-  if (done) return *done;
-  const bool is_rewritten = done.error().code == Code::ledger_rewritten;
-  if (as_json_) {
-    (void)std::puts(json{{"result", is_rewritten ? "rewritten" : "failed"},
-                         {"code", name(done.error().code)},
-                         {"reason", done.error().message}}
-                        .dump()
-                        .c_str());
-  } else {
-    complain(done.error().message);
-  }
-  return is_rewritten ? exit_rewritten : exit_configuration;
-}
-
-Result<int> LedgerCommands::verify() {
-  QUORATE_TRY(const Opened opened, open_directory(directory_));
+Result<int> verify_ledger(const Arguments& arguments) {
+  QUORATE_TRY(const Opened opened, open_directory(arguments.directory));
   QUORATE_TRY(const auto ledger,
               ledger::Ledger::open(opened.store->database(), opened.origin, opened.identity));
   QUORATE_CHECK(ledger->verify_all(Reporter()));
   QUORATE_TRY(const ledger::Tree tree, ledger->tree());
   const std::string root = to_hex(tree.root);
   const std::string identity = to_hex(opened.identity.bytes());
-  if (as_json_) {
+  if (arguments.as_json) {
     (void)std::puts(json{{"result", "whole"},
                          {"origin", opened.origin},
                          {"identity", identity},
@@ -142,14 +96,14 @@ Result<int> LedgerCommands::verify() {
   return 0;
 }
 
-Result<int> LedgerCommands::erase() {
-  QUORATE_TRY(const std::uint64_t before_ms, parse_date(before_));
-  QUORATE_TRY(const Opened opened, open_directory(directory_));
+Result<int> erase_ledger(const Arguments& arguments) {
+  QUORATE_TRY(const std::uint64_t before_ms, parse_date(arguments.before));
+  QUORATE_TRY(const Opened opened, open_directory(arguments.directory));
   QUORATE_TRY(const auto ledger,
               ledger::Ledger::open(opened.store->database(), opened.origin, opened.identity));
   QUORATE_TRY(const ledger::Erased erased,
               ledger::erase(*opened.store, *ledger, before_ms, wall_clock_ms(), Reporter()));
-  if (as_json_) {
+  if (arguments.as_json) {
     (void)std::puts(json{{"result", "erased"},
                          {"records", erased.records},
                          {"texts", erased.texts},
@@ -159,7 +113,7 @@ Result<int> LedgerCommands::erase() {
     return 0;
   }
   (void)std::printf("of %llu records before %s, erased %llu texts and %llu stored answers\n",
-                    static_cast<unsigned long long>(erased.records), before_.c_str(),
+                    static_cast<unsigned long long>(erased.records), arguments.before.c_str(),
                     static_cast<unsigned long long>(erased.texts),
                     static_cast<unsigned long long>(erased.verdicts));
   return 0;

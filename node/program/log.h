@@ -10,8 +10,8 @@
 
 namespace quorate::node {
 
-// Whoever set up the provider and whoever wrote the policy are often two, and both read logs. Of a
-// token there is nothing in it but the value that was compared.
+// The provider and the policy are often set up by different people, and both read logs. The log has
+// nothing of the ID token but the value that was compared.
 inline void log_refused_token(const Answer& answer) {
   const auto* refused = std::get_if<Refused>(&answer);
   if (refused == nullptr) return;

@@ -1,8 +1,9 @@
-// quorate-node: a signer. See `quorate-node --help`.
+// The command line of quorate-node, with all of its help texts.
 
 #include <algorithm>
 #include <cstdio>
 #include <exception>
+#include <map>
 #include <string>
 
 #include <sodium.h>
@@ -12,14 +13,9 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
 #include "node/custody/memory.h"
-#include "node/program/accept.h"
-#include "node/program/custody.h"
-#include "node/program/exit.h"
+#include "node/program/commands.h"
 #include "node/program/init.h"
-#include "node/program/ledger.h"
-#include "node/program/policy.h"
 #include "node/program/run.h"
-#include "node/program/trust.h"
 #include "platform/command_line/parse.h"
 #include "version.h"
 
@@ -27,14 +23,15 @@ namespace {
 
 using quorate::Code;
 using quorate::Error;
-using quorate::node::exit_configuration;
+using quorate::node::Arguments;
+using quorate::node::exit_refused;
 using quorate::node::InitOptions;
 using quorate::node::RunOptions;
 
-constexpr int exit_refused = 1;
+constexpr int exit_configuration = 2;
 constexpr int exit_internal = 70;
 
-// Where standard error is gone there is nobody left to tell but by the exit code.
+// If standard error is closed, only the exit code can report the failure.
 void complain(const char* what) {
   static_cast<void>(std::fprintf(stderr, "quorate-node: %s\n", what));
 }
@@ -95,31 +92,36 @@ int run_init(const InitOptions& options, bool as_json) {
 
 void add_init(CLI::App& app, InitOptions& options, bool& as_json) {
   CLI::App* init =
-      app.add_subcommand("init", "Make a node's directory, its keys and its node.toml");
+      app.add_subcommand("init", "Create a node's directory, keys and configuration files");
   init->add_option("DIR", options.directory, "The node's directory; must be empty or absent")
       ->required();
-  init->add_option("--name", options.name, "The node's name, as in its roster")->required();
-  init->add_option("--quorum", options.quorum, "The quorum's name, fixed for the node's life")
+  init->add_option("--name", options.name,
+                   "The node's name, as it will appear in the clients' rosters")
       ->required();
-  init->add_option("--operator", options.operator_name, "Who runs it")->required();
-  init->add_option("--listen", options.listen, "HOST:PORT")->required();
+  init->add_option("--quorum", options.quorum, "The quorum's name, which can't be changed later")
+      ->required();
+  init->add_option("--operator", options.operator_name, "A name for whoever runs the node")
+      ->required();
+  init->add_option("--listen", options.listen, "The address to listen on: HOST:PORT")->required();
   init->add_option("--address", options.address,
-                   "HOST:PORT where clients reach it, if that is not where it listens");
-  init->add_option("--custody", options.custody, "Where the keys are")
+                   "The HOST:PORT that clients connect to, if it differs from --listen");
+  init->add_option(
+          "--custody", options.custody,
+          "What protects the keys: an HSM (pkcs11), or a passphrase (file, for trying out)")
       ->required()
       ->check(CLI::IsMember({"pkcs11", "file"}));
   init->add_option("--uri", options.uri,
-                   "An existing token, by RFC 7512 with serial and module-path; without it a"
-                   " SoftHSM token is made in DIR");
+                   "The RFC 7512 URI of an existing PKCS#11 token, with serial and module-path; by "
+                   "default a SoftHSM token is created in DIR");
   init->add_option("--pin-file", options.pin_file,
-                   "Holds the token's PIN, or the passphrase; mode 0600");
+                   "A file with the HSM's PIN or the passphrase; it must have mode 0600");
   init->add_option("--mode", options.mode,
-                   "How the token seals: gcm, gcm-device-iv, cbc or rsa-oaep; without it the first"
-                   " that works")
+                   "How the HSM encrypts shares: gcm, gcm-device-iv, cbc or rsa-oaep; by default "
+                   "the first that works")
       ->check(CLI::IsMember({"gcm", "gcm-device-iv", "cbc", "rsa-oaep"}));
   init->add_option("--existing-key", options.existing_key,
-                   "With --uri: the label of an AES or RSA key that the maker's tool made, to seal"
-                   " with");
+                   "With --uri: encrypt shares with the AES or RSA key of this label, which you "
+                   "created with the vendor's tool");
   init->add_flag("--json", as_json, "Print one JSON object");
   init->footer(
       "Example:\n  quorate-node init /var/lib/quorate/alpha --name alpha --quorum demo \\\n"
@@ -141,25 +143,26 @@ void add_plant([[maybe_unused]] CLI::App& run, [[maybe_unused]] RunOptions& opti
 }
 
 void add_run(CLI::App& app, RunOptions& options, bool& accept_clock) {
-  CLI::App* run = app.add_subcommand("run", "Serve in the foreground; log to standard error");
+  CLI::App* run =
+      app.add_subcommand("run", "Run the node in the foreground, logging to standard error");
   run->add_option("DIR", options.directory, "The node's directory")->required();
   run->add_flag("--accept-clock", accept_clock,
-                "Start although the clock is behind the last record");
+                "Start even though the clock is behind the last ledger record");
   run->add_option_function<std::string>(
       "--record",
       [&options](const std::string& file) {
         if (!options.record) options.record.emplace();
         options.record->file = file;
       },
-      "Write what goes into this node's core to this new file, for `quorate-sim replay`:"
-      " requests and people's names, nothing secret");
+      "Record the node's inputs in this new file, for `quorate-sim replay`; it will hold requests, "
+      "ID tokens and people's names, but no keys or shares");
   run->add_option_function<std::uint64_t>(
          "--record-limit",
          [&options](const std::uint64_t mebibytes) {
            if (!options.record) options.record.emplace();
            options.record->limit_bytes = mebibytes << 20;
          },
-         "How long that file may become, in MiB (1024)")
+         "The largest size of the recording, in MiB (default: 1024)")
       ->check(CLI::Range(1, 1 << 20));
   run->add_option_function<std::vector<std::uint64_t>>(
          "--rude",
@@ -171,19 +174,183 @@ void add_run(CLI::App& app, RunOptions& options, bool& accept_clock) {
                            static_cast<std::uint16_t>(words[2]),
                            static_cast<std::uint16_t>(words[3])};
          },
-         "SEED SEAT NODES UNWELL: be late, refuse and stay away now and then, on a loopback"
-         " address only; see `quorate dev up --rude`")
+         "SEED SEAT NODES UNWELL: for tests, now and then answer late, refuse or go offline; on a "
+         "loopback address only; see `quorate dev up --rude`")
       ->expected(4);
   add_plant(*run, options);
   run->footer(
-      "Stops cleanly on SIGTERM. SIGHUP reads policy.toml again, and looks for the token.\n"
+      "SIGTERM stops the node cleanly. SIGHUP makes it reload policy.toml and look for its HSM.\n"
       "Example:\n  quorate-node run /var/lib/quorate/alpha");
+}
+
+// The commands of commands.h.
+struct Commands {
+  using Run = quorate::Result<int> (*)(const Arguments&);
+  Arguments arguments;
+  std::map<const CLI::App*, Run> runs;
+
+  CLI::App* add(CLI::App* parent, const char* name, const char* help, const char* directory,
+                Run run) {
+    CLI::App* command = parent->add_subcommand(name, help);
+    command->add_option("DIR", arguments.directory, directory)->required();
+    runs.emplace(command, run);
+    return command;
+  }
+  void add_json(CLI::App* command) {
+    command->add_flag("--json", arguments.as_json, "Print one JSON object");
+  }
+};
+
+constexpr const char* of_stopped = "The directory of a stopped node";
+
+CLI::App* add_group(CLI::App& app, const char* name, const char* help) {
+  return app.add_subcommand(name, help)->require_subcommand(1);
+}
+
+void add_accept(CLI::App& app, Commands& all) {
+  const char* const directory = "The node's directory";
+  for (CLI::App* command :
+       {all.add(&app, "accept",
+                "Accept a reshare, import or retirement that is waiting at this node", directory,
+                quorate::node::accept_ceremony),
+        all.add(&app, "reject", "Reject a waiting ceremony; this can't be undone", directory,
+                quorate::node::reject_ceremony)}) {
+    command->add_option(
+        "CEREMONY", all.arguments.ceremony,
+        "The ceremony's id, or its first 8 digits; leave it out to list those waiting");
+    CLI::Option* key = command->add_option("--key", all.arguments.key, "The operator's SSH key");
+    command
+        ->add_option("--signature", all.arguments.signature,
+                     "A file with the operator's signature, made elsewhere")
+        ->excludes(key)
+        ->check(CLI::ExistingFile);
+    command->add_flag("--yes", all.arguments.is_answered, "Do not ask for confirmation");
+    command->footer("Example:\n  quorate-node " + command->get_name() +
+                    " /var/lib/quorate/alpha 6966e5d1 --key ~/.ssh/id_ed25519");
+  }
+}
+
+void add_custody(CLI::App& app, Commands& all) {
+  CLI::App* bench = all.add(add_group(app, "custody", "Measure the HSM of a stopped node"), "bench",
+                            "Measure how fast the HSM is, to help you choose share_exposure",
+                            of_stopped, quorate::node::bench_custody);
+  all.add_json(bench);
+  bench->footer(
+      "Uses the HSM up to 200 times, for 5 seconds at most. Some devices record each use in an "
+      "audit log.\n"
+      "Example:\n  quorate-node custody bench /var/lib/quorate/alpha");
+}
+
+void add_ledger(CLI::App& app, Commands& all) {
+  CLI::App* ledger =
+      add_group(app, "ledger", "Verify a stopped node's ledger, or erase personal data from it");
+  CLI::App* verify = all.add(ledger, "verify",
+                             "Hash every record again, and compare with the last signed checkpoint",
+                             of_stopped, quorate::node::verify_ledger);
+  all.add_json(verify);
+  verify->footer(
+      "If the ledger was rewritten, this says what differs and exits with 1.\n"
+      "Example:\n  quorate-node ledger verify /var/lib/quorate/alpha");
+  CLI::App* erase = all.add(
+      ledger, "erase", "Erase the names, ID tokens and reasons in old records; the records stay",
+      of_stopped, quorate::node::erase_ledger);
+  erase
+      ->add_option("--before", all.arguments.before,
+                   "Only in records older than this day: YYYY-MM-DD in UTC")
+      ->required();
+  all.add_json(erase);
+  erase->footer(
+      "The ledger still verifies. Requests that have not expired keep the data that they need.\n"
+      "Example:\n  quorate-node ledger erase /var/lib/quorate/alpha --before 2026-01-01");
+}
+
+void add_trust(CLI::App& app, Commands& all) {
+  CLI::App* bundle =
+      add_group(app, "bundle", "Recover from a failed trust bundle, or choose the first one");
+  CLI::App* free = all.add(
+      bundle, "free", "Let the node sign a different bundle for a version that it already approved",
+      of_stopped, quorate::node::free_bundle);
+  free->add_option("VERSION", all.arguments.version, "The bundle's version")->required();
+  free->footer(
+      "A node signs only one bundle of each version, because two would stop every verifier. Use\n"
+      "this when you know that the first bundle never got its signature. If two bundles of this\n"
+      "version were published, the node forgets both and all later ones: then publish the right "
+      "one.\n"
+      "Example:\n  quorate-node bundle free /var/lib/quorate/alpha 4");
+  CLI::App* trust =
+      all.add(bundle, "trust", "Name the trust bundle that the node may accept as its first",
+              of_stopped, quorate::node::trust_bundle);
+  trust
+      ->add_option("SHA256", all.arguments.sha256,
+                   "The hash of the bundle's payload, in lower-case hex")
+      ->required();
+  trust->footer(
+      "A node needs this if it holds no share of a bundle root: it can't verify a first bundle.\n"
+      "Example:\n  quorate-node bundle trust /var/lib/quorate/alpha "
+      "$(sha256sum <bundle.json | cut -c-64)");
+  CLI::App* list =
+      all.add(add_group(app, "list", "Recover from failed revocation lists"), "free",
+              "Forget entries that the node approved but that are in no signed list it holds",
+              of_stopped, quorate::node::free_list);
+  list->add_option("ROOT", all.arguments.root, "The name of the root that signs the lists")
+      ->required();
+  list->footer(
+      "A node refuses a list that leaves out an entry it once approved, because the earlier list\n"
+      "may have been signed. If the entries of failed lists do not fit into one list, no list can\n"
+      "be signed any more. Then run this on as many nodes as have to sign.\n"
+      "Example:\n  quorate-node list free /var/lib/quorate/alpha revocations");
+}
+
+void add_policy(CLI::App& app, Commands& all) {
+  const char* const source = "A node's directory, or a policy file";
+  CLI::App* policy = add_group(app, "policy", "Review what a node signs, and for whom");
+  CLI::App* check = all.add(policy, "check", "Check a policy for mistakes, and show what it allows",
+                            source, quorate::node::check_policy);
+  all.add_json(check);
+  check->footer("Example:\n  quorate-node policy check /var/lib/quorate/alpha");
+  CLI::App* explain =
+      all.add(policy, "explain",
+              "Show how a request would be decided and by which rule, without signing or recording",
+              source, quorate::node::explain_policy);
+  explain
+      ->add_option("REQUEST", all.arguments.request,
+                   "A request file, as `quorate … --save` writes it")
+      ->required();
+  explain->add_option("--at", all.arguments.at,
+                      "Decide as if at this time: 2026-01-31T12:00:00Z, or seconds since 1970");
+  all.add_json(explain);
+  explain->footer(
+      "Exits with 1 if the request would be refused or would have to wait for approvals.\n"
+      "Example:\n  quorate-node policy explain /var/lib/quorate/alpha release.request");
+  CLI::App* diff = all.add(policy, "diff", "Show how two policies differ in meaning", source,
+                           quorate::node::diff_policies);
+  diff->add_option("OTHER", all.arguments.other, "The directory or file to compare it with")
+      ->required();
+  all.add_json(diff);
+  diff->footer(
+      "Exits with 1 if they differ. It ignores comments, units and the order of sections.\n"
+      "Example:\n  quorate-node policy diff /var/lib/quorate/alpha new-policy.toml");
+}
+
+// With --json, `ledger` and `policy` print their errors as JSON too.
+int report_failure(const CLI::App& app, const Error& error, bool as_json) {
+  const bool is_ledger = app.got_subcommand("ledger");
+  const bool is_rewritten = is_ledger && error.code == Code::ledger_rewritten;
+  if (as_json && (is_ledger || app.got_subcommand("policy"))) {
+    const nlohmann::json failure{{"result", is_rewritten ? "rewritten" : "failed"},
+                                 {"code", name(error.code)},
+                                 {"reason", error.message}};
+    std::puts(failure.dump().c_str());
+  } else {
+    complain(error.message.c_str());
+  }
+  return is_rewritten ? exit_refused : exit_configuration;
 }
 
 int quorate_node(int argc, char** argv) {
   CLI::App app(
-      "A signer node of Quorate: holds one share of each root in its own token, and signs"
-      " what its own policy allows.",
+      "A node of Quorate. It holds one share of each root, protected by its own HSM, and signs "
+      "what its own policy allows.",
       "quorate-node");
   app.set_version_flag("--version", std::string(quorate::version));
   app.require_subcommand(1);
@@ -193,20 +360,19 @@ int quorate_node(int argc, char** argv) {
   bool accept_clock = false;
   add_init(app, init, as_json);
   add_run(app, run, accept_clock);
-  quorate::node::AcceptCommands accept(app);
-  quorate::node::CustodyCommands custody(app);
-  quorate::node::LedgerCommands ledger(app);
-  quorate::node::BundleCommands bundle(app);
-  quorate::node::ListCommands list(app);
-  quorate::node::PolicyCommands policy(app);
+  Commands all;
+  add_accept(app, all);
+  add_custody(app, all);
+  add_ledger(app, all);
+  add_trust(app, all);
+  add_policy(app, all);
   if (const auto exit = quorate::command_line::parse_or_explain(app, argc, argv)) return *exit;
   if (app.got_subcommand("init")) return run_init(init, as_json);
-  if (accept.were_chosen()) return accept.run();
-  if (custody.were_chosen()) return custody.run();
-  if (ledger.were_chosen()) return ledger.run();
-  if (bundle.were_chosen()) return bundle.run();
-  if (list.were_chosen()) return list.run();
-  if (policy.were_chosen()) return policy.run();
+  for (const auto& [command, run_command] : all.runs) {
+    if (!command->parsed()) continue;
+    const quorate::Result<int> exit = run_command(all.arguments);
+    return exit ? *exit : report_failure(app, exit.error(), all.arguments.as_json);
+  }
   if (accept_clock) run.accept_clock = quorate::node::AcceptClock::yes;
   const auto done = quorate::node::run(run);
   return done ? 0 : report(done.error());
@@ -216,7 +382,7 @@ int quorate_node(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   if (sodium_init() < 0) {
-    complain("libsodium does not start");
+    complain("can't initialize libsodium");
     return exit_internal;
   }
   // Before anything secret is read, and whatever the command is.

@@ -1,5 +1,3 @@
-#include "node/program/policy.h"
-
 #include <chrono>
 #include <cstdio>
 #include <ctime>
@@ -10,7 +8,7 @@
 #include "crypto/base/hex.h"
 #include "node/policy/explain.h"
 #include "node/policy/format.h"
-#include "node/program/exit.h"
+#include "node/program/commands.h"
 #include "node/program/policy_files.h"
 #include "node/program/system.h"
 #include "proto/oidc/providers.h"
@@ -21,9 +19,6 @@ namespace fs = std::filesystem;
 using nlohmann::json;
 
 namespace {
-
-constexpr int exit_done = 0;
-constexpr int exit_refused = 1;
 
 void print(const std::string& text) { (void)std::fputs(text.c_str(), stdout); }
 void print(const json& object) { (void)std::puts(object.dump().c_str()); }
@@ -74,70 +69,19 @@ Result<std::uint64_t> parse_time(const std::string& text) {
       return static_cast<std::uint64_t>(seconds);
     }
   }
-  return fail(
-      Code::usage,
-      "--at takes a time like 2026-01-31T12:00:00Z, or seconds since 1970, and not " + text);
+  return fail(Code::usage,
+              "--at takes a time like 2026-01-31T12:00:00Z, or seconds since 1970, not " + text);
 }
 
 }  // namespace
 
-PolicyCommands::PolicyCommands(CLI::App& app)
-    : policy_(app.add_subcommand("policy", "Review what a node signs, for whom")) {
-  policy_->require_subcommand(1);
-  add_check();
-  add_explain();
-  add_diff();
-}
-
-void PolicyCommands::add_check() {
-  check_ = policy_->add_subcommand("check", "Load the policy, and say in words what it allows");
-  check_->add_option("DIR", directory_, "The node's directory, or a policy file")->required();
-  check_->add_flag("--json", as_json_, "Print one JSON object");
-  check_->footer("Example:\n  quorate-node policy check /var/lib/quorate/alpha");
-}
-
-void PolicyCommands::add_explain() {
-  explain_ = policy_->add_subcommand(
-      "explain", "Decide about a request without signing or recording, and name the rule");
-  explain_->add_option("DIR", directory_, "The node's directory, or a policy file")->required();
-  explain_->add_option("REQUEST", request_, "A request file, as `quorate … --save` writes it")
-      ->required();
-  explain_->add_option("--at", at_, "Decide as if it were then: 2026-01-31T12:00:00Z, or seconds");
-  explain_->add_flag("--json", as_json_, "Print one JSON object");
-  explain_->footer(
-      "Exits with 1 where the request would be refused or has to wait for approvals.\n"
-      "Example:\n  quorate-node policy explain /var/lib/quorate/alpha release.request");
-}
-
-void PolicyCommands::add_diff() {
-  diff_ = policy_->add_subcommand("diff", "Compare two policies by what they mean");
-  diff_->add_option("DIR", directory_, "A node's directory, or a policy file")->required();
-  diff_->add_option("OTHER", other_, "Another one")->required();
-  diff_->add_flag("--json", as_json_, "Print one JSON object");
-  diff_->footer(
-      "Exits with 1 where they differ. Order of sections, comments and units make no difference.\n"
-      "Example:\n  quorate-node policy diff /var/lib/quorate/alpha new-policy.toml");
-}
-
-int PolicyCommands::run() {
-  const Result<int> done = check_->parsed() ? check() : explain_->parsed() ? explain() : diff();
-  if (done) return *done;
-  if (as_json_) {
-    print(json{
-        {"result", "failed"}, {"code", name(done.error().code)}, {"reason", done.error().message}});
-  } else {
-    (void)std::fprintf(stderr, "quorate-node: %s\n", done.error().message.c_str());
-  }
-  return exit_configuration;
-}
-
-Result<int> PolicyCommands::check() {
-  QUORATE_TRY(const PolicyFiles files, read_from(directory_));
+Result<int> check_policy(const Arguments& arguments) {
+  QUORATE_TRY(const PolicyFiles files, read_from(arguments.directory));
   const std::vector<std::string> warnings = policy::warnings(files.policy);
-  if (!as_json_) {
+  if (!arguments.as_json) {
     print(policy::formatted(files.policy));
     for (const std::string& warning : warnings) print("\nwarning: " + warning + "\n");
-    return exit_done;
+    return 0;
   }
   json profiles = json::array();
   for (const policy::Profile& profile : files.policy.contents().profiles) {
@@ -151,17 +95,17 @@ Result<int> PolicyCommands::check() {
              {"policies", to_hex(files.policy.policies())},
              {"profiles", profiles},
              {"warnings", warnings}});
-  return exit_done;
+  return 0;
 }
 
-Result<int> PolicyCommands::explain() {
-  QUORATE_TRY(const std::uint64_t at_s, parse_time(at_));
-  QUORATE_TRY(const PolicyFiles files, read_from(directory_));
-  QUORATE_TRY(const std::string text, read_text(request_));
+Result<int> explain_policy(const Arguments& arguments) {
+  QUORATE_TRY(const std::uint64_t at_s, parse_time(arguments.at));
+  QUORATE_TRY(const PolicyFiles files, read_from(arguments.directory));
+  QUORATE_TRY(const std::string text, read_text(arguments.request));
   const Result<request::Request> request = request::decode_armour(text);
   if (!request) {
     return fail(Code::configuration,
-                request_ + " is not a request file: " + request.error().message);
+                arguments.request + " is not a request file: " + request.error().message);
   }
   const policy::Explanation explanation =
       policy::explain(files.policy, files.pinned_keys, *request, at_s);
@@ -169,8 +113,8 @@ Result<int> PolicyCommands::explain() {
   if (!decision.status && decision.status.error().code == Code::configuration) {
     return tl::unexpected(decision.status.error());  // a key set that is missing or broken
   }
-  const int exit = decision.status ? exit_done : exit_refused;
-  if (!as_json_) {
+  const int exit = decision.status ? 0 : exit_refused;
+  if (!arguments.as_json) {
     print(policy::formatted(explanation));
     return exit;
   }
@@ -187,18 +131,18 @@ Result<int> PolicyCommands::explain() {
   return exit;
 }
 
-Result<int> PolicyCommands::diff() {
-  QUORATE_TRY(const PolicyFiles before, read_from(directory_));
-  QUORATE_TRY(const PolicyFiles after, read_from(other_));
+Result<int> diff_policies(const Arguments& arguments) {
+  QUORATE_TRY(const PolicyFiles before, read_from(arguments.directory));
+  QUORATE_TRY(const PolicyFiles after, read_from(arguments.other));
   const std::vector<std::string> lines = policy::differences(before.policy, after.policy);
-  if (as_json_) {
+  if (arguments.as_json) {
     print(json{{"result", lines.empty() ? "same" : "different"}, {"differences", lines}});
   } else if (lines.empty()) {
     print(std::string("The two mean the same.\n"));
   } else {
     for (const std::string& line : lines) print(line + "\n");
   }
-  return lines.empty() ? exit_done : exit_refused;
+  return lines.empty() ? 0 : exit_refused;
 }
 
 }  // namespace quorate::node

@@ -67,7 +67,7 @@ class Node {
   server::Service& service();
   Answer ask_self(Ask what, const Now& now);
   Status listen();
-  Status open_window();
+  Status open_status_page();
   void close_shares();
   void keep_time();
   void take_words();
@@ -127,7 +127,7 @@ Status Node::run() {
   if (is_stopping_) return Done{};
   QUORATE_CHECK(start_core(text));
   QUORATE_CHECK(listen());
-  QUORATE_CHECK(open_window());
+  QUORATE_CHECK(open_status_page());
   io_.restart();
   io_.run();
   fetcher_.reset();  // it calls the worker
@@ -296,7 +296,7 @@ void Node::reload() {
     if (loaded) {
       spdlog::info("policy.toml is in force");
     } else {
-      spdlog::error("policy.toml is not taken over, the one before stays in force: {}",
+      spdlog::error("policy.toml is not loaded, so the previous policy stays in force: {}",
                     loaded.error().message);
     }
     worker_->retry_parked();
@@ -309,8 +309,7 @@ Result<asio::ip::tcp::endpoint> Node::address(const std::string& host, std::uint
   const auto found =
       resolver.resolve(host, std::to_string(port), asio::ip::tcp::resolver::passive, failed);
   if (failed || found.empty()) {
-    return fail(Code::configuration,
-                "node.toml: `listen` names no address of this machine: " + host);
+    return fail(Code::configuration, "node.toml: can't resolve the host in `listen`: " + host);
   }
   return found.begin()->endpoint();
 }
@@ -339,8 +338,8 @@ Answer Node::ask_self(Ask what, const Now& now) {
 void Node::start_rudeness() {
   if (!rude_) return;
   spdlog::warn(
-      "RUDE, with seed {}: this node answers late, refuses and stays away for a while; it"
-      " judges and signs as ever",
+      "RUDE, with seed {}: this node will answer late, refuse and go offline now and then; its "
+      "decisions and signatures are unchanged",
       options_.rude->seed);
   rude_->watch([this](server::RudeService::Presence presence) {
     if (presence == server::RudeService::Presence::away) {
@@ -370,21 +369,22 @@ Status Node::listen() {
   worker_->post([this] { take_words(); });
   keep_time();
   if (config_.clients.empty()) {
-    spdlog::warn("node.toml has no [[client]]: nobody may connect");
+    spdlog::warn("node.toml has no [[client]]: nobody may connect; `quorate introduce` prints one");
   }
   return Done{};
 }
 
-// After the ledger's own door: whoever looks at the status page sees a node that serves.
-Status Node::open_window() {
+// After listen(), so that a status page always belongs to a node that is serving.
+Status Node::open_status_page() {
   if (!web_) return Done{};
   web::Settings settings;
   QUORATE_TRY(settings.listen, address(web_->host, web_->port));
   const bool is_loopback = settings.listen.address().is_loopback();
   if (!is_loopback && !web_->is_public) {
-    return fail(Code::configuration,
-                "node.toml: [web] listens on a loopback address only, not on " + web_->host +
-                    "; `public = true` there lets everybody read it who reaches that address");
+    return fail(
+        Code::configuration,
+        "node.toml: [web] listens on a loopback address only, not on " + web_->host +
+            "; to show the page to everybody who can reach that address, set `public = true`");
   }
   const std::uint64_t started_ms = read_clocks().wall_ms;
   const auto look = [this, started_ms](status::Endpoint::Tell tell) {
@@ -407,7 +407,7 @@ Status Node::open_window() {
   return Done{};
 }
 
-// Nobody may ask for a share again that is to be closed.
+// On a timer, because no further request may come to close an idle share.
 void Node::close_shares() {
   if (config_.custody.share_idle_ms == 0) return;
   custody_->close_shares(read_clocks().clocks);
@@ -443,7 +443,9 @@ void Node::take_words() {
 void Node::show_waiting() {
   const Status shown =
       WaitingFolder(options_.directory).show(*store_, keys_->identity.public_key(), config_.name);
-  if (!shown) spdlog::warn("what waits for the operator is not shown: {}", shown.error().message);
+  if (!shown)
+    spdlog::warn("can't update the list of ceremonies that wait for the operator: {}",
+                 shown.error().message);
 }
 
 void Node::watch_signals() {

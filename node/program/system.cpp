@@ -1,7 +1,6 @@
 #include "node/program/system.h"
 
 #include <cerrno>
-#include <cstring>
 #include <fstream>
 #include <sstream>
 
@@ -33,6 +32,12 @@ Result<std::string> read_text(const std::filesystem::path& file) {
                 "can't read " + file.string() + "; `quorate-node init` makes a node's directory");
   }
   return content.str();
+}
+
+Result<config::NodeConfig> read_config(const std::filesystem::path& directory) {
+  const std::string file = (directory / "node.toml").string();
+  QUORATE_TRY(const std::string text, read_text(file));
+  return config::parse(text, file);
 }
 
 Status write_new(const std::filesystem::path& file, std::string_view content, unsigned mode) {

@@ -1,17 +1,18 @@
-// The rim: what the operating system gives and the core must not fetch by itself.
+// Reading and writing the files in a node's directory, which the core must not do itself.
 
 #pragma once
 
 #include <filesystem>
 #include <string>
 
-#include "crypto/base/entropy.h"
 #include "crypto/base/result.h"
+#include "node/config/config.h"
 
 namespace quorate::node {
 
-// A file of a person's own making. Fails with `configuration`, naming it.
+// Fails with `configuration` and the name of the file.
 [[nodiscard]] Result<std::string> read_text(const std::filesystem::path& file);
+[[nodiscard]] Result<config::NodeConfig> read_config(const std::filesystem::path& directory);
 
 // Refuses to write over anything. Durable when it returns. Fails with `io`.
 [[nodiscard]] Status write_new(const std::filesystem::path& file, std::string_view content,

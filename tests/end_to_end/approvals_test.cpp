@@ -227,7 +227,7 @@ TEST_F(Approvals, EachNodesVerdictIsThereForPrograms) {
 TEST_F(Approvals, ABrokenPolicyLeavesTheOldOneInForceAndStatusSaysSo) {
   const json before = node_of(status(), "alpha");
   const std::string said = reload_policy("alpha", policy("24h") + "colour = \"red\"\n");
-  EXPECT_THAT(said, HasSubstr("not taken over"));
+  EXPECT_THAT(said, HasSubstr("is not loaded"));
   EXPECT_THAT(said, HasSubstr("policy.toml:"));
   EXPECT_THAT(said, HasSubstr("colour"));
 

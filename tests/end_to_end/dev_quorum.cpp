@@ -74,7 +74,7 @@ void DevQuorum::set_policy(const std::vector<std::string>& nodes, const std::str
 
 std::string DevQuorum::reload_policy(const std::string& name, const std::string& text) {
   const std::string log = (node(name) / "log").string();
-  const std::string lines = "grep -E 'policy.toml is (in force|not taken over)' " + log;
+  const std::string lines = "grep -E 'policy.toml is (in force|not loaded)' " + log;
   const Ended before = run(lines);
   shell_->write("d/nodes/" + name + "/policy.toml", text);
   kill(process_of(name), SIGHUP);

@@ -163,12 +163,14 @@ INSTANTIATE_TEST_SUITE_P(
         Mistake{"member_unknown", "\"carol\", \"dave\", \"erin\"]", "\"carol\",\n\"mallory\"]",
                 "\"mallory\"", "`members`: expected names of [[person]] sections, not `mallory`"},
         Mistake{"member_twice", "\"carol\", \"dave\", \"erin\"]", "\"carol\", \"carol\"]",
-                "\"carol\", \"carol\"", "`members`: expected each once; `carol` is there twice"},
+                "\"carol\", \"carol\"",
+                "`members`: expected each item only once; `carol` is there twice"},
         Mistake{"issuer_unknown", "issuer = \"corp\", claim", "issuer = \"crop\", claim",
                 "\"crop\"", "`issuer`: expected the name of an [[issuer]], not `crop`"},
         Mistake{"subject_under_two_persons", "subject = \"00carol\"", "subject = \"00u1x7\"",
                 "subject = \"00u1x7\" }]\n[[person]]\nname = \"dave\"",
-                "`subject`: expected subjects that are here once: this one is alice already"},
+                "`subject`: expected each subject only once in this file: this one belongs to "
+                "alice already"},
         Mistake{"no_hmac", "\"ES256\", \"RS256\"", "\"HS256\"", "\"HS256\"",
                 "`algorithms`: expected RS256, RS384, RS512, PS256, PS384, PS512, ES256, ES384, "
                 "ES512 or EdDSA, not `HS256`"},
@@ -197,8 +199,8 @@ INSTANTIATE_TEST_SUITE_P(
                 "apt, git, sums, rpm, minisign, nix, x509, crl or issuing-ca, not `jws`"},
         Mistake{"root_of_another_purpose", "root = \"files\"", "root = \"ssh-users\"",
                 "root = \"ssh-users\"\nstatement = \"file\"",
-                "`root`: expected another root: `ssh-users` has the purpose ssh-user-ca by the "
-                "profile engineer-ssh, and `file` needs the purpose file"},
+                "`root`: expected another root: `ssh-users` has the purpose ssh-user-ca because of "
+                "the profile engineer-ssh, and `file` needs the purpose file"},
         Mistake{"section_of_another_kind", "[profile.file]", "[profile.ssh]",
                 "[profile.ssh]\nnamespaces",
                 "`ssh`: expected no such section in a profile of the statement `file`"},
@@ -215,20 +217,21 @@ INSTANTIATE_TEST_SUITE_P(
                 "did you mean `key`?"},
         Mistake{"template_unknown", "\"{person}\", \"deploy\"", "\"{user}\", \"deploy\"",
                 "\"{user}\"",
-                "`principals`: expected a printable text, with no places but {person}, {oidc.sub}, "
+                "`principals`: expected a printable text, with no placeholders other than "
+                "{person}, {oidc.sub}, "
                 "{oidc.email} and {oidc.email.local}, not `{user}`"},
-        Mistake{"template_without_token", "\"{person}\", \"deploy\"", "\"{oidc.sub}\"",
-                "principals",
-                "`principals`: expected no place of a token in `{oidc.sub}`: the evidence `key` "
-                "brings none"},
+        Mistake{
+            "template_without_token", "\"{person}\", \"deploy\"", "\"{oidc.sub}\"", "principals",
+            "`principals`: expected no ID token placeholder in `{oidc.sub}`: the evidence `key` "
+            "includes no ID token"},
         Mistake{"template_without_domains", "email_domains = [\"example.com\"]\n\n",
                 "\n[[profile]]\nname = \"x\"\nroot = \"x\"\nstatement = \"access\"\nrequester = { "
                 "groups = [\"engineers\"], evidence = \"oidc\" }\n[profile.access]\naudiences = "
                 "[\"a\"]\nresources = [\"r\"]\nactions = [\"x\"]\nsubject = "
                 "\"{oidc.email.local}\"\n",
                 "subject = \"{oidc.email.local}\"",
-                "`subject`: expected an issuer with `email_domains` for `{oidc.email.local}`: else "
-                "whoever may choose an address chooses what it says"},
+                "`subject`: expected an issuer with `email_domains` for `{oidc.email.local}`: "
+                "otherwise anyone who can choose their email address could choose this value"},
         Mistake{"principal_never_valid", "\"deploy\"", "\"de ploy\"", "principals",
                 "`principals`: expected principals of A-Z, a-z, 0-9 and ._@:+-, not `de ploy`"},
         Mistake{"validity_missing", "max_validity = \"24h\"\n", "", "[profile.ssh]",
@@ -241,10 +244,11 @@ INSTANTIATE_TEST_SUITE_P(
         Mistake{"weak_rsa", "rsa-3072", "rsa-1024", "rsa-1024",
                 "`subject_keys`: expected ed25519, sk-ed25519, sk-ecdsa, ecdsa-p256, ecdsa-p384, "
                 "ecdsa-p521 or rsa-N with N from 2048 to 8192, not `rsa-1024`"},
-        Mistake{"extension", "\"permit-pty\", ", "\"permit-all\", ", "extensions",
-                "`extensions`: expected permit-X11-forwarding, permit-agent-forwarding, "
-                "permit-port-forwarding, permit-pty, permit-user-rc, no-touch-required, or one of "
-                "others with its domain, as in \"login@github.com={person}\", not `permit-all`"},
+        Mistake{
+            "extension", "\"permit-pty\", ", "\"permit-all\", ", "extensions",
+            "`extensions`: expected permit-X11-forwarding, permit-agent-forwarding, "
+            "permit-port-forwarding, permit-pty, permit-user-rc, no-touch-required, or a vendor's "
+            "extension with its domain, as in \"login@github.com={person}\", not `permit-all`"},
         Mistake{"host_bits", "10.0.0.0/8", "10.0.0.1/8", "source_address",
                 "`within`: expected networks; `10.0.0.1/8` has bits set after its length: write "
                 "10.0.0.0/8"}),
@@ -269,7 +273,7 @@ INSTANTIATE_TEST_SUITE_P(
         Mistake{"hours", "Mon-Fri 07:00", "Mo-Fr 07:00", "hours",
                 "`hours`: expected hours like \"Mon-Fri 07:00-19:00 Europe/Berlin\""},
         Mistake{"over_midnight", "07:00-19:00", "19:00-07:00", "hours",
-                "`hours`: expected an end after the beginning; what goes over midnight takes two "
+                "`hours`: expected an end after the beginning; to span midnight, write two "
                 "windows"},
         Mistake{"star_inside", "\"prod/*\"", "\"pr*/x\"", "resources",
                 "`resources`: expected `*` as a whole last segment only, as in \"prod/*\", not "
@@ -278,12 +282,12 @@ INSTANTIATE_TEST_SUITE_P(
                 "`resources`: expected `*` as a whole last segment only, as in \"prod/*\", not "
                 "`*`"},
         Mistake{"star_elsewhere", "\"login\", \"read\"", "\"*\"", "actions",
-                "`actions`: expected exact texts; `*` stands in `resources` only"},
+                "`actions`: expected exact texts; only `resources` may contain `*`"},
         Mistake{"access_too_long", "max_life = \"5m\"", "max_life = \"2h\"", "max_life",
                 "`max_life`: expected at most 1h"},
         // erin has no FIDO key.
         Mistake{"more_than_can_touch", "count = 1", "count = 3", "[[profile.approval]]",
-                "`count`: expected at most 2: so many persons who are named in release-managers "
+                "`count`: expected at most 2: that is how many persons in release-managers "
                 "have a FIDO key (sk-…)"},
         Mistake{"approval_by_token", "evidence = \"key-touch\"", "evidence = \"oidc\"",
                 "evidence = \"oidc\"\n\n[[profile]]\nname = \"prod",
@@ -330,7 +334,7 @@ TEST(PolicyFile, TwoPersonsOfOneNameAreRefused) {
 TEST(PolicyFile, OneHumanIsNotTwoPersons) {
   const std::string text = with(quoted(bob_key()), quoted(alice_key()));
   EXPECT_EQ(complaint(text), line_of("keys = [" + quoted(alice_key()) + "]", text) +
-                                 "`keys`: expected keys that are here once: " +
+                                 "`keys`: expected each key only once in this file: " +
                                  alice_key().fingerprint() + " belongs to alice already");
 }
 
@@ -380,7 +384,7 @@ TEST(PolicyFile, HostCertificatesHaveNoOptionsToAllow) {
   const std::string text =
       replaced(with("statement = \"ssh-user\"", "statement = \"ssh-host\""),
                "extensions = [\"permit-pty\", \"permit-port-forwarding\"]\n", "");
-  EXPECT_THAT(complaint(text), HasSubstr("`source_address`: expected nothing of the kind"));
+  EXPECT_THAT(complaint(text), HasSubstr("`source_address`: expected no such key"));
 }
 
 TEST(PolicyFile, BrokenTomlNamesItsLine) {
