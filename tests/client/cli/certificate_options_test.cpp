@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 using Words = std::vector<std::string>;
@@ -49,4 +49,4 @@ TEST(CertificateOptions, RefuseWhatIsUnknownTwiceOrWithoutItsValue) {
 }
 
 }  // namespace
-}  // namespace quorate::cli
+}  // namespace quorate::operations

@@ -6,7 +6,7 @@
 
 #include "crypto/base/hex.h"
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 std::filesystem::path file_with(const std::string& name, const std::string& content) {
@@ -46,4 +46,4 @@ TEST(FileDigest, SaysWhatIsWrongWithTheFile) {
 }
 
 }  // namespace
-}  // namespace quorate::cli
+}  // namespace quorate::operations

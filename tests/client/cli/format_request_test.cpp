@@ -10,6 +10,7 @@
 #include "tests/support/temporary_folder.h"
 
 namespace quorate::cli {
+using namespace operations;
 namespace {
 
 using ::testing::HasSubstr;

@@ -77,7 +77,7 @@ TEST_F(Files, WhatIsForOneFileIsRefusedForTwo) {
   }
   const Ended ended = quorate({"sign", "--root", "files", one.c_str(), "-"});
   EXPECT_EQ(ended.exit, 2);
-  EXPECT_THAT(ended.complaints, HasSubstr("stands alone"));
+  EXPECT_THAT(ended.complaints, HasSubstr("can't be combined with other files"));
 }
 
 TEST_F(Files, StandardInputIsSignedAsAFileIs) {

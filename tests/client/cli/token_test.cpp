@@ -9,6 +9,7 @@
 #include "tests/support/temporary_folder.h"
 
 namespace quorate::cli {
+using namespace operations;
 namespace {
 
 TEST(Token, IsReadWithWhatItSaysOfItself) {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace quorate::cli {
+namespace quorate::operations {
 namespace {
 
 constexpr std::uint64_t now = 1'800'000'000;  // 2027-01-15 08:00:00 UTC
@@ -113,4 +113,4 @@ TEST(Validity, AnEndIsADayOrAPeriodFromNowOn) {
 }
 
 }  // namespace
-}  // namespace quorate::cli
+}  // namespace quorate::operations
