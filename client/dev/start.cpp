@@ -5,6 +5,7 @@
 #include "client/dev/port.h"
 #include "client/dev/process.h"
 #include "client/driver/description.h"
+#include "client/driver/node_connections.h"
 #include "client/home/home.h"
 #include "client/home/identity.h"
 

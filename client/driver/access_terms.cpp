@@ -8,6 +8,7 @@
 #include "proto/statement/canonical_json.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
+#include "proto/wire/quorate.pb.h"
 
 namespace quorate::driver {
 namespace {

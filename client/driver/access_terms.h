@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "client/driver/forward.h"
 #include "crypto/base/result.h"
-#include "proto/wire/quorate.pb.h"
 
 namespace quorate::driver {
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "client/driver/description.h"
+#include "client/driver/round.h"
 #include "client/driver/timer.h"
 #include "client/epochs/catch_up.h"
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/driver/answer.h"
+#include "client/driver/round.h"
 #include "crypto/base/printable.h"
 #include "proto/wire/ceremony.h"
 #include "proto/wire/decode.h"

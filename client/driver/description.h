@@ -7,12 +7,13 @@
 #include <vector>
 
 #include "client/driver/access_terms.h"
-#include "client/driver/round.h"
+#include "client/driver/forward.h"
 #include "client/home/known_roots.h"
 #include "crypto/base/result.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/proposal.h"
 #include "proto/ceremony/root_life.h"
+#include "proto/layout/protocol.h"
 
 namespace quorate::driver {
 
@@ -65,7 +66,8 @@ std::vector<NodeDescription> describe(NodeConnections& quorum, Milliseconds time
 
 // The same in two steps, around a Round.
 std::vector<Question> describe_questions(const NodeConnections& quorum);
-std::vector<NodeDescription> descriptions(const NodeConnections& quorum, const Answers& answers);
+std::vector<NodeDescription> descriptions(const NodeConnections& quorum,
+                                          const std::vector<Result<wire::v1::Answer>>& answers);
 
 // For home::agreed_record().
 std::vector<home::Described> heard(const std::vector<NodeDescription>& answers);

@@ -1,6 +1,7 @@
 #include "client/driver/holdings.h"
 
 #include "client/driver/answer.h"
+#include "client/driver/node_connections.h"
 #include "client/driver/round.h"
 #include "proto/wire/decode.h"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "client/driver/node_connections.h"
+#include "client/driver/forward.h"
 #include "client/home/roster.h"
 #include "crypto/base/result.h"
 #include "proto/attestation/envelope.h"

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "client/driver/answer.h"
+#include "client/driver/node_connections.h"
 #include "client/driver/timer.h"
 
 namespace quorate::driver {

@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "client/ceremony_leader/leader.h"
-#include "client/driver/node_connections.h"
+#include "client/driver/forward.h"
 
 namespace quorate::driver {
 

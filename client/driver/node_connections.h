@@ -20,6 +20,7 @@
 
 #include "client/coordinator/commitment_cache.h"
 #include "client/coordinator/latency.h"
+#include "client/driver/forward.h"
 #include "client/driver/link.h"
 #include "client/home/roster.h"
 #include "crypto/base/result.h"
@@ -27,10 +28,6 @@
 #include "proto/channel/context.h"
 
 namespace quorate::driver {
-
-using Milliseconds = std::chrono::milliseconds;
-// What is going on, for a person: called about once a second while something is waited for.
-using Progress = std::function<void(const std::string&)>;
 
 class NodeConnections {
  public:

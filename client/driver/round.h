@@ -13,11 +13,6 @@
 
 namespace quorate::driver {
 
-enum class Patience {
-  first_failure,  // a node that can't be reached is given up at once
-  until_timeout,  // a node may still be starting
-};
-
 // For one node of the quorum; no two are for the same. Asked again when the connection breaks and
 // comes back, so it must be one that may be asked twice.
 struct Question {

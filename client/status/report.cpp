@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/driver/updating_roots.h"
 #include "client/home/known_roots.h"
 #include "client/home/seen_ledgers.h"
 #include "crypto/base/hex.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "client/driver/updating_roots.h"
+#include "client/driver/description.h"
 #include "client/home/home.h"
 #include "client/home/roster.h"
 #include "proto/ceremony/epoch_record.h"

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/driver/node_connections.h"
+#include "client/driver/updating_roots.h"
 #include "client/home/identity.h"
 #include "client/status/report.h"
 #include "client/status/shown.h"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/driver/node_connections.h"
 #include "client/driver/updating_roots.h"
 #include "client/home/identity.h"
 #include "client/status/report.h"

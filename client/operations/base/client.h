@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "client/driver/description.h"
-#include "client/driver/node_connections.h"
 #include "client/home/home.h"
 #include "client/home/known_roots.h"
 #include "client/home/roster.h"
@@ -37,6 +36,9 @@ struct ClientOptions {
 
 class Client {
  public:
+  Client(Client&&) = default;
+  Client& operator=(Client&&) = default;
+
   // Fails with `usage` if `options.nodes` names a node that the roster lacks. `observer` must outlive the client.
   [[nodiscard]] static CommandResult<Client> open(const ClientOptions& options,
                                                   const Observer& observer);
@@ -84,7 +86,7 @@ class Client {
   std::vector<home::RosterNode> asked_;
   ClientOptions options_;
   const Observer* observer_;
-  std::unique_ptr<driver::NodeConnections> quorum_;
+  std::shared_ptr<driver::NodeConnections> quorum_;  // unique_ptr would need the whole type here
   std::set<std::string> imported_;
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/driver/holdings.h"
+#include "client/driver/node_connections.h"
 #include "client/operations/base/validity.h"
 #include "proto/statement/describe.h"
 #include "proto/x509/read.h"

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "client/driver/holdings.h"
+#include "client/driver/node_connections.h"
 #include "client/operations/revocation/make_lists.h"
 #include "proto/statement/x509.h"
 

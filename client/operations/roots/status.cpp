@@ -1,5 +1,6 @@
 #include "client/operations/roots/status.h"
 
+#include "client/driver/updating_roots.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/releases/release_key.h"
 #include "client/operations/signing/blame.h"

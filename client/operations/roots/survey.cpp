@@ -4,6 +4,7 @@
 #include <set>
 
 #include "client/driver/answer.h"
+#include "client/driver/round.h"
 #include "crypto/base/printable.h"
 #include "proto/wire/ceremony.h"
 #include "proto/wire/convert.h"

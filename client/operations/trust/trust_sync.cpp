@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/driver/holdings.h"
+#include "client/driver/node_connections.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::operations {
