@@ -49,7 +49,7 @@ void read_fields(const beast::http::fields& fields, Request& request) {
     if (request.is_repeated(name)) continue;
     if (request.headers.try_emplace(name, std::string(field.value())).second) continue;
     request.headers.erase(name);
-    request.repeated.insert(std::move(name));
+    request.repeated.insert(name);
   }
 }
 

@@ -86,7 +86,7 @@ Result<WrongPartial> decode(ByteView bytes) {
   std::vector<frost::Commitment> commitments;
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(frost::Commitment commitment, read_commitment(in));
-    commitments.push_back(std::move(commitment));
+    commitments.push_back(commitment);
   }
   QUORATE_TRY(layout::Signed partial, read_signed(in, limits->body));
   std::optional<layout::Signed> proof;

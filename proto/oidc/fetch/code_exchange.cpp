@@ -13,7 +13,8 @@ CodeExchange::CodeExchange(std::string ca_file, Credentials credentials, Limits 
   QUORATE_INVARIANT(curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);  // see Fetcher
 }
 
-void CodeExchange::start(const std::string& url, const std::string& form, Answered answered) {
+void CodeExchange::start(const std::string& url, const std::string& form,
+                         const Answered& answered) {
   const auto exchange = [this, url, form, answered](const std::atomic<bool>& is_stopping) {
     const auto deadline =
         Connection::Clock::now() + std::chrono::milliseconds(limits_.milliseconds);

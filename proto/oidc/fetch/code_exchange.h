@@ -28,7 +28,7 @@ class CodeExchange {
   static Limits default_limits() { return {}; }
 
   // When the exchange goes, what is under way is given up, and not answered any more.
-  void start(const std::string& url, const std::string& form, Answered answered);
+  void start(const std::string& url, const std::string& form, const Answered& answered);
 
  private:
   const std::string ca_file_;

@@ -53,10 +53,10 @@ void Endpoint::answer(web::Request request, Reply reply) {
   waiting_.push_back({wants_metrics, std::move(reply)});
   const bool is_first = waiting_.size() == 1;  // the others are told with it
   lock.unlock();
-  if (is_first) look_([this](Overview overview) { tell(std::move(overview)); });
+  if (is_first) look_([this](const Overview& overview) { tell(overview); });
 }
 
-void Endpoint::tell(Overview overview) {
+void Endpoint::tell(const Overview& overview) {
   std::vector<Waiting> waiting;
   {
     const std::lock_guard lock(mutex_);

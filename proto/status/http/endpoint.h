@@ -39,7 +39,7 @@ class Endpoint : public web::Service {
     Reply reply;
   };
   static web::Answer show(const Overview& overview, bool wants_metrics);
-  void tell(Overview overview);
+  void tell(const Overview& overview);
 
   const Look look_;
   const For whom_;
