@@ -23,8 +23,8 @@ std::string word(Custody custody) { return custody == Custody::pkcs11 ? "pkcs11"
 // The line of NAME.pub, as it goes into TOML: printable, without quotes.
 Result<std::string> make_key(const Path& folder, const std::string& name) {
   const Path key = folder / name;
-  QUORATE_TRY(const std::string said,
-              run("ssh-keygen", {"-q", "-t", "ed25519", "-N", "", "-C", name, "-f", key.string()}));
+  QUORATE_CHECK(
+      run("ssh-keygen", {"-q", "-t", "ed25519", "-N", "", "-C", name, "-f", key.string()}));
   QUORATE_TRY(std::string line, home::read_file(key.string() + ".pub", key_file_limit));
   while (!line.empty() && line.back() == '\n') line.pop_back();
   return line;

@@ -28,7 +28,7 @@ Link::Link(boost::asio::io_context& loop, const channel::Context& context, home:
       pause_(backoff.first_pause),
       alive_(std::make_shared<Link*>(this)) {}
 
-Link::~Link() {
+Link::~Link() {  // NOLINT(bugprone-exception-escape): cancelling a timer does not fail
   if (connection_) connection_->close();
 }
 

@@ -53,6 +53,7 @@ Result<std::uint64_t> parse_date(const std::string& text) {
   unsigned month = 0;
   unsigned day = 0;
   int read = 0;
+  // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): four digits can't overflow
   const int fields = std::sscanf(text.c_str(), "%4d-%2u-%2u%n", &year, &month, &day, &read);
   const std::chrono::year_month_day date{std::chrono::year(year), std::chrono::month(month),
                                          std::chrono::day(day)};

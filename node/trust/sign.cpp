@@ -198,10 +198,29 @@ Status check_list(Rows& rows, const Statement& statement) {
 
 Status HeldTrust::may_sign(const Statement& statement) {
   Rows rows(*database_);
-  if (statement.kind == Kind::access) return check_access(*this, rows, statement);
-  if (statement.kind == Kind::bundle) return check_bundle(rows, roots_, statement);
-  if (statement.kind == Kind::revocation) return check_list(rows, statement);
-  if (statement.kind == Kind::krl) QUORATE_CHECK(krl(statement));
+  switch (statement.kind) {
+    case Kind::ssh_user:
+    case Kind::ssh_user_chosen:
+    case Kind::ssh_host_chosen:
+    case Kind::ssh_host:
+    case Kind::file:
+    case Kind::apt:
+    case Kind::git:
+    case Kind::sums:
+    case Kind::rpm:
+    case Kind::minisign:
+    case Kind::nix:
+    case Kind::x509:
+    case Kind::crl:
+    case Kind::x509_root:
+    case Kind::issuing_ca:
+    case Kind::openpgp_certificate: return Done{};
+    case Kind::access: return check_access(*this, rows, statement);
+    case Kind::bundle: return check_bundle(rows, roots_, statement);
+    case Kind::revocation: return check_list(rows, statement);
+    case Kind::krl: break;
+  }
+  QUORATE_CHECK(krl(statement));
   return Done{};
 }
 

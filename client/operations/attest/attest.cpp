@@ -29,7 +29,8 @@ CommandResult<attest::QuorumHomes> open_homes(const home::Home& own, const Attes
   SystemEntropy entropy;
   attest::QuorumHomes homes;
   const bool is_needed = params.quorums.empty() && !params.begun;
-  if (is_needed || home::is_there(own.roster())) {
+  std::error_code ignored;
+  if (is_needed || std::filesystem::exists(own.roster(), ignored)) {
     Result<std::shared_ptr<const attest::QuorumHome>> home =
         attest::QuorumHome::open(own, "", entropy);
     if (!home) {

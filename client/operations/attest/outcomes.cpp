@@ -114,7 +114,8 @@ Result<std::vector<request::Evidence>> kept_approvals(const home::Home& home,
                                                       const Bytes& statement) {
   std::vector<request::Evidence> approvals;
   const Path file = request_file(home, statement);
-  if (!home::is_there(file)) return approvals;
+  std::error_code ignored;
+  if (!std::filesystem::exists(file, ignored)) return approvals;
   QUORATE_TRY(const request::Request kept, home::read_request(file));
   for (const request::Evidence& one : kept.evidence) {
     if (one.type == request::approval) approvals.push_back(one);

@@ -116,6 +116,8 @@ CommandResult<SignedFiles> sign_files(Client& client, const SignParams& params,
   const bool is_one_list = kind == Kind::sums && files.size() > 1;
   const auto prepare = [&](const Path& file) -> CommandResult<SigningJob> {
     if (kind == Kind::file) return file_job(client, record, params, file);
+    if (const auto& save = params.request.save)  // before standard input is used up
+      QUORATE_CHECK(check_target(*save, params.request.overwrite()));
     QUORATE_TRY(ReleaseInput input, is_one_list ? list_hashes(files) : read_release(kind, file));
     return release_job(client, record, params, std::move(input));
   };
