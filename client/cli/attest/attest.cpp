@@ -192,7 +192,7 @@ void add_verification(CLI::App& program, Chosen& chosen) {
             "skip the checks `bundle`, `revocation` or both, as not_demanded in gateway.toml does",
             "FACT,..."},
            Need::optional, arguments.not_demanded);
-  add_places(command, {"FILE", "attestations; - is standard input"}, arguments.files);
+  add_files(command, {"FILE", "attestations; - is standard input"}, arguments.files);
 }
 
 }  // namespace quorate::cli

@@ -95,6 +95,13 @@ TEST_F(Verify, SaysHowToBeginWhereTheHomeFollowsNoTrust) {
   EXPECT_NE(ended.complaints.find("quorate trust init"), std::string::npos) << ended.complaints;
 }
 
+// `quorate verify $FILES` with an empty list must not look like "all are allowed".
+TEST_F(Verify, RefusesToVerifyNothing) {
+  follow(now_ + 600);
+  const std::string policy = (home / "gateway.toml").string();
+  EXPECT_EQ(quorate({"verify", "--policy", policy.c_str()}).exit, 2);
+}
+
 TEST_F(Verify, TakesNoBundleThatAnybodyWrote) {
   Bundle next = first_.next();
   next.update = "us";
