@@ -29,6 +29,7 @@ class Host {
         process_({config_, "/node.db", disk_, token_, entropy_, identity_, cosigner_}) {}
   Host(const Host&) = delete;
   Host& operator=(const Host&) = delete;
+  ~Host() = default;
 
   Status start(const Setting& setting, const std::string& name, const node::Now& now) {
     QUORATE_TRY(config_, config::parse(setting.node_toml(name), "node.toml"));

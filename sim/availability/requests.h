@@ -46,6 +46,9 @@ class Requests {
   // `quorum` outlives it.
   [[nodiscard]] static Result<Requests> make(const Quorum& quorum, Seed seed);
   Requests(Requests&&) noexcept;
+  Requests(const Requests&) = delete;
+  Requests& operator=(const Requests&) = delete;
+  Requests& operator=(Requests&&) = delete;
   ~Requests();
 
   // In the order of the arrivals. Fails where a signature does not verify.

@@ -68,7 +68,7 @@ std::optional<Time> clock_of(std::string_view text, Time every) {
     if (text[place] < '0' || text[place] > '9') return std::nullopt;
   }
   const auto number = [&](std::size_t place) {
-    return static_cast<Time>((text[place] - '0') * 10 + (text[place + 1] - '0'));
+    return static_cast<Time>(text[place] - '0') * 10 + static_cast<Time>(text[place + 1] - '0');
   };
   if (number(0) > 23 || number(3) > 59) return std::nullopt;
   return offset + number(0) * hour + number(3) * minute;

@@ -18,10 +18,10 @@ std::string when(Time time) {
                                                           "Fri", "Sat", "Sun"};
   std::array<char, 48> text{};
   const std::uint64_t days = time / day;
-  std::snprintf(text.data(), text.size(), "day %3llu  %s %02llu:%02llu",
-                static_cast<unsigned long long>(days), weekdays[days % 7],
-                static_cast<unsigned long long>(time % day / hour),
-                static_cast<unsigned long long>(time % hour / minute));
+  (void)std::snprintf(text.data(), text.size(), "day %3llu  %s %02llu:%02llu",
+                      static_cast<unsigned long long>(days), weekdays[days % 7],
+                      static_cast<unsigned long long>(time % day / hour),
+                      static_cast<unsigned long long>(time % hour / minute));
   return text.data();
 }
 
@@ -30,7 +30,7 @@ std::string begins(const Cause& cause) {
     case OutageKind::host: return cause.name + " fails";
     case OutageKind::hsm: return cause.name + " is gone: it answers, and cannot sign";
     case OutageKind::loss: return cause.name + " is lost with its HSM";
-    case OutageKind::maintenance: return cause.name + " begins";
+    case OutageKind::maintenance:
     case OutageKind::upgrade: return cause.name + " begins";
     case OutageKind::shared: return cause.name + " fails";
     case OutageKind::slow: return cause.name;
@@ -40,10 +40,10 @@ std::string begins(const Cause& cause) {
 
 std::string ends(const Cause& cause) {
   switch (cause.kind) {
-    case OutageKind::host: return cause.name + " is back";
+    case OutageKind::host:
     case OutageKind::hsm: return cause.name + " is back";
     case OutageKind::loss: return cause.name + " is made anew";
-    case OutageKind::maintenance: return cause.name + " is over";
+    case OutageKind::maintenance:
     case OutageKind::upgrade: return cause.name + " is over";
     case OutageKind::shared: return cause.name + " is back";
     case OutageKind::slow: return cause.nodes.empty() ? cause.name : cause.name + " no longer";

@@ -17,6 +17,7 @@ namespace {
 // the kernel, which has zeroes at hand, and not from the heap, where calloc() writes them. Another
 // allocator, a sanitizer's say, may not know the wish: then it takes longer, and that is all.
 void* zeroed(std::size_t size) {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): the simulator has one thread
   [[maybe_unused]] static const int is_set = ::mallopt(M_MMAP_THRESHOLD, 1 << 18);
   return std::calloc(1, size);
 }

@@ -74,7 +74,11 @@ class Attempt {
   }
 
  private:
-  bool spend() { return left_ != 0 && left_-- != 0; }
+  bool spend() {
+    if (left_ == 0) return false;
+    --left_;
+    return true;
+  }
 
   void keep_if_it_verifies(const Bytes& message, const Point& commitment, const Scalar& z) {
     Forgery forgery{message, {}};

@@ -48,7 +48,7 @@ Bytes base64_of(ByteView bytes, std::size_t before, int variant) {
 
 }  // namespace
 
-void Secrets::add(std::string name, ByteView secret) {
+void Secrets::add(const std::string& name, ByteView secret) {
   QUORATE_INVARIANT(secret.size() >= 16);
   Bytes forward(secret.begin(), secret.end());
   Bytes backward(secret.rbegin(), secret.rend());

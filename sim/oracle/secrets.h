@@ -17,7 +17,7 @@ namespace quorate::sim {
 class Secrets {
  public:
   // At least 16 bytes: shorter ones turn up by themselves.
-  void add(std::string name, ByteView secret);
+  void add(const std::string& name, ByteView secret);
   // The name and form of a secret that stands in these bytes.
   std::optional<std::string> find(ByteView bytes) const;
 

@@ -132,9 +132,10 @@ RunResult result_of(const std::string& line) {
 }
 
 Violation death(int status) {
-  const std::string why = WIFSIGNALED(status)
-                              ? std::string("the process died: ") + ::strsignal(WTERMSIG(status))
-                              : "the process ended in the middle of a run";
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): the simulator has one thread
+  const std::string signal = WIFSIGNALED(status) ? ::strsignal(WTERMSIG(status)) : "";
+  const std::string why = WIFSIGNALED(status) ? "the process died: " + signal
+                                              : "the process ended in the middle of a run";
   return {"crash", 0, why};
 }
 

@@ -9,7 +9,7 @@ namespace quorate::testing {
 
 int run_tests(int argc, char** argv) {
   if (sodium_init() < 0) {
-    std::fputs("libsodium does not start\n", stderr);
+    (void)std::fputs("libsodium does not start\n", stderr);
     return 1;
   }
   ::testing::InitGoogleTest(&argc, argv);

@@ -70,7 +70,7 @@ Status read_decision(const json& asked, Question& question) {
 }
 
 Result<std::string> read_subject(const json& subject) {
-  QUORATE_TRY(const std::string type, text(subject, "type", "subject: "));
+  QUORATE_CHECK(text(subject, "type", "subject: "));
   return text(subject, "id", "subject: ");
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include <sodium.h>
+#include <nlohmann/json.hpp>
 
 #include "crypto/base/base64url.h"
 #include "platform/http/fields.h"
@@ -34,7 +35,7 @@ std::string with_query(const std::string& endpoint, const Fields& fields) {
   return endpoint + (endpoint.find('?') == std::string::npos ? "?" : "&") + write_form(fields);
 }
 
-std::string with_hint(std::string url, const std::string& token, std::size_t longest) {
+std::string with_hint(const std::string& url, const std::string& token, std::size_t longest) {
   const std::string hint = token.empty() ? "" : "&" + write_form({{"id_token_hint", token}});
   return url.size() + hint.size() > longest ? url : url + hint;
 }

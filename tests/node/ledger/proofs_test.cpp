@@ -1,5 +1,6 @@
 // Proofs made from stored hashes, against the plain tree of proto/record.
 
+#include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
 #include "node/ledger/rows.h"

@@ -1,5 +1,6 @@
 #include "proto/record/checkpoint.h"
 
+#include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
 #include "tests/proto/record/records.h"

@@ -1,5 +1,6 @@
 // Cosignatures: the one of documents.json to the byte, and everything that must not pass for one.
 
+#include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
 #include "proto/record/checkpoint.h"

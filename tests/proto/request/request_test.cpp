@@ -1,5 +1,6 @@
 #include "proto/request/request.h"
 
+#include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
 #include "proto/layout/writer.h"

@@ -1,5 +1,6 @@
 #include "proto/statement/statement.h"
 
+#include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
 #include "tests/proto/statement/statements.h"
