@@ -38,6 +38,9 @@ class Client {
  public:
   Client(Client&&) = default;
   Client& operator=(Client&&) = default;
+  Client(const Client&) = delete;
+  Client& operator=(const Client&) = delete;
+  ~Client() = default;
 
   // Fails with `usage` if `options.nodes` names a node that the roster lacks. `observer` must outlive the client.
   [[nodiscard]] static CommandResult<Client> open(const ClientOptions& options,
