@@ -47,7 +47,7 @@ TEST_F(Approve, AddsAnApprovalThatHoldsOverWhatTheScreenShowed) {
                   .has_value());
   EXPECT_EQ(approval.request_id, statement::request_id(request.statement));
   EXPECT_EQ(approval.root_id, statement.root_id);
-  EXPECT_TRUE(request::check_time(approval, now_s()).has_value());
+  EXPECT_TRUE(request::check_time(approval, operations::now_s()).has_value());
   EXPECT_LE(approval.expires, statement.not_after);
   // Exactly what was written to the terminal.
   EXPECT_EQ(approval.shown, request::shown_hash(ended.complaints));

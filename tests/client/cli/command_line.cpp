@@ -25,7 +25,7 @@ Ended quorate(std::vector<const char*> words) {
   ::testing::internal::CaptureStdout();
   ::testing::internal::CaptureStderr();
   const int exit = run(static_cast<int>(words.size()), words.data());
-  std::fflush(stdout);
+  (void)std::fflush(stdout);
   return {exit, ::testing::internal::GetCapturedStdout(), ::testing::internal::GetCapturedStderr()};
 }
 

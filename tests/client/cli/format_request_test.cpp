@@ -18,7 +18,7 @@ using ::testing::HasSubstr;
 class RequestWords : public ::testing::Test {
  protected:
   std::string words(std::uint64_t at) const {
-    return formatted(fields_of({request, statement}, at));
+    return operations::formatted(fields_of({request, statement}, at));
   }
   void approve(request::Approval approval) {
     const auto encoded = request::encode(approval);

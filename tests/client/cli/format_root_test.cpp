@@ -12,7 +12,11 @@ ceremony::EpochRecord record_of(const char* key) {
   const auto member = [&](std::uint16_t index) {
     return ceremony::Member{frost::Identifier::make(index).value(), point};
   };
-  return {"ssh-users", "ssh-user-ca", {1, 2, {member(1), member(2)}}, {point, point}, {}};
+  return {"ssh-users",
+          "ssh-user-ca",
+          {1, 2, {member(1), member(2)}},
+          dkg::Commitments{point, point},
+          {}};
 }
 
 // RFC 8410 section 10.1.

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "client/driver/updating_roots.h"
 #include "tests/support/dealer.h"
 
 namespace quorate::cli {
