@@ -22,7 +22,7 @@ inline coordinator::Action gather(QuorumFixture& world, const ceremony::EpochRec
                          {},
                          statement::request_id(statement::encode(asked)),
                          statement::to_be_signed(asked, key, root.terms).value()};
-  for (std::uint16_t i = 0; i < world.hosts.size(); ++i) {
+  for (std::uint16_t i = 0; i < static_cast<std::uint16_t>(world.hosts.size()); ++i) {
     task.names.emplace(frost::Identifier::make(i + 1u).value(), world.hosts[i]->name);
   }
   coordinator::Latencies latencies;

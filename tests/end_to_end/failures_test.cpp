@@ -108,7 +108,6 @@ TEST_F(Failures, AWrongPinIsRefusedOnceAndTheRightOneHelpsWithoutARestart) {
 // one node more than one is not.
 TEST_F(Failures, TheDiskOfOneNodeSignsNothingByItself) {
   for (const char* name : {"alpha", "bravo", "charlie"}) kill_node(name);
-  const std::string node_toml = shell().read("d/nodes/alpha/node.toml");
   ASSERT_EQ(
       run("rm -rf thief && mkdir thief && cp -a d/nodes/alpha thief/ && cp -a d/client thief/ && "
           "rm -f thief/alpha/pid")

@@ -67,7 +67,7 @@ void end_all() {
 
 // Returns in the process that is to run the tests.
 void come_under_a_keeper() {
-  signal(SIGCHLD, SIG_DFL);  // whoever ignores them has his children do so, too
+  (void)signal(SIGCHLD, SIG_DFL);  // whoever ignores them has his children do so, too
   const pid_t above = getpid();
   const pid_t keeper = fork();
   if (keeper > 0) wait_for(keeper);
@@ -78,12 +78,12 @@ void come_under_a_keeper() {
   sigemptyset(&heard);
   sigaddset(&heard, SIGCHLD);
   sigaddset(&heard, SIGTERM);
-  sigprocmask(SIG_BLOCK, &heard, &before);
+  pthread_sigmask(SIG_BLOCK, &heard, &before);
   prctl(PR_SET_PDEATHSIG, SIGTERM);
   if (getppid() != above) _exit(EXIT_FAILURE);
   const pid_t tests = fork();
   if (tests > 0) keep(tests, heard);
-  sigprocmask(SIG_SETMASK, &before, nullptr);
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
 }
 
 // What the person who runs the tests has set up for himself is none of theirs.
@@ -93,8 +93,8 @@ void forget_the_person() {
         "SSH_AUTH_SOCK", "XDG_CONFIG_HOME", "all_proxy", "http_proxy", "https_proxy"}) {
     unsetenv(name);  // NOLINT(concurrency-mt-unsafe): one thread
   }
-  setenv("LC_ALL", "C.UTF-8",
-         1);  // NOLINT(concurrency-mt-unsafe): what stock tools say is compared
+  // What stock tools say is compared.
+  setenv("LC_ALL", "C.UTF-8", 1);  // NOLINT(concurrency-mt-unsafe): one thread
 }
 
 }  // namespace

@@ -68,6 +68,7 @@ std::optional<Code> judge(const Result<ssh::Sshsig>& sshsig) {
 
 }  // namespace
 
+// NOLINTNEXTLINE(readability-function-size): one table of cases
 Table sshsigs() {
   const Bytes good = made_sshsig([](RawSshsig&) {});
   Table table{"SSHSIG",

@@ -39,7 +39,7 @@ json build_request(const json& statement) {
   json options = json::array();
   for (const json& option : fields.at("critical")) {
     options.push_back({{"name", option[0]}});
-    if (option[1] != "") options.back()["value"] = option[1];
+    if (!option[1].get<std::string>().empty()) options.back()["value"] = option[1];
   }
   return {{"op", "sshcert.build"},
           {"type", fields.at("kind") == 1 ? "user" : "host"},

@@ -227,6 +227,7 @@ class RosTest : public Collusion {
  protected:
   // Node 1 is honest, 4 and 5 are not.
   RosTest() {
+    // NOLINTNEXTLINE(bugprone-too-small-loop-variable): one session for each bit of a 61-bit field
     for (std::uint8_t i = 0; i < Ros::sessions_needed(); ++i) {
       nonces_.push_back(nonces(1));
       sessions_.push_back({{'y', 'e', 's', i}, {nonces_.back().commitment}});
