@@ -93,7 +93,6 @@ class StockSshd : public GatewaySshd {
   // How a person reaches the hosts of the test: with these keys, and their certificates beside
   // them.
   void write_client_config(const std::string& hosts) {
-    const std::string folder = shell_.folder().string();
     shell_.write("ssh_config", hosts + "Host *\nHostName 127.0.0.1\nUser " + shell_.read("me") +
                                    "\nIdentitiesOnly yes\nIdentityAgent none\nBatchMode yes\n"
                                    "StrictHostKeyChecking no\nUserKnownHostsFile /dev/null\n");

@@ -25,11 +25,12 @@ extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
     }
   }
   if (chosen == nullptr) {
-    std::fputs("quorate-fuzz: --target=NAME names none of the targets:\n", stderr);
+    (void)std::fputs("quorate-fuzz: --target=NAME names none of the targets:\n", stderr);
     for (const auto& target : quorate::fuzz::targets) {
-      std::fprintf(stderr, "  %.*s\n", static_cast<int>(target.name.size()), target.name.data());
+      (void)std::fprintf(stderr, "  %.*s\n", static_cast<int>(target.name.size()),
+                         target.name.data());
     }
-    std::exit(2);
+    std::exit(2);  // NOLINT(concurrency-mt-unsafe): no thread runs yet
   }
   // What is no UTF-8 would be complained of a million times.
   google::protobuf::SetLogHandler(nullptr);

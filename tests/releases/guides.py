@@ -58,7 +58,8 @@ def prepare():
     q.make(4)
     q.edit("policy.toml", policy)
     q.start(*q.names())
-    for page, heading in (("apt-repository.md", "Create the root"), ("project-releases.md", "Create the roots"), ("nix-cache.md", "Create the root"),
+    for page, heading in (("apt-repository.md", "Create the root"), ("project-releases.md", "Create the roots"),
+                          ("nix-cache.md", "Create the root"),
                           ("releases.md", "Sign rpm packages"), ("releases.md", "Sign for minisign and Tauri")):
         q.run("set -e\n" + blocks(page, "sh", heading))
 

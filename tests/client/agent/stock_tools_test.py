@@ -283,7 +283,8 @@ class Signatures(unittest.TestCase):
         with agent("--sign ssh-users:chosen --sign hosts", "bob"):
             run(f"{issue} -n alice -V +1h -z 7 -O source-address=0.0.0.0/0 db.pub && {issue} -n alice -V +1h -z 42 laptop.pub")
             run("ssh-keygen -U -s hosts.pub -h -I db -n db -V +1h -z 42 db.pub")
-            for options, words in {"-n alice -V +1h -z 42": "serial_taken", "-n alice -V +1h": "-z SERIAL", "-n alice -z 8": "validity with -V",
+            for options, words in {"-n alice -V +1h -z 42": "serial_taken", "-n alice -V +1h": "-z SERIAL",
+                                   "-n alice -z 8": "validity with -V",
                                    f"-n alice -V +1h -z {2**48}": "1 to", "-n root -V +1h -z 8": "principal_not_allowed"}.items():
                 self.assertIn(words, on_terminal(f"{issue} {options} laptop.pub", 255))
         run(f"{SSH} -i laptop ours true")
