@@ -23,7 +23,8 @@ version = 1
 # name = "engineer-ssh"
 # root = "ssh-users"
 # statement = "ssh-user"
-#   # or another of:)" + kinds +
+#   # or another of:)" +
+         kinds +
          R"(
 # requester = { groups = ["engineers"] }
 # [profile.ssh]
