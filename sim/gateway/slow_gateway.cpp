@@ -137,6 +137,7 @@ std::string objection_to_payload(const SlowGateway& gateway, const json& payload
     return "too early";
   }
   if (gateway.now_s >= end + gateway.skew_s) return "too late";
+  if (end <= begin) return "it ends before it begins";
   if (end <= issued || end - issued > gateway.max_life_s) return "too long a life";
   if (payload.at("cnf") != json{{"ssh", gateway.held_ssh_key}}) return "another holder";
   if (!gateway.challenges.contains(payload.value("nonce", ""))) return "no open challenge";
