@@ -48,7 +48,8 @@ TEST_F(CaOfOpenssl, KeepsItsKeyIdAndAtMost25Years) {
 }
 
 TEST_F(CaOfOpenssl, IsRefusedWhereNoQuorumCouldCarryOn) {
-  EXPECT_THAT(make("-addext basicConstraints=CA:false").error().message, HasSubstr("not a CA certificate"));
+  EXPECT_THAT(make("-addext basicConstraints=CA:false").error().message,
+              HasSubstr("not a CA certificate"));
   EXPECT_THAT(make("-newkey ec -pkeyopt ec_paramgen_curve:P-256").error().message,
               HasSubstr("neither RSA"));
   EXPECT_THAT(read_existing_ca(bytes_of(sh("cat ca ca")), now_s()).error().message,
