@@ -14,7 +14,7 @@
 namespace quorate::settings {
 namespace {
 
-std::string quoted(std::string_view key) { return "`" + std::string(key) + "`"; }
+std::string in_backquotes(std::string_view key) { return "`" + std::string(key) + "`"; }
 
 std::string place(const std::string& file, std::size_t line) {
   return file + ":" + std::to_string(line) + ": ";
@@ -118,7 +118,7 @@ std::string did_you_mean(std::string_view written, const Words& words) {
     fewest = *count;
     closest = word;
   }
-  return closest.empty() ? "" : "; did you mean " + quoted(closest) + "?";
+  return closest.empty() ? "" : "; did you mean " + in_backquotes(closest) + "?";
 }
 
 struct Section::Position {
@@ -144,7 +144,7 @@ struct Section::Position {
   std::string misspelt(std::string_view key) const {
     for (const auto& [written, node] : *table) {
       if (asked.contains(written.str()) || !looks_like(written.str(), key)) continue;
-      return "; is it " + quoted(written.str()) + " in line " +
+      return "; is it " + in_backquotes(written.str()) + " in line " +
              std::to_string(settings::line_of(node)) + "?";
     }
     return {};
@@ -210,22 +210,22 @@ std::size_t Section::line_of(std::string_view key) const {
 tl::unexpected<Error> Section::expected(std::string_view key, std::string_view what) const {
   const std::string where = place(position_->file, line_of(key));
   if (!has(key)) {
-    return fail(Code::configuration, where + quoted(key) + " is missing: expected " +
+    return fail(Code::configuration, where + in_backquotes(key) + " is missing: expected " +
                                          std::string(what) + position_->misspelt(key));
   }
-  return fail(Code::configuration, where + quoted(key) + ": expected " + std::string(what));
+  return fail(Code::configuration, where + in_backquotes(key) + ": expected " + std::string(what));
 }
 
 tl::unexpected<Error> Section::expected(std::string_view key, const Item& item,
                                         std::string_view what) const {
-  return fail(Code::configuration,
-              place(position_->file, item.line) + quoted(key) + ": expected " + std::string(what));
+  return fail(Code::configuration, place(position_->file, item.line) + in_backquotes(key) +
+                                       ": expected " + std::string(what));
 }
 
 tl::unexpected<Error> Section::expected_word(std::string_view key, const Item& written,
                                              const Words& words) const {
   return expected(key, written,
-                  listed(words) + ", not " + quoted(printable(written.text)) +
+                  listed(words) + ", not " + in_backquotes(printable(written.text)) +
                       did_you_mean(written.text, words));
 }
 
@@ -352,8 +352,8 @@ Status Section::finish() const {
   for (const auto& [key, node] : *position_->table) {
     if (!position_->asked.contains(key.str())) {
       return fail(Code::configuration, place(position_->file, settings::line_of(node)) +
-                                           "nothing is called " + quoted(key.str()) + " here" +
-                                           position_->likely_slip(key.str()));
+                                           "nothing is called " + in_backquotes(key.str()) +
+                                           " here" + position_->likely_slip(key.str()));
     }
   }
   return Done{};

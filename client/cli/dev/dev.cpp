@@ -84,7 +84,7 @@ CommandResult<std::vector<EpochRecord>> create_roots(const UpArguments& argument
   return records;
 }
 
-std::string quoted(const Path& path) {
+std::string shell_word(const Path& path) {
   std::string text = path.string();
   const bool is_plain = text.find_first_not_of(
                             "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -96,9 +96,9 @@ std::string quoted(const Path& path) {
 }
 
 std::string what_next(const dev::Place& place) {
-  const std::string policy = quoted(dev::gateway_policy_file(place));
+  const std::string policy = shell_word(dev::gateway_policy_file(place));
   std::string out =
-      "\nWhat to type next:\n  export QUORATE_HOME=" + quoted(place.client()) + R"text(
+      "\nWhat to type next:\n  export QUORATE_HOME=" + shell_word(place.client()) + R"text(
   quorate status
   date >note.txt && quorate sign --root files --namespace file note.txt
   echo "files $(quorate root show files --format ssh)" >allowed_signers
@@ -112,7 +112,7 @@ std::string what_next(const dev::Place& place) {
   out += "  quorate attest --policy " + policy + " --aud " + std::string(dev::gateway_name) +
          " \\\n    --res wiki/home --act read -o wiki.json\n";
   out += "  quorate verify --policy " + policy + " wiki.json\n";
-  return out + "  quorate dev down --dir " + quoted(place.folder()) + "\n";
+  return out + "  quorate dev down --dir " + shell_word(place.folder()) + "\n";
 }
 
 std::string format_up(const dev::Place& place, const std::vector<dev::LocalNode>& nodes,
@@ -214,7 +214,7 @@ CommandResult<Exit> down(const Path& folder, const Common& /*common*/, const Con
     words += "  node " + padded(node.name, 8) + "  " + text + "\n";
     nodes.push_back({{"name", node.name}, {"state", state}});
   }
-  words += "`quorate dev up --dir " + quoted(place.folder()) +
+  words += "`quorate dev up --dir " + shell_word(place.folder()) +
            "` starts them again; to forget the quorum, remove that folder\n";
   console.result(words, {{"dir", place.folder().string()}, {"nodes", nodes}});
   return Exit::done;
