@@ -29,6 +29,17 @@ set(QUORATE_CORE_OPTIONS "" CACHE STRING "Further options that the cores are com
 # Where bytes of strangers are decoded: libFuzzer sees which lines an input reaches. The tests run with the same objects.
 set(QUORATE_DECODERS "^(crypto/vartime|platform/.*|proto/.*|node/(config|policy|recording)|client/(home|recording))$")
 
+# Without a compiler cache g++ parses the standard library once for all modules, which saves a fifth of a first build.
+# The developers' presets do without, so that a missing include is an error there.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CCACHE AND NOT QUORATE_TESTS)
+  file(CONFIGURE OUTPUT standard_headers.cpp CONTENT "")
+  add_library(quorate_standard_headers OBJECT ${PROJECT_BINARY_DIR}/standard_headers.cpp)
+  target_link_libraries(quorate_standard_headers PRIVATE tl::expected)
+  target_precompile_headers(quorate_standard_headers PRIVATE
+    <algorithm> <array> <chrono> <deque> <filesystem> <functional> <map> <memory> <mutex> <optional> <set> <span>
+    <sstream> <string> <variant> <vector> <tl/expected.hpp>)
+endif()
+
 # quorate_include_folder(VARIABLE node/core): an include folder that holds nothing but a link to this one.
 function(quorate_include_folder variable folder)
   string(REPLACE "/" "_" name ${folder})
@@ -88,6 +99,9 @@ function(quorate_module folder)
   quorate_sources(quorate_${name} ${ARG_SOURCES})
   add_library(quorate::${name} ALIAS quorate_${name})
   target_include_directories(quorate_${name} PUBLIC ${include_folder})
+  if(TARGET quorate_standard_headers AND NOT folder STREQUAL "crypto/vartime")  # which has options of its own
+    target_precompile_headers(quorate_${name} REUSE_FROM quorate_standard_headers)
+  endif()
   if(folder IN_LIST QUORATE_CORES)
     target_compile_options(quorate_${name} PRIVATE ${QUORATE_CORE_OPTIONS})
   endif()
