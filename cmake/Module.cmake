@@ -101,6 +101,8 @@ function(quorate_module folder)
   target_include_directories(quorate_${name} PUBLIC ${include_folder})
   if(TARGET quorate_standard_headers AND NOT folder STREQUAL "crypto/vartime")  # which has options of its own
     target_precompile_headers(quorate_${name} REUSE_FROM quorate_standard_headers)
+    # A precompiled header loses g++'s notes on which of these warnings are false. The code comes out the same.
+    target_compile_options(quorate_${name} PRIVATE -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread)
   endif()
   if(folder IN_LIST QUORATE_CORES)
     target_compile_options(quorate_${name} PRIVATE ${QUORATE_CORE_OPTIONS})
