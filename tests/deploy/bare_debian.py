@@ -100,6 +100,7 @@ def try_clone(root: str) -> None:
     debian.run("apt-get install -qq -y git && git clone --quiet file:///srv/quorate.git /root/quorate")
     debian.run("cd /root/quorate && script/build && "
                "cmake --install build/release --prefix /usr/local && cd / && rm -r /root/quorate")
+    debian.run("apt-get install -qq -y openssh-client softhsm2")  # what install.md names for run time
     debian.run(lines_to_try(), user="alice")
 
 
