@@ -5,6 +5,7 @@
 #include "client/dev/gateway_policy.h"
 #include "client/dev/local_quorum.h"
 #include "client/operations/roots/create.h"
+#include "client/operations/signing/artifact.h"
 #include "crypto/base/system_entropy.h"
 
 namespace quorate::cli {
@@ -82,17 +83,6 @@ CommandResult<std::vector<EpochRecord>> create_roots(const UpArguments& argument
     records.push_back(*std::move(known));
   }
   return records;
-}
-
-std::string shell_word(const Path& path) {
-  std::string text = path.string();
-  const bool is_plain = text.find_first_not_of(
-                            "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-                            "0123456789/._-+@") == std::string::npos;
-  if (is_plain) return text;
-  std::string out = "'";
-  for (const char c : text) out += c == '\'' ? "'\\''" : std::string(1, c);
-  return out + "'";
 }
 
 std::string what_next(const dev::Place& place) {
