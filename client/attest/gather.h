@@ -25,7 +25,6 @@
 
 #include "client/attest/discovery.h"
 #include "client/attest/payload.h"
-#include "client/attest/quorum_home.h"
 #include "client/attest/tally.h"
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "proto/ssh/ssh_key.h"
 #include "proto/statement/to_be_signed.h"
 
 namespace quorate::attest {

@@ -8,7 +8,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <variant>
 
 #include "client/attest/discovery.h"
 #include "client/attest/tally.h"
@@ -17,7 +16,6 @@
 #include "client/driver/showing.h"
 #include "client/driver/signing.h"
 #include "proto/request/request.h"
-#include "proto/statement/statement.h"
 
 namespace quorate::attest {
 

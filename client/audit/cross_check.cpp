@@ -8,6 +8,7 @@
 
 #include "client/audit/approvals.h"
 #include "crypto/base/hex.h"
+#include "platform/text/joined.h"
 
 namespace quorate::audit {
 namespace {
@@ -21,12 +22,6 @@ struct Entry {
   const Approved* approved;
   const Witness* witness;
 };
-
-std::string names_of(const std::set<std::string>& names) {
-  std::string out;
-  for (const std::string& name : names) out += (out.empty() ? "" : ", ") + name;
-  return out.empty() ? "nobody" : out;
-}
 
 std::span<const Approved> recent(const Witness& witness) {
   const std::span<const Approved> all = witness.approved;
@@ -130,7 +125,8 @@ class CrossCheck {
     }
     find(Kind::too_few_ledgers,
          "the request " + to_hex(first.request_id) + " for the root " + root.root +
-             " was approved by " + names_of(approved) + ", and " + std::to_string(needed) +
+             " was approved by " + joined_or(approved, "nobody") + ", and " +
+             std::to_string(needed) +
              " are needed: it came to nothing, or a node signed without writing it down",
          entries);
   }

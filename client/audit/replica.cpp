@@ -6,6 +6,7 @@
 
 #include "client/home/file.h"
 #include "crypto/base/hex.h"
+#include "platform/text/split.h"
 #include "platform/text/whole_number.h"
 #include "proto/layout/writer.h"
 #include "proto/record/record.h"
@@ -57,10 +58,8 @@ class Lines {
 Result<std::vector<Hash>> parse_hashes(std::string_view text) {
   std::vector<Hash> hashes;
   while (!text.empty()) {
-    const std::size_t end = std::min(text.find(' '), text.size());
-    QUORATE_TRY(const Hash hash, from_hex_exactly<32>(text.substr(0, end)));
+    QUORATE_TRY(const Hash hash, from_hex_exactly<32>(take_until(text, ' ')));
     hashes.push_back(hash);
-    text.remove_prefix(std::min(end + 1, text.size()));
   }
   return hashes;
 }

@@ -22,7 +22,6 @@
 #include <vector>
 
 #include "client/audit/finding.h"
-#include "client/audit/node.h"
 #include "client/audit/pull.h"
 #include "client/home/append_file.h"
 #include "crypto/base/result.h"

@@ -5,12 +5,10 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "client/audit/pull.h"
-#include "proto/record/record.h"
 
 namespace quorate::audit {
 

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "crypto/base/bytes.h"
-#include "crypto/frost/package.h"
 #include "proto/blame/blame.h"
 #include "proto/record/signed_verdict.h"
 

@@ -3,8 +3,6 @@
 
 #pragma once
 
-#include <string>
-
 #include "client/dev/place.h"
 #include "crypto/base/result.h"
 #include "proto/ceremony/epoch_record.h"

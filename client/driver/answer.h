@@ -3,8 +3,6 @@
 
 #pragma once
 
-#include <string>
-
 #include "client/audit/cosigning.h"
 #include "client/audit/pull.h"
 #include "client/ceremony_leader/leader.h"

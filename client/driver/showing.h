@@ -12,7 +12,6 @@
 #include "client/coordinator/coordinator.h"
 #include "client/driver/node_connections.h"
 #include "client/driver/round.h"
-#include "proto/ceremony/epoch_record.h"
 
 namespace quorate::driver {
 

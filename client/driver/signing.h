@@ -15,7 +15,6 @@
 #include <optional>
 #include <variant>
 
-#include "client/coordinator/coordinator.h"
 #include "client/driver/node_connections.h"
 #include "client/driver/timer.h"
 #include "client/epochs/follower.h"

@@ -1,11 +1,11 @@
 #include "client/home/blames.h"
 
-#include <sodium.h>
 #include <algorithm>
 #include <system_error>
 
 #include "client/home/file.h"
 #include "crypto/base/hex.h"
+#include "proto/layout/sha256.h"
 #include "proto/ssh/armour.h"
 
 namespace quorate::home {
@@ -15,12 +15,10 @@ constexpr std::size_t blame_file_limit = ssh::armour_limit(blame::size_limit);
 constexpr std::string_view ending = ".blame";
 
 Path name_of(const blame::WrongPartial& evidence, const ed25519::Point& liar) {
-  ByteArray<32> hash;
   // Without the certificate: it may be known to one of two writers only, and proves the same.
   blame::WrongPartial bare = evidence;
   bare.certificate.reset();
-  const Bytes bytes = blame::encode(bare);
-  crypto_hash_sha256(hash.data(), bytes.data(), bytes.size());
+  const ByteArray<32> hash = layout::sha256({blame::encode(bare)});
   return evidence.record.root + '-' + to_hex(liar.bytes()).substr(0, 16) + '-' +
          to_hex(hash).substr(0, 16) + std::string(ending);
 }

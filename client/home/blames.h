@@ -5,7 +5,6 @@
 #pragma once
 
 #include <set>
-#include <string>
 #include <vector>
 
 #include "client/home/home.h"

@@ -14,22 +14,6 @@ namespace quorate::home {
 
 namespace {
 
-tl::unexpected<Error> failure(const Path& path, std::string_view what) {
-  return fail(Code::io, std::string(what) + ' ' + path.string() + ": " +
-                            std::generic_category().message(errno));
-}
-
-Status write_all(const OpenFile& file, const Path& path, std::string_view content) {
-  while (!content.empty()) {
-    const ssize_t written = ::write(file.number(), content.data(), content.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) return failure(path, "can't write");
-    content.remove_prefix(static_cast<std::size_t>(written));
-  }
-
-  return Done{};
-}
-
 // Under a name of its own until it is complete. `usage` where the final name is taken.
 Status put_in_place(const Path& temporary, const Path& path, Existing existing) {
   if (existing == Existing::replace) {
@@ -38,12 +22,12 @@ Status put_in_place(const Path& temporary, const Path& path, Existing existing) 
     if (std::filesystem::exists(status) && !std::filesystem::is_regular_file(status)) {
       return fail(Code::usage, path.string() + " is not a regular file; name another");
     }
-    if (::rename(temporary.c_str(), path.c_str()) != 0) return failure(path, "can't write");
+    if (::rename(temporary.c_str(), path.c_str()) != 0) return cannot("write", path);
     return Done{};
   }
   if (::link(temporary.c_str(), path.c_str()) != 0) {
     if (errno == EEXIST) return fail(Code::usage, path.string() + " exists already");
-    return failure(path, "can't write");
+    return cannot("write", path);
   }
   ::unlink(temporary.c_str());
   return Done{};
@@ -60,7 +44,7 @@ Status make_folder(const Path& folder) {
   if (folder.empty() || ::access(folder.c_str(), F_OK) == 0) return Done{};
   QUORATE_CHECK(make_folder(folder.parent_path()));
   if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) {
-    return failure(folder, "can't create the folder");
+    return cannot("create the folder", folder);
   }
   return Done{};
 }
@@ -70,13 +54,13 @@ Result<std::string> read_file(const Path& path, std::size_t limit) {
   const Path name = is_input ? Path("standard input") : path;
   const OpenFile file(is_input ? ::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
                                : ::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.number() < 0) return failure(name, "can't read");
+  if (file.number() < 0) return cannot("read", name);
   std::string content;
   char buffer[4096];
   while (true) {
     const ssize_t got = ::read(file.number(), buffer, sizeof buffer);
     if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return failure(name, "can't read");
+    if (got < 0) return cannot("read", name);
     if (got == 0) return content;
     content.append(buffer, static_cast<std::size_t>(got));
     if (content.size() > limit) {
@@ -95,13 +79,13 @@ Status write_parts(const Path& path, std::initializer_list<std::string_view> par
   QUORATE_CHECK(make_folder(path.parent_path()));
   std::string temporary = path.string() + ".new-XXXXXX";
   const OpenFile file(::mkostemp(temporary.data(), O_CLOEXEC));
-  if (file.number() < 0) return failure(path, "can't write");
+  if (file.number() < 0) return cannot("write", path);
   Status status = Done{};
   for (const std::string_view part : parts) {
-    if (status) status = write_all(file, path, part);
+    if (status && !write_all(file.number(), bytes_of(part))) status = cannot("write", path);
   }
   if (status && (::fchmod(file.number(), mode) != 0 || ::fsync(file.number()) != 0))
-    status = failure(path, "can't write");
+    status = cannot("write", path);
   if (status) status = put_in_place(temporary, path, existing);
   if (!status) {
     ::unlink(temporary.c_str());
@@ -110,7 +94,7 @@ Status write_parts(const Path& path, std::initializer_list<std::string_view> par
   // The name is as durable as the content only when the folder is.
   const Path parent = path.has_parent_path() ? path.parent_path() : Path(".");
   const OpenFile folder(::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (folder.number() < 0 || ::fsync(folder.number()) != 0) return failure(parent, "can't sync");
+  if (folder.number() < 0 || ::fsync(folder.number()) != 0) return cannot("sync", parent);
   return Done{};
 }
 

@@ -5,11 +5,11 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <system_error>
 
 #include <sodium.h>
 
 #include "crypto/base/secret_bytes.h"
+#include "platform/open_file/open_file.h"
 
 namespace quorate::home {
 
@@ -24,10 +24,7 @@ Status read_hex(int file, const Path& path, SecretBytes<hex_size + 2>& content, 
     const ssize_t got =
         ::read(file, content.writable().data() + size, content.writable().size() - size);
     if (got < 0 && errno == EINTR) continue;
-    if (got < 0) {
-      return fail(Code::io,
-                  "can't read " + path.string() + ": " + std::generic_category().message(errno));
-    }
+    if (got < 0) return cannot("read", path);
     if (got == 0) break;
     size += static_cast<std::size_t>(got);
   }
@@ -67,10 +64,7 @@ Status create(const Path& path, Entropy& entropy) {
 
 Result<ed25519::SigningKey> load_identity(const Path& path) {
   const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) {
-    return fail(Code::io,
-                "can't read " + path.string() + ": " + std::generic_category().message(errno));
-  }
+  if (file < 0) return cannot("read", path);
   struct stat status {};
   const bool is_open_to_others = ::fstat(file, &status) != 0 || (status.st_mode & for_others) != 0;
   SecretBytes<hex_size + 2> content;

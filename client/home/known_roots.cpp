@@ -47,8 +47,7 @@ Result<OpenFile> lock_roots(const Path& folder) {
     if (::flock(file.number(), LOCK_EX) == 0) return file;
     if (errno != EINTR) break;
   }
-  return fail(Code::io,
-              "can't lock " + path.string() + ": " + std::generic_category().message(errno));
+  return cannot("lock", path);
 }
 
 Result<ceremony::EpochRecord> decode(const Path& path, std::string_view name,

@@ -9,19 +9,15 @@
 namespace quorate::home {
 
 Result<MappedFile> MappedFile::open(const Path& path) {
-  const auto unreadable = [&] {
-    return fail(Code::io,
-                "can't read " + path.string() + ": " + std::generic_category().message(errno));
-  };
   const OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   struct stat about {};
-  if (file.number() < 0 || ::fstat(file.number(), &about) != 0) return unreadable();
+  if (file.number() < 0 || ::fstat(file.number(), &about) != 0) return cannot("read", path);
   if (!S_ISREG(about.st_mode)) return fail(Code::io, path.string() + " is not a regular file");
   MappedFile out;
   out.size_ = static_cast<std::size_t>(about.st_size);
   if (out.size_ == 0) return out;
   void* const start = ::mmap(nullptr, out.size_, PROT_READ, MAP_PRIVATE, file.number(), 0);
-  if (start == MAP_FAILED) return unreadable();
+  if (start == MAP_FAILED) return cannot("read", path);
   out.start_.reset(start, [size = out.size_](void* mapped) { ::munmap(mapped, size); });
   return out;
 }

@@ -6,6 +6,7 @@
 #include <system_error>
 
 #include "crypto/ed25519/signing_key.h"
+#include "platform/open_file/open_file.h"
 #include "proto/ssh/ssh_buffer.h"
 
 namespace quorate::key_file {
@@ -46,11 +47,7 @@ Result<Wiped> read_up_to(int file, std::size_t limit) {
 }
 
 Status write_whole(int file, ByteView bytes) {
-  while (!bytes.empty()) {
-    const ssize_t written = ::write(file, bytes.data(), bytes.size());
-    if (written < 0 && errno != EINTR) return fail(Code::io, system_words());
-    if (written > 0) bytes = bytes.subspan(static_cast<std::size_t>(written));
-  }
+  if (!write_all(file, bytes)) return fail(Code::io, system_words());
   return Done{};
 }
 

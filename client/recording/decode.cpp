@@ -22,13 +22,6 @@ Result<Identifier> read_node(Reader& in) {
   return *node;
 }
 
-Result<ed25519::Point> read_point(Reader& in, std::string_view field) {
-  QUORATE_TRY(const ByteView bytes, in.raw(32, field));
-  Result<ed25519::Point> point = ed25519::Point::parse(bytes);
-  if (!point) return fail(Code::malformed, std::string(field) + " is not a point");
-  return *point;
-}
-
 Result<Bytes> read_bytes(Reader& in, std::string_view field) {
   QUORATE_TRY(const ByteView bytes, in.blob(longest_bytes, field));
   return Bytes(bytes.begin(), bytes.end());
@@ -41,8 +34,8 @@ Result<std::string> read_text(Reader& in, std::string_view field) {
 
 Result<frost::Commitment> read_commitment(Reader& in) {
   QUORATE_TRY(const Identifier signer, read_node(in));
-  QUORATE_TRY(const ed25519::Point hiding, read_point(in, "hiding commitment"));
-  QUORATE_TRY(const ed25519::Point binding, read_point(in, "binding commitment"));
+  QUORATE_TRY(const ed25519::Point hiding, in.point("hiding commitment"));
+  QUORATE_TRY(const ed25519::Point binding, in.point("binding commitment"));
   return frost::Commitment{signer, hiding, binding};
 }
 
@@ -109,16 +102,11 @@ Result<Event> read_refused(Reader& in) {
   return Event(std::move(event));
 }
 
-Result<Event> read_malformed(Reader& in) {
+template <typename Trouble>
+Result<Event> read_trouble(Reader& in) {
   QUORATE_TRY(const Identifier node, read_node(in));
   QUORATE_TRY(std::string why, read_text(in, "why"));
-  return Event(coordinator::MalformedAnswer{node, std::move(why)});
-}
-
-Result<Event> read_lost(Reader& in) {
-  QUORATE_TRY(const Identifier node, read_node(in));
-  QUORATE_TRY(std::string why, read_text(in, "why"));
-  return Event(coordinator::Lost{node, std::move(why)});
+  return Event(Trouble{node, std::move(why)});
 }
 
 Result<Event> read_event(Reader& in) {
@@ -129,8 +117,8 @@ Result<Event> read_event(Reader& in) {
     case EventTag::partial: return read_partial(in);
     case EventTag::proof: return read_proof(in);
     case EventTag::refused: return read_refused(in);
-    case EventTag::malformed: return read_malformed(in);
-    case EventTag::lost: return read_lost(in);
+    case EventTag::malformed: return read_trouble<coordinator::MalformedAnswer>(in);
+    case EventTag::lost: return read_trouble<coordinator::Lost>(in);
     case EventTag::reconnected: {
       QUORATE_TRY(const Identifier node, read_node(in));
       return Event(coordinator::Reconnected{node});

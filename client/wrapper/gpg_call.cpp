@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "platform/text/lower_case.h"
+#include "platform/text/split.h"
 #include "proto/release/lines.h"
 
 namespace quorate::wrapper {
@@ -9,7 +11,7 @@ namespace quorate::wrapper {
 namespace {
 
 bool is_among(std::string_view option, std::string_view options) {
-  return std::ranges::count(release::split(options, ' '), option) > 0;
+  return std::ranges::count(split(options, ' '), option) > 0;
 }
 
 // About gpg's own keys and terminal, or what the root's purpose decides.
@@ -29,7 +31,7 @@ bool takes_value(std::string_view option) {
 
 std::string key_named(std::string_view text) {
   release::skip(text, "0x");
-  std::string digits = release::upper_case(text);
+  std::string digits = in_upper_case(text);
   std::erase(digits, ' ');
   if (digits.ends_with('!')) digits.pop_back();
   return digits;

@@ -5,7 +5,7 @@
 #include <csignal>
 
 #include "client/wrapper/signing.h"
-#include "proto/release/lines.h"
+#include "platform/text/split.h"
 
 namespace quorate::wrapper {
 
@@ -21,7 +21,7 @@ std::string variable(const char* name) {
 void leave_path() {
   std::string rest;
   const std::string path = variable("PATH");
-  for (const std::string_view folder : release::split(path, ':')) {
+  for (const std::string_view folder : split(path, ':')) {
     const auto is_ours = [&](const char* name) {
       std::error_code ignored;
       return equivalent(cli::Path(folder) / name, "/proc/self/exe", ignored);

@@ -45,11 +45,6 @@ Status permit(Base base, Constraints& out) {
 
 }  // namespace
 
-Bytes content_of(const ASN1_STRING* string) {
-  const std::uint8_t* const data = ASN1_STRING_get0_data(string);
-  return {data, data + ASN1_STRING_length(string)};
-}
-
 std::string object_name(const ASN1_OBJECT* object) {
   if (const int nid = OBJ_obj2nid(object); nid != NID_undef) return OBJ_nid2sn(nid);
   std::array<char, 80> numbers{};

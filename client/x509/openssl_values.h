@@ -4,15 +4,12 @@
 
 #include <openssl/x509v3.h>
 
-#include "crypto/base/owned.h"
-#include "proto/ssh/openssl_errors.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/x509/decoded.h"
 #include "proto/x509/name.h"
 
 namespace quorate::x509 {
 
-Bytes content_of(const ASN1_STRING* string);
 // `CN`, `keyUsage`, or its numbers.
 std::string object_name(const ASN1_OBJECT* object);
 // None for other types than our three. The value is as it stands there.

@@ -9,7 +9,6 @@
 namespace quorate::dkg {
 
 using ed25519::Point;
-using ed25519::PublicSum;
 using ed25519::Scalar;
 using ed25519::SecretScalar;
 using frost::Identifier;
@@ -99,7 +98,7 @@ Status check_proof(Identifier dealer, const Commitments& commitments, const Proo
   QUORATE_INVARIANT(!commitments.empty());
   const Scalar c = proof_challenge(dealer, commitments.front(), proof.commitment, context);
   // R = mu B - c phi_0
-  const Result<Point> expected = PublicSum()
+  const Result<Point> expected = ed25519::PublicSum()
                                      .add_base_product(proof.response)
                                      .add_product(Scalar() - c, commitments.front())
                                      .value_vartime();

@@ -5,7 +5,6 @@
 
 #include <map>
 #include <span>
-#include <vector>
 
 #include "crypto/base/result.h"
 #include "crypto/dkg/dealer.h"

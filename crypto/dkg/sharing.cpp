@@ -1,7 +1,5 @@
 #include "crypto/dkg/sharing.h"
 
-#include <algorithm>
-
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/ed25519/public_arithmetic.h"

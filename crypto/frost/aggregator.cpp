@@ -7,7 +7,6 @@
 namespace quorate::frost {
 
 using ed25519::Point;
-using ed25519::PublicSum;
 using ed25519::Scalar;
 using ed25519::Signature;
 
@@ -19,7 +18,7 @@ bool holds(const Partial& partial, const Package& package, const BindingFactors&
   const Commitment* commitment = package.find(partial.signer);
   if (commitment == nullptr) return false;
   const Scalar weight = c * lagrange_coefficient(package, partial.signer);
-  return PublicSum()
+  return ed25519::PublicSum()
       .add(commitment->hiding)
       .add_product(factors.at(partial.signer), commitment->binding)
       .add_product(weight, verification_share)

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <initializer_list>
-#include <string_view>
 
 #include "crypto/base/bytes.h"
 

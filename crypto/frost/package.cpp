@@ -10,7 +10,6 @@
 namespace quorate::frost {
 
 using ed25519::Point;
-using ed25519::PublicSum;
 using ed25519::Scalar;
 
 namespace {
@@ -98,7 +97,7 @@ BindingFactors binding_factors(const Package& package) {
 }
 
 Result<Point> group_commitment(const Package& package, const BindingFactors& factors) {
-  PublicSum sum;
+  ed25519::PublicSum sum;
   for (const Commitment& commitment : package.commitments()) {
     sum.add(commitment.hiding).add_product(factors.at(commitment.signer), commitment.binding);
   }

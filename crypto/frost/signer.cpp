@@ -1,7 +1,5 @@
 #include "crypto/frost/signer.h"
 
-#include <sodium.h>
-
 #include "crypto/base/invariant.h"
 #include "crypto/ed25519/public_arithmetic.h"
 #include "crypto/frost/hash.h"

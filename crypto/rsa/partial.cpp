@@ -1,6 +1,5 @@
 #include "crypto/rsa/partial.h"
 
-#include <algorithm>
 #include <bit>
 
 #include "crypto/base/probe.h"

@@ -3,8 +3,6 @@
 
 #pragma once
 
-#include <algorithm>
-
 #include "crypto/vartime/power.h"
 #include "crypto/vartime/schedule.h"
 

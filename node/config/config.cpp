@@ -1,8 +1,6 @@
 #include "node/config/config.h"
 #include "node/config/web.h"
 
-#include <charconv>
-
 #include "crypto/base/hex.h"
 #include "platform/settings/address.h"
 #include "platform/settings/settings.h"

@@ -4,13 +4,11 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
 #include "node/config/people.h"

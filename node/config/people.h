@@ -6,9 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 
-#include "proto/layout/labelled.h"
 #include "proto/request/judgement.h"
 #include "proto/ssh/ssh_key.h"
 

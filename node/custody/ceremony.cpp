@@ -14,7 +14,6 @@ namespace quorate::custody {
 using dkg::Polynomial;
 using ed25519::SecretScalar;
 using frost::Identifier;
-using layout::Writer;
 
 namespace {
 
@@ -83,7 +82,7 @@ Place seed_place(const Backend& backend, Purpose purpose) {
 }
 
 Place share_place(const ShareRef& share) {
-  Bytes context = Writer()
+  Bytes context = layout::Writer()
                       .raw(share.root)
                       .u64(static_cast<std::uint64_t>(share.epoch))
                       .u16(share.holder.number())

@@ -9,7 +9,6 @@
 namespace quorate::custody {
 
 using frost::Commitment;
-using frost::NoncePair;
 
 using frost::Share;
 
@@ -133,7 +132,7 @@ Result<std::vector<Commitment>> Custody::frost_nonces(const ShareRef& share, con
   QUORATE_TRY(const Share opened, open_share(share, clocks));
   const std::lock_guard lock(pool_mutex_);
   return pool_.fill(owner, count, which, clocks,
-                    [&] { return NoncePair::generate(opened, entropy_); });
+                    [&] { return frost::NoncePair::generate(opened, entropy_); });
 }
 
 Status Custody::check_nonce(const RootId& root, frost::Epoch epoch, const PeerKey& peer,

@@ -3,8 +3,6 @@
 
 #pragma once
 
-#include <string>
-
 #include "crypto/base/result.h"
 
 namespace quorate::custody {

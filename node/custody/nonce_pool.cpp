@@ -144,11 +144,6 @@ void NoncePool::drop(const RootId& root) {
   drop_where([&](const Entry& entry) { return entry.owner.root == root; });
 }
 
-void NoncePool::drop_other_epochs(const RootId& root, frost::Epoch active) {
-  drop_where(
-      [&](const Entry& entry) { return entry.owner.root == root && entry.owner.epoch != active; });
-}
-
 std::uint8_t* NoncePool::place_of(std::size_t slot) {
   return slab_.writable().data() + slot * sizeof(NoncePair);
 }

@@ -31,7 +31,6 @@
 #include "crypto/ed25519/signing_key.h"
 #include "node/store/verdicts.h"
 #include "platform/sqlite/database.h"
-#include "proto/record/checkpoint.h"
 #include "proto/record/merkle.h"
 #include "proto/record/receipt.h"
 #include "proto/record/record.h"

@@ -6,6 +6,7 @@
 
 #include "crypto/base/hex.h"
 #include "node/policy/sections.h"
+#include "platform/text/characters.h"
 #include "proto/statement/access_payload.h"
 
 namespace quorate::policy {
@@ -92,10 +93,7 @@ bool has(const std::vector<std::string>& list, const std::string& text) {
 
 // One of [A-Za-z0-9._-]+ but not . or ..: what a `*` may stand for.
 bool is_segment(std::string_view text) {
-  return !text.empty() && text != "." && text != ".." && std::ranges::all_of(text, [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
-           c == '_' || c == '-';
-  });
+  return !text.empty() && text != "." && text != ".." && is_made_of(text, Letters::any_case, "._-");
 }
 
 bool covers(const std::string& pattern, const std::string& resource) {

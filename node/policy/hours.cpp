@@ -6,6 +6,8 @@
 
 #include <date/tz.h>
 
+#include "platform/text/split.h"
+
 namespace quorate::policy {
 namespace {
 
@@ -35,12 +37,8 @@ bool mark_days(std::string_view range, std::array<bool, 7>& days) {
 }
 
 bool parse_days(std::string_view list, std::array<bool, 7>& days) {
-  for (;;) {
-    const std::size_t comma = list.find(',');
-    if (!mark_days(list.substr(0, comma), days)) return false;
-    if (comma == std::string_view::npos) return true;
-    list.remove_prefix(comma + 1);
-  }
+  return std::ranges::all_of(split(list, ','),
+                             [&](std::string_view one) { return mark_days(one, days); });
 }
 
 // "07:00", in minutes; up to 24:00.

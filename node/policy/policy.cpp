@@ -1,10 +1,9 @@
 #include "node/policy/policy.h"
 
-#include <sodium.h>
-
 #include "node/policy/load.h"
 #include "node/policy/rules.h"
 #include "node/policy/selection.h"
+#include "proto/layout/sha256.h"
 #include "proto/statement/kinds.h"
 
 namespace quorate::policy {
@@ -52,7 +51,7 @@ Result<Policy> Policy::load(std::string_view text, const std::string& file) {
   QUORATE_CHECK(read_each(section, "profile", read_profile, *contents));
   QUORATE_CHECK(section.finish());
   contents->people_json = canonical_people(*contents);
-  crypto_hash_sha256(contents->file_hash.data(), bytes_of(text).data(), text.size());
+  contents->file_hash = layout::sha256({bytes_of(text)});
   return Policy(std::move(contents));
 }
 

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "node/policy/pattern.h"
+#include "platform/text/joined.h"
 #include "proto/oidc/claim_checks.h"
 
 namespace quorate::policy {
@@ -76,11 +77,7 @@ Breach breach(const Case& asked, const std::string& key, Code code, std::string 
   return {{code, std::move(reason)}, key, asked.profile.line_of(key)};
 }
 
-std::string listed(const std::vector<std::string>& texts) {
-  std::string out;
-  for (const std::string& text : texts) out += (out.empty() ? "" : ", ") + text;
-  return out.empty() ? "none" : out;
-}
+std::string listed(const std::vector<std::string>& texts) { return joined_or(texts, "none"); }
 
 std::string format_duration(std::uint64_t seconds) {
   if (seconds != 0 && seconds % 86'400 == 0) return std::to_string(seconds / 86'400) + " d";

@@ -7,6 +7,7 @@
 
 #include "node/policy/certificate_rules.h"
 #include "node/policy/sections.h"
+#include "platform/text/characters.h"
 #include "platform/text/lower_case.h"
 #include "proto/ssh/network.h"
 
@@ -205,18 +206,13 @@ std::string SshRules::describe(const Profile& profile) const {
   return out + entry("critical", listed(texts_of(critical_options)));
 }
 
-bool is_in_principals(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-         std::string_view("._@:+-").find(c) != std::string_view::npos;
-}
-
 Status SshRules::check_templates(const TemplateCheck& check) const {
   for (const Template& principal : principals) {
     QUORATE_CHECK(check(principal, "ssh.principals"));
     const bool is_host = check.profile.kind == statement::Kind::ssh_host;
     const bool is_pattern = is_host && principal.text().starts_with("*.");
     const std::string literal = principal.literal().substr(is_pattern ? 2 : 0);
-    if (!std::ranges::all_of(literal, is_in_principals) || principal.text() == "*.") {
+    if (!is_made_of(literal, Letters::any_case, "._@:+-") || principal.text() == "*.") {
       return check.section.expected(
           "principals", Item{principal.text(), check.profile.line_of("ssh.principals")},
           "principals of A-Z, a-z, 0-9 and ._@:+-" +

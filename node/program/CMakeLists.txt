@@ -6,7 +6,7 @@ quorate_module(node/program
          quorate::node_recording quorate::node_server quorate::node_store quorate::node_status quorate::proto_recording
   PRIVATE quorate::node_custody_file quorate::node_custody_pkcs11
           quorate::node_codec quorate::proto_oidc_fetch quorate::platform_settings quorate::proto_status_http quorate::proto_wire quorate_version spdlog::spdlog nlohmann_json::nlohmann_json
-          sodium Boost::headers Threads::Threads)
+          sodium Boost::headers Threads::Threads quorate::proto_layout quorate::platform_open_file)
 
 quorate_program(quorate-node
   SOURCES accept.cpp custody.cpp trust.cpp ledger.cpp main.cpp policy.cpp

@@ -7,7 +7,6 @@
 #include <string>
 
 #include "crypto/base/result.h"
-#include "crypto/ed25519/point.h"
 #include "node/program/keys.h"
 
 namespace quorate::node {

@@ -8,6 +8,7 @@
 #include "crypto/base/hex.h"
 #include "node/ledger/erasure.h"
 #include "node/ledger/ledger.h"
+#include "node/program/clocks.h"
 #include "node/program/commands.h"
 #include "node/program/keys.h"
 #include "node/program/system.h"
@@ -65,12 +66,6 @@ Result<std::uint64_t> parse_date(const std::string& text) {
   return static_cast<std::uint64_t>(std::chrono::milliseconds(since).count());
 }
 
-std::uint64_t wall_clock_ms() {
-  const auto since = std::chrono::system_clock::now().time_since_epoch();
-  return static_cast<std::uint64_t>(
-      std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
-}
-
 }  // namespace
 
 Result<int> verify_ledger(const Arguments& arguments) {
@@ -103,7 +98,7 @@ Result<int> erase_ledger(const Arguments& arguments) {
   QUORATE_TRY(const auto ledger,
               ledger::Ledger::open(opened.store->database(), opened.origin, opened.identity));
   QUORATE_TRY(const ledger::Erased erased,
-              ledger::erase(*opened.store, *ledger, before_ms, wall_clock_ms(), Reporter()));
+              ledger::erase(*opened.store, *ledger, before_ms, read_clocks().wall_ms, Reporter()));
   if (arguments.as_json) {
     (void)std::puts(json{{"result", "erased"},
                          {"records", erased.records},

@@ -1,4 +1,3 @@
-#include <chrono>
 #include <cstdio>
 #include <ctime>
 #include <filesystem>
@@ -8,6 +7,7 @@
 #include "crypto/base/hex.h"
 #include "node/policy/explain.h"
 #include "node/policy/format.h"
+#include "node/program/clocks.h"
 #include "node/program/commands.h"
 #include "node/program/policy_files.h"
 #include "node/program/system.h"
@@ -52,11 +52,7 @@ Result<PolicyFiles> read_from(const fs::path& path) {
 
 // "2026-01-31T12:00:00Z", or seconds since 1970.
 Result<std::uint64_t> parse_time(const std::string& text) {
-  if (text.empty()) {
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
-    return static_cast<std::uint64_t>(
-        std::chrono::duration_cast<std::chrono::seconds>(now).count());
-  }
+  if (text.empty()) return read_clocks().wall_ms / 1000;
   if (text.find_first_not_of("0123456789") == std::string::npos) {
     if (text.size() <= 12) return std::stoull(text);
   } else {

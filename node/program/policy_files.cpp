@@ -1,10 +1,10 @@
 #include "node/program/policy_files.h"
 
-#include <sodium.h>
 #include <spdlog/spdlog.h>
 
 #include "crypto/base/hex.h"
 #include "node/program/system.h"
+#include "proto/layout/sha256.h"
 
 namespace quorate::node {
 
@@ -23,10 +23,8 @@ Result<PolicyFiles> read_policy(const fs::path& directory) {
     if (!issuer.ca_file.empty()) issuer.ca_file = fs::absolute(directory / issuer.ca_file, failed);
     if (!issuer.is_pinned()) continue;
     QUORATE_TRY(std::string keys, read_text(directory / issuer.keys_file));
-    ByteArray<32> digest;
-    crypto_hash_sha256(digest.data(), bytes_of(keys).data(), keys.size());
     spdlog::info("provider {}: keys pinned in {}, SHA-256 {}", issuer.name, issuer.keys_file,
-                 to_hex(digest));
+                 to_hex(layout::sha256({bytes_of(keys)})));
     files.pinned_keys.emplace(issuer.name, std::move(keys));
   }
   return files;

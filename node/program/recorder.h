@@ -5,7 +5,6 @@
 
 #include <filesystem>
 #include <span>
-#include <string>
 
 #include "crypto/base/result.h"
 #include "node/recording/recording.h"

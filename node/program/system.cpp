@@ -1,21 +1,18 @@
 #include "node/program/system.h"
 
-#include <cerrno>
 #include <fstream>
 #include <sstream>
 
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "platform/open_file/open_file.h"
+
 namespace quorate::node {
 namespace {
 
-Status write_all(int descriptor, std::string_view content) {
-  while (!content.empty()) {
-    const ssize_t written = ::write(descriptor, content.data(), content.size());
-    if (written < 0 && errno != EINTR) return fail(Code::io, "writing failed");
-    if (written > 0) content.remove_prefix(static_cast<std::size_t>(written));
-  }
+Status write_durably(int descriptor, std::string_view content) {
+  if (!write_all(descriptor, bytes_of(content))) return fail(Code::io, "writing failed");
   if (::fsync(descriptor) != 0) return fail(Code::io, "syncing failed");
   return Done{};
 }
@@ -45,7 +42,7 @@ Status write_new(const std::filesystem::path& file, std::string_view content, un
   if (descriptor < 0) {
     return fail(Code::io, "can't create " + file.string() + " (it may exist already)");
   }
-  Status written = write_all(descriptor, content);
+  Status written = write_durably(descriptor, content);
   if (::close(descriptor) != 0 && written) written = fail(Code::io, "closing failed");
   if (!written) return fail(Code::io, file.string() + ": " + written.error().message);
   return Done{};

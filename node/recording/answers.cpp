@@ -50,8 +50,8 @@ Result<std::vector<frost::Commitment>> read_pairs(layout::Reader& in) {
     QUORATE_TRY(const std::uint16_t signer, in.u16("signer"));
     const auto who = frost::Identifier::make(signer);
     if (!who) return fail(Code::malformed, "a commitment of the participant 0");
-    QUORATE_TRY(const ed25519::Point hiding, read_point(in, "hiding commitment"));
-    QUORATE_TRY(const ed25519::Point binding, read_point(in, "binding commitment"));
+    QUORATE_TRY(const ed25519::Point hiding, in.point("hiding commitment"));
+    QUORATE_TRY(const ed25519::Point binding, in.point("binding commitment"));
     pairs.push_back({*who, hiding, binding});
   }
   return pairs;

@@ -2,7 +2,6 @@
 
 #pragma once
 
-#include "crypto/ed25519/point.h"
 #include "node/core/core.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
@@ -35,13 +34,6 @@ inline Result<std::string> read_text(layout::Reader& in, std::string_view field)
 inline Result<Bytes> read_bytes(layout::Reader& in, std::string_view field) {
   QUORATE_TRY(const ByteView bytes, in.blob(longest_text, field));
   return Bytes(bytes.begin(), bytes.end());
-}
-
-inline Result<ed25519::Point> read_point(layout::Reader& in, std::string_view field) {
-  QUORATE_TRY(const ByteView bytes, in.raw(32, field));
-  Result<ed25519::Point> point = ed25519::Point::parse(bytes);
-  if (!point) return fail(Code::malformed, std::string(field) + " is not a point");
-  return *point;
 }
 
 // A truth value: 0 or 1.

@@ -74,7 +74,7 @@ Result<Begin> decode_begin(ByteView bytes) {
   Reader in(bytes);
   QUORATE_TRY(std::string version, read_text(in, "version"));
   QUORATE_TRY(std::string node_toml, read_text(in, "node.toml"));
-  QUORATE_TRY(const ed25519::Point identity, read_point(in, "identity"));
+  QUORATE_TRY(const ed25519::Point identity, in.point("identity"));
   QUORATE_TRY(const node::Now now, read_now(in));
   QUORATE_TRY(const bool is_vouched, read_truth(in, "word"));
   QUORATE_TRY(PolicyTexts policy, read_policy(in));
@@ -119,7 +119,7 @@ Result<Asks> decode_asks(ByteView bytes) {
   QUORATE_TRY(asks.now, read_now(in));
   QUORATE_TRY(const std::uint16_t count, in.count(most_asks, "asks"));
   for (std::uint16_t i = 0; i < count; ++i) {
-    QUORATE_TRY(const ed25519::Point client, read_point(in, "client"));
+    QUORATE_TRY(const ed25519::Point client, in.point("client"));
     QUORATE_TRY(Bytes ask, read_bytes(in, "ask"));
     asks.asks.push_back({client, std::move(ask)});
   }

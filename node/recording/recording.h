@@ -13,7 +13,6 @@
 
 #include "crypto/base/result.h"
 #include "node/core/core.h"
-#include "proto/recording/format.h"
 
 namespace quorate::recording {
 

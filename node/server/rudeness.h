@@ -13,8 +13,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
-#include <string>
 
 namespace quorate::server {
 

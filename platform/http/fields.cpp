@@ -3,17 +3,13 @@
 #include <algorithm>
 
 #include "platform/http/text.h"
+#include "platform/text/characters.h"
+#include "platform/text/split.h"
 
 namespace quorate::http {
 namespace {
 
 constexpr std::string_view digits = "0123456789ABCDEF";
-
-int value_of(char digit) {
-  if (digit >= 'a' && digit <= 'f') return digit - 'a' + 10;
-  const std::size_t at = digits.find(digit);
-  return at == digits.npos ? -1 : static_cast<int>(at);
-}
 
 Result<std::string> decode_part(std::string_view part) {
   std::string spaced(part);
@@ -44,8 +40,8 @@ Result<std::string> percent_decode(std::string_view text) {
       out += text[at];
       continue;
     }
-    const int high = at + 2 < text.size() ? value_of(text[at + 1]) : -1;
-    const int low = at + 2 < text.size() ? value_of(text[at + 2]) : -1;
+    const int high = at + 2 < text.size() ? hex_value(text[at + 1]) : -1;
+    const int low = at + 2 < text.size() ? hex_value(text[at + 2]) : -1;
     if (high < 0 || low < 0) return fail(Code::malformed, "a % without two hex digits");
     out += static_cast<char>(high * 16 + low);
     at += 2;
@@ -57,10 +53,7 @@ std::string percent_encode(std::string_view text) {
   std::string out;
   for (const char c : text) {
     const auto byte = static_cast<unsigned char>(c);
-    const bool is_plain = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') ||
-                          (c >= 'A' && c <= 'Z') ||
-                          std::string_view("-._~").find(c) != std::string_view::npos;
-    if (is_plain) {
+    if (is_made_of({&c, 1}, Letters::any_case, "-._~")) {
       out += c;
     } else {
       out += {'%', digits[byte >> 4], digits[byte & 15]};
@@ -72,9 +65,7 @@ std::string percent_encode(std::string_view text) {
 Result<Fields> parse_form(std::string_view text) {
   Fields fields;
   while (!text.empty()) {
-    const std::size_t end = std::min(text.find('&'), text.size());
-    const std::string_view pair = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
+    const std::string_view pair = take_until(text, '&');
     if (pair.empty()) continue;
     const std::size_t equals = std::min(pair.find('='), pair.size());
     QUORATE_TRY(std::string name, decode_part(pair.substr(0, equals)));
@@ -92,9 +83,7 @@ std::optional<std::string> cookie(const Request& request, std::string_view name)
   if (!header) return std::nullopt;
   std::optional<std::string> found;
   for (std::string_view rest = *header; !rest.empty();) {
-    const std::size_t end = std::min(rest.find(';'), rest.size());
-    const std::string_view pair = trimmed(rest.substr(0, end));
-    rest.remove_prefix(std::min(end + 1, rest.size()));
+    const std::string_view pair = trimmed(take_until(rest, ';'));
     const std::size_t equals = pair.find('=');
     if (equals == pair.npos || pair.substr(0, equals) != name) continue;
     if (found) return std::nullopt;

@@ -4,6 +4,7 @@
 
 #include "platform/http/fields.h"
 #include "platform/http/text.h"
+#include "platform/text/characters.h"
 
 namespace quorate::http {
 namespace {
@@ -12,14 +13,11 @@ tl::unexpected<Error> refused(std::string_view why) {
   return fail(Code::malformed, "the path of a request " + std::string(why));
 }
 
-bool is_hex(char c) {
-  return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
-}
-
 // What a careless program behind us would decode once more.
 bool has_escape(std::string_view text) {
   for (std::size_t at = text.find('%'); at != text.npos; at = text.find('%', at + 1)) {
-    if (at + 2 < text.size() && is_hex(text[at + 1]) && is_hex(text[at + 2])) return true;
+    if (at + 2 < text.size() && hex_value(text[at + 1]) >= 0 && hex_value(text[at + 2]) >= 0)
+      return true;
   }
   return false;
 }

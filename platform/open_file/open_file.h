@@ -2,7 +2,11 @@
 
 #pragma once
 
+#include <string>
 #include <utility>
+
+#include "crypto/base/bytes.h"
+#include "crypto/base/result.h"
 
 namespace quorate {
 
@@ -25,5 +29,11 @@ class OpenFile {
  private:
   int number_;
 };
+
+// `io`, with errno in words: "can't read FILE: Permission denied".
+tl::unexpected<Error> cannot(std::string_view verb, const std::string& file);
+
+// Goes on after signals and short writes. Where it fails, errno says why.
+[[nodiscard]] bool write_all(int file, ByteView bytes);
 
 }  // namespace quorate

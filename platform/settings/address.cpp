@@ -1,9 +1,8 @@
 #include "platform/settings/address.h"
 
-#include <algorithm>
-
 #include <arpa/inet.h>
 
+#include "platform/text/characters.h"
 #include "platform/text/whole_number.h"
 
 namespace quorate::settings {
@@ -20,12 +19,7 @@ bool is_ip(std::string_view host, Binary& binary) {
   return ::inet_pton(family, address.c_str(), &binary) == 1;
 }
 
-bool is_name(std::string_view host) {
-  return std::all_of(host.begin(), host.end(), [](char c) {
-    const bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-    return is_letter || (c >= '0' && c <= '9') || c == '.' || c == '-' || c == '_';
-  });
-}
+bool is_name(std::string_view host) { return is_made_of(host, Letters::any_case, ".-_"); }
 
 bool is_host(std::string_view host) {
   if (host.empty() || host.size() > longest_host) return false;

@@ -2,13 +2,14 @@
 
 #include <algorithm>
 #include <array>
-#include <numeric>
 
 #include <toml++/toml.h>
 
 #include "crypto/base/printable.h"
 #include "platform/settings/toml_text.h"
+#include "platform/text/joined.h"
 #include "platform/text/lower_case.h"
+#include "platform/text/nearest.h"
 #include "platform/text/whole_number.h"
 
 namespace quorate::settings {
@@ -66,21 +67,6 @@ std::optional<std::uint64_t> parse_size(std::string_view text) {
   return std::nullopt;
 }
 
-// How many letters must be put in, left out or changed to make one word of the other.
-std::size_t distance(std::string_view one, std::string_view other) {
-  std::vector<std::size_t> row(other.size() + 1);
-  std::iota(row.begin(), row.end(), std::size_t{0});
-  for (std::size_t i = 0; i < one.size(); ++i) {
-    std::size_t diagonal = row[0]++;
-    for (std::size_t j = 0; j < other.size(); ++j) {
-      const std::size_t changed = diagonal + (one[i] == other[j] ? 0 : 1);
-      diagonal = row[j + 1];
-      row[j + 1] = std::min({changed, row[j] + 1, row[j + 1] + 1});
-    }
-  }
-  return row.back();
-}
-
 // By how many letters the two differ, if one may have been meant by the other.
 std::optional<std::size_t> slips(std::string_view written, std::string_view meant) {
   constexpr std::size_t most = 64;  // of letters: no key or word of ours is longer
@@ -88,23 +74,14 @@ std::optional<std::size_t> slips(std::string_view written, std::string_view mean
   const std::string one = in_lower_case(written);
   const std::string other = in_lower_case(meant);
   if (one.size() > 2 && other.starts_with(one))
-    return std::min<std::size_t>(distance(one, other), 2);
-  const std::size_t count = distance(one, other);
+    return std::min<std::size_t>(spelling::slips_between(one, other), 2);
+  const std::size_t count = spelling::slips_between(one, other);
   const bool is_close = one.front() == other.front() && count <= (other.size() > 4 ? 2 : 1);
   return is_close ? std::optional(count) : std::nullopt;
 }
 
 bool looks_like(std::string_view written, std::string_view meant) {
   return slips(written, meant).has_value();
-}
-
-std::string listed(const Words& words) {
-  std::string out;
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    if (i > 0) out += i + 1 == words.size() ? " or " : ", ";
-    out += words[i];
-  }
-  return out;
 }
 
 }  // namespace
@@ -225,7 +202,7 @@ tl::unexpected<Error> Section::expected(std::string_view key, const Item& item,
 tl::unexpected<Error> Section::expected_word(std::string_view key, const Item& written,
                                              const Words& words) const {
   return expected(key, written,
-                  listed(words) + ", not " + in_backquotes(printable(written.text)) +
+                  enumerated(words, " or ") + ", not " + in_backquotes(printable(written.text)) +
                       did_you_mean(written.text, words));
 }
 

@@ -2,6 +2,7 @@
 
 #include <sqlite3.h>
 
+#include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
@@ -30,13 +31,8 @@ bool is_failed_sync(int code) {
 std::string escaped(const std::filesystem::path& file) {
   std::string uri;
   for (const char c : std::filesystem::absolute(file).string()) {
-    if (c == '?' || c == '#' || c == '%') {
-      constexpr char digits[] = "0123456789abcdef";
-      const auto byte = static_cast<unsigned char>(c);
-      uri += {'%', digits[byte >> 4], digits[byte & 15]};
-    } else {
-      uri += c;
-    }
+    const bool is_special = c == '?' || c == '#' || c == '%';
+    uri += is_special ? "%" + to_hex(bytes_of({&c, 1})) : std::string(1, c);
   }
   return uri;
 }

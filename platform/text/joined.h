@@ -15,4 +15,22 @@ std::string joined(const Texts& texts, std::string_view separator = ", ") {
   return out;
 }
 
+// The same, and `none` where that would be empty.
+template <typename Texts>
+std::string joined_or(const Texts& texts, const char* none) {
+  const std::string out = joined(texts);
+  return out.empty() ? none : out;
+}
+
+// `alpha, bravo or charlie`, where `last` is " or ".
+template <typename Texts>
+std::string enumerated(const Texts& texts, std::string_view last) {
+  std::string out;
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    if (i > 0) out += i + 1 == texts.size() ? last : ", ";
+    out += texts[i];
+  }
+  return out;
+}
+
 }  // namespace quorate

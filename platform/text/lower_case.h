@@ -14,4 +14,12 @@ inline std::string in_lower_case(std::string_view text) {
   return out;
 }
 
+inline std::string in_upper_case(std::string_view text) {
+  std::string out(text);
+  for (char& c : out) {
+    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
+  }
+  return out;
+}
+
 }  // namespace quorate

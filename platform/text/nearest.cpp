@@ -6,8 +6,13 @@
 namespace quorate::spelling {
 namespace {
 
-// How many letters must be added, taken out, changed, or changed places with their neighbours, to
-// make one word of the other (the optimal string alignment distance).
+// Dashes are not what tells options apart: -root is close to --root.
+std::string_view without_dashes(std::string_view word) {
+  return word.substr(std::min(word.find_first_not_of('-'), word.size()));
+}
+
+}  // namespace
+
 std::size_t slips_between(std::string_view a, std::string_view b) {
   std::vector<std::size_t> before_last;
   std::vector<std::size_t> last(b.size() + 1);
@@ -26,13 +31,6 @@ std::size_t slips_between(std::string_view a, std::string_view b) {
   }
   return last.back();
 }
-
-// Dashes are not what tells options apart: -root is close to --root.
-std::string_view without_dashes(std::string_view word) {
-  return word.substr(std::min(word.find_first_not_of('-'), word.size()));
-}
-
-}  // namespace
 
 std::string nearest(std::string_view word, const std::vector<std::string>& known) {
   const std::string_view wrong = without_dashes(word);

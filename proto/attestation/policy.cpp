@@ -2,19 +2,16 @@
 
 #include <algorithm>
 
-#include <sodium.h>
-
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
 #include "proto/attestation/policy_reader.h"
+#include "proto/layout/sha256.h"
 
 namespace quorate::attestation {
 
 std::string Root::keyid() const {
   const ByteView what = trust.key ? ByteView(trust.key->blob()) : bytes_of(trust.issuer);
-  ByteArray<32> hash;
-  crypto_hash_sha256(hash.data(), what.data(), what.size());
-  return to_hex(hash);
+  return to_hex(layout::sha256({what}));
 }
 
 const Root* Policy::find(std::string_view name) const {

@@ -12,10 +12,6 @@ namespace {
 using settings::Section;
 using Type = TrustRoot::Type;
 
-bool is_threshold_root(Type type) {
-  return type == Type::ed25519 || type == Type::rsa || type == Type::ecdsa;
-}
-
 Result<std::string> read_name(Section& section, std::string_view key) {
   QUORATE_TRY(std::string name, section.text(key));
   if (!layout::is_name(name) || name == "of" || name == "and") {
@@ -90,7 +86,7 @@ Result<Root> read_root(Section& section, const ReadFile& read) {
   } else {
     QUORATE_CHECK(read_key(section, root.trust));
   }
-  if (is_threshold_root(root.trust.type)) QUORATE_CHECK(read_members(section, root.trust));
+  if (root.trust.is_threshold()) QUORATE_CHECK(read_members(section, root.trust));
   if (root.trust.type == Type::ssh) {
     QUORATE_TRY(root.person, section.text_or("person", root.trust.name));
     root.is_person_assumed = !section.has("person");

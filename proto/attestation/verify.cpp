@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "crypto/base/hex.h"
+#include "platform/text/joined.h"
 
 namespace quorate::attestation {
 namespace {
@@ -114,9 +115,7 @@ Verdict Steps::check_own_bundle() {
 }
 
 std::string Steps::unmet() const {
-  std::string vouched;
-  for (const std::string& name : vouching_.names) vouched += (vouched.empty() ? "" : ", ") + name;
-  std::string out = "vouched for by " + (vouched.empty() ? "none of the roots" : vouched);
+  std::string out = "vouched for by " + joined_or(vouching_.names, "none of the roots");
   if (policy_.rule().is_met(vouching_.names)) {
     out += ", who have fewer than " + to_string(policy_.distinct_operators()) + " operators";
   }

@@ -29,7 +29,6 @@
 #include <set>
 #include <string>
 #include <variant>
-#include <vector>
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"

@@ -92,6 +92,13 @@ Result<std::uint16_t> Reader::count(std::size_t limit, std::string_view field) {
   return items;
 }
 
+Result<ed25519::Point> Reader::point(std::string_view field) {
+  QUORATE_TRY(const ByteView bytes, raw(32, field));
+  Result<ed25519::Point> parsed = ed25519::Point::parse(bytes);
+  if (!parsed) return fail(Code::malformed, std::string(field) + " is not a point");
+  return *parsed;
+}
+
 Status Reader::finish(std::string_view what) const {
   if (!rest_.empty()) {
     return fail(Code::malformed,

@@ -13,6 +13,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "crypto/ed25519/point.h"
 
 namespace quorate::layout {
 
@@ -36,6 +37,7 @@ class Reader {
   [[nodiscard]] Result<ByteView> blob(std::size_t limit, std::string_view field);
   // u16: how many items the list has.
   [[nodiscard]] Result<std::uint16_t> count(std::size_t limit, std::string_view field);
+  [[nodiscard]] Result<ed25519::Point> point(std::string_view field);
 
   template <std::size_t n>
   [[nodiscard]] Result<ByteArray<n>> array(std::string_view field) {

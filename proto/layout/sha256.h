@@ -1,5 +1,4 @@
-// SHA-256 (FIPS 180-4) of what a node hashes with every answer: labelled bytes, and the nodes of
-// its ledger's tree.
+// SHA-256 (FIPS 180-4). A node hashes with every answer: labelled bytes, and its ledger's tree.
 
 #pragma once
 

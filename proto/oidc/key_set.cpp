@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include <sodium.h>
 #include <nlohmann/json.hpp>
 
+#include "proto/layout/sha256.h"
 #include "proto/oidc/claim_checks.h"
 #include "proto/oidc/strict_json.h"
 
@@ -47,8 +47,7 @@ Result<KeySet> KeySet::parse(std::string_view text) {
     return fail(Code::malformed,
                 "the provider's key set has no key that can be used: " + set.broken_.front().why);
   }
-  const ByteView bytes = bytes_of(text);
-  crypto_hash_sha256(set.sha256_.data(), bytes.data(), bytes.size());
+  set.sha256_ = layout::sha256({bytes_of(text)});
   return set;
 }
 

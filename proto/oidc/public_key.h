@@ -9,9 +9,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "proto/oidc/issuer.h"
 #include "proto/oidc/token.h"
 
 namespace quorate::oidc {

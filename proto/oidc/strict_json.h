@@ -3,7 +3,6 @@
 
 #pragma once
 
-#include <string>
 #include <string_view>
 
 #include <nlohmann/json_fwd.hpp>

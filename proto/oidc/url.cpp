@@ -2,19 +2,15 @@
 
 #include <algorithm>
 
+#include "platform/text/characters.h"
+
 namespace quorate::oidc {
 namespace {
 
 constexpr std::size_t longest_url = 255;
 constexpr std::string_view scheme = "https://";
 
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-bool is_of_name(char c) {
-  return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '.' || c == '-';
-}
-bool is_of_address(char c) {
-  return is_digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F') || c == ':' || c == '.';
-}
+bool is_of_address(char c) { return hex_value(c) >= 0 || c == ':' || c == '.'; }
 
 tl::unexpected<Error> wrong(const std::string& why) {
   return fail(Code::malformed, "a provider's URL " + why);
@@ -36,7 +32,7 @@ Status check_authority(std::string_view authority) {
     const std::size_t colon = std::min(authority.find(':'), authority.size());
     host = authority.substr(0, colon);
     port = authority.substr(colon);
-    if (host.empty() || !std::all_of(host.begin(), host.end(), is_of_name)) {
+    if (host.empty() || !is_made_of(host, Letters::any_case, ".-")) {
       return wrong("names no host (and may have no user in it)");
     }
   }

@@ -3,4 +3,4 @@ quorate_module(proto/record
   SOURCES checkpoint.cpp merkle.cpp receipt.cpp record.cpp record_decode.cpp signed_verdict.cpp
           veil.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_layout
-  PRIVATE sodium quorate::platform_text)
+  PRIVATE sodium quorate::platform_text quorate::proto_ssh)

@@ -1,7 +1,5 @@
 #include "proto/record/checkpoint.h"
 
-#include <sodium.h>
-
 #include <algorithm>
 #include <optional>
 
@@ -9,7 +7,9 @@
 #include "crypto/base/invariant.h"
 #include "platform/text/whole_number.h"
 #include "proto/layout/reader.h"
+#include "proto/layout/sha256.h"
 #include "proto/layout/writer.h"
+#include "proto/ssh/armour.h"
 
 namespace quorate::record {
 namespace {
@@ -20,27 +20,6 @@ enum class SignatureType : std::uint8_t {
 };
 constexpr std::string_view dash = "\u2014 ";
 constexpr std::size_t key_id_size = 4;
-
-std::string base64(ByteView bytes) {
-  std::string out(sodium_base64_encoded_len(bytes.size(), sodium_base64_VARIANT_ORIGINAL), '\0');
-  sodium_bin2base64(out.data(), out.size(), bytes.data(), bytes.size(),
-                    sodium_base64_VARIANT_ORIGINAL);
-  out.pop_back();  // the NUL that libsodium counts
-  return out;
-}
-
-std::optional<Bytes> from_base64(std::string_view text) {
-  Bytes bytes(text.size() / 4 * 3 + 1);  // libsodium takes no null pointer, even for nothing
-  std::size_t size = 0;
-  if (sodium_base642bin(bytes.data(), bytes.size(), text.data(), text.size(), nullptr, &size,
-                        nullptr, sodium_base64_VARIANT_ORIGINAL) != 0) {
-    return std::nullopt;
-  }
-  bytes.resize(size);
-  // Equal again when written: libsodium takes every byte above 7f for a digit.
-  if (base64(bytes) != text) return std::nullopt;
-  return bytes;
-}
 
 // Up to the next line feed, which is taken too. Nothing when there is none.
 std::optional<std::string_view> take_line(std::string_view& rest) {
@@ -71,7 +50,7 @@ Result<Checkpoint> parse_text(std::string_view text, std::string_view origin) {
   if (*name != origin) return no_checkpoint("it is of another origin");
   Checkpoint checkpoint{std::string(*name), {}};
   QUORATE_TRY(checkpoint.tree.size, parse_size(*size));
-  const std::optional<Bytes> hash = from_base64(*root);
+  const Result<Bytes> hash = ssh::from_base64(*root);
   if (!hash || hash->size() != checkpoint.tree.root.size()) {
     return no_checkpoint("its root is not the base64 of 32 bytes");
   }
@@ -91,7 +70,7 @@ Result<NoteSignature> parse_signature(std::string_view line) {
   if (blank == 0 || blank == std::string_view::npos) {
     return fail(Code::malformed, "a signature line without a name");
   }
-  const std::optional<Bytes> bytes = from_base64(line.substr(blank + 1));
+  const Result<Bytes> bytes = ssh::from_base64(line.substr(blank + 1));
   if (!bytes || bytes->size() <= key_id_size) {
     return fail(Code::malformed, "a signature line without a signature");
   }
@@ -104,15 +83,14 @@ ByteArray<4> key_id_of(SignatureType type, std::string_view name, const ed25519:
   named.push_back('\n');
   named.push_back(static_cast<std::uint8_t>(type));
   append(named, key.bytes());
-  ByteArray<crypto_hash_sha256_BYTES> digest;
-  crypto_hash_sha256(digest.data(), named.data(), named.size());
+  const ByteArray<32> digest = layout::sha256({named});
   return {digest[0], digest[1], digest[2], digest[3]};
 }
 
 std::string verifier_key_of(SignatureType type, std::string_view name, const ed25519::Point& key) {
   Bytes typed{static_cast<std::uint8_t>(type)};
   append(typed, key.bytes());
-  return std::string(name) + "+" + to_hex(key_id_of(type, name, key)) + "+" + base64(typed);
+  return std::string(name) + "+" + to_hex(key_id_of(type, name, key)) + "+" + ssh::to_base64(typed);
 }
 
 std::string cosigned_text(const Checkpoint& checkpoint, std::uint64_t time_s) {
@@ -131,7 +109,7 @@ std::string origin_of(std::string_view quorum, std::string_view node) {
 
 std::string text(const Checkpoint& checkpoint) {
   return checkpoint.origin + "\n" + std::to_string(checkpoint.tree.size) + "\n" +
-         base64(checkpoint.tree.root) + "\n";
+         ssh::to_base64(checkpoint.tree.root) + "\n";
 }
 
 ByteArray<4> note_key_id(std::string_view name, const ed25519::Point& key) {
@@ -155,8 +133,8 @@ std::string sign_note(const Checkpoint& checkpoint, const ed25519::SigningKey& i
   const ByteArray<4> key_id = note_key_id(checkpoint.origin, identity.public_key());
   Bytes signature(key_id.begin(), key_id.end());
   append(signature, identity.sign(bytes_of(signed_text)));
-  return signed_text + "\n" + std::string(dash) + checkpoint.origin + " " + base64(signature) +
-         "\n";
+  return signed_text + "\n" + std::string(dash) + checkpoint.origin + " " +
+         ssh::to_base64(signature) + "\n";
 }
 
 Result<Checkpoint> open_note(std::string_view note, std::string_view origin,
@@ -200,7 +178,8 @@ std::string sign_cosignature(const Checkpoint& checkpoint, std::string_view name
   const ByteArray<4> key_id = cosigner_key_id(name, cosigner.public_key());
   layout::Writer line;
   line.raw(key_id).u64(time_s).raw(cosigner.sign(bytes_of(cosigned_text(checkpoint, time_s))));
-  return std::string(dash) + std::string(name) + " " + base64(std::move(line).bytes()) + "\n";
+  return std::string(dash) + std::string(name) + " " + ssh::to_base64(std::move(line).bytes()) +
+         "\n";
 }
 
 Result<std::uint64_t> open_cosignature(std::string_view line, const Checkpoint& checkpoint,

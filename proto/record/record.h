@@ -16,7 +16,6 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "proto/layout/labelled.h"
 #include "proto/record/veil.h"
 
 namespace quorate::record {

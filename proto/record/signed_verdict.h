@@ -8,7 +8,6 @@
 
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "crypto/base/result.h"

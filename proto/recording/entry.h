@@ -2,8 +2,6 @@
 
 #pragma once
 
-#include <algorithm>
-
 #include "proto/layout/labelled.h"
 #include "proto/layout/writer.h"
 #include "proto/recording/format.h"

@@ -4,6 +4,8 @@
 #include <chrono>
 #include <set>
 
+#include "platform/text/lower_case.h"
+#include "platform/text/split.h"
 #include "proto/release/lines.h"
 
 namespace quorate::release {
@@ -85,7 +87,7 @@ Status read_fields(const std::vector<std::string_view>& lines, AptRelease& out) 
       return wrong_line(i, "is of a signed file: give Release itself");
     if (!is_word(name, 64, "-") || name[0] < 'A' || name[0] > 'Z')
       return wrong_line(i, "is no field of a Release, like `Suite: stable`");
-    const std::string upper = upper_case(name);
+    const std::string upper = in_upper_case(name);
     if (!seen.insert(upper).second) return wrong_line(i, "has " + name + " a second time");
     digits = hash_digits(upper);
     std::string_view value = line.substr(name.size());
@@ -106,7 +108,8 @@ Status read_fields(const std::vector<std::string_view>& lines, AptRelease& out) 
 
 std::optional<std::string> AptRelease::field(std::string_view name) const {
   for (const auto& [its_name, value] : fields) {
-    if (its_name.size() == name.size() && upper_case(its_name) == upper_case(name)) return value;
+    if (its_name.size() == name.size() && in_upper_case(its_name) == in_upper_case(name))
+      return value;
   }
   return std::nullopt;
 }

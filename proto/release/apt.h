@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 
 namespace quorate::release {

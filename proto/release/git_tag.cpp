@@ -2,6 +2,7 @@
 
 #include <simdjson.h>
 
+#include "platform/text/split.h"
 #include "proto/release/lines.h"
 
 namespace quorate::release {

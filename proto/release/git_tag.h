@@ -4,7 +4,6 @@
 
 #include <string>
 
-#include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 
 namespace quorate::release {

@@ -1,22 +1,12 @@
 #include "proto/release/lines.h"
 
-#include <algorithm>
-
 #include "crypto/base/printable.h"
+#include "platform/text/characters.h"
 #include "platform/text/saved.h"
+#include "platform/text/split.h"
 #include "platform/text/whole_number.h"
 
 namespace quorate::release {
-
-std::vector<std::string_view> split(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  for (;;) {
-    const std::size_t end = text.find(separator);
-    parts.push_back(text.substr(0, end));
-    if (end == std::string_view::npos) return parts;
-    text.remove_prefix(end + 1);
-  }
-}
 
 tl::unexpected<Error> wrong_line(std::size_t index, const std::string& what) {
   return fail(Code::malformed, "line " + std::to_string(index + 1) + " " + what);
@@ -47,10 +37,7 @@ bool skip(std::string_view& text, std::string_view prefix) {
 }
 
 bool is_word(std::string_view text, std::size_t limit, std::string_view others) {
-  return !text.empty() && text.size() <= limit && std::ranges::all_of(text, [&](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           others.find(c) != std::string_view::npos;
-  });
+  return !text.empty() && text.size() <= limit && is_made_of(text, Letters::any_case, others);
 }
 
 bool is_path(std::string_view text, std::string_view others) {
@@ -63,13 +50,5 @@ bool is_hex(std::string_view text, std::size_t digits) {
 }
 
 std::optional<std::uint64_t> decimal(std::string_view text) { return whole_number(text); }
-
-std::string upper_case(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) {
-    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-  }
-  return out;
-}
 
 }  // namespace quorate::release

@@ -12,9 +12,6 @@
 
 namespace quorate::release {
 
-// n separators give n + 1 parts.
-std::vector<std::string_view> split(std::string_view text, char separator);
-
 // Of a text that is signed: `malformed` unless it is printable ASCII and each line ends in a line feed.
 [[nodiscard]] Result<std::vector<std::string_view>> ascii_lines(std::string_view text);
 // `malformed`, with the line's number; `index` counts from 0.
@@ -29,6 +26,5 @@ bool is_word(std::string_view text, std::size_t limit, std::string_view others);
 bool is_path(std::string_view text, std::string_view others);
 bool is_hex(std::string_view text, std::size_t digits);  // in lower case
 std::optional<std::uint64_t> decimal(std::string_view text);
-std::string upper_case(std::string_view text);
 
 }  // namespace quorate::release

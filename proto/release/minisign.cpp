@@ -1,6 +1,7 @@
 #include "proto/release/minisign.h"
 
 #include "platform/text/saved.h"
+#include "platform/text/split.h"
 #include "proto/layout/labelled.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
@@ -24,7 +25,7 @@ std::vector<std::string> lines_in(std::string_view saved_text) {
   const Bytes inner = ssh::from_base64(text).value_or(Bytes());
   if (text_of(inner).starts_with("untrusted comment:")) text = text_of(inner);
   std::vector<std::string> lines;
-  for (const std::string_view line : release::split(text, '\n')) {
+  for (const std::string_view line : split(text, '\n')) {
     if (!line.empty() && !line.starts_with("untrusted comment:")) lines.emplace_back(line);
   }
   return lines;

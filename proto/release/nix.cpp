@@ -6,6 +6,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/text/split.h"
 #include "proto/release/lines.h"
 #include "proto/ssh/armour.h"
 
@@ -100,7 +101,7 @@ std::string named_text(std::string_view name, ByteView bytes) {
 }
 
 Result<Named> parse_named(std::string_view text) {
-  const auto halves = release::split(text, ':');
+  const auto halves = split(text, ':');
   if (halves.size() != 2) return fail(Code::malformed, "expected a name, a colon and base64");
   QUORATE_CHECK(check_key_name(halves[0]));
   QUORATE_TRY(Bytes bytes, ssh::from_base64(halves[1]));
@@ -128,7 +129,7 @@ Result<NarInfo> parse_narinfo(std::string_view text) {
   QUORATE_TRY(out.info.nar_hash, parse_nar_hash(fields["NarHash"]));
   out.info.nar_size = release::decimal(fields["NarSize"]).value_or(0);
   std::set<std::string> references;
-  for (const std::string_view name : release::split(fields["References"], ' ')) {
+  for (const std::string_view name : split(fields["References"], ' ')) {
     if (!name.empty()) references.insert(std::string(store).append(name));
   }
   out.info.references.assign(references.begin(), references.end());

@@ -3,6 +3,7 @@
 #include <boost/crc.hpp>
 
 #include "platform/text/saved.h"
+#include "platform/text/split.h"
 #include "proto/layout/writer.h"
 #include "proto/release/lines.h"
 #include "proto/ssh/armour.h"
@@ -26,7 +27,7 @@ std::string_view trimmed(std::string_view line) {
 
 // From the first line of a clear-signed file up to its signature.
 std::string clear_text(std::string_view framed) {
-  std::vector<std::string_view> lines = release::split(framed, '\n');
+  std::vector<std::string_view> lines = split(framed, '\n');
   lines.pop_back();
   std::string text;
   bool is_header = true;
@@ -59,7 +60,7 @@ Result<Packets> read_packets(std::string_view label, std::string_view file) {
   Bytes bytes;
   std::string digits;
   bool is_inside = false;
-  for (std::string_view line : release::split(saved::without_mark(file), '\n')) {
+  for (std::string_view line : split(saved::without_mark(file), '\n')) {
     line = trimmed(line);
     if (!is_inside) {
       is_inside = line.ends_with(begin);

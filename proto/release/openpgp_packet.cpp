@@ -4,9 +4,9 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
+#include "platform/text/lower_case.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
-#include "proto/release/lines.h"
 
 namespace quorate::openpgp {
 
@@ -83,7 +83,7 @@ Packet Key::packet() const {
           layout::Writer().u8(4).u32(created).u8(eddsa).raw(before_point).raw(point).bytes()};
 }
 
-std::string Key::name() const { return release::upper_case(to_hex(fingerprint(packet()))); }
+std::string Key::name() const { return in_upper_case(to_hex(fingerprint(packet()))); }
 
 std::optional<Key> key_in(const Packet& packet) {
   const ByteView body = packet.body;

@@ -1,6 +1,7 @@
 #include "proto/release/sums.h"
 
 #include "crypto/base/printable.h"
+#include "platform/text/split.h"
 #include "proto/release/lines.h"
 
 namespace quorate::release {

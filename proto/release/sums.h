@@ -5,7 +5,6 @@
 #include <map>
 #include <string>
 
-#include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 
 namespace quorate::release {

@@ -3,6 +3,8 @@
 #include <set>
 
 #include "crypto/base/printable.h"
+#include "platform/text/characters.h"
+#include "platform/text/split.h"
 #include "proto/ssh/network.h"
 #include "proto/ssh/ssh_certificate.h"
 
@@ -63,11 +65,6 @@ Status check_name(std::string_view text, std::size_t limit, std::string_view wha
   return check_text(text, limit, what);
 }
 
-bool is_in_principals(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-         std::string_view("._@:+-").find(c) != std::string_view::npos;
-}
-
 // An empty list would mean "anybody" to one reader and "nobody" to another; a user's pattern or a
 // comma would be read as one by programs that are less exact than sshd.
 Status check_principals(const std::vector<std::string>& principals, CertificateType type) {
@@ -88,16 +85,13 @@ Status check_principals(const std::vector<std::string>& principals, CertificateT
 }
 
 Status check_addresses(std::string_view list) {
-  for (;;) {
-    const std::size_t comma = list.find(',');
-    const std::string_view entry = list.substr(0, comma);
+  for (const std::string_view entry : split(list, ',')) {
     if (!Network::parse(entry)) {
       return malformed("in source-address, " + std::string(entry) +
                        " is not ADDRESS/LENGTH with all bits after LENGTH zero");
     }
-    if (comma == std::string_view::npos) return Done{};
-    list.remove_prefix(comma + 1);
   }
+  return Done{};
 }
 
 Status check_value(const Option& option) {
@@ -181,7 +175,7 @@ bool is_extension(std::string_view name) {
 bool is_principal(std::string_view text, CertificateType type) {
   if (text.size() > principal_limit) return false;
   if (type == CertificateType::host && text.starts_with("*.")) text.remove_prefix(2);
-  return !text.empty() && std::all_of(text.begin(), text.end(), is_in_principals);
+  return !text.empty() && is_made_of(text, Letters::any_case, "._@:+-");
 }
 
 Status check_form(const CertificateFields& fields) {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "platform/text/characters.h"
 #include "platform/text/saved.h"
 
 namespace quorate::ssh {
@@ -61,9 +62,7 @@ void skip_options(std::string_view& text) {
 }
 
 bool is_type_name(std::string_view word) {
-  return !word.empty() && std::all_of(word.begin(), word.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '@' || c == '.';
-  });
+  return !word.empty() && is_made_of(word, Letters::lower_case, "-@.");
 }
 
 struct Words {

@@ -7,6 +7,7 @@
 #include <arpa/inet.h>
 
 #include "crypto/base/printable.h"
+#include "platform/text/split.h"
 #include "platform/text/whole_number.h"
 
 namespace quorate::ssh {
@@ -78,14 +79,12 @@ Result<Network> Network::read(std::string_view text) {
 
 std::optional<std::vector<Network>> Network::parse_list(std::string_view list) {
   std::vector<Network> networks;
-  for (;;) {
-    const std::size_t comma = list.find(',');
-    const std::optional<Network> network = parse(list.substr(0, comma));
+  for (const std::string_view entry : split(list, ',')) {
+    const std::optional<Network> network = parse(entry);
     if (!network) return std::nullopt;
     networks.push_back(*network);
-    if (comma == std::string_view::npos) return networks;
-    list.remove_prefix(comma + 1);
   }
+  return networks;
 }
 
 std::string Network::text() const {

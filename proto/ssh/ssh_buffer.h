@@ -13,6 +13,8 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "proto/layout/reader.h"
+#include "proto/layout/writer.h"
 
 namespace quorate::ssh {
 
@@ -20,29 +22,26 @@ namespace quorate::ssh {
 // than they are is `malformed`, as any other broken layout.
 constexpr std::size_t no_limit = 0xffffffff;
 
-class Reader {
+// Integers and strings are those of our own layout. Texts are not: theirs have a longer length.
+class Reader : private layout::Reader {
  public:
-  explicit Reader(ByteView bytes) : rest_(bytes) {}
+  explicit Reader(ByteView bytes) : layout::Reader(bytes) {}
+
+  using layout::Reader::finish;
+  using layout::Reader::left;
+  using layout::Reader::raw;
+  using layout::Reader::u32;
+  using layout::Reader::u64;
+  using layout::Reader::u8;
 
   // `field` is what the message calls it: "the key id".
-  [[nodiscard]] Result<std::uint8_t> u8(std::string_view field);
-  [[nodiscard]] Result<std::uint32_t> u32(std::string_view field);
-  [[nodiscard]] Result<std::uint64_t> u64(std::string_view field);
-  [[nodiscard]] Result<ByteView> raw(std::size_t size, std::string_view field);
-  [[nodiscard]] Result<ByteView> string(std::size_t limit, std::string_view field);
+  [[nodiscard]] Result<ByteView> string(std::size_t limit, std::string_view field) {
+    return blob(limit, field);
+  }
   // A string of printable ASCII (20..7e), so that nothing shown to people can move the cursor.
   [[nodiscard]] Result<std::string> text(std::size_t limit, std::string_view field);
   // The magnitude without leading zeros, empty for zero. Refuses negative numbers and long forms.
   [[nodiscard]] Result<ByteView> mpint(std::size_t limit, std::string_view field);
-
-  std::size_t left() const { return rest_.size(); }
-  [[nodiscard]] Status finish(std::string_view what) const;
-
- private:
-  template <typename Integer>
-  Result<Integer> big_endian(std::string_view field);
-
-  ByteView rest_;
 };
 
 // The caller keeps the limits: a string of 2^32 bytes is a mistake of ours (QUORATE_INVARIANT).
@@ -56,11 +55,11 @@ class Writer {
   Writer& text(std::string_view characters) { return string(bytes_of(characters)); }
   Writer& mpint(ByteView magnitude);  // big-endian; leading zeros are dropped
 
-  const Bytes& bytes() const& { return out_; }
-  Bytes bytes() && { return std::move(out_); }
+  const Bytes& bytes() const& { return out_.bytes(); }
+  Bytes bytes() && { return std::move(out_).bytes(); }
 
  private:
-  Bytes out_;
+  layout::Writer out_;
 };
 
 }  // namespace quorate::ssh

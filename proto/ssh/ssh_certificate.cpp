@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include <sodium.h>
-
 #include "crypto/base/invariant.h"
+#include "proto/layout/sha256.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/ssh_buffer.h"
 
@@ -38,9 +37,7 @@ std::string_view certificate_name(KeyKind kind) {
 ByteArray<32> derived(std::string_view label, const ByteArray<32>& root_id,
                       const ByteArray<32>& request_id) {
   const Bytes input = Writer().raw(bytes_of(label)).u8(0).string(root_id).raw(request_id).bytes();
-  ByteArray<32> digest;
-  crypto_hash_sha256(digest.data(), input.data(), input.size());
-  return digest;
+  return layout::sha256({input});
 }
 
 Bytes principals_of(const CertificateFields& fields) {

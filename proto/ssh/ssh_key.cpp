@@ -10,6 +10,7 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/owned.h"
 #include "crypto/ed25519/foreign_key.h"
+#include "proto/layout/sha256.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/key_fields.h"
 #include "proto/ssh/openssl_errors.h"
@@ -206,9 +207,7 @@ PublicKey PublicKey::of_rsa_root(ByteView modulus) {
 std::string PublicKey::line(std::string_view comment) const { return to_line(blob_, comment); }
 
 std::string PublicKey::fingerprint() const {
-  ByteArray<crypto_hash_sha256_BYTES> digest;
-  crypto_hash_sha256(digest.data(), blob_.data(), blob_.size());
-  return "SHA256:" + to_base64_unpadded(digest);
+  return "SHA256:" + to_base64_unpadded(layout::sha256({blob_}));
 }
 
 std::optional<ByteArray<32>> PublicKey::ed25519_point() const {

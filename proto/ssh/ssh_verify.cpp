@@ -6,11 +6,11 @@
 #include <openssl/evp.h>
 #include <openssl/objects.h>
 #include <openssl/param_build.h>
-#include <sodium.h>
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/owned.h"
 #include "crypto/ed25519/foreign_key.h"
+#include "proto/layout/sha256.h"
 #include "proto/ssh/key_fields.h"
 #include "proto/ssh/openssl_errors.h"
 #include "proto/ssh/ssh_buffer.h"
@@ -139,19 +139,13 @@ Status check_ecdsa(const KeyFields& key, ByteView signature, ByteView message) {
   return Done{};
 }
 
-ByteArray<32> sha256(ByteView bytes) {
-  ByteArray<32> digest;
-  crypto_hash_sha256(digest.data(), bytes.data(), bytes.size());
-  return digest;
-}
-
 // PROTOCOL.u2f, "SSH U2F signatures": the authenticator never sees the message, only its hash.
 Bytes signed_by_authenticator(std::string_view application, const Fido& fido, ByteView message) {
   return Writer()
-      .raw(sha256(bytes_of(application)))
+      .raw(layout::sha256({bytes_of(application)}))
       .u8(fido.flags)
       .u32(fido.counter)
-      .raw(sha256(message))
+      .raw(layout::sha256({message}))
       .bytes();
 }
 

@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <system_error>
 
+#include "platform/open_file/open_file.h"
 #include "platform/process/pidfd.h"
 #include "platform/process/spawning.h"
 
@@ -21,12 +22,7 @@ constexpr std::size_t output_limit = std::size_t{64} * 1024;
 std::string reason(int error) { return std::generic_category().message(error); }
 
 Status fill(const OpenFile& file, ByteView content) {
-  while (!content.empty()) {
-    const ssize_t written = ::write(file.number(), content.data(), content.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) return fail(Code::io, "can't fill a temporary file: " + reason(errno));
-    content = content.subspan(static_cast<std::size_t>(written));
-  }
+  if (!write_all(file.number(), content)) return cannot("fill", "a temporary file");
   return Done{};
 }
 

@@ -85,16 +85,7 @@ Status read_references(JsonFields& fields, AccessPayload& out) {
   return subject.finish();
 }
 
-struct AccessFormat final : FormatOf<Access> {
-  Result<Body> read(Reader& in, Kind /*kind*/) const override {
-    QUORATE_TRY(const ByteView payload, in.blob(payload_limit, "the payload"));
-    return Access{owned(payload)};
-  }
-
-  void write(Writer& out, const Statement& statement) const override {
-    out.blob(body(statement).payload);
-  }
-
+struct AccessFormat final : PayloadFormat<Access, payload_limit> {
   Status check_form(const Statement& statement) const override {
     QUORATE_CHECK(parse_access(body(statement).payload));
     return Done{};

@@ -75,4 +75,20 @@ std::string format_key(ByteView blob);
 // Every field of a JSON payload, by name, with escapes for all that is not printable ASCII.
 void describe_payload(Lines& out, ByteView payload);
 
+// The base of the formats whose body is one payload of at most `limit` bytes.
+template <typename T, std::size_t limit>
+class PayloadFormat : public FormatOf<T> {
+ public:
+  Result<Body> read(Reader& in, Kind /*kind*/) const final {
+    QUORATE_TRY(const ByteView payload, in.blob(limit, "the payload"));
+    return T{owned(payload)};
+  }
+  void write(Writer& out, const Statement& statement) const final {
+    out.blob(FormatOf<T>::body(statement).payload);
+  }
+
+ protected:
+  ~PayloadFormat() = default;
+};
+
 }  // namespace quorate::statement

@@ -3,12 +3,11 @@
 #include <algorithm>
 #include <set>
 
-#include <sodium.h>
-
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
+#include "proto/layout/sha256.h"
 #include "proto/statement/body_format.h"
 #include "proto/statement/canonical_json.h"
 #include "proto/statement/dsse.h"
@@ -20,10 +19,6 @@ namespace {
 using nlohmann::json;
 using Type = TrustRoot::Type;
 
-bool is_threshold_type(Type type) {
-  return type == Type::ed25519 || type == Type::rsa || type == Type::ecdsa;
-}
-
 Result<ed25519::Point> read_point(const std::string& hex) {
   QUORATE_TRY(const auto bytes, from_hex_exactly<32>(hex));
   return ed25519::Point::parse(bytes);
@@ -31,7 +26,7 @@ Result<ed25519::Point> read_point(const std::string& hex) {
 
 Status read_members(JsonFields& fields, TrustRoot& root) {
   if (!fields.has("t") && !fields.has("members")) return Done{};
-  if (!is_threshold_type(root.type)) {
+  if (!root.is_threshold()) {
     return fail(Code::malformed, "the root " + root.name + " has members, but is of no threshold");
   }
   QUORATE_TRY(root.threshold, fields.number("t"));
@@ -127,16 +122,7 @@ Status read_revocation(JsonFields& fields, BundleContents& out) {
 }
 
 // It has no check_fields(): only a node that holds the bundle before can judge one (node/trust).
-struct BundleFormat final : FormatOf<Bundle> {
-  Result<Body> read(Reader& in, Kind /*kind*/) const override {
-    QUORATE_TRY(const ByteView payload, in.blob(largest_statement, "the payload"));
-    return Bundle{owned(payload)};
-  }
-
-  void write(Writer& out, const Statement& statement) const override {
-    out.blob(body(statement).payload);
-  }
-
+struct BundleFormat final : PayloadFormat<Bundle, largest_statement> {
   Status check_form(const Statement& statement) const override {
     QUORATE_CHECK(parse_bundle(body(statement).payload));
     return Done{};
@@ -184,11 +170,7 @@ Result<BundleContents> parse_bundle(ByteView payload) {
   return out;
 }
 
-Hash bundle_hash(ByteView payload) {
-  Hash out;
-  crypto_hash_sha256(out.data(), payload.data(), payload.size());
-  return out;
-}
+Hash bundle_hash(ByteView payload) { return layout::sha256({payload}); }
 
 Status check_follows(const BundleContents& next, const BundleContents& before,
                      ByteView before_payload) {

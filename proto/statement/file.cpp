@@ -1,18 +1,12 @@
 // Statements that ask for an SSHSIG signature over a file.
 
-#include <algorithm>
-
+#include "platform/text/characters.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/body_format.h"
 #include "proto/statement/form.h"
 
 namespace quorate::statement {
 namespace {
-
-bool is_namespace_character(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-         std::string_view("._@:/+-").find(c) != std::string_view::npos;
-}
 
 struct FileFormat final : FormatOf<File> {
   static constexpr std::uint8_t sha512 = 1;
@@ -69,7 +63,7 @@ const BodyFormat& file_format() { return instance<FileFormat>; }
 
 bool is_namespace(std::string_view text) {
   return !text.empty() && text.size() <= namespace_limit &&
-         std::ranges::all_of(text, is_namespace_character);
+         is_made_of(text, Letters::any_case, "._@:/+-");
 }
 
 bool is_reserved_namespace(std::string_view text) {

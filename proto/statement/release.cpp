@@ -2,10 +2,10 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/text/split.h"
 #include "proto/layout/sha256.h"
 #include "proto/release/apt.h"
 #include "proto/release/git_tag.h"
-#include "proto/release/lines.h"
 #include "proto/release/rpm.h"
 #include "proto/release/sums.h"
 #include "proto/statement/body_format.h"
@@ -63,7 +63,7 @@ struct TextFormat final : FormatOf<ReleaseText> {
         out.emplace_back("field", name.append(": ").append(value));
     } else if (statement.kind == Kind::git) {
       const release::GitTag tag = *release::parse_tag(text);
-      for (const std::string_view line : release::split(tag.message, '\n')) {
+      for (const std::string_view line : split(tag.message, '\n')) {
         if (!line.empty()) out.emplace_back("message", printable(line));
       }
       out.emplace_back("tagger", printable(tag.tagger));
@@ -71,7 +71,7 @@ struct TextFormat final : FormatOf<ReleaseText> {
       out.emplace_back("tag", tag.name);
       out.emplace_back("commit", tag.object);
     } else if (statement.kind == Kind::sums) {
-      for (const std::string_view line : release::split(text, '\n')) {
+      for (const std::string_view line : split(text, '\n')) {
         if (!line.empty()) out.emplace_back("file", line);
       }
     } else {

@@ -63,16 +63,7 @@ bool ascends(const RevocationEntry& before, const RevocationEntry& after) {
   return std::tie(before.type, before.value) < std::tie(after.type, after.value);
 }
 
-struct RevocationListFormat final : FormatOf<RevocationList> {
-  Result<Body> read(Reader& in, Kind /*kind*/) const override {
-    QUORATE_TRY(const ByteView payload, in.blob(largest_statement, "the payload"));
-    return RevocationList{owned(payload)};
-  }
-
-  void write(Writer& out, const Statement& statement) const override {
-    out.blob(body(statement).payload);
-  }
-
+struct RevocationListFormat final : PayloadFormat<RevocationList, largest_statement> {
   Status check_form(const Statement& statement) const override {
     QUORATE_CHECK(parse_revocation(body(statement).payload));
     return Done{};

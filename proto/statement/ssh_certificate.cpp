@@ -1,6 +1,7 @@
 // Statements that ask for an SSH user or host certificate.
 
 #include "crypto/base/invariant.h"
+#include "platform/text/joined.h"
 #include "proto/statement/body_format.h"
 
 namespace quorate::statement {
@@ -9,12 +10,6 @@ namespace {
 ssh::CertificateType certificate_type(Kind kind) {
   return plain_kind(kind) == Kind::ssh_user ? ssh::CertificateType::user
                                             : ssh::CertificateType::host;
-}
-
-std::string joined(const std::vector<std::string>& texts) {
-  std::string out;
-  for (const std::string& text : texts) out += (out.empty() ? "" : ", ") + text;
-  return out.empty() ? "none" : out;
 }
 
 struct SshFormat final : FormatOf<SshCertificate> {
@@ -79,7 +74,7 @@ struct SshFormat final : FormatOf<SshCertificate> {
     const SshCertificate& certificate = body(statement);
     out.emplace_back("subject key", format_key(certificate.subject));
     out.emplace_back("key id", certificate.key_id);
-    out.emplace_back("principals", joined(certificate.principals));
+    out.emplace_back("principals", joined_or(certificate.principals, "none"));
     out.emplace_back("valid after", utc(certificate.valid_after));
     out.emplace_back("valid before", utc(certificate.valid_before));
     for (const ssh::Option& option : certificate.critical) {
@@ -95,7 +90,7 @@ struct SshFormat final : FormatOf<SshCertificate> {
         out.emplace_back("extension", name + " " + value);  // alone: a value may have a comma
       }
     }
-    out.emplace_back("extensions", joined(flags));
+    out.emplace_back("extensions", joined_or(flags, "none"));
     if (!statement.chosen) return;
     out.emplace_back("chosen serial", std::to_string(statement.chosen->serial));
     out.emplace_back("chosen nonce", to_hex(statement.chosen->nonce));

@@ -4,7 +4,6 @@
 #include "crypto/base/invariant.h"
 #include "crypto/ed25519/foreign_key.h"
 #include "proto/ssh/armour.h"
-#include "proto/ssh/key_fields.h"
 #include "proto/ssh/spki.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/root_id.h"

@@ -41,6 +41,9 @@ struct TrustRoot {
   std::uint64_t threshold = 0;
   std::vector<ed25519::Point> members{};
 
+  bool is_threshold() const {
+    return type == Type::ed25519 || type == Type::rsa || type == Type::ecdsa;
+  }
   // Of roots that sign statements: ed25519 and rsa.
   std::optional<RootId> root_id() const;
   // Whether `signature` is this root's over `message`: ed25519, rsa (PKCS#1 v1.5, SHA-256), ecdsa

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/printable.h"
+#include "platform/text/joined.h"
 #include "platform/text/lower_case.h"
 
 namespace quorate::subject {
@@ -24,12 +25,6 @@ bool is_among(const std::string& domain, const std::set<std::string>& domains) {
   });
 }
 
-std::string listed_domains(const std::set<std::string>& domains) {
-  std::string out;
-  for (const std::string& one : domains) out += (out.empty() ? "" : ", ") + one;
-  return out.empty() ? "none" : out;
-}
-
 void fill_email(const TokenFacts& token, const std::set<std::string>& email_domains,
                 Identity& identity) {
   const std::string email = claim(token, "email");
@@ -47,7 +42,7 @@ void fill_email(const TokenFacts& token, const std::set<std::string>& email_doma
   if (at == std::string::npos || !is_among(email.substr(at + 1), email_domains)) {
     identity.email_local.missing = "the address is at `" + printable(email.substr(at + 1)) +
                                    "`, and the `email_domains` of issuer " + token.issuer +
-                                   " are " + listed_domains(email_domains);
+                                   " are " + joined_or(email_domains, "none");
   } else {
     identity.email_local.text = email.substr(0, at);
     identity.email_local.missing = "the address has nothing before its @";

@@ -31,4 +31,9 @@ Bytes encoded(const T* object) {
   return out;
 }
 
+inline Bytes content_of(const ASN1_STRING* string) {
+  const std::uint8_t* const data = ASN1_STRING_get0_data(string);
+  return {data, data + ASN1_STRING_length(string)};
+}
+
 }  // namespace quorate::x509

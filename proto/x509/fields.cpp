@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "crypto/base/printable.h"
+#include "platform/text/characters.h"
 #include "proto/ssh/network.h"
 #include "proto/ssh/ssh_key.h"
-#include "proto/x509/characters.h"
 
 namespace quorate::x509 {
 

@@ -4,8 +4,8 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/text/characters.h"
 #include "proto/ssh/network.h"
-#include "proto/x509/characters.h"
 
 namespace quorate::x509 {
 

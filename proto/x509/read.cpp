@@ -17,11 +17,6 @@ namespace {
 auto decoded_certificate(ByteView der) { return decoded<X509, d2i_X509, X509_free>(der); }
 auto decoded_crl(ByteView der) { return decoded<X509_CRL, d2i_X509_CRL, X509_CRL_free>(der); }
 
-Bytes contents_of(const ASN1_STRING* string) {
-  const std::uint8_t* data = ASN1_STRING_get0_data(string);
-  return {data, data + ASN1_STRING_length(string)};
-}
-
 // What is before 1970 stands as 0.
 Result<std::uint64_t> unix_seconds(const ASN1_TIME* time) {
   const Owned<ASN1_TIME, ASN1_TIME_free> epoch(ASN1_TIME_set(nullptr, 0));
@@ -42,7 +37,7 @@ std::vector<Name> names_in(const X509* certificate) {
     const void* value = GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(all.get(), i), &tag);
     if (tag != GEN_EMAIL && tag != GEN_DNS && tag != GEN_IPADD) continue;
     names.push_back(
-        {static_cast<NameType>(tag), contents_of(static_cast<const ASN1_STRING*>(value))});
+        {static_cast<NameType>(tag), content_of(static_cast<const ASN1_STRING*>(value))});
   }
   return names;
 }
@@ -115,7 +110,7 @@ Result<Certificate> read_certificate(ByteView der) {
   if (!read) return fail(Code::malformed, "it is no X.509 certificate, or a damaged one");
   Certificate out;
   const ASN1_INTEGER* serial = X509_get0_serialNumber(read.get());
-  out.serial = contents_of(serial);
+  out.serial = content_of(serial);
   if (ASN1_STRING_type(serial) != V_ASN1_INTEGER || out.serial.empty() ||
       out.serial.size() > serial_limit) {
     return fail(Code::malformed, "the certificate's serial is negative, or has more than 20 bytes");

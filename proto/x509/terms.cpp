@@ -2,7 +2,7 @@
 
 #include "crypto/base/hex.h"
 #include "platform/text/calendar.h"
-#include "proto/x509/characters.h"
+#include "platform/text/characters.h"
 #include "proto/x509/subject.h"
 
 namespace quorate::x509 {

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"

@@ -8,7 +8,6 @@
 #include "client/driver/answer.h"
 #include "crypto/ed25519/public_arithmetic.h"
 #include "proto/wire/convert.h"
-#include "proto/wire/decode.h"
 #include "sim/adversary/attacks.h"
 #include "sim/adversary/lines.h"
 

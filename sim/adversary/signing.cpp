@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "sim/actors/person.h"
 #include "sim/adversary/lines.h"
 
 namespace quorate::sim {

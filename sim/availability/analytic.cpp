@@ -6,16 +6,14 @@
 namespace quorate::sim::availability {
 namespace {
 
-double hours_of(Time time) { return static_cast<double>(time) / static_cast<double>(hour); }
-
 // What is added to each of its absences.
 double people_hours(const Quorum& quorum, const Cause& cause) {
-  return cause.kind == OutageKind::loss ? hours_of(quorum.upkeep.repair_takes) : 0;
+  return cause.kind == OutageKind::loss ? in_hours(quorum.upkeep.repair_takes) : 0;
 }
 
 // The mean of max(0, length - x), in hours.
 double excess(const Spread& spread, double x) {
-  const double mean = hours_of(spread.mean);
+  const double mean = in_hours(spread.mean);
   if (x <= 0) return mean - x;
   const auto normal = [](double z) { return std::erfc(-z / std::sqrt(2.0)) / 2; };
   switch (spread.shape) {
@@ -26,7 +24,7 @@ double excess(const Spread& spread, double x) {
     case Spread::Shape::incidents: break;
   }
   double sum = 0;
-  for (const Time seen : spread.seen) sum += std::max(0.0, hours_of(seen) - x);
+  for (const Time seen : spread.seen) sum += std::max(0.0, in_hours(seen) - x);
   return sum / static_cast<double>(spread.seen.size());
 }
 
@@ -50,20 +48,20 @@ struct Rate {
 };
 Rate rate_of(const Quorum& quorum, const Cause& cause) {
   if (cause.breaking) {
-    const double up = hours_of(cause.breaking->up.mean);
-    const double down = hours_of(cause.breaking->down.mean) + people_hours(quorum, cause);
+    const double up = in_hours(cause.breaking->up.mean);
+    const double down = in_hours(cause.breaking->down.mean) + people_hours(quorum, cause);
     return {1 / (up + down), up / (up + down)};
   }
   if (cause.maintenance) {
-    const double every = hours_of(cause.maintenance->every);
-    return {1 / every, 1 - hours_of(cause.maintenance->lasts) / every};
+    const double every = in_hours(cause.maintenance->every);
+    return {1 / every, 1 - in_hours(cause.maintenance->lasts) / every};
   }
   const Upgrade& upgrade = *cause.upgrade;
-  const double every = hours_of(upgrade.every);
+  const double every = in_hours(upgrade.every);
   const double botched = static_cast<double>(upgrade.botched_percent) / 100;
   const Time turn = upgrade.step * cause.turn;
-  const double while_broken = turn < upgrade.noticed ? hours_of(upgrade.noticed - turn) : 0;
-  const double lost = (1 - botched) * hours_of(upgrade.lasts) + botched * while_broken;
+  const double while_broken = turn < upgrade.noticed ? in_hours(upgrade.noticed - turn) : 0;
+  const double lost = (1 - botched) * in_hours(upgrade.lasts) + botched * while_broken;
   const double comes = while_broken > 0 ? 1 : 1 - botched;
   return {comes / every, 1 - lost / every};
 }
@@ -165,7 +163,7 @@ double all_there(const Quorum& quorum) {
 }
 
 double older_per_year(const Quorum& quorum, unsigned times) {
-  const double every = hours_of(*quorum.upkeep.refresh_every);
+  const double every = in_hours(*quorum.upkeep.refresh_every);
   double per_hour = 0;
   for (const Cause& cause : quorum.causes) {
     if (cause.kind == OutageKind::slow || cause.upgrade) continue;

@@ -3,22 +3,14 @@
 #include <algorithm>
 #include <bit>
 
+#include "platform/text/joined.h"
+
 namespace quorate::sim::availability {
 namespace {
 
 constexpr std::size_t most_cuts = 2000;
 
 std::uint32_t bit(std::size_t place) { return std::uint32_t{1} << place; }
-
-// "a", "a and b", "a, b and c"
-std::string listed(const std::vector<std::string>& names) {
-  std::string text;
-  for (std::size_t i = 0; i < names.size(); ++i) {
-    if (i > 0) text += i + 1 == names.size() ? " and " : ", ";
-    text += names[i];
-  }
-  return text;
-}
 
 }  // namespace
 
@@ -97,14 +89,15 @@ std::string Cuts::text(const Found& found) const {
     kills |= parts_[part].kills;
     is_nodes_only = is_nodes_only && std::popcount(parts_[part].kills) == 1;
   }
-  if (!is_nodes_only || names.size() < 2) return listed(names);
+  if (!is_nodes_only || names.size() < 2) return enumerated(names, " and ");
   const std::string& site = quorum_->nodes[static_cast<std::size_t>(std::countr_zero(kills))].site;
   for (std::size_t node = 0; node < quorum_->nodes.size(); ++node) {
     const bool is_in = (kills & bit(node)) != 0;
-    if (site.empty() || is_in != (quorum_->nodes[node].site == site)) return listed(names);
+    if (site.empty() || is_in != (quorum_->nodes[node].site == site))
+      return enumerated(names, " and ");
   }
   const std::string all = names.size() == 2 ? "both" : "all " + std::to_string(names.size());
-  return all + " nodes in " + site + " (" + listed(names) + ")";
+  return all + " nodes in " + site + " (" + enumerated(names, " and ") + ")";
 }
 
 std::vector<Cut> Cuts::ranked(double years) const {

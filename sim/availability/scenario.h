@@ -22,6 +22,7 @@ namespace quorate::sim::availability {
 
 inline constexpr Time week = 7 * day;
 inline constexpr Time year = 8766 * hour;
+inline double in_hours(Time time) { return static_cast<double>(time) / static_cast<double>(hour); }
 inline constexpr std::size_t nodes_limit = 16;
 inline constexpr std::size_t shared_limit = 10;
 

@@ -8,8 +8,6 @@
 namespace quorate::sim::availability {
 namespace {
 
-double as_hours(Time time) { return static_cast<double>(time) / static_cast<double>(hour); }
-
 // Of all seeds. Times are hours: so many years have more nanoseconds than 64 bits hold.
 struct Tally {
   double refreshes = 0;
@@ -71,10 +69,10 @@ class ShareWatch {
       if (timeline_.is_up_but_for_loss(node)) ++able_with_shares;
     }
     if (able < quorum_.threshold && able_with_shares >= quorum_.threshold) {
-      tally_.down_by_losses += as_hours(to - from);
+      tally_.down_by_losses += in_hours(to - from);
     }
     if (there < quorum_.nodes.size()) return;
-    tally_.all_there += as_hours(to - from);
+    tally_.all_there += in_hours(to - from);
     while (quorum_.upkeep.refresh_every) {
       const Time refresh = timer_from(std::max(from, born_ + *quorum_.upkeep.refresh_every));
       if (refresh >= to) break;
@@ -98,7 +96,7 @@ class ShareWatch {
   }
 
   void end_loss(std::size_t cause, Time now) {
-    const double lasted = as_hours(now - lost_at_[cause]);
+    const double lasted = in_hours(now - lost_at_[cause]);
     ++tally_.losses;
     tally_.without_share += lasted;
     tally_.longest_without = std::max(tally_.longest_without, lasted);
@@ -108,8 +106,8 @@ class ShareWatch {
     if (!quorum_.upkeep.refresh_every) return;
     const Time age = now - born_;
     born_ = now;
-    tally_.age_integral += as_hours(age) * as_hours(age) / 2;
-    tally_.oldest = std::max(tally_.oldest, as_hours(age));
+    tally_.age_integral += in_hours(age) * in_hours(age) / 2;
+    tally_.oldest = std::max(tally_.oldest, in_hours(age));
     if (age > alert_age * *quorum_.upkeep.refresh_every) ++tally_.alerts;
     if (age > reshare_age * *quorum_.upkeep.refresh_every) ++tally_.reshares;
   }
@@ -125,10 +123,10 @@ class ShareWatch {
 RefreshFigures refresh_figures(const Quorum& quorum, const Tally& tally, double years) {
   const Time every = *quorum.upkeep.refresh_every;
   return {
-      .every_hours = as_hours(every),
+      .every_hours = in_hours(every),
       // It may go just before a refresh that the timer had not yet come to, and come back just after
       // the timer ran; two runs are less than two hours apart.
-      .may_be_away_hours = as_hours((alert_age - 1) * every - 4 * hour),
+      .may_be_away_hours = in_hours((alert_age - 1) * every - 4 * hour),
       .refreshes_per_year = tally.refreshes / years,
       .mean_age_hours = tally.age_integral / (years * hours_per_year),
       .oldest_hours = tally.oldest,

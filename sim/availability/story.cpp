@@ -10,8 +10,6 @@ namespace {
 
 constexpr Time settled = 30 * second;
 
-double in_hours(Time time) { return static_cast<double>(time) / static_cast<double>(hour); }
-
 // "day  12  Sat 03:00"
 std::string when(Time time) {
   static constexpr std::array<const char*, 7> weekdays = {"Mon", "Tue", "Wed", "Thu",

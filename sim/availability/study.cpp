@@ -22,7 +22,6 @@ std::uint64_t key_of(const Conditions& conditions) {
 
 // Of all years together there are more nanoseconds than 64 bits hold.
 double seconds(Time time) { return static_cast<double>(time) / static_cast<double>(second); }
-double hours(Time time) { return static_cast<double>(time) / static_cast<double>(hour); }
 
 // How many changes of state a year has.
 double changes_a_year(const Quorum& quorum) {
@@ -254,7 +253,7 @@ std::vector<Step> Study::worst_year() const {
     timeline.advance();
     const unsigned able = able_nodes(timeline.conditions());
     if (able == steps.back().able) continue;
-    steps.push_back({hours(timeline.now() - begin) / 24, able});
+    steps.push_back({in_hours(timeline.now() - begin) / 24, able});
   }
   return steps;
 }
@@ -268,8 +267,8 @@ void Study::finish(ChoiceReport& report) const {
   report.standard_error = down.standard_error;
   report.minutes_down_per_year = down.value * hours_per_year * 60;
   report.outages_per_year = static_cast<double>(outages_) / years;
-  report.mean_outage_hours = outages_ > 0 ? hours(down_) / static_cast<double>(outages_) : 0;
-  report.longest_outage_hours = hours(longest_);
+  report.mean_outage_hours = outages_ > 0 ? in_hours(down_) / static_cast<double>(outages_) : 0;
+  report.longest_outage_hours = in_hours(longest_);
   report.latency_ms = latency_.figures();
   report.latencies = latency_.shares(240);
   report.second_session = weight_ > 0 ? second_sessions_ / weight_ : 0;

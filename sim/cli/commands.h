@@ -10,7 +10,6 @@
 
 #include <CLI/CLI.hpp>
 
-#include "sim/cli/program.h"
 #include "sim/run/plan.h"
 
 namespace quorate::sim {

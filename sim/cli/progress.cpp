@@ -23,14 +23,15 @@ std::string two_digits(std::int64_t number) {
   return (number < 10 ? "0" : "") + std::to_string(number);
 }
 
-}  // namespace
-
+// `0:42`, `1:12:07`
 std::string clock_text(std::chrono::seconds time) {
   const std::int64_t all = time.count();
   const std::string tail = ":" + two_digits(all % 60);
   if (all < 3600) return std::to_string(all / 60) + tail;
   return std::to_string(all / 3600) + ":" + two_digits(all / 60 % 60) + tail;
 }
+
+}  // namespace
 
 Progress::Progress() : is_terminal_(::isatty(STDERR_FILENO) == 1), begun_(Clock::now()) {
   next_ = begun_ + (is_terminal_ ? on_a_terminal : in_a_log);

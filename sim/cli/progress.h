@@ -35,7 +35,4 @@ class Progress {
   Clock::time_point next_;
 };
 
-// `0:42`, `1:12:07`
-std::string clock_text(std::chrono::seconds time);
-
 }  // namespace quorate::sim

@@ -50,7 +50,6 @@ Disk::Snapshot Disk::snapshot() const {
   Snapshot taken;
   taken.state_ = std::make_shared<State>(*state_);
   taken.operations_ = operations_;
-  taken.flips_ = flips_;
   return taken;
 }
 
@@ -58,7 +57,6 @@ void Disk::restore(const Snapshot& snapshot) {
   QUORATE_INVARIANT(snapshot.state_ != nullptr);
   become(std::make_unique<State>(*snapshot.state_));
   operations_ = snapshot.operations_;
-  flips_ = snapshot.flips_;
 }
 
 std::unique_ptr<Disk> Disk::durable_copy() const {
@@ -207,33 +205,6 @@ Disk::Outcome Disk::unlink(const std::string& file) {
 
 // --- faults
 
-std::optional<Disk::Flipped> Disk::flip_bit(const std::string& file) {
-  const std::optional<Inode> inode = find(file);
-  if (!inode) return std::nullopt;
-  State::File& there = state_->files.at(*inode);
-  const std::uint64_t size = std::min(there.visible.size(), there.durable.size());
-  if (size == 0) return std::nullopt;
-  Stream drawn = stream("flip", ++flips_);
-  constexpr int tries = 32;
-  for (int i = 0; i < tries; ++i) {
-    const Flipped flipped{drawn.below(size), static_cast<unsigned>(drawn.below(8))};
-    const bool is_hot = std::ranges::any_of(there.unsynced, [&](const auto& operation) {
-      return flipped.offset >= operation.offset &&
-             flipped.offset < operation.offset + operation.length;
-    });
-    ByteArray<1> byte{};
-    there.durable.read(flipped.offset, byte);
-    ByteArray<1> shown{};
-    there.visible.read(flipped.offset, shown);
-    if (is_hot || byte != shown) continue;
-    byte[0] = static_cast<std::uint8_t>(byte[0] ^ (1U << flipped.bit));
-    there.durable.write(flipped.offset, byte);
-    there.visible.write(flipped.offset, byte);
-    return flipped;
-  }
-  return std::nullopt;
-}
-
 void Disk::lose(const std::string& file) {
   state_->names.erase(file);
   state_->durable_names.erase(file);
@@ -285,12 +256,6 @@ Status Disk::rename(const std::string& from, const std::string& to) {
 Status Disk::sync_folder() {
   if (sync_names() != Outcome::well) return failed("/");
   return Done{};
-}
-
-Status Disk::put_durably(const std::string& file, ByteView bytes) {
-  const std::string unnamed = file + ".new";
-  QUORATE_CHECK(write(unnamed, bytes));
-  return name_durably(unnamed, file);
 }
 
 // --- store::Files

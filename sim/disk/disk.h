@@ -24,7 +24,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -92,12 +91,6 @@ class Disk final : public store::Files {
   void set_capacity(std::optional<std::uint64_t> bytes) { capacity_ = bytes; }
   // A drive that answers a flush at once and keeps the data in its cache, until that is full.
   void ignore_flushes(bool ignores) { ignores_flushes_ = ignores; }
-  // One bit of what is durable and has no operation pending. Nothing where the file has none such.
-  struct Flipped {
-    std::uint64_t offset;
-    unsigned bit;
-  };
-  std::optional<Flipped> flip_bit(const std::string& file);
   // As if it had never been. Nobody has it open.
   void lose(const std::string& file);
 
@@ -108,7 +101,6 @@ class Disk final : public store::Files {
     friend class Disk;
     std::shared_ptr<const State> state_;
     std::uint64_t operations_ = 0;
-    std::uint64_t flips_ = 0;
   };
   Snapshot snapshot() const;
   void restore(const Snapshot& snapshot);
@@ -141,8 +133,6 @@ class Disk final : public store::Files {
   [[nodiscard]] Status sync(const std::string& file);
   [[nodiscard]] Status rename(const std::string& from, const std::string& to);
   [[nodiscard]] Status sync_folder();
-  // All steps: a temporary name, sync, rename, sync of the folder.
-  [[nodiscard]] Status put_durably(const std::string& file, ByteView bytes);
 
   // --- store::Files
 
@@ -196,7 +186,6 @@ class Disk final : public store::Files {
   bool ignores_flushes_ = false;
   Time sync_time_ = 0;
   Time latency_ = 0;
-  std::uint64_t flips_ = 0;
   Witness witness_;
 };
 

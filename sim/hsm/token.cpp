@@ -73,11 +73,6 @@ Status SimToken::begin_call() {
   return Done{};
 }
 
-Status SimToken::end_call() {
-  if (!std::exchange(fails_after_effect_, false)) return Done{};
-  return fail(Code::token_suspect, "the token did what was asked, and did not say so");
-}
-
 Result<ByteArray<32>> SimToken::find(const KeyId& key) const {
   const auto found = card_.keys.find(key);
   if (found == card_.keys.end()) return fail(Code::key_missing, "the token has no such key");
@@ -89,7 +84,7 @@ Status SimToken::create_key(const KeyId& key, Entropy& entropy) {
   QUORATE_CHECK(begin_call());
   if (card_.keys.count(key) == 0) entropy.fill(card_.keys[key]);
   if (around_write) around_write();
-  return end_call();
+  return Done{};
 }
 
 Status SimToken::destroy_key(const KeyId& key) {
@@ -97,7 +92,7 @@ Status SimToken::destroy_key(const KeyId& key) {
   QUORATE_CHECK(begin_call());
   card_.keys.erase(key);
   if (around_write) around_write();
-  return end_call();
+  return Done{};
 }
 
 Result<bool> SimToken::has_key(const KeyId& key) {
@@ -114,7 +109,6 @@ Result<Bytes> SimToken::wrap(const KeyId& key, const DataKey& data_key, ByteView
   crypto_aead_xchacha20poly1305_ietf_encrypt(
       wrapped.data() + nonce_size, nullptr, data_key.expose().data(), data_key.expose().size(),
       aad.data(), aad.size(), nullptr, wrapped.data(), wrapping.data());
-  QUORATE_CHECK(end_call());
   return wrapped;
 }
 
@@ -131,7 +125,6 @@ Result<DataKey> SimToken::unwrap(const KeyId& key, ByteView wrapped, ByteView aa
                                                  wrapped.data(), wrapping.data()) != 0) {
     return fail(Code::blob_damaged, "the wrapped key is not one that this key has wrapped");
   }
-  QUORATE_CHECK(end_call());
   return data_key;
 }
 

@@ -12,7 +12,6 @@
 
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <map>
 #include <string>
@@ -60,8 +59,6 @@ class SimToken final : public custody::Backend {
   void set_call_time(Time time) { call_time_ = time; }
   // What calls took since the last call: the host adds it to its clock.
   Time take_latency() { return std::exchange(latency_, 0); }
-  // The next call takes effect on the card, and then fails with `token_suspect`.
-  void fail_after_effect() { fails_after_effect_ = true; }
 
   // Called before and after each key that is made or destroyed.
   std::function<void()> around_write;
@@ -94,7 +91,6 @@ class SimToken final : public custody::Backend {
  private:
   custody::State state() const;
   [[nodiscard]] Status begin_call();
-  [[nodiscard]] Status end_call();
   [[nodiscard]] Result<ByteArray<32>> find(const custody::KeyId& key) const;
 
   Card card_;
@@ -106,7 +102,6 @@ class SimToken final : public custody::Backend {
   custody::State failing_ = custody::State::ready;
   Rates rates_;
   bool checks_serial_ = true;
-  bool fails_after_effect_ = false;
   Time call_time_ = 0;
   Time latency_ = 0;
 };

@@ -2,4 +2,4 @@
 quorate_module(sim/report
   SOURCES json.cpp page.cpp plot.cpp shares.cpp table.cpp text.cpp
   PUBLIC quorate::crypto_base quorate::sim_availability
-  PRIVATE nlohmann_json::nlohmann_json)
+  PRIVATE nlohmann_json::nlohmann_json quorate::platform_text)

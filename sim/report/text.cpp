@@ -3,6 +3,7 @@
 #include <cmath>
 #include <cstdio>
 
+#include "platform/text/split.h"
 #include "sim/availability/lessons.h"
 #include "sim/report/figures.h"
 #include "sim/report/report.h"
@@ -25,9 +26,8 @@ std::string wrapped(const std::string& text, const std::string& first, const std
   std::string made;
   std::string line = first;
   bool is_fresh = true;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find(' ', at), text.size());
-    const std::string word = text.substr(at, end - at);
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::string word(take_until(rest, ' '));
     if (!is_fresh && line.size() + 1 + word.size() > width) {
       made += line + "\n";
       line = others;
@@ -35,7 +35,6 @@ std::string wrapped(const std::string& text, const std::string& first, const std
     }
     line += (is_fresh ? "" : " ") + word;
     is_fresh = false;
-    at = end + 1;
   }
   return made + line + "\n";
 }

@@ -1,10 +1,9 @@
 #include "client/cli/audit/format_audit.h"
 
-#include <algorithm>
-
 #include "client/cli/base/format_verdict.h"
 #include "crypto/base/hex.h"
 #include "platform/text/joined.h"
+#include "platform/text/split.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
@@ -17,13 +16,9 @@ constexpr std::size_t shown_proof = 100;
 
 std::string shortened(const record::Hash& hash) { return to_hex(hash).substr(0, short_hex); }
 
-std::string indented(const std::string& text) {
+std::string indented(std::string_view text) {
   std::string out;
-  for (std::size_t begin = 0; begin < text.size();) {
-    const std::size_t end = std::min(text.find('\n', begin), text.size());
-    out += "      " + text.substr(begin, end - begin) + "\n";
-    begin = end + 1;
-  }
+  while (!text.empty()) out += "      " + std::string(take_until(text, '\n')) + "\n";
   return out;
 }
 

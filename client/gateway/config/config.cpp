@@ -18,11 +18,6 @@ using settings::Section;
 constexpr std::uint64_t largest_skew_s = 300;
 constexpr std::uint64_t longest_refresh_s = 86'400;
 
-// A complaint that stops nothing.
-std::string note(const Section& section, std::string_view key, std::string_view what) {
-  return section.expected(key, what).value().message;
-}
-
 // Where it is asked: at one place, or at both.
 Status read_listen(Section& file, Config& config) {
   QUORATE_TRY(config.socket_file, file.text_or("socket", ""));
@@ -50,9 +45,9 @@ Status read_trusted(Section& file, Config& config) {
     config.trusted.push_back(*network);
   }
   if (items.empty() && config.listen_port != 0) {
-    config.notes.push_back(note(file, "trusted",
-                                "the callers that may use `listen`; an empty list allows nobody, "
-                                "and without the key only this machine may"));
+    config.notes.push_back(remark(file, "trusted",
+                                  "the callers that may use `listen`; an empty list allows nobody, "
+                                  "and without the key only this machine may"));
   }
   return Done{};
 }
@@ -66,9 +61,10 @@ Status read_certificate_header(Section& file, Config& config) {
       name, [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; });
   if (!is_name) return file.expected("certificate_header", "a header's name");
   if (name == "client-cert-chain") {
-    config.notes.push_back(note(file, "certificate_header",
-                                "\"client-cert\": the chain header of RFC 9440 is refused, because "
-                                "the client did not prove that it holds those keys"));
+    config.notes.push_back(
+        remark(file, "certificate_header",
+               "\"client-cert\": the chain header of RFC 9440 is refused, because "
+               "the client did not prove that it holds those keys"));
   }
   return Done{};
 }
@@ -156,8 +152,8 @@ Status read_tls(Section& file, Config& config) {
   QUORATE_TRY(config.tls_roots, read_root_keys(section));
   if (config.certificate_header.empty())
     config.notes.push_back(
-        note(section, "roots",
-             "`certificate_header` beside [tls]: without it no proxy can show a certificate"));
+        remark(section, "roots",
+               "`certificate_header` beside [tls]: without it no proxy can show a certificate"));
   return section.finish();
 }
 
@@ -168,9 +164,10 @@ Status read_ssh(Section& file, Config& config) {
   QUORATE_TRY(settings.roots, read_root_keys(section));
   QUORATE_TRY(settings.resource, some_text(section, "resource"));
   if (settings.resource.ends_with('/')) {
-    config.notes.push_back(note(section, "resource",
-                                "a text without a last slash: what the attestation must name is " +
-                                    settings.resource + "/ACCOUNT, with two of them"));
+    config.notes.push_back(
+        remark(section, "resource",
+               "a text without a last slash: what the attestation must name is " +
+                   settings.resource + "/ACCOUNT, with two of them"));
   }
   QUORATE_TRY(settings.action, some_text(section, "action"));
   QUORATE_CHECK(section.finish());
@@ -212,8 +209,8 @@ Result<Config> parse(std::string_view text, const std::string& file_name) {
     // SQLite would take that at its word, and forget with a restart what was used once.
     config.memory_file = "./:memory:";
     config.notes.push_back(
-        note(file, "memory",
-             "a file name; `:memory:` would be a file too, not SQLite's in-memory database"));
+        remark(file, "memory",
+               "a file name; `:memory:` would be a file too, not SQLite's in-memory database"));
   }
   QUORATE_CHECK(read_trusted(file, config));
   QUORATE_CHECK(read_certificate_header(file, config));

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <algorithm>
-#include <string>
 #include <string_view>
 #include <vector>
 
@@ -21,13 +20,6 @@ inline const std::vector<std::string_view>& known_methods() {
 inline bool is_known_method(std::string_view method) {
   const std::vector<std::string_view>& known = known_methods();
   return std::find(known.begin(), known.end(), method) != known.end();
-}
-
-inline std::string in_upper_case(std::string_view method) {
-  std::string out(method);
-  std::transform(out.begin(), out.end(), out.begin(),
-                 [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });
-  return out;
 }
 
 }  // namespace quorate::gateway

@@ -8,6 +8,7 @@
 #include "client/gateway/config/text.h"
 #include "platform/http/fields.h"
 #include "platform/http/target.h"
+#include "platform/text/characters.h"
 #include "platform/text/lower_case.h"
 
 namespace quorate::gateway {
@@ -17,17 +18,12 @@ using settings::Item;
 using settings::Section;
 
 bool is_token(std::string_view text) {
-  return !text.empty() && std::all_of(text.begin(), text.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-';
-  });
+  return !text.empty() && is_made_of(text, Letters::any_case, "-");
 }
 
 bool is_domain(std::string_view name) {
   return !name.empty() && name.front() != '.' && name.find("..") == name.npos &&
-         std::all_of(name.begin(), name.end(), [](char c) {
-           return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_' ||
-                  c == '.';
-         });
+         is_made_of(name, Letters::lower_case, "-_.");
 }
 
 bool is_ipv6(std::string_view host) {
@@ -47,11 +43,6 @@ std::string_view better_than(std::string_view host) {
   if (host == "*") return "a host name; for any host, leave `host` out of every [[route]]";
   if (is_ipv6(host) || is_domain(host.substr(host.starts_with("*.") ? 2 : 0))) return {};
   return "a host name like \"wiki.example.com\", or \"*.example.com\" for any one name before it";
-}
-
-// A complaint that stops nothing.
-std::string remark(const Section& section, std::string_view key, std::string_view what) {
-  return section.expected(key, what).value().message;
 }
 
 Status read_host(Section& section, Route& route, std::vector<std::string>& notes) {

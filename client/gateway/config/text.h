@@ -17,4 +17,10 @@ namespace quorate::gateway {
   return text;
 }
 
+// A complaint that stops nothing.
+inline std::string remark(const settings::Section& section, std::string_view key,
+                          std::string_view what) {
+  return section.expected(key, what).value().message;
+}
+
 }  // namespace quorate::gateway

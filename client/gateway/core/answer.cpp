@@ -2,6 +2,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "crypto/base/printable.h"
+#include "platform/http/fields.h"
+
 namespace quorate::gateway {
 namespace {
 
@@ -13,15 +16,10 @@ constexpr const char* text_type = "text/plain; charset=utf-8";
 
 // Names may hold anything that JSON can, and a header only printable ASCII.
 std::string as_header(std::string_view text) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
   std::string out;
   for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte > 0x20 && byte < 0x7f && c != '%') {
-      out += c;
-    } else {
-      out += {'%', digits[byte >> 4], digits[byte & 15]};
-    }
+    const bool is_plain = is_printable(c) && c != ' ' && c != '%';
+    out += is_plain ? std::string(1, c) : http::percent_encode({&c, 1});
   }
   return out;
 }

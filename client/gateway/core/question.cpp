@@ -6,6 +6,7 @@
 
 #include "client/gateway/core/program_question.h"
 #include "platform/http/target.h"
+#include "platform/text/characters.h"
 #include "platform/text/lower_case.h"
 
 namespace quorate::gateway {
@@ -51,10 +52,8 @@ Result<std::string> header(const http::Request& request, std::string_view name) 
 
 Result<std::string> host_of(std::string text) {
   text = in_lower_case(text);
-  const bool is_host = !text.empty() && text.size() <= 260 && std::ranges::all_of(text, [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ||
-           std::string_view(".-:[]_").find(c) != std::string_view::npos;
-  });
+  const bool is_host =
+      !text.empty() && text.size() <= 260 && is_made_of(text, Letters::lower_case, ".-:[]_");
   if (!is_host) return fail(Code::malformed, "the request names no host");
   return text;
 }

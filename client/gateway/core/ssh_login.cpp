@@ -3,20 +3,14 @@
 #include <algorithm>
 
 #include "crypto/base/hex.h"
+#include "platform/text/characters.h"
+#include "platform/text/split.h"
 #include "proto/ssh/ssh_certificate.h"
 
 namespace quorate::gateway {
 namespace {
 
 constexpr std::size_t longest_user = 64;
-
-// Text up to the line feed, which is taken away with it.
-std::string_view take_line(std::string_view& text) {
-  const std::size_t end = std::min(text.find('\n'), text.size());
-  const std::string_view line = text.substr(0, end);
-  text.remove_prefix(std::min(end + 1, text.size()));
-  return line;
-}
 
 std::string revocable_name(const ssh::ParsedCertificate& certificate) {
   statement::TrustRoot root;
@@ -57,20 +51,17 @@ Result<SshLogin> read_certificate(std::string_view line, const SshSettings& sett
 }  // namespace
 
 Result<SshLogin> read_deposit(std::string_view body, const SshSettings& settings) {
-  QUORATE_TRY(SshLogin login, read_certificate(take_line(body), settings));
+  QUORATE_TRY(SshLogin login, read_certificate(take_until(body, '\n'), settings));
   login.envelope = body;
   return login;
 }
 
 Result<SshLogin> read_login(std::string_view body, const SshSettings& settings) {
-  const std::string_view user = take_line(body);
+  const std::string_view user = take_until(body, '\n');
   const bool is_user =
-      !user.empty() && user.size() <= longest_user && std::ranges::all_of(user, [](char c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-               std::string_view("._-@").find(c) != std::string_view::npos;
-      });
+      !user.empty() && user.size() <= longest_user && is_made_of(user, Letters::any_case, "._-@");
   if (!is_user) return fail(Code::malformed, "this is not a user's name");
-  QUORATE_TRY(SshLogin login, read_certificate(take_line(body), settings));
+  QUORATE_TRY(SshLogin login, read_certificate(take_until(body, '\n'), settings));
   login.user = user;
   return login;
 }

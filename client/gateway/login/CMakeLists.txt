@@ -5,4 +5,5 @@ quorate_module(client/gateway/login
     session_key.cpp sessions.cpp settings.cpp style.cpp
   PUBLIC quorate::crypto_base quorate::platform_http quorate::proto_oidc quorate::platform_settings
          quorate::proto_subject
-  PRIVATE quorate::crypto_ed25519 quorate::proto_statement nlohmann_json::nlohmann_json sodium quorate::platform_text)
+  PRIVATE quorate::crypto_ed25519 quorate::proto_statement nlohmann_json::nlohmann_json sodium quorate::platform_text
+    quorate::proto_layout quorate::proto_ssh)

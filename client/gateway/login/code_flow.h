@@ -17,7 +17,6 @@
 #include "crypto/base/entropy.h"
 #include "crypto/base/result.h"
 #include "crypto/base/secret_bytes.h"
-#include "proto/oidc/discovery.h"
 
 namespace quorate::login {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
-#include <sodium.h>
-
 #include "client/gateway/login/style.h"
+#include "proto/layout/sha256.h"
+#include "proto/ssh/armour.h"
 
 namespace quorate::login {
 namespace {
@@ -28,12 +28,8 @@ std::string escape(std::string_view text) {
 std::string strong(std::string_view text) { return "<strong>" + escape(text) + "</strong>"; }
 
 std::string policy_for(std::string_view style_text) {
-  ByteArray<32> hash;
-  crypto_hash_sha256(hash.data(), bytes_of(style_text).data(), style_text.size());
-  std::array<char, sodium_base64_ENCODED_LEN(32, sodium_base64_VARIANT_ORIGINAL)> text;
-  sodium_bin2base64(text.data(), text.size(), hash.data(), hash.size(),
-                    sodium_base64_VARIANT_ORIGINAL);
-  return std::string("default-src 'none'; style-src 'sha256-") + text.data() +
+  return "default-src 'none'; style-src 'sha256-" +
+         ssh::to_base64(layout::sha256({bytes_of(style_text)})) +
          "'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
 }
 

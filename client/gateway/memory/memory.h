@@ -18,7 +18,6 @@
 #include <string_view>
 #include <vector>
 
-#include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "platform/sqlite/database.h"
 #include "proto/attestation/verify.h"

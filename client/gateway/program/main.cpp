@@ -20,8 +20,6 @@
 namespace {
 
 using quorate::Code;
-using quorate::gateway::RunOptions;
-using quorate::gateway::SshdAsked;
 using quorate::gateway::SshdQuestion;
 
 constexpr int exit_refused = 1;
@@ -56,7 +54,7 @@ int answer_sshd(const SshdQuestion& question) {
 struct CheckOptions {
   std::filesystem::path config;  // may be empty where sshd is asked
   bool asks_sshd = false;
-  SshdAsked sshd;
+  quorate::gateway::SshdAsked sshd;
 };
 
 void add_check(CLI::App& app, CheckOptions& options) {
@@ -130,7 +128,7 @@ int quorate_gateway(int argc, char** argv) {
                "quorate-gateway");
   app.set_version_flag("--version", std::string(quorate::version));
   app.require_subcommand(1);
-  RunOptions options;
+  quorate::gateway::RunOptions options;
   bool is_restored = false;
   SshdQuestion question;
   CLI::App* run = app.add_subcommand("run", "Serve in the foreground; log to standard error");

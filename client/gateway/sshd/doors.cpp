@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "platform/text/lower_case.h"
+#include "platform/text/split.h"
 #include "proto/ssh/sshd_word.h"
 
 namespace quorate::gateway {
@@ -28,11 +29,7 @@ std::string first_word(std::string_view line) {
 
 template <typename Take>
 void for_each_line(std::string_view text, const Take& take) {
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    take(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
+  while (!text.empty()) take(take_until(text, '\n'));
 }
 
 // As sshd takes a line apart (argv_split() in its misc.c).

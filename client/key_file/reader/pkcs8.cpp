@@ -11,6 +11,7 @@
 #include "client/key_file/exchange.h"
 #include "client/key_file/reader/formats.h"
 #include "crypto/base/owned.h"
+#include "proto/x509/decoded.h"
 
 namespace quorate::key_file {
 namespace {
@@ -18,15 +19,6 @@ namespace {
 constexpr std::uint64_t iterations_limit = 50'000'000;
 constexpr std::uint64_t scrypt_lanes_limit = 64;
 constexpr const char* encrypt_anew = "openssl pkcs8 -topk8 -in FILE -out NEW";
-
-// None unless it takes all the bytes: what follows might be another key.
-template <auto release, typename T>
-Owned<T, release> decoded(T* (*decode)(T**, const unsigned char**, long), ByteView bytes) {
-  const unsigned char* at = bytes.data();
-  Owned<T, release> made(decode(nullptr, &at, static_cast<long>(bytes.size())));
-  if (at != bytes.data() + bytes.size()) made.reset();
-  return made;
-}
 
 ByteView content_of(const ASN1_STRING* string) {
   return {ASN1_STRING_get0_data(string), static_cast<std::size_t>(ASN1_STRING_length(string))};
@@ -57,21 +49,21 @@ std::uint64_t number_of(const ASN1_INTEGER* integer) {
 
 bool is_affordable(const X509_ALGOR& scheme) {
   if (OBJ_obj2nid(scheme.algorithm) != NID_pbes2) {
-    const auto old = decoded<PBEPARAM_free>(d2i_PBEPARAM, parameters_of(scheme));
+    const auto old = x509::decoded<PBEPARAM, d2i_PBEPARAM, PBEPARAM_free>(parameters_of(scheme));
     return old && number_of(old->iter) <= iterations_limit;
   }
-  const auto parts = decoded<PBE2PARAM_free>(d2i_PBE2PARAM, parameters_of(scheme));
+  const auto parts = x509::decoded<PBE2PARAM, d2i_PBE2PARAM, PBE2PARAM_free>(parameters_of(scheme));
   if (!parts) return false;
   const ByteView costs = parameters_of(*parts->keyfunc);
   if (OBJ_obj2nid(parts->keyfunc->algorithm) == NID_id_scrypt) {
-    const auto scrypt = decoded<SCRYPT_PARAMS_free>(d2i_SCRYPT_PARAMS, costs);
+    const auto scrypt = x509::decoded<SCRYPT_PARAMS, d2i_SCRYPT_PARAMS, SCRYPT_PARAMS_free>(costs);
     if (!scrypt) return false;
     const std::uint64_t lanes = number_of(scrypt->parallelizationParameter);
     return lanes <= scrypt_lanes_limit &&  // without a key to fill, OpenSSL only checks the memory
            EVP_PBE_scrypt(nullptr, 0, nullptr, 0, number_of(scrypt->costParameter),
                           number_of(scrypt->blockSize), lanes, 0, nullptr, 0) == 1;
   }
-  const auto pbkdf2 = decoded<PBKDF2PARAM_free>(d2i_PBKDF2PARAM, costs);
+  const auto pbkdf2 = x509::decoded<PBKDF2PARAM, d2i_PBKDF2PARAM, PBKDF2PARAM_free>(costs);
   return pbkdf2 && number_of(pbkdf2->iter) <= iterations_limit;
 }
 
@@ -102,7 +94,8 @@ Result<Wiped> decrypted(const X509_SIG& encrypted, const Passphrase& passphrase)
   }
   open.shorten(static_cast<std::size_t>(size) + static_cast<std::size_t>(last));
   // One wrong passphrase in 256 leaves a padding that looks right.
-  if (!decoded<wipe_fields>(d2i_ASN1_SEQUENCE_ANY, open.expose())) return locked(passphrase);
+  if (!x509::decoded<ASN1_SEQUENCE_ANY, d2i_ASN1_SEQUENCE_ANY, wipe_fields>(open.expose()))
+    return locked(passphrase);
   return open;
 }
 
@@ -113,26 +106,27 @@ tl::unexpected<Error> other_algorithm(int nid) {
 }
 
 tl::unexpected<Error> other_der(ByteView bytes) {
-  if (decoded<X509_free>(d2i_X509, bytes)) return not_private("a certificate");
-  if (decoded<EVP_PKEY_free>(d2i_PUBKEY, bytes)) return not_private("a public key");
-  if (decoded<PKCS12_free>(d2i_PKCS12, bytes)) {
+  if (x509::decoded<X509, d2i_X509, X509_free>(bytes)) return not_private("a certificate");
+  if (x509::decoded<EVP_PKEY, d2i_PUBKEY, EVP_PKEY_free>(bytes)) return not_private("a public key");
+  if (x509::decoded<PKCS12, d2i_PKCS12, PKCS12_free>(bytes)) {
     return fail(
         Code::malformed,
         "this is PKCS#12: take the key out with `openssl pkcs12 -nocerts -in FILE -out NEW`");
   }
-  if (const auto key = decoded<EVP_PKEY_free>(d2i_AutoPrivateKey, bytes)) {
+  if (const auto key = x509::decoded<EVP_PKEY, d2i_AutoPrivateKey, EVP_PKEY_free>(bytes)) {
     return other_algorithm(EVP_PKEY_get_base_id(key.get()));
   }
   return damaged("it is not one whole PKCS#8 structure");
 }
 
 Result<Key> key_in_der(ByteView bytes) {
-  const auto fields = decoded<wipe_fields>(d2i_ASN1_SEQUENCE_ANY, bytes);
+  const auto fields = x509::decoded<ASN1_SEQUENCE_ANY, d2i_ASN1_SEQUENCE_ANY, wipe_fields>(bytes);
   const auto field = [&](int place, int type) {
     return field_as(type, sk_ASN1_TYPE_value(fields.get(), place));
   };
   const ByteView wrapped = field(2, V_ASN1_OCTET_STRING);
-  const auto algorithm = decoded<X509_ALGOR_free>(d2i_X509_ALGOR, field(1, V_ASN1_SEQUENCE));
+  const auto algorithm =
+      x509::decoded<X509_ALGOR, d2i_X509_ALGOR, X509_ALGOR_free>(field(1, V_ASN1_SEQUENCE));
   if (wrapped.empty() || !algorithm) return other_der(bytes);
   const int nid = OBJ_obj2nid(algorithm->algorithm);
   if (nid != NID_ED25519) return other_algorithm(nid);
@@ -164,12 +158,13 @@ Result<Wiped> decrypted_pem(ByteView bytes, const std::string& dek_info,
   if (PEM_do_header(&cipher, open.writable().data(), &size, nullptr, phrase.writable().data()) != 1)
     return locked(passphrase);
   open.shorten(static_cast<std::size_t>(size));
-  if (!decoded<EVP_PKEY_free>(d2i_AutoPrivateKey, open.expose())) return locked(passphrase);
+  if (!x509::decoded<EVP_PKEY, d2i_AutoPrivateKey, EVP_PKEY_free>(open.expose()))
+    return locked(passphrase);
   return open;
 }
 
 Result<Wiped> rsa_numbers_in(ByteView der) {
-  const auto key = decoded<EVP_PKEY_free>(d2i_AutoPrivateKey, der);
+  const auto key = x509::decoded<EVP_PKEY, d2i_AutoPrivateKey, EVP_PKEY_free>(der);
   if (!key || EVP_PKEY_get_base_id(key.get()) != EVP_PKEY_RSA) {
     QUORATE_CHECK(key_in_der(der));
     return Wiped(std::size_t{0});
@@ -191,7 +186,7 @@ Result<Wiped> rsa_numbers_in(ByteView der) {
 }  // namespace
 
 Result<Key> read_pkcs8(ByteView bytes, const Passphrase& passphrase) {
-  const auto encrypted = decoded<X509_SIG_free>(d2i_X509_SIG, bytes);
+  const auto encrypted = x509::decoded<X509_SIG, d2i_X509_SIG, X509_SIG_free>(bytes);
   if (!encrypted) return key_in_der(bytes);
   QUORATE_TRY(const Wiped open, decrypted(*encrypted, passphrase));
   return key_in_der(open.expose());
@@ -199,7 +194,7 @@ Result<Key> read_pkcs8(ByteView bytes, const Passphrase& passphrase) {
 
 Result<Wiped> read_rsa_der(ByteView bytes, const std::string& dek_info,
                            const Passphrase& passphrase) {
-  const auto encrypted = decoded<X509_SIG_free>(d2i_X509_SIG, bytes);
+  const auto encrypted = x509::decoded<X509_SIG, d2i_X509_SIG, X509_SIG_free>(bytes);
   if (!encrypted && dek_info.empty()) return rsa_numbers_in(bytes);
   QUORATE_TRY(const Wiped open, encrypted ? decrypted(*encrypted, passphrase)
                                           : decrypted_pem(bytes, dek_info, passphrase));

@@ -6,7 +6,6 @@
 #include "client/operations/trust/trust_sync.h"
 #include "proto/attestation/possession/certificate.h"
 #include "proto/ssh/key_text.h"
-#include "proto/ssh/ssh_key.h"
 
 namespace quorate::operations {
 namespace {

@@ -3,7 +3,6 @@
 #include <cstdlib>
 
 #include "client/home/file.h"
-#include "proto/ssh/key_text.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/ssh_keygen/ssh_keygen.h"
 #include "proto/statement/trust_root.h"

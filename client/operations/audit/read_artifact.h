@@ -8,7 +8,6 @@
 #include "client/operations/base/client.h"
 #include "client/operations/releases/release_signatures.h"
 #include "proto/ceremony/epoch_record.h"
-#include "proto/record/record.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::operations {

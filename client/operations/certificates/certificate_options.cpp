@@ -6,7 +6,9 @@
 #include <string_view>
 
 #include "crypto/base/printable.h"
+#include "platform/text/joined.h"
 #include "platform/text/lower_case.h"
+#include "platform/text/split.h"
 #include "proto/ssh/network.h"
 
 namespace quorate::operations {
@@ -52,16 +54,12 @@ std::optional<std::string_view> behind(std::string_view prefix, std::string_view
 
 // sshd takes an address alone, and nodes want its length.
 Result<std::string> with_lengths(std::string_view list) {
-  std::string out;
-  for (;;) {
-    const std::size_t comma = list.find(',');
-    const std::string_view one = list.substr(0, comma);
+  std::vector<std::string> networks;
+  for (const std::string_view one : split(list, ',')) {
     QUORATE_TRY(const ssh::Network network, ssh::Network::read(one));
-    out += one.find('/') == std::string_view::npos ? network.text() : std::string(one);
-    if (comma == std::string_view::npos) return out;
-    out += ',';
-    list.remove_prefix(comma + 1);
+    networks.push_back(one.find('/') == std::string_view::npos ? network.text() : std::string(one));
   }
+  return joined(networks, ",");
 }
 
 class Parser {

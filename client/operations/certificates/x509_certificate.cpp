@@ -5,6 +5,7 @@
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/x509/new_key.h"
+#include "platform/text/joined.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
 
@@ -81,9 +82,7 @@ CommandResult<statement::Statement> x509_statement(Client& client,
   Result<Bytes> checked = statement::compose(asked);
   if (checked) checked = statement::certificate_to_be_signed(asked, issuer);
   if (!checked) return tl::unexpected(forbidden_by_terms(checked.error(), asked));
-  std::string left_out;
-  for (const std::string& one : applicant.left_out)
-    left_out += (left_out.empty() ? "" : ", ") + one;
+  const std::string left_out = joined(applicant.left_out);
   if (!left_out.empty()) client.observer().warn("not taken over: " + left_out);
   if (!params.request.save && validity.valid_before > issuer.terms.validity.valid_before)
     warn_if_root_ends_first(client, record, validity.valid_before);

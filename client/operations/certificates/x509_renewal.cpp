@@ -9,6 +9,7 @@
 
 #include "client/driver/holdings.h"
 #include "client/operations/base/validity.h"
+#include "platform/open_file/open_file.h"
 #include "platform/process/spawning.h"
 #include "proto/attestation/held_lists.h"
 #include "proto/attestation/revocations.h"
@@ -32,11 +33,6 @@ struct Installed {
 };
 
 Path then_marker(const Path& file) { return file.string() + ".then-due"; }
-
-tl::unexpected<Error> system_failure(const std::string& what, const Path& file) {
-  return fail(Code::io, "can't " + what + " " + file.string() + ": " +
-                            std::generic_category().message(errno));
-}
 
 CommandResult<Installed> read_installed(const Path& file) {
   QUORATE_TRY(std::string content, home::read_file(file, chain_file_limit));
@@ -123,11 +119,11 @@ Result<Path> stage_beside(const Path& original, std::string_view content) {
   struct stat before {};
   struct stat made {};
   if (::stat(original.c_str(), &before) != 0 || ::fstat(file.number(), &made) != 0)
-    return system_failure("read", original);
+    return cannot("read", original);
   const bool has_owner = made.st_uid == before.st_uid && made.st_gid == before.st_gid;
   if ((!has_owner && ::fchown(file.number(), before.st_uid, before.st_gid) != 0) ||
       ::fchmod(file.number(), before.st_mode & 0777) != 0 || ::fsync(file.number()) != 0)
-    return system_failure("keep the owner and mode of", original);
+    return cannot("keep the owner and mode of", original);
   return staged;
 }
 
@@ -140,7 +136,7 @@ Status replace_certificate(const Installed& old, const Bytes& der) {
     content = old.content.substr(0, old.begin) + content + old.content.substr(old.end);
   }
   QUORATE_TRY(const Path staged, stage_beside(old.file, content));
-  if (::rename(staged.c_str(), old.file.c_str()) != 0) return system_failure("write", old.file);
+  if (::rename(staged.c_str(), old.file.c_str()) != 0) return cannot("write", old.file);
   return Done{};
 }
 
@@ -161,7 +157,7 @@ CommandResult<Done> run_then(const std::string& command, const Path& file) {
         "fix the command; each run tries it again until it succeeds");
   }
   if (::unlink(then_marker(file).c_str()) != 0 && errno != ENOENT)
-    return system_failure("remove", then_marker(file));
+    return cannot("remove", then_marker(file));
   return Done{};
 }
 
@@ -209,7 +205,7 @@ CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params
                  "--name or --csr asks for a first certificate");
   // Of two runs at once, the second finds nothing due.
   OpenFile folder(::open(file.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (folder.number() < 0) return system_failure("read", file.parent_path());
+  if (folder.number() < 0) return cannot("read", file.parent_path());
   ::flock(folder.number(), LOCK_EX);  // where a file system can't, both renew, which does no harm
   QUORATE_TRY(const Installed old, read_installed(file));
   const x509::Validity& validity = old.certificate.validity;
@@ -225,7 +221,7 @@ CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params
     QUORATE_CHECK(
         replace_certificate(old, x509::assemble(made.signature.to_be_signed,
                                                 made.record.public_key(), made.signature.bytes)));
-    if (::fsync(folder.number()) != 0) return system_failure("sync", file.parent_path());
+    if (::fsync(folder.number()) != 0) return cannot("sync", file.parent_path());
   }
   folder.close_now();  // the command may renew a file beside this one
   out.has_run_then = !renewal.then.empty() && home::is_there(then_marker(file));

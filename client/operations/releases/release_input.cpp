@@ -4,6 +4,7 @@
 #include "client/operations/signing/file_digest.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/text/lower_case.h"
 #include "proto/release/lines.h"
 #include "proto/release/rpm.h"
 #include "proto/release/sums.h"
@@ -33,7 +34,7 @@ CommandResult<std::string> sha256_in_hex(const Path& file) {
 
 // Also true for a list that would be refused: nobody wants a list that holds only the hash of a list.
 bool is_meant_as_list(const Path& file) {
-  const std::string name = release::upper_case(file.filename().string());
+  const std::string name = in_upper_case(file.filename().string());
   if (name == "-" || name.ends_with("SUMS") || name.ends_with("SUMS.TXT") ||
       name.ends_with(".SHA256"))
     return true;

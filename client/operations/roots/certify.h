@@ -5,7 +5,6 @@
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/roots/signers.h"
 #include "client/operations/roots/survey.h"
-#include "proto/release/openpgp_keyring.h"
 
 namespace quorate::operations {
 

@@ -3,8 +3,6 @@
 
 #pragma once
 
-#include <variant>
-
 #include "client/operations/signing/request_signature.h"
 
 namespace quorate::operations {

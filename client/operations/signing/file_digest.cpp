@@ -4,7 +4,6 @@
 #include <openssl/evp.h>
 #include <unistd.h>
 #include <cerrno>
-#include <cstring>
 #include <system_error>
 #include <vector>
 

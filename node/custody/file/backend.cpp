@@ -15,7 +15,6 @@
 namespace quorate::custody::file {
 namespace {
 
-using layout::Reader;
 using layout::Writer;
 using std::filesystem::path;
 
@@ -66,7 +65,7 @@ Bytes encode(const Header& header) {
 }
 
 Result<Header> decode(ByteView bytes) {
-  Reader reader(bytes);
+  layout::Reader reader(bytes);
   Header header{};
   QUORATE_TRY(const ByteView magic, reader.raw(4, "magic"));
   QUORATE_TRY(header.cost.memory_kib, reader.u32("memory"));

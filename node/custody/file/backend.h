@@ -15,7 +15,6 @@
 #include <memory>
 
 #include "node/custody/backend.h"
-#include "node/custody/guarded.h"
 
 namespace quorate::custody::file {
 

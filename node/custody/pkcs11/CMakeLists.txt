@@ -3,4 +3,5 @@ quorate_module(node/custody/pkcs11
   SOURCES backend.cpp connection.cpp engine.cpp fault.cpp init.cpp keys.cpp module.cpp pulse.cpp refused_pin.cpp rsa.cpp
           sealing.cpp session.cpp softhsm.cpp uri.cpp wrapping.cpp
   PUBLIC quorate::node_custody
-  PRIVATE quorate::proto_layout OpenSSL::Crypto PkgConfig::p11kit Threads::Threads ${CMAKE_DL_LIBS} sodium)
+  PRIVATE quorate::proto_layout OpenSSL::Crypto PkgConfig::p11kit Threads::Threads ${CMAKE_DL_LIBS} sodium
+    quorate::platform_http)

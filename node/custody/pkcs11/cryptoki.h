@@ -4,6 +4,8 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
+#include <string_view>
 
 #include <p11-kit/pkcs11.h>
 
@@ -37,6 +39,14 @@ inline constexpr CK_ATTRIBUTE_TYPE cka_copyable = 0x171;
 // What Module::functions() and Config::shim pass on.
 inline CK_FUNCTION_LIST& table(void* functions) {
   return *static_cast<CK_FUNCTION_LIST*>(functions);
+}
+
+// Blank-padded fields of the token's description.
+template <std::size_t n>
+std::string padded_text(const unsigned char (&field)[n]) {
+  const std::string_view text(reinterpret_cast<const char*>(field), n);
+  const std::size_t last = text.find_last_not_of(std::string_view(" \0", 2));
+  return std::string(text.substr(0, last == std::string_view::npos ? 0 : last + 1));
 }
 
 // The standard takes pointers to bytes that it only reads without saying const.

@@ -9,7 +9,6 @@ namespace quorate::custody::pkcs11 {
 namespace {
 
 using layout::Reader;
-using layout::Writer;
 
 // In front of what has more to say than a way, the seal key's id and the canary; no way's number.
 constexpr std::uint8_t longer_form = 0;
@@ -54,7 +53,7 @@ Bytes encode(const Sealing& sealing) {
   const auto way = static_cast<std::uint8_t>(sealing.way);
   const bool is_short = sealing.existing_key.empty() && sealing.mac_key.empty() &&
                         sealing.shares == Sealing::Shares::own_keys;
-  Writer out;
+  layout::Writer out;
   if (!is_short) out.u8(longer_form);
   out.u8(way).raw(sealing.seal_key);
   if (!is_short) {

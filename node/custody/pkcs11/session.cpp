@@ -7,14 +7,6 @@
 namespace quorate::custody::pkcs11 {
 namespace {
 
-// Blank-padded fields of the token's description.
-template <std::size_t n>
-std::string trimmed(const CK_UTF8CHAR (&field)[n]) {
-  std::string_view text(reinterpret_cast<const char*>(field), n);
-  const std::size_t last = text.find_last_not_of(std::string_view(" \0", 2));
-  return std::string(text.substr(0, last == std::string_view::npos ? 0 : last + 1));
-}
-
 PinState pin_state_of(CK_FLAGS flags) {
   if ((flags & CKF_USER_PIN_LOCKED) != 0) return PinState::locked;
   if ((flags & CKF_USER_PIN_FINAL_TRY) != 0) return PinState::final_try;
@@ -42,8 +34,8 @@ Result<Slot> find_token(void* functions, const TokenUri& token) {
     CK_TOKEN_INFO info{};
     code = table(functions).C_GetTokenInfo(slot, &info);
     if (code != CKR_OK) continue;
-    const std::string label = trimmed(info.label);
-    const std::string serial = trimmed(info.serialNumber);
+    const std::string label = padded_text(info.label);
+    const std::string serial = padded_text(info.serialNumber);
     if (label == token.label && serial == token.serial) return Slot{slot, pin_state_of(info.flags)};
     same_label = same_label || label == token.label;
     if ((info.flags & CKF_TOKEN_INITIALIZED) == 0) continue;

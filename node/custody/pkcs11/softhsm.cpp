@@ -8,7 +8,6 @@
 #include <vector>
 
 #include <fcntl.h>
-#include <sodium.h>
 #include <spawn.h>
 #include <sys/stat.h>
 #include <sys/wait.h>

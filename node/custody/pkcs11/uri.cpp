@@ -2,9 +2,11 @@
 
 #include <string_view>
 
+#include "crypto/base/owned.h"
+#include "platform/http/fields.h"
+
 #include <p11-kit/uri.h>
 
-#include "crypto/base/owned.h"
 #include "node/custody/pkcs11/cryptoki.h"
 
 namespace quorate::custody::pkcs11 {
@@ -16,13 +18,6 @@ tl::unexpected<Error> wrong(const std::string& what) {
   return fail(Code::configuration,
               "the token's URI " + what +
                   "; expected pkcs11:token=NAME;serial=HEX?module-path=/path/to/module.so");
-}
-
-template <std::size_t n>
-std::string padded_text(const unsigned char (&field)[n]) {
-  const std::string_view text(reinterpret_cast<const char*>(field), n);
-  const std::size_t last = text.find_last_not_of(std::string_view(" \0", 2));
-  return std::string(text.substr(0, last == std::string_view::npos ? 0 : last + 1));
 }
 
 bool names_more_than_a_token(P11KitUri* uri) {
@@ -68,27 +63,13 @@ Result<TokenUri> parse_uri(const std::string& text) {
 }
 
 std::string to_string(const TokenUri& token) {
-  const auto escaped = [](std::string_view text) {
-    constexpr std::string_view plain =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~";
-    constexpr std::string_view digits = "0123456789ABCDEF";
+  const auto escaped_path = [](const std::filesystem::path& path) {
     std::string out;
-    for (const char c : text) {
-      const auto byte = static_cast<unsigned char>(c);
-      if (plain.find(c) != std::string_view::npos) {
-        out += c;
-      } else {
-        out += {'%', digits[byte >> 4], digits[byte & 15]};
-      }
-    }
+    for (const char c : path.string()) out += c == '/' ? "/" : http::percent_encode({&c, 1});
     return out;
   };
-  const auto escaped_path = [&](const std::filesystem::path& path) {
-    std::string out;
-    for (const char c : path.string()) out += c == '/' ? "/" : escaped({&c, 1});
-    return out;
-  };
-  std::string uri = "pkcs11:token=" + escaped(token.label) + ";serial=" + escaped(token.serial) +
+  std::string uri = "pkcs11:token=" + http::percent_encode(token.label) +
+                    ";serial=" + http::percent_encode(token.serial) +
                     "?module-path=" + escaped_path(token.module_path);
   if (token.pin_file) uri += "&pin-source=file:" + escaped_path(*token.pin_file);
   return uri;

@@ -2,14 +2,14 @@
 
 #include <algorithm>
 #include <array>
-#include <memory>
 #include <optional>
 
 #include <openssl/x509.h>
 
+#include "platform/http/fields.h"
 #include "proto/attestation/possession/thumbprint.h"
 #include "proto/ssh/armour.h"
-#include "proto/ssh/openssl_errors.h"
+#include "proto/x509/decoded.h"
 
 namespace quorate::attestation {
 namespace {
@@ -19,31 +19,6 @@ constexpr std::string_view end_line = "-----END CERTIFICATE-----";
 
 tl::unexpected<Error> no_certificate(const char* why) {
   return fail(Code::malformed, std::string("the forwarded client certificate ") + why);
-}
-
-std::optional<unsigned> digit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return std::nullopt;
-}
-
-// A plus sign stays one: these are no forms.
-std::optional<std::string> percent_decoded(std::string_view text) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      out += text[i];
-      continue;
-    }
-    if (text.size() - i < 3) return std::nullopt;
-    const auto high = digit(text[i + 1]);
-    const auto low = digit(text[i + 2]);
-    if (!high || !low) return std::nullopt;
-    out += static_cast<char>(*high * 16 + *low);
-    i += 2;
-  }
-  return out;
 }
 
 bool is_blank(char c) { return c == '\n' || c == '\r' || c == '\t' || c == ' '; }
@@ -124,16 +99,9 @@ Result<std::string_view> own_in(std::string_view text) {
   return text;  // lists too, which are refused: the text alone does not say whose comes first
 }
 
-struct Free {
-  void operator()(X509* certificate) const { X509_free(certificate); }
-};
-
 // One certificate, and nothing after it.
 bool is_certificate(const Bytes& der) {
-  const ErrorQueueEmptied emptied;
-  const std::uint8_t* at = der.data();
-  const std::unique_ptr<X509, Free> read(d2i_X509(nullptr, &at, static_cast<long>(der.size())));
-  return read != nullptr && at == der.data() + der.size();
+  return x509::decoded<X509, d2i_X509, X509_free>(der) != nullptr;
 }
 
 }  // namespace
@@ -143,7 +111,7 @@ Result<Bytes> forwarded_certificate(std::string_view forwarded) {
     return fail(Code::too_large, "the forwarded client certificate is too long");
   }
   QUORATE_TRY(const std::string_view own, own_in(forwarded));
-  std::optional<std::string> text = percent_decoded(own);
+  Result<std::string> text = http::percent_decode(own);  // a plus sign stays one: this is no form
   if (!text) return no_certificate("has a broken % sequence");
   if (const std::size_t begin = text->find(begin_line); begin != std::string::npos) {
     const std::size_t end = text->find(end_line, begin);

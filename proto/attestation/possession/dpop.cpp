@@ -5,6 +5,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "platform/http/fields.h"
+#include "platform/text/characters.h"
 #include "platform/text/lower_case.h"
 #include "proto/attestation/possession/thumbprint.h"
 #include "proto/oidc/public_key.h"
@@ -100,33 +102,19 @@ Status check_time(std::uint64_t issued_s, std::uint64_t now_s) {
   return Done{};
 }
 
-int value_of(char hex) {
-  if (hex >= '0' && hex <= '9') return hex - '0';
-  const char letter = lower_case(hex);
-  return letter >= 'a' && letter <= 'f' ? letter - 'a' + 10 : -1;
-}
-
 // RFC 3986, sections 6.2.2.1 and 6.2.2.2: what needs no escape has none, and the others are written
 // with capitals.
 std::string with_usual_escapes(std::string_view path) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
   std::string out;
   for (std::size_t i = 0; i < path.size(); ++i) {
-    const int high = path[i] == '%' && i + 2 < path.size() ? value_of(path[i + 1]) : -1;
-    const int low = high < 0 ? -1 : value_of(path[i + 2]);
+    const int high = path[i] == '%' && i + 2 < path.size() ? hex_value(path[i + 1]) : -1;
+    const int low = high < 0 ? -1 : hex_value(path[i + 2]);
     if (low < 0) {
       out += path[i];
       continue;
     }
     const auto byte = static_cast<char>(high * 16 + low);
-    const bool is_plain = (lower_case(byte) >= 'a' && lower_case(byte) <= 'z') ||
-                          (byte >= '0' && byte <= '9') ||
-                          std::string_view("-._~").find(byte) != std::string_view::npos;
-    if (is_plain) {
-      out += byte;
-    } else {
-      out += {'%', digits[static_cast<std::size_t>(high)], digits[static_cast<std::size_t>(low)]};
-    }
+    out += http::percent_encode({&byte, 1});
     i += 2;
   }
   return out;

@@ -2,21 +2,17 @@
 
 #include <initializer_list>
 
-#include <sodium.h>
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/base64url.h"
+#include "proto/layout/sha256.h"
 #include "proto/oidc/public_key.h"
 
 namespace quorate::attestation {
 
 using nlohmann::json;
 
-std::string thumbprint(ByteView bytes) {
-  ByteArray<32> hash;
-  crypto_hash_sha256(hash.data(), bytes.data(), bytes.size());
-  return to_base64url(hash);
-}
+std::string thumbprint(ByteView bytes) { return to_base64url(layout::sha256({bytes})); }
 
 Result<std::string> jwk_thumbprint(const json& jwk) {
   // The numbers of a key that passes here have one form, and so has the key.

@@ -4,10 +4,10 @@
 #include <limits>
 
 #include <curl/curl.h>
-#include <sodium.h>
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
+#include "proto/layout/sha256.h"
 #include "proto/oidc/discovery.h"
 #include "proto/oidc/fetch/page.h"
 #include "proto/oidc/url.h"
@@ -15,12 +15,7 @@
 namespace quorate::oidc {
 namespace {
 
-std::string digest_of(const std::string& text) {
-  ByteArray<32> digest;
-  const ByteView bytes = bytes_of(text);
-  crypto_hash_sha256(digest.data(), bytes.data(), bytes.size());
-  return to_hex(digest);
-}
+std::string digest_of(const std::string& text) { return to_hex(layout::sha256({bytes_of(text)})); }
 
 Result<Documents> fetch_both(const Fetch& fetch, Connection& connection, const Fetcher::Log& log) {
   QUORATE_TRY(Page discovery, connection.get(discovery_url(fetch.identifier)));

@@ -188,13 +188,11 @@ TEST(NoncePool, IsDroppedWhenTheWallClockJumpsAgainstTheTimeSinceBoot) {
   }
 }
 
-TEST(NoncePool, DropsARootOrItsOtherEpochs) {
+TEST(NoncePool, DropsAllEpochsOfARoot) {
   Pool test;
   ASSERT_TRUE(test.fill(owner(1, 1, 1), 1));
   ASSERT_TRUE(test.fill(owner(1, 2, 1), 2));
   ASSERT_TRUE(test.fill(owner(2, 1, 1), 4));
-  test.pool.drop_other_epochs({1}, frost::Epoch{2});
-  EXPECT_EQ(test.pool.size(), 6);
   test.pool.drop({1});
   EXPECT_EQ(test.pool.size(), 4);
 }

@@ -91,16 +91,8 @@ TEST(Liars, AreAllInTheTable) {
   }
 }
 
-TEST(Liars, CombineTheirLies) {
+TEST(Liars, HaveNoBehaviourForAnUnknownName) {
   Quorum quorum(8, 5, 3, 2);
-  const auto root = quorum.create(quorum.plan());
-  ASSERT_TRUE(root.has_value());
-  const auto both = make_combined({"just-before-timeout", "wrong-partial-negated"}, quorum.world,
-                                  quorum.adversary);
-  ASSERT_NE(both, nullptr);
-  quorum.nodes[0]->set_behaviour(both.get());
-  for (int i = 0; i < 4; ++i) EXPECT_TRUE(quorum.sign(quorum.wanted(*root)));
-  EXPECT_THAT(quorum.violations, IsEmpty());
   EXPECT_EQ(make_behaviour("tells-the-truth", quorum.world, quorum.adversary), nullptr);
 }
 

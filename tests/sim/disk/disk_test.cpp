@@ -1,5 +1,7 @@
 // The disk without SQLite: plain files, what a cut does to them, and each fault by itself.
 
+#include <map>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -13,9 +15,13 @@ using ::testing::IsEmpty;
 
 class PlainFiles : public ::testing::Test {
  protected:
-  void put(const std::string& file, const Bytes& bytes) {
-    ASSERT_TRUE(disk_.put_durably(file, bytes));
+  // All steps: a temporary name, sync, rename, sync of the folder.
+  Status put_durably(const std::string& file, ByteView bytes) {
+    const std::string unnamed = file + ".new";
+    QUORATE_CHECK(disk_.write(unnamed, bytes));
+    return disk_.name_durably(unnamed, file);
   }
+  void put(const std::string& file, const Bytes& bytes) { ASSERT_TRUE(put_durably(file, bytes)); }
   Disk disk_{"plain", 3};
 };
 
@@ -42,7 +48,7 @@ TEST_F(PlainFiles, ReplacementIsTheOldOrTheNewAtEveryStepInEveryMode) {
     for (std::uint64_t step = 1; step <= 6; ++step) {
       disk_.restore(begin);
       disk_.crash_at(disk_.operations() + step);
-      const bool is_acknowledged = disk_.put_durably("/a", after).has_value();
+      const bool is_acknowledged = put_durably("/a", after).has_value();
       EXPECT_EQ(is_acknowledged, step == 6);  // create, write, sync, rename, sync of the folder
       disk_.power_cut(cut);
       const Bytes found = disk_.read("/a").value();
@@ -98,7 +104,8 @@ TEST_F(PlainFiles, DrawsDependOnTheOperationAndNotOnWhatWasDrawnBefore) {
   disk_.power_cut(Cut::torn);
   const Bytes first = disk_.read("/a").value();
   disk_.restore(begin);
-  (void)disk_.flip_bit("/a");
+  disk_.fail_syncs(1);
+  (void)disk_.sync("/a");
   disk_.restore(begin);
   disk_.power_cut(Cut::torn);
   EXPECT_EQ(disk_.read("/a").value(), first);
@@ -109,13 +116,6 @@ TEST_F(PlainFiles, OneFaultEach) {
   disk_.fail_reads(1);
   EXPECT_FALSE(disk_.read("/a"));
   EXPECT_TRUE(disk_.read("/a"));
-
-  const auto flipped = disk_.flip_bit("/a");
-  ASSERT_TRUE(flipped.has_value());
-  Bytes expected(100, 1);
-  expected[flipped->offset] = static_cast<std::uint8_t>(1U ^ (1U << flipped->bit));
-  disk_.power_cut(Cut::drop);
-  EXPECT_EQ(disk_.read("/a").value(), expected);
 
   disk_.set_capacity(150);
   EXPECT_FALSE(disk_.write("/b", Bytes(60, 1)));

@@ -105,13 +105,6 @@ TEST_F(Token, RatesStrikeAsOftenAsTheySay) {
   EXPECT_EQ(opened(blob_), Code::token_suspect);
 }
 
-TEST_F(Token, LostAnswerHasHappenedAllTheSame) {
-  token_.fail_after_effect();
-  EXPECT_EQ(token_.destroy_key(share_).error().code, Code::token_suspect);
-  EXPECT_FALSE(token_.has_key(share_).value());
-  EXPECT_TRUE(token_.destroy_key(share_));
-}
-
 TEST_F(Token, CallsTakeTheTimeTheyAreGiven) {
   (void)token_.take_latency();
   token_.set_call_time(2 * millisecond);
