@@ -57,6 +57,7 @@ Result<Description> decode(const wire::v1::Description& message, const home::Ros
     out.roots.push_back(
         {std::move(bytes), std::move(record), printable(root.state()), std::move(life)});
   }
+  out.features.insert(message.features().begin(), message.features().end());
   out.refresh_every_s = message.refresh_every_s();
   for (const wire::v1::Waiting& waiting : message.waiting()) {
     QUORATE_TRY(out.waiting.emplace_back(), wire::decode(waiting));

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,8 +21,8 @@ namespace quorate::driver {
 struct DescribedRoot {
   Bytes bytes;  // of the record
   ceremony::EpochRecord record;
-  std::string
-      state;  // active | retiring | retired | removed | share_missing | rolled_back; or words
+  // active | retiring | retired | removed | handover_pending | share_missing | rolled_back; or words
+  std::string state;
   ceremony::RootLife life{};
 };
 
@@ -47,7 +48,8 @@ struct Description {
   std::optional<AccessTerms> access = {};  // where it has profiles for access statements
   std::uint64_t refresh_every_s = 0;
   std::vector<ceremony::Waiting> waiting = {};
-  layout::Protocol protocol = layout::Protocol::v2;  // of its channel; descriptions() knows it
+  layout::Protocol protocol = layout::Protocol::v3;  // of its channel; descriptions() knows it
+  std::set<std::string, std::less<>> features = {};  // proto/layout/protocol.h
 };
 
 struct NodeDescription {

@@ -4,29 +4,18 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
-#include <string>
 #include <vector>
 
 #include "client/driver/forward.h"
 #include "client/home/roster.h"
+#include "client/nodes/nodes.h"
 #include "crypto/base/result.h"
 #include "proto/attestation/envelope.h"
 
 namespace quorate::driver {
 
-struct WantedHolding {
-  std::string type;          // of the payload
-  Bytes root = {};           // a list's root id
-  std::uint64_t number = 0;  // a bundle's version; 0: the newest
-  std::uint32_t place = 0;   // of several with one number
-};
-
-struct Holding {
-  std::uint64_t newest = 0;                            // 0: it holds none
-  std::uint32_t count = 0;                             // of the number asked for
-  std::optional<attestation::Envelope> envelope = {};  // nobody has verified it
-};
+using nodes::Holding;
+using nodes::WantedHolding;
 
 struct NodeHolding {
   home::RosterNode node;

@@ -90,7 +90,7 @@ class Link {
   boost::asio::steady_timer pause_timer_;
   std::chrono::milliseconds pause_;
   State state_ = State::idle;
-  layout::Protocol protocol_ = layout::Protocol::v2;
+  layout::Protocol protocol_ = layout::Protocol::v3;
   std::shared_ptr<Connection> connection_;
   std::map<std::size_t, Question> open_;  // by lane
   std::uint64_t questions_ = 0;

@@ -143,6 +143,7 @@ Status HeldTrust::follow(const statement::TrustRoot& root, const std::string& li
   const std::optional<statement::RootId> id = root.root_id();
   if (!id) return fail(Code::configuration, "the root " + root.name + " signs no revocation lists");
   lists_.emplace(root, list);
+  followed_root_ = id;
   list_file_ = list_of(*id);
   former_entries_.clear();
   if (chain_ && list_file_ == folder_.list()) QUORATE_CHECK(remember_former(*id, list));
@@ -152,6 +153,14 @@ Status HeldTrust::follow(const statement::TrustRoot& root, const std::string& li
       take_stored(*lists_, list_file_ == folder_.list() ? list_aside(*id) : folder_.list()));
   if (lists_->number() == in_place) return Done{};
   return write_envelope(list_file_, lists_->envelopes().front());
+}
+
+Status HeldTrust::keep_aside(const statement::RootId& root, const Envelope& envelope) const {
+  QUORATE_TRY(const std::optional<Envelope> stored, read_list(list_aside(root)));
+  QUORATE_TRY(const auto brought, statement::parse_revocation(envelope.payload));
+  const auto before = statement::parse_revocation(stored ? stored->payload : Bytes());
+  if (before && before->number >= brought.number) return Done{};
+  return write_envelope(list_aside(root), envelope);
 }
 
 Result<HeldTrust::Taken> HeldTrust::take_list(const Envelope& envelope) {

@@ -47,6 +47,10 @@ class HeldTrust {
   [[nodiscard]] Status follow(const statement::TrustRoot& root, const std::string& list);
   // After follow(). As HeldLists::take() does.
   [[nodiscard]] Result<Taken> take_list(const attestation::Envelope& envelope);
+  // A verified list of any root, as revocation-ID.json, unless that has a higher number.
+  [[nodiscard]] Status keep_aside(const statement::RootId& root,
+                                  const attestation::Envelope& envelope) const;
+  const std::optional<statement::RootId>& followed_root() const { return followed_root_; }
   const std::optional<attestation::HeldLists>& lists() const { return lists_; }
   // After follow() of the bundle's root: who stood on the newest list of each root that earlier
   // bundles named. They stay revoked until their entry's `until`.
@@ -69,6 +73,7 @@ class HeldTrust {
   TrustFolder folder_;
   std::optional<attestation::TrustChain> chain_;
   std::optional<attestation::HeldLists> lists_;
+  std::optional<statement::RootId> followed_root_;
   Path list_file_;  // of `lists_`
   std::vector<statement::RevocationEntry> former_entries_;
 };

@@ -3,6 +3,7 @@
 //
 //   bundle.json, bundle-1.json, bundle-2.json, …     the newest bundle, and each of its chain
 //   revocation.json                                  the newest revocation list
+//   batch-HASH                                       each batch that it names
 //   revocation.krl, revocation.krl.sig               what sshd reads, signed from outside
 //   NAME.pem, NAME.crl                               of each X.509 root: its certificate and CRL
 //
@@ -18,6 +19,7 @@
 #include "client/home/file.h"
 #include "crypto/base/result.h"
 #include "proto/attestation/envelope.h"
+#include "proto/statement/batch.h"
 
 namespace quorate::home {
 
@@ -29,6 +31,8 @@ class TrustFolder {
   Path newest_bundle() const { return folder_ / "bundle.json"; }
   Path bundle(std::uint64_t version) const;
   Path list() const { return folder_ / "revocation.json"; }
+  // In a home: the payload of a list that was asked for, until it is signed.
+  Path attempted_list() const { return folder_ / "attempted.json"; }
   Path krl() const { return folder_ / "revocation.krl"; }
   Path krl_signature() const { return folder_ / "revocation.krl.sig"; }
   Path root_certificate(const std::string& root) const { return folder_ / (root + ".pem"); }
@@ -38,6 +42,20 @@ class TrustFolder {
   // that somebody filled by hand may have only that. `io`, or as read_envelope() does.
   [[nodiscard]] Result<std::vector<attestation::Envelope>> bundles() const;
   [[nodiscard]] Result<std::optional<attestation::Envelope>> revocation_list() const;
+  // That one, and those of other roots that a home keeps beside it.
+  [[nodiscard]] Result<std::vector<attestation::Envelope>> all_lists() const;
+
+  // None unless the file is there, and has this hash.
+  std::optional<Bytes> read_batch(const statement::Hash& hash) const;
+  // Those that the list names, as far as they are there.
+  statement::Batches batches_of(const statement::RevocationContents& list) const;
+  [[nodiscard]] Status write_batch(const statement::Hash& hash, ByteView batch) const;
+  // Before the list that names them. Fails with `batch_missing`, and `io`.
+  [[nodiscard]] Status copy_batches(const TrustFolder& from,
+                                    const attestation::Envelope& list) const;
+  // Removes those that no list here names, once they are a day older than the list: another run may
+  // be about to name one, and a reader may still have the list before.
+  void drop_unnamed_batches() const;
 
   // As bundle-VERSION.json, and then as the newest.
   [[nodiscard]] Status write_bundle(std::uint64_t version,
@@ -47,6 +65,8 @@ class TrustFolder {
   [[nodiscard]] Status write_krl(std::string_view krl, std::string_view signature) const;
 
  private:
+  Path batch(const statement::Hash& hash) const;
+
   Path folder_;
 };
 

@@ -1,7 +1,6 @@
-# What comes next: the revocation list after this one, the trust bundle after this one.
+# What belongs on a revocation list, by what was typed and by the ledgers; and the next trust bundle.
 quorate_module(client/trust
-  SOURCES certificates.cpp draft.cpp known_people.cpp next_bundle.cpp next_list.cpp revocable.cpp revocable_x509.cpp
-    revocation_steps.cpp
-  PUBLIC quorate::crypto_base quorate::proto_attestation quorate::proto_ceremony
+  SOURCES certificates.cpp draft.cpp known_people.cpp next_bundle.cpp revocable.cpp revocable_x509.cpp
+  PUBLIC quorate::client_revocation quorate::crypto_base quorate::proto_attestation quorate::proto_ceremony
          quorate::proto_record quorate::proto_statement
   PRIVATE quorate::proto_layout quorate::proto_ssh quorate::platform_settings nlohmann_json::nlohmann_json quorate::platform_text)

@@ -88,6 +88,9 @@ QUORATE_CODE(outside_hours, 308)
 QUORATE_CODE(key_id_not_allowed, 309)
 QUORATE_CODE(field_not_allowed, 310)
 QUORATE_CODE(name_not_allowed, 311)
+QUORATE_CODE(administrator_needed, 320)
+QUORATE_CODE(list_full, 321)
+QUORATE_CODE(note_invalid, 322)
 
 // 4xx: the node's state, not the request. Never in the ledger.
 QUORATE_CODE(nonce_unknown, 400)
@@ -103,6 +106,9 @@ QUORATE_CODE(root_retired, 409)
 QUORATE_CODE(commitments_malformed, 410)
 QUORATE_CODE(stopping, 411)
 QUORATE_CODE(clock_behind, 412)
+QUORATE_CODE(handover_pending, 420)
+QUORATE_CODE(batch_missing, 421)
+QUORATE_CODE(part_gone, 422)
 
 // 5xx: ceremonies.
 QUORATE_CODE(administrators_missing, 500)

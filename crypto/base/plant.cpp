@@ -9,7 +9,7 @@ namespace {
 struct Named {
   Bug bug;
   std::string_view name;
-  std::string_view former;
+  std::string_view former = name;
 };
 
 constexpr auto all = std::to_array<Named>({
@@ -52,7 +52,32 @@ constexpr auto all = std::to_array<Named>({
     {Bug::unchecked_dealt_constant, "unchecked_dealt_constant", "B38"},
     {Bug::unchecked_eviction, "unchecked_eviction", "B39"},
     {Bug::key_destroyed_early, "key_destroyed_early", "B40"},
-    {Bug::canary, "canary", "canary"},
+    {Bug::approval_binds, "approval_binds"},
+    {Bug::holders_uncounted, "holders_uncounted"},
+    {Bug::keeper_ends_root, "keeper_ends_root"},
+    {Bug::no_room_for_people, "no_room_for_people"},
+    {Bug::retiring_stops_crl, "retiring_stops_crl"},
+    {Bug::fork_unmerged, "fork_unmerged"},
+    {Bug::holder_of_any_epoch, "holder_of_any_epoch"},
+    {Bug::timer_adds, "timer_adds"},
+    {Bug::ledgers_read_early, "ledgers_read_early"},
+    {Bug::ledger_gap_ignored, "ledger_gap_ignored"},
+    {Bug::one_ledger_decides, "one_ledger_decides"},
+    {Bug::lists_not_handed_over, "lists_not_handed_over"},
+    {Bug::names_not_handed_over, "names_not_handed_over"},
+    {Bug::retirement_not_handed_over, "retirement_not_handed_over"},
+    {Bug::note_at_deal, "note_at_deal"},
+    {Bug::stayers_do_not_wait, "stayers_do_not_wait"},
+    {Bug::waiting_gives_note, "waiting_gives_note"},
+    {Bug::one_note_vouches, "one_note_vouches"},
+    {Bug::no_late_takeover, "no_late_takeover"},
+    {Bug::two_full_lists, "two_full_lists"},
+    {Bug::clock_drops_entries, "clock_drops_entries"},
+    {Bug::clock_blocks_lists, "clock_blocks_lists"},
+    {Bug::crl_without_batch, "crl_without_batch"},
+    {Bug::crl_number_falls, "crl_number_falls"},
+    {Bug::short_reshare_coefficients, "short_reshare_coefficients"},
+    {Bug::canary, "canary"},
 });
 
 #if QUORATE_PLANT

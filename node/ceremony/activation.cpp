@@ -80,7 +80,7 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Activate& ask) {
   QUORATE_TRY(const std::optional<Row> taken, store_.ceremonies().certified(first.transcript));
   if (taken && taken->id == certified.id) return std::string(is_member ? "active" : "removed");
   QUORATE_CHECK(check_is_for_own_root(certified));
-  if (own != nullptr && !is_newer(certified.claimed, own->record)) return std::string("superseded");
+  if (own != nullptr && !is_newer(certified.claimed, own->record)) return supersede(certified);
 
   QUORATE_TRY(std::optional<Row> known, store_.ceremonies().find(certified.id));
   // Keys in the token are named after it, and some will be destroyed.
@@ -89,6 +89,20 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Activate& ask) {
   Row row = known ? *std::move(known) : Row();
   return is_member ? activate_member(certified, std::move(row))
                    : give_share_up(certified, std::move(row));
+}
+
+Ceremonies::Reply Ceremonies::supersede(const Certified& certified) {
+  const Proposal& proposal = certified.proposal;
+  QUORATE_TRY(const bool has_skipped, has_skipped_handover(proposal, certified.claimed));
+  if (has_skipped) {
+    // Else anybody could make certificates up, and fill the disk with them.
+    const ceremony::Certificate& certificate = certified.certificate;
+    QUORATE_CHECK(consent_.administrators(ceremony::proposal_namespace, certificate.proposal,
+                                          certificate.administrators));
+    QUORATE_TRY(const Record record, certified.verify());
+    QUORATE_CHECK(durably([&] { return write_skipped_handover(proposal, record); }));
+  }
+  return std::string("superseded");
 }
 
 Status Ceremonies::check_is_for_own_root(const Certified& certified) {
@@ -237,6 +251,7 @@ Status Ceremonies::write_epoch(const Certified& certified, const Record& record,
   const auto event = row.hello ? record::CeremonyEvent::activated : record::CeremonyEvent::removed;
   QUORATE_CHECK(
       journal_.ceremony({row.id, event, record.members.epoch, record.transcript}, now_ms_));
+  QUORATE_CHECK(write_handover(certified.proposal, record));
   return write_end_of_older(record.root, &record);
 }
 

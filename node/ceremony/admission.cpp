@@ -1,6 +1,8 @@
 #include "node/ceremony/admission.h"
 
+#include "crypto/base/plant.h"
 #include "proto/ceremony/format.h"
+#include "proto/ceremony/handover.h"
 #include "proto/ceremony/limits.h"
 
 namespace quorate::node {
@@ -88,6 +90,9 @@ Status check_has_base(const HeldRoot* own, const Proposal& proposal) {
   if (base_of(proposal) != own->record || proposal.follows_import != own->life.is_imported()) {
     return other_base(*own);
   }
+  // Its note could not say what the members before it knew.
+  if (handover::is_part_of(proposal) && !QUORATE_PLANTED(waiting_gives_note))
+    return own->check_handed_over();
   return Done{};
 }
 

@@ -18,7 +18,7 @@ namespace quorate::node {
 [[nodiscard]] Status check_key_is_new(store::Store& store, const ceremony::EpochRecord& dealt);
 
 // Of who deals, or adds to, the share that it has: the base is its record, byte for byte. Fails
-// with `base_differs`, and as HeldRoot::check_share() does.
+// with `base_differs`, `handover_pending`, and as HeldRoot::check_share() does.
 [[nodiscard]] Status check_has_base(const HeldRoot* own, const ceremony::Proposal& proposal);
 
 // A refresh takes no operator's word, and its certificate can be withheld: with a greater epoch than

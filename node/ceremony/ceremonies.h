@@ -81,6 +81,12 @@ class Ceremonies {
   // Whether roots() are others than at the last call.
   bool take_change() { return std::exchange(has_changed_, false); }
 
+  // Ends the wait for this hand-over and all earlier ones. The retirements that it brought, and
+  // whatever `writes` does, are part of the same transaction.
+  [[nodiscard]] Status finish_handover(const store::HandOverRow& row,
+                                       const std::set<Bytes>& retirements,
+                                       const std::function<Status()>& writes);
+
   // Its state's name; of one that is confirmed and leads nowhere `spoiled` or `superseded`.
   [[nodiscard]] Result<std::string> state_of(const store::CeremonyRow& row);
   // Of ended epochs and ceremonies, in a token that did not destroy them.
@@ -145,6 +151,7 @@ class Ceremonies {
   // activation.cpp
   struct Certified;
   Reply on(const ceremony::ask::Activate& ask);
+  Reply supersede(const Certified& certified);
   Status check_is_for_own_root(const Certified& certified);
   Result<std::vector<ceremony::Side>> who_may_evict(const Certified& certified);
   Reply activate_member(const Certified& certified, Row row);
@@ -155,6 +162,13 @@ class Ceremonies {
   Status write_end_of_older(const std::string& root, const Record* kept);
   Status write_end_of_forgotten(const std::string& root, const Record* kept);
   Status write_share_given_up(Row& row);
+
+  // waiting.cpp
+  // With each new epoch, while roots() still has the one before.
+  Status write_handover(const Proposal& proposal, const Record& record);
+  // Whether the node went past this reshare without its certificate, and could give a note for it.
+  Result<bool> has_skipped_handover(const Proposal& proposal, const Record& claimed);
+  Status write_skipped_handover(const Proposal& proposal, const Record& record);
 
   // ending.cpp
   Reply on(const ceremony::ask::Reject& ask);

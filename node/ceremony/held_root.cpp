@@ -69,6 +69,11 @@ Result<HeldRoot> read_held_root(store::Store& store, const store::RootRow& row,
   QUORATE_TRY(root.life.forgotten_epoch, greatest_marked(store, store::Mark::forgotten, row.name));
   QUORATE_TRY(root.timed_until, greatest_marked(store, store::Mark::timed, row.name));
   QUORATE_CHECK(read_retirements(store, root));
+  QUORATE_TRY(const auto handovers, store.handovers().of_root(row.root_id));
+  for (const store::HandOverRow& one : handovers) {
+    if (one.state == store::HandOverRow::State::waiting)
+      root.life.handovers.push_back({one.transcript, one.since_s});
+  }
   return root;
 }
 
@@ -89,6 +94,14 @@ Status HeldRoot::check_share() const {
     case State::retired: return fail(Code::root_retired, "root " + record.root + " is retired");
   }
   return Done{};
+}
+
+Status HeldRoot::check_handed_over() const {
+  if (life.handovers.empty()) return Done{};
+  return fail(Code::handover_pending,
+              "this node waits to learn from the former members of root " + record.root +
+                  " what is revoked, released or retired: `quorate root handover " + record.root +
+                  "` tells it");
 }
 
 custody::ShareRef HeldRoot::share_ref() const {

@@ -37,6 +37,8 @@ struct HeldRoot {
 
   // Fails with `share_missing`, `rolled_back`, `not_a_member`, `root_retired`.
   [[nodiscard]] Status check_share() const;
+  // Fails with `handover_pending`. While it does, the share may be refreshed, and signs nothing.
+  [[nodiscard]] Status check_handed_over() const;
   // After check_share(), of an Ed25519 root. It refers to this object.
   custody::ShareRef share_ref() const;
   custody::RsaShareRef rsa_share() const;  // of an RSA root

@@ -21,7 +21,10 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Retire& ask) {
     return std::ranges::any_of(taken, [&](const auto& row) { return row.body == body; });
   };
   if (is_taken(Retirement::What::take_back)) return std::string("taken_back");
-  if (is_taken(word.what)) return std::string("taken");
+  const bool came_by_handover = std::ranges::any_of(taken, [&](const auto& row) {
+    return row.body == ask.retirement && row.ends == ceremony::ends_with_operators_word;
+  });
+  if (is_taken(word.what) && !came_by_handover) return std::string("taken");
   if (own.state == HeldRoot::State::retired) QUORATE_CHECK(own.check_share());
 
   const ceremony::Id id = ceremony::id(word);

@@ -28,6 +28,7 @@ constexpr int most_commitments = 64;
 constexpr int most_messages = 128;
 constexpr int most_published = 16;
 constexpr int most_hashes = 64;
+constexpr int most_features = 64;
 
 Status check_count(int count, int most, std::string_view what) {
   if (count <= most) return Done{};
@@ -89,11 +90,33 @@ Result<CeremonyAsk> decode_ceremony(const v1::CeremonyAsk& message) {
   return fail(Code::malformed, "a ceremony's ask without a step");
 }
 
+Result<Ask> decode_give(const v1::Give& message) {
+  Give ask{};
+  QUORATE_TRY(ask.root, id(message.root(), "a root id"));
+  QUORATE_TRY(ask.transcript, id(message.transcript(), "a transcript"));
+  if (!message.part().empty()) {
+    QUORATE_TRY(ask.part, id(message.part(), "a part's hash"));
+  }
+  return Ask(ask);
+}
+
+Result<Ask> decode_take(const v1::Take& message) {
+  QUORATE_CHECK(check_count(message.notes_size(), most_messages, "notes"));
+  Take ask{};
+  QUORATE_TRY(ask.root, id(message.root(), "a root id"));
+  QUORATE_TRY(ask.transcript, id(message.transcript(), "a transcript"));
+  QUORATE_TRY(ask.notes, wire::decode(message.notes()));
+  ask.part = wire::copied(message.part());
+  return Ask(std::move(ask));
+}
+
 }  // namespace
 
 Result<Ask> decode(const v1::Ask& message) {
   switch (message.body_case()) {
-    case v1::Ask::kDescribe: return Ask(Describe{});
+    case v1::Ask::kDescribe:
+      QUORATE_CHECK(check_count(message.describe().features_size(), most_features, "features"));
+      return Ask(Describe{});
     case v1::Ask::kCommit: {
       QUORATE_TRY(const RootId root, id(message.commit().root(), "a root id"));
       return Ask(Commit{root, message.commit().epoch(), message.commit().count()});
@@ -133,6 +156,8 @@ Result<Ask> decode(const v1::Ask& message) {
     case v1::Ask::kHeld:
       return Ask(Held{message.held().type(), wire::copied(message.held().root()),
                       message.held().number(), message.held().place()});
+    case v1::Ask::kGive: return decode_give(message.give());
+    case v1::Ask::kTake: return decode_take(message.take());
     case v1::Ask::BODY_NOT_SET: break;
   }
   return fail(Code::malformed, "an ask without a body");

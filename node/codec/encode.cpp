@@ -1,4 +1,5 @@
 #include "node/codec/codec.h"
+#include "proto/layout/protocol.h"
 #include "proto/wire/ceremony.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
@@ -64,6 +65,8 @@ void put(v1::Answer& answer, const Description& description) {
   message.set_refresh_every_s(description.refresh_every_s);
   for (const auto& waiting : description.waiting)
     *message.add_waiting() = wire::message_of(waiting);
+  message.add_features(std::string(layout::batches_feature));
+  message.add_features(std::string(layout::revocation_feature));
   if (description.access) put(*message.mutable_access(), *description.access);
 }
 
@@ -126,6 +129,20 @@ void put(v1::Answer& answer, const Holding& holding) {
   for (const Bytes& signature : holding.envelope->signatures) {
     envelope.add_signatures(wire::field(signature));
   }
+}
+
+void put(v1::Answer& answer, const Given& given) {
+  if (given.note) {
+    *answer.mutable_note() = wire::message_of(*given.note);
+  } else {
+    answer.set_part(wire::field(given.part));
+  }
+}
+
+void put(v1::Answer& answer, const Lacking& lacking) {
+  v1::Lacking& message = *answer.mutable_lacking();
+  for (const ByteArray<32>& hash : lacking.parts) message.add_parts(wire::field(hash));
+  message.set_done(lacking.is_done ? 1 : 0);
 }
 
 void put(v1::Answer& answer, const Refused& refused) {

@@ -23,6 +23,7 @@ class People final : public request::People {
   std::optional<std::string> person_of(const ssh::PublicKey& key) const override;
   bool has(const std::string& person) const { return names_.contains(person); }
   bool has_role(const std::string& person, PersonRole role) const;
+  const std::map<ssh::PublicKey, std::string>& keys() const { return keys_; }
   std::size_t count(PersonRole role) const;
 
  private:

@@ -7,8 +7,6 @@
 #include "node/core/planted.h"
 #include "proto/record/checkpoint.h"
 #include "proto/signing/limits.h"
-#include "proto/statement/release.h"
-#include "proto/x509/read.h"
 #include "version.h"
 
 namespace quorate::node {
@@ -23,11 +21,14 @@ Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::He
       journal_(*ledger_, parts.identity, parts.entropy, latest_ms),
       held_trust_(std::move(held_trust)),
       ceremonies_(parts.config, parts.identity, parts.store, parts.custody, journal_, held_trust_),
+      handovers_(parts.identity, parts.store, held_trust_, ceremonies_),
       sessions_(limits::session_window_ms, limits::remembered),
       commits_(limits::second_ms, limits::remembered),
       pairs_(limits::second_ms, limits::remembered),
       strangers_(limits::minute_ms, limits::remembered),
-      publishes_(limits::minute_ms, limits::remembered),
+      refused_publishes_(limits::minute_ms, limits::remembered),
+      idle_publishes_(limits::minute_ms, limits::remembered),
+      notes_(limits::minute_ms, limits::remembered),
       fetches_(limits::minute_ms, limits::remembered),
       certificates_(limits::minute_ms, limits::remembered),
       unapproved_(limits::minute_ms, limits::remembered),
@@ -42,7 +43,8 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
                                    parts.identity.public_key()));
   QUORATE_TRY(const ledger::Tree found, ledger->tree());
   QUORATE_TRY(const std::uint64_t latest, ledger->last_record_ms());
-  QUORATE_TRY(trust::HeldTrust held_trust, trust::HeldTrust::open(parts.store.database()));
+  QUORATE_TRY(trust::HeldTrust held_trust,
+              trust::HeldTrust::open(parts.store.database(), parts.list_limits));
   const bool is_vouched = word == ClockWord::given;
   std::unique_ptr<Core> core(
       new Core(parts, std::move(ledger), std::move(held_trust), is_vouched ? 0 : latest));
@@ -54,6 +56,7 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
   core->policy_ = std::move(policy.policy);
   core->issuers_ = std::move(policy.issuers);
   core->pinned_keys_ = std::move(policy.pinned_keys);
+  core->held_trust_.set_time(core->time_s(now));
   core->ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
   QUORATE_CHECK(core->ceremonies_.start(now.wall_ms));
   QUORATE_TRY(store::Transaction transaction, parts.store.begin());
@@ -91,6 +94,8 @@ std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, con
                                                 std::vector<RsaWork>* deferred) {
   Slots slots(asks.size());
   ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
+  held_trust_.set_time(time_s(now));
+  handovers_.tidy(time_s(now));
   // A file that failed once refuses to be read, too: without this the first ask after the disk is
   // well again would be refused. Where it is not well, whoever needs the disk says so.
   (void)parts_.store.database().recover();
@@ -146,7 +151,7 @@ std::optional<Commitments> Core::fresh_commitments(const Root& root, const Point
 }
 
 Answer Core::answer(const Point& client, const Commit& ask, const Now& now) {
-  const Answered<const Root*> root = find_root(ask.root, ask.epoch, now);
+  const Answered<const Root*> root = find_root(ask.root, ask.epoch, nullptr, now);
   if (!root) return refused(root.error());
   if (!(*root)->record.signs_in_sessions())
     return refused(Refusal{{Code::commitments_malformed, "an RSA root signs without commitments"}});
@@ -165,42 +170,6 @@ Answer Core::answer(const Point& client, const Commit& ask, const Now& now) {
   if (!pairs) return refused(refusal(pairs.error()));
   QUORATE_IF_PLANTED(nonces_on_disk, Planted::save_nonces(*this));
   return Commitments{ask.root, ask.epoch, parts_.custody.nonce_boot_id(), std::move(*pairs)};
-}
-
-Answer Core::answer(const Point& client, const Publish& ask, const Now& now) {
-  if (!publishes_.count(client.bytes(), limits::publishes_a_minute, ticks(now))) {
-    Refusal busy{{Code::busy, "this client publishes too often"}};
-    busy.wait_s = limits::minute_wait_s;
-    return refused(std::move(busy));
-  }
-  if (ask.type == openpgp::certificate_type) return or_refused(take_certificate(ask));
-  if (ask.type == x509::certificate_type) return or_refused(take_x509_root(ask, time_s(now)));
-  const Result<std::uint64_t> time_ms = journal_.judging_time_ms(now.wall_ms);
-  if (!time_ms) return refused(refusal(time_ms.error()));
-  auto transaction = parts_.store.begin();
-  if (!transaction) return refused(refusal(transaction.error()));
-  const auto taken = held_trust_.take({ask.type, ask.payload, ask.signatures}, *time_ms / 1000);
-  if (!taken) return refused(refusal(taken.error()));
-  if (const Status durable = transaction->commit(); !durable) {
-    return refused(refusal(durable.error()));
-  }
-  if (!taken->alarm.empty()) alarms_.push_back(taken->alarm);
-  return Published{taken->number};
-}
-
-Answer Core::answer(const Point& client, const Held& ask, const Now& /*now*/) {
-  if (ask.type == openpgp::certificate_type || ask.type == x509::certificate_type)
-    return or_refused(held_certificate(ask));
-  if (ask.type == statement::kept_statement_type) return or_refused(held_statement(client, ask));
-  auto held = held_trust_.held({ask.type, ask.root, ask.number});
-  if (!held) return refused(refusal(held.error()));
-  Holding answer{held->newest, static_cast<std::uint32_t>(held->envelopes.size()), {}};
-  if (ask.place < held->envelopes.size()) {
-    trust::Envelope& envelope = held->envelopes[ask.place];
-    answer.envelope = Publish{std::move(envelope.type), std::move(envelope.payload),
-                              std::move(envelope.signatures)};
-  }
-  return answer;
 }
 
 }  // namespace quorate::node

@@ -63,6 +63,7 @@ struct Parts {
   custody::Custody& custody;
   Entropy& entropy;
   custody::Spread spread = custody::in_one_piece;
+  revocation::Limits list_limits{};
 };
 
 // The node's policy; its issuers, with paths that do not depend on where the process runs; and the
@@ -76,7 +77,7 @@ struct PolicyFiles {
 struct Asked {
   ed25519::Point client;
   Ask ask;
-  layout::Protocol protocol = layout::Protocol::v2;  // of its channel
+  layout::Protocol protocol = layout::Protocol::v3;  // of its channel
 };
 
 // An RSA partial whose verdict is durable. compute() takes milliseconds, may run on any thread, and
@@ -154,18 +155,24 @@ class Core {
   Answer answer(const ed25519::Point& client, const Commit& ask, const Now& now);
   Answer answer(const ed25519::Point& client, const CeremonyAsk& ask, const Now& now);
   Answer answer(const ed25519::Point& client, const History& ask, const Now& now);
-  Answer answer(const ed25519::Point& client, const Publish& ask, const Now& now);
   Answer answer(const ed25519::Point& client, const Cosign& ask, const Now& now);
+
+  // publish.cpp. What is called take_… belongs into a transaction.
+  Answer answer(const ed25519::Point& client, const Publish& ask, const Now& now);
   Answer answer(const ed25519::Point& client, const Held& ask, const Now& now);
+  Answer answer(const ed25519::Point& client, const Give& ask, const Now& now);
+  Answer answer(const ed25519::Point& client, const Take& ask, const Now& now);
+  [[nodiscard]] Result<trust::Taken> take_published(const ed25519::Point& client,
+                                                    const Publish& ask, const Now& now);
 
   // roots.cpp
   [[nodiscard]] Status load_roots(const Now& now);
   void note_client(const Asked& asked, const Now& now);
   std::uint64_t time_s(const Now& now) const;
   RootLine line_of(const Root& root, std::uint64_t now_s) const;
-  // The root that signs in this epoch; or why not.
+  // The root that signs in this epoch; or why not. `request` is null for commitments.
   [[nodiscard]] Answered<const Root*> find_root(const RootId& id, std::uint64_t epoch,
-                                                const Now& now) const;
+                                                const Bytes* request, const Now& now) const;
 
   [[nodiscard]] std::optional<Commitments> fresh_commitments(const Root& root,
                                                              const ed25519::Point& client,
@@ -205,11 +212,21 @@ class Core {
                                   std::uint64_t time_ms);
   [[nodiscard]] Status judge_requester(Judged& judged, const Root& root, const Time& time);
   [[nodiscard]] Status find_stored_approval(Judged& judged, std::uint64_t time_ms);
-  [[nodiscard]] Status judge_policy(Judged& judged, std::uint64_t time_ms);
+  [[nodiscard]] Status judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdds adds);
+  [[nodiscard]] Status judge_list(Judged& judged, std::uint64_t time_ms);
   [[nodiscard]] Result<bool> is_revoked(const std::string& person,
                                         const std::optional<ssh::PublicKey>& key);
-  [[nodiscard]] Result<Bytes> to_be_signed(const Judged& judged, std::uint64_t time_ms);
+  [[nodiscard]] Result<Bytes> to_be_signed(const Judged& judged);
   [[nodiscard]] Result<bool> was_charged(const Judged& judged);
+
+  // protected_entries.cpp
+  // To each entry, what it is.
+  using ProtectedEntries = std::map<std::pair<statement::RevocationType, std::string>, std::string>;
+  [[nodiscard]] Result<ProtectedEntries> protected_entries();
+  [[nodiscard]] Result<bool> is_backed_by_administrator(const Judged& judged, std::uint64_t now_s);
+  [[nodiscard]] Status check_protected(const Judged& judged,
+                                       const std::vector<statement::RevocationEntry>& added,
+                                       std::uint64_t now_s);
 
   // release.cpp
   [[nodiscard]] static Status judge_first_signature(Judged& judged, const Root& root,
@@ -223,11 +240,11 @@ class Core {
                                             std::uint64_t time_ms);
   [[nodiscard]] Result<openpgp::Certificate> certificate_of(const Root& root,
                                                             std::uint64_t created);
-  [[nodiscard]] Result<Published> take_certificate(const Publish& ask);
+  [[nodiscard]] Result<trust::Taken> take_certificate(const Publish& ask);
   [[nodiscard]] Result<Holding> held_certificate(const Held& ask);
 
   // x509.cpp
-  [[nodiscard]] Result<Published> take_x509_root(const Publish& ask, std::uint64_t now_s);
+  [[nodiscard]] Result<trust::Taken> take_x509_root(const Publish& ask, std::uint64_t now_s);
   [[nodiscard]] Status remember_server(const Judged& judged, std::uint64_t now_s);
   [[nodiscard]] Status add_certificates(RootLine& line, const RootId& id, std::uint64_t now_s);
 
@@ -252,6 +269,7 @@ class Core {
   Journal journal_;
   trust::HeldTrust held_trust_;
   Ceremonies ceremonies_;
+  HandOvers handovers_;
   policy::Policy policy_ = policy::Policy::none();
   std::vector<oidc::Issuer> issuers_;
   std::map<std::string, std::string> pinned_keys_;
@@ -264,7 +282,9 @@ class Core {
   Attempts commits_;            // per client
   Attempts pairs_;              // that it asked for, per client
   Attempts strangers_;          // requests that showed nobody's evidence, per client
-  Attempts publishes_;          // per client
+  Attempts refused_publishes_;  // per client
+  Attempts idle_publishes_;     // per client
+  Attempts notes_;              // per client
   Attempts fetches_;            // per client
   Attempts certificates_;       // that were refused, per client
   Attempts unapproved_;         // refusals and pendings, per person

@@ -30,6 +30,30 @@ bool is_about_approvals(const Status& status) {
          code == Code::approval_by_requester || code == Code::revoked;
 }
 
+// For revocation lists, which an administrator may have to approve whom the policy does not know.
+// Under the name that he gets here he is in no group: he can neither ask, nor approve for the policy.
+class PeopleOfLists final : public request::People {
+ public:
+  PeopleOfLists(const policy::Policy& policy, const config::People& own)
+      : policy_(policy), own_(own) {}
+  std::optional<std::string> person_of(const ssh::PublicKey& key) const override {
+    if (auto person = policy_.person_of(key)) return person;
+    const std::optional<std::string> person = own_.person_of(key);
+    if (!person || !own_.has_role(*person, config::PersonRole::administrator)) return std::nullopt;
+    return *person + " (node.toml)";
+  }
+
+ private:
+  const policy::Policy& policy_;
+  const config::People& own_;
+};
+
+policy::ListAdds what_is_added(const std::vector<statement::RevocationEntry>& added) {
+  if (added.empty()) return policy::ListAdds::nothing;
+  const auto is_x509_entry = [](const auto& entry) { return certificate_in(entry).has_value(); };
+  return std::ranges::all_of(added, is_x509_entry) ? policy::ListAdds::x509 : policy::ListAdds::all;
+}
+
 // The node's buckets, and how long the emptiest of them has one wait.
 class Buckets final : public policy::Limits {
  public:
@@ -103,14 +127,17 @@ Status Core::judge_requester(Judged& judged, const Root& root, const Time& time)
         return found != listed.end() &&
                is_vouched(parts_.identity.public_key(), {found->first, found->second});
       });
+  const PeopleOfLists of_lists(policy_, parts_.config.people);
+  const request::People& people =
+      asked.kind == Kind::revocation ? static_cast<const request::People&>(of_lists) : policy_;
   QUORATE_TRY(judged.requester,
               is_root_certificate(asked.kind)
                   ? request::judge_evidence(judged.request, asked, parts_.config.people,
                                             request::NoTokens())
-                  : request::judge_evidence(judged.request, asked, policy_, tokens));
+                  : request::judge_evidence(judged.request, asked, people, tokens));
   QUORATE_CHECK(statement::check_fields(asked, root.record.public_key()));
   // The root's terms, too, are nothing that a policy could change.
-  if (holder_of(asked) != nullptr) QUORATE_CHECK(to_be_signed(judged, time.wall_ms));
+  if (holder_of(asked) != nullptr) QUORATE_CHECK(to_be_signed(judged));
   for (const request::Requester& item : judged.requester->requesters) {
     QUORATE_TRY(const bool revoked, is_revoked(item.person, item.key));
     if (revoked) {
@@ -129,19 +156,33 @@ Status Core::judge_into(Judged& judged, const Root& root, const SignAsk& ask, co
   if (judged.stored_approval) {
     judged.decision.profile = judged.stored_approval->profile;
     QUORATE_CHECK(held_trust_.may_sign(asked));
-    QUORATE_TRY(judged.to_be_signed, to_be_signed(judged, time.wall_ms));
+    QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
     if (QUORATE_PLANTED(extra_byte)) judged.to_be_signed.push_back(0);
     QUORATE_REACHED("core: standing verdict used again");
     return Done{};
   }
   QUORATE_TRY(judged.was_approved, was_charged(judged));
-  QUORATE_CHECK(judge_policy(judged, time.wall_ms));
+  if (asked.kind == Kind::revocation) return judge_list(judged, time.wall_ms);
+  QUORATE_CHECK(judge_policy(judged, time.wall_ms, policy::ListAdds::nothing));
   if (judged.decision.status || is_about_approvals(judged.decision.status)) {
     QUORATE_CHECK(held_trust_.may_sign(asked));
-    QUORATE_TRY(judged.to_be_signed, to_be_signed(judged, time.wall_ms));
+    QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
   }
   if (is_about_approvals(judged.decision.status)) QUORATE_REACHED("core: approval pending");
   return judged.decision.status;
+}
+
+// The policy needs to know what the list adds, and its refusals still come first. An administrator
+// comes last, so that he can be one of the approvers of a request that waits.
+Status Core::judge_list(Judged& judged, std::uint64_t time_ms) {
+  const auto added = held_trust_.check_list(*judged.statement);
+  QUORATE_CHECK(
+      judge_policy(judged, time_ms, added ? what_is_added(*added) : policy::ListAdds::nothing));
+  const Status& decided = judged.decision.status;
+  if (!decided && !is_about_approvals(decided)) return decided;
+  QUORATE_CHECK(added);
+  QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
+  return decided ? check_protected(judged, *added, time_ms / 1000) : decided;
 }
 
 // An approval that was written before stands under the very policy file and revocation lists that
@@ -160,7 +201,7 @@ Status Core::find_stored_approval(Judged& judged, std::uint64_t time_ms) {
 }
 
 // 3xx, and approvals. Fails with `io` only: what the policy says stands in judged.decision.
-Status Core::judge_policy(Judged& judged, std::uint64_t time_ms) {
+Status Core::judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdds adds) {
   QUORATE_TRY(const bool is_stale, held_trust_.list_is_stale(time_ms / 1000));
   std::optional<Error> unread;
   const policy::Facts facts{*judged.statement,
@@ -175,7 +216,8 @@ Status Core::judge_policy(Judged& judged, std::uint64_t time_ms) {
                             [&](const std::string& name) {
                               return parts_.store.releases().find_name(judged.statement->root_id,
                                                                        name);
-                            }};
+                            },
+                            adds};
   const Buckets buckets(parts_.store.buckets(), time_ms);
   const policy::NoLimits no_limits;
   const policy::Limits& limits = judged.was_approved ? static_cast<const policy::Limits&>(no_limits)
@@ -203,7 +245,7 @@ Result<bool> Core::was_charged(const Judged& judged) {
   return parts_.store.verdicts().was_approved(judged.statement_id, person);
 }
 
-Result<Bytes> Core::to_be_signed(const Judged& judged, std::uint64_t time_ms) {
+Result<Bytes> Core::to_be_signed(const Judged& judged) {
   const Statement& asked = *judged.statement;
   if (!judged.first.empty())
     return minisign::commented(judged.first, std::get<minisign::File>(asked.body).comment);
@@ -212,10 +254,9 @@ Result<Bytes> Core::to_be_signed(const Judged& judged, std::uint64_t time_ms) {
     return statement::krl_to_be_signed(krl);
   }
   const ceremony::EpochRecord& root = roots_.at(asked.root_id).record;
-  if (asked.kind == Kind::crl) {
+  if (is_crl(asked.kind)) {
     QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(root.public_key(), root.terms));
-    QUORATE_TRY(const Bytes list, held_trust_.list_for_crl(asked, time_ms / 1000));
-    return crl_to_be_signed(asked, issuer, list);
+    return held_trust_.crl_to_be_signed(asked, issuer);
   }
   return statement::to_be_signed(asked, root.public_key(), root.terms);
 }

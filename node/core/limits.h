@@ -18,7 +18,10 @@ inline constexpr std::size_t remembered =
 inline constexpr std::size_t commits_a_second = 200;
 // Twice what a client can ever hold here. Each takes two multiplications of this node's one thread.
 inline constexpr std::size_t pairs_a_second = 2048;
-inline constexpr std::size_t publishes_a_minute = 30;
+// What brings something new counts against neither: no revocation waits for a limit.
+inline constexpr std::size_t refused_publishes_a_minute = 30;
+inline constexpr std::size_t idle_publishes_a_minute = 600;
+inline constexpr std::size_t notes_a_minute = 240;  // of hand-overs, made or taken
 // Where it has not the role `operator`. An auditor fetches every epoch of a root once.
 inline constexpr std::size_t fetches_a_minute = 3000;
 inline constexpr std::size_t refused_certificates_a_minute = 30;

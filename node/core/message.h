@@ -13,6 +13,7 @@
 #include "crypto/ed25519/point.h"
 #include "crypto/frost/package.h"
 #include "node/ceremony/ceremonies.h"
+#include "node/handover/handovers.h"
 #include "node/policy/policy.h"
 #include "node/refusal/refusal.h"
 #include "node/trust/held_trust.h"
@@ -73,12 +74,13 @@ struct Cosign {
 // A revocation list or bundle that the node holds, for whoever has an older one.
 struct Held {
   std::string type;      // as of Publish
-  Bytes root;            // a list's root id; empty for bundles
-  std::uint64_t number;  // a bundle's version; 0 is the newest, which alone is kept of lists
-  std::uint32_t place;   // of several with one number, which there should never be: from 0
+  Bytes root;            // a list's root id, a batch's hash; empty for bundles
+  std::uint64_t number;  // 0: the newest. A bundle's version; of lists 1: the older that bind
+  std::uint32_t place;   // of several: from 0
 };
 
-using Ask = std::variant<Describe, Commit, SignAsk, CeremonyAsk, History, Publish, Cosign, Held>;
+using Ask = std::variant<Describe, Commit, SignAsk, CeremonyAsk, History, Publish, Cosign, Held,
+                         Give, Take>;
 
 // --- answers
 
@@ -88,7 +90,8 @@ struct CertificateLine {
 };
 struct RootLine {
   Bytes record;
-  std::string state;  // a HeldRoot::State; or retiring, or why the share does not open
+  std::string
+      state;  // a HeldRoot::State; or retiring, handover_pending, or why the share does not open
   ceremony::RootLife life{};
   // Of an X.509 root, with Describe::with_certificates.
   std::uint64_t certificate_until_s = 0;  // of its own; 0: the node holds none
@@ -171,6 +174,6 @@ struct Holding {
 };
 
 using Answer = std::variant<Description, Commitments, PartialAnswer, CeremonyAnswer, Refused,
-                            HistoryAnswer, Published, Cosigned, Holding>;
+                            HistoryAnswer, Published, Cosigned, Holding, Given, Lacking>;
 
 }  // namespace quorate::node

@@ -23,7 +23,7 @@ Status Core::judge_self_signature(Judged& judged, const Root& root, std::uint64_
     return fail(Code::requester_not_allowed, person + " is no administrator of this node");
   if (!judged.statement->profile.empty())
     return fail(Code::profile_unknown, "a root's own certificate is signed under no profile");
-  QUORATE_TRY(judged.to_be_signed, to_be_signed(judged, time_ms));
+  QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
   std::size_t needed = parts_.config.administrators_needed;
   if (const auto* self = std::get_if<openpgp::SelfSignature>(&judged.statement->body)) {
     QUORATE_TRY(const openpgp::Certificate held, certificate_of(root, self->created));
@@ -52,7 +52,7 @@ Status Core::count_administrators(Judged& judged, std::size_t needed, std::uint6
                                           " more of its administrators");
 }
 
-Result<Published> Core::take_certificate(const Publish& ask) {
+Result<trust::Taken> Core::take_certificate(const Publish& ask) {
   if (ask.payload.size() > openpgp::certificate_limit)
     return fail(Code::too_large, "a root's certificate has at most 64 KiB");
   QUORATE_TRY(const openpgp::Packets packets, openpgp::parse_packets(ask.payload));
@@ -72,10 +72,9 @@ Result<Published> Core::take_certificate(const Publish& ask) {
   const Bytes all = encode(held.packets());
   if (all.size() > openpgp::certificate_limit)
     return fail(Code::too_large, "with what this node holds, the certificate has more than 64 KiB");
-  QUORATE_TRY(store::Transaction transaction, parts_.store.begin());
-  QUORATE_CHECK(parts_.store.releases().put_certificate(key->point, all));
-  QUORATE_CHECK(transaction.commit());
-  return Published{held.signatures.size()};
+  QUORATE_TRY(const Bytes before, parts_.store.releases().certificate(key->point));
+  if (all != before) QUORATE_CHECK(parts_.store.releases().put_certificate(key->point, all));
+  return trust::Taken{held.signatures.size(), {}, all != before};
 }
 
 Result<Holding> Core::held_certificate(const Held& ask) {

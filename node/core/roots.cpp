@@ -4,6 +4,7 @@
 
 #include "node/core/core.h"
 #include "proto/ceremony/format.h"
+#include "proto/request/request.h"
 
 namespace quorate::node {
 
@@ -22,6 +23,17 @@ std::string why_turned_off(const std::string& root, const ceremony::TakenRetirem
            ": tell its operators that you rely on it";
   }
   return "root " + root + " is being retired: if you rely on it, tell its operators before " + ends;
+}
+
+// Its certificates live on, and servers refuse them all once the CRL has run out. Commitments
+// (null) may be for a CRL.
+bool signs_while_turned_off(const ceremony::EpochRecord& record, const Bytes* request) {
+  if (record.terms.empty() || QUORATE_PLANTED(retiring_stops_crl)) return false;
+  if (request == nullptr) return true;
+  const Result<request::Request> decoded = request::decode(*request);
+  if (!decoded) return false;
+  const Result<statement::Statement> asked = statement::parse(decoded->statement);
+  return asked && is_crl(asked->kind);
 }
 
 // A forged certificate may have the number of a true one that is still to come.
@@ -63,7 +75,7 @@ std::uint64_t Core::time_s(const Now& now) const {
 }
 
 Answered<const Core::Root*> Core::find_root(const RootId& id, std::uint64_t epoch,
-                                            const Now& now) const {
+                                            const Bytes* request, const Now& now) const {
   if (are_roots_old_) return refuse(Code::ledger_unavailable, "this node can't read its roots");
   const auto found = roots_.find(id);
   if (found == roots_.end())
@@ -71,7 +83,8 @@ Answered<const Core::Root*> Core::find_root(const RootId& id, std::uint64_t epoc
   const Root& root = found->second;
   if (root.state == Root::State::retired) QUORATE_CHECK(root.check_share());
   const bool is_removed = root.state == Root::State::removed;
-  if (const auto* taken = root.turned_off_by(time_s(now)); taken != nullptr && !is_removed) {
+  const auto* taken = root.turned_off_by(time_s(now));
+  if (taken != nullptr && !is_removed && !signs_while_turned_off(root.record, request)) {
     return refuse(Code::root_retired, why_turned_off(root.record.root, *taken));
   }
   const std::uint64_t active = root.record.members.epoch;
@@ -89,6 +102,7 @@ Answered<const Core::Root*> Core::find_root(const RootId& id, std::uint64_t epoc
     return tl::unexpected(std::move(other));
   }
   QUORATE_CHECK(root.check_share());
+  QUORATE_CHECK(root.check_handed_over());
   return &root;
 }
 
@@ -101,6 +115,9 @@ void Core::note_client(const Asked& asked, const Now& now) {
   Root& root = found->second;
   const std::uint64_t now_s = time_s(now);
   const auto* taken = root.turned_off_by(now_s);
+  if (taken != nullptr &&
+      signs_while_turned_off(root.record, sign != nullptr ? &sign->request : nullptr))
+    return;
   SeenClient seen{taken != nullptr ? SeenClient::Why::turned_away : SeenClient::Why::old_release,
                   asked.client.bytes(),
                   taken != nullptr ? taken->retirement.from : root.record.members.epoch, now_s};
@@ -130,6 +147,7 @@ RootLine Core::line_of(const Root& root, std::uint64_t now_s) const {
   if (root.state == Root::State::active) {
     const std::string problem = root.share ? parts_.custody.share_problem(root.share->key()) : "";
     if (in_force != nullptr) line.state = "retiring";
+    if (!root.life.handovers.empty()) line.state = name(Code::handover_pending);
     if (!problem.empty()) line.state = problem;
   }
   line.life.refresh_due = root.refresh_due(parts_.config.refresh_every_s, now_s);

@@ -61,7 +61,7 @@ Status Core::check_session(const Root& root, const Point& client, const SignAsk&
 
 void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, const SignAsk& ask,
                          const Now& now, Slots& slots) {
-  const Answered<const Root*> found = find_root(ask.root, ask.epoch, now);
+  const Answered<const Root*> found = find_root(ask.root, ask.epoch, &ask.request, now);
   if (!found) {
     slots[place] = refused(found.error());
     return;

@@ -8,7 +8,7 @@
 
 namespace quorate::node {
 
-Result<Published> Core::take_x509_root(const Publish& ask, std::uint64_t now_s) {
+Result<trust::Taken> Core::take_x509_root(const Publish& ask, std::uint64_t now_s) {
   if (!ask.signatures.empty())
     return fail(Code::malformed, "a certificate has no signatures beside it");
   QUORATE_TRY(const x509::Certificate brought, x509::read_certificate(ask.payload));
@@ -27,11 +27,9 @@ Result<Published> Core::take_x509_root(const Publish& ask, std::uint64_t now_s) 
     return std::pair(is_valid, validity.valid_before);
   };
   const Result<x509::Certificate> held = verify_root_certificate(stored, issuer);
-  if (held && rank(held->validity) >= rank(brought.validity)) return Published{1};
-  QUORATE_TRY(store::Transaction transaction, parts_.store.begin());
+  if (held && rank(held->validity) >= rank(brought.validity)) return trust::Taken{1, {}};
   QUORATE_CHECK(parts_.store.releases().put_certificate(root->first, ask.payload));
-  QUORATE_CHECK(transaction.commit());
-  return Published{1};
+  return trust::Taken{1, {}, true};
 }
 
 Status Core::remember_server(const Judged& judged, std::uint64_t now_s) {

@@ -90,6 +90,7 @@ Status read_rules(Section& file, Profile& profile) {
       }
       continue;
     }
+    if (rules.is_optional && !file.has(rules.name)) continue;
     profile.section = rules.name;
     if (!file.has(rules.name)) {
       return file.wrong("a profile of the statement `" + statement + "` needs a section [profile." +
@@ -207,6 +208,7 @@ Status read_profile(Section& section, Contents& contents) {
   const bool is_bulky =
       (profile.kind >= Kind::apt && profile.kind <= Kind::sums) || profile.kind == Kind::crl;
   if (is_bulky && !profile.per_requester) profile.per_requester = usual_rate_of_texts;
+  if (profile.rules && !profile.per_requester) profile.per_requester = profile.rules->usual_rate();
   QUORATE_CHECK(section.finish());
   if (profile.kind == Kind::issuing_ca && profile.approvals.empty()) {
     return section.wrong(

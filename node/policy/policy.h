@@ -33,6 +33,9 @@ struct Contents;  // profile.h
 // Of the newest revocation list this node holds; without any, nothing is past its next update.
 enum class ListState { fresh, stale };
 
+// What a revocation list has that is not in force at this node yet.
+enum class ListAdds { nothing, x509, all };
+
 // What is judged: a statement that check_fields() accepts, and evidence that holds.
 struct Facts {
   const statement::Statement& statement;
@@ -43,6 +46,7 @@ struct Facts {
   std::function<bool(const std::string& person, const ssh::PublicKey& key)> is_revoked{};
   // What this node approved under a name of the statement's root. Nothing, where it is empty.
   std::function<Result<std::optional<store::ReleasedName>>(const std::string& name)> released{};
+  ListAdds adds = ListAdds::nothing;  // of a revocation list
 };
 
 struct Decision {

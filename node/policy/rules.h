@@ -42,6 +42,8 @@ class Rules {
   virtual std::string describe(const Profile& profile) const = 0;
   // What the profile allows that its author may not have meant.
   virtual std::optional<std::string> warning(const Profile& /*profile*/) const { return {}; }
+  // `per_requester`, where the profile leaves that out.
+  virtual std::optional<Rate> usual_rate() const { return {}; }
   // Passes each of its templates to `check`.
   virtual Status check_templates(const TemplateCheck& /*check*/) const { return Done{}; }
 

@@ -16,12 +16,14 @@ using RulesPointer = std::shared_ptr<const Rules>;
 [[nodiscard]] Result<RulesPointer> read_file(Section& section, const Profile& profile);
 [[nodiscard]] Result<RulesPointer> read_access(Section& section, const Profile& profile);
 [[nodiscard]] Result<RulesPointer> read_release(Section& section, const Profile& profile);
+[[nodiscard]] Result<RulesPointer> read_revocation(Section& section, const Profile& profile);
 
 struct RuleSection {
   std::string_view name;
   std::set<statement::Kind> kinds;
   Result<RulesPointer> (*read)(Section&, const Profile&);
   settings::Words keys;  // those whose line a refusal names
+  bool is_optional = false;
 };
 
 inline const std::vector<RuleSection>& rule_sections() {
@@ -42,6 +44,7 @@ inline const std::vector<RuleSection>& rule_sections() {
        {Kind::access},
        read_access,
        {"audiences", "resources", "actions", "subject", "max_life"}},
+      {"revocation", {Kind::revocation}, read_revocation, {"adds"}, true},
       {"apt", {Kind::apt}, read_release, {"suites", "origins", "max_age", "max_validity"}},
       {"git", {Kind::git}, read_release, {"tags", "final_after"}},
       {"sums", {Kind::sums}, read_release, {"files", "final_after"}},

@@ -179,9 +179,15 @@ std::string X509Rules::describe(const Profile& profile) const {
 }
 
 std::optional<std::string> X509Rules::warning(const Profile& profile) const {
-  // A list has room for some 5,200, and SSH's certificates need it, too.
+  // Without batches a list has room for some 4,500, and SSH's certificates need it, too.
   constexpr std::uint64_t most_revocable = 2000;
-  const std::uint64_t most = most_at_once(profile, *this).value_or(0);
+  const std::optional<std::uint64_t> limited = most_at_once(profile, *this);
+  if (!limited && profile.kind == statement::Kind::x509) {
+    return "profile " + profile.name +
+           " has no `per_requester` in [profile.limits]: one requester can get more certificates "
+           "than can be revoked, and can fill this node's disk";
+  }
+  const std::uint64_t most = limited.value_or(0);
   if (most <= most_revocable) return std::nullopt;
   return "profile " + profile.name + " lets one requester have " + std::to_string(most) +
          " certificates at once, and more than 2,000 may not fit the revocation list: "

@@ -18,8 +18,8 @@ struct Arguments {
   std::string before;                    // ledger erase
   std::uint64_t version = 0;             // bundle free
   std::string sha256;                    // bundle trust
-  std::string root;                      // list free
-  std::string ceremony, key, signature;  // accept, reject
+  std::string root;                      // list free, list forget
+  std::string ceremony, key, signature;  // accept, reject; `key` also of list trust
   bool is_answered = false;              // --yes
 };
 
@@ -37,6 +37,8 @@ inline constexpr int exit_refused = 1;
 [[nodiscard]] Result<int> free_bundle(const Arguments& arguments);
 [[nodiscard]] Result<int> trust_bundle(const Arguments& arguments);
 [[nodiscard]] Result<int> free_list(const Arguments& arguments);
+[[nodiscard]] Result<int> trust_list(const Arguments& arguments);
+[[nodiscard]] Result<int> forget_list(const Arguments& arguments);
 // policy.cpp: these need neither the HSM nor the database, so the node may be running.
 [[nodiscard]] Result<int> check_policy(const Arguments& arguments);
 [[nodiscard]] Result<int> explain_policy(const Arguments& arguments);

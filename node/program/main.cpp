@@ -288,16 +288,35 @@ void add_trust(CLI::App& app, Commands& all) {
       "A node needs this if it holds no share of a bundle root: it can't verify a first bundle.\n"
       "Example:\n  quorate-node bundle trust /var/lib/quorate/alpha "
       "$(sha256sum <bundle.json | cut -c-64)");
-  CLI::App* list =
-      all.add(add_group(app, "list", "Recover from failed revocation lists"), "free",
-              "Forget entries that the node approved but that are in no signed list it holds",
-              of_stopped, quorate::node::free_list);
-  list->add_option("ROOT", all.arguments.root, "The name of the root that signs the lists")
+}
+
+void add_list(CLI::App& app, Commands& all) {
+  CLI::App* group = add_group(app, "list", "Choose whose revocation lists bind the node");
+  const char* const root_help = "The name or the id of the root that signs the lists";
+  CLI::App* trust = all.add(group, "trust", "Heed the lists of a revocation root from now on",
+                            of_stopped, quorate::node::trust_list);
+  trust->add_option("KEYFILE", all.arguments.key, "The root's public key, as OpenSSH writes it")
       ->required();
-  list->footer(
-      "A node refuses a list that leaves out an entry it once approved, because the earlier list\n"
-      "may have been signed. If the entries of failed lists do not fit into one list, no list can\n"
-      "be signed any more. Then run this on as many nodes as have to sign.\n"
+  trust->footer(
+      "A node needs this for a revocation root that it is no member of, unless its trust bundle\n"
+      "names that root or a hand-over has brought it.\n"
+      "Example:\n  quorate root show revocations --format ssh > revocations.pub\n"
+      "  quorate-node list trust /var/lib/quorate/delta revocations.pub");
+  CLI::App* forget =
+      all.add(group, "forget", "Drop the lists of a revocation root, and never heed it again",
+              of_stopped, quorate::node::forget_list);
+  forget->add_option("ROOT", all.arguments.root, root_help)->required();
+  forget->footer(
+      "The node signs again for everybody who stands only on that root's lists. You can't undo\n"
+      "this. Use it when the root itself was misused, after you have revoked under another one.\n"
+      "Example:\n  quorate-node list forget /var/lib/quorate/alpha revocations");
+  CLI::App* free = all.add(group, "free", "Drop all of a root's lists but one of the newest",
+                           of_stopped, quorate::node::free_list);
+  free->add_option("ROOT", all.arguments.root, root_help)->required();
+  free->footer(
+      "The next list must have the entries of all lists that the node holds. If lists that were\n"
+      "signed side by side do not fit into one, no list can be signed any more. Then run this on\n"
+      "every node, and revoke again what the dropped lists had.\n"
       "Example:\n  quorate-node list free /var/lib/quorate/alpha revocations");
 }
 
@@ -365,6 +384,7 @@ int quorate_node(int argc, char** argv) {
   add_custody(app, all);
   add_ledger(app, all);
   add_trust(app, all);
+  add_list(app, all);
   add_policy(app, all);
   if (const auto exit = quorate::command_line::parse_or_explain(app, argc, argv)) return *exit;
   if (app.got_subcommand("init")) return run_init(init, as_json);

@@ -76,6 +76,7 @@ struct AnswerLine {
     published = 7,
     cosigned = 8,
     holding = 9,
+    handover = 10,
   };
   Kind kind = Kind::parked;
   std::uint32_t code = 0;                  // of a refusal

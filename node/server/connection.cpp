@@ -22,7 +22,7 @@ const Error stopping{Code::stopping, "this node is stopping"};
 // Answers are small, but of a history: nothing stops 64 of those once they are asked for, so an ask
 // counts beforehand for the longest that it may bring.
 std::size_t size_of_answer_to(const wire::v1::Ask& ask) {
-  return ask.has_history() ? wire::longest_message : 0;
+  return ask.has_history() || ask.has_give() ? wire::longest_message : 0;
 }
 
 }  // namespace
@@ -102,7 +102,7 @@ void Connection::on_answer(std::uint64_t id, wire::v1::Answer answer) {
   bytes_in_flight_ -= open->second;
   open_.erase(open);
   answer.set_id(id);
-  if (stream_->protocol() == layout::Protocol::v1) wire::downgrade(answer);
+  wire::downgrade(answer, stream_->protocol());
   Status queued = write(answer);
   if (!queued && queued.error().code == Code::too_large) {
     answer = refusal({Code::too_large, "the answer does not fit a frame; ask for less"});

@@ -13,7 +13,7 @@ namespace quorate::server {
 // The channel that an ask came in on.
 struct Caller {
   ed25519::Point identity;
-  layout::Protocol protocol = layout::Protocol::v2;
+  layout::Protocol protocol = layout::Protocol::v3;
 };
 
 class Service {

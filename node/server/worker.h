@@ -41,7 +41,7 @@ class Worker : public Service {
   struct Asked {
     ed25519::Point client;
     wire::v1::Ask ask;
-    layout::Protocol protocol = layout::Protocol::v2;
+    layout::Protocol protocol = layout::Protocol::v3;
   };
   // Called on the worker's thread with what waits, the asks of one client in order of arrival;
   // gives one answer each. Nothing in an answer's place: the ask is parked until retry_parked(),

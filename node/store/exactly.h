@@ -1,4 +1,4 @@
-// A column that has a fixed size, or was written by nobody of us. Inside node/store only.
+// A column that has a fixed size, or was written by nobody of us.
 
 #pragma once
 

@@ -20,6 +20,8 @@ enum class Mark : std::uint8_t {
   forgotten = 4,  // certified with a confirm that is not remembered. `number`: the epoch
   spoiled = 5,    // confirmed here, and then shown why nobody honest completes it
   timed = 6,      // a refresh without administrators. `number`: its not_after
+  // The node had its share of an epoch until it left that. `ceremony`: the epoch's transcript.
+  held_to_the_end = 7,
 };
 
 struct MarkRow {

@@ -1,5 +1,7 @@
 #include "node/store/releases.h"
 
+#include "node/store/read_rows.h"
+
 namespace quorate::store {
 
 Result<std::optional<ReleasedName>> Releases::find_name(const Id& root, const std::string& name) {
@@ -21,6 +23,24 @@ Status Releases::put_name(const Id& root, const std::string& name, const Release
       .bind(3, released.content)
       .bind(4, static_cast<std::int64_t>(released.since_s))
       .run();
+}
+
+Status Releases::merge_name(const Id& root, const std::string& name, const ReleasedName& released) {
+  QUORATE_TRY(
+      Query query,
+      database_.query("INSERT INTO released VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO UPDATE SET"
+                      " since = min(since, ?4), content = iif(content = ?3, ?3, 'in doubt')"));
+  query.bind(1, root).bind(2, name).bind(3, released.content);
+  return query.bind(4, static_cast<std::int64_t>(released.since_s)).run();
+}
+
+Result<std::vector<std::pair<std::string, ReleasedName>>> Releases::names(const Id& root) {
+  using Row = std::pair<std::string, ReleasedName>;
+  QUORATE_TRY(Query query, database_.query("SELECT name, content, since FROM released"
+                                           " WHERE root_id = ?1 ORDER BY name"));
+  return read_rows<Row>(query.bind(1, root), [](const Query& row) -> Result<Row> {
+    return Row{row.text(0), {row.text(1), static_cast<std::uint64_t>(row.integer(2))}};
+  });
 }
 
 Result<std::optional<KeptStatement>> Releases::find_statement(const Id& request) {

@@ -5,6 +5,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "platform/sqlite/database.h"
 
@@ -30,6 +31,12 @@ class Releases {
   // A name that is there keeps its time.
   [[nodiscard]] Status put_name(const Id& root, const std::string& name,
                                 const ReleasedName& released);
+  // What another member knows. The earlier time counts. If the contents differ, the name is left
+  // with one that no release has.
+  [[nodiscard]] Status merge_name(const Id& root, const std::string& name,
+                                  const ReleasedName& released);
+  // Ascending.
+  [[nodiscard]] Result<std::vector<std::pair<std::string, ReleasedName>>> names(const Id& root);
 
   // Also those of certificates, which stand among the veiled texts.
   [[nodiscard]] Result<std::optional<KeptStatement>> find_statement(const Id& request);

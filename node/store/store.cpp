@@ -112,6 +112,12 @@ CREATE TABLE server_certificate (
 CREATE INDEX server_certificate_by_end ON server_certificate (root_id, valid_before);
 )";
 
+constexpr const char* tables_of_handovers = R"(
+CREATE TABLE handover (
+  root_id BLOB, transcript BLOB, epoch INTEGER NOT NULL, proposal BLOB NOT NULL,
+  since INTEGER NOT NULL, state INTEGER NOT NULL, PRIMARY KEY (root_id, transcript)) STRICT;
+)";
+
 // A release without marks left the keys of ended ceremonies to its next start.
 constexpr const char* mark_keys_left =
     "INSERT INTO mark SELECT 1, id, root, 0 FROM ceremony WHERE state >= 3"
@@ -175,6 +181,7 @@ Status Store::create_tables() {
     QUORATE_CHECK(check_tables(tables_of_epochs));
     QUORATE_CHECK(add_tables(tables_of_releases));
     QUORATE_CHECK(add_tables(tables_of_x509));
+    QUORATE_CHECK(add_tables(tables_of_handovers));
     return transaction.commit();
   }
   if (version != 0) {
@@ -188,6 +195,7 @@ Status Store::create_tables() {
   QUORATE_CHECK(add_tables_of_epochs());
   QUORATE_CHECK(add_tables(tables_of_releases));
   QUORATE_CHECK(add_tables(tables_of_x509));
+  QUORATE_CHECK(add_tables(tables_of_handovers));
   QUORATE_CHECK(database_->run("PRAGMA user_version = 2"));
   return transaction.commit();
 }

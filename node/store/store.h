@@ -17,6 +17,7 @@
 #include "node/store/buckets.h"
 #include "node/store/ceremonies.h"
 #include "node/store/consents.h"
+#include "node/store/handovers.h"
 #include "node/store/marks.h"
 #include "node/store/releases.h"
 #include "node/store/retirements.h"
@@ -57,6 +58,7 @@ class Store {
   Verdicts& verdicts() { return verdicts_; }
   Buckets& buckets() { return buckets_; }
   Consents consents() { return Consents(*database_); }
+  HandOvers handovers() { return HandOvers(*database_); }
   Marks marks() { return Marks(*database_); }
   Releases releases() { return Releases(*database_); }
   Retirements retirements() { return Retirements(*database_); }

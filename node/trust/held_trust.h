@@ -1,8 +1,9 @@
 // What this node holds of revocation lists and trust bundles, and what it may sign of them:
-// docs/reference/protocol.md, "Statement", kinds 4 to 7.
+// docs/reference/lists-and-bundles.md.
 //
-//   QUORATE_TRY(Holdings holdings, Holdings::open(database));
-//   holdings.know_roots(...);    // at the start, and when a root becomes active
+//   QUORATE_TRY(HeldTrust held, HeldTrust::open(database));
+//   held.know_roots(...);        // at the start, and when a root becomes active
+//   held.set_time(now_s);        // before each ask
 //
 //   sign       check_revoked(), is_revoked()         231: before the policy
 //              may_sign()                            310 and others: beside the policy's own rules
@@ -10,17 +11,18 @@
 //   publish    take()                                in a transaction of the caller's
 //
 // A list or bundle is *held* once it was seen with the signatures that it needs; that this node
-// took part in signing it is not enough. Two things are never forgotten: an entry of a list that is
-// held or was ever approved, until its time has come; and which payload of a bundle's version was
-// approved, until the operator frees that version by hand. So ask may_sign() each time, also before
-// a stored approval is used again: what was allowed yesterday may lose an entry today.
+// took part in signing it is not enough. Only a held list binds the node, and each of its entries
+// does until its end. Of a bundle the node also remembers which payload of a version it approved,
+// until the operator frees that version. So ask may_sign() each time, also before a stored approval
+// is used again: what was allowed yesterday may lose an entry today.
 //
-// Nothing is cached: what a transaction rolled back was never there.
+// What a transaction rolled back was never there. A caller whose take() fails must roll back.
 
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -29,18 +31,26 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "node/trust/offered_batches.h"
 #include "platform/sqlite/database.h"
+#include "proto/revocation/entries.h"
+#include "proto/revocation/limits.h"
+#include "proto/revocation/list_signature.h"
 #include "proto/statement/bundle.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::node::trust {
 
+using statement::RevocationEntry;
 using statement::RevocationType;
 using statement::RootId;
 using statement::Statement;
 
-// A root that this node is a member of.
+class ListIndex;  // list_index.h
+struct RootLists;
+
+// A root that this node is or was a member of.
 struct KnownRoot {
   std::string name;
   std::string purpose;  // of `revocation` roots it takes lists, of `bundle` roots a first bundle
@@ -48,7 +58,7 @@ struct KnownRoot {
 };
 using KnownRoots = std::map<RootId, KnownRoot>;
 
-// What travels in `publish`: a DSSE envelope without its base64.
+// What travels in `publish`: a DSSE envelope without its base64, or a batch.
 struct Envelope {
   std::string type;
   Bytes payload;
@@ -59,15 +69,18 @@ struct Taken {
   std::uint64_t number;  // of the list or bundle: the newest that the node holds now
   // Where not empty, for the operator's log: two lists of one number, two bundles of one version.
   std::string alarm;
+  bool is_new = false;  // the database has changed
 };
 
-// The list that counts in `revocation` of verdicts and in `rev` of access statements.
-struct CountingList {
+// The newest list of a root. Of several with one number: the latest `issued`, the earliest
+// `next_update`, the most bytes.
+struct NewestList {
   RootId root_id;
   std::string list;
   std::uint64_t number;
   std::uint64_t issued;  // unix seconds
   std::uint64_t next_update;
+  std::size_t bytes;
 };
 
 // What `rev` and `bundle` of an access statement refer to.
@@ -80,30 +93,38 @@ struct References {
 
 inline constexpr std::size_t signature_count_limit = 16;
 inline constexpr std::size_t signature_size_limit = 8192;
-// Lists of one number that one root signed. More than one is a fault already.
+// Lists of one number that one root signed: as many keepers asked at once.
 inline constexpr std::size_t lists_of_one_number_limit = 16;
-// Of the entries, as canonical JSON, that one approval may add to those that the node remembers.
-// Each has to stand in every later list, so a single approval must not fill it. There is no limit
-// on their sum: what other nodes remember must always find room.
-inline constexpr std::size_t new_entries_limit = std::size_t{64} * 1024;
+inline constexpr std::size_t most_heeded_roots = 64;
 
 class HeldTrust {
  public:
   // Makes its tables where there are none. The database outlives this. Believes none of its rows:
   // reads every held list and bundle again, with its signatures. `ledger_rewritten` says what this
   // node can't have written; `io`.
-  [[nodiscard]] static Result<HeldTrust> open(store::Database& database);
+  [[nodiscard]] static Result<HeldTrust> open(store::Database& database,
+                                              const revocation::Limits& limits = {});
 
   void know_roots(KnownRoots roots) {
     roots_ = std::move(roots);
     summary_.reset();
   }
+  // The time by which entries end, and lists are overdue or ahead.
+  void set_time(std::uint64_t now_s) { now_s_ = now_s; }
 
   // --- what is revoked
 
-  // The bundle's list, where the node holds it; else that of a `revocation` root that the node is a
-  // member of (of several: the root whose id comes first); else none.
-  [[nodiscard]] Result<std::optional<CountingList>> counting_list();
+  // The revocation roots whose lists bind this node: those that it is or was a member of, that one
+  // of its bundles names, and that heed() was given; without the forgotten ones.
+  [[nodiscard]] Result<revocation::ListRoots> heeded_roots();
+  [[nodiscard]] Result<revocation::ListRoots> forgotten_roots();
+  // Of the heeded roots that have a list, by their ids.
+  [[nodiscard]] Result<std::vector<NewestList>> newest_lists();
+
+  // The list that counts in `revocation` of verdicts and in `rev` of access statements: the
+  // bundle's, where the node holds it; else that of a root that the node is a member of; else any.
+  // Of several, that of the root whose id comes first.
+  [[nodiscard]] Result<std::optional<NewestList>> counting_list();
   // Its number, for verdicts; 0 where there is none.
   [[nodiscard]] Result<std::uint64_t> revocation();
   // For clients, which write them into access statements.
@@ -112,11 +133,11 @@ class HeldTrust {
   // nothing is stale: the empty list, number 0, has no next update.
   [[nodiscard]] Result<bool> list_is_stale(std::uint64_t now_s);
 
-  // Whether the value stands on the newest list of a root from which this node takes lists; where
-  // there are two lists of that number, on either. `value` as in revocation_list.h: a fingerprint,
+  // Whether an entry of any held list is in force: until its `until`, and beyond that while it
+  // stands on a newest list that is not overdue. `value` as in revocation_list.h: a fingerprint,
   // a person's name, a request id in hex, `<root id in hex>:<serial>`.
   [[nodiscard]] Result<bool> is_revoked(RevocationType type, std::string_view value);
-  // A hash over all lists that is_revoked() heeds: while it stays the same, so do its answers.
+  // A hash over all lists that is_revoked() heeds: while it stays the same, nothing more is revoked.
   // Zeros where it heeds none.
   [[nodiscard]] Result<statement::Hash> heeded();
 
@@ -126,91 +147,136 @@ class HeldTrust {
   [[nodiscard]] Status check_revoked(const Statement& statement,
                                      const statement::RequestId& request_id);
 
+  // Those of the newest bundle; none without one.
+  [[nodiscard]] Result<std::vector<statement::TrustRoot>> bundle_roots();
+
   // --- what may be signed
 
   // The rules of kinds 4 to 7 that need memory; Done for the others. For statements that
   // check_fields() passed, of a root of the kind's purpose. Fails with
   //   field_not_allowed  the reason names the rule, and an entry that is missing
-  //   io
+  //   list_full, batch_missing, io
   // `sub`, `pol` and `ev` of kind 4 are the policy's to judge: they follow from the evidence.
   [[nodiscard]] Status may_sign(const Statement& statement);
+
+  // Kind 6, as may_sign(). Returns the entries that are new: not in force, or not for as long.
+  // Whether the requester may add them is the caller's to judge.
+  [[nodiscard]] Result<std::vector<RevocationEntry>> check_list(const Statement& statement);
 
   // Kind 7: the KRL, built from the list that the statement names and this node holds; what is
   // signed is statement::krl_to_be_signed() of it. Fails as may_sign() does.
   [[nodiscard]] Result<Bytes> krl(const Statement& statement);
 
-  // Kind 9: the payload of the list that the CRL is built from. `field_not_allowed` unless it is the one newest list of its root, not past its
-  // next update, and has every certificate of the statement's root that stands on any other held list.
-  [[nodiscard]] Result<Bytes> list_for_crl(const Statement& statement, std::uint64_t now_s);
+  // Kinds 9 and 22. Fails with `field_not_allowed` unless the statement names the one newest list of
+  // its root, which is not overdue and has every certificate of the statement's root that stands on
+  // any held list; and with `batch_missing`.
+  [[nodiscard]] Result<Bytes> crl_to_be_signed(const Statement& statement,
+                                               const x509::Issuer& issuer);
 
   // Kinds 5 and 6, when approved: in the transaction that writes the verdict, and after may_sign()
-  // said yes. Nothing to remember of the others.
+  // said yes. Of a list only its name is remembered.
   [[nodiscard]] Status remember(const Statement& statement);
 
   // --- what others bring
 
-  // A list of a `revocation` root that this node is a member of or that its bundle names; the next
-  // bundle of the chain that it holds, or a first one: signed by a `bundle` root that this node is
-  // a member of, or the one that the operator trusts by its hash. Fails with
+  // A list of a heeded root, or a batch; the next bundle of the chain that the node holds, or a
+  // first one: signed by a `bundle` root that this node is a member of, or the one that the operator
+  // trusts by its hash. Fails with
   //   unknown_kind          of another type
   //   malformed, too_large  no list, no bundle, too many signatures
-  //   unknown_root          no root is known here that could have signed it
+  //   unknown_root          no root is heeded here that could have signed it, or its root is forgotten
   //   signature_invalid     not signed by such a root, or not as the update rules demand
-  //   expired               of the root of a bundle that has expired: bring the next bundle first
   //   field_not_allowed     another list's name, a gap in the chain, a chain that was split
+  //   batch_missing         bring the list's batches, and then the list again
   //   io
-  [[nodiscard]] Result<Taken> take(const Envelope& envelope, std::uint64_t now_s);
+  [[nodiscard]] Result<Taken> take(const Envelope& envelope, const ByteArray<32>& client = {});
+  // A list that a hand-over brings, with the batches that came beside it. Fails as take() does.
+  using HandedBatches = std::map<statement::Hash, Bytes>;
+  [[nodiscard]] Result<Taken> take_list(const Envelope& envelope, const HandedBatches* handed);
 
   // --- what others may have of it
 
-  // `type` as of an envelope; `root` a list's root id, empty for bundles; `number` a bundle's
-  // version. 0 is the newest, and the only number of which lists are kept.
+  // `type` as of an envelope. `root`: a list's root id, a batch's hash, empty for bundles. `number`:
+  // 0 is the newest; else a bundle's version, and for lists 1: the older ones with an entry in force.
   struct Wanted {
     std::string type;
     Bytes root;
     std::uint64_t number;
+    std::uint32_t place = 0;
   };
   struct Held {
     std::uint64_t newest = 0;  // 0: none
-    // Of the number asked for. More than one proves that somebody signed twice.
-    std::vector<Envelope> envelopes{};
+    std::size_t count = 0;     // of the number asked for
+    std::optional<Envelope> envelope{};
   };
   // `unknown_kind`, `malformed`, `io`.
   [[nodiscard]] Result<Held> held(const Wanted& wanted);
+  // For a hand-over: the bundles, and then each list that binds, after its batches.
+  [[nodiscard]] Result<std::vector<Envelope>> all_that_binds();
 
-  // --- the operator's word, on a node that stands still
+  // --- the operator's word, on a node that stands still; and what a hand-over brings
 
   // Forgets which payload of this version was approved. Where two of it were published, forgets
   // both and all that came after, so that the right one can be brought. False: there was nothing.
   [[nodiscard]] Result<bool> free_bundle(std::uint64_t version);
-  // Forgets the entries of this root's lists that were approved and are on no held list, and says
-  // how many; and its list's name, where none is held.
-  [[nodiscard]] Result<std::uint64_t> free_list(const RootId& root_id);
   // The chain may start with the bundle whose payload has this SHA-256. `field_not_allowed`: it has
   // started with another.
   [[nodiscard]] Status trust_bundle(const statement::Hash& sha256);
+  // Of the oldest bundle that the node holds, or of the one that it may start with.
+  [[nodiscard]] Result<std::optional<statement::Hash>> first_bundle();
+
+  // Fails with `key_not_allowed`, `too_large`, and `field_not_allowed` for a forgotten root.
+  [[nodiscard]] Status heed(const ssh::PublicKey& list_root);
+  // Drops the root's lists, and takes none of it ever again. False: it was not heeded.
+  [[nodiscard]] Result<bool> forget_lists(const RootId& root_id);
+  // Drops all of this root's lists but one newest; where none is held, the list's name. Says how
+  // many things it dropped.
+  [[nodiscard]] Result<std::uint64_t> free_list(const RootId& root_id);
 
  private:
-  [[nodiscard]] Result<Held> held_lists(const RootId& root_id);
-  [[nodiscard]] Result<Held> held_bundles(std::uint64_t version);
-  explicit HeldTrust(store::Database& database) : database_(&database) {}
+  HeldTrust(store::Database& database, const revocation::Limits& limits)
+      : database_(&database), limits_(limits) {}
 
-  // What every request asks, and what it would take reading whole lists and bundles to answer. Whatever changes those
-  // resets it.
+  // What every request asks, and what it would take reading whole bundles to answer. Whatever changes
+  // lists, bundles or roots resets it.
   struct Summary {
-    std::uint64_t rolled_back;  // the database's count when it was read
-    std::optional<CountingList> counting;
-    std::set<RootId> heeded_roots;  // whose newest lists is_revoked() heeds
-    statement::Hash heeded;
+    std::uint64_t rolled_back = 0;  // the database's count when it was read
+    revocation::ListRoots heeded_roots;
+    revocation::ListRoots forgotten_roots;
+    std::optional<NewestList> counting;
+    statement::Hash heeded{};
   };
+  // Also makes sure that `index_` is what the database holds.
   [[nodiscard]] Result<const Summary*> summary();
-  [[nodiscard]] Result<std::optional<CountingList>> read_counting_list();
-  [[nodiscard]] Result<std::set<RootId>> read_heeded_roots();
-  [[nodiscard]] Result<statement::Hash> read_heeded(const std::set<RootId>& heeded);
+  [[nodiscard]] Status read_heeded_roots(Summary& out);
+  [[nodiscard]] Status read_counting_list(Summary& out);
+  void begin_change();  // of `index_` and the database together
+  void read_again();    // after a change of the database alone
+
+  [[nodiscard]] Result<Held> held_lists(const RootId& root_id, const Wanted& wanted);
+  [[nodiscard]] Result<Held> held_bundles(const Wanted& wanted);
+  [[nodiscard]] Result<Taken> take_batch(const Envelope& envelope, const ByteArray<32>& client);
+  [[nodiscard]] Result<revocation::Author> author_of(const Envelope& envelope,
+                                                     const statement::RevocationContents& list);
+  [[nodiscard]] Result<statement::Batches> batches_of(const RootLists& own,
+                                                      const statement::RevocationContents& asked);
+  [[nodiscard]] Status check_clock_mark(const Summary& known, const revocation::Entries& asked,
+                                        bool is_new) const;
+
+  // The database's counts at a change that is not known to be committed.
+  struct Change {
+    std::uint64_t begun;
+    std::uint64_t rolled_back;
+  };
 
   store::Database* database_;
+  revocation::Limits limits_;
   KnownRoots roots_;
+  std::uint64_t now_s_ = 0;
   std::optional<Summary> summary_;
+  std::shared_ptr<ListIndex> index_;  // unique_ptr would need the whole type here
+  std::optional<Change> change_;
+  OfferedBatches offered_;
 };
 
 }  // namespace quorate::node::trust

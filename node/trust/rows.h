@@ -29,16 +29,11 @@ struct ListRow {
   Bytes signature;
 };
 
-// Of a root's newest list, or of all of that number.
-struct Newest {
-  std::uint64_t number = 0;
-  std::uint64_t issued = 0;       // the latest
-  std::uint64_t next_update = 0;  // the earliest
-};
-
-struct ApprovedList {
-  Hash document{};
-  std::uint64_t issued = 0;
+// A revocation root that a hand-over or the operator has named.
+struct HeededRow {
+  RootId root_id{};
+  Bytes key;  // an SSH public key
+  bool is_forgotten = false;
 };
 
 struct BundleRow {
@@ -62,48 +57,41 @@ class Rows {
 
   [[nodiscard]] Status create_tables();
 
-  // --- lists; only those of a root's newest number are kept
+  // --- lists: list_rows.cpp
 
   // Of which there are lists or entries.
   [[nodiscard]] Result<std::vector<RootId>> list_roots();
-  [[nodiscard]] Result<std::optional<Newest>> newest_list(const RootId& root_id);
+  // Those of the root's newest number, and the older ones that are kept.
   [[nodiscard]] Result<std::vector<ListRow>> lists(const RootId& root_id);
-  [[nodiscard]] Status put_list(const ListRow& row);
-  [[nodiscard]] Status drop_lists(const RootId& root_id);
-  // Lists and approvals that this number has overtaken.
-  [[nodiscard]] Status drop_older_lists(const RootId& root_id, std::uint64_t number);
+  [[nodiscard]] Result<std::vector<ListRow>> kept_lists(const RootId& root_id);
+  [[nodiscard]] Result<ListRow> list(const RootId& root_id, const Hash& document);  // of either
+  [[nodiscard]] Status put_list(const ListRow& row, const std::vector<RevocationEntry>& entries);
+  [[nodiscard]] Status put_kept_list(const ListRow& row);
+  // Moves the lists that this number has overtaken to the kept ones.
+  [[nodiscard]] Status keep_older_lists(const RootId& root_id, std::uint64_t number);
+  [[nodiscard]] Status drop_kept_list(const RootId& root_id, const Hash& document);
+  [[nodiscard]] Status drop_lists(const RootId& root_id);  // all, and their name
 
   // The name of a root's list 1, once there was one.
   [[nodiscard]] Result<std::optional<std::string>> list_name(const RootId& root_id);
   [[nodiscard]] Status put_list_name(const RootId& root_id, const std::string& list);
 
-  [[nodiscard]] Status drop_name_without_list(const RootId& root_id);
-
-  // What was approved last of this number.
-  [[nodiscard]] Result<std::optional<ApprovedList>> approved_list(const RootId& root_id,
-                                                                  std::uint64_t number);
-  [[nodiscard]] Status put_approved_list(const RootId& root_id, std::uint64_t number,
-                                         const ApprovedList& list);
-
-  // --- entries of all lists that are held or were ever approved, each with its latest `until`
-
-  // Of those that outlive `issued`, in the order of a list.
-  [[nodiscard]] Result<std::vector<RevocationEntry>> entries_after(const RootId& root_id,
-                                                                   std::uint64_t issued);
-  // Also those whose time has come, each with the number of the newest held list that has it.
+  // The entries of the newest lists once more, for older releases that open this database: they
+  // look up nothing else. `listed` is the list's number.
   [[nodiscard]] Result<std::vector<EntryRow>> entries(const RootId& root_id);
-  // `listed`: the number of the held list that has them; 0 for a list that was only approved.
   [[nodiscard]] Status put_entries(const RootId& root_id,
                                    const std::vector<RevocationEntry>& entries,
                                    std::uint64_t listed);
-  // Entries whose time had come when the newest list was issued, and that it does not have: no
-  // later list is issued before it, so none will be asked for them.
-  [[nodiscard]] Status drop_passed_entries(const RootId& root_id, const Newest& newest);
-  // Those of lists that were only approved. How many there were.
-  [[nodiscard]] Result<std::uint64_t> drop_approved_entries(const RootId& root_id);
-  // Whether the newest list of this root has it.
-  [[nodiscard]] Result<bool> is_listed(const RootId& root_id, RevocationType type,
-                                       std::string_view value);
+  // What older releases remember of lists that they only approved.
+  [[nodiscard]] Status drop_approved_entries();
+
+  [[nodiscard]] Result<std::vector<Hash>> batch_hashes();
+  [[nodiscard]] Result<std::optional<Bytes>> batch(const Hash& hash);
+  [[nodiscard]] Status put_batch(const Hash& hash, ByteView batch);
+  [[nodiscard]] Status drop_batch(const Hash& hash);
+
+  [[nodiscard]] Result<std::vector<HeededRow>> heeded();
+  [[nodiscard]] Status put_heeded(const HeededRow& row);
 
   // --- bundles
   [[nodiscard]] Result<std::vector<std::uint64_t>> bundle_versions();  // ascending
@@ -131,6 +119,7 @@ class Rows {
  private:
   [[nodiscard]] Result<std::optional<Hash>> one_hash(store::Query& query);
   [[nodiscard]] Status run(const char* sql, std::uint64_t number);
+  [[nodiscard]] Status run(const char* sql, const ByteArray<32>& id);
 
   store::Database& database_;
 };

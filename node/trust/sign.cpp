@@ -1,16 +1,9 @@
-// Which access statements, bundles, revocation lists and KRLs this node may sign, and what it
-// remembers of those that it approved.
+// Which access statements and bundles this node may sign, and what it remembers of what it approved.
 
-#include <algorithm>
-#include <set>
-#include <tuple>
-
+#include "crypto/base/plant.h"
 #include "node/trust/held_trust.h"
 #include "node/trust/rows.h"
 #include "proto/statement/access_payload.h"
-#include "proto/statement/build_krl.h"
-#include "proto/statement/root_id.h"
-#include "proto/x509/terms.h"
 
 namespace quorate::node::trust {
 
@@ -36,7 +29,7 @@ Status check_access(HeldTrust& held_trust, Rows& rows, const Statement& statemen
   QUORATE_TRY(const statement::AccessPayload payload,
               statement::parse_access(std::get<statement::Access>(statement.body).payload));
   QUORATE_CHECK(check_no_split(rows));
-  QUORATE_TRY(const std::optional<CountingList> held, held_trust.counting_list());
+  QUORATE_TRY(const std::optional<NewestList> held, held_trust.counting_list());
   if (held) {
     const bool is_newest = payload.rev_number == held->number;
     // Written before its requester could know of the newest, by which he is judged here all the
@@ -112,88 +105,6 @@ Status check_bundle(Rows& rows, const KnownRoots& own, const Statement& statemen
   return Done{};
 }
 
-// Nothing that is still to be remembered may be missing.
-Status check_entries(Rows& rows, const RootId& root_id, const RevocationContents& asked) {
-  QUORATE_TRY(const std::vector<RevocationEntry> known, rows.entries_after(root_id, asked.issued));
-  const auto before = [](const RevocationEntry& a, const RevocationEntry& b) {
-    return std::tie(a.type, a.value) < std::tie(b.type, b.value);
-  };
-  for (const RevocationEntry& entry : known) {
-    const auto found = std::lower_bound(asked.entries.begin(), asked.entries.end(), entry, before);
-    const std::string what = std::string(name(entry.type)) + " " + entry.value;
-    if (found == asked.entries.end() || before(entry, *found)) {
-      return not_allowed("entries: " + what + " is missing; it stays until " +
-                         std::to_string(entry.until));
-    }
-    if (found->until < entry.until) {
-      return not_allowed("entries: until of " + what + " was " + std::to_string(entry.until) +
-                         ", and can't become earlier");
-    }
-  }
-  return Done{};
-}
-
-// An entry of the list's canonical JSON, with its comma.
-std::size_t size_of(const RevocationEntry& entry) {
-  constexpr std::string_view around = R"({"type":"","until":,"value":""},)";
-  return around.size() + name(entry.type).size() + std::to_string(entry.until).size() +
-         entry.value.size();
-}
-
-// How much it may add, that is: what later lists can't leave out again.
-Status check_new_entries(Rows& rows, const RootId& root_id, const RevocationContents& asked) {
-  QUORATE_TRY(const std::vector<EntryRow> known, rows.entries(root_id));
-  std::set<std::pair<RevocationType, std::string_view>> names;
-  for (const EntryRow& row : known) names.emplace(row.entry.type, row.entry.value);
-  std::size_t added = 0;
-  for (const RevocationEntry& entry : asked.entries) {
-    if (!names.contains({entry.type, entry.value})) added += size_of(entry);
-  }
-  if (added <= new_entries_limit) return Done{};
-  return not_allowed("entries: new to this node are " + std::to_string(added) + " bytes, and " +
-                     std::to_string(new_entries_limit) +
-                     " is the most for one list: add them in several, one after the other");
-}
-
-Status check_list_number(Rows& rows, const RootId& root_id, const RevocationContents& asked,
-                         const Hash& document) {
-  QUORATE_TRY(const std::optional<Newest> newest, rows.newest_list(root_id));
-  const std::uint64_t held = newest ? newest->number : 0;
-  if (asked.number != held + 1) {
-    return not_allowed("number: this node holds list " + std::to_string(held) +
-                       (asked.number > held ? "; bring those between first"
-                                            : "; the next one is " + std::to_string(held + 1)));
-  }
-  if (newest && asked.issued < newest->issued) {
-    return not_allowed("issued: before that of list " + std::to_string(held));
-  }
-  QUORATE_TRY(const std::optional<ApprovedList> approved,
-              rows.approved_list(root_id, asked.number));
-  if (approved && approved->document != document && asked.issued <= approved->issued) {
-    return not_allowed("issued: this node approved another list " + std::to_string(asked.number) +
-                       ", issued at " + std::to_string(approved->issued) +
-                       "; what takes its place is issued later");
-  }
-  return Done{};
-}
-
-Status check_list(Rows& rows, const Statement& statement) {
-  const Bytes& payload = std::get<statement::RevocationList>(statement.body).payload;
-  QUORATE_TRY(const RevocationContents asked, statement::parse_revocation(payload));
-  QUORATE_TRY(const std::optional<std::string> list, rows.list_name(statement.root_id));
-  if (list && *list != asked.list) {
-    return not_allowed("list: this root's list is called " + *list);
-  }
-  const Hash document = statement::list_document(payload);
-  QUORATE_TRY(const std::vector<ListRow> held, rows.lists(statement.root_id));
-  const bool is_held = std::any_of(held.begin(), held.end(),
-                                   [&](const ListRow& row) { return row.document == document; });
-  if (is_held) return Done{};  // what its root has signed already
-  QUORATE_CHECK(check_list_number(rows, statement.root_id, asked, document));
-  QUORATE_CHECK(check_entries(rows, statement.root_id, asked));
-  return check_new_entries(rows, statement.root_id, asked);
-}
-
 }  // namespace
 
 Status HeldTrust::may_sign(const Statement& statement) {
@@ -212,45 +123,17 @@ Status HeldTrust::may_sign(const Statement& statement) {
     case Kind::nix:
     case Kind::x509:
     case Kind::crl:
+    case Kind::crl_with_batches:
     case Kind::x509_root:
     case Kind::issuing_ca:
     case Kind::openpgp_certificate: return Done{};
     case Kind::access: return check_access(*this, rows, statement);
     case Kind::bundle: return check_bundle(rows, roots_, statement);
-    case Kind::revocation: return check_list(rows, statement);
+    case Kind::revocation: QUORATE_CHECK(check_list(statement)); return Done{};
     case Kind::krl: break;
   }
   QUORATE_CHECK(krl(statement));
   return Done{};
-}
-
-Result<Bytes> HeldTrust::krl(const Statement& statement) {
-  const auto& asked = std::get<statement::Krl>(statement.body);
-  Rows rows(*database_);
-  QUORATE_TRY(const std::vector<ListRow> held, rows.lists(statement.root_id));
-  const auto list = std::find_if(held.begin(), held.end(), [&](const ListRow& row) {
-    return row.number == asked.number && row.document == asked.list_document;
-  });
-  if (list == held.end()) {
-    return not_allowed(
-        held.empty() ? "number: this node holds no list of this root"
-                     : "number: this node's newest list is " + std::to_string(held.front().number) +
-                           ", and of that number it holds no list with this document");
-  }
-  statement::RootKeys keys;
-  for (const auto& [root_id, root] : roots_) {
-    if (root.purpose == x509::root_purpose) continue;  // it may be RSA, and signs nothing for sshd
-    QUORATE_TRY(ssh::PublicKey key, statement::ed25519_root(root_id));
-    keys.emplace(root_id, std::move(key));
-  }
-  QUORATE_TRY(const std::optional<BundleRow> bundle, rows.newest_bundle());
-  if (bundle) {
-    QUORATE_TRY(const BundleContents contents, statement::parse_bundle(bundle->payload));
-    for (const statement::TrustRoot& root : contents.roots) {
-      if (const auto root_id = root.root_id()) keys.emplace(*root_id, *root.key);
-    }
-  }
-  return statement::krl_of(statement, list->payload, keys);
 }
 
 Status HeldTrust::remember(const Statement& statement) {
@@ -266,10 +149,8 @@ Status HeldTrust::remember(const Statement& statement) {
   if (const auto* list = std::get_if<statement::RevocationList>(&statement.body)) {
     QUORATE_TRY(const RevocationContents contents, statement::parse_revocation(list->payload));
     QUORATE_CHECK(rows.put_list_name(statement.root_id, contents.list));
-    QUORATE_CHECK(
-        rows.put_approved_list(statement.root_id, contents.number,
-                               {statement::list_document(list->payload), contents.issued}));
-    QUORATE_CHECK(rows.put_entries(statement.root_id, contents.entries, 0));
+    QUORATE_IF_PLANTED(approval_binds,
+                       return rows.put_entries(statement.root_id, contents.entries, 0));
   }
   return Done{};
 }

@@ -1,4 +1,4 @@
-// What clients bring, and the operator's word about it.
+// The bundles that clients bring, and the operator's word about them.
 
 #include <algorithm>
 
@@ -11,14 +11,14 @@
 namespace quorate::node::trust {
 
 using statement::BundleContents;
-using statement::RevocationContents;
 using statement::TrustRoot;
 
 namespace {
 
 Status check_form(const Envelope& envelope) {
-  if (envelope.type != statement::revocation_type && envelope.type != statement::bundle_type) {
-    return fail(Code::unknown_kind, "only revocation lists and bundles are published");
+  if (envelope.type != statement::revocation_type && envelope.type != statement::bundle_type &&
+      envelope.type != statement::batch_type) {
+    return fail(Code::unknown_kind, "only revocation lists, batches and bundles are published");
   }
   const bool has_long_signature =
       std::any_of(envelope.signatures.begin(), envelope.signatures.end(),
@@ -47,105 +47,6 @@ const Bytes* signature_of(const TrustRoot& root, const Bytes& message, const Env
   return found == envelope.signatures.end() ? nullptr : &*found;
 }
 
-// Whose list it is, and by which signature.
-struct Author {
-  RootId root_id;
-  const Bytes* signature;
-};
-
-// --- lists
-
-class ListTaker {
- public:
-  ListTaker(Rows& rows, const KnownRoots& roots) : rows_(rows), roots_(roots) {}
-
-  Result<Taken> take(const Envelope& envelope, std::uint64_t now_s) {
-    QUORATE_TRY(const RevocationContents list, statement::parse_revocation(envelope.payload));
-    QUORATE_TRY(const Author author, find_author(envelope, list, now_s));
-    QUORATE_TRY(const std::optional<std::string> name, rows_.list_name(author.root_id));
-    if (name && *name != list.list) {
-      return fail(Code::field_not_allowed, "list: this root's list is called " + *name);
-    }
-    // A list that is never past its next update would never have to be renewed.
-    QUORATE_CHECK(statement::check_times(list));
-    return hold(envelope, list, author);
-  }
-
- private:
-  Result<Author> find_author(const Envelope& envelope, const RevocationContents& list,
-                             std::uint64_t now_s) {
-    const Bytes message = statement::pae(envelope.type, envelope.payload);
-    bool knows_one = false;
-    for (const auto& [root_id, root] : roots_) {
-      if (root.purpose != statement::purpose(statement::Kind::revocation)) continue;
-      knows_one = true;
-      QUORATE_TRY(const TrustRoot own, vouching(root_id, root));
-      const Bytes* signature = signature_of(own, message, envelope);
-      if (signature != nullptr) return Author{root_id, signature};
-    }
-    QUORATE_TRY(const std::optional<BundleRow> bundle, rows_.newest_bundle());
-    if (bundle) {
-      knows_one = true;
-      QUORATE_TRY(const BundleContents contents, statement::parse_bundle(bundle->payload));
-      const TrustRoot* named = contents.find(contents.revocation_root);
-      const Bytes* signature = signature_of(*named, message, envelope);
-      if (signature != nullptr) {
-        QUORATE_CHECK(check_named(*bundle, list, now_s));
-        return Author{bundle->list_root, signature};
-      }
-    }
-    if (knows_one) return fail(Code::signature_invalid, "not signed by a root whose lists count");
-    return fail(Code::unknown_root, "this node knows no root whose revocation lists it takes");
-  }
-
-  static Status check_named(const BundleRow& bundle, const RevocationContents& list,
-                            std::uint64_t now_s) {
-    if (now_s >= bundle.expires) {
-      return fail(Code::expired, "the bundle that names this root has expired: bring the next one");
-    }
-    if (list.list != bundle.list) {
-      return fail(Code::field_not_allowed, "list: the bundle's list is called " + bundle.list);
-    }
-    return Done{};
-  }
-
-  Result<Taken> hold(const Envelope& envelope, const RevocationContents& list,
-                     const Author& author) {
-    const Hash document = layout::document(statement::pae(envelope.type, envelope.payload));
-    QUORATE_TRY(const std::optional<Newest> before, rows_.newest_list(author.root_id));
-    const std::uint64_t newest_number = before ? before->number : 0;
-    Taken taken{std::max(newest_number, list.number), {}};
-    QUORATE_TRY(const std::vector<ListRow> held, rows_.lists(author.root_id));
-    const bool is_held = std::any_of(held.begin(), held.end(),
-                                     [&](const ListRow& row) { return row.document == document; });
-    if (is_held) return taken;
-    if (list.number == newest_number) {
-      if (held.size() >= lists_of_one_number_limit) {
-        return fail(Code::field_not_allowed, "number: too many lists of one number");
-      }
-      taken.alarm = "root " + to_hex(author.root_id) + " signed two lists of number " +
-                    std::to_string(list.number) + ", documents " + to_hex(held.front().document) +
-                    " and " + to_hex(document) +
-                    "; the entries of both are revoked, and the next number heals it";
-    }
-    QUORATE_CHECK(rows_.put_list_name(author.root_id, list.list));
-    QUORATE_CHECK(rows_.put_entries(author.root_id, list.entries, list.number));
-    if (list.number >= newest_number) {
-      QUORATE_CHECK(rows_.put_list({author.root_id, list.number, document, list.list, list.issued,
-                                    list.next_update, envelope.payload, *author.signature}));
-      QUORATE_CHECK(rows_.drop_older_lists(author.root_id, list.number));
-    }
-    QUORATE_TRY(const std::optional<Newest> newest, rows_.newest_list(author.root_id));
-    QUORATE_CHECK(rows_.drop_passed_entries(author.root_id, *newest));
-    return taken;
-  }
-
-  Rows& rows_;
-  const KnownRoots& roots_;
-};
-
-// --- bundles
-
 class BundleTaker {
  public:
   BundleTaker(Rows& rows, const KnownRoots& roots) : rows_(rows), roots_(roots) {}
@@ -165,7 +66,7 @@ class BundleTaker {
     QUORATE_CHECK(check_chain(envelope, bundle, newest));
     if (!same) {
       QUORATE_CHECK(rows_.put_bundle(row));
-      return Taken{bundle.version, {}};
+      return Taken{bundle.version, {}, true};
     }
     QUORATE_CHECK(rows_.put_split(row));
     return Taken{newest->version,
@@ -173,7 +74,8 @@ class BundleTaker {
                      " are signed as the chain demands, " + to_hex(same->hash) + " and " +
                      to_hex(row.hash) +
                      ": nothing is signed of bundles and access until the operator decides with"
-                     " `quorate-node bundle free`"};
+                     " `quorate-node bundle free`",
+                 true};
   }
 
  private:
@@ -241,16 +143,17 @@ class BundleTaker {
 
 }  // namespace
 
-Result<Taken> HeldTrust::take(const Envelope& envelope, std::uint64_t now_s) {
-  summary_.reset();
+Result<Taken> HeldTrust::take(const Envelope& envelope, const ByteArray<32>& client) {
   QUORATE_CHECK(check_form(envelope));
+  if (envelope.type == statement::revocation_type) return take_list(envelope, nullptr);
+  if (envelope.type == statement::batch_type) return take_batch(envelope, client);
+  summary_.reset();
   Rows rows(*database_);
-  if (envelope.type == statement::bundle_type) return BundleTaker(rows, roots_).take(envelope);
-  return ListTaker(rows, roots_).take(envelope, now_s);
+  return BundleTaker(rows, roots_).take(envelope);
 }
 
 Result<bool> HeldTrust::free_bundle(std::uint64_t version) {
-  summary_.reset();
+  read_again();
   Rows rows(*database_);
   QUORATE_TRY(const std::optional<std::uint64_t> split, rows.split());
   if (split == version) {
@@ -278,11 +181,13 @@ Status HeldTrust::trust_bundle(const Hash& sha256) {
   return rows.put_trusted_bundle(sha256);
 }
 
-Result<std::uint64_t> HeldTrust::free_list(const RootId& root_id) {
-  summary_.reset();
+Result<std::optional<Hash>> HeldTrust::first_bundle() {
   Rows rows(*database_);
-  QUORATE_CHECK(rows.drop_name_without_list(root_id));
-  return rows.drop_approved_entries(root_id);
+  QUORATE_TRY(const std::vector<std::uint64_t> versions, rows.bundle_versions());
+  if (versions.empty()) return rows.trusted_bundle();
+  QUORATE_TRY(const std::optional<BundleRow> first, rows.bundle(versions.front()));
+  if (!first) return fail(Code::io, "a bundle vanished while it was read");
+  return std::optional(first->hash);
 }
 
 }  // namespace quorate::node::trust

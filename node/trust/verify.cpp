@@ -4,6 +4,8 @@
 #include <map>
 
 #include "crypto/base/hex.h"
+#include "proto/revocation/list_signature.h"
+#include "proto/statement/batch.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/root_id.h"
 
@@ -15,7 +17,7 @@ using statement::TrustRoot;
 
 namespace {
 
-using TrustRoots = std::map<RootId, TrustRoot>;
+using TrustRoots = revocation::ListRoots;
 
 tl::unexpected<Error> rewritten(const std::string& what) {
   return fail(Code::ledger_rewritten, "this node's holdings were rewritten: " + what);
@@ -50,16 +52,23 @@ Status check_next(const BundleContents& bundle, const BundleRow& row, const Bund
                    std::to_string(before_row.version));
 }
 
-// All roots that the chain ever named and that can sign lists.
-Result<TrustRoots> roots_of_chain(Rows& rows) {
+// All roots that can sign lists and that the chain ever named, or a hand-over or the operator did.
+Result<TrustRoots> named_roots(Rows& rows) {
   TrustRoots out;
+  QUORATE_TRY(const std::vector<HeededRow> heeded, rows.heeded());
+  for (const HeededRow& row : heeded) {
+    const Result<ssh::PublicKey> key = ssh::PublicKey::parse(row.key);
+    if (!key || statement::root_id_of(*key) != row.root_id)
+      return rewritten("the revocation root " + to_hex(row.root_id) + " has another key");
+    out.emplace(row.root_id, *key);
+  }
   QUORATE_TRY(const std::vector<std::uint64_t> versions, rows.bundle_versions());
   for (const std::uint64_t version : versions) {
     QUORATE_TRY(const std::optional<BundleRow> row, rows.bundle(version));
     if (!row) return fail(Code::io, "a bundle vanished while it was read");
     QUORATE_TRY(const BundleContents bundle, read(*row));
     for (const TrustRoot& root : bundle.roots) {
-      if (const auto root_id = root.root_id()) out.emplace(*root_id, root);
+      if (const auto root_id = root.root_id()) out.emplace(*root_id, *root.key);
     }
   }
   return out;
@@ -91,16 +100,10 @@ Status check_chain(Rows& rows) {
 // --- lists
 
 bool is_signed(const ListRow& row, const TrustRoots& named) {
-  const Bytes message = statement::pae(statement::revocation_type, row.payload);
-  TrustRoot root;
-  if (const auto found = named.find(row.root_id); found != named.end()) {
-    root = found->second;
-  } else if (auto key = statement::ed25519_root(row.root_id)) {
-    root.key = std::move(*key);
-  } else {
-    return false;
-  }
-  return root.check_signature(message, row.signature).has_value();
+  const auto found = named.find(row.root_id);
+  const Result<ssh::PublicKey> key =
+      found != named.end() ? found->second : statement::ed25519_root(row.root_id);
+  return key && revocation::find_author({{row.root_id, *key}}, row.payload, {&row.signature, 1});
 }
 
 Result<RevocationContents> read(const ListRow& row, const TrustRoots& named) {
@@ -147,6 +150,12 @@ Status check_lists(Rows& rows, const RootId& root_id, const TrustRoots& named) {
     QUORATE_CHECK(check_entries(list, root_id, entries));
     for (const RevocationEntry& entry : list.entries) on_list[{entry.type, entry.value}] = true;
   }
+  QUORATE_TRY(const std::vector<ListRow> kept, rows.kept_lists(root_id));
+  for (const ListRow& row : kept) {
+    QUORATE_CHECK(read(row, named));
+    if (row.number >= number)
+      return rewritten("root " + to_hex(root_id) + " has an older list, and not the newest");
+  }
   for (const auto& [key, row] : entries) {
     if (row.listed > number || (row.listed == number && number > 0 && !on_list.contains(key))) {
       return rewritten(key.second + " is said to stand on list " + std::to_string(row.listed) +
@@ -160,14 +169,20 @@ Status check_lists(Rows& rows, const RootId& root_id, const TrustRoots& named) {
 
 Status verify(Rows& rows) {
   QUORATE_CHECK(check_chain(rows));
-  QUORATE_TRY(const TrustRoots named, roots_of_chain(rows));
+  QUORATE_TRY(const TrustRoots named, named_roots(rows));
   QUORATE_TRY(const std::vector<RootId> root_ids, rows.list_roots());
   for (const RootId& root_id : root_ids) QUORATE_CHECK(check_lists(rows, root_id, named));
+  QUORATE_TRY(const std::vector<Hash> hashes, rows.batch_hashes());
+  for (const Hash& hash : hashes) {
+    QUORATE_TRY(const std::optional<Bytes> batch, rows.batch(hash));
+    if (!batch || statement::batch_hash(*batch) != hash)
+      return rewritten("batch " + to_hex(hash) + " has other bytes");
+  }
   return Done{};
 }
 
 Status drop_orphaned_lists(Rows& rows) {
-  QUORATE_TRY(const TrustRoots named, roots_of_chain(rows));
+  QUORATE_TRY(const TrustRoots named, named_roots(rows));
   QUORATE_TRY(const std::vector<RootId> root_ids, rows.list_roots());
   for (const RootId& root_id : root_ids) {
     QUORATE_TRY(const std::vector<ListRow> held, rows.lists(root_id));

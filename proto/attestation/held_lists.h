@@ -43,7 +43,8 @@ class HeldLists {
   //   field_not_allowed     of another name, or for longer than a list may be valid
   [[nodiscard]] Result<Taken> take(const Envelope& envelope);
 
-  std::uint64_t number() const { return number_; }  // of the newest; 0: none
+  const std::string& name() const { return list_; }  // empty: any
+  std::uint64_t number() const { return number_; }   // of the newest; 0: none
   // Of the newest number.
   const std::vector<Envelope>& envelopes() const { return newest_; }
   // All that Revocations::of() wants to know: of older lists only number and times.

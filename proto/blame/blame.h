@@ -57,8 +57,8 @@ struct Conviction {
 //   ...                whatever ceremony::verify() says of it
 [[nodiscard]] Result<Conviction> prove(const WrongPartial& evidence);
 
-inline constexpr std::size_t to_be_signed_limit = std::size_t{1024} * 1024;
-inline constexpr std::size_t size_limit = std::size_t{4} * 1024 * 1024;
+inline constexpr std::size_t to_be_signed_limit = std::size_t{10} * 1024 * 1024;  // a CRL
+inline constexpr std::size_t size_limit = to_be_signed_limit + std::size_t{3} * 1024 * 1024;
 
 // The evidence keeps the limits, as whatever a coordinator or decode() made does.
 Bytes encode(const WrongPartial& evidence);

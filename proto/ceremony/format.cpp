@@ -1,4 +1,5 @@
 #include "proto/ceremony/format.h"
+#include "proto/ceremony/handover.h"
 
 #include <algorithm>
 #include <array>
@@ -88,6 +89,12 @@ std::string formatted(const Proposal& proposal, const Names& names) {
   if (proposal.kind == Kind::reshare) {
     text += line("leaves", format_members(proposal.base, proposal.target, names));
     text += line("comes", format_members(proposal.target, proposal.base, names));
+    if (!handover::is_part_of(proposal)) {
+      text +=
+          line("WARNING",
+               "there is no hand-over: the new members may forget revocations, released names and "
+               "retirements");
+    }
   }
   if (std::ranges::any_of(proposal.target.members, [&](const Member& member) {
         return !names.nodes.contains(member.identity);

@@ -19,6 +19,16 @@ struct TakenRetirement {
   bool is_taken_back = false;
 };
 
+// `ends` of a retirement that came with a hand-over: the root is turned off, and the share stays until
+// the node's own operator has accepted the retirement.
+inline constexpr std::uint64_t ends_with_operators_word = 253'402'300'799;
+
+// A reshare after which the node signs nothing until it knows what the old members knew.
+struct PendingHandOver {
+  layout::Hash transcript;
+  std::uint64_t since;
+};
+
 struct RootLife {
   // Of the ceremony that made the record; zeros on `quorate/1`.
   Id ceremony{};
@@ -35,6 +45,8 @@ struct RootLife {
   // Clients, by their names in node.toml.
   std::vector<std::string> old_clients{};  // that asked on `quorate/1`, and can't follow an epoch
   std::vector<std::string> turned_away{};  // by the last retirement or drill
+
+  std::vector<PendingHandOver> handovers{};  // newest first; none before `quorate/3`
 
   bool is_imported() const {
     return kind == static_cast<std::uint8_t>(Kind::import) || (kind & imported_bit) != 0;

@@ -10,7 +10,7 @@ namespace quorate::channel {
 namespace {
 
 // In the form of the TLS extension: length, then the name.
-constexpr std::string_view protocols = "\x09quorate/2\x09quorate/1";
+constexpr std::string_view protocols = "\x09quorate/3\x09quorate/2\x09quorate/1";
 
 // A certificate with one Ed25519 key takes some 300 bytes; OpenSSL's own limit is 100 KiB.
 constexpr long longest_certificate_message = 4096;
@@ -108,9 +108,10 @@ Result<layout::Protocol> agreed_protocol(const SSL* connection) {
   unsigned int size = 0;
   SSL_get0_alpn_selected(connection, &chosen, &size);
   const auto name = text_of(ByteView(chosen, size));
+  if (name == "quorate/3") return layout::Protocol::v3;
   if (name == "quorate/2") return layout::Protocol::v2;
   if (name == "quorate/1") return layout::Protocol::v1;
-  return fail(Code::unreachable, "the peer does not speak quorate/1 or quorate/2");
+  return fail(Code::unreachable, "the peer does not speak quorate/1, quorate/2 or quorate/3");
 }
 
 }  // namespace quorate::channel

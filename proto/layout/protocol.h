@@ -3,11 +3,18 @@
 
 #pragma once
 
+#include <string_view>
+
 namespace quorate::layout {
 
 enum class Protocol {
   v1,  // `quorate/1`: roots are created, and stay in their first epoch
   v2,  // `quorate/2`
+  v3,  // `quorate/3`: each side names its features, and both have the two below
 };
+
+// A node with this keeps promise 10 of SECURITY.md: it has the hand-over, and only signed lists bind it.
+inline constexpr std::string_view revocation_feature = "revocation";
+inline constexpr std::string_view batches_feature = "batches";
 
 }  // namespace quorate::layout

@@ -1,7 +1,7 @@
 # What people ask a root to sign: statements, their rules that no policy can change, and the exact
 # bytes that each becomes.
 quorate_module(proto/statement
-  SOURCES access_payload.cpp build_krl.cpp bundle.cpp canonical_json.cpp describe.cpp dsse.cpp file.cpp
+  SOURCES access_payload.cpp batch.cpp build_krl.cpp bundle.cpp canonical_json.cpp describe.cpp dsse.cpp file.cpp
           json_document.cpp json_fields.cpp release.cpp revocation_list.cpp root_id.cpp rule.cpp ssh_certificate.cpp
           statement.cpp to_be_signed.cpp trust_root.cpp x509.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_layout quorate::proto_release quorate::proto_ssh

@@ -64,6 +64,7 @@ inline constexpr auto kinds = [] {
     {nix,                 "nix",        "nix",         "Nix store path",          large, nix_format},
     {x509,                "x509",       x509_ca,       "X.509 certificate",       small, leaf_format, certificate},
     {crl,                 "crl",        x509_ca,       "X.509 CRL",               small, crl_format},
+    {crl_with_batches,    "",           x509_ca,       "X.509 CRL",               small, crl_format},
     {x509_root,           "",           x509_ca,       "X.509 root certificate",  small, x509_root_format, certificate},
     {issuing_ca,          "issuing-ca", x509_ca,       "X.509 issuing CA",        small, issuing_ca_format, certificate},
   });

@@ -65,14 +65,19 @@ enum class Kind : std::uint8_t {
   ssh_host_chosen = 19,
   x509_root = 20,
   issuing_ca = 21,
+  crl_with_batches = 22,  // as 9, of a list with batches or the clock's mark: batch.h
 };
 
-// The kind whose profiles judge it: 1 for 18, 2 for 19, else itself.
+// The kind whose profiles judge it: 1 for 18, 2 for 19, 9 for 22, else itself.
 constexpr Kind plain_kind(Kind kind) {
   if (kind == Kind::ssh_user_chosen) return Kind::ssh_user;
+  if (kind == Kind::crl_with_batches) return Kind::crl;
   return kind == Kind::ssh_host_chosen ? Kind::ssh_host : kind;
 }
-constexpr bool has_chosen_serial(Kind kind) { return plain_kind(kind) != kind; }
+constexpr bool has_chosen_serial(Kind kind) {
+  return kind == Kind::ssh_user_chosen || kind == Kind::ssh_host_chosen;
+}
+constexpr bool is_crl(Kind kind) { return plain_kind(kind) == Kind::crl; }
 
 // Kinds 1, 2, 18 and 19, whose `type` says the same as the kind. In 1 and 2, nonce and serial of the
 // certificate are derived; nobody chooses them.

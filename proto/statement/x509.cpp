@@ -1,6 +1,9 @@
 #include "proto/statement/x509.h"
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
+#include "crypto/base/plant.h"
 #include "proto/statement/body_format.h"
 #include "proto/statement/root_id.h"
 #include "proto/x509/key.h"
@@ -172,12 +175,26 @@ Result<Bytes> certificate_to_be_signed(const Statement& statement, const x509::I
 }
 
 Result<Bytes> crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer,
-                               ByteView list_payload) {
+                               ByteView list_payload, const Batches& batches) {
   const Crl& asked = std::get<Crl>(statement.body);
   QUORATE_TRY(const RevocationContents list,
               parse_named_list(list_payload, asked.number, asked.list_document));
   QUORATE_CHECK(check_fresh(list, statement.not_before));
-  return x509::to_be_signed(crl_of(statement.root_id, list), issuer);
+  if (statement.kind == Kind::crl && crl_kind(statement.root_id, list) != Kind::crl) {
+    return fail(Code::field_not_allowed,
+                "this revocation list has batches, or follows one of a wrong clock: only a newer "
+                "release of `quorate revoke` can make its CRL");
+  }
+  QUORATE_TRY(x509::CrlFields fields, crl_of(statement.root_id, list, batches));
+  return x509::to_be_signed(std::move(fields), issuer);
+}
+
+Kind crl_kind(const RootId& root_id, const RevocationContents& list) {
+  const bool is_plain = std::ranges::none_of(list.entries, [&](const RevocationEntry& entry) {
+    const auto batch = batch_in(entry);
+    return is_clock_mark(entry) || (batch && batch->root_id == root_id);
+  });
+  return is_plain ? Kind::crl : Kind::crl_with_batches;
 }
 
 Status check_fresh(const RevocationContents& list, std::uint64_t now_s) {
@@ -187,17 +204,35 @@ Status check_fresh(const RevocationContents& list, std::uint64_t now_s) {
                   " is past its next update: `quorate revoke --renew` makes the next");
 }
 
-x509::CrlFields crl_of(const RootId& root_id, const RevocationContents& list) {
+Result<x509::CrlFields> crl_of(const RootId& root_id, const RevocationContents& list,
+                               const Batches& batches) {
+  std::uint64_t numbered_s = list.issued;
+  std::vector<PackedSerial> serials;
+  for (const RevocationEntry& entry : list.entries) {
+    if (is_clock_mark(entry) && !QUORATE_PLANTED(crl_number_falls))
+      numbered_s = std::max(numbered_s, entry.until);
+    const auto revoked = certificate_in(entry);
+    if (revoked && revoked->root_id == root_id)
+      serials.push_back(*PackedSerial::of(revoked->serial));
+    const auto name = batch_in(entry);
+    if (!name || name->root_id != root_id || QUORATE_PLANTED(crl_without_batch)) continue;
+    const auto batch = batches.find(name->hash);
+    if (batch == batches.end()) return missing_batch(name->hash);
+    if (batch->second->root_id != root_id) continue;
+    for (const auto& [serial, until] : batch->second->certificates) {
+      if (until > list.issued) serials.push_back(serial);
+    }
+  }
+  std::sort(serials.begin(), serials.end());
+  serials.erase(std::unique(serials.begin(), serials.end()), serials.end());
   // The time comes first, so that numbers go on rising when another revocation root begins at 1.
   layout::Writer number;
-  number.u64(list.issued).u32(static_cast<std::uint32_t>(list.number));
+  number.u64(numbered_s).u32(static_cast<std::uint32_t>(list.number));
   // nginx refuses everybody while, by its own clock, a CRL's time is still to come.
   const std::uint64_t this_update = list.issued - std::min(list.issued, longest_backdating_s);
   x509::CrlFields crl{{}, this_update, list.next_update, std::move(number).bytes()};
-  for (const RevocationEntry& entry : list.entries) {
-    auto revoked = certificate_in(entry);
-    if (revoked && revoked->root_id == root_id) crl.serials.push_back(std::move(revoked->serial));
-  }
+  crl.serials.reserve(serials.size());
+  for (const PackedSerial& serial : serials) crl.serials.push_back(serial.unpacked());
   return crl;
 }
 
@@ -219,9 +254,7 @@ std::optional<RevokedCertificate> certificate_in(const RevocationEntry& entry) {
   if (colon == std::string_view::npos) return std::nullopt;
   const Result<RootId> root_id = from_hex_exactly<32>(value.substr(0, colon));
   const Result<Bytes> serial = from_hex(value.substr(colon + 1));
-  if (!root_id || !serial || serial->empty() || serial->size() > x509::serial_limit)
-    return std::nullopt;
-  if (serial->size() > 1 && serial->front() == 0) return std::nullopt;
+  if (!root_id || !serial || !PackedSerial::of(*serial)) return std::nullopt;
   return RevokedCertificate{*root_id, *serial};
 }
 

@@ -1,10 +1,11 @@
-// Kinds 8, 9, 20 and 21, which a root of purpose `x509-ca` signs: docs/reference/protocol-x509.md. What takes a Statement here takes
+// Kinds 8, 9 and 20 to 22, which a root of purpose `x509-ca` signs: docs/reference/protocol-x509.md. What takes a Statement here takes
 // one that parse() made.
 
 #pragma once
 
 #include <optional>
 
+#include "proto/statement/batch.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/statement.h"
 #include "proto/x509/build.h"
@@ -12,8 +13,7 @@
 namespace quorate::statement {
 
 constexpr bool is_x509(Kind kind) {
-  return kind == Kind::x509 || kind == Kind::crl || kind == Kind::x509_root ||
-         kind == Kind::issuing_ca;
+  return kind == Kind::x509 || is_crl(kind) || kind == Kind::x509_root || kind == Kind::issuing_ca;
 }
 
 // What a root says of itself, in X.509 or OpenPGP: administrators decide it, and no profile.
@@ -35,14 +35,21 @@ std::optional<x509::Validity> validity_of(const Statement& statement);
 [[nodiscard]] Result<Bytes> certificate_to_be_signed(const Statement& statement,
                                                      const x509::Issuer& issuer);
 
-// Kind 9, with the payload of the list that it names. `field_not_allowed`: it names another, or the list was past its
-// next update when the statement began.
+// Kinds 9 and 22, with the payload of the list that it names. Fails with
+//   field_not_allowed  it names another list, the list was overdue when the statement began, or it is of
+//                      kind 9 and the list needs kind 22
+//   batch_missing
 [[nodiscard]] Result<Bytes> crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer,
-                                             ByteView list_payload);
+                                             ByteView list_payload, const Batches& batches = {});
+// 22 if the list has the clock's mark or a batch of this root, which older nodes would pass over. Else 9.
+Kind crl_kind(const RootId& root_id, const RevocationContents& list);
+// In DER: 200,000 serials of 20 bytes.
+inline constexpr std::size_t largest_crl = std::size_t{10} * 1024 * 1024;
 // `field_not_allowed`: a CRL of this list would be stale at once.
 [[nodiscard]] Status check_fresh(const RevocationContents& list, std::uint64_t now_s);
-// What the one CRL of this root and list says.
-x509::CrlFields crl_of(const RootId& root_id, const RevocationContents& list);
+// What the one CRL of this root and list says. Fails with `batch_missing`.
+[[nodiscard]] Result<x509::CrlFields> crl_of(const RootId& root_id, const RevocationContents& list,
+                                             const Batches& batches);
 
 // On a revocation list a certificate is an entry of type `person`, which releases that know no X.509 pass on:
 // `X509:<root id>:<serial>`, both in hex.

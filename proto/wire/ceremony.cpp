@@ -65,6 +65,10 @@ Result<ceremony::RootLife> decode(const v1::Root& message) {
     if (!retirement) return fail(Code::malformed, retirement.error().message);
     life.retirements.push_back({*retirement, taken.ends(), taken.taken_back() != 0});
   }
+  for (const v1::PendingHandOver& pending : message.handovers()) {
+    QUORATE_TRY(const layout::Hash transcript, ceremony_id(pending.transcript()));
+    life.handovers.push_back({transcript, pending.since()});
+  }
   // They end up in a command line that people copy.
   for (const std::string& name : message.old_clients()) {
     if (layout::is_name(name)) life.old_clients.push_back(name);
@@ -105,6 +109,11 @@ v1::Root message_of(const ceremony::RootLife& life) {
   }
   for (const std::string& name : life.old_clients) message.add_old_clients(name);
   for (const std::string& name : life.turned_away) message.add_turned_away(name);
+  for (const ceremony::PendingHandOver& pending : life.handovers) {
+    v1::PendingHandOver& line = *message.add_handovers();
+    line.set_transcript(field(pending.transcript));
+    line.set_since(pending.since);
+  }
   return message;
 }
 

@@ -7,8 +7,27 @@
 #include "proto/wire/decode.h"
 
 namespace quorate::wire {
+namespace {
 
-void downgrade(v1::Answer& answer) {
+void downgrade_to_second(v1::Answer& answer) {
+  if (answer.has_refused()) {
+    v1::Refused& refused = *answer.mutable_refused();
+    if (refused.code() / 10 == number(Code::handover_pending) / 10) {
+      refused.set_code(number(Code::busy));
+      refused.set_wait_s(1);
+    } else if (refused.code() / 10 == number(Code::administrator_needed) / 10) {
+      refused.set_code(number(Code::field_not_allowed));
+      refused.clear_verdict();  // it has the true code, and the client would take the two for a lie
+      refused.clear_salt();
+    }
+  }
+  if (!answer.has_description()) return;
+  v1::Description& description = *answer.mutable_description();
+  description.clear_features();
+  for (v1::Root& root : *description.mutable_roots()) root.clear_handovers();
+}
+
+void downgrade_to_first(v1::Answer& answer) {
   if (answer.ceremony().has_known()) {
     answer.mutable_ceremony()->mutable_known()->clear_administrators();
   }
@@ -32,6 +51,13 @@ void downgrade(v1::Answer& answer) {
     return !ceremony::is_of_first_protocol(view(one.proposal()));
   };
   ceremonies.erase(std::remove_if(ceremonies.begin(), ceremonies.end(), is_new), ceremonies.end());
+}
+
+}  // namespace
+
+void downgrade(v1::Answer& answer, layout::Protocol protocol) {
+  if (protocol < layout::Protocol::v3) downgrade_to_second(answer);
+  if (protocol < layout::Protocol::v2) downgrade_to_first(answer);
 }
 
 }  // namespace quorate::wire

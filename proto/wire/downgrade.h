@@ -1,12 +1,14 @@
-// An answer as a client on `quorate/1` can read it.
+// An answer as a client of an earlier release can read it.
 
 #pragma once
 
+#include "proto/layout/protocol.h"
 #include "proto/wire/quorate.pb.h"
 
 namespace quorate::wire {
 
-// Leaves out the fields of `quorate/2`, proposals of other kinds than `create`, and all of version 2.
-void downgrade(v1::Answer& answer);
+// For `quorate/2`: leaves out the fields of `quorate/3`, and says 310 for the codes 32x, 404 for 42x.
+// For `quorate/1` also those of `quorate/2`, proposals of other kinds than `create`, and all of version 2.
+void downgrade(v1::Answer& answer, layout::Protocol protocol);
 
 }  // namespace quorate::wire

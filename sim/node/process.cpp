@@ -12,8 +12,9 @@ Status NodeProcess::open(const custody::NonceLimits& limits) {
 
 Status NodeProcess::start(node::PolicyFiles policy, const node::Now& now, node::ClockWord word) {
   if (!store_) QUORATE_CHECK(open());
-  const node::Parts parts{machine_.config, machine_.identity, machine_.cosigner,
-                          *store_,         *custody_,         machine_.entropy};
+  const node::Parts parts{
+      machine_.config, machine_.identity, machine_.cosigner,     *store_,
+      *custody_,       machine_.entropy,  custody::in_one_piece, machine_.list_limits};
   QUORATE_TRY(core_, node::Core::start(parts, std::move(policy), now, word));
   return Done{};
 }

@@ -26,6 +26,7 @@ struct Machine {
   Entropy& entropy;
   const ed25519::SigningKey& identity;
   const ed25519::SigningKey& cosigner;
+  revocation::Limits list_limits{};
 };
 
 class NodeProcess {

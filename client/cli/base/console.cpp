@@ -99,9 +99,11 @@ CommandResult<Done> Console::confirm(const Question& question) const {
       "to confirm, type `yes` in full");
 }
 
-void Console::failed(const CommandError& problem) const {
+void Console::failed(const CommandError& problem, const Json& beside) const {
   explain(problem);
-  if (style_ == Style::json) write_line(stdout, text_of(json_of(problem)));
+  Json json = beside;
+  json.update(json_of(problem));
+  if (style_ == Style::json) write_line(stdout, text_of(json));
 }
 
 std::string padded(std::string_view text, std::size_t width) {

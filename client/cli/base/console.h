@@ -40,7 +40,8 @@ class Console final : public Observer {
   void explain(const CommandError& error) const override;
   CommandResult<Done> confirm(const Question& question) const override;
   // explain(), and the JSON object that a failed command ends with.
-  void failed(const CommandError& problem) const;
+  // `beside` has further members for that object.
+  void failed(const CommandError& problem, const Json& beside = Json::object()) const;
 
  private:
   Style style_;

@@ -1,5 +1,6 @@
 #include "client/cli/request/request.h"
 
+#include "client/cli/revoke/revoke.h"
 #include "client/cli/root/certify.h"
 #include "client/cli/sign/sign.h"
 #include "client/operations/requests/approve.h"
@@ -38,8 +39,7 @@ void print_audience(const Console& console, const LoadedRequest& loaded) {
 Exit print_trust(const Console& console, const StoredTrust& stored) {
   const Signed& made = stored.made;
   std::string text = format_signed(made);
-  if (stored.are_crls_stale) text += "`quorate revoke --renew` makes the CRLs of it\n";
-  if (made.statement.kind == statement::Kind::crl)
+  if (is_crl(made.statement.kind))
     text += "`quorate revoke --renew --to DIR` writes it where servers read it\n";
   if (made.statement.kind == statement::Kind::bundle)
     text += "`quorate trust sign " + made.target.string() +
@@ -55,6 +55,8 @@ CommandResult<Exit> run_send(const CompletionParams& params, const Common& commo
   QUORATE_TRY(LoadedRequest loaded, load_request(params.file));
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const Completion result, complete_request(client, params, std::move(loaded)));
+  if (const auto* revoked = std::get_if<Revocation>(&result))
+    return print_revocation(console, *revoked, {{"kind", title(statement::Kind::revocation)}});
   if (const auto* stored = std::get_if<StoredTrust>(&result)) return print_trust(console, *stored);
   if (const auto* certified = std::get_if<CertifyResult>(&result))
     return print(console, *certified);

@@ -31,10 +31,10 @@ Json json_of_list(const std::vector<RevocationEntry>& entries) {
   return out;
 }
 
-std::string format_summary(const RevocationContents& list) {
-  return "list " + list.list + " " + std::to_string(list.number) + ": " +
-         std::to_string(list.entries.size()) + (list.entries.size() == 1 ? " entry" : " entries") +
-         ", valid until " + statement::utc(list.next_update);
+std::string format_summary(const RevocationContents& list, std::size_t entries) {
+  return "list " + list.list + " " + std::to_string(list.number) + ": " + std::to_string(entries) +
+         (entries == 1 ? " entry" : " entries") + ", valid until " +
+         statement::utc(list.next_update);
 }
 
 Json json_of_list(const RevocationContents& list) {
@@ -44,8 +44,9 @@ Json json_of_list(const RevocationContents& list) {
           {"next_update", list.next_update}};
 }
 
-CommandResult<Exit> show_list(const home::HeldTrust& held, const Console& console) {
-  const std::vector<RevocationContents> lists = trust::newest_lists(*held.lists());
+CommandResult<Exit> show_list(const ListRoot& root, const Console& console) {
+  const revocation::KnownLists& known = root.lists->lists();
+  std::vector<const revocation::SignedList*> lists = known.newest(root.record.root_id());
   if (lists.empty()) {
     console.result("nobody is revoked: there is no list yet\n",
                    {{"list", nullptr}, {"number", 0}, {"entries", Json::array()}});
@@ -53,14 +54,22 @@ CommandResult<Exit> show_list(const home::HeldTrust& held, const Console& consol
   }
   std::string words;
   std::vector<RevocationEntry> entries;
-  for (const RevocationContents& list : lists) {
-    words += format_summary(list) + "\n";
-    for (const RevocationEntry& entry : list.entries) words += format_entry(entry);
-    entries.insert(entries.end(), list.entries.begin(), list.entries.end());
+  for (const revocation::SignedList* list : lists) {
+    const std::vector<RevocationEntry> listed = entries_of(known, *list);
+    words += format_summary(list->contents, listed.size()) + "\n";
+    for (const RevocationEntry& entry : listed) words += format_entry(entry);
+    entries.insert(entries.end(), listed.begin(), listed.end());
   }
-  const bool is_stale = lists.front().next_update <= now_s();
+  const std::vector<RevocationEntry> lost =
+      known.entries(root.record.root_id()).select({}, [now = now_s()](auto ends, auto /*nowhere*/) {
+        return ends.until > now && ends.on_newest == 0;
+      });
+  if (!lost.empty()) words += "Only on older lists, until `quorate revoke --renew` merges them:\n";
+  for (const RevocationEntry& entry : lost) words += format_entry(entry);
+  entries.insert(entries.end(), lost.begin(), lost.end());
+  const bool is_stale = lists.front()->contents.next_update <= now_s();
   if (is_stale) words += "It is OVERDUE: gateways let nobody in until `quorate revoke --renew`\n";
-  Json json = json_of_list(lists.front());
+  Json json = json_of_list(lists.front()->contents);
   json["overdue"] = is_stale;
   json["entries"] = json_of_list(entries);
   console.result(words, json);
@@ -79,37 +88,51 @@ std::string what_follows(const std::vector<RevocationEntry>& added) {
     words += "`quorate krl make` turns the list into the KRL that sshd reads\n";
   return words +
          "Was it a mistake? The entry stays until its end, so use another name or key: "
-         "docs/reference/lists-and-bundles.md\n";
+         "docs/how-to/revoke.md\n";
 }
 
-void show_revocation(const Revocation& done, const Console& console) {
-  std::string crl_lines;
-  Json crls = Json::array();
-  for (const WrittenCrl& crl : done.crls) {
-    crl_lines += crl.file.string() + (crl.is_new ? ": new CRL, " : ": CRL, ") +
-                 std::to_string(crl.entries) + " revoked\n";
-    crls.push_back({{"root", crl.root},
-                    {"entries", crl.entries},
-                    {"renewed", crl.is_new},
-                    {"written", crl.file.string()}});
+// What stands beside the result, and beside an error.
+Json json_of_outcome(const Revocation& done) {
+  Json roots = Json::array();
+  for (const revocation::Holders& holders : done.outcome.holders) {
+    roots.push_back({{"root", holders.root.root},
+                     {"holders", holders.counted.size()},
+                     {"needed", holders.needed()},
+                     {"survives", holders.survives()}});
   }
+  Json gaps = Json::array();
+  for (const revocation::Gap& gap : done.outcome.found.gaps)
+    gaps.push_back({{"root", gap.root}, {"epoch", gap.epoch}, {"missing", gap.missing}});
+  Json in_doubt = Json::array();
+  for (const revocation::Doubt& doubt : done.outcome.found.in_doubt)
+    in_doubt.push_back({{"certificate", doubt.certificate}, {"ledgers", doubt.ledgers}});
+  Json json = {
+      {"complete", done.is_complete}, {"roots", roots}, {"gaps", gaps}, {"in_doubt", in_doubt}};
+  if (done.signature || done.failure) json["added"] = json_of_list(done.outcome.entered);
+  return json;
+}
+
+std::string format_revocation(const Revocation& done) {
+  constexpr std::size_t most_shown = 1000;
+  const std::vector<RevocationEntry>& entered = done.outcome.entered;
   std::string words;
-  for (const RevocationEntry& entry : done.added) words += format_entry(entry);
-  words += format_summary(done.list);
-  Json json = done.made ? json_of(done.root, done.made->signature) : Json::object();
-  json.update(json_of_list(done.list));
-  json["renewed"] = done.made.has_value();
-  if (done.made) {
-    words += ", " + format_signers(done.made->signature) + ", held by " +
-             std::to_string(done.made->holders) + " nodes";
-    json["added"] = json_of_list(done.added);
-    json["holders"] = done.made->holders;
-    json["written"] = done.file.string();
-  } else if (std::ranges::none_of(done.crls, &WrittenCrl::is_new)) {
+  for (std::size_t i = 0; i < std::min(entered.size(), most_shown); ++i)
+    words += format_entry(entered[i]);
+  if (entered.size() > most_shown)
+    words += "  and " + std::to_string(entered.size() - most_shown) + " more\n";
+  words += format_summary(done.list, done.entries);
+  if (done.signature) {
+    words += ", " + format_signers(*done.signature) + ", held by " +
+             std::to_string(done.outcome.holding_nodes) + " nodes";
+  } else if (!done.failure && std::ranges::none_of(done.crls, &WrittenCrl::is_new)) {
     words += ": nothing to do yet";
   }
-  json["crls"] = crls;
-  console.result(words + "\n" + crl_lines + what_follows(done.added), json);
+  words += "\n";
+  for (const WrittenCrl& crl : done.crls) {
+    words += crl.file.string() + (crl.is_new ? ": new CRL, " : ": CRL, ") +
+             std::to_string(crl.entries) + " revoked\n";
+  }
+  return words;
 }
 
 CommandResult<Exit> run_revoke(const RevokeArguments& arguments, const Common& common,
@@ -131,15 +154,69 @@ CommandResult<Exit> run_revoke(const RevokeArguments& arguments, const Common& c
   if (console.style() == Style::json || !has_terminal()) params.is_confirmed = true;
   QUORATE_TRY(Client client, Client::open(common, console));
   if (arguments.is_to_list) {
-    QUORATE_TRY(const ListRoot root, fetch_lists(client, params.root));
-    return show_list(root.held, console);
+    QUORATE_TRY(const ListRoot root, fetch_lists(client, params.signing.root));
+    return show_list(root, console);
   }
   QUORATE_TRY(const Revocation done, revoke(client, params));
-  show_revocation(done, console);
-  return Exit::done;
+  return print_revocation(console, done);
+}
+
+void add_what_options(CLI::App& command, RevokeParams& params) {
+  add_flag(command,
+           {"--stolen",
+            "also revoke the key in the certificate's file, and all certificates for that key"},
+           params.what.is_stolen);
+  add_flag(command,
+           {"--issued", "with a key: also revoke the certificates that were requested with it"},
+           params.what.takes_issued);
+  add_flag(command,
+           {"--keep-servers", "leave a person's SSH host and X.509 server certificates valid"},
+           params.what.keeps_servers);
+  add_flag(command,
+           {"--no-ledgers",
+            "do not search the ledgers for the certificates of people, keys and requests"},
+           params.what.skips_ledgers);
+  add_flag(command,
+           {"--allow-gaps",
+            "only warn if too few ledgers can be read, or they disagree on a certificate"},
+           params.allows_gaps);
+  add_flag(
+      command,
+      {"--batch", "move X.509 certificates into batches, which have room for 200,000 of a root"},
+      params.wants_batches);
+  add_path(command,
+           {"--admin-key",
+            "an administrator's key, to revoke an administrator, an operator or a root", "KEY"},
+           params.signing.admin_key);
 }
 
 }  // namespace
+
+Exit print_revocation(const Console& console, const Revocation& done, Json json) {
+  if (done.failure) {
+    if (console.style() == Style::text && done.list.number > 0)
+      console.result(format_revocation(done), {});
+    console.failed(*done.failure, json_of_outcome(done));
+    return done.failure->exit;
+  }
+  if (done.signature) {
+    json.update(json_of(done.root, *done.signature));
+    json["holders"] = done.outcome.holding_nodes;
+    json["written"] = done.file.string();
+  }
+  json.update(json_of_list(done.list));
+  json["renewed"] = done.signature.has_value();
+  json.update(json_of_outcome(done));
+  json["crls"] = Json::array();
+  for (const WrittenCrl& crl : done.crls) {
+    json["crls"].push_back({{"root", crl.root},
+                            {"entries", crl.entries},
+                            {"renewed", crl.is_new},
+                            {"written", crl.file.string()}});
+  }
+  console.result(format_revocation(done) + what_follows(done.outcome.entered), json);
+  return Exit::done;
+}
 
 void add_revoke(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
@@ -175,22 +252,15 @@ void add_revoke(CLI::App& program, Chosen& chosen) {
   add_text(command, {"--valid", "how long the new list is valid; at most 7d", "P"}, Need::optional,
            arguments.valid);
   add_text(command, {"--root", "the revocation root, if there are several", "NAME"}, Need::optional,
-           params.root);
+           params.signing.root);
   add_text(command,
            {"--profile", "the profile in the nodes' policy to use, if several fit", "NAME"},
-           Need::optional, params.profile);
+           Need::optional, params.signing.profile);
   add_text(command, {"--crl-profile", "the profile to use for CRLs, if several fit", "NAME"},
            Need::optional, params.crl_profile);
-  add_flag(command,
-           {"--stolen",
-            "also revoke the key in the certificate's file, and all certificates for that key"},
-           params.what.is_stolen);
-  add_flag(command,
-           {"--no-ledgers",
-            "do not search the ledgers for the certificates of people, keys and requests"},
-           params.what.skips_ledgers);
+  add_what_options(command, params);
   add_flag(command, {"--yes", "do not ask for confirmation"}, params.is_confirmed);
-  add_credentials(command, params.credentials);
+  add_credentials(command, params.signing.credentials);
   add_copy(command, params.to);
 }
 

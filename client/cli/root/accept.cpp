@@ -94,6 +94,9 @@ void add_root_accept(CLI::App& root, Chosen& chosen) {
   add_path(accept, {"--save", "write the proposal to a file, and send nothing", "FILE"},
            arguments.save);
   add_path(accept, {"--from", "read the proposal from such a file", "FILE"}, arguments.from);
+  add_flag(accept,
+           {"--without-handover", "accept a reshare after which revocations may be forgotten"},
+           arguments.is_without_handover);
   add_flag(accept, {"--yes", "accept without asking"}, arguments.is_confirmed);
 
   CLI::App& reject = add_command(root, "reject", "End a ceremony that has not been confirmed yet",

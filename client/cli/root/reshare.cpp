@@ -1,9 +1,12 @@
-// The three ways to get new shares: quorate root refresh, quorate root reshare, quorate root repair.
+// The three ways to get new shares: quorate root refresh, quorate root reshare, quorate root repair;
+// and quorate root handover, which finishes the last two.
 
 #include "client/operations/roots/reshare.h"
 #include "client/cli/root/format_root.h"
 #include "client/cli/root/root.h"
+#include "client/operations/roots/hand_over.h"
 #include "client/operations/roots/refresh.h"
+#include "platform/text/joined.h"
 
 namespace quorate::cli {
 namespace {
@@ -39,8 +42,28 @@ CommandResult<Exit> run_refresh(const RefreshArguments& arguments, const Common&
 CommandResult<Exit> run_reshare(const ReshareParams& params, const Common& common,
                                 const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(const EpochRecord record, reshare_root(client, params));
-  return print_root(console, client, record);
+  QUORATE_TRY(const Reshared done, reshare_root(client, params));
+  Json json = json_of(client, done.record);
+  json["handover"] = done.has_handover;
+  console.result(format_root(client, done.record), json);
+  return Exit::done;
+}
+
+struct HandOverArguments {
+  std::string name;
+};
+
+CommandResult<Exit> run_handover(const HandOverArguments& arguments, const Common& common,
+                                 const Console& console) {
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const HandedOver done, hand_over(client, arguments.name));
+  console.result(done.finished.empty()
+                     ? "no member of " + arguments.name + " waits for a hand-over\n"
+                     : "handed over to " + joined(done.finished) + "\n",
+                 {{"root", arguments.name},
+                  {"epoch", done.record.members.epoch},
+                  {"finished", done.finished}});
+  return Exit::done;
 }
 
 void add_leave_behind(CLI::App& command, std::vector<std::string>& names) {
@@ -56,6 +79,11 @@ ReshareParams& add_reshare_params(CLI::App& command, Chosen& chosen) {
   add_leave_behind(command, params.left_behind);
   add_administrators(command, params.signers);
   add_operator_key(command, params.signers);
+  add_flag(
+      command,
+      {"--without-handover",
+       "go on although too few members can tell the new ones what is revoked, released or retired"},
+      params.is_without_handover);
   return params;
 }
 
@@ -96,6 +124,12 @@ void add_root_reshare(CLI::App& root, Chosen& chosen) {
   add_list(repair,
            {"--lost", "the node without a share; members that do not answer are left out", "NODE"},
            Need::required, add_reshare_params(repair, chosen).lost);
+
+  CLI::App& handover = add_command(
+      root, "handover", "Finish a reshare: tell members that wait what the old ones knew",
+      "  quorate root handover releases");
+  add_text(handover, {"NAME", "the root"}, Need::required,
+           bind_command(handover, chosen, run_handover, Nodes::asked, usual_timeout_s).name);
 }
 
 }  // namespace quorate::cli

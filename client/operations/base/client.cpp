@@ -141,6 +141,18 @@ CommandResult<Done> Client::learn_roots(const std::vector<driver::NodeDescriptio
   return update_roots({}, afterwards);
 }
 
+CommandResult<nodes::Survey> Client::survey(driver::ConnectedNodes& connected,
+                                            std::vector<driver::NodeDescription>* answers) {
+  std::vector<driver::NodeDescription> said = connected.describe();
+  // Catching up asks a node again that it has brought a certificate.
+  if (const CommandResult<Done> updated = update_roots({}, said); !updated)
+    observer_->warn(updated.error().what);
+  QUORATE_TRY(std::vector<ceremony::EpochRecord> records, roots());
+  nodes::Survey survey = driver::survey_of(std::move(records), said);
+  if (answers != nullptr) *answers = std::move(said);
+  return survey;
+}
+
 std::string node_name(const home::Roster& roster, const ed25519::Point& identity) {
   return status::name_of(roster, identity);
 }

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "client/driver/connected_nodes.h"
 #include "client/driver/description.h"
 #include "client/home/home.h"
 #include "client/home/known_roots.h"
@@ -68,6 +69,11 @@ class Client {
   // The same for every root that is pinned, or that its members agree on.
   [[nodiscard]] CommandResult<Done> learn_roots(
       const std::vector<driver::NodeDescription>& answers);
+
+  // As nodes::TakeSurvey says. A node's wrong answer about a root is only a warning. `answers`, if
+  // given, gets all that the nodes said.
+  [[nodiscard]] CommandResult<nodes::Survey> survey(
+      driver::ConnectedNodes& connected, std::vector<driver::NodeDescription>* answers = nullptr);
 
   // Updates the pinned root of that name, or all, for a command that also works offline. It waits
   // two seconds at most, and only warns of failures.

@@ -7,12 +7,11 @@
 #include <unistd.h>
 #include <algorithm>
 
-#include "client/driver/holdings.h"
+#include "client/home/trust_folder.h"
 #include "client/operations/base/validity.h"
+#include "client/revocation/list_exchange.h"
 #include "platform/open_file/open_file.h"
 #include "platform/process/spawning.h"
-#include "proto/attestation/held_lists.h"
-#include "proto/attestation/revocations.h"
 #include "proto/statement/x509.h"
 #include "proto/x509/read.h"
 #include "proto/x509/subject.h"
@@ -73,27 +72,50 @@ CommandResult<ceremony::EpochRecord> root_that_signed(Client& client, const Inst
                "`quorate status` shows the roots; --name or --csr asks for a first certificate");
 }
 
+// A renewal's timer may have a home that it can't write, so the lists are only read.
+class ReadOnlyLists final : public revocation::ListHome {
+ public:
+  explicit ReadOnlyLists(const Client& client) : client_(client), folder_(client.home().trust()) {}
+  std::uint64_t now_s() const override { return operations::now_s(); }
+  void warn(const std::string& line) const override { client_.observer().warn(line); }
+  Result<std::vector<attestation::Envelope>> stored_lists() const override {
+    return std::vector<attestation::Envelope>();
+  }
+  std::optional<Bytes> stored_batch(const statement::Hash& hash) const override {
+    return folder_.read_batch(hash);
+  }
+  Status store_batch(const statement::Hash& /*hash*/, ByteView /*batch*/) override {
+    return Done{};
+  }
+  Status store_list(const revocation::SignedList& /*list*/) override { return Done{}; }
+
+ private:
+  const Client& client_;
+  home::TrustFolder folder_;
+};
+
 // To the nodes a renewal is a new certificate, so without this check a timer would undo a revocation.
 CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& issuer,
                                    const Installed& old) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   const std::string entry = statement::entry_value({issuer.root_id(), old.certificate.serial});
+  driver::ConnectedNodes connected(*quorum, client.options().timeout());
+  ReadOnlyLists stored(client);
   for (const ceremony::EpochRecord& record : roots) {
     if (!fits_purpose(statement::Kind::revocation, record.purpose)) continue;
-    statement::TrustRoot signer;
-    signer.key = record.public_key();
-    attestation::HeldLists lists(signer, "");
-    std::size_t answered = 0;
-    for (const auto& [node, holding] :
-         ask_what_is_held(*quorum,
-                          {std::string(statement::revocation_type),
-                           Bytes(record.root_id().begin(), record.root_id().end())},
-                          client.options().timeout())) {
-      if (holding && (!holding->envelope || lists.take(*holding->envelope))) ++answered;
-    }
-    const auto revoked = attestation::Revocations::of(lists.contents());
-    if (revoked && revoked->names(statement::RevocationType::person, entry, now_s()))
+    const statement::RootId& list_root = record.root_id();
+    revocation::ListExchange exchange(connected, stored, {{list_root, record.public_key()}});
+    QUORATE_CHECK(exchange.fetch());
+    const auto answered = std::ranges::count_if(connected.all(), [&](const nodes::Node& node) {
+      const revocation::Shown& shown = exchange.shown(node, list_root);
+      return !shown.problem && std::ranges::all_of(shown.newest, [&](const statement::Hash& one) {
+        return exchange.lists().has(list_root, one);
+      });
+    });
+    const revocation::Ends ends =
+        exchange.lists().entries(list_root).find(statement::RevocationType::person, entry);
+    if (ends.until > now_s())
       return command_error({Code::revoked, old.file.string() + " is revoked, and is not renewed"},
                            "ask for a new one, with a new key");
     if (answered < issuer.members.threshold)

@@ -18,8 +18,7 @@ Path target_of(const Path& file, const statement::Statement& statement) {
   if (statement.kind == statement::Kind::apt) return stem.replace_filename("Release");
   if (statement.kind == statement::Kind::sums) return stem.replace_filename(sums_name);
   if (is_release(statement.kind)) return stem;
-  if (is_x509(statement.kind))
-    return stem.string() + (statement.kind == statement::Kind::crl ? ".crl" : ".pem");
+  if (is_x509(statement.kind)) return stem.string() + (is_crl(statement.kind) ? ".crl" : ".pem");
   const bool is_certificate = std::holds_alternative<statement::SshCertificate>(statement.body);
   if (is_certificate) return stem.string() + "-cert.pub";
   return stem.string() + (statement.kind == statement::Kind::file ? ".sig" : ".json");
@@ -77,9 +76,7 @@ CommandResult<Signed> complete_release(Client& client, const ceremony::EpochReco
 CommandResult<StoredTrust> store_trust(Client& client, Signed made) {
   QUORATE_TRY(made.target, finish_trust_request(client, made.record, made.statement, made.signature,
                                                 made.target));
-  if (made.statement.kind != statement::Kind::revocation) return StoredTrust{std::move(made)};
-  QUORATE_TRY(const auto with_crls, x509_roots(client, {}));
-  return StoredTrust{std::move(made), !with_crls.empty()};
+  return StoredTrust{std::move(made)};
 }
 
 CommandResult<ceremony::EpochRecord> root_of_request(Client& client,
@@ -118,8 +115,10 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
     return publish_x509_root(client, record, loaded, signature);
   if (kind == Kind::openpgp_certificate)
     return add_self_signature(client, record, statement, signature, output, params.overwrite());
+  if (kind == Kind::revocation)
+    return finish_revocation(client, record, statement, signature, params.credentials);
   Signed made{record, statement, signature, target};
-  if (purpose(kind) == "revocation" || kind == Kind::bundle || (kind == Kind::crl && !output))
+  if (purpose(kind) == "revocation" || kind == Kind::bundle || (is_crl(kind) && !output))
     return store_trust(client, std::move(made));
   const auto* certificate = std::get_if<statement::SshCertificate>(&statement.body);
   made.artifact =

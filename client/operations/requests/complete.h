@@ -3,6 +3,7 @@
 #pragma once
 
 #include "client/operations/releases/release_output.h"
+#include "client/operations/revocation/revoke.h"
 #include "client/operations/roots/certify.h"
 
 namespace quorate::operations {
@@ -17,13 +18,12 @@ struct CompletionParams {
   Overwrite overwrite() const { return is_forced ? Overwrite::yes : Overwrite::no; }
 };
 
-// A revocation list, KRL or CRL that is stored in the home, or a trust bundle in a file of its own.
+// A KRL or CRL that is stored in the home, or a trust bundle in a file of its own.
 struct StoredTrust {
-  Signed made;                  // without an artifact
-  bool are_crls_stale = false;  // a new list leaves the CRLs of X.509 roots to be made
+  Signed made;  // without an artifact
 };
 
-using Completion = std::variant<Signed, CertifyResult, StoredTrust>;
+using Completion = std::variant<Signed, CertifyResult, StoredTrust, Revocation>;
 [[nodiscard]] CommandResult<Completion> complete_request(Client& client,
                                                          const CompletionParams& params,
                                                          LoadedRequest loaded);

@@ -1,20 +1,13 @@
-// X.509 certificates that were revoked elsewhere, and must be on our list before a CRL is made from it.
+// X.509 certificates that an imported CA had revoked, and that must be on our list before a CRL is made from it.
 
 #pragma once
 
 #include <vector>
 
-#include "client/home/held_trust.h"
 #include "client/operations/signing/request_signature.h"
 #include "proto/x509/build.h"
 
 namespace quorate::operations {
-
-// Certificates of `x509_roots` that are missing from the list of `list_root`, which `held` follows, but
-// are on the list of another revocation root that is pinned or named by a bundle.
-[[nodiscard]] CommandResult<std::vector<statement::RevocationEntry>> entries_of_other_lists(
-    Client& client, const home::HeldTrust& held, const statement::RootId& list_root,
-    const std::vector<ceremony::EpochRecord>& x509_roots);
 
 // What a CA had revoked before it is imported.
 struct OldRevocations {

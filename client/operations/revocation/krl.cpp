@@ -120,7 +120,7 @@ std::string format_krl_header(const ssh::KrlHeader& header) {
 
 CommandResult<MadeKrl> make_krl(Client& client, const KrlParams& params) {
   QUORATE_TRY(const ListRoot root, fetch_lists(client, params.root));
-  const home::HeldTrust& held = root.held;
+  const home::HeldTrust& held = *root.held;
   QUORATE_TRY(const auto list, home::read_list(held.list_of(root.record.root_id())));
   if (held.lists()->number() == 0 || !list) {
     return usage("there is no revocation list yet", "`quorate revoke` makes the first one");

@@ -13,7 +13,7 @@ namespace {
 // Whether one had to be signed.
 CommandResult<bool> renew_crl(Client& client, const ListRoot& list_root,
                               const ceremony::EpochRecord& record, const CrlParams& params) {
-  const home::HeldTrust& held = list_root.held;
+  const home::HeldTrust& held = *list_root.held;
   const bool has_own = home::is_there(held.folder().root_certificate(record.root));
   if (const auto own = fetch_x509_root(
           client, record, has_own ? root_certificate_wait : client.options().timeout())) {
@@ -21,11 +21,14 @@ CommandResult<bool> renew_crl(Client& client, const ListRoot& list_root,
   } else if (!has_own) {
     client.observer().explain(own.error());
   }
+  if (held.lists()->envelopes().empty())
+    return command_error({Code::field_not_allowed, "this home has stored no revocation list"});
   if (current_crl(held.folder(), record, held)) return false;
   const statement::Crl body{list_root.record.root_id(), held.lists()->number(),
                             statement::list_document(held.lists()->envelopes().front().payload)};
   QUORATE_TRY(const statement::Statement asked,
-              new_statement(record, {statement::Kind::crl, params.profile, usual_life_s, body}));
+              new_statement(record, {crl_kind(record.root_id(), held.lists()->contents().back()),
+                                     params.profile, usual_life_s, body}));
   QUORATE_TRY(const Signature signature, sign(client, record, asked, params.credentials));
   QUORATE_CHECK(finish_trust_request(client, record, asked, signature, {}));
   return true;
@@ -60,11 +63,10 @@ CommandError without_crl(CommandError problem, const std::string& root) {
 
 }  // namespace
 
-CommandResult<std::vector<WrittenCrl>> renew_crls(Client& client, const ListRoot& list_root,
-                                                  const CrlParams& params) {
-  const home::HeldTrust& held = list_root.held;
+std::optional<CommandError> renew_crls(Client& client, const ListRoot& list_root,
+                                       const CrlParams& params, std::vector<WrittenCrl>& written) {
+  const home::HeldTrust& held = *list_root.held;
   const home::TrustFolder target = params.to ? home::TrustFolder(*params.to) : held.folder();
-  std::vector<WrittenCrl> out;
   std::optional<CommandError> failed;
   for (const ceremony::EpochRecord& record : params.roots) {
     const CommandResult<bool> is_new = renew_crl(client, list_root, record, params);
@@ -79,14 +81,15 @@ CommandResult<std::vector<WrittenCrl>> renew_crls(Client& client, const ListRoot
       }
       continue;
     }
-    const std::size_t count =
-        crl_of(record.root_id(), held.lists()->contents().back()).serials.size();
-    out.push_back({record.root, count, *is_new, target.crl(record.root)});
+    const auto fields = crl_of(record.root_id(), held.lists()->contents().back(),
+                               list_root.lists->lists().batches());
+    written.push_back(
+        {record.root, fields ? fields->serials.size() : 0, *is_new, target.crl(record.root)});
   }
-  if (params.to)
-    QUORATE_CHECK(copy_crls({held.folder(), target}, params.roots, held, client.observer()));
-  if (failed) return tl::unexpected(*std::move(failed));
-  return out;
+  if (!params.to) return failed;
+  const Status copied = copy_crls({held.folder(), target}, params.roots, held, client.observer());
+  if (copied || failed) return failed;
+  return command_error(copied.error()).value();
 }
 
 }  // namespace quorate::operations

@@ -1,4 +1,4 @@
-// The step of trust::RevocationSteps that makes a CRL of the newest list for each X.509 root.
+// The last step of a revocation: a CRL of the newest list for each X.509 root.
 
 #pragma once
 
@@ -27,11 +27,12 @@ struct WrittenCrl {
 
 // Has each CRL signed that the home lacks, and writes it with the root's certificate to the home's
 // trust folder and to `to`. If one fails, the others are still written.
+// Adds them to `written`, and returns the first failure.
 //
 // It fails if the requester may not ask for a CRL. It only warns if this home never had that CRL and
 // adds nothing to it, so that a timer for SSH keeps working when somebody creates a root for TLS.
-[[nodiscard]] CommandResult<std::vector<WrittenCrl>> renew_crls(Client& client,
-                                                                const ListRoot& list_root,
-                                                                const CrlParams& params);
+[[nodiscard]] std::optional<CommandError> renew_crls(Client& client, const ListRoot& list_root,
+                                                     const CrlParams& params,
+                                                     std::vector<WrittenCrl>& written);
 
 }  // namespace quorate::operations

@@ -122,10 +122,10 @@ CommandResult<Done> add_stolen_keys(std::vector<RevocationTarget>& targets) {
 
 }  // namespace
 
-CommandResult<std::vector<RevocationEntry>> entries_of(
-    Client& client, const home::HeldTrust& held, const ToRevoke& wanted,
-    const std::vector<driver::NodeDescription>& answers) {
-  if (wanted.targets.empty()) return std::vector<RevocationEntry>();
+CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& held,
+                                       const ToRevoke& wanted,
+                                       const std::vector<driver::NodeDescription>& answers) {
+  if (wanted.targets.empty()) return NamedEntries{};
   QUORATE_TRY(const trust::RootIds roots, certificate_roots(client, held));
   QUORATE_TRY(const trust::X509Roots x509_roots, revoking_x509_roots(client));
   QUORATE_TRY(std::vector<RevocationTarget> targets,
@@ -165,7 +165,12 @@ CommandResult<std::vector<RevocationEntry>> entries_of(
     });
     if (!was_typed) entries.push_back(std::move(entry));
   }
-  return entries;
+  return NamedEntries{std::move(entries)};
+}
+
+CommandResult<LookUp> look_up_for(Client& /*client*/, const home::HeldTrust& /*held*/,
+                                  const std::vector<RevocationEntry>& /*entries*/) {
+  return LookUp();
 }
 
 }  // namespace quorate::operations

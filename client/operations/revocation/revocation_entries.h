@@ -7,6 +7,7 @@
 
 #include "client/home/held_trust.h"
 #include "client/operations/base/client.h"
+#include "client/revocation/found.h"
 #include "proto/statement/revocation_list.h"
 
 namespace quorate::operations {
@@ -16,12 +17,28 @@ struct ToRevoke {
   std::string until = {};            // empty: as long as each target could be used
   bool skips_ledgers = false;        // enter only the targets, without their certificates
   bool is_stolen = false;            // also revoke the keys of certificates
+  bool takes_issued = false;         // also the certificates that were requested with a key
+  bool keeps_servers = false;        // leave a person's host and server certificates
 };
 
-// The targets in their order, then the certificates that belong to them. Fails with `usage` if a
-// target is doubtful, because an entry can't be taken back.
-[[nodiscard]] CommandResult<std::vector<statement::RevocationEntry>> entries_of(
+// Pulls the ledgers again, and reads them. Empty if nothing is to be looked up.
+using LookUp = std::function<CommandResult<revocation::Found>(const revocation::Counted&)>;
+
+struct NamedEntries {
+  // The targets in their order, then the certificates that belong to them as far as they are known yet.
+  std::vector<statement::RevocationEntry> entries = {};
+  std::map<std::string, std::string> about = {};  // by an entry's value: whose it is, and for what
+  LookUp look_up = {};                            // holds on to the client
+};
+
+// Fails with `usage` if a target is doubtful, because an entry can't be taken back.
+[[nodiscard]] CommandResult<NamedEntries> entries_of(
     Client& client, const home::HeldTrust& held, const ToRevoke& wanted,
     const std::vector<driver::NodeDescription>& answers);
+
+// For entries that are on a signed list already.
+[[nodiscard]] CommandResult<LookUp> look_up_for(
+    Client& client, const home::HeldTrust& held,
+    const std::vector<statement::RevocationEntry>& entries);
 
 }  // namespace quorate::operations

@@ -20,13 +20,7 @@ CommandResult<std::vector<ceremony::EpochRecord>> revocation_roots(const Client&
 }
 
 CommandResult<ceremony::EpochRecord> choose_list_root(Client& client, const home::HeldTrust& held) {
-  QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, revocation_roots(client));
-  if (roots.empty()) {
-    QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-    QUORATE_CHECK(client.learn_roots(
-        driver::describe(*quorum, client.options().timeout(), driver::Patience::first_failure)));
-    QUORATE_TRY(roots, revocation_roots(client));
-  }
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, revocation_roots(client));
   if (roots.empty()) {
     return usage("there is no root that signs revocation lists",
                  "`quorate root create revocations --purpose revocation --help` shows how to make "
@@ -63,58 +57,56 @@ CommandResult<ceremony::EpochRecord> follow_revocation_root(Client& client, home
   return record;
 }
 
-bool is_called_retired(const ceremony::EpochRecord& record,
-                       const std::vector<driver::NodeDescription>& answers) {
-  const auto says_so = [&](const driver::NodeDescription& answer) {
-    if (!answer.description || record.members.find(answer.node.identity) == nullptr) return false;
-    return std::ranges::any_of(answer.description->roots, [&](const driver::DescribedRoot& root) {
-      return root.record.root_id() == record.root_id() && root.state == "retired";
-    });
-  };
-  return std::ranges::count_if(answers, says_so) >= record.members.threshold;
-}
-
 }  // namespace
 
-CommandResult<std::vector<ceremony::EpochRecord>> x509_roots(
-    const Client& client, const std::vector<driver::NodeDescription>& answers) {
-  QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, client.roots());
-  std::erase_if(roots, [&](const ceremony::EpochRecord& record) {
-    return record.terms.empty() || is_called_retired(record, answers);
-  });
-  return roots;
+CommandResult<ListRoot> fetch_lists(Client& client, const std::string& name) {
+  QUORATE_TRY(home::HeldTrust opened, home::HeldTrust::open(client.home()));
+  auto held = std::make_unique<home::HeldTrust>(std::move(opened));
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, revocation_roots(client));
+  // Somebody else's new revocation root must not make a timer ask which one is meant.
+  std::optional<ceremony::EpochRecord> record;
+  if (!known.empty() || !name.empty()) {
+    QUORATE_TRY(record, follow_revocation_root(client, *held, name));
+  }
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  driver::ConnectedNodes connected(*quorum, client.options().timeout());
+  std::vector<driver::NodeDescription> answers;
+  QUORATE_CHECK(client.survey(connected, &answers));
+  QUORATE_TRY(record, follow_revocation_root(client, *held, record ? record->root : name));
+  QUORATE_TRY(revocation::ListRoots roots, known_list_roots(client, *held));
+  roots.emplace(record->root_id(), record->public_key());
+  QUORATE_TRY(auto lists, HomeLists::open(client, *held, std::move(roots)));
+  lists->nodes().pass_over_silent(connected);
+  QUORATE_CHECK(lists->exchange().gather());
+  return ListRoot{*std::move(record), std::move(held), std::move(lists), std::move(answers)};
 }
 
-CommandResult<ListRoot> fetch_lists(Client& client, const std::string& name) {
-  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
-  QUORATE_TRY(ceremony::EpochRecord record, follow_revocation_root(client, held, name));
-  QUORATE_CHECK(sync_lists(client, held, record.root_id()));
-  return ListRoot{std::move(record), std::move(held)};
+std::vector<statement::RevocationEntry> entries_of(const revocation::KnownLists& lists,
+                                                   const revocation::SignedList& list) {
+  if (batches_named(list.contents).empty()) return list.contents.entries;
+  revocation::Entries all;
+  all.add(list.contents.entries, lists.batches(), revocation::Entries::Age::newest);
+  return all.select({}, [&](revocation::Ends here, revocation::Ends /*nowhere*/) {
+    return here.until > list.contents.issued;
+  });
 }
 
 CommandResult<Path> finish_trust_request(Client& client, const ceremony::EpochRecord& record,
                                          const statement::Statement& statement,
                                          const Signature& signature, const Path& target) {
   note_others(client.observer(), signature);
-  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(const home::HeldTrust held, home::HeldTrust::open(client.home()));
   if (statement.kind == statement::Kind::krl) {
     QUORATE_TRY(const Bytes krl, build_krl(client.home(), statement));
     const ssh::Sshsig sshsig = ssh::file_signature("krl", record.group_key(), signature.ed25519());
     QUORATE_CHECK(held.folder().write_krl(text_of(krl), sshsig.armour()));
     return held.folder().krl();
   }
-  if (statement.kind == statement::Kind::crl) {
+  if (is_crl(statement.kind)) {
     QUORATE_CHECK(
         write_crl(held.folder(), record,
                   x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes)));
     return held.folder().crl(record.root);
-  }
-  if (statement.kind == statement::Kind::revocation) {
-    QUORATE_CHECK(follow_revocation_root(client, held, record.root));
-    const attestation::Envelope envelope = envelope_of(record, statement, signature);
-    QUORATE_CHECK(held.take_list(envelope));
-    QUORATE_CHECK(publish_to_nodes(client, envelope));
-    return held.list_of(record.root_id());
   }
   QUORATE_CHECK(home::write_envelope(target, envelope_of(record, statement, signature)));
   return target;

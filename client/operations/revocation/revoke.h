@@ -1,36 +1,57 @@
 // Revokes people, keys, certificates and requests, and renews the revocation list and its CRLs.
-// client/trust/revocation_steps.h decides the order of the steps.
+// client/revocation/revoking.h decides the order of the steps, and when a revocation is complete.
 
 #pragma once
 
-#include "client/operations/revocation/make_lists.h"
 #include "client/operations/revocation/renew_crls.h"
 #include "client/operations/revocation/revocation_entries.h"
+#include "client/revocation/revoking.h"
 
 namespace quorate::operations {
+
+// Who has the lists signed, and under which profile.
+struct ListSigning {
+  std::string root = {};  // see fetch_lists()
+  std::string profile = {};
+  Credentials credentials = {};
+  std::optional<Path> admin_key = {};  // approves each list: protected entries need that
+};
 
 struct RevokeParams {
   ToRevoke what;  // without targets, the list is renewed if it is due
   std::uint64_t valid_s = statement::longest_list_life_s;  // until the next list is due
-  std::string root = {};                                   // see fetch_lists()
-  std::string profile = {};
+  ListSigning signing = {};
   std::string crl_profile = {};
-  Credentials credentials = {};
   std::optional<Path> to = {};  // a trust folder to write besides the home's
   bool is_confirmed = false;    // if not, the observer is asked before anything is signed
+  bool wants_batches = false;
+  bool allows_gaps =
+      false;  // ledgers that were not read, and certificates in doubt, are only warnings
 };
 
 struct Revocation {
   ceremony::EpochRecord root;
-  std::vector<statement::RevocationEntry> added;
   Path file;                                // where the home keeps the list
   statement::RevocationContents list = {};  // the newest
-  std::optional<MadeList> made = {};        // none if a renewal was not due
+  std::size_t entries = 0;                  // on it, with the certificates of its batches
+  std::optional<Signature> signature = {};  // of the last list; none if no list was due
+  revocation::Outcome outcome = {};
   std::vector<WrittenCrl> crls = {};
+  // A list is in force, and yet the revocation can't be relied on: the caller must report this.
+  std::optional<CommandError> failure = {};
+  bool is_complete = false;  // nothing failed, and nothing was waived
 };
 
-// An entry can't be taken back. A failure after the list was signed leaves that list in force.
+// An entry can't be taken back. It fails outright only if nothing has changed; after that it does
+// all that it can, and says in `failure` what it could not.
 [[nodiscard]] CommandResult<Revocation> revoke(Client& client, const RevokeParams& params);
+
+// Goes on with a list that was signed from a saved request, as revoke() would have.
+[[nodiscard]] CommandResult<Revocation> finish_revocation(Client& client,
+                                                          const ceremony::EpochRecord& root,
+                                                          const statement::Statement& statement,
+                                                          const Signature& signature,
+                                                          const Credentials& credentials);
 
 // One line, as the question and the result show it: `  person  alice, until …`.
 std::string format_entry(const statement::RevocationEntry& entry);

@@ -2,9 +2,11 @@
 
 #include <map>
 
+#include "client/handover/trial.h"
 #include "client/home/proposals.h"
 #include "client/operations/roots/lead_ceremony.h"
 #include "crypto/base/hex.h"
+#include "proto/ceremony/handover.h"
 
 namespace quorate::operations {
 
@@ -69,6 +71,26 @@ CommandResult<OperatorResult> tell_nodes(Client& client, const ceremony::Id& id,
   return OperatorResult{id, std::move(answers)};
 }
 
+// Else a leader could make a root forget its revocations by leaving the hand-over out.
+CommandResult<Done> check_has_handover(const Client& client, const WaitingFile& file) {
+  const auto proposal = ceremony::decode_proposal(file.body);
+  if (!proposal || !ceremony::check(*proposal) || proposal->kind != ceremony::Kind::reshare ||
+      handover::is_part_of(*proposal))
+    return Done{};
+  ClientOptions options = client.options();
+  options.nodes.clear();
+  QUORATE_TRY(Client of_all, Client::open(options, client.observer()));
+  QUORATE_TRY(const Survey survey, take_survey(of_all));
+  if (!handover::is_possible(driver::survey_of({}, survey.answers), base_of(*proposal)))
+    return Done{};
+  return rejection(
+      std::string(name(Code::handover_pending)),
+      "this reshare has no hand-over, although the members could make one: afterwards the "
+      "root may sign for revoked people, and replace what it has released",
+      "have it proposed again by this release; or, if that is meant, accept it with "
+      "--without-handover");
+}
+
 CommandResult<Done> add_acceptance(const Client& client, const AcceptParams& params,
                                    WaitingFile& file) {
   QUORATE_TRY(const ceremony::Shown shown,
@@ -103,6 +125,7 @@ CommandResult<OperatorResult> accept_ceremony(Client& client, const AcceptParams
   if (!params.file) {
     QUORATE_TRY(file, fetch_waiting(client, found));
   }
+  if (!params.is_without_handover) QUORATE_CHECK(check_has_handover(client, file));
   if (!params.sends_nothing || params.key) QUORATE_CHECK(add_acceptance(client, params, file));
   if (params.sends_nothing) return OperatorResult{found.id, {}, std::move(file)};
   return tell_nodes(client, found.id, found.waits_at, ask_of(file), "accepted");

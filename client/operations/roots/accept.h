@@ -14,6 +14,7 @@ struct AcceptParams {
   bool sends_nothing = false;                   // return it as a file instead
   bool is_confirmed = false;                    // these two are as in Question
   bool is_input_read = false;
+  bool is_without_handover = false;  // agrees to a reshare that could have one, and has none
 };
 
 // Exactly one of the last three is filled.

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "client/home/proposals.h"
+#include "proto/ceremony/handover.h"
 #include "proto/ceremony/limits.h"
 #include "proto/x509/terms.h"
 
@@ -32,6 +33,7 @@ Reached reached_in(const std::string& state) {
 
 bool has_same_target(const Proposal& one, const Proposal& requested) {
   return ceremony::check(one) && one.kind_byte() == requested.kind_byte() &&
+         handover::is_part_of(one) == handover::is_part_of(requested) &&
          one.root == requested.root && one.purpose == requested.purpose &&
          has_members(one.target, requested.target.threshold, identities_of(requested.target));
 }

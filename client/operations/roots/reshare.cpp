@@ -2,11 +2,14 @@
 
 #include <algorithm>
 
+#include "client/handover/trial.h"
 #include "client/home/proposals.h"
+#include "client/operations/audit/ledgers.h"
 #include "client/operations/roots/certify.h"
-#include "client/operations/trust/trust_sync.h"
+#include "client/operations/roots/hand_over.h"
 #include "crypto/base/system_entropy.h"
-#include "proto/statement/dsse.h"
+#include "platform/text/joined.h"
+#include "proto/ceremony/handover.h"
 
 namespace quorate::operations {
 
@@ -59,58 +62,87 @@ CommandResult<Done> check_who_leaves(const home::Roster& roster, const Survey& s
                        "nodes of an older release keep their shares, and these are enough to sign");
 }
 
-// A new member without the revocation list would sign for revoked people, and sign lists that omit them.
-CommandResult<Done> hand_over_trust(Client& client,
-                                    const std::vector<home::RosterNode>& newcomers) {
-  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
-  if (check_has_chain(held)) QUORATE_CHECK(sync_bundles(client, held));
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  QUORATE_TRY(const std::vector<EpochRecord> roots, client.known_roots().list());
-  const driver::Milliseconds patience = std::chrono::seconds(10);
-  for (const EpochRecord& root : roots) {
-    if (root.purpose != "revocation") continue;
-    const driver::WantedHolding wanted{std::string(statement::revocation_type),
-                                       Bytes(root.root_id().begin(), root.root_id().end())};
-    HandOver hand_over;
-    for (const auto& [node, held_there] : ask_what_is_held(*quorum, wanted, patience)) {
-      if (!held_there || !held_there->envelope) continue;
-      const attestation::Envelope& list = *held_there->envelope;
-      if (!hand_over.should_offer(list.payload)) continue;
-      for (const driver::NodeTaken& answer : driver::publish(*quorum, newcomers, list, patience))
-        hand_over.on_answer(list.payload, answer);
-    }
-    for (const home::RosterNode& node : newcomers) {
-      if (!hand_over.is_uninformed(node.name)) continue;
-      client.observer().warn("warning: " + node.name +
-                             " does not know who is revoked: make it a member of " + root.root +
-                             " too, or have it trust the bundle (`quorate-node bundle trust`)");
-    }
-  }
-  return Done{};
+Identities waiting_members(const Survey& survey, const EpochRecord& record) {
+  Identities waiting = identities_of(record.members);
+  std::erase_if(waiting, [&](const Point& node) {
+    const driver::DescribedRoot* root = survey.root_at(node, record);
+    return root == nullptr || root->life.handovers.empty();
+  });
+  return waiting;
 }
 
-void welcome_newcomers(Client& client, const EpochRecord& before, const EpochRecord& record) {
-  std::vector<home::RosterNode> newcomers;
-  for (const Point& node : identities_of(record.members)) {
-    if (before.members.find(node) == nullptr) newcomers.push_back(*client.roster().find(node));
+// Whether an earlier run of this command, from any home, got as far as the new epoch.
+bool is_only_handover_left(const ReshareParams& params, const home::Roster& roster,
+                           const Survey& survey, const EpochRecord& record) {
+  if (params.is_without_handover || waiting_members(survey, record).empty()) return false;
+  if (params.lost.empty()) {
+    const auto members = identities_of(roster, params.members, "--members");
+    return members && has_members(record.members, params.threshold, *members);
   }
-  if (newcomers.empty()) return;
-  client.observer().warn("a new member signs once its policy.toml has a profile for " +
-                         record.root + ", for clients that have it in their roster.toml");
-  if (const CommandResult<Done> told = hand_over_trust(client, newcomers); !told) {
+  return std::ranges::all_of(params.lost, [&](const std::string& lost) {
+    return survey.has_share(roster.find(lost)->identity, record);
+  });
+}
+
+void forget_proposals_of(const Client& client, const EpochRecord& record,
+                         const std::vector<Bytes>& begun) {
+  for (const Bytes& body : begun) {
+    const auto proposal = ceremony::decode_proposal(body);
+    if (proposal && proposal->root == record.root && proposal->target == record.members)
+      home::Proposals(client.home()).forget(id(*proposal));
+  }
+}
+
+// Only they know which certificates they signed, and their machines may be switched off soon.
+void pull_ledgers_of_leavers(const Client& client, const EpochRecord& before,
+                             const EpochRecord& record) {
+  const bool signs_certificates = !record.terms.empty() || record.purpose.starts_with("ssh-");
+  ClientOptions options = client.options();
+  options.nodes.clear();
+  options.record.reset();
+  for (const ceremony::Member& member : before.members.members) {
+    const home::RosterNode* node = client.roster().find(member.identity);
+    if (node != nullptr && record.members.find(member.identity) == nullptr)
+      options.nodes.push_back(node->name);
+  }
+  if (!signs_certificates || options.nodes.empty()) return;
+  constexpr double longest_wait_s = 20;
+  options.timeout_s = std::min(options.timeout_s, longest_wait_s);
+  const std::string prefix = "warning: this home has no complete copy of the ledger of ";
+  CommandResult<Client> of_leavers = Client::open(options, client.observer());
+  const auto pulled =
+      of_leavers ? pull_or_warn(*of_leavers, prefix) : tl::unexpected(of_leavers.error());
+  if (!pulled) client.observer().warn(prefix + joined(options.nodes) + ": " + pulled.error().what);
+  client.observer().note(
+      "whoever revokes needs the ledgers of " + joined(options.nodes) +
+      " for another year: before those nodes are switched off, run `quorate audit "
+      "pull` in each home that revokes, or copy " +
+      client.home().audit().string());
+}
+
+// Nodes of an older release know no hand-over, and get the lists and the certificate as before.
+CommandResult<Done> welcome_members(Client& client, const EpochRecord& record, bool has_handover) {
+  CommandResult<Done> handed = Done{};
+  if (has_handover) {
+    if (auto done = hand_over(client, record.root); !done)
+      handed = tl::unexpected(std::move(done).error());
+  } else {
+    client.observer().warn(
+        "warning: this reshare has no hand-over, so new members know no released names "
+        "and no retirements, and only those lists whose roots they heed already");
+  }
+  if (const auto told = publish_all_lists(client, identities_of(record.members)); !told) {
     client.observer().warn("warning: new members may not know who is revoked (" +
-                           told.error().what + "): run `quorate trust update`");
+                           told.error().what + "): run `quorate revoke --renew`");
   }
+  if (const CommandResult<Done> published = publish_again(client, record); !published)
+    client.observer().warn(
+        "new members lack the root's certificate until the next `quorate root certify`: " +
+        published.error().what);
+  return handed;
 }
 
 }  // namespace
-
-void HandOver::on_answer(const Bytes& list, const driver::NodeTaken& answer) {
-  has_offered_ = true;
-  if (!answer.newest) return;
-  taken_.insert(list);
-  informed_.insert(answer.node.name);
-}
 
 CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const home::Roster& roster,
                                            const Survey& survey, ceremony_leader::Base base,
@@ -126,16 +158,22 @@ CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const ho
   base.beyond.epoch =
       std::max(base.beyond.epoch, survey.bounds(record.root, identities_of(record.members)).epoch);
   const std::uint16_t threshold = lost.empty() ? params.threshold : record.members.threshold;
-  QUORATE_TRY(const auto proposal, propose_reshare(base, threshold, members, now, entropy));
+  QUORATE_TRY(auto proposal, propose_reshare(base, threshold, members, now, entropy));
   QUORATE_CHECK(
       check_present(roster, survey, members,
                     "every member of the new quorum must answer; those who leave need not"));
   QUORATE_CHECK(check_who_leaves(roster, survey, proposal));
   QUORATE_CHECK(check_old_clients(survey, record, params.left_behind));
-  return CeremonyParams{proposal, params.signers, {lost.begin(), lost.end()}};
+  std::set<Point> without_share(lost.begin(), lost.end());
+  if (!params.is_without_handover &&
+      handover::is_possible(driver::survey_of({}, survey.answers), record)) {
+    handover::add_to(proposal);
+    for (const Point& node : waiting_members(survey, record)) without_share.insert(node);
+  }
+  return CeremonyParams{proposal, params.signers, std::move(without_share)};
 }
 
-CommandResult<EpochRecord> reshare_root(Client& client, const ReshareParams& params) {
+CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params) {
   const bool is_repair = !params.lost.empty();
   if (is_repair && !client.options().nodes.empty())
     return usage("a repair can't take --nodes: a member that is not asked would lose its share");
@@ -145,15 +183,36 @@ CommandResult<EpochRecord> reshare_root(Client& client, const ReshareParams& par
   QUORATE_TRY(Survey survey, take_survey(client));
   QUORATE_TRY(const ceremony_leader::Base base, find_base(client, survey, params.name));
   QUORATE_TRY(const std::vector<Bytes> begun, home::Proposals(client.home()).unfinished());
+  if (is_only_handover_left(params, client.roster(), survey, base.record)) {
+    QUORATE_CHECK(welcome_members(client, base.record, true));
+    forget_proposals_of(client, base.record, begun);
+    return Reshared{base.record, true};
+  }
+  // A member that waits can't deal. If it can't be helped, the others may be enough.
+  if (!waiting_members(survey, base.record).empty()) {
+    (void)hand_over(client, params.name);
+    QUORATE_TRY(survey, take_survey(client));
+  }
   SystemEntropy entropy;
   QUORATE_TRY(const CeremonyParams plan,
               plan_reshare(params, client.roster(), survey, base, begun, now_s(), entropy));
+  const bool has_handover = handover::is_part_of(plan.proposal);
+  if (has_handover) {
+    // A member that lacks a batch could not give the list that names it.
+    (void)client.learn_roots(survey.answers);
+    if (const auto told = publish_all_lists(client, {}); !told)
+      client.observer().warn(told.error().what);
+    QUORATE_CHECK(check_handover_would_work(client, survey, base.record, plan.proposal.target));
+  }
   QUORATE_TRY(EpochRecord record, lead_ceremony(client, survey, plan));
-  welcome_newcomers(client, base.record, record);
-  if (const CommandResult<Done> published = publish_again(client, record); !published)
-    client.observer().warn(
-        "new members lack the root's certificate until the next `quorate root certify`: " +
-        published.error().what);
+  const auto is_new = [&](const ceremony::Member& one) {
+    return base.record.members.find(one.identity) == nullptr;
+  };
+  if (std::ranges::any_of(record.members.members, is_new))
+    client.observer().warn("a new member signs once its policy.toml has a profile for " +
+                           record.root + ", for clients that have it in their roster.toml");
+  const CommandResult<Done> welcomed = welcome_members(client, record, has_handover);
+  pull_ledgers_of_leavers(client, base.record, record);
   // The receivers of a rival reshare hold shares until they see this ceremony's certificate.
   Identities all;
   for (const home::RosterNode& node : client.roster().nodes) all.push_back(node.identity);
@@ -161,7 +220,8 @@ CommandResult<EpochRecord> reshare_root(Client& client, const ReshareParams& par
     QUORATE_TRY(survey, take_survey(client));
     (void)find_base(client, survey, record.root);
   }
-  return record;
+  QUORATE_CHECK(welcomed);
+  return Reshared{std::move(record), has_handover};
 }
 
 }  // namespace quorate::operations

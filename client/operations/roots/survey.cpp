@@ -38,7 +38,8 @@ const driver::DescribedRoot* Survey::root_at(const Point& node, const EpochRecor
 
 bool Survey::has_share(const Point& node, const EpochRecord& record) const {
   const driver::DescribedRoot* root = root_at(node, record);
-  return root != nullptr && (root->state == "active" || root->state == "retiring");
+  return root != nullptr && (root->state == "active" || root->state == "retiring" ||
+                             root->state == name(Code::handover_pending));
 }
 
 ceremony_leader::ProposalBounds Survey::bounds(const std::string& root,

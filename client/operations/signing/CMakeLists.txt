@@ -3,5 +3,5 @@ quorate_module(client/operations/signing
   SOURCES artifact.cpp blame.cpp crl_files.cpp failure.cpp file_digest.cpp job.cpp krl_from_home.cpp
     request_signature.cpp saved_request.cpp token.cpp token_command.cpp
   PUBLIC quorate::client_operations_base quorate::proto_request quorate::proto_statement
-  PRIVATE quorate::platform_process quorate::platform_text quorate::proto_ssh_keygen nlohmann_json::nlohmann_json sodium
+  PRIVATE quorate::client_handover quorate::platform_process quorate::platform_text quorate::proto_ssh_keygen nlohmann_json::nlohmann_json sodium
     quorate::platform_open_file OpenSSL::Crypto)

@@ -9,7 +9,7 @@ namespace {
 
 // Empty unless the file holds exactly one.
 Bytes only_document_in(const home::Path& file, std::string_view label) {
-  const Result<std::string> text = home::read_file(file, statement::largest_statement);
+  const Result<std::string> text = home::read_file(file, 2 * statement::largest_crl);
   if (!text) return {};
   const auto documents = x509::documents_in(label, bytes_of(*text));
   return documents && documents->size() == 1 ? documents->front() : Bytes();
@@ -30,7 +30,8 @@ Result<Bytes> build_crl(const home::Home& home, const ceremony::EpochRecord& rec
               home::read_list(held.list_of(std::get<statement::Crl>(statement.body).list_root)));
   if (!list)
     return fail(Code::field_not_allowed, "there is no revocation list here to make a CRL of");
-  return crl_to_be_signed(statement, issuer, list->payload);
+  QUORATE_TRY(const auto contents, statement::parse_revocation(list->payload));
+  return crl_to_be_signed(statement, issuer, list->payload, held.folder().batches_of(contents));
 }
 
 std::optional<Bytes> current_crl(const home::TrustFolder& folder,
@@ -38,9 +39,11 @@ std::optional<Bytes> current_crl(const home::TrustFolder& folder,
   const auto issuer = x509::Issuer::of(record.public_key(), record.terms);
   if (!issuer || !held.lists() || held.lists()->envelopes().size() != 1) return std::nullopt;
   Bytes der = only_document_in(folder.crl(record.root), x509::crl_label);
-  const Bytes expected =
-      x509::to_be_signed(crl_of(record.root_id(), held.lists()->contents().back()), *issuer);
-  if (!x509::verify_document(der, expected, issuer->key)) return std::nullopt;
+  const statement::RevocationContents& list = held.lists()->contents().back();
+  auto fields = crl_of(record.root_id(), list, held.folder().batches_of(list));
+  if (!fields ||
+      !x509::verify_document(der, x509::to_be_signed(*std::move(fields), *issuer), issuer->key))
+    return std::nullopt;
   return der;
 }
 

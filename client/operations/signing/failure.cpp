@@ -20,6 +20,16 @@ std::string advice_on_refusals(const coordinator::Report& report) {
     return "the root is retired: tell its operators that you rely on it, or ask which root "
            "replaces it";
   }
+  if (code == number(Code::handover_pending)) {
+    return "a reshare is not finished: a client with the role operator runs `quorate root "
+           "handover` "
+           "while the former members answer";
+  }
+  if (code == number(Code::administrator_needed)) {
+    return "if that is what you want, add --admin-key with the key of an administrator";
+  }
+  if (code == number(Code::batch_missing))
+    return "`quorate revoke --renew` brings the nodes the batch";
   if (code == number(Code::epoch_ahead)) {
     return "the root has a newer epoch, which too few nodes of roster.toml confirm: ask the "
            "operators of its new members for their [[node]] entries, and add them there";

@@ -5,6 +5,7 @@
 
 #include "client/driver/showing.h"
 #include "client/driver/signing.h"
+#include "client/handover/carry.h"
 #include "client/home/request_file.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/signing/blame.h"
@@ -27,7 +28,7 @@ namespace {
 
 Result<Bytes> bytes_to_sign(const Client& client, const ceremony::EpochRecord& record,
                             const statement::Statement& statement) {
-  if (statement.kind == statement::Kind::crl) return build_crl(client.home(), record, statement);
+  if (is_crl(statement.kind)) return build_crl(client.home(), record, statement);
   if (statement.kind == statement::Kind::krl) {
     QUORATE_TRY(const Bytes krl, build_krl(client.home(), statement));
     return statement::krl_to_be_signed(krl);
@@ -219,6 +220,17 @@ Signature signature_of(Client& client, const coordinator::Task& asked, const Ans
   return signature;
 }
 
+// Whether members waited for a hand-over, and one of them has it now.
+bool carry_handover(Client& client, driver::NodeConnections& quorum, const Answers& answers) {
+  const auto& nodes = std::get<coordinator::Failed>(answers.end).report.nodes;
+  if (std::ranges::count(nodes, number(Code::handover_pending), &coordinator::NodeReport::code) ==
+      0)
+    return false;
+  driver::ConnectedNodes connected(quorum, client.options().timeout());
+  const CommandResult<nodes::Survey> survey = client.survey(connected);
+  return survey && !handover::carry(connected, *survey, answers.task.record).finished.empty();
+}
+
 // `signing` is there already if it fetched commitments while the evidence was made.
 CommandResult<Signature> gather_one(Client& client, std::optional<driver::Signing>& signing,
                                     const Underway& underway, Bytes to_be_signed) {
@@ -226,6 +238,13 @@ CommandResult<Signature> gather_one(Client& client, std::optional<driver::Signin
   if (!signing) signing.emplace(*quorum, underway.record);
   const coordinator::Task task = task_of(client, *signing, underway, std::move(to_be_signed));
   QUORATE_TRY(Answers answers, send_request(client, signing, underway, task));
+  // A recording is of one attempt.
+  if (std::holds_alternative<coordinator::Failed>(answers.end) && !client.options().record &&
+      carry_handover(client, *quorum, answers)) {
+    signing.emplace(*quorum, underway.record);
+    QUORATE_TRY(answers, send_request(client, signing, underway,
+                                      task_of(client, *signing, underway, task.to_be_signed)));
+  }
   if (std::holds_alternative<coordinator::Finished>(answers.end))
     return signature_of(client, task, answers);
   return failure_of(client, *quorum, underway, std::move(answers));

@@ -1,6 +1,7 @@
 #include "client/operations/trust/follow_trust.h"
 
 #include "client/operations/signing/crl_files.h"
+#include "client/operations/trust/home_lists.h"
 #include "client/operations/trust/trust_sync.h"
 #include "crypto/base/hex.h"
 
@@ -25,6 +26,8 @@ CommandResult<Done> take_folder(const Observer& observer, HeldTrust& held,
   QUORATE_TRY(const std::optional<Envelope> list, folder.revocation_list());
   if (!list || !held.chain()->trusted(now_s())) return Done{};
   QUORATE_CHECK(follow_bundle(held));
+  if (attestation::HeldLists tried = *held.lists(); tried.take(*list))
+    QUORATE_CHECK(held.folder().copy_batches(folder, *list));
   if (const auto taken = held.take_list(*list); !taken) {
     if (taken.error().code == Code::io) return tl::unexpected<Error>(taken.error());
     observer.warn("the revocation list there is not valid: " + taken.error().message);
@@ -39,7 +42,9 @@ CommandResult<Done> take_from_nodes(const ClientOptions& options, const Observer
   const CommandResult<const statement::TrustRoot*> root = follow_bundle(held);
   if (!root) return Done{};  // followed() reports it, after the folders are written
   const auto id = (*root)->root_id();
-  if (id) QUORATE_CHECK(sync_lists(client, held, *id));
+  if (!id) return Done{};
+  QUORATE_TRY(const auto lists, HomeLists::open(client, held, {{*id, *(*root)->key}}));
+  QUORATE_CHECK(lists->exchange().gather());
   return Done{};
 }
 

@@ -140,44 +140,6 @@ CommandResult<Done> sync_bundles(Client& client, HeldTrust& held) {
   return bring_bundles(client, held);
 }
 
-CommandResult<Done> sync_lists(Client& client, HeldTrust& held, const statement::RootId& root_id) {
-  const Bytes root(root_id.begin(), root_id.end());
-  std::vector<NodeHolding> first;
-  std::uint32_t count = 1;
-  for (std::uint32_t place = 0;
-       place < std::min<std::uint32_t>(count, attestation::HeldLists::of_one_number_limit);
-       ++place) {
-    QUORATE_TRY(std::vector<NodeHolding> answers,
-                ask(client, {std::string(statement::revocation_type), root, 0, place}));
-    for (const NodeHolding& answer : answers) {
-      if (!answer.holding || !answer.holding->envelope) continue;
-      count = std::max(count, answer.holding->count);
-      const auto taken = held.take_list(*answer.holding->envelope);
-      if (taken) continue;
-      if (taken.error().code == Code::io) return tl::unexpected<Error>(taken.error());
-      client.observer().warn(answer.node.name +
-                             " has a revocation list that is not valid: " + taken.error().message);
-    }
-    if (place == 0) first = std::move(answers);
-  }
-  std::vector<home::RosterNode> behind;
-  for (const NodeHolding& answer : first) {
-    const std::size_t ours = held.lists()->envelopes().size();
-    const bool is_behind = answer.holding && (answer.holding->newest < held.lists()->number() ||
-                                              answer.holding->count < ours);
-    if (is_behind) behind.push_back(answer.node);
-  }
-  if (behind.empty()) return Done{};
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  for (const Envelope& envelope : held.lists()->envelopes()) {
-    for (const driver::NodeTaken& answer :
-         driver::publish(*quorum, behind, envelope, client.options().timeout())) {
-      if (!answer.newest) note_refusal(client, answer, "the revocation list");
-    }
-  }
-  return Done{};
-}
-
 CommandResult<const statement::TrustRoot*> follow_bundle(HeldTrust& held) {
   QUORATE_CHECK(check_has_chain(held));
   const auto trusted = held.chain()->trusted(now_s());
@@ -220,7 +182,11 @@ CommandResult<Done> write_copy(const HeldTrust& held, const std::optional<Path>&
     }
   }
   QUORATE_TRY(const std::optional<Envelope> list, held.folder().revocation_list());
-  if (list) QUORATE_CHECK(target.write_list(*list));
+  if (list) {
+    QUORATE_CHECK(target.copy_batches(held.folder(), *list));
+    QUORATE_CHECK(target.write_list(*list));
+    target.drop_unnamed_batches();
+  }
   std::error_code failed;
   if (!std::filesystem::exists(held.folder().krl(), failed)) return Done{};
   constexpr std::size_t file_limit = std::size_t{4} * 1024 * 1024;

@@ -1,4 +1,4 @@
-// Exchanges trust bundles and revocation lists between this home and the nodes. Whichever side is
+// Exchanges trust bundles between this home and the nodes. Whichever side is
 // behind gets what it lacks.
 
 #pragma once
@@ -22,19 +22,16 @@ namespace quorate::operations {
 
 // Takes the bundles that this home lacks from the nodes, then sends each node those that it lacks.
 [[nodiscard]] CommandResult<Done> sync_bundles(Client& client, home::HeldTrust& held);
-// The same for the lists of this root, which `held` must follow.
-[[nodiscard]] CommandResult<Done> sync_lists(Client& client, home::HeldTrust& held,
-                                             const statement::RootId& root_id);
 
 // Makes `held` follow the lists of the root that the newest bundle names, and returns that root.
 // Fails with `bundle_expired` or `split`.
 [[nodiscard]] CommandResult<const statement::TrustRoot*> follow_bundle(home::HeldTrust& held);
 
-// Sends a bundle or list to the nodes, warns of each that refuses it, and returns how many hold it.
+// Sends a bundle to the nodes, warns of each that refuses it, and returns how many hold it.
 [[nodiscard]] CommandResult<std::size_t> publish_to_nodes(Client& client,
                                                           const attestation::Envelope& envelope);
 
-// Copies the bundles, the list and the KRL, as far as the home has them, to the trust folder `to`.
+// Copies the bundles, the list with its batches, and the KRL, as far as the home has them, to the trust folder `to`.
 [[nodiscard]] CommandResult<Done> write_copy(const home::HeldTrust& held,
                                              const std::optional<Path>& to);
 

@@ -1,0 +1,121 @@
+#include "client/operations/roots/hand_over.h"
+
+#include <algorithm>
+
+#include "client/handover/carry.h"
+#include "client/handover/trial.h"
+#include "client/operations/trust/home_lists.h"
+#include "client/operations/trust/trust_sync.h"
+#include "crypto/base/hex.h"
+#include "proto/statement/root_id.h"
+
+namespace quorate::operations {
+namespace {
+
+std::string name_of_list_root(const Client& client, const statement::RootId& root_id) {
+  for (const EpochRecord& record : client.roots().value_or(std::vector<EpochRecord>())) {
+    if (record.root_id() == root_id) return record.root;
+  }
+  return to_hex(root_id);
+}
+
+// The reason, and what to type.
+std::pair<std::string, std::string> describe(const Client& client,
+                                             const handover::Obstacle& obstacle,
+                                             const std::string& root) {
+  if (obstacle.list_root) {
+    const std::string list_root =
+        name_of_list_root(client, *statement::root_id_of(*obstacle.list_root));
+    return {"too few members heed the revocation root " + list_root + " for it to believe them",
+            "if that root is yours: write `" + obstacle.list_root->line(list_root) +
+                "` to a file, and have the operator of " + obstacle.member.name +
+                " stop it and run `quorate-node list trust DIR FILE`"};
+  }
+  if (obstacle.is_retirement) {
+    return {"too few members have taken a retirement or drill for it to believe them",
+            "finish it with `quorate root retire " + root + "`, or take it back with --take-back"};
+  }
+  return {"too few of the present members can give it a note",
+          "start the members that are down, and run `quorate root handover " + root +
+              "`; if they are gone for good, --without-handover goes on without what they knew"};
+}
+
+}  // namespace
+
+CommandResult<Done> publish_all_lists(Client& client, const Identities& members) {
+  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
+  if (check_has_chain(held)) QUORATE_CHECK(sync_bundles(client, held));
+  QUORATE_TRY(revocation::ListRoots roots, known_list_roots(client, held));
+  QUORATE_TRY(const auto lists, HomeLists::open(client, held, roots));
+  QUORATE_CHECK(lists->exchange().gather());
+  for (const auto& [root_id, key] : roots) {
+    if (lists->lists().newest(root_id).empty()) continue;
+    for (const nodes::Node& node : lists->nodes().all()) {
+      if (std::ranges::count(members, node.identity) == 0 ||
+          !lists->exchange().shown(node, root_id).newest.empty())
+        continue;
+      client.observer().warn(
+          "warning: " + node.name + " does not know who is revoked: make it a member of " +
+          name_of_list_root(client, root_id) +
+          " too, or have it trust the bundle (`quorate-node bundle trust`) or that "
+          "root (`quorate-node list trust`)");
+    }
+  }
+  return Done{};
+}
+
+CommandResult<Done> check_handover_would_work(Client& client, const Survey& survey,
+                                              const EpochRecord& base,
+                                              const ceremony::Side& target) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  driver::ConnectedNodes connected(*quorum, client.options().timeout());
+  const auto obstacles =
+      handover::try_notes(connected, driver::survey_of({base}, survey.answers), base, target);
+  if (obstacles.empty()) return Done{};
+  CommandError out{
+      Exit::refused, std::string(name(Code::note_invalid)),
+      "nothing was changed: after this reshare members could not learn what is revoked, "
+      "and would sign nothing",
+      ""};
+  for (const handover::Obstacle& obstacle : obstacles) {
+    auto [why, next] = describe(client, obstacle, base.root);
+    out.nodes.push_back({obstacle.member.name, out.code, std::move(why)});
+    if (out.next.empty()) out.next = std::move(next);
+  }
+  return tl::unexpected(std::move(out));
+}
+
+CommandResult<HandedOver> hand_over(Client& client, const std::string& name) {
+  QUORATE_TRY(const EpochRecord pinned, client.root(name));
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  driver::ConnectedNodes connected(*quorum, client.options().timeout());
+  QUORATE_TRY(nodes::Survey survey, client.survey(connected));
+  QUORATE_TRY(const EpochRecord record, client.root(name));
+  const handover::Carried carried = handover::carry(connected, survey, record);
+  HandedOver done{record, {}};
+  for (const nodes::Node& node : carried.finished) done.finished.push_back(node.name);
+
+  CommandError out{
+      Exit::too_few, std::string(quorate::name(Code::handover_pending)),
+      "the root " + name + " is in epoch " + std::to_string(record.members.epoch) +
+          ", but these members may not know yet what is revoked, and sign nothing until then",
+      "when they and the former members answer, run `quorate root handover " + name +
+          "`; if too few of those are left, reshare again with --without-handover"};
+  for (const auto& [node, why] : carried.waiting)
+    out.nodes.push_back({node.name, std::string(quorate::name(why.code)), why.message});
+  for (const ceremony::Member& member : record.members.members) {
+    const nodes::Surveyed* said = survey.find(member.identity);
+    const nodes::RootAtNode* root = said == nullptr ? nullptr : said->root(pinned.root_id());
+    if (root != nullptr && root->record == record) continue;
+    if (said == nullptr && !client.options().nodes.empty()) continue;
+    const Error why = said != nullptr && said->problem
+                          ? *said->problem
+                          : Error{Code::epoch_behind, "it does not describe this epoch"};
+    out.nodes.push_back({node_name(client.roster(), member.identity),
+                         std::string(quorate::name(why.code)), why.message});
+  }
+  if (out.nodes.empty()) return done;
+  return tl::unexpected(std::move(out));
+}
+
+}  // namespace quorate::operations

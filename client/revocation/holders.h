@@ -1,0 +1,38 @@
+// Whether enough members of each root hold a revocation list. With n - t + 1 of them, every t that
+// could sign include one that refuses, and so does every hand-over.
+
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "client/nodes/survey.h"
+#include "client/revocation/list_exchange.h"
+
+namespace quorate::revocation {
+
+struct Absent {
+  std::string member;  // its name, or the beginning of its key if the client did not ask it
+  Error why;
+};
+
+struct Holders {
+  ceremony::EpochRecord root;
+  std::set<ed25519::Point> counted = {};
+  std::vector<Absent> absent = {};
+  std::vector<std::string> of_older_release = {};  // they count, and can't keep the promise
+
+  std::size_t needed() const { return root.members.members.size() - root.members.threshold + 1; }
+  bool are_enough() const { return counted.size() >= needed(); }
+  // How many members may be corrupt.
+  std::size_t survives() const;
+};
+
+// One for each root that is not retired. A member counts if it showed `list` as its only newest, and
+// afterwards described the root in the survey's epoch and did not wait. So the survey must be
+// younger than what `exchange` was shown: else the member may have left before it took the list.
+std::vector<Holders> count_holders(const ListExchange& exchange, const SignedList& list,
+                                   const nodes::Survey& survey);
+
+}  // namespace quorate::revocation

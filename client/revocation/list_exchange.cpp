@@ -1,0 +1,246 @@
+#include "client/revocation/list_exchange.h"
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+#include "proto/statement/dsse.h"
+
+namespace quorate::revocation {
+
+using attestation::Envelope;
+using nodes::Node;
+
+namespace {
+
+// As much as a node holds of one number, or of older lists. One that claims more is not asked for ever.
+constexpr std::uint32_t most_places = 320;
+
+Envelope envelope_of_batch(ByteView batch) {
+  return {std::string(statement::batch_type), Bytes(batch.begin(), batch.end()), {}};
+}
+
+nodes::WantedHolding wanted_batch(const Hash& hash, std::uint32_t place) {
+  return {std::string(statement::batch_type), Bytes(hash.begin(), hash.end()), 0, place};
+}
+
+bool is_out_of_reach(const Error& error) {
+  return error.code == Code::unreachable || error.code == Code::timed_out;
+}
+
+}  // namespace
+
+void ListExchange::warn_once(const std::string& line) {
+  if (warnings_.insert(line).second) home_.warn(line);
+}
+
+const Shown& ListExchange::shown(const Node& node, const RootId& root_id) const {
+  static const Shown nothing;
+  const auto found = shown_.find({node.identity, root_id});
+  return found == shown_.end() ? nothing : found->second;
+}
+
+bool ListExchange::find_batch(const Hash& hash, const Node* first) {
+  const auto is_it = [&](const Bytes& bytes) {
+    return statement::batch_hash(bytes) == hash && lists_.add_batch(bytes);
+  };
+  if (lists_.batches().contains(hash) || is_it(home_.stored_batch(hash).value_or(Bytes())))
+    return true;
+  std::vector<Node> asked = nodes_.all();
+  if (first != nullptr) asked.insert(asked.begin(), *first);
+  return std::ranges::any_of(asked, [&](const Node& node) {
+    const Result<nodes::Holding> held = nodes_.held({&node, 1}, wanted_batch(hash, 0)).front();
+    return held && held->envelope && is_it(held->envelope->payload);
+  });
+}
+
+Result<bool> ListExchange::take(SignedList list, const Node* from) {
+  const std::vector<statement::BatchName> names = batches_named(list.contents);
+  for (const statement::BatchName& name : names) {
+    if (find_batch(name.hash, from)) continue;
+    warn_once("the revocation list " + std::to_string(list.contents.number) +
+              " is passed over: nobody has its batch " + to_hex(name.hash));
+    return false;
+  }
+  const std::vector<const SignedList*> newest = lists_.newest(list.root_id);
+  if (newest.empty() || list.contents.number >= newest.front()->contents.number) {
+    for (const statement::BatchName& name : names) {
+      const Bytes batch = encode(*lists_.batches().at(name.hash));
+      if (home_.stored_batch(name.hash) != batch)
+        QUORATE_CHECK(home_.store_batch(name.hash, batch));
+    }
+    QUORATE_CHECK(home_.store_list(list));
+  }
+  lists_.add(std::move(list));
+  return true;
+}
+
+Status ListExchange::read_home() {
+  if (std::exchange(has_read_home_, true)) return Done{};
+  QUORATE_TRY(const std::vector<Envelope> stored, home_.stored_lists());
+  for (const Envelope& envelope : stored) {
+    // The home may have lists of roots that this run does not know.
+    if (Result<SignedList> list = lists_.verify(envelope))
+      QUORATE_CHECK(take(*std::move(list), nullptr));
+  }
+  return Done{};
+}
+
+Status ListExchange::fetch_places(const RootId& root_id, std::vector<Node> asked,
+                                  std::uint64_t number) {
+  const Bytes root(root_id.begin(), root_id.end());
+  for (std::uint32_t place = 0; place < most_places && !asked.empty(); ++place) {
+    const auto answers =
+        nodes_.held(asked, {std::string(statement::revocation_type), root, number, place});
+    std::vector<Node> have_more;
+    for (std::size_t i = 0; i < asked.size(); ++i) {
+      Shown& shown = shown_[{asked[i].identity, root_id}];
+      if (!answers[i]) {
+        if (number == 0) shown.problem = answers[i].error();
+        continue;
+      }
+      if (number == 1) shown.keeps_older = true;
+      if (!answers[i]->envelope) continue;
+      const Hash document = statement::list_document(answers[i]->envelope->payload);
+      const bool is_further = (number == 0 ? shown.newest : shown.older).insert(document).second;
+      if (!lists_.has(root_id, document)) {
+        Result<SignedList> list = lists_.verify(*answers[i]->envelope);
+        if (list && list->root_id != root_id)
+          list = fail(Code::signature_invalid, "it is of another root");
+        if (!list) {
+          warn_once(asked[i].name +
+                    " has a revocation list that is not valid: " + list.error().message);
+          shown.problem = list.error();
+          continue;
+        }
+        QUORATE_CHECK(take(*std::move(list), &asked[i]));
+      }
+      if (is_further && place + 1 < answers[i]->count) have_more.push_back(asked[i]);
+    }
+    asked = std::move(have_more);
+  }
+  return Done{};
+}
+
+Status ListExchange::fetch_root(const RootId& root_id, const std::vector<Node>& asked) {
+  for (const Node& node : asked) shown_.erase({node.identity, root_id});
+  QUORATE_CHECK(fetch_places(root_id, asked, 0));
+  std::vector<Node> holders = asked;
+  std::erase_if(holders, [&](const Node& node) { return shown(node, root_id).newest.empty(); });
+  return fetch_places(root_id, std::move(holders), 1);
+}
+
+Status ListExchange::fetch() {
+  QUORATE_CHECK(read_home());
+  for (const auto& [root_id, key] : lists_.roots())
+    QUORATE_CHECK(fetch_root(root_id, nodes_.all()));
+  return Done{};
+}
+
+void ListExchange::bring_batches(const SignedList& list, const std::vector<Node>& to) {
+  for (const statement::BatchName& name : batches_named(list.contents)) {
+    std::vector<Node> unsure = to;
+    std::erase_if(unsure, [&](const Node& one) {
+      return stored_batches_.contains({one.identity, name.hash});
+    });
+    // Nothing is at the place 1, so the answer says only whether the node has it.
+    const auto answers = nodes_.held(unsure, wanted_batch(name.hash, 1));
+    std::vector<Node> lacking;
+    for (std::size_t i = 0; i < unsure.size(); ++i) {
+      if (answers[i] && answers[i]->count == 0) lacking.push_back(unsure[i]);
+      if (answers[i] && answers[i]->count > 0)
+        stored_batches_.emplace(unsure[i].identity, name.hash);
+    }
+    if (lacking.empty()) continue;
+    (void)nodes_.publish(lacking, envelope_of_batch(encode(*lists_.batches().at(name.hash))));
+  }
+}
+
+std::vector<Node> ListExchange::bring(const SignedList& list, const std::vector<Node>& to) {
+  auto answers = nodes_.publish(to, list.envelope);
+  std::vector<Node> takers;
+  for (std::size_t i = 0; i < to.size(); ++i) {
+    if (!answers[i] && answers[i].error().code == Code::batch_missing) {
+      bring_batches(list, {to[i]});
+      answers[i] = nodes_.publish({&to[i], 1}, list.envelope).front();
+    }
+    if (answers[i]) {
+      takers.push_back(to[i]);
+      continue;
+    }
+    const Error& why = answers[i].error();
+    const Place place{to[i].identity, list.root_id};
+    shown_[place].problem = why;
+    if (why.code == Code::unknown_root || why.code == Code::signature_invalid) {
+      refusals_.insert_or_assign(place, why);
+    } else if (!is_out_of_reach(why)) {
+      warn_once(to[i].name + " did not take the revocation list: " + why.message);
+    }
+  }
+  return takers;
+}
+
+std::vector<Node> ListExchange::bring_root(const RootId& root_id) {
+  const std::vector<const SignedList*> newest = lists_.newest(root_id);
+  std::vector<const SignedList*> binding = newest;
+  for (const SignedList* older : lists_.binding_older(root_id, home_.now_s()))
+    binding.push_back(older);
+  std::vector<Node> changed;
+  for (const SignedList* list : binding) {
+    const bool is_newest = std::ranges::count(newest, list) > 0;
+    std::vector<Node> lacking;
+    std::vector<Node> holding;
+    for (const Node& node : nodes_.all()) {
+      Shown& there = shown_[{node.identity, root_id}];
+      const auto refusal = refusals_.find({node.identity, root_id});
+      if (refusal != refusals_.end() && there.newest.empty()) {
+        there.problem = refusal->second;
+      } else if (there.newest.contains(list->document) || there.older.contains(list->document)) {
+        if (there.keeps_older) holding.push_back(node);
+      } else if (!(there.problem && is_out_of_reach(*there.problem)) &&
+                 (is_newest || there.keeps_older || there.newest.empty())) {
+        lacking.push_back(node);
+      }
+    }
+    bring_batches(*list, holding);  // which may have taken the list under an older release
+    for (Node& node : bring(*list, lacking)) {
+      if (std::ranges::count(changed, node.identity, &Node::identity) == 0)
+        changed.push_back(std::move(node));
+    }
+  }
+  return changed;
+}
+
+Result<bool> ListExchange::gather() {
+  const std::size_t known_before = lists_.count();
+  QUORATE_CHECK(fetch());
+  bool has_brought = false;
+  for (const auto& [root_id, key] : lists_.roots()) {
+    const std::vector<Node> changed = bring_root(root_id);
+    has_brought = has_brought || !changed.empty();
+    QUORATE_CHECK(fetch_root(root_id, changed));
+  }
+  return has_brought || lists_.count() > known_before;
+}
+
+Status ListExchange::offer_batch(ByteView batch) {
+  QUORATE_TRY(const Hash hash, lists_.add_batch(batch));
+  QUORATE_CHECK(home_.store_batch(hash, batch));
+  // A node that has not got it says so when it is asked to sign.
+  (void)nodes_.publish(nodes_.all(), envelope_of_batch(batch));
+  return Done{};
+}
+
+Status ListExchange::publish(const Envelope& envelope) {
+  QUORATE_TRY(const SignedList list, lists_.verify(envelope));
+  QUORATE_TRY(const bool counts, take(list, nullptr));
+  if (!counts)
+    return fail(Code::batch_missing, "the list names a batch that is neither here nor at a node");
+  std::vector<Node> to = nodes_.all();
+  std::erase_if(to, [&](const Node& node) {
+    return refusals_.contains({node.identity, list.root_id});
+  });
+  (void)bring(list, to);
+  return Done{};
+}
+
+}  // namespace quorate::revocation

@@ -1,0 +1,92 @@
+// Brings the revocation lists of a client's home and of all nodes together: afterwards each has
+// what any of them had.
+//
+//   ListExchange exchange(nodes, home, roots);
+//   QUORATE_CHECK(exchange.gather());
+//   exchange.lists()                         what there is
+//   exchange.shown(node, root)               what that node held at the end
+
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "client/nodes/nodes.h"
+#include "client/revocation/known_lists.h"
+
+namespace quorate::revocation {
+
+// The client's side: its clock, what it keeps between runs, and whom it warns.
+class ListHome {  // NOLINT(cppcoreguidelines-special-member-functions): it has no state
+ public:
+  virtual ~ListHome() = default;
+  virtual std::uint64_t now_s() const = 0;
+  virtual void warn(const std::string& line) const = 0;
+
+  // Nobody has verified them.
+  virtual Result<std::vector<attestation::Envelope>> stored_lists() const = 0;
+  virtual std::optional<Bytes> stored_batch(const Hash& hash) const = 0;
+  // Durably. A list is stored after its batches, and only if its number is the highest known.
+  virtual Status store_batch(const Hash& hash, ByteView batch) = 0;
+  virtual Status store_list(const SignedList& list) = 0;
+};
+
+// What one node holds of one root.
+struct Shown {
+  std::set<Hash> newest = {};  // documents
+  std::set<Hash> older = {};
+  bool keeps_older = false;           // older releases keep none, and know no batches
+  std::optional<Error> problem = {};  // why it showed nothing, or did not take a list
+};
+
+class ListExchange {
+ public:
+  // `nodes` and `home` outlive it.
+  ListExchange(nodes::Nodes& nodes, ListHome& home, ListRoots roots)
+      : nodes_(nodes), home_(home), lists_(std::move(roots)) {}
+
+  // Only takes what the home and the nodes have. Fails only where the home does.
+  [[nodiscard]] Status fetch();
+  // The same, and brings each node what it lacks. Returns whether anybody has learned anything.
+  [[nodiscard]] Result<bool> gather();
+
+  // Stores a batch that the next list will name, and offers it to all nodes.
+  [[nodiscard]] Status offer_batch(ByteView batch);
+  // Stores a list that was just signed, before any node sees it, and brings it to all.
+  [[nodiscard]] Status publish(const attestation::Envelope& envelope);
+
+  // After a hand-over: nodes that took no list of a root may heed it now.
+  void try_all_again() { refusals_.clear(); }
+
+  const KnownLists& lists() const { return lists_; }
+  // As of the last fetch() or gather().
+  const Shown& shown(const nodes::Node& node, const RootId& root_id) const;
+
+ private:
+  using Place = std::pair<ed25519::Point, RootId>;
+
+  Status read_home();
+  Status fetch_root(const RootId& root_id, const std::vector<nodes::Node>& asked);
+  Status fetch_places(const RootId& root_id, std::vector<nodes::Node> asked, std::uint64_t number);
+  // Whether the list counts now. `from`: asked first for its batches; null for the home.
+  Result<bool> take(SignedList list, const nodes::Node* from);
+  bool find_batch(const Hash& hash, const nodes::Node* first);
+  // Those that have taken something.
+  std::vector<nodes::Node> bring_root(const RootId& root_id);
+  std::vector<nodes::Node> bring(const SignedList& list, const std::vector<nodes::Node>& to);
+  void bring_batches(const SignedList& list, const std::vector<nodes::Node>& to);
+  void warn_once(const std::string& line);
+
+  nodes::Nodes& nodes_;
+  ListHome& home_;
+  KnownLists lists_;
+  bool has_read_home_ = false;
+  std::map<Place, Shown> shown_;
+  // A node that does not heed a root is not offered its lists again: refusals count against a limit.
+  std::map<Place, Error> refusals_;
+  std::set<std::pair<ed25519::Point, Hash>> stored_batches_;  // at the nodes
+  std::set<std::string> warnings_;
+};
+
+}  // namespace quorate::revocation

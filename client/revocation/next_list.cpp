@@ -1,0 +1,327 @@
+#include "client/revocation/next_list.h"
+
+#include <algorithm>
+#include <map>
+
+#include <nlohmann/json.hpp>
+
+#include "crypto/base/plant.h"
+#include "proto/statement/canonical_json.h"
+#include "proto/statement/x509.h"
+
+namespace quorate::revocation {
+namespace {
+
+using statement::PackedSerial;
+
+// Beyond it the batches of a root are packed anew, so that a list never comes near its limit.
+constexpr std::size_t batches_before_repacking = 64;
+constexpr std::size_t bytes_around_the_entries = 192;
+constexpr std::size_t bytes_around_the_payload = 1024;
+
+// The entries of the payload, ascending as a list is, and their bytes.
+class Draft {
+ public:
+  using Key = std::pair<RevocationType, std::string>;
+
+  bool has(const RevocationEntry& entry) const {
+    return untils_.contains({entry.type, entry.value});
+  }
+  void put(const RevocationEntry& entry) {
+    const auto [place, is_new] = untils_.try_emplace({entry.type, entry.value}, entry.until);
+    place->second = std::max(place->second, entry.until);
+    if (is_new) bytes_ += size_on_list(entry);
+  }
+  // Takes out those that `is_meant`, and returns them.
+  template <typename Test>
+  std::vector<RevocationEntry> extract(Test is_meant) {
+    std::vector<RevocationEntry> out;
+    std::erase_if(untils_, [&](const auto& one) {
+      RevocationEntry entry{one.first.first, one.second, one.first.second};
+      if (!is_meant(entry)) return false;
+      bytes_ -= size_on_list(entry);
+      out.push_back(std::move(entry));
+      return true;
+    });
+    return out;
+  }
+  const std::map<Key, std::uint64_t>& untils() const { return untils_; }
+  std::size_t bytes() const { return bytes_; }
+
+ private:
+  std::map<Key, std::uint64_t> untils_;
+  std::size_t bytes_ = bytes_around_the_entries;
+};
+
+struct Addition {
+  RevocationEntry entry;
+  bool is_copy;
+};
+
+class ListWriter {
+ public:
+  ListWriter(const KnownLists& lists, const ListTerms& terms)
+      : lists_(lists),
+        terms_(terms),
+        newest_(lists.newest(terms.root_id)),
+        held_(lists.entries(terms.root_id)) {
+    out_.issued = terms.now_s;
+    // No list is issued before the last one, unless that was by a wrong clock.
+    for (const SignedList* list : newest_) {
+      if (list->contents.issued <= terms.now_s + ahead_s)
+        out_.issued = std::max(out_.issued, list->contents.issued);
+    }
+    out_.is_needed = newest_.size() > 1;
+  }
+
+  Result<NextList> write(std::span<const RevocationEntry> wanted) && {
+    carry_on();
+    if (lists_.last_issued() > terms_.now_s + ahead_s)
+      want({RevocationType::person, lists_.last_issued() + 1, std::string(statement::clock_mark)},
+           false);
+    for (const RevocationEntry& entry : wanted) want(entry, false);
+    want_copies();
+    leave_out_beyond_root_limit();
+    if (should_batch()) move_into_batches();
+    add_what_fits(false, terms_.limits.bytes_with_others);
+    add_what_fits(true, QUORATE_PLANTED(no_room_for_people)
+                            ? terms_.limits.bytes_with_others
+                            : terms_.limits.bytes_with_certificates);
+    QUORATE_TRY(out_.payload, payload());
+    return std::move(out_);
+  }
+
+ private:
+  std::uint64_t end_of(std::uint64_t until) const { return until_on_list(until, out_.issued); }
+
+  // An end beyond ten years, from a wrong clock, is approached with each list. That must not be a
+  // reason for the next one at once.
+  bool falls_short(std::uint64_t have, std::uint64_t until) const {
+    return until == end_of(until) ? have < until : have + 30 * x509::day_s < end_of(until);
+  }
+
+  // All that the root's lists have and that has not ended: in the newest lists' batches, or loose.
+  void carry_on() {
+    for (const SignedList* list : newest_) {
+      for (const RevocationEntry& entry : list->contents.entries) {
+        if (!batch_in(entry)) continue;
+        has_batches_ = true;
+        if (entry.until != end_of(entry.until)) must_batch_ = true;
+        if (entry.until <= out_.issued || entry.until != end_of(entry.until)) continue;
+        draft_.put(entry);
+        in_batches_.add(entry, lists_.batches(), Entries::Age::newest);
+      }
+    }
+    bool has_lost_one = false;
+    const auto is_loose = [&](Ends held, Ends batched) {
+      if (held.until <= out_.issued) return false;
+      has_lost_one = has_lost_one || falls_short(held.on_newest, held.until);
+      return batched.until < end_of(held.until);
+    };
+    for (RevocationEntry& entry : held_.select(in_batches_, is_loose)) {
+      entry.until = end_of(entry.until);
+      draft_.put(entry);
+    }
+    out_.is_needed = out_.is_needed || has_lost_one;
+    // What comes back from a batch would need room on the list itself.
+    for (const SignedList* list : lists_.binding_older(terms_.root_id, out_.issued))
+      must_batch_ = must_batch_ || !batches_named(list->contents).empty();
+  }
+
+  void want(RevocationEntry entry, bool is_copy) {
+    entry.until = end_of(entry.until);
+    if (entry.until <= std::max(out_.issued, held_.find(entry.type, entry.value).until)) return;
+    if (draft_.has(entry) || is_clock_mark(entry)) {
+      draft_.put(entry);
+      out_.is_needed = true;
+    } else {
+      additions_.push_back({std::move(entry), is_copy});
+    }
+  }
+
+  void want_copies() {
+    const auto is_lacking = [&](Ends theirs, Ends ours) {
+      return theirs.until > out_.issued && falls_short(ours.until, theirs.until);
+    };
+    for (const auto& [root_id, key] : lists_.roots()) {
+      if (root_id == terms_.root_id) continue;
+      for (RevocationEntry& entry : lists_.entries(root_id).select(held_, is_lacking)) {
+        const auto certificate = certificate_in(entry);
+        if (certificate ? terms_.x509_roots.contains(certificate->root_id) : is_clock_mark(entry))
+          want(std::move(entry), true);
+      }
+    }
+  }
+
+  void leave_out(const Addition& addition) {
+    if (!addition.is_copy) out_.without_room.push_back(addition.entry);
+  }
+
+  void note_added(const Addition& addition) {
+    out_.is_needed = true;
+    if (addition.is_copy) ++out_.copied;
+  }
+
+  void leave_out_beyond_root_limit() {
+    std::map<RootId, std::size_t> counts;
+    std::erase_if(additions_, [&](const Addition& one) {
+      const auto certificate = certificate_in(one.entry);
+      if (!certificate || one.is_copy) return false;  // a copy is in force already
+      const auto [count, is_first] = counts.try_emplace(certificate->root_id);
+      if (is_first) count->second = held_.count_certificates(certificate->root_id, out_.issued);
+      if (++count->second <= terms_.limits.certificates_of_a_root) return false;
+      leave_out(one);
+      return true;
+    });
+  }
+
+  bool should_batch() const {
+    if (must_batch_ || terms_.batching == Batching::always) return true;
+    std::size_t added = 0;
+    std::size_t copied = 0;
+    for (const Addition& one : additions_) {
+      if (!certificate_in(one.entry)) continue;
+      added += size_on_list(one.entry);
+      if (one.is_copy) copied += size_on_list(one.entry);
+    }
+    const Limits& limits = terms_.limits;
+    const auto overflows = [&](std::size_t more) {
+      return more > 0 ? draft_.bytes() + more > limits.bytes_with_certificates
+                      : draft_.bytes() > limits.bytes_with_others + bytes_around_the_entries;
+    };
+    if (!has_batches_) {
+      return terms_.batching == Batching::for_copies && overflows(copied) &&
+             !QUORATE_PLANTED(two_full_lists);
+    }
+    std::size_t loose = added;
+    for (const auto& [key, until] : draft_.untils()) {
+      const RevocationEntry entry{key.first, until, key.second};
+      if (certificate_in(entry)) loose += size_on_list(entry);
+    }
+    return loose > limits.loose_bytes || overflows(added);
+  }
+
+  void move_into_batches() {
+    using Certificates = std::map<PackedSerial, std::uint64_t>;
+    std::map<RootId, Certificates> moving;
+    const auto move = [&](const RevocationEntry& entry) {
+      const auto certificate = certificate_in(entry);
+      if (!certificate) return;
+      std::uint64_t& until = moving[certificate->root_id][*PackedSerial::of(certificate->serial)];
+      until = std::max(until, entry.until);
+    };
+    std::size_t named = 0;
+    for (const auto& [key, until] : draft_.untils()) {
+      const RevocationEntry entry{key.first, until, key.second};
+      if (batch_in(entry)) ++named;
+      move(entry);
+    }
+    for (const Addition& one : additions_) move(one.entry);
+
+    std::set<RootId> moved;
+    for (auto& [root_id, certificates] : moving) {
+      const auto batches_for = [&](const Certificates& some) {
+        return (some.size() + terms_.limits.in_a_batch - 1) / terms_.limits.in_a_batch;
+      };
+      const auto batched = in_batches_.certificates().find(root_id);
+      const bool repacks =
+          batched != in_batches_.certificates().end() &&
+          named + out_.batches.size() + batches_for(certificates) > batches_before_repacking;
+      if (repacks) {
+        for (const auto& [serial, ends] : batched->second) {
+          if (ends.until > out_.issued)
+            certificates[serial] = std::max(certificates[serial], ends.until);
+        }
+      }
+      // Nodes keep no more for one client. This root's turn comes with the next list.
+      if (!moved.empty() && out_.batches.size() + batches_for(certificates) > most_offered_batches)
+        continue;
+      moved.insert(root_id);
+      (void)draft_.extract([&, id = root_id](const RevocationEntry& entry) {
+        const auto certificate = certificate_in(entry);
+        const auto batch = batch_in(entry);
+        return certificate ? certificate->root_id == id : repacks && batch && batch->root_id == id;
+      });
+      pack(root_id, certificates);
+    }
+    std::erase_if(additions_, [&](const Addition& one) {
+      const auto certificate = certificate_in(one.entry);
+      if (certificate && moved.contains(certificate->root_id)) note_added(one);
+      return certificate.has_value();
+    });
+  }
+
+  void pack(const RootId& root_id, const std::map<PackedSerial, std::uint64_t>& certificates) {
+    for (auto next = certificates.begin(); next != certificates.end();) {
+      statement::Batch batch{root_id, {}};
+      for (; next != certificates.end() && batch.certificates.size() < terms_.limits.in_a_batch;
+           ++next)
+        batch.certificates.push_back({next->first, next->second});
+      out_.batches.push_back(encode(batch));
+      draft_.put(entry_of(batch, statement::batch_hash(out_.batches.back())));
+      added_bytes_ += size_on_list(entry_of(batch, {}));
+      out_.is_needed = out_.is_needed || (terms_.batching == Batching::always && !must_batch_);
+    }
+  }
+
+  void add_what_fits(bool of_certificates, std::size_t room) {
+    // Older nodes may count a few entries as new that are not.
+    const std::size_t most_added = terms_.limits.added_bytes - terms_.limits.added_bytes / 16;
+    for (const Addition& one : additions_) {
+      if (is_certificate_entry(one.entry) != of_certificates) continue;
+      const std::size_t size = draft_.has(one.entry) ? 0 : size_on_list(one.entry);
+      if (size > 0 && draft_.bytes() + size > room) {
+        leave_out(one);
+      } else if (added_bytes_ + size <= most_added) {  // else it waits for the next list
+        added_bytes_ += size;
+        draft_.put(one.entry);
+        note_added(one);
+      }
+    }
+  }
+
+  Result<Bytes> payload() const {
+    nlohmann::json entries = nlohmann::json::array();
+    for (const auto& [key, until] : draft_.untils())
+      entries.push_back({{"type", name(key.first)}, {"until", until}, {"value", key.second}});
+    const std::string text = statement::canonical(
+        {{"entries", std::move(entries)},
+         {"issued", out_.issued},
+         {"list", newest_.empty() ? terms_.name : newest_.front()->contents.list},
+         {"next_update", out_.issued + terms_.valid_s},
+         {"number", newest_.empty() ? 1 : newest_.front()->contents.number + 1},
+         {"v", 1}});
+    if (text.size() + bytes_around_the_payload - bytes_around_the_entries >
+        statement::largest_statement) {
+      return fail(
+          Code::list_full,
+          "revocation lists were signed side by side, and their entries don't fit into one");
+    }
+    const ByteView bytes = bytes_of(text);
+    // What a person typed stands there now: the one reader says whether it is right.
+    QUORATE_TRY(const statement::RevocationContents contents, statement::parse_revocation(bytes));
+    QUORATE_CHECK(statement::check_times(contents));
+    return Bytes(bytes.begin(), bytes.end());
+  }
+
+  const KnownLists& lists_;
+  const ListTerms& terms_;
+  std::vector<const SignedList*> newest_;
+  const Entries& held_;
+  Draft draft_;
+  Entries in_batches_;  // that the draft took over
+  bool has_batches_ = false;
+  bool must_batch_ = false;
+  std::vector<Addition> additions_;
+  std::size_t added_bytes_ = 0;
+  NextList out_;
+};
+
+}  // namespace
+
+Result<NextList> next_list(const KnownLists& lists, std::span<const RevocationEntry> wanted,
+                           const ListTerms& terms) {
+  return ListWriter(lists, terms).write(wanted);
+}
+
+}  // namespace quorate::revocation

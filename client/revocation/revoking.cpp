@@ -1,0 +1,278 @@
+#include "client/revocation/revoking.h"
+
+#include <algorithm>
+
+#include "client/handover/carry.h"
+#include "crypto/base/plant.h"
+#include "proto/statement/x509.h"
+
+namespace quorate::revocation {
+namespace {
+
+// How often a run begins again because of other keepers' lists.
+constexpr int most_merges = 5;
+
+class Revoking {
+ public:
+  Revoking(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
+           const Goal& goal)
+      : nodes_(nodes),
+        home_(home),
+        exchange_(exchange),
+        keeper_(keeper),
+        goal_(goal),
+        wanted_(goal.entries) {}
+
+  Outcome run() && {
+    if (const Status done = all_steps(); !done) note_failure(done.error());
+    report_entries();
+    return std::move(out_);
+  }
+
+ private:
+  Status all_steps() {
+    QUORATE_CHECK(survey_and_hand_over());
+    QUORATE_CHECK(check_may_batch());
+    take_up_attempt();
+    QUORATE_IF_PLANTED(ledgers_read_early, QUORATE_CHECK(look_up(all_members())));
+    must_sign_ = goal_.signing == Goal::Signing::always || is_due();
+    QUORATE_CHECK(enter_and_count());
+    const bool is_untouched = out_.failure && out_.lists_signed == 0;
+    if (is_untouched || !keeper_.find_certificates || QUORATE_PLANTED(ledgers_read_early))
+      return Done{};
+    Counted counted;
+    for (const Holders& holders : out_.holders) counted[holders.root.root_id()] = holders.counted;
+    const std::size_t known = wanted_.size();
+    QUORATE_CHECK(look_up(counted));
+    return wanted_.size() > known && !out_.failure ? enter_and_count() : Done{};
+  }
+
+  void note_failure(const Error& why) {
+    if (!out_.failure) out_.failure = why;
+  }
+
+  Counted all_members() const {
+    Counted all;
+    for (const ceremony::EpochRecord& root : survey_.roots) {
+      for (const ceremony::Member& member : root.members.members)
+        all[root.root_id()].insert(member.identity);
+    }
+    return all;
+  }
+
+  Status take_survey() {
+    QUORATE_TRY(survey_, keeper_.survey());
+    out_.x509_roots.clear();
+    for (const ceremony::EpochRecord& root : survey_.roots) {
+      if (!root.terms.empty() && !survey_.is_retired(root)) out_.x509_roots.push_back(root);
+    }
+    return Done{};
+  }
+
+  // A member that waits neither signs nor counts.
+  Status survey_and_hand_over() {
+    QUORATE_CHECK(take_survey());
+    bool has_changed = false;
+    for (const ceremony::EpochRecord& root : survey_.roots)
+      has_changed = !handover::carry(nodes_, survey_, root).finished.empty() || has_changed;
+    if (!has_changed) return Done{};
+    exchange_.try_all_again();
+    QUORATE_CHECK(exchange_.gather());
+    return take_survey();
+  }
+
+  // The members of the list's root and of the X.509 roots that are not known to have the feature.
+  std::vector<std::string> members_without_batches() const {
+    std::set<std::string> names;
+    for (const ceremony::EpochRecord& root : survey_.roots) {
+      if (root.root_id() != goal_.root_id && std::ranges::count(out_.x509_roots, root) == 0)
+        continue;
+      for (const ceremony::Member& member : root.members.members) {
+        const nodes::Surveyed* said = survey_.find(member.identity);
+        if (said == nullptr || !said->has_batches)
+          names.insert(said == nullptr ? "a member of " + root.root + " that was not asked"
+                                       : said->node.name);
+      }
+    }
+    return {names.begin(), names.end()};
+  }
+
+  bool names_batches() const {
+    return std::ranges::any_of(exchange_.lists().newest(goal_.root_id), [](const SignedList* list) {
+      return !batches_named(list->contents).empty();
+    });
+  }
+
+  Status check_may_batch() const {
+    const std::vector<std::string> lacking = members_without_batches();
+    if (!goal_.wants_batches || lacking.empty() || names_batches()) return Done{};
+    return fail(
+        Code::too_few_nodes,
+        "before the first batch every member must answer, and run a release that knows batches, "
+        "because an older one signs CRLs without them: " +
+            lacking.front() + " does not");
+  }
+
+  void take_up_attempt() {
+    const auto list = statement::parse_revocation(goal_.attempted);
+    if (!list) return;
+    statement::Batches batches;
+    for (const statement::BatchName& name : batches_named(*list)) {
+      auto batch = statement::decode_batch(home_.stored_batch(name.hash).value_or(Bytes()));
+      if (batch) batches[name.hash] = std::make_shared<const statement::Batch>(*std::move(batch));
+    }
+    Entries entries;
+    entries.add(list->entries, batches, Entries::Age::newest);
+    attempted_ = entries.select(
+        exchange_.lists().entries(goal_.root_id),
+        [&](Ends asked, Ends held) { return asked.until > std::max(held.until, home_.now_s()); });
+    std::erase_if(attempted_,
+                  [](const RevocationEntry& one) { return batch_in(one) || is_clock_mark(one); });
+  }
+
+  bool is_due() const {
+    if (goal_.signing != Goal::Signing::when_due) return false;
+    const auto newest = exchange_.lists().newest(goal_.root_id);
+    if (newest.empty()) return true;
+    const statement::RevocationContents& list = newest.front()->contents;
+    return home_.now_s() >= list.issued + (list.next_update - list.issued) / 2;
+  }
+
+  Result<NextList> plan() const {
+    ListTerms terms{goal_.root_id, goal_.list_name, home_.now_s(), goal_.valid_s};
+    for (const ceremony::EpochRecord& root : out_.x509_roots)
+      terms.x509_roots.insert(root.root_id());
+    if (members_without_batches().empty()) terms.batching = Batching::for_copies;
+    if (goal_.wants_batches) terms.batching = Batching::always;
+    terms.limits = goal_.limits;
+    QUORATE_TRY(NextList next, next_list(exchange_.lists(), wanted_, terms));
+    // Nothing is signed for the sake of an attempt alone: whoever made it was told that it failed.
+    if (attempted_.empty() || !(next.is_needed || must_sign_)) return next;
+    std::vector<RevocationEntry> all = wanted_;
+    all.insert(all.end(), attempted_.begin(), attempted_.end());
+    QUORATE_TRY(NextList with_attempt, next_list(exchange_.lists(), all, terms));
+    with_attempt.without_room = std::move(next.without_room);
+    return with_attempt;
+  }
+
+  // Step 2: as many lists as it takes. Returns whether it signed one.
+  Result<bool> sign_what_lacks() {
+    for (bool has_signed = false;; has_signed = true) {
+      QUORATE_TRY(const NextList next, plan());
+      out_.without_room = next.without_room;
+      const bool would_enter_nothing =
+          !next.without_room.empty() && goal_.signing == Goal::Signing::always;
+      if (!next.is_needed && (!must_sign_ || would_enter_nothing)) return has_signed;
+      const bool had_batches = names_batches();
+      for (const Bytes& batch : next.batches) QUORATE_CHECK(exchange_.offer_batch(batch));
+      QUORATE_TRY(const attestation::Envelope list, keeper_.sign_list(next));
+      ++out_.lists_signed;
+      must_sign_ = false;
+      out_.copied += next.copied;
+      out_.has_begun_batches = out_.has_begun_batches || (!had_batches && !next.batches.empty());
+      out_.has_used_attempt = out_.has_used_attempt || !attempted_.empty();
+      QUORATE_CHECK(exchange_.publish(list));
+    }
+  }
+
+  // Whether another try could end otherwise.
+  Result<bool> recover_from(const Error& why) {
+    const bool is_about_the_list = why.code == Code::field_not_allowed ||
+                                   why.code == Code::list_full || why.code == Code::batch_missing ||
+                                   why.code == Code::administrator_needed;
+    if (!is_about_the_list && why.code != Code::too_few_nodes) return false;
+    QUORATE_TRY(const bool has_learned, exchange_.gather());
+    if (has_learned) return true;
+    return is_about_the_list && !std::exchange(attempted_, {}).empty();
+  }
+
+  // Steps 2 and 3. Fails only where nothing can be counted.
+  Status enter_and_count() {
+    for (int merges = 0;; ++merges) {
+      const Result<bool> has_signed = sign_what_lacks();
+      if (!has_signed) {
+        QUORATE_TRY(const bool may_help, recover_from(has_signed.error()));
+        if (may_help && merges < most_merges) continue;
+        note_failure(has_signed.error());
+        if (out_.lists_signed == 0 && goal_.signing == Goal::Signing::always) return Done{};
+      }
+      const std::size_t known = exchange_.lists().count();
+      QUORATE_CHECK(exchange_.gather());
+      QUORATE_CHECK(survey_and_hand_over());
+      const bool has_other_lists =
+          exchange_.lists().count() > known && !QUORATE_PLANTED(fork_unmerged);
+      if (!has_other_lists || out_.failure) break;
+      if (merges == most_merges) {
+        note_failure({Code::busy, "other lists were signed again and again while this one was"});
+        break;
+      }
+    }
+    count();
+    return Done{};
+  }
+
+  void count() {
+    const std::vector<const SignedList*> newest = exchange_.lists().newest(goal_.root_id);
+    if (newest.empty()) return;
+    const SignedList& list = *newest.front();
+    out_.holders = count_holders(exchange_, list, survey_);
+    const std::vector<nodes::Node> all = nodes_.all();
+    out_.holding_nodes =
+        static_cast<std::size_t>(std::ranges::count_if(all, [&](const nodes::Node& node) {
+          return exchange_.shown(node, goal_.root_id).newest.contains(list.document);
+        }));
+  }
+
+  Status look_up(const Counted& counted) {
+    if (!keeper_.find_certificates) return Done{};
+    QUORATE_TRY(out_.found, keeper_.find_certificates(counted));
+    Entries known;
+    known.add(wanted_, {}, Entries::Age::newest);
+    for (const RevocationEntry& entry : out_.found.certificates) {
+      if (known.add(entry, {}, Entries::Age::newest) > 0) wanted_.push_back(entry);
+    }
+    return Done{};
+  }
+
+  void report_entries() {
+    const Entries& listed = exchange_.lists().entries(goal_.root_id);
+    const std::uint64_t now_s = home_.now_s();
+    Entries reported;
+    for (const RevocationEntry& entry : wanted_) {
+      const bool is_listed =
+          listed.find(entry.type, entry.value).on_newest >= std::min(entry.until, now_s + 1);
+      const bool is_first = reported.find(entry.type, entry.value).until == 0;
+      if (is_listed && is_first) out_.entered.push_back(entry);
+      reported.add(entry, {}, Entries::Age::newest);
+    }
+  }
+
+  nodes::Nodes& nodes_;
+  ListHome& home_;
+  ListExchange& exchange_;
+  const Keeper& keeper_;
+  const Goal& goal_;
+  std::vector<RevocationEntry> wanted_;
+  std::vector<RevocationEntry> attempted_;
+  bool must_sign_ = false;
+  nodes::Survey survey_;
+  Outcome out_;
+};
+
+}  // namespace
+
+Outcome::Shortfall Outcome::shortfall() const {
+  if (!without_room.empty()) return Shortfall::list_full;
+  if (!std::ranges::all_of(holders, &Holders::are_enough) && !QUORATE_PLANTED(holders_uncounted))
+    return Shortfall::too_few_holders;
+  if (!found.gaps.empty() && !QUORATE_PLANTED(ledger_gap_ignored))
+    return Shortfall::too_few_ledgers;
+  return found.in_doubt.empty() ? Shortfall::none : Shortfall::in_doubt;
+}
+
+Outcome revoke(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
+               const Goal& goal) {
+  return Revoking(nodes, home, exchange, keeper, goal).run();
+}
+
+}  // namespace quorate::revocation

@@ -1,0 +1,114 @@
+// Of which revocation list this node lets a KRL or a CRL be made.
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+#include "node/trust/held_trust.h"
+#include "node/trust/list_index.h"
+#include "proto/statement/build_krl.h"
+#include "proto/statement/root_id.h"
+#include "proto/statement/x509.h"
+
+namespace quorate::node::trust {
+
+namespace {
+
+Result<ListRow> only_newest_list(Rows& rows, const statement::Crl& asked) {
+  QUORATE_TRY(std::vector<ListRow> held, rows.lists(asked.list_root));
+  if (held.empty())
+    return fail(Code::field_not_allowed,
+                "this node holds no revocation list of root " + to_hex(asked.list_root) +
+                    ": if it does not heed that root, its operator runs `quorate-node list trust`");
+  const std::string number = std::to_string(held.front().number);
+  if (held.size() > 1)
+    return fail(Code::field_not_allowed, "this node holds two lists of number " + number +
+                                             ": `quorate revoke --renew` makes one of both");
+  if (held.front().number != asked.number || held.front().document != asked.list_document)
+    return fail(Code::field_not_allowed,
+                "this node's newest list is " + number + ", and the statement names another");
+  return std::move(held.front());
+}
+
+// Else revoked certificates would live again with the first list of a second revocation root.
+Status check_has_all_of(const RootLists& own, const RootId& other_root, const RootLists& other,
+                        const RootId& x509_root, std::uint64_t now_s) {
+  // A CRL leaves out those of its batches that had ended when the list was issued.
+  const auto lacking = other.entries.select(own.entries, [&](auto held, auto listed) {
+    return held.until > now_s && listed.on_newest <= own.issued();
+  });
+  for (const RevocationEntry& entry : lacking) {
+    const auto batch = batch_in(entry);
+    if (batch && batch->root_id == x509_root) return statement::missing_batch(batch->hash);
+    const auto revoked = certificate_in(entry);
+    if (!is_clock_mark(entry) && (!revoked || revoked->root_id != x509_root)) continue;
+    return fail(Code::field_not_allowed,
+                "the list lacks " +
+                    (revoked ? "certificate " + to_hex(revoked->serial) : entry.value) +
+                    ", which stands on one of root " + to_hex(other_root) +
+                    ": `quorate revoke --renew` copies it over");
+  }
+  return Done{};
+}
+
+Status check_has_all_of_its_root(const RootLists& own, const Hash& document,
+                                 const statement::Batches& batches, std::uint64_t now_s) {
+  if (own.newest.size() == 1 && own.kept.empty()) return Done{};
+  revocation::Entries listed;
+  listed.add(std::ranges::find(own.newest, document, &IndexedList::document)->contents.entries,
+             batches, revocation::Entries::Age::newest);
+  const auto lacking = own.entries.select(
+      listed, [&](auto held, auto there) { return held.until > now_s && there.until == 0; });
+  if (lacking.empty()) return Done{};
+  return fail(Code::field_not_allowed,
+              "the list lacks " + std::string(name(lacking.front().type)) + " " +
+                  lacking.front().value +
+                  ", which stands on another of this root: `quorate revoke --renew` merges them");
+}
+
+}  // namespace
+
+Result<Bytes> HeldTrust::crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer) {
+  const auto& asked = std::get<statement::Crl>(statement.body);
+  Rows rows(*database_);
+  QUORATE_TRY(const ListRow list, only_newest_list(rows, asked));
+  QUORATE_TRY(const Summary* const known, summary());
+  const RootLists& own = index_->of(asked.list_root);
+  QUORATE_CHECK(check_fresh(own.newest.front().contents, now_s_));
+  for (const auto& [list_root, key] : known->heeded_roots) {
+    QUORATE_CHECK(
+        check_has_all_of(own, list_root, index_->of(list_root), statement.root_id, now_s_));
+  }
+  return statement::crl_to_be_signed(statement, issuer, list.payload, index_->batches());
+}
+
+Result<Bytes> HeldTrust::krl(const Statement& statement) {
+  const auto& asked = std::get<statement::Krl>(statement.body);
+  Rows rows(*database_);
+  QUORATE_TRY(const std::vector<ListRow> held, rows.lists(statement.root_id));
+  const auto list = std::find_if(held.begin(), held.end(), [&](const ListRow& row) {
+    return row.number == asked.number && row.document == asked.list_document;
+  });
+  if (list == held.end()) {
+    return fail(Code::field_not_allowed,
+                held.empty()
+                    ? "number: this node holds no list of this root"
+                    : "number: this node's newest list is " + std::to_string(held.front().number) +
+                          ", and of that number it holds no list with this document");
+  }
+  QUORATE_CHECK(summary());
+  QUORATE_CHECK(check_has_all_of_its_root(index_->of(statement.root_id), list->document,
+                                          index_->batches(), now_s_));
+  statement::RootKeys keys;
+  for (const auto& [root_id, root] : roots_) {
+    if (root.purpose == x509::root_purpose) continue;  // it may be RSA, and signs nothing for sshd
+    QUORATE_TRY(ssh::PublicKey key, statement::ed25519_root(root_id));
+    keys.emplace(root_id, std::move(key));
+  }
+  QUORATE_TRY(const std::vector<statement::TrustRoot> named, bundle_roots());
+  for (const statement::TrustRoot& root : named) {
+    if (const auto root_id = root.root_id()) keys.emplace(*root_id, *root.key);
+  }
+  return statement::krl_of(statement, list->payload, keys);
+}
+
+}  // namespace quorate::node::trust

@@ -1,0 +1,195 @@
+// The part of rows.h that is about revocation lists and batches.
+
+#include "node/store/exactly.h"
+#include "node/store/read_rows.h"
+#include "node/trust/rows.h"
+
+namespace quorate::node::trust {
+
+using store::exactly;
+using store::Query;
+
+namespace {
+
+// Numbers and times of canonical JSON are below 2^53.
+std::int64_t column(std::uint64_t value) { return static_cast<std::int64_t>(value); }
+std::uint64_t number_at(const Query& row, int place) {
+  return static_cast<std::uint64_t>(row.integer(place));
+}
+
+Result<std::vector<ListRow>> read_list_rows(Query& query, const RootId& root_id) {
+  return store::read_rows<ListRow>(
+      query.bind(1, root_id), [&](const Query& row) -> Result<ListRow> {
+        QUORATE_TRY(const Hash document, exactly<32>(row.blob(1)));
+        return ListRow{root_id,           number_at(row, 0), document,    row.text(2),
+                       number_at(row, 3), number_at(row, 4), row.blob(5), row.blob(6)};
+      });
+}
+
+Status write_list_row(Query& query, const ListRow& row) {
+  query.bind(1, row.root_id).bind(2, column(row.number)).bind(3, row.document).bind(4, row.list);
+  query.bind(5, column(row.issued)).bind(6, column(row.next_update));
+  return query.bind(7, row.payload).bind(8, row.signature).run();
+}
+
+Result<std::vector<Hash>> read_hashes(Query& query) {
+  return store::read_rows<Hash>(query, [](const Query& row) { return exactly<32>(row.blob(0)); });
+}
+
+}  // namespace
+
+Status Rows::run(const char* sql, const ByteArray<32>& id) {
+  QUORATE_TRY(Query query, database_.query(sql));
+  return query.bind(1, id).run();
+}
+
+Result<std::vector<RootId>> Rows::list_roots() {
+  QUORATE_TRY(Query query, database_.query("SELECT root_id FROM holding_list UNION"
+                                           " SELECT root_id FROM holding_list_kept UNION"
+                                           " SELECT root_id FROM holding_entry ORDER BY root_id"));
+  return read_hashes(query);
+}
+
+Result<std::vector<ListRow>> Rows::lists(const RootId& root_id) {
+  QUORATE_TRY(Query query,
+              database_.query("SELECT number, document, list, issued, next_update, payload,"
+                              " signature FROM holding_list WHERE root_id = ?1"));
+  return read_list_rows(query, root_id);
+}
+
+Result<std::vector<ListRow>> Rows::kept_lists(const RootId& root_id) {
+  QUORATE_TRY(Query query,
+              database_.query("SELECT number, document, list, issued, next_update, payload,"
+                              " signature FROM holding_list_kept WHERE root_id = ?1"));
+  return read_list_rows(query, root_id);
+}
+
+Result<ListRow> Rows::list(const RootId& root_id, const Hash& document) {
+  QUORATE_TRY(
+      Query query,
+      database_.query("SELECT number, document, list, issued, next_update, payload, signature"
+                      " FROM (SELECT * FROM holding_list UNION ALL SELECT * FROM"
+                      " holding_list_kept) WHERE root_id = ?1 AND document = ?2"));
+  QUORATE_TRY(std::vector<ListRow> rows, read_list_rows(query.bind(2, document), root_id));
+  if (rows.empty()) return fail(Code::io, "a revocation list vanished while it was read");
+  return std::move(rows.front());
+}
+
+Status Rows::put_list(const ListRow& row, const std::vector<RevocationEntry>& entries) {
+  QUORATE_TRY(Query query,
+              database_.query("INSERT INTO holding_list VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)"));
+  QUORATE_CHECK(write_list_row(query, row));
+  return put_entries(row.root_id, entries, row.number);
+}
+
+Status Rows::put_kept_list(const ListRow& row) {
+  QUORATE_TRY(
+      Query query,
+      database_.query("REPLACE INTO holding_list_kept VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)"));
+  return write_list_row(query, row);
+}
+
+Status Rows::keep_older_lists(const RootId& root_id, std::uint64_t number) {
+  for (const char* sql :
+       {"REPLACE INTO holding_list_kept SELECT * FROM holding_list WHERE root_id = ?1 AND number < "
+        "?2",
+        "DELETE FROM holding_list WHERE root_id = ?1 AND number < ?2",
+        "DELETE FROM holding_entry WHERE root_id = ?1 AND listed BETWEEN 1 AND ?2 - 1"}) {
+    QUORATE_TRY(Query query, database_.query(sql));
+    QUORATE_CHECK(query.bind(1, root_id).bind(2, column(number)).run());
+  }
+  return Done{};
+}
+
+Status Rows::drop_kept_list(const RootId& root_id, const Hash& document) {
+  QUORATE_TRY(Query query, database_.query("DELETE FROM holding_list_kept WHERE root_id = ?1 AND"
+                                           " document = ?2"));
+  return query.bind(1, root_id).bind(2, document).run();
+}
+
+Status Rows::drop_lists(const RootId& root_id) {
+  QUORATE_CHECK(run("DELETE FROM holding_list WHERE root_id = ?1", root_id));
+  QUORATE_CHECK(run("DELETE FROM holding_list_kept WHERE root_id = ?1", root_id));
+  QUORATE_CHECK(run("DELETE FROM holding_entry WHERE root_id = ?1", root_id));
+  return run("DELETE FROM holding_list_name WHERE root_id = ?1", root_id);
+}
+
+Result<std::optional<std::string>> Rows::list_name(const RootId& root_id) {
+  QUORATE_TRY(Query query,
+              database_.query("SELECT list FROM holding_list_name WHERE root_id = ?1"));
+  QUORATE_TRY(const bool has_row, query.bind(1, root_id).step());
+  return has_row ? std::optional<std::string>(query.text(0)) : std::nullopt;
+}
+
+Status Rows::put_list_name(const RootId& root_id, const std::string& list) {
+  QUORATE_TRY(Query query,
+              database_.query("INSERT INTO holding_list_name (root_id, list) VALUES (?1, ?2)"
+                              " ON CONFLICT (root_id) DO NOTHING"));
+  return query.bind(1, root_id).bind(2, list).run();
+}
+
+Result<std::vector<EntryRow>> Rows::entries(const RootId& root_id) {
+  QUORATE_TRY(Query query, database_.query("SELECT type, value, until, listed FROM holding_entry"
+                                           " WHERE root_id = ?1 ORDER BY type, value"));
+  return store::read_rows<EntryRow>(
+      query.bind(1, root_id), [](const Query& row) -> Result<EntryRow> {
+        return EntryRow{
+            {static_cast<RevocationType>(row.integer(0)), number_at(row, 2), row.text(1)},
+            number_at(row, 3)};
+      });
+}
+
+Status Rows::put_entries(const RootId& root_id, const std::vector<RevocationEntry>& entries,
+                         std::uint64_t listed) {
+  QUORATE_TRY(Query query,
+              database_.query("INSERT INTO holding_entry (root_id, type, value, until, listed)"
+                              " VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT (root_id, type, value)"
+                              " DO UPDATE SET until = max(until, ?4), listed = max(listed, ?5)"));
+  for (const RevocationEntry& entry : entries) {
+    query.bind(1, root_id).bind(2, static_cast<std::int64_t>(entry.type)).bind(3, entry.value);
+    QUORATE_CHECK(query.bind(4, column(entry.until)).bind(5, column(listed)).run());
+    query.reset();
+  }
+  return Done{};
+}
+
+Status Rows::drop_approved_entries() {
+  QUORATE_CHECK(database_.run("DELETE FROM holding_entry WHERE listed = 0"));
+  return database_.run("DELETE FROM holding_list_approved WHERE number > 0");
+}
+
+Result<std::vector<Hash>> Rows::batch_hashes() {
+  QUORATE_TRY(Query query, database_.query("SELECT hash FROM holding_batch ORDER BY hash"));
+  return read_hashes(query);
+}
+
+Result<std::optional<Bytes>> Rows::batch(const Hash& hash) {
+  QUORATE_TRY(Query query, database_.query("SELECT batch FROM holding_batch WHERE hash = ?1"));
+  QUORATE_TRY(const bool has_row, query.bind(1, hash).step());
+  return has_row ? std::optional<Bytes>(query.blob(0)) : std::nullopt;
+}
+
+Status Rows::put_batch(const Hash& hash, ByteView batch) {
+  QUORATE_TRY(Query query, database_.query("REPLACE INTO holding_batch VALUES (?1, ?2)"));
+  return query.bind(1, hash).bind(2, batch).run();
+}
+
+Status Rows::drop_batch(const Hash& hash) {
+  return run("DELETE FROM holding_batch WHERE hash = ?1", hash);
+}
+
+Result<std::vector<HeededRow>> Rows::heeded() {
+  QUORATE_TRY(Query query, database_.query("SELECT root_id, key, forgotten FROM holding_heeded"));
+  return store::read_rows<HeededRow>(query, [](const Query& row) -> Result<HeededRow> {
+    QUORATE_TRY(const RootId root_id, exactly<32>(row.blob(0)));
+    return HeededRow{root_id, row.blob(1), row.integer(2) != 0};
+  });
+}
+
+Status Rows::put_heeded(const HeededRow& row) {
+  QUORATE_TRY(Query query, database_.query("REPLACE INTO holding_heeded VALUES (?1, ?2, ?3)"));
+  query.bind(1, row.root_id).bind(2, row.key);
+  return query.bind(3, static_cast<std::int64_t>(row.is_forgotten)).run();
+}
+
+}  // namespace quorate::node::trust
