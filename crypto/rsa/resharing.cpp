@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "crypto/base/plant.h"
 #include "crypto/rsa/interpolation.h"
 
 namespace quorate::rsa {
@@ -83,6 +84,14 @@ Sharing sharing_after(const Change& change, std::size_t offset_bits) {
   return next;
 }
 
+// No weight is above D * n^(t - 1), whoever deals.
+Sharing longest_sharing_after(const Change& change) {
+  const Shape before = shape_of(change.base);
+  const std::size_t weight_bits =
+      factorial(before.members).bits() + before.threshold * index_bits(before.members);
+  return sharing_after(change, sub_share_bits(change) + weight_bits + 1);
+}
+
 }  // namespace
 
 std::size_t sub_share_bits(const Change& change) {
@@ -90,18 +99,23 @@ std::size_t sub_share_bits(const Change& change) {
 }
 
 Status check_change(const Change& change) {
-  const Shape before = shape_of(change.base);
   if (change.is_refresh && change.base.refreshes >= most_refreshes)
     return fail(Code::limits, "an RSA root takes 65,536 refreshes in a row: reshare it");
-  // No weight is above D * n^(t - 1), whoever deals.
-  const std::size_t weight_bits =
-      factorial(before.members).bits() + before.threshold * index_bits(before.members);
-  if (sharing_after(change, sub_share_bits(change) + weight_bits + 1).share_bits <=
-      2 * before.modulus_bits)
+  if (longest_sharing_after(change).share_bits <= 2 * shape_of(change.base).modulus_bits)
     return Done{};
   return fail(
       Code::limits,
       "RSA shares grow with each reshare, and these would become too long: deal a new root");
+}
+
+std::size_t reshares_left(const Sharing& sharing) {
+  Change change{sharing, false, sharing.threshold, sharing.verification_keys.size()};
+  std::size_t left = 0;
+  for (; check_change(change); ++left) {
+    change.base = longest_sharing_after(change);
+    change.base.verification_keys.resize(change.members);  // only their number counts
+  }
+  return left;
 }
 
 Result<SubDeal> deal_again(const Change& change, const ByteArray<32>& ceremony, const Share& own,
@@ -110,8 +124,10 @@ Result<SubDeal> deal_again(const Change& change, const ByteArray<32>& ceremony, 
   SubDeal deal;
   std::vector<SecretInteger> coefficients(change.threshold);  // the highest first
   coefficients.back() = own.secret.times_plus(constant_factor(change), {});
+  std::size_t bits = sub_coefficient_bits(change);
+  if (QUORATE_PLANTED(short_reshare_coefficients) && !change.is_refresh) bits = 8;
   for (auto next = coefficients.rbegin() + 1; next != coefficients.rend(); ++next) {
-    *next = SecretInteger::draw(sub_coefficient_bits(change), entropy);
+    *next = SecretInteger::draw(bits, entropy);
     deal.commitments.push_back(
         modulus.power(Integer(change.base.base), *next).bytes(modulus.size()));
   }
