@@ -154,6 +154,11 @@ Result<Section> Section::parse(std::string_view text, const std::string& file) {
   if (!readable) {
     return fail(Code::configuration, file + ": not TOML: " + readable.error().message);
   }
+  if (const std::optional<std::size_t> line = line_of_too_deep_key(*readable)) {
+    return fail(Code::configuration, place(file, *line) + "a key or a section's name has at most " +
+                                         std::to_string(most_key_parts) +
+                                         " parts between dots; a text with dots needs quotes");
+  }
   try {
     auto document = std::make_shared<const toml::table>(toml::parse(*readable, file));
     const toml::table* table = document.get();

@@ -45,6 +45,9 @@ std::string did_you_mean(std::string_view written, const Words& words);
 // The text as TOML writes it, in quotes: for files that programs write.
 std::string in_quotes(std::string_view text);
 
+// The most that a program reads of such a file.
+inline constexpr std::size_t file_limit = std::size_t{16} * 1024 * 1024;
+
 class Section {
  public:
   // Any line ends, and a byte-order mark; UTF-16 is refused by name.

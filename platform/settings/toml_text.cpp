@@ -48,6 +48,26 @@ std::string_view text_from(std::string_view text, Place place) {
   return {};
 }
 
+// Of the string that `text` begins with. One that is not closed ends where the parser gives up.
+std::size_t size_of_string(std::string_view text) {
+  const char quote = text.front();
+  const std::string three(3, quote);
+  const bool has_lines = text.starts_with(three);
+  for (std::size_t i = has_lines ? 3 : 1; i < text.size(); ++i) {
+    if (quote == '"' && text[i] == '\\') {
+      ++i;
+    } else if (!has_lines && text[i] == '\n') {
+      return i;
+    } else if (!has_lines && text[i] == quote) {
+      return i + 1;
+    } else if (has_lines && text.substr(i).starts_with(three)) {
+      // Its content may end with quotes too.
+      return std::min(text.find_first_not_of(quote, i), text.size());
+    }
+  }
+  return text.size();
+}
+
 }  // namespace
 
 std::string in_quotes(std::string_view text) {
@@ -90,6 +110,22 @@ Result<std::string> toml_text(std::string_view text) {
     out += all[i];
   }
   return out;
+}
+
+std::optional<std::size_t> line_of_too_deep_key(std::string_view text) {
+  std::size_t dots = 0;  // no value has more than one outside of its quotes
+  for (std::size_t i = 0; i < text.size();) {
+    const char c = text[i];
+    if (c == '\n' || c == '=' || c == ',') dots = 0;
+    if (c == '.' && ++dots == most_key_parts)
+      return 1 + static_cast<std::size_t>(std::ranges::count(text.substr(0, i), '\n'));
+    if (c == '"' || c == '\'') {
+      i += size_of_string(text.substr(i));
+    } else {
+      i = c == '#' ? text.find('\n', i) : i + 1;
+    }
+  }
+  return std::nullopt;
 }
 
 std::string with_remedy(std::string_view description, std::string_view text, Place place) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -14,6 +15,12 @@ namespace quorate::settings {
 // nothing else does, as on old Macs; CR CR LF is one end. `malformed`: UTF-16, and any other CR: a
 // line that only some programs see could hide behind a comment.
 [[nodiscard]] Result<std::string> toml_text(std::string_view text);
+
+// The parser makes a table for each part of `a.b.c`, and walks them by recursion. It limits how deep
+// values nest, but not this.
+inline constexpr std::size_t most_key_parts = 16;
+// The first line with a key or a section's name of more parts. `text` is from toml_text().
+std::optional<std::size_t> line_of_too_deep_key(std::string_view text);
 
 // Where the parser gave up. Both count from 1, columns by characters.
 struct Place {

@@ -46,6 +46,39 @@ TEST(Settings, ACarriageReturnHidesNoLine) {
   }
 }
 
+std::string dotted(const std::string& part, std::size_t count) {
+  std::string key = part;
+  for (std::size_t i = 1; i < count; ++i) key += "." + part;
+  return key;
+}
+
+TEST(Settings, AKeyOfTooManyPartsIsRefusedBeforeItFillsTheStack) {
+  EXPECT_EQ(refusal(dotted("a", 16) + " = 1.5\n"), "accepted");
+  for (const std::string& key :
+       {dotted("a", 17), dotted("a", 40'000), dotted(" a ", 40'000), dotted("\"=\\\"#\"", 40'000),
+        dotted("',\\'", 40'000), dotted("''", 40'000)}) {
+    for (const std::string& line :
+         {key + " = 1", "[" + key + "]", "[[" + key + "]]", "b = [{ " + key + " = 1 }]",
+          "b = { c = \"\"\"#\"\"\"\", d = '''#'''', " + key + " = 1 }"}) {
+      EXPECT_THAT(refusal("# it's \"\"\"\n" + line + "\n"),
+                  AllOf(StartsWith("a.toml:2: "), HasSubstr("at most 16 parts")))
+          << line.substr(0, 60);
+    }
+  }
+}
+
+TEST(Settings, DotsInTextsCommentsAndNumbersAreNoPartsOfAKey) {
+  const std::string dots = dotted("a", 100);
+  std::string numbers;
+  for (int i = 0; i < 100; ++i) numbers += "1.5, ";
+  for (const std::string& text :
+       {"# " + dots, "'" + dots + "' = 1", "b = \"\\\"" + dots + "\"",
+        "b = '''\n'" + dots + "\n'''", "b = \"\"\"\n\\\"\"\"" + dots + "\"\"\"",
+        "b = [" + numbers + "]"}) {
+    EXPECT_EQ(refusal(text), "accepted") << text;
+  }
+}
+
 RC_GTEST_PROP(SettingsProperty, ATextInQuotesIsReadAgain, ()) {
   const auto text = *rc::gen::container<std::string>(rc::gen::inRange('\x01', '\x7f'));
   Result<Section> section = Section::parse("key = " + in_quotes(text) + "\n", "a.toml");
