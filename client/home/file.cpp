@@ -54,20 +54,7 @@ Result<std::string> read_file(const Path& path, std::size_t limit) {
   const Path name = is_input ? Path("standard input") : path;
   const OpenFile file(is_input ? ::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
                                : ::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.number() < 0) return cannot("read", name);
-  std::string content;
-  char buffer[4096];
-  while (true) {
-    const ssize_t got = ::read(file.number(), buffer, sizeof buffer);
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return cannot("read", name);
-    if (got == 0) return content;
-    content.append(buffer, static_cast<std::size_t>(got));
-    if (content.size() > limit) {
-      return fail(Code::too_large,
-                  name.string() + " has more than " + std::to_string(limit) + " bytes");
-    }
-  }
+  return read_all(file, name, limit);
 }
 
 Status write_file(const Path& path, std::string_view content, mode_t mode, Existing existing) {

@@ -1,12 +1,10 @@
 #include "node/program/system.h"
 
-#include <fstream>
-#include <sstream>
-
 #include <fcntl.h>
 #include <unistd.h>
 
 #include "platform/open_file/open_file.h"
+#include "platform/settings/settings.h"
 
 namespace quorate::node {
 namespace {
@@ -20,15 +18,13 @@ Status write_durably(int descriptor, std::string_view content) {
 }  // namespace
 
 Result<std::string> read_text(const std::filesystem::path& file) {
-  std::ifstream in(file, std::ios::binary);
-  std::ostringstream content;
-  const bool is_empty = in.peek() == std::ifstream::traits_type::eof() && !in.bad();
-  if (in.is_open() && is_empty) return std::string();
-  if (!in || !(content << in.rdbuf())) {
-    return fail(Code::configuration,
-                "can't read " + file.string() + "; `quorate-node init` makes a node's directory");
-  }
-  return content.str();
+  const OpenFile opened(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
+  Result<std::string> text = read_all(opened, file, settings::file_limit);
+  if (text) return text;
+  const bool lacks_node = text.error().code == Code::io && file.filename() == "node.toml";
+  return fail(
+      Code::configuration,
+      text.error().message + (lacks_node ? "; `quorate-node init` makes a node's directory" : ""));
 }
 
 Result<config::NodeConfig> read_config(const std::filesystem::path& directory) {

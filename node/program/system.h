@@ -10,7 +10,7 @@
 
 namespace quorate::node {
 
-// Fails with `configuration` and the name of the file.
+// Fails with `configuration` and the name of the file, also above settings::file_limit.
 [[nodiscard]] Result<std::string> read_text(const std::filesystem::path& file);
 [[nodiscard]] Result<config::NodeConfig> read_config(const std::filesystem::path& directory);
 

@@ -16,6 +16,21 @@ tl::unexpected<Error> cannot(std::string_view verb, const std::string& file) {
   return fail(Code::io, "can't " + std::string(verb) + " " + file + ": " + why);
 }
 
+Result<std::string> read_all(const OpenFile& file, const std::string& name, std::size_t limit) {
+  if (file.number() < 0) return cannot("read", name);
+  std::string content;
+  char buffer[4096];
+  while (true) {
+    const ssize_t got = ::read(file.number(), buffer, sizeof buffer);
+    if (got < 0 && errno == EINTR) continue;
+    if (got < 0) return cannot("read", name);
+    if (got == 0) return content;
+    content.append(buffer, static_cast<std::size_t>(got));
+    if (content.size() > limit)
+      return fail(Code::too_large, name + " has more than " + std::to_string(limit) + " bytes");
+  }
+}
+
 bool write_all(int file, ByteView bytes) {
   while (!bytes.empty()) {
     const ssize_t written = ::write(file, bytes.data(), bytes.size());

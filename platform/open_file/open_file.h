@@ -33,6 +33,11 @@ class OpenFile {
 // `io`, with errno in words: "can't read FILE: Permission denied".
 tl::unexpected<Error> cannot(std::string_view verb, const std::string& file);
 
+// To its end, which may be a pipe's. Fails with `io`, also where the file did not open, and with
+// `too_large` as soon as more than `limit` bytes have come. The message has `name`.
+[[nodiscard]] Result<std::string> read_all(const OpenFile& file, const std::string& name,
+                                           std::size_t limit);
+
 // Goes on after signals and short writes. Where it fails, errno says why.
 [[nodiscard]] bool write_all(int file, ByteView bytes);
 

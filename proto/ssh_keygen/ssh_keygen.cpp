@@ -65,9 +65,20 @@ tl::unexpected<Error> does_not_start(const std::string& tool, int error) {
                                      "install openssh-client`)");
 }
 
+// The tool would read all of a wrong file, and of the .pub beside it, before it gives up.
 Status check_key(const std::filesystem::path& key) {
-  if (::access(key.c_str(), R_OK) == 0) return Done{};
-  return fail(Code::configuration, "can't read the key " + key.string() + ": " + reason(errno));
+  constexpr std::uintmax_t key_file_limit = std::uintmax_t{1024} * 1024;
+  if (::access(key.c_str(), R_OK) != 0)
+    return fail(Code::configuration, "can't read the key " + key.string() + ": " + reason(errno));
+  for (const std::string& file : {key.string(), key.string() + ".pub"}) {
+    std::error_code has_no_size;  // it is absent, or a pipe
+    const std::uintmax_t size = std::filesystem::file_size(file, has_no_size);
+    if (!has_no_size && size > key_file_limit) {
+      return fail(Code::configuration, file + " has more than " + std::to_string(key_file_limit) +
+                                           " bytes, and is no key: name an SSH key's file");
+    }
+  }
+  return Done{};
 }
 
 // On a terminal the tool speaks for itself: it asks for a touch there, and must be seen at once.

@@ -1,10 +1,10 @@
 #include "client/gateway/program/run.h"
 
+#include <fcntl.h>
+
 #include <algorithm>
 #include <csignal>
 #include <ctime>
-#include <fstream>
-#include <iterator>
 #include <memory>
 
 #include <spdlog/sinks/stdout_sinks.h>
@@ -20,6 +20,8 @@
 #include "client/gateway/status/status_page.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/system_entropy.h"
+#include "platform/open_file/open_file.h"
+#include "platform/settings/settings.h"
 #include "platform/web/server.h"
 #include "proto/attestation/lint.h"
 
@@ -36,10 +38,10 @@ std::uint64_t unix_time_s() {
 }
 
 Result<Config> read_config(const fs::path& file) {
-  std::ifstream in(file, std::ios::binary);
-  if (!in) return fail(Code::configuration, "can't read " + file.string());
-  const std::string text(std::istreambuf_iterator<char>(in), {});
-  return parse(text, file.string());
+  const OpenFile opened(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
+  const Result<std::string> text = read_all(opened, file, settings::file_limit);
+  if (!text) return fail(Code::configuration, text.error().message);
+  return parse(*text, file.string());
 }
 
 void write_to_log(const std::string& line) { spdlog::info("{}", line); }
