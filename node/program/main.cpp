@@ -387,11 +387,14 @@ int quorate_node(int argc, char** argv) {
   add_list(app, all);
   add_policy(app, all);
   if (const auto exit = quorate::command_line::parse_or_explain(app, argc, argv)) return *exit;
-  if (app.got_subcommand("init")) return run_init(init, as_json);
+  const auto printed = [&](int exit) {
+    return quorate::command_line::exit_after_output(app.get_name(), exit);
+  };
+  if (app.got_subcommand("init")) return printed(run_init(init, as_json));
   for (const auto& [command, run_command] : all.runs) {
     if (!command->parsed()) continue;
     const quorate::Result<int> exit = run_command(all.arguments);
-    return exit ? *exit : report_failure(app, exit.error(), all.arguments.as_json);
+    return printed(exit ? *exit : report_failure(app, exit.error(), all.arguments.as_json));
   }
   if (accept_clock) run.accept_clock = quorate::node::AcceptClock::yes;
   const auto done = quorate::node::run(run);

@@ -1,7 +1,10 @@
 #include "platform/command_line/parse.h"
 
+#include <cerrno>
+#include <cstdio>
 #include <iostream>
 #include <string_view>
+#include <system_error>
 #include <vector>
 
 #include <CLI/CLI.hpp>
@@ -102,7 +105,7 @@ std::optional<Ended> parse(CLI::App& program, int argc, const char* const* argv)
   if (first == "--complete") return print_candidates(program, {argv + 2, argv + argc});
   if (first == "--man-page" && argc == 3) {
     std::cout << man_page(describe(program), {program.version(), argv[2]});
-    return Ended{0};
+    return Ended{exit_after_output(program.get_name(), 0)};
   }
   try {
     program.parse(argc, argv);
@@ -110,7 +113,7 @@ std::optional<Ended> parse(CLI::App& program, int argc, const char* const* argv)
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() != 0) return explain(program, error);
     program.exit(error, std::cout, std::cerr);
-    return Ended{0};
+    return Ended{exit_after_output(program.get_name(), 0)};
   }
 }
 
@@ -122,6 +125,14 @@ std::optional<int> parse_or_explain(CLI::App& program, int argc, const char* con
               << "\n";
   }
   return ended->exit;
+}
+
+int exit_after_output(std::string_view program, int exit) {
+  // std::cout writes through `stdout`, whose error stays set after a write that failed earlier.
+  if ((std::fflush(stdout) == 0 && std::ferror(stdout) == 0) || errno == EPIPE) return exit;
+  const std::string why = std::generic_category().message(errno);
+  std::cerr << program << ": can't write the result: " << why << "\n";
+  return exit == 0 ? exit_usage : exit;
 }
 
 }  // namespace quorate::command_line

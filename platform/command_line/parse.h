@@ -17,6 +17,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace CLI {
 class App;
@@ -36,5 +37,9 @@ struct Ended {
 // The same, with the mistake on standard error. The exit code, where there is nothing to run.
 [[nodiscard]] std::optional<int> parse_or_explain(CLI::App& program, int argc,
                                                   const char* const* argv);
+
+// For a program's end: `exit`, or 2 and a message where standard output did not take what was
+// printed, as on a full disk. A reader that has gone away is no failure.
+[[nodiscard]] int exit_after_output(std::string_view program, int exit);
 
 }  // namespace quorate::command_line

@@ -104,8 +104,8 @@ int answer_check(CheckOptions options) {
     words += checked->words;
     is_closed = checked->is_closed;
   }
-  if (std::fputs(words.c_str(), stdout) < 0) return exit_internal;
-  return is_closed ? 0 : exit_refused;
+  static_cast<void>(std::fputs(words.c_str(), stdout));
+  return quorate::command_line::exit_after_output("quorate-gateway", is_closed ? 0 : exit_refused);
 }
 
 void add_sshd(CLI::App& app, SshdQuestion& question) {
