@@ -63,7 +63,7 @@ class Renewal(Case):
             self.assertIn("quorate root certify short -V", self.sh(line))
         self.q.kill("charlie")
         try:
-            renewed = self.json("root certify short -V +10y")
+            renewed = self.q.json("root certify short -V +10y", 3)
         finally:
             self.q.start("charlie")
         self.assertEqual([one["name"] for one in renewed["shares_not_signed"]], ["charlie"])

@@ -142,8 +142,11 @@ CommandResult<Exit> print(const Console& console, const CertifiedX509Root& root)
                {"shares_not_signed", Json::array()}});
   for (const NodeOutcome& node : root.shares_not_signed)
     json["shares_not_signed"].push_back(json_of(node));
-  console.result(format_certified(root), json);
-  return Exit::done;
+  const CommandResult<Done> whole = check_all_shares_signed(root);
+  if (whole || console.style() == Style::text) console.result(format_certified(root), json);
+  if (whole) return Exit::done;
+  console.failed(whole.error(), json);
+  return whole.error().exit;
 }
 
 CommandResult<Exit> print(const Console& console, const std::vector<FileResult>& files) {

@@ -130,11 +130,6 @@ CommandResult<CertifiedX509Root> publish_x509_root(Client& client,
                                                    const Signature& signature) {
   note_others(client.observer(), signature);
   const std::vector<NodeOutcome> not_signed = try_other_shares(client, record, asked, signature);
-  for (const NodeOutcome& node : not_signed) {
-    client.observer().warn("warning: the share of " + node.node + " has not signed (" +
-                           formatted(node) + "): when that is fixed, `quorate root certify " +
-                           record.root + "` tries again");
-  }
   HeldCertificate newest{
       x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes),
       std::get<x509::RootCertificate>(asked.statement.body).validity};
@@ -143,6 +138,20 @@ CommandResult<CertifiedX509Root> publish_x509_root(Client& client,
   if (is_kept) newest = *held;
   QUORATE_CHECK(publish_certificate(client, record, x509::certificate_type, newest.der));
   return CertifiedX509Root{record, signature, newest.validity, is_kept, not_signed};
+}
+
+CommandResult<Done> check_all_shares_signed(const CertifiedX509Root& root) {
+  if (root.shares_not_signed.empty()) return Done{};
+  const bool are_away = std::ranges::all_of(root.shares_not_signed, [](const NodeOutcome& node) {
+    return node.code == "silent" || node.code == "unstable" ||
+           node.code == name(Code::unreachable) || node.code == name(Code::timed_out);
+  });
+  const std::string& root_name = root.record.root;
+  return tl::unexpected(CommandError{
+      are_away ? Exit::too_few : Exit::refused, "shares_not_signed",
+      "the root " + root_name + " has its certificate, but not every share was seen to sign",
+      "when that is fixed, `quorate root certify " + root_name + "` tries again",
+      root.shares_not_signed});
 }
 
 CommandError for_administrators(CommandError why, const std::optional<Path>& output) {
@@ -169,10 +178,15 @@ CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRec
                              " did not take the certificate: " + newest.error().message);
     }
   }
-  if (taken >= record.members.threshold) return Done{};
+  // Whoever fetches it is content with a threshold of answers, so one of any threshold must have it.
+  const std::size_t threshold = record.members.threshold;
+  const std::size_t needed = std::max(threshold, record.members.members.size() - threshold + 1);
+  if (taken >= needed) return Done{};
   return command_error(
-      {Code::too_few_nodes, "too few members took the certificate of " + record.root},
-      "run the command again, or write the certificate to a file with -o FILE");
+      {Code::too_few_nodes, "too few members took the certificate of " + record.root + ": " +
+                                std::to_string(taken) + " of the " + std::to_string(needed) +
+                                " that are needed"},
+      "run the command again when more answer, or write the certificate to a file with -o FILE");
 }
 
 std::string format_certified(const CertifiedX509Root& root) {

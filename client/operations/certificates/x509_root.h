@@ -29,6 +29,8 @@ struct CertifiedX509Root {
   std::vector<NodeOutcome> shares_not_signed;
 };
 std::string format_certified(const CertifiedX509Root& root);
+// Fails with `shares_not_signed`: as `too_few` if those members are all out of reach, else as `refused`.
+[[nodiscard]] CommandResult<Done> check_all_shares_signed(const CertifiedX509Root& root);
 
 // For a request that a threshold has signed: has every other member sign it too, so that each share
 // is seen to work, and publishes the certificate.
@@ -49,7 +51,7 @@ using X509RootResult = std::variant<CertifiedX509Root, Signed>;  // Signed: with
 // Adds the next step to an error about a root's own certificate, X.509 or OpenPGP.
 CommandError for_administrators(CommandError why, const std::optional<Path>& output);
 
-// Sends such a certificate to the members. Fails with `too_few_nodes` unless a threshold of them take it.
+// Sends such a certificate to the members. Fails with `too_few_nodes` unless t of them take it, and n - t + 1.
 [[nodiscard]] CommandResult<Done> publish_certificate(Client& client,
                                                       const ceremony::EpochRecord& record,
                                                       std::string_view type,

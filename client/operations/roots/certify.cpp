@@ -125,9 +125,10 @@ CommandResult<Done> certify_new_root(Client& client, const EpochRecord& record,
     params.administrator_key = signers.administrator_keys.front();
   CommandResult<X509RootResult> made = certify_x509_root(client, record, params);
   if (made) {
-    const std::string text = format_certified(std::get<CertifiedX509Root>(*made));
+    const auto& certified = std::get<CertifiedX509Root>(*made);
+    const std::string text = format_certified(certified);
     client.observer().warn(text.substr(0, text.size() - 1));
-    return Done{};
+    return check_all_shares_signed(certified);
   }
   CommandError why = std::move(made).error();
   why.what = "the root " + record.root + " exists, but lacks its certificate: " + why.what;

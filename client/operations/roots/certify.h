@@ -33,7 +33,8 @@ using CertifyResult =
     Client& client, const EpochRecord& record, const statement::Statement& statement,
     const Signature& signature, const std::optional<Path>& output, Overwrite overwrite);
 
-// Certifies a new X.509 root. Does nothing for a root without terms.
+// Certifies a new X.509 root. Does nothing for a root without terms. Fails unless every share has signed,
+// so that an import does not go on to destroy the key.
 [[nodiscard]] CommandResult<Done> certify_new_root(Client& client, const EpochRecord& record,
                                                    const Signers& signers);
 
