@@ -36,10 +36,16 @@ bool is_of_newest_list(const home::HeldTrust& held) {
          krl->header.generated == held.lists()->contents().back().issued;
 }
 
-CommandResult<Done> check_age(const ssh::KrlHeader& header, const std::string& max_age) {
+CommandResult<bool> is_older_than(const ssh::KrlHeader& header, const std::string& max_age) {
   constexpr std::uint64_t most_days = 366;
-  QUORATE_TRY(const std::uint64_t limit_s, parse_days(max_age, most_days));
-  if (now_s() < header.generated + limit_s) return Done{};
+  const Result<std::uint64_t> limit_s = parse_days(max_age, most_days);
+  if (!limit_s) return usage("--max-age: " + limit_s.error().message);
+  return now_s() >= header.generated + *limit_s;
+}
+
+CommandResult<Done> check_age(const ssh::KrlHeader& header, const std::string& max_age) {
+  QUORATE_TRY(const bool is_stale, is_older_than(header, max_age));
+  if (!is_stale) return Done{};
   return rejection(
       "stale", format_krl_header(header) + " is older than " + max_age,
       "fetch a newer KRL; if there is none, run `quorate revoke --renew` and `quorate krl make`");
@@ -136,13 +142,17 @@ CommandResult<MadeKrl> make_krl(Client& client, const KrlParams& params) {
     QUORATE_CHECK(finish_trust_request(client, root.record, asked, *made.signature, {}));
   }
   QUORATE_CHECK(write_copy(held, params.to));
+  // Nodes sign only the KRL of their newest list. Without a signature nothing shows that this is it.
+  if (!made.signature)
+    QUORATE_CHECK(check_enough_answered(client, *root.lists, root.record.root_id()));
   return made;
 }
 
 CommandResult<InspectedKrl> inspect_krl(const KrlFile& krl) {
   QUORATE_TRY(const ReadKrl read, read_krl(krl.file));
   QUORATE_TRY(std::string content, judged_by_openssh(krl.file));
-  return InspectedKrl{read.header, std::move(content), !check_age(read.header, krl.max_age)};
+  QUORATE_TRY(const bool is_stale, is_older_than(read.header, krl.max_age));
+  return InspectedKrl{read.header, std::move(content), is_stale};
 }
 
 CommandResult<ssh::KrlHeader> install_krl(const ClientOptions& options,

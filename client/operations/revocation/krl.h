@@ -20,6 +20,7 @@ struct MadeKrl {
   Path file;
   std::optional<Signature> signature = {};  // none if a renewal was not due
 };
+// A renewal that finds nothing to do fails with `too_few_nodes` if a newer list could be unknown.
 [[nodiscard]] CommandResult<MadeKrl> make_krl(Client& client, const KrlParams& params);
 
 struct KrlFile {

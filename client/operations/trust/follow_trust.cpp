@@ -11,8 +11,31 @@ namespace {
 using attestation::Envelope;
 using home::HeldTrust;
 
-CommandResult<Done> take_folder(const Observer& observer, HeldTrust& held,
-                                const home::TrustFolder& folder) {
+// What an update has not done. It is reported at the end, when all that did arrive is written.
+using Shortfall = std::optional<CommandError>;
+
+Shortfall not_taken(const home::TrustFolder& folder, const std::string& what, const Error& why) {
+  return rejection(std::string(name(why.code)),
+                   what + " in " + folder.folder().string() + " is not valid: " + why.message,
+                   "fetch the folder again; if that does not help, ask those who publish it")
+      .value();
+}
+
+// A folder may well have bundles from before the one that this home began with.
+Shortfall bundle_left_over(const HeldTrust& held, const home::TrustFolder& folder,
+                           const std::vector<Envelope>& bundles) {
+  for (const Envelope& envelope : bundles) {
+    const auto contents = statement::parse_bundle(envelope.payload);
+    if (contents && contents->version <= held.newest_bundle()->contents.version) continue;
+    attestation::TrustChain chain = *held.chain();
+    if (const auto taken = chain.take(envelope); !taken)
+      return not_taken(folder, "a trust bundle", taken.error());
+  }
+  return std::nullopt;
+}
+
+CommandResult<Shortfall> take_folder(const Observer& observer, HeldTrust& held,
+                                     const home::TrustFolder& folder) {
   QUORATE_TRY(const std::vector<Envelope> bundles, folder.bundles());
   for (const Envelope& envelope : bundles) {
     QUORATE_CHECK(take_bundle(observer, held, folder.folder().string(), envelope));
@@ -24,27 +47,48 @@ CommandResult<Done> take_folder(const Observer& observer, HeldTrust& held,
         "check the hash with the person who gave it to you");
   }
   QUORATE_TRY(const std::optional<Envelope> list, folder.revocation_list());
-  if (!list || !held.chain()->trusted(now_s())) return Done{};
+  if (bundles.empty() && !list) {
+    return usage(folder.folder().string() + " has neither a trust bundle nor a revocation list",
+                 "--from names a folder that --to has written");
+  }
+  const Shortfall of_bundles = bundle_left_over(held, folder, bundles);
+  if (!list || !held.chain()->trusted(now_s())) return of_bundles;
   QUORATE_CHECK(follow_bundle(held));
   if (attestation::HeldLists tried = *held.lists(); tried.take(*list))
     QUORATE_CHECK(held.folder().copy_batches(folder, *list));
-  if (const auto taken = held.take_list(*list); !taken) {
-    if (taken.error().code == Code::io) return tl::unexpected<Error>(taken.error());
-    observer.warn("the revocation list there is not valid: " + taken.error().message);
-  }
-  return Done{};
+  const auto taken = held.take_list(*list);
+  if (!taken && taken.error().code == Code::io) return tl::unexpected<Error>(taken.error());
+  if (taken || of_bundles) return of_bundles;
+  return not_taken(folder, "the revocation list", taken.error());
 }
 
-CommandResult<Done> take_from_nodes(const ClientOptions& options, const Observer& observer,
-                                    HeldTrust& held) {
+CommandResult<Shortfall> take_from_nodes(const ClientOptions& options, const Observer& observer,
+                                         HeldTrust& held) {
   QUORATE_TRY(Client client, Client::open(options, observer));
   QUORATE_CHECK(sync_bundles(client, held));
   const CommandResult<const statement::TrustRoot*> root = follow_bundle(held);
-  if (!root) return Done{};  // followed() reports it, after the folders are written
+  if (!root) return Shortfall();  // followed() reports it, after the folders are written
   const auto id = (*root)->root_id();
-  if (!id) return Done{};
+  if (!id) return Shortfall();
   QUORATE_TRY(const auto lists, HomeLists::open(client, held, {{*id, *(*root)->key}}));
   QUORATE_CHECK(lists->exchange().gather());
+  const CommandResult<Done> heard = check_enough_answered(client, *lists, *id);
+  return heard ? Shortfall() : Shortfall(heard.error());
+}
+
+// Servers would go on with a CRL that lacks what the list has.
+CommandResult<Done> check_crls_came(const HeldTrust& held, const home::TrustFolder& from,
+                                    const std::vector<ceremony::EpochRecord>& roots) {
+  if (!held.lists()) return Done{};
+  for (const ceremony::EpochRecord& record : roots) {
+    const Path file = from.crl(record.root);
+    if (record.terms.empty() || !home::is_there(file) || current_crl(held.folder(), record, held))
+      continue;
+    return rejection("stale", "the root " + record.root + " has no CRL of the newest list here",
+                     "run `quorate revoke --renew --to DIR` where the folder is made, and fetch it "
+                     "again; if the root has ended, remove " +
+                         file.string());
+  }
   return Done{};
 }
 
@@ -69,7 +113,7 @@ CommandResult<HeldTrust> update_trust(const ClientOptions& options, const Observ
   const bool is_new = !held.chain();
   if (params.first) QUORATE_CHECK(held.begin(*params.first));
   QUORATE_CHECK(check_has_chain(held));
-  const CommandResult<Done> taken =
+  const CommandResult<Shortfall> taken =
       params.from ? take_folder(observer, held, home::TrustFolder(*params.from))
                   : take_from_nodes(options, observer, held);
   if (!taken) {
@@ -87,6 +131,8 @@ CommandResult<HeldTrust> update_trust(const ClientOptions& options, const Observ
         copy_crls({home::TrustFolder(*params.from), held.folder()}, roots, held, observer));
   if (params.to)
     QUORATE_CHECK(copy_crls({held.folder(), home::TrustFolder(*params.to)}, roots, held, observer));
+  if (*taken) return tl::unexpected(**taken);
+  if (params.from) QUORATE_CHECK(check_crls_came(held, home::TrustFolder(*params.from), roots));
   return followed(std::move(held));
 }
 

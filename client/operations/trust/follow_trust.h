@@ -16,7 +16,8 @@ struct TrustUpdate {
   std::optional<Path> from = {};              // a trust folder to read instead of asking the nodes
   std::optional<Path> to = {};                // a trust folder to write besides the home's
 };
-// Fetches the newest bundle and list, and returns the same as current_trust().
+// Fetches the newest bundle and list, and returns the same as current_trust(). If too few nodes answer,
+// or the folder has a newer bundle, a list or a CRL that does not count, it writes the rest, and fails.
 [[nodiscard]] CommandResult<home::HeldTrust> update_trust(const ClientOptions& options,
                                                           const Observer& observer,
                                                           const TrustUpdate& params);

@@ -65,10 +65,31 @@ class PendingBundle {
     QUORATE_CHECK(held_.take_bundle(envelope_));
     QUORATE_TRY(const std::size_t holders, publish_to_nodes(client_, envelope_));
     QUORATE_CHECK(write_copy(held_, params_.to));
+    QUORATE_CHECK(check_holders(holders, hash));
     return PublishedBundle{contents_.version, hash, holders, file_};
   }
 
  private:
+  // Not all nodes: those without a share of a bundle root take a chain only on their operator's word.
+  CommandResult<Done> check_holders(std::size_t holders, const statement::Hash& hash) const {
+    QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client_.known_roots().list());
+    std::size_t needed = 1;
+    for (const ceremony::EpochRecord& record : known) {
+      const auto is_it = [&](const TrustRoot& root) { return root.root_id() == record.root_id(); };
+      if (record.purpose == "bundle" && std::ranges::any_of(contents_.roots, is_it))
+        needed = std::max<std::size_t>(needed, record.members.threshold);
+    }
+    if (holders >= needed) return Done{};
+    return command_error(
+        {Code::too_few_nodes, "the trust bundle " + std::to_string(contents_.version) +
+                                  " is signed and kept in this home, but too few nodes took it: " +
+                                  std::to_string(holders) + " of the " + std::to_string(needed) +
+                                  " that are needed"},
+        "don't propose another: `quorate trust update` sends it again; a node that follows no "
+        "bundles yet first needs `quorate-node bundle trust DIR " +
+            to_hex(hash) + "`");
+  }
+
   // Signs with what this client can reach: the roots of its quorum, and its owner's keys.
   CommandResult<Done> sign_all() {
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client_.known_roots().list());

@@ -25,7 +25,8 @@ struct PublishedBundle {
 };
 
 // Writes the bundle of a draft to `output`, signs it with the roots and personal keys that this client
-// has, and publishes it. Fails with `pending` while others must still sign that file.
+// has, and publishes it. Fails with `pending` while others must still sign that file, and with
+// `too_few_nodes` if it is signed and kept, but fewer nodes took it than its bundle roots' threshold, or none.
 [[nodiscard]] CommandResult<PublishedBundle> propose_bundle(Client& client,
                                                             const BundleParams& params,
                                                             const Path& output,

@@ -157,6 +157,28 @@ CommandResult<const statement::TrustRoot*> follow_bundle(HeldTrust& held) {
   return root;
 }
 
+CommandResult<Done> check_enough_answered(const Client& client, HomeLists& lists,
+                                          const statement::RootId& root_id) {
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
+  const auto root = std::ranges::find(roots, root_id, &ceremony::EpochRecord::root_id);
+  const std::size_t asked = lists.nodes().all().size();
+  const std::size_t needed =
+      std::min<std::size_t>(asked, root == roots.end() ? 1 : root->members.threshold);
+  std::vector<NodeOutcome> silent;
+  for (const nodes::Node& node : lists.nodes().all()) {
+    const revocation::Shown& shown = lists.exchange().shown(node, root_id);
+    if (shown.problem && shown.newest.empty() && shown.problem->code != Code::unknown_root)
+      silent.push_back({node.name, std::string(name(shown.problem->code)), shown.problem->message});
+  }
+  if (asked - silent.size() >= needed) return Done{};
+  auto few = command_error(
+      {Code::too_few_nodes, "too few nodes say which revocation list is the newest: " +
+                                std::to_string(asked - silent.size()) + " of the " +
+                                std::to_string(needed) + " that are needed"});
+  few.value().nodes = std::move(silent);
+  return few;
+}
+
 CommandResult<std::size_t> publish_to_nodes(Client& client, const Envelope& envelope) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::vector<home::RosterNode> nodes;

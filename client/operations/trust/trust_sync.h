@@ -5,6 +5,7 @@
 
 #include "client/home/held_trust.h"
 #include "client/operations/signing/request_signature.h"
+#include "client/operations/trust/home_lists.h"
 
 namespace quorate::operations {
 
@@ -26,6 +27,12 @@ namespace quorate::operations {
 // Makes `held` follow the lists of the root that the newest bundle names, and returns that root.
 // Fails with `bundle_expired` or `split`.
 [[nodiscard]] CommandResult<const statement::TrustRoot*> follow_bundle(home::HeldTrust& held);
+
+// After an exchange of lists. Fails with `too_few_nodes` unless as many nodes have said what they hold
+// as the root's threshold, so that one of them has every list that `quorate revoke` succeeded with.
+// One node is enough for a root that is not pinned, and all are where fewer were asked.
+[[nodiscard]] CommandResult<Done> check_enough_answered(const Client& client, HomeLists& lists,
+                                                        const statement::RootId& root_id);
 
 // Sends a bundle to the nodes, warns of each that refuses it, and returns how many hold it.
 [[nodiscard]] CommandResult<std::size_t> publish_to_nodes(Client& client,
