@@ -130,7 +130,12 @@ Result<int> explain_policy(const Arguments& arguments) {
 Result<int> diff_policies(const Arguments& arguments) {
   QUORATE_TRY(const PolicyFiles before, read_from(arguments.directory));
   QUORATE_TRY(const PolicyFiles after, read_from(arguments.other));
-  const std::vector<std::string> lines = policy::differences(before.policy, after.policy);
+  std::vector<std::string> lines = policy::differences(before.policy, after.policy);
+  for (const auto& [issuer, keys] : before.pinned_keys) {
+    const auto other = after.pinned_keys.find(issuer);
+    if (other != after.pinned_keys.end() && other->second != keys)
+      lines.push_back("issuer " + issuer + ": the files with its pinned keys differ");
+  }
   if (arguments.as_json) {
     print(json{{"result", lines.empty() ? "same" : "different"}, {"differences", lines}});
   } else if (lines.empty()) {

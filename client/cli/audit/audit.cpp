@@ -38,7 +38,13 @@ CommandResult<Exit> run_verify(const Common& common, const Console& console) {
   QUORATE_TRY(const Client client, Client::open(common, console));
   QUORATE_TRY(const Verification verification, verify_ledgers(client));
   console.result(formatted(verification), json_of(verification));
-  return verification.findings.empty() ? Exit::done : Exit::refused;
+  if (!verification.findings.empty()) return Exit::refused;
+  if (verification.missing.empty()) return Exit::done;
+  console.explain(command_error({Code::too_few_nodes, "not every node's ledger was verified"},
+                                "`quorate audit pull` fetches the others; --nodes names those "
+                                "that are meant")
+                      .value());
+  return Exit::too_few;
 }
 
 CommandResult<Exit> show_records(const RecordFilter& filter, const Common& common,
@@ -120,7 +126,8 @@ void add_verify(CLI::App& audit, Chosen& chosen) {
   CLI::App& command = add_command(
       audit, "verify", "Verify the pulled ledgers, each by itself and all against each other",
       "  quorate audit pull && quorate audit verify\n"
-      "  asks no node; exits with 1 when anything is wrong, and shows the proof\n"
+      "  asks no node; exits with 1 when anything is wrong, and shows the proof;\n"
+      "  with 3 when a node's ledger was never pulled\n"
       "  quorate audit verify --blame FILE\n"
       "  checks a proof that a node lied; exits with 1 if the proof is not valid");
   const auto blame = std::make_shared<std::optional<Path>>();

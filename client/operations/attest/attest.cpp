@@ -224,6 +224,24 @@ Result<std::vector<std::string>> add_people(const attestation::Policy& policy,
   return names;
 }
 
+// The home's keys are only tried. One that was named is meant to be in the file.
+CommandResult<Done> check_named_have_vouched(const attestation::Policy& policy,
+                                             const AttestParams& params,
+                                             const attestation::Envelope& envelope) {
+  const auto there = attestation::who_vouches(envelope, policy, nullptr, now_s()).names;
+  for (const Path& key : std::vector<Path>(params.vouchers.begin(), params.vouchers.end())) {
+    const std::optional<ssh::PublicKey> known = public_half(key);
+    const auto is_theirs = [&](const attestation::Root& root) {
+      return root.trust.key == known && there.contains(root.trust.name);
+    };
+    if (known && std::ranges::any_of(policy.roots(), is_theirs)) continue;
+    return usage("the key " + key.string() + " has not vouched, so nothing was saved",
+                 "--vouch takes the key of a person who is a root of the policy, with its .pub "
+                 "beside it, and needs --from; nobody can vouch for themselves");
+  }
+  return Done{};
+}
+
 struct Prepared {
   home::Home home;
   Found found;
@@ -247,9 +265,11 @@ CommandResult<AttestationDraft> draft_attestation(const ClientOptions& options,
                                                   const AttestParams& params) {
   QUORATE_TRY(Prepared prepared, prepare(options, policy, params));
   AttestationDraft draft{std::move(prepared.begun)};
-  if (!params.begun) return draft;
-  QUORATE_TRY(draft.vouched,
-              add_people(policy, Voucher(keys_of(prepared.home, params)), draft.envelope));
+  if (params.begun) {
+    QUORATE_TRY(draft.vouched,
+                add_people(policy, Voucher(keys_of(prepared.home, params)), draft.envelope));
+  }
+  QUORATE_CHECK(check_named_have_vouched(policy, params, draft.envelope));
   return draft;
 }
 

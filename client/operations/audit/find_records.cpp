@@ -114,6 +114,10 @@ CommandResult<Done> find_records(const Client& client, const RecordFilter& filte
   QUORATE_TRY(const Wanted wanted, parse(filter, roots));
   QUORATE_CHECK(check_pulled(replicas));
   for (const audit::Replica& replica : replicas) {
+    if (!replica.is_pulled()) {
+      client.observer().warn("nothing was pulled of " + replica.node() +
+                             ": `quorate audit pull` fetches its records");
+    }
     QUORATE_TRY(const audit::Texts texts, texts_of(replica));
     QUORATE_CHECK(read_records(replica, [&](const ReadRecord& read) {
       if (fits(read.record, wanted, texts)) take(read, {texts, roots});

@@ -39,12 +39,13 @@ CommandResult<FoundCeremony> find_ceremony(const Client& client, const Survey& s
       if (one.state != "aborted") note(id(one.proposal), &FoundCeremony::open_at);
     }
   }
-  const Result<ceremony::Id> id = ceremony::id_as_typed(typed, ids);
-  if (id) return all.at(*id);
-  if (id.error().code == Code::ceremony_unknown && !client.options().nodes.empty()) {
+  // The ceremony may wait at a node that was named, and is silent.
+  if (!client.options().nodes.empty()) {
     QUORATE_CHECK(
         check_present(client.roster(), survey, asked, "`quorate status` shows which nodes answer"));
   }
+  const Result<ceremony::Id> id = ceremony::id_as_typed(typed, ids);
+  if (id) return all.at(*id);
   return command_error(id.error(), "`quorate status` shows the ceremonies that wait");
 }
 
@@ -120,6 +121,12 @@ CommandResult<OperatorResult> accept_ceremony(Client& client, const AcceptParams
   }
   QUORATE_TRY(const Survey survey, take_survey(client));
   QUORATE_TRY(const FoundCeremony found, find_ceremony(client, survey, typed));
+  if (found.waits_at.empty() && params.sends_nothing) {
+    return rejection("not_waiting",
+                     "no node that answers waits for its operator to accept " +
+                         ceremony::short_id(found.id) + ", so nothing was saved",
+                     "`quorate status` shows the ceremonies that wait");
+  }
   if (found.waits_at.empty()) return OperatorResult{.id = found.id, .open_at = found.open_at};
   (void)client.learn_roots(survey.answers);  // so that a root to be retired is shown by its name
   if (!params.file) {

@@ -19,9 +19,16 @@ driver::Milliseconds short_wait(const Client& client) {
 
 CommandResult<std::vector<EpochRecord>> list_roots(Client& client) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  QUORATE_CHECK(client.learn_roots(
-      driver::describe(*quorum, client.options().timeout(), driver::Patience::first_failure)));
-  return client.roots();
+  const std::vector<driver::NodeDescription> answers =
+      driver::describe(*quorum, client.options().timeout(), driver::Patience::first_failure);
+  QUORATE_CHECK(client.learn_roots(answers));
+  QUORATE_TRY(std::vector<EpochRecord> roots, client.roots());
+  if (std::ranges::any_of(answers, [](const auto& one) { return one.description.has_value(); }))
+    return roots;
+  if (roots.empty())
+    return command_error({Code::too_few_nodes, "no node answers, and no root is pinned here"});
+  client.observer().warn("no node answers: these are the roots as they were pinned here");
+  return roots;
 }
 
 CommandResult<status::StatusReport> check_status(Client& client) {

@@ -81,6 +81,15 @@ TEST_F(AuditCommand, VerifyIsContentWithHonestLedgers) {
   EXPECT_THAT(ended.out, HasSubstr("nothing wrong was found"));
 }
 
+TEST_F(AuditCommand, VerifyIsNotContentWhileALedgerWasNeverPulled) {
+  approve_by_alpha_and_charlie();
+  pull(alpha);
+  pull(charlie);
+  EXPECT_EQ(verify(), (std::pair<int, std::vector<std::string>>{3, {}}));
+  EXPECT_EQ(quorate({"audit", "verify", "--nodes", "alpha,charlie"}).exit, 0);
+  EXPECT_THAT(quorate({"audit", "show"}).complaints, HasSubstr("nothing was pulled of bravo"));
+}
+
 TEST_F(AuditCommand, VerifyProvesWhatTooFewLedgersKnow) {
   alpha.approve(request, record.root_id(), noon_ms);
   pull_all_ledgers();
