@@ -1,3 +1,5 @@
+// Reading: what the ledgers say of each certificate. certificate_selection.cpp decides.
+
 #include "client/trust/certificates.h"
 
 #include <algorithm>
@@ -5,8 +7,11 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
+#include "platform/text/joined.h"
+#include "proto/request/request.h"
 #include "proto/ssh/ssh_certificate.h"
-#include "proto/ssh/ssh_key.h"
+#include "proto/ssh/sshsig.h"
 #include "proto/statement/kinds.h"
 #include "proto/statement/statement.h"
 
@@ -15,10 +20,6 @@ namespace quorate::trust {
 using statement::RevocationType;
 
 namespace {
-
-bool is_one_of(const std::string& text, const std::vector<std::string>& texts) {
-  return std::ranges::find(texts, text) != texts.end();
-}
 
 bool is_certificate(const record::Verdict& verdict) {
   const statement::KindInfo* kind = find_kind(statement::Kind{verdict.kind});
@@ -33,46 +34,42 @@ std::uint64_t end_of(const statement::Statement& asked, const statement::SshCert
   return is_longer ? asked.not_before + longest_certificate_s : fields.valid_before;
 }
 
-struct Found {
-  std::uint64_t until = 0;
-  std::set<std::string> nodes = {};  // in whose ledgers it stands
-};
-using AllFound = std::map<std::pair<RevocationType, std::string>, Found>;
+// A node could pass a veil off as a request id, with any statement behind it.
+const Bytes* statement_behind(const record::Hash& request_id, const FindText& text) {
+  const Bytes* const found = text(request_id);
+  return found != nullptr && statement::request_id(*found) == request_id ? found : nullptr;
+}
 
-// Takes out what one node alone says too much of. How many, by the nodes' names.
-std::map<std::string, std::size_t> bound(AllFound& found) {
-  std::map<std::string, std::vector<AllFound::iterator>> alone;
-  for (auto one = found.begin(); one != found.end(); ++one) {
-    const std::set<std::string>& nodes = one->second.nodes;
-    if (nodes.size() == 1) alone[*nodes.begin()].push_back(one);
-  }
-  std::map<std::string, std::size_t> left_out;
-  for (auto& [node, entries] : alone) {
-    if (entries.size() <= entries_of_one_ledger) continue;
-    std::ranges::stable_sort(entries, [](const auto& one, const auto& other) {
-      return one->second.until > other->second.until;
-    });
-    for (std::size_t i = entries_of_one_ledger; i < entries.size(); ++i) found.erase(entries[i]);
-    left_out[node] = entries.size() - entries_of_one_ledger;
-  }
-  return left_out;
+std::string fingerprint_in(const Bytes& blob) {
+  const auto key = ssh::PublicKey::parse(blob);
+  return key ? key->fingerprint() : std::string();
 }
 
 }  // namespace
 
-Certificates::Certificates(const std::vector<Revocable>& revoked, std::uint64_t now_s,
-                           const RootIds& roots, X509Roots x509_roots)
-    : now_s_(now_s), x509_roots_(std::move(x509_roots)) {
-  for (const Revocable& one : revoked) {
-    if (one.type == RevocationType::person) people_.push_back(one.value);
-    if (one.type == RevocationType::request) requests_.push_back(one.value);
-    if (one.type == RevocationType::key) keys_.push_back(one.value);
+Certificates::Certificates(const Sought& sought, std::uint64_t now_s, const RootIds& roots,
+                           const X509Roots& x509_roots)
+    : takes_issued_(sought.takes_issued), keeps_servers_(sought.keeps_servers), now_s_(now_s) {
+  for (const Revocable& one : sought.revoked) {
+    if (names_one_certificate(one)) {
+      serials_.insert(one.value);
+    } else if (one.type == RevocationType::person) {
+      people_.insert(one.value);
+    } else if (one.type == RevocationType::key) {
+      keys_.insert(one.value);
+    } else if (const auto id = from_hex_exactly<32>(one.value)) {
+      requests_.insert(*id);
+    }
   }
-  for (const auto& [name, id] : roots) roots_.insert(id);
+  for (const auto& [name, id] : roots) root_names_.emplace(id, name);
+  for (const X509Root& root : x509_roots) {
+    root_names_.emplace(root.id, root.name);
+    x509_roots_.emplace(root.id, root.own_serial);
+  }
 }
 
 void Certificates::learn_profile(const record::Hash& hash, const Bytes& json) {
-  if (longest_.contains(hash)) return;
+  if (!longest_.try_emplace(hash, longest_certificate_s).second) return;
   const auto profile = nlohmann::json::parse(text_of(json), nullptr, false);
   const nlohmann::json::json_pointer place(profile.contains("x509") ? "/x509/max_validity"
                                                                     : "/ssh/max_validity");
@@ -94,144 +91,110 @@ std::uint64_t Certificates::until(const Certificate& one) const {
   return std::min(one.approved + longest, latest) + clock_tolerance_s;
 }
 
-void Certificates::learn_x509(Certificate& one, const statement::Statement& asked) const {
-  const x509::Holder* holder = holder_of(asked);
-  one.is_roots_own |= asked.kind == statement::Kind::x509_root;
-  if (holder == nullptr) return;
-  one.valid_before = validity_of(asked)->valid_before;
-  const auto key = ssh::PublicKey::parse(holder->key);
-  if (key) one.x509_key = key->fingerprint();
-  one.is_of_key = key && is_one_of(key->fingerprint(), keys_);
-  const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
-  if (leaf == nullptr || has_server(leaf->usages)) one.servers = certified_names(asked);
+// The statement has the last word: its hash is the request's id, whatever kind a ledger claims.
+void Certificates::learn_statement(Certificate& one, const Id& id,
+                                   const statement::Statement& asked) const {
+  if (one.is_x509) {
+    one.is_roots_own |= asked.kind == statement::Kind::x509_root;
+    const x509::Holder* holder = holder_of(asked);
+    if (holder == nullptr) return;
+    one.valid_before = validity_of(asked)->valid_before;
+    one.key = fingerprint_in(holder->key);
+    one.names = printable(certified_names(asked));
+    const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
+    one.is_server = leaf != nullptr && has_server(leaf->usages);
+    one.is_issuing_ca = leaf == nullptr;
+    return;
+  }
+  const auto* fields = std::get_if<statement::SshCertificate>(&asked.body);
+  if (fields == nullptr) return;
+  one.is_serial_chosen = has_chosen_serial(asked.kind);
+  one.serial = serial_of(asked, id.request_id);
+  one.valid_before = end_of(asked, *fields);
+  one.names = printable(joined(fields->principals));
+  one.is_server = fields->type == ssh::CertificateType::host;
+  if (!one.is_server) one.key = fingerprint_in(fields->subject);
 }
 
-void Certificates::see(const record::Record& record, const Known& known) {
+Claim Certificates::claim_of(const record::Verdict& verdict, const Witness& by,
+                             const FindText& text) const {
+  Claim claim{&by, verdict.epoch, Claim::Names::erased};
+  const bool needs_signatures = !people_.empty() || !keys_.empty();
+  for (const record::SeenEvidence& evidence : verdict.evidence) {
+    if (evidence.type == request::approval) continue;
+    if (needs_signatures && evidence.type == request::requester) {
+      if (const Bytes* signature = text(evidence.data)) claim.signatures.push_back(*signature);
+    }
+    const Bytes* const name = text(evidence.person);
+    if (name == nullptr || claim.names == Claim::Names::revoked) continue;
+    const std::string person(text_of(*name));
+    claim.names = people_.contains(person) ? Claim::Names::revoked : Claim::Names::other;
+    constexpr std::size_t longest_name = 320;
+    claim.person = printable(person.substr(0, longest_name));
+  }
+  return claim;
+}
+
+bool Certificates::is_by_revoked_key(const Claim& claim, const Bytes& statement) const {
+  return !keys_.empty() && std::ranges::any_of(claim.signatures, [&](const Bytes& signature) {
+    const Result<ssh::Sshsig> sshsig = ssh::Sshsig::parse_blob(signature);
+    return sshsig && keys_.contains(sshsig->key.fingerprint()) &&
+           ssh::verify(*sshsig, request::requester_namespace, statement).has_value();
+  });
+}
+
+void Certificates::see(const record::Record& record, const Witness& by, const FindText& text) {
   const auto* verdict = std::get_if<record::Verdict>(&record.body);
-  if (verdict == nullptr || !is_certificate(*verdict)) return;
+  if (verdict == nullptr) return;
+  const Id id{verdict->root_id, verdict->request_id};
+  const bool is_of_request = requests_.contains(id.request_id);
+  if (is_of_request && requesters_[id.request_id].empty())
+    requesters_[id.request_id] = claim_of(*verdict, by, text).person;
+  if (!is_certificate(*verdict)) return;
+  const statement::Kind kind{verdict->kind};
   // It may have been asked for in a time that began a little later.
   const std::uint64_t approved = record.time_ms / 1000 + statement::clock_skew_s;
-  const bool lives_long = statement::Kind{verdict->kind} == statement::Kind::x509_root;
-  if (!lives_long && approved + longest_certificate_s + clock_tolerance_s <= now_s_) return;
+  const bool is_over = kind != statement::Kind::x509_root &&
+                       approved + longest_certificate_s + clock_tolerance_s <= now_s_;
+  if (is_over && serials_.empty()) return;
+  Claim claim = claim_of(*verdict, by, text);
+  if (!root_names_.contains(id.root_id)) {
+    if (!is_over && (claim.names == Claim::Names::revoked || is_of_request))
+      of_unknown_roots_.insert(id);
+    return;
+  }
+  const Bytes* const bytes = statement_behind(id.request_id, text);
+  const auto known = certificates_.find(id);
+  const bool is_learned = known != certificates_.end() && known->second.valid_before;
   std::optional<statement::Statement> asked;
-  if (known.statement != nullptr) {
-    if (auto parsed = statement::parse(*known.statement)) asked = *std::move(parsed);
+  if (bytes != nullptr && !is_learned) {
+    if (auto parsed = statement::parse(*bytes)) asked = *std::move(parsed);
   }
   // No other root ever signs it.
-  if (asked && asked->root_id != verdict->root_id) return;
-  const bool is_of_person = std::ranges::any_of(
-      known.asked_by, [&](const std::string& name) { return is_one_of(name, people_); });
-  const bool is_of_request =
-      !requests_.empty() && is_one_of(to_hex(verdict->request_id), requests_);
-  const Id id{verdict->root_id, verdict->request_id};
+  if (asked && asked->root_id != id.root_id) return;
   // Without the statement nothing proves that kind, and one ledger must not hide what others say.
-  if (!asked && statement::Kind{verdict->kind} == statement::Kind::x509_root) return;
-  const auto x509_root = std::ranges::find(x509_roots_, id.root_id, &X509Root::id);
-  if (!roots_.contains(id.root_id) && x509_root == x509_roots_.end()) {
-    if (is_of_person || is_of_request) of_unknown_roots_.insert(id);
-    return;
-  }
+  if (!asked && kind == statement::Kind::x509_root) return;
+
   Certificate& one = certificates_[id];
   one.approved = std::max(one.approved, approved);
-  one.nodes.insert(known.node);
-  one.has_names |= known.has_names;
-  one.is_of_person |= is_of_person;
-  one.is_of_request |= is_of_request;
-  one.profiles.insert(verdict->profile);
-  if (known.profile != nullptr) learn_profile(verdict->profile, *known.profile);
-  if (x509_root != x509_roots_.end()) {
+  if (const auto x509_root = x509_roots_.find(id.root_id); x509_root != x509_roots_.end()) {
     one.is_x509 = true;
-    one.is_roots_own |= x509::derived_serial(id.root_id, id.request_id) == x509_root->own_serial;
-    if (asked) learn_x509(one, *asked);
-    return;
+    one.is_roots_own |= x509::derived_serial(id.root_id, id.request_id) == x509_root->second;
+  } else if (!is_learned) {
+    one.is_serial_chosen |= has_chosen_serial(kind);
+    if (!has_chosen_serial(kind)) one.serial = ssh::derived_serial(id.root_id, id.request_id);
   }
-  const auto* fields = asked ? std::get_if<statement::SshCertificate>(&asked->body) : nullptr;
-  one.is_serial_chosen |= has_chosen_serial(static_cast<statement::Kind>(verdict->kind));
-  // The statement has the last word: its hash is the request's id, whatever kind a ledger claims.
-  if (!one.serial && !has_chosen_serial(static_cast<statement::Kind>(verdict->kind))) {
-    one.serial = ssh::derived_serial(id.root_id, id.request_id);
+  if (asked) learn_statement(one, id, *asked);
+  if (asked && !people_.empty()) one.statement = *bytes;
+  if (!one.valid_before) {
+    one.profiles.insert(verdict->profile);
+    if (const Bytes* profile = text(verdict->profile)) learn_profile(verdict->profile, *profile);
   }
-  if (fields == nullptr) return;
-  one.serial = serial_of(*asked, id.request_id);
-  one.valid_before = std::max(one.valid_before.value_or(0), end_of(*asked, *fields));
-  if (fields->type != ssh::CertificateType::user) return;
-  if (const auto key = ssh::PublicKey::parse(fields->subject)) one.key = key->fingerprint();
-}
-
-void Certificates::find_relatives(Entries& out) const {
-  const auto is_named = [&](const Id& id) {
-    return is_one_of(statement::entry_value(id.root_id, id.request_id), people_);
-  };
-  std::set<std::string> keys;
-  for (const auto& [id, one] : certificates_) {
-    if (!one.is_x509 || !is_named(id)) continue;
-    out.names_roots_own |= one.is_roots_own;
-    if (!one.x509_key.empty()) keys.insert(one.x509_key);
-  }
-  for (const auto& [id, one] : certificates_) {
-    if (!keys.contains(one.x509_key) || is_named(id) || one.is_of_key || one.is_of_person ||
-        until(one) <= now_s_)
-      continue;
-    out.of_same_keys.push_back(std::ranges::find(x509_roots_, id.root_id, &X509Root::id)->name +
-                               ":" + to_hex(x509::derived_serial(id.root_id, id.request_id)));
-  }
-}
-
-Certificates::Entries Certificates::entries(const KnownPeople& people) const {
-  const std::set<std::string> revoked(people_.begin(), people_.end());
-  struct Key {
-    std::size_t certificates = 0;
-    std::uint64_t until = 0;
-    bool is_shared = false;
-  };
-  std::map<std::string, Key> keys;
-  for (const auto& [id, one] : certificates_) {
-    if (one.key.empty()) continue;
-    Key& key = keys[one.key];
-    key.is_shared |= !one.is_of_person;
-    if (until(one) <= now_s_) continue;
-    ++key.certificates;
-    key.until = std::max(key.until, until(one));
-  }
-  const auto stands_for_many = [&](const std::string& fingerprint, const Key& key) {
-    return key.certificates > certificates_of_a_key && !key.is_shared && people.can_tell() &&
-           !people.is_key_of_others(fingerprint, revoked);
-  };
-  AllFound found;
-  std::size_t without_serial = 0;
-  std::set<std::string> servers;
-  for (const auto& [id, one] : certificates_) {
-    if (until(one) <= now_s_ || one.is_roots_own) continue;
-    if (!one.is_of_person && !one.is_of_request && !one.is_of_key) continue;
-    if (one.is_x509) {
-      found[{RevocationType::person, statement::entry_value(id.root_id, id.request_id)}] = {
-          x509_entry_end(until(one) - clock_tolerance_s), one.nodes};
-      if (!one.servers.empty()) servers.insert(one.servers);
-      continue;
-    }
-    const auto key = keys.find(one.key);
-    const bool is_by_key = key != keys.end() && stands_for_many(key->first, key->second);
-    if (one.is_serial_chosen && !one.valid_before) ++without_serial;
-    if (!one.serial) continue;
-    Found& entry = is_by_key
-                       ? found[{RevocationType::key, key->first}]
-                       : found[{RevocationType::serial, serial_value(id.root_id, *one.serial)}];
-    entry.until = std::max(entry.until, is_by_key ? key->second.until : until(one));
-    entry.nodes.insert(one.nodes.begin(), one.nodes.end());
-  }
-  Entries out{{}, bound(found), without_serial, std::move(servers)};
-  find_relatives(out);
-  out.list.reserve(found.size());
-  for (const auto& [what, entry] : found) {
-    out.list.push_back({what.first, entry.until, what.second});
-  }
-  return out;
-}
-
-std::size_t Certificates::nameless() const {
-  return static_cast<std::size_t>(std::ranges::count_if(certificates_, [&](const auto& one) {
-    return !one.second.has_names && until(one.second) > now_s_;
-  }));
+  if (bytes != nullptr && !one.is_issued) one.is_issued = is_by_revoked_key(claim, *bytes);
+  const bool is_repeated = std::ranges::any_of(one.claims, [&](const Claim& other) {
+    return other.by == &by && other.names == claim.names;
+  });
+  if (!is_repeated) one.claims.push_back(std::move(claim));
 }
 
 }  // namespace quorate::trust

@@ -72,7 +72,9 @@ void KnownPeople::see_policy(ByteView people_json, Age age) {
       if (is_newest) persons_[text_in(one, "issuer") + ":" + subject] = name;
     }
     for (const json& key : list_in(person, "keys")) {
-      if (key.is_string()) owners_[key.get<std::string>()].insert(name);
+      if (!key.is_string()) continue;
+      owners_[key.get<std::string>()].insert(name);
+      last_owners_[key.get<std::string>()] = name;
     }
   }
 }
@@ -136,6 +138,19 @@ bool KnownPeople::is_key_of_others(const std::string& fingerprint,
   return owners != owners_.end() &&
          std::ranges::any_of(owners->second,
                              [&](const std::string& owner) { return !people.contains(owner); });
+}
+
+bool KnownPeople::has_given(const std::string& fingerprint,
+                            const std::set<std::string>& people) const {
+  const auto owners = owners_.find(fingerprint);
+  return owners != owners_.end() &&
+         std::ranges::any_of(owners->second,
+                             [&](const std::string& owner) { return people.contains(owner); });
+}
+
+std::string KnownPeople::last_owner(const std::string& fingerprint) const {
+  const auto owner = last_owners_.find(fingerprint);
+  return owner == last_owners_.end() ? std::string() : owner->second;
 }
 
 }  // namespace quorate::trust

@@ -43,6 +43,10 @@ class KnownPeople {
   const std::set<std::string, std::less<>>& names() const { return names_; }
   // Whether a policy gives this key to somebody who is not among these.
   bool is_key_of_others(const std::string& fingerprint, const std::set<std::string>& people) const;
+  // Whether a policy gave it to one of these.
+  bool has_given(const std::string& fingerprint, const std::set<std::string>& people) const;
+  // By the last policy that had the key. Empty if none had.
+  std::string last_owner(const std::string& fingerprint) const;
 
  private:
   using Names = std::set<std::string, std::less<>>;
@@ -59,6 +63,7 @@ class KnownPeople {
   Names subjects_;                                           // of tokens
   Names patterns_;
   std::map<std::string, std::set<std::string>> owners_;  // by their keys' fingerprints
+  std::map<std::string, std::string> last_owners_;
 };
 
 }  // namespace quorate::trust

@@ -5,48 +5,51 @@
 //   for (each copy of a ledger)
 //     for (each record, in order) search.see(ledger, record);
 //   const revocation::Found found = search.finish(counted).found;
+//
+// ledger_coverage.h says how many ledgers it takes, ownership.h whose a certificate is, and
+// certificates.h what is entered for it.
 
 #pragma once
 
 #include "client/revocation/found.h"
 #include "client/trust/certificates.h"
-#include "client/trust/ledger_gaps.h"
+#include "client/trust/ledger_coverage.h"
 
 namespace quorate::trust {
 
-// One copy of one node's ledger.
-struct Ledger {
-  std::string node;  // what messages call it
-  ed25519::Point identity;
-  bool is_fresh;  // it was pulled to its end after the holders of the list were counted
-  // The text behind a veil, the statement of a request id, the profile of a hash. Null if it was
-  // erased. What it returns must live until see() returns.
-  std::function<const Bytes*(const record::Hash&)> text;
-};
-
-// From ledger_gaps.h and certificates.h:
-//
-//   struct RootPast { std::vector<ceremony::EpochRecord> epochs; bool is_whole; };   in any order
-//   struct Sought { std::vector<Revocable> revoked; bool takes_issued = false, keeps_servers = false; };
 struct SearchedRoots {
-  std::vector<RootPast> pasts;  // of the roots that are not retired; those that sign no certificates are passed over
+  std::vector<RootPast> pasts;  // those that sign no certificates are passed over
   RootIds ssh = {};             // that sign SSH certificates
   X509Roots x509 = {};
+  NodeNames node_names = {};  // for members of whose ledgers there is no copy
 };
 
 class LedgerSearch {
  public:
   LedgerSearch(const Sought& sought, const SearchedRoots& roots, std::uint64_t now_s);
+  LedgerSearch(const LedgerSearch&) = delete;
+  LedgerSearch& operator=(const LedgerSearch&) = delete;
+  LedgerSearch(LedgerSearch&&) = default;
+  LedgerSearch& operator=(LedgerSearch&&) = default;
+  ~LedgerSearch() = default;
 
-  // All records of one ledger come before those of the next.
+  // All records of one ledger come before those of the next. What `ledger.text` returns must live
+  // until this returns.
   void see(const Ledger& ledger, const record::Record& record);
 
-  struct Report {
-    revocation::Found found;
-    Certificates::Remarks remarks;  // for warnings
+  struct Report : Certificates::Entries {
+    std::vector<revocation::Gap> all_gaps = {};  // also of roots in which nothing is sought
+    KnownPeople people = {};
   };
   // Call it once, after the last record.
   Report finish(const revocation::Counted& counted);
+
+ private:
+  LedgerCoverage coverage_;
+  Witnesses witnesses_;
+  Certificates certificates_;  // points into `witnesses_`
+  KnownPeople people_;
+  std::map<ed25519::Point, Bytes> newest_policies_;
 };
 
 }  // namespace quorate::trust

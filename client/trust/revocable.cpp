@@ -15,6 +15,7 @@ namespace quorate::trust {
 
 using statement::RevocationType;
 using Form = Reading::Form;
+using Source = Reading::Source;
 
 namespace {
 
@@ -126,7 +127,11 @@ std::optional<std::string> decimal(std::string_view digits) {
   return std::to_string(*serial);
 }
 
-Result<Reading> read_serial(std::string_view text, const RootIds& roots) {
+Reading typed_id(RevocationType type, std::string value, Reading::Source source) {
+  return {.what = {type, std::move(value)}, .source = source};
+}
+
+Result<Reading> read_serial(std::string_view text, const RootIds& roots, Reading::Source source) {
   const std::size_t colon = text.find(':');
   if (colon == std::string_view::npos) {
     return misread(text, "does not say whose certificate it is: write ROOT:SERIAL");
@@ -151,7 +156,7 @@ Result<Reading> read_serial(std::string_view text, const RootIds& roots) {
   const std::string value = id + ":" + *digits;
   const auto serial = statement::parse_serial(value);
   if (!serial) return misread(text, "is not a certificate: " + serial.error().message);
-  return Reading{{RevocationType::serial, value}};
+  return typed_id(RevocationType::serial, value, source);
 }
 
 // A certificate's root and serial: what stands before the colon could be a provider's name else.
@@ -249,7 +254,7 @@ Result<Reading> read_revocable(std::string_view typed, const RootIds& roots) {
   if (text.starts_with("request:")) {
     const std::string_view id = text.substr(text.find(':') + 1);
     if (!is_hash(id)) return misread(text, "is not a request id: those have 64 hex digits");
-    return Reading{{RevocationType::request, in_lower_case(id)}};
+    return typed_id(RevocationType::request, in_lower_case(id), Source::insisted);
   }
   const bool is_serial = text.starts_with("serial:");
   const bool is_key = text.starts_with("key:");
@@ -274,9 +279,9 @@ Result<Reading> read_revocable(std::string_view typed, const RootIds& roots) {
                    "is not a fingerprint as `ssh-keygen -l` shows it: SHA256: and 43 "
                    "characters");
   }
-  if (is_serial) return read_serial(rest, roots);
-  if (is_hash(text)) return Reading{{RevocationType::request, in_lower_case(text)}};
-  if (looks_like_serial(text, roots)) return read_serial(text, roots);
+  if (is_serial) return read_serial(rest, roots, Source::insisted);
+  if (is_hash(text)) return typed_id(RevocationType::request, in_lower_case(text), Source::typed);
+  if (looks_like_serial(text, roots)) return read_serial(text, roots, Source::typed);
   if (is_number(text)) {
     return misread(text, "could be anything: write ROOT:SERIAL for a certificate, or person:" +
                              std::string(text));

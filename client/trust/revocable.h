@@ -19,6 +19,7 @@
 #include <string>
 #include <string_view>
 
+#include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "proto/statement/revocation_list.h"
 
@@ -49,6 +50,17 @@ struct Reading {
 
   std::string key = {};  // of a certificate that was shown whole: its subject's fingerprint
   bool is_x509 = false;  // then `valid_before` is there, if only as the latest that it can be
+
+  // Of a serial or request id.
+  enum class Source {
+    other,     // it is none, or was read from the certificate or request itself
+    typed,     // so it may be mistyped
+    insisted,  // typed, with `serial:` or `request:` before it
+  };
+  Source source = Source::other;
+  // Of an X.509 serial without letters: the one that its digits mean as a decimal number. If they
+  // can mean nothing else, `doubt` says why, and it must not be entered.
+  Bytes as_decimal = {};
 };
 
 // `roots`: those that sign certificates. `usage` says what is wrong, and what to write instead.

@@ -37,7 +37,30 @@ std::optional<x509::Serial> hex_serial(std::string_view text) {
   return *serial;
 }
 
+constexpr std::size_t derived_size = 16;
+
+// Some tools show serials in decimal. Empty unless it has the size of those that nodes derive.
+x509::Serial decimal_serial(std::string_view text) {
+  if (text.find_first_not_of("0123456789") != std::string_view::npos) return {};
+  x509::Serial serial(derived_size, 0);
+  for (const char digit : text) {
+    auto carry = static_cast<unsigned>(digit - '0');
+    for (auto byte = serial.rbegin(); byte != serial.rend(); ++byte) {
+      carry += *byte * 10U;
+      *byte = static_cast<std::uint8_t>(carry);
+      carry >>= 8U;
+    }
+    if (carry != 0) return {};
+  }
+  return serial.front() == 0 ? x509::Serial() : serial;
+}
+
 }  // namespace
+
+bool names_one_certificate(const Revocable& what) {
+  return what.type == statement::RevocationType::serial ||
+         statement::certificate_in({what.type, 0, what.value}).has_value();
+}
 
 tl::unexpected<Error> refuse_roots_own() {
   return fail(
@@ -74,9 +97,9 @@ Result<Reading> read_x509_file(const std::vector<Bytes>& certificates, const X50
 Result<std::optional<Reading>> read_x509_serial(std::string_view text, const X509Roots& roots,
                                                 std::uint64_t now_s) {
   const std::string typed = "\"" + printable(text) + "\"";
-  const bool is_entry =
-      skip(text, "person:X509:") || skip(text, statement::revoked_certificate_prefix);
-  if (!is_entry) skip(text, "serial:");
+  const bool has_word = skip(text, "serial:");
+  const bool is_person = !has_word && skip(text, "person:X509:");
+  const bool is_entry = is_person || skip(text, statement::revoked_certificate_prefix);
   const auto root = std::ranges::find_if(roots, [&](const X509Root& one) {
     return skip(text, one.name + ":") || skip(text, to_hex(one.id) + ":");
   });
@@ -88,14 +111,16 @@ Result<std::optional<Reading>> read_x509_serial(std::string_view text, const X50
                     " names a root, and no serial in hex behind it: `openssl x509 -noout -serial` "
                     "shows that. If this is a person's name, put person: in front");
   }
-  constexpr std::size_t derived_size = 16;
-  if (!is_entry && !root->is_imported && serial->size() != derived_size)
-    return fail(Code::usage,
-                typed + " is no certificate of " + root->name + ": its serials have 32 hex digits");
   if (*serial == root->own_serial) return refuse_roots_own();
   const std::uint64_t longest =
       root->is_imported ? statement::longest_entry_life_s : x509::longest_validity_s;
-  return x509_reading(*root, *serial, now_s + longest);
+  Reading read = x509_reading(*root, *serial, now_s + longest);
+  read.source = has_word || is_person ? Reading::Source::insisted : Reading::Source::typed;
+  read.as_decimal = decimal_serial(text);
+  if (is_entry || root->is_imported || serial->size() == derived_size) return read;
+  read.doubt = typed + " is no certificate of " + root->name + ": its serials have 32 hex digits";
+  if (read.as_decimal.empty()) return fail(Code::usage, read.doubt);
+  return read;
 }
 
 }  // namespace quorate::trust

@@ -27,12 +27,16 @@ constexpr std::uint64_t x509_entry_end(std::uint64_t valid_before) {
   return valid_before - 1 + statement::revoked_certificate_stays_s;
 }
 
+// Whether it is an SSH or X.509 certificate's serial. A list has the latter as a person.
+bool names_one_certificate(const Revocable& what);
+
 // From the certificates of one file, in DER: exactly one that a root issued, with or without the root's own beside it. Else `usage`
 // says why not.
 [[nodiscard]] Result<Reading> read_x509_file(const std::vector<Bytes>& certificates,
                                              const X509Roots& roots);
 
-// None where the text has another form. `usage` where it can be no certificate of that root, or is its own.
+// None where the text has another form. `usage` where it can be no certificate of that root, or is its own;
+// but see Reading::as_decimal.
 [[nodiscard]] Result<std::optional<Reading>> read_x509_serial(std::string_view text,
                                                               const X509Roots& roots,
                                                               std::uint64_t now_s);
