@@ -24,6 +24,14 @@ bool is_disk_failure(int code) {
   return primary == SQLITE_IOERR || primary == SQLITE_CORRUPT;
 }
 
+// Several times what a verdict writes.
+constexpr std::uintmax_t least_room_bytes = std::uintmax_t{256} * 1024;
+
+bool is_failed_write(int code) {
+  const int primary = code & 0xff;
+  return primary == SQLITE_FULL || primary == SQLITE_READONLY || code == SQLITE_IOERR_WRITE;
+}
+
 bool is_failed_sync(int code) {
   return code == SQLITE_IOERR_FSYNC || code == SQLITE_IOERR_DIR_FSYNC;
 }
@@ -73,6 +81,8 @@ Result<bool> Query::step() {
   if (code == SQLITE_ROW) return true;
   if (code == SQLITE_DONE) return false;
   const auto failure = failed(database_->handle_, "the node's database");
+  if (is_failed_write(code))
+    database_->failed_write_ = std::string("a write failed (") + sqlite3_errstr(code) + ")";
   // A large transaction begins a new log long before it is committed.
   if (is_failed_sync(code)) database_->poison(failure.value().message);
   return failure;
@@ -260,6 +270,32 @@ Status Database::commit() {
   return committed;
 }
 
+std::string Database::write_problem() const {
+  if (poison_) return "a write to the disk failed (" + why_ + ")";
+  return no_room_.empty() ? failed_write_ : no_room_;
+}
+
+void Database::look_at_disk() {
+  std::error_code ignored;
+  const Status room =
+      files_.check_room(std::filesystem::absolute(file_, ignored).parent_path(), least_room_bytes);
+  no_room_ = room ? "" : room.error().message;
+  // Leaving a poisoned file copies all of it, which is no work for every second.
+  if (!room || poison_ || failed_write_.empty()) return;
+  if (try_to_write()) failed_write_.clear();
+}
+
+// A quota or a limit on a file's size shows in no other way. With secure_delete the pages of the
+// table are written although it is dropped.
+Status Database::try_to_write() {
+  QUORATE_CHECK(begin());
+  Status written = run("CREATE TABLE trial_write AS SELECT zeroblob(131072)");
+  if (written) written = run("DROP TABLE trial_write");
+  if (written) return commit();
+  roll_back();
+  return written;
+}
+
 void Database::poison(const std::string& why) {
   if (poison_) return;
   QUORATE_REACHED("database: poisoned");
@@ -302,6 +338,7 @@ Status Database::move() {
   alarm("a write to the disk failed (" + why_ + "); all was copied, and it goes on in " +
         next.string() + ": check the disk");
   poison_.reset();
+  failed_write_.clear();
   return Done{};
 }
 

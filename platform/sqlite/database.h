@@ -105,6 +105,13 @@ class Database {
   // The newest of them, as long as this database is open; empty: the disk never failed.
   const std::string& problem() const { return problem_; }
 
+  // Why a transaction would fail now, as far as is known: the file is poisoned, a write has failed,
+  // or look_at_disk() found no room. Empty: nothing is known against it.
+  std::string write_problem() const;
+  // Brings write_problem() up to date while nobody writes. Writes only after a write has failed, to
+  // see whether that is over. Not within a transaction.
+  void look_at_disk();
+
   // Between begin() and commit() or roll_back(). A statement that fails for want of space or memory
   // makes SQLite roll back by itself: then everything fails with `io` until roll_back(), so that
   // nothing is written outside of the transaction that it belongs to.
@@ -136,6 +143,7 @@ class Database {
   void take_over(Database& opened);
   // Copies everything to the next generation, and goes on with that.
   [[nodiscard]] Status move();
+  [[nodiscard]] Status try_to_write();
   void poison(const std::string& why);
   void alarm(std::string what);
 
@@ -150,6 +158,8 @@ class Database {
   std::string why_;  // it was poisoned last
   std::optional<std::string> alarm_;
   std::string problem_;
+  std::string no_room_;
+  std::string failed_write_;
 };
 
 }  // namespace quorate::store

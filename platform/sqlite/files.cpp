@@ -1,6 +1,7 @@
 #include "platform/sqlite/files.h"
 
 #include <fcntl.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 namespace quorate::store {
@@ -49,6 +50,16 @@ class RealFiles final : public Files {
   void remove(const fs::path& file) override {
     std::error_code ignored;
     fs::remove(file, ignored);
+  }
+
+  Status check_room(const fs::path& folder, std::uintmax_t bytes) override {
+    struct statvfs disk {};
+    // Some file systems have no size.
+    if (::statvfs(folder.c_str(), &disk) != 0 || disk.f_blocks == 0) return Done{};
+    if ((disk.f_flag & ST_RDONLY) != 0) return fail(Code::io, "its disk is read-only");
+    const std::uintmax_t blocks = ::geteuid() == 0 ? disk.f_bfree : disk.f_bavail;
+    if (blocks * disk.f_frsize < bytes) return fail(Code::io, "its disk is full");
+    return Done{};
   }
 
   const char* sqlite_vfs() const override { return nullptr; }

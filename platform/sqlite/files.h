@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <string>
 #include <vector>
@@ -25,6 +26,13 @@ class Files {
                                             const std::filesystem::path& file) = 0;
   // Where there is one. What can't be removed is tried again at the next start.
   virtual void remove(const std::filesystem::path& file) = 0;
+
+  // Fails with `io` where the folder's file system is read-only, or has less than so many bytes
+  // free. Where that can't be told, the next write tells.
+  [[nodiscard]] virtual Status check_room(const std::filesystem::path& /*folder*/,
+                                          std::uintmax_t /*bytes*/) {
+    return Done{};
+  }
 
   // Through which of SQLite's file systems the same files are opened; nullptr: its default.
   virtual const char* sqlite_vfs() const = 0;

@@ -44,6 +44,22 @@ class FailingDiskTest : public ::testing::Test {
   std::unique_ptr<Store> store_;
 };
 
+// As with a quota: the file system has room, and the file may not grow.
+TEST_F(FailingDiskTest, AFailedWriteIsReportedUntilWritingWorksAgain) {
+  Database& database = store_->database();
+  database.look_at_disk();
+  EXPECT_EQ(database.write_problem(), "");
+  ASSERT_TRUE(database.run("PRAGMA max_page_count=1"));
+  ASSERT_FALSE(put_much(1));
+  database.look_at_disk();
+  EXPECT_NE(database.write_problem().find("full"), std::string::npos);
+
+  ASSERT_TRUE(database.run("PRAGMA max_page_count=1000000"));
+  database.look_at_disk();
+  EXPECT_EQ(database.write_problem(), "");
+  reopen();  // the trial has left no table behind that the store would refuse
+}
+
 // The disk is well again by the time of the copy's own syncs, which are not SQLite's.
 TEST_F(FailingDiskTest, FailsTheTransactionAndGoesOnInACopyUnderANewName) {
   ASSERT_TRUE(put(1));
