@@ -30,6 +30,10 @@ std::size_t sub_share_bits(const Change& change);
 // Shares grow. Fails with `limits` where they could become too long.
 [[nodiscard]] Status check_change(const Change& change);
 
+// How many reshares or repairs with the same threshold and as many members check_change() allows at
+// least, whoever deals.
+std::size_t reshares_left(const Sharing& sharing);
+
 // `receivers`: the key of each for this dealer. Fails as seal() does.
 [[nodiscard]] Result<SubDeal> deal_again(const Change& change, const ByteArray<32>& ceremony,
                                          const Share& own,

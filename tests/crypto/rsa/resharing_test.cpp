@@ -88,6 +88,20 @@ TEST_F(RsaResharing, EveryEpochGivesTheSameSignatureAndOldSharesFitNoMore) {
   }
 }
 
+TEST(RsaResharesLeft, CountDownToWhereAReshareIsRefused) {
+  Sharing sharing{Bytes(256, 0xff), {6}, 2200, 0, 2, {}, std::vector<Bytes>(3)};
+  std::size_t before = reshares_left(sharing);
+  EXPECT_GT(before, 100U);
+  EXPECT_LE(before, 124U);  // what chained reshares of 2 of 3 reach at 2048 bits
+  for (; sharing.share_bits <= 4096; sharing.share_bits += 79) {
+    const std::size_t left = reshares_left(sharing);
+    EXPECT_LE(left, before);
+    EXPECT_EQ(left > 0, check_change({sharing, false, 2, 3}).has_value());
+    before = left;
+  }
+  EXPECT_EQ(before, 0U);
+}
+
 TEST_F(RsaResharing, WhatIsNotTheDealersShareOrTooLongIsRefused) {
   const Dealt dealt = testing::rsa_dealt(cases[0]);
   const Change change{dealt.sharing, false, 2, 3};
