@@ -117,6 +117,11 @@ void Connection::ask(wire::v1::Ask ask, std::chrono::milliseconds deadline, Answ
   });
   open_.emplace(id, OpenAsk{std::move(answered), std::move(timer)});
   QUORATE_INVARIANT(stream_ != nullptr && !opened_);
+  if (ask.has_describe() && !end_ && protocol() >= layout::Protocol::v3) {
+    // Here, and not where the ask is made: it may have waited long for this connection.
+    ask.mutable_describe()->set_time_s(static_cast<std::uint64_t>(
+        std::chrono::system_clock::to_time_t(std::chrono::system_clock::now())));
+  }
   Status queued = end_ ? Status(tl::unexpected(*end_)) : stream_->write_frame(wire::encode(ask));
   if (!queued) {
     asio::post(io_, [self = shared_from_this(), id, why = std::move(queued).error()] {

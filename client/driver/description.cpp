@@ -7,6 +7,7 @@
 #include "crypto/base/printable.h"
 #include "proto/wire/ceremony.h"
 #include "proto/wire/decode.h"
+#include "proto/wire/health.h"
 
 namespace quorate::driver {
 namespace {
@@ -58,6 +59,7 @@ Result<Description> decode(const wire::v1::Description& message, const home::Ros
         {std::move(bytes), std::move(record), printable(root.state()), std::move(life)});
   }
   out.features.insert(message.features().begin(), message.features().end());
+  QUORATE_TRY(out.health, wire::decode(message.health()));
   out.refresh_every_s = message.refresh_every_s();
   for (const wire::v1::Waiting& waiting : message.waiting()) {
     QUORATE_TRY(out.waiting.emplace_back(), wire::decode(waiting));

@@ -14,6 +14,7 @@
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/proposal.h"
 #include "proto/ceremony/root_life.h"
+#include "proto/health/health.h"
 #include "proto/layout/protocol.h"
 
 namespace quorate::driver {
@@ -50,6 +51,7 @@ struct Description {
   std::vector<ceremony::Waiting> waiting = {};
   layout::Protocol protocol = layout::Protocol::v3;  // of its channel; descriptions() knows it
   std::set<std::string, std::less<>> features = {};  // proto/layout/protocol.h
+  health::Health health = {};                        // empty before `quorate/3`
 };
 
 struct NodeDescription {

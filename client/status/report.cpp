@@ -6,6 +6,7 @@
 #include "client/home/known_roots.h"
 #include "client/home/seen_ledgers.h"
 #include "crypto/base/hex.h"
+#include "proto/status/faults.h"
 #include "proto/status/life.h"
 
 namespace quorate::status {
@@ -20,6 +21,37 @@ void add_ledger(NodeStatus& node, const SeenHeads& heads) {
   }
   node.is_rewritten = head->second.error().code == Code::ledger_rewritten;
   node.ledger_problem = head->second.error().message;
+}
+
+std::uint64_t time_of_most(const std::vector<driver::NodeDescription>& answers,
+                           std::uint64_t own_s) {
+  std::vector<std::uint64_t> times_s = {own_s};
+  for (const driver::NodeDescription& answer : answers) {
+    if (answer.description && answer.description->health.time_s != 0)
+      times_s.push_back(answer.description->health.time_s);
+  }
+  return median_time(std::move(times_s), own_s);
+}
+
+std::vector<health::Fault> faults_seen(const driver::Description& description,
+                                       std::uint64_t agreed_s) {
+  std::vector<health::Fault> faults = faults_of(description.health, agreed_s);
+  const std::uint64_t time_s = description.health.time_s;
+  if (const std::string error = format_clock_error(time_s, agreed_s);
+      time_s != 0 && !error.empty()) {
+    faults.insert(faults.begin(),
+                  {std::string(health::clock_off), "",
+                   "its clock is " + error +
+                       " the others, so it takes requests for expired or not yet valid: check "
+                       "`timedatectl` on its machine",
+                   true});
+  }
+  if (description.protocol < layout::Protocol::v3) {
+    faults.push_back({"older_release", "",
+                      "of an older release, which may sign for the revoked after a reshare, and "
+                      "does not report why it refuses: upgrade Quorate there"});
+  }
+  return faults;
 }
 
 NodeStatus node_status(const driver::NodeDescription& answer, const SeenHeads& heads,
@@ -41,6 +73,8 @@ NodeStatus node_status(const driver::NodeDescription& answer, const SeenHeads& h
   node.policy_trouble = description.policy_trouble;
   node.rude = description.rude;
   node.unaccepted = unaccepted_at(node.name, description.waiting, now_s);
+  node.health = description.health;
+  node.faults = faults_seen(description, now_s);
   add_ledger(node, heads);
   if (description.custody_state != "ready") node.problem = description.custody_state;
   if (!node.ledger_problem.empty()) node.problem = node.ledger_problem;
@@ -82,14 +116,26 @@ Holder holder_of(const ceremony::EpochRecord& record, const driver::NodeDescript
   return holder;
 }
 
+// The code of the fault for which this node refuses the root; empty where it has none.
+std::string fault_code(const StatusReport& report, const std::string& node, std::string_view root) {
+  const auto found = std::ranges::find(report.nodes, node, &NodeStatus::name);
+  const health::Fault* const fault = health::refusing(found->faults, root);
+  return fault == nullptr ? "" : fault->code;
+}
+
+// `report` has the nodes of `answers` already.
 RootStatus root_status(const home::Roster& roster, const driver::UpdatedRoot& updated,
-                       const std::vector<driver::NodeDescription>& answers, std::uint64_t now_s) {
+                       const std::vector<driver::NodeDescription>& answers,
+                       const StatusReport& report) {
   const ceremony::EpochRecord& record = updated.record;
   RootStatus root{record, {}, updated.is_pinned};
   std::vector<Holder> holders;
   holders.reserve(answers.size());
-  for (const driver::NodeDescription& answer : answers)
-    holders.push_back(holder_of(record, answer));
+  for (const driver::NodeDescription& answer : answers) {
+    Holder& holder = holders.emplace_back(holder_of(record, answer));
+    // A fault of one root, such as a missing profile, holds up no refresh.
+    if (holder.problem.empty()) holder.problem = fault_code(report, holder.name, "");
+  }
   for (const ceremony::Member& member : record.members.members) {
     const auto answer = std::ranges::find_if(answers, [&](const driver::NodeDescription& other) {
       return other.node.identity == member.identity;
@@ -98,11 +144,13 @@ RootStatus root_status(const home::Roster& roster, const driver::UpdatedRoot& up
     if (answer == answers.end()) {
       holders.push_back({name_of(roster, member.identity), true, problem});
       holders.back().is_asked = false;
+    } else if (problem.empty()) {
+      problem = fault_code(report, answer->node.name, record.root);
     }
     const bool is_usable = problem.empty();
     root.members.push_back({name_of(roster, member.identity), is_usable, std::move(problem)});
   }
-  root.life = life_of(record, updated.is_imported, holders, now_s);
+  root.life = life_of(record, updated.is_imported, holders, report.now_s);
   return root;
 }
 
@@ -124,6 +172,26 @@ std::map<std::string, std::vector<std::string>> StatusReport::policies() const {
     if (node.is_reachable) found[node.policies].push_back(node.name);
   }
   return found;
+}
+
+health::Health StatusReport::newest_documents() const {
+  health::Health newest;
+  for (const NodeStatus& node : nodes) {
+    if (node.health.bundle_version > newest.bundle_version) {
+      newest.bundle_version = node.health.bundle_version;
+      newest.bundle_expires = node.health.bundle_expires;
+    }
+    for (const health::List& list : node.health.lists) {
+      const auto known = std::ranges::find(newest.lists, list.root, &health::List::root);
+      if (known == newest.lists.end()) {
+        newest.lists.push_back(list);
+      } else if (list.number > known->number) {
+        *known = list;
+      }
+    }
+  }
+  std::ranges::sort(newest.lists, {}, &health::List::root);
+  return newest;
 }
 
 SeenHeads see_heads(const home::Home& home, const home::Roster& roster,
@@ -154,18 +222,25 @@ StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
   StatusReport report;
   report.now_s = now_s;
   report.client = to_hex(client.bytes());
+  const std::uint64_t agreed_s = time_of_most(answers, now_s);
+  const std::string own_error = format_clock_error(now_s, agreed_s);
+  if (!own_error.empty()) {
+    report.own_clock = "this machine's clock is " + own_error +
+                       " the nodes', so they may refuse its requests: check `timedatectl`";
+  }
   for (const driver::NodeDescription& answer : answers) {
-    report.nodes.push_back(node_status(answer, heads, now_s));
+    report.nodes.push_back(node_status(answer, heads, own_error.empty() ? now_s : agreed_s));
     const auto found = blames.find(answer.node.name);
     if (found == blames.end()) continue;
     for (const home::Path& file : found->second)
       report.nodes.back().blames.push_back(file.string());
   }
   for (const auto& [root_name, root] : seen.roots) {
-    report.roots.push_back(root_status(roster, root, answers, now_s));
+    report.roots.push_back(root_status(roster, root, answers, report));
   }
   std::stable_partition(report.nodes.begin(), report.nodes.end(), [](const NodeStatus& node) {
-    return !node.problem.empty() || !node.blames.empty();
+    return !node.problem.empty() || !node.blames.empty() ||
+           health::refusing(node.faults, "") != nullptr;
   });
   std::ranges::stable_sort(report.roots, {}, [](const RootStatus& root) {
     return std::pair(!root.life.is_in_use(), root.survives());

@@ -37,6 +37,8 @@ struct NodeStatus {
   bool is_rewritten = false;                 // it is smaller than before, or another
   std::vector<std::string> blames = {};      // files: proofs that it lied to this client
   std::vector<Unaccepted> unaccepted = {};
+  health::Health health = {};              // as it reports it
+  std::vector<health::Fault> faults = {};  // those of `health`, and what this client sees beside
 };
 
 struct MemberStatus {
@@ -61,7 +63,10 @@ struct StatusReport {
   std::vector<NodeStatus> nodes;  // those in trouble first, else in the roster's order
   std::vector<RootStatus> roots;  // those that survive least first
   std::uint64_t now_s = 0;
+  std::string own_clock{};  // what is wrong with this machine's, by most nodes; else empty
 
+  // The newest list of each revocation root, and the newest bundle, that any node reports.
+  health::Health newest_documents() const;
   // Names of nodes by the hash of their profiles. One entry: all have the same.
   std::map<std::string, std::vector<std::string>> policies() const;
 };
@@ -81,7 +86,8 @@ using BlameFiles = std::map<std::string, std::vector<home::Path>>;
 driver::UpdatedRoots look_at(driver::NodeConnections& quorum, const home::Home& home,
                              const home::Roster& roster, driver::Milliseconds timeout);
 
-// `client` is our own identity key.
+// `client` is our own identity key. A clock is off where it differs from the median of the nodes'
+// and `now_s`.
 StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
                    const driver::UpdatedRoots& seen, std::uint64_t now_s, const SeenHeads& heads,
                    const BlameFiles& blames = {});

@@ -45,6 +45,7 @@ status::Node shown(const NodeStatus& node) {
   out.custody_state = node.custody_state;
   out.is_rewritten = node.is_rewritten;
   out.unaccepted = node.unaccepted;
+  out.faults = node.faults;
   out.problem = problem_of(node);
   if (node.ledger) {
     out.ledger = status::Ledger{node.ledger->tree.size, to_hex(node.ledger->tree.root), {}};
@@ -78,6 +79,13 @@ void show(const StatusReport& report, const home::Home& home, const home::Roster
       overview.nodes.back().ledger->cosigners = cosigners_of(home, roster, *known);
     }
   }
+}
+
+std::vector<Problem> faults_of_nodes(const StatusReport& report) {
+  std::vector<status::Node> nodes;
+  nodes.reserve(report.nodes.size());
+  for (const NodeStatus& node : report.nodes) nodes.push_back(shown(node));
+  return problems_of(nodes);
 }
 
 Result<BlameFiles> blames_of(const home::Home& home, const home::Roster& roster) {

@@ -14,6 +14,9 @@ namespace quorate::status {
 void show(const StatusReport& report, const home::Home& home, const home::Roster& roster,
           status::Overview& overview);
 
+// The lines that the page has of the nodes' faults, the worst first.
+std::vector<Problem> faults_of_nodes(const StatusReport& report);
+
 // The files of home::Blames, by the names of those who lied.
 [[nodiscard]] Result<BlameFiles> blames_of(const home::Home& home, const home::Roster& roster);
 

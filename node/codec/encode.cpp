@@ -3,6 +3,7 @@
 #include "proto/wire/ceremony.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
+#include "proto/wire/health.h"
 
 namespace quorate::node {
 
@@ -67,6 +68,7 @@ void put(v1::Answer& answer, const Description& description) {
     *message.add_waiting() = wire::message_of(waiting);
   message.add_features(std::string(layout::batches_feature));
   message.add_features(std::string(layout::revocation_feature));
+  *message.mutable_health() = wire::message_of(description.health);
   if (description.access) put(*message.mutable_access(), *description.access);
 }
 

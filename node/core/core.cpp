@@ -101,9 +101,13 @@ std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, con
   (void)parts_.store.database().recover();
 
   if (uncounted_refusals_ > 0 && uncounted_since_ms_ + limits::minute_ms <= now.wall_ms) {
-    // A disk that fails here fails at the next verdict too, where it is answered for.
+    // A disk that fails here would fail at the next verdict too. The node must still say so.
     if (const Status flushed = flush_refusals(now); !flushed) {
-      std::fill(slots.begin(), slots.end(), refused(refusal(flushed.error())));
+      for (std::size_t place = 0; place < asks.size(); ++place) {
+        const auto* describe = std::get_if<Describe>(&asks[place].ask);
+        slots[place] = describe != nullptr ? answer(asks[place].client, *describe, now)
+                                           : Answer(refused(refusal(flushed.error())));
+      }
       return slots;
     }
   }

@@ -117,7 +117,7 @@ class Core {
 
   // Which providers' keys are to be fetched, over the node's own connections; and what came of it.
   // The error says what is wrong with a provider, for the log.
-  std::vector<oidc::Fetch> take_fetches() { return providers_.take_fetches(); }
+  std::vector<oidc::Fetch> take_fetches();
   Status fetched(std::uint64_t ticket, const Result<oidc::Documents>& answer, const Now& now);
 
   // All or nothing: where it fails, the policy before stays in force, and Description says why.
@@ -127,6 +127,12 @@ class Core {
   // What an operator should hear of, since the last call: lists and bundles that split, a disk that
   // failed.
   std::vector<std::string> take_alarms();
+
+  // What a Description says of the node's health. Writes nothing, and asks no token.
+  health::Health report_health(const Now& now);
+  // What a Description has in the states of its roots: shares that are lost, damaged, or wait for a
+  // hand-over. For the log.
+  std::vector<health::Fault> faults_of_shares() const;
 
   // Records the stop. Nothing may be handled afterwards.
   [[nodiscard]] Status stop(const Now& now);
@@ -164,6 +170,17 @@ class Core {
   Answer answer(const ed25519::Point& client, const Take& ask, const Now& now);
   [[nodiscard]] Result<trust::Taken> take_published(const ed25519::Point& client,
                                                     const Publish& ask, const Now& now);
+
+  // health.cpp
+  struct ProviderFetch {  // an issuer's last
+    std::uint64_t ticket = 0;
+    std::string failure{};  // of the last that ended; empty: it went well
+    std::uint64_t failed_ms = 0;
+  };
+  [[nodiscard]] Status add_health_of_roots(health::Health& out, std::uint64_t now_s);
+  [[nodiscard]] Status add_lists(health::Health& out, std::uint64_t now_s);
+  std::optional<health::Fault> fault_of_root(const ceremony::EpochRecord& record,
+                                             bool is_list_stale, std::uint64_t split) const;
 
   // roots.cpp
   [[nodiscard]] Status load_roots(const Now& now);
@@ -275,6 +292,7 @@ class Core {
   std::map<std::string, std::string> pinned_keys_;
   std::string policy_trouble_;  // why a newer policy is not in force; empty: none was brought
   oidc::Providers providers_;
+  std::map<std::string, ProviderFetch> provider_fetches_;  // by the issuer's name
   std::vector<std::string> alarms_;
   std::map<RootId, Root> roots_;
   bool are_roots_old_ = false;  // the store may hold others

@@ -32,6 +32,7 @@ Answer Core::answer(const ed25519::Point& /*client*/, const Describe& ask, const
   }
   if (ceremonies_.are_keys_left()) answer.custody += " (keys of old shares are not destroyed yet)";
   answer.refresh_every_s = parts_.config.refresh_every_s;
+  answer.health = report_health(now);
   auto note = ledger_->note();
   if (!note) return refused(refusal(note.error()));
   answer.checkpoint = std::move(*note);

@@ -20,6 +20,7 @@
 #include "proto/ceremony/ask.h"
 #include "proto/ceremony/certificate.h"
 #include "proto/ceremony/root_life.h"
+#include "proto/health/health.h"
 
 namespace quorate::node {
 
@@ -123,6 +124,7 @@ struct Description {
   std::optional<AccessTerms> access{};  // none: no profile is for access statements
   std::uint64_t refresh_every_s = 0;
   std::vector<ceremony::Waiting> waiting{};
+  health::Health health{};
 };
 
 struct Commitments {

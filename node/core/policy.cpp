@@ -57,8 +57,4 @@ Status Core::take_policy(Result<PolicyFiles> files, const Now& now) {
   return Done{};
 }
 
-Status Core::fetched(std::uint64_t ticket, const Result<oidc::Documents>& answer, const Now& now) {
-  return providers_.fetched(ticket, answer, ticks(now));
-}
-
 }  // namespace quorate::node

@@ -22,6 +22,8 @@ std::string why_turned_off(const std::string& root, const ceremony::TakenRetirem
     return "root " + root + " is turned off for a drill until " + ends +
            ": tell its operators that you rely on it";
   }
+  if (taken.ends == ceremony::ends_with_operators_word)
+    return "root " + root + " is being retired: if you rely on it, tell its operators now";
   return "root " + root + " is being retired: if you rely on it, tell its operators before " + ends;
 }
 

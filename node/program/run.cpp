@@ -14,6 +14,7 @@
 #include "node/custody/memory.h"
 #include "node/custody/pkcs11/softhsm.h"
 #include "node/program/clocks.h"
+#include "node/program/health_watch.h"
 #include "node/program/keys.h"
 #include "node/program/log.h"
 #include "node/program/pid_file.h"
@@ -93,6 +94,7 @@ class Node {
   std::optional<server::BatchThreads> threads_;
   std::unique_ptr<Core> core_;
   Recorder recorder_;
+  HealthWatch health_{io_};
   std::optional<server::RsaQueue> rsa_;  // outlives the worker, whose replies come through it
   std::unique_ptr<server::Worker> worker_;
   std::unique_ptr<oidc::Fetcher> fetcher_;
@@ -243,6 +245,7 @@ std::vector<std::optional<wire::v1::Answer>> Node::answer(
     }
   }
   const Now now = read_clocks();
+  health_.before(asks, store_->database(), now);
   recorder_.asks(formatted, now);
   const std::int64_t began_us = read_clock_us(CLOCK_MONOTONIC);
   std::vector<RsaWork> deferred;
@@ -368,6 +371,7 @@ Status Node::listen() {
   close_shares();
   worker_->post([this] { take_words(); });
   keep_time();
+  health_.keep_looking(*worker_, *core_, store_->database());
   if (config_.clients.empty()) {
     spdlog::warn("node.toml has no [[client]]: nobody may connect; `quorate introduce` prints one");
   }
@@ -390,9 +394,10 @@ Status Node::open_status_page() {
   const auto look = [this, started_ms](status::Endpoint::Tell tell) {
     worker_->post([this, started_ms, tell = std::move(tell)] {
       const Now now = read_clocks();
-      status::Overview seen =
-          status_page_.overview(ask_self(Describe{.with_certificates = true}, now), config_.quorum,
-                                started_ms, now.wall_ms);
+      store_->database().look_at_disk();
+      Answer self = ask_self(Describe{.with_certificates = true}, now);
+      if (auto* const said = std::get_if<Description>(&self)) health_.add_clock(said->health, now);
+      status::Overview seen = status_page_.overview(self, config_.quorum, started_ms, now.wall_ms);
       // A core whose disk fails can't describe itself.
       seen.disk_problem = store_->database().problem();
       tell(std::move(seen));

@@ -70,6 +70,7 @@ void StandIn::look(const std::shared_ptr<Asked>& asked) {
   description.set_custody(std::move(keys.custody));
   description.set_custody_state(std::move(keys.state));
   description.clear_checkpoint();
+  if (description.has_health()) description.mutable_health()->clear_time_s();
   asked->answer(std::move(answer));
 }
 

@@ -6,7 +6,7 @@
 //
 // Every ask goes on to the service behind. Where a `describe` has no answer after half a second, and
 // the keys are not well, it is answered here: with what the node said of itself last, the state of
-// its keys as it is now, and no checkpoint, since the ledger may have grown.
+// its keys as it is now, and neither checkpoint nor time, since both have moved on.
 
 #pragma once
 

@@ -7,6 +7,7 @@
 #include "proto/record/checkpoint.h"
 #include "proto/record/signed_verdict.h"
 #include "proto/statement/statement.h"
+#include "proto/status/faults.h"
 #include "proto/status/life.h"
 
 namespace quorate::node {
@@ -58,7 +59,13 @@ status::Root root_of(const RootLine& line, const ceremony::EpochRecord& record,
                     static_cast<std::uint32_t>(record.members.members.size()),
                     std::nullopt,
                     {}};
-  if (line.state != "active") root.missing.push_back({self.name, line.state});
+  if (line.state != "active") {
+    root.missing.push_back({self.name, line.state});
+  } else if (const health::Fault* fault = health::refusing(self.health.faults, record.root)) {
+    root.missing.push_back({self.name, fault->code});
+  } else if (self.custody_state != "ready") {
+    root.missing.push_back({self.name, self.custody_state});
+  }
   root.life =
       status::life_of({self.name, line.state != "removed", line.state == "active" ? "" : line.state,
                        record, line.state, line.life, self.refresh_every_s, self.custody},
@@ -152,6 +159,8 @@ status::Overview StatusPage::overview(const Answer& answer, const std::string& q
     overview.about = "signer of quorum " + quorum + ", run by " + self->operator_name;
     overview.version = self->version;
     overview.nodes.push_back(self_of(*self, quorum));
+    overview.own = self->health;
+    overview.nodes.back().faults = status::faults_of(self->health, now_ms / 1000);
     overview.nodes.back().unaccepted =
         status::unaccepted_at(self->name, self->waiting, now_ms / 1000);
     for (const RootLine& line : self->roots) {

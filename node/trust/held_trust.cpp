@@ -218,6 +218,14 @@ Result<std::vector<statement::TrustRoot>> HeldTrust::bundle_roots() {
   return std::move(bundle.roots);
 }
 
+Result<BundleState> HeldTrust::bundle_state() {
+  Rows rows(*database_);
+  QUORATE_TRY(const std::optional<BundleRow> newest, rows.newest_bundle());
+  if (!newest) return BundleState{};
+  QUORATE_TRY(const std::optional<std::uint64_t> split, rows.split());
+  return BundleState{newest->version, newest->expires, split.value_or(0)};
+}
+
 Status HeldTrust::check_revoked(const Statement& statement,
                                 const statement::RequestId& request_id) {
   struct Mentioned {

@@ -91,6 +91,12 @@ struct References {
   statement::Hash bundle{};          // of its payload
 };
 
+struct BundleState {
+  std::uint64_t version = 0;  // of the newest; 0: there is none
+  std::uint64_t expires = 0;
+  std::uint64_t split = 0;  // a version of which two were published; 0: none
+};
+
 inline constexpr std::size_t signature_count_limit = 16;
 inline constexpr std::size_t signature_size_limit = 8192;
 // Lists of one number that one root signed: as many keepers asked at once.
@@ -149,6 +155,7 @@ class HeldTrust {
 
   // Those of the newest bundle; none without one.
   [[nodiscard]] Result<std::vector<statement::TrustRoot>> bundle_roots();
+  [[nodiscard]] Result<BundleState> bundle_state();
 
   // --- what may be signed
 

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "crypto/rsa/resharing.h"
 #include "platform/text/joined.h"
 #include "proto/ceremony/format.h"
 #include "proto/ceremony/limits.h"
@@ -23,6 +24,15 @@ std::uint64_t median(std::vector<std::uint64_t> values) {
 
 bool is_drill(const ceremony::TakenRetirement& taken) {
   return taken.retirement.what == ceremony::Retirement::What::drill;
+}
+
+std::string format_end(const ceremony::TakenRetirement& taken, const std::string& root) {
+  if (is_drill(taken)) return " until " + format_minute(taken.ends);
+  if (taken.ends != ceremony::ends_with_operators_word)
+    return ", shares destroyed " + format_minute(taken.ends);
+  return ", as a hand-over said; those shares stay until their operators agree to `quorate root "
+         "retire " +
+         root + "`";
 }
 
 bool has_lost_share(const Holder& holder) {
@@ -52,6 +62,7 @@ class LifeJudge {
       look_at_releases();
       look_at_refresh();
       look_at_age();
+      look_at_reshares();
     }
     look_at_custody();
     std::ranges::stable_sort(life_.notices, {}, &Notice::weight);
@@ -98,6 +109,14 @@ class LifeJudge {
               "). If its database was put back from a copy: " + repair +
               ". If not, somebody else has its identity key: reshare without it");
     }
+    // Who has left the epoch since, or is behind, holds no signature up by waiting.
+    if (holder.state == "handover_pending" && holder.is_member && holder.record == record_) {
+      say(is_one_node() ? Weight::broken : Weight::worn, holder.state, who,
+          who +
+              " waits for the hand-over of a reshare, and signs nothing until then: `quorate "
+              "root handover " +
+              record_.root + "`");
+    }
     if (has_lost_share(holder)) {
       if (!holder.is_member || life_.state == Life::State::retired) return;
       say(is_one_node() ? Weight::broken : Weight::worn, holder.state, who,
@@ -128,9 +147,8 @@ class LifeJudge {
       for (const ceremony::TakenRetirement& taken : member->life.retirements) {
         has_begun = has_begun || taken.retirement.from <= now_s_;
         if (taken.is_taken_back || taken.ends <= now_s_ || member->state == "retired") continue;
-        const std::string words = " from " + format_minute(taken.retirement.from) +
-                                  (is_drill(taken) ? " until " : ", shares destroyed ") +
-                                  format_minute(taken.ends);
+        const std::string words =
+            " from " + format_minute(taken.retirement.from) + format_end(taken, record_.root);
         nodes[{is_drill(taken) ? "drill" : "retiring", words}].insert(member->name);
       }
     }
@@ -177,7 +195,8 @@ class LifeJudge {
   }
 
   std::string why_missing(const Holder& member) const {
-    if (!member.problem.empty() && member.problem != "retiring") return member.problem;
+    const bool takes_part = member.problem == "retiring" || member.problem == "handover_pending";
+    if (!member.problem.empty() && !takes_part) return member.problem;
     if (member.is_older_release) return "of an older release";
     if (life_.refresh_every_s == 0) return "";
     if (member.refresh_every_s == 0) return "no refresh_every in its node.toml";
@@ -225,6 +244,13 @@ class LifeJudge {
                                          : ""));
   }
 
+  void look_at_reshares() {
+    if (!life_.is_in_use()) return;
+    life_.reshares_left = reshares_left(record_);
+    std::string warning = warning_of_reshares(record_.root, life_.reshares_left);
+    if (!warning.empty()) say(Weight::worn, "few_reshares_left", "", std::move(warning));
+  }
+
   void look_at_custody() {
     NameSet files;
     for (const Holder& holder : holders_) {
@@ -254,6 +280,20 @@ Life life_of(const ceremony::EpochRecord& record, bool is_imported,
 
 Life life_of(const Holder& self, std::uint64_t now_s) {
   return life_of(*self.record, self.life.is_imported(), {self}, now_s);
+}
+
+std::optional<std::size_t> reshares_left(const ceremony::EpochRecord& record) {
+  if (record.algorithm() != ceremony::Algorithm::rsa) return std::nullopt;
+  return rsa::reshares_left(record.rsa_key().sharing);
+}
+
+std::string warning_of_reshares(const std::string& root, std::optional<std::size_t> left) {
+  constexpr std::size_t few = 3;
+  if (!left || *left > few) return "";
+  return (*left == 0 ? "RSA shares grow, and root " + root + " takes no further reshare or repair"
+                     : "RSA shares grow, and root " + root + " may have only " +
+                           std::to_string(*left) + " of its reshares or repairs left") +
+         "; after the last no member can be replaced: make its successor with `quorate root deal`";
 }
 
 std::vector<Unaccepted> unaccepted_at(const std::string& node,

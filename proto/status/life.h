@@ -40,6 +40,11 @@ Life life_of(const ceremony::EpochRecord& record, bool is_imported,
 // As one node sees it. `self.record` is there.
 Life life_of(const Holder& self, std::uint64_t now_s);
 
+// How many reshares or repairs the root has left at least. None: there is no limit.
+std::optional<std::size_t> reshares_left(const ceremony::EpochRecord& record);
+// What to say where they are few; else empty.
+std::string warning_of_reshares(const std::string& root, std::optional<std::size_t> left);
+
 // For a root with terms: when its own certificate ends, or 0 where there is none. Adds a notice from a year before.
 void add_certificate_end(Life& life, const std::string& root, std::uint64_t until_s,
                          std::uint64_t now_s);

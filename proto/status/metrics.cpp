@@ -1,6 +1,8 @@
 #include "proto/status/metrics.h"
 
+#include <algorithm>
 #include <set>
+#include <tuple>
 
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
@@ -75,6 +77,24 @@ void add_roots(Families& families, const std::vector<Root>& roots) {
   for (const Root& root : roots) {
     if (!root.usable && root.life.is_in_use())
       families.gauge({{"root", root.name}}, truth(root.missing.empty()));
+  }
+  families.begin("quorate_root_redundancy", MetricType::Gauge,
+                 "How many members of the root may fail: their number less the threshold");
+  for (const Root& root : roots) {
+    if (!root.usable && root.life.is_in_use())
+      families.gauge({{"root", root.name}}, root.members - root.threshold);
+  }
+  families.begin("quorate_handover_pending", MetricType::Gauge,
+                 "Whether a member signs nothing until it has had the hand-over of a reshare");
+  for (const Root& root : roots) {
+    const auto waiting = std::ranges::count(root.life.notices, "handover_pending", &Notice::code);
+    if (root.life.is_in_use()) families.gauge({{"root", root.name}}, truth(waiting > 0));
+  }
+  families.begin("quorate_root_reshares_left", MetricType::Gauge,
+                 "How many reshares or repairs an RSA root has left at least");
+  for (const Root& root : roots) {
+    if (root.life.reshares_left)
+      families.gauge({{"root", root.name}}, static_cast<double>(*root.life.reshares_left));
   }
 }
 
@@ -164,6 +184,38 @@ void add_nodes(Families& families, const std::vector<Node>& nodes) {
   }
 }
 
+void add_faults(Families& families, const std::vector<Node>& nodes) {
+  families.begin("quorate_node_fault", MetricType::Gauge,
+                 "1 for each reason for which the node refuses, and each warning, by stable code");
+  std::set<std::tuple<std::string, std::string, std::string, bool>> once;
+  for (const Node& node : nodes) {
+    for (const health::Fault& fault : node.faults)
+      once.emplace(node.name, fault.code, fault.root, fault.refuses);
+  }
+  for (const auto& [node, code, root, refuses] : once) {
+    families.gauge(
+        {{"node", node}, {"code", code}, {"root", root}, {"refuses", refuses ? "true" : "false"}},
+        1);
+  }
+}
+
+void add_own_health(Families& families, const std::string& node, const health::Health& own) {
+  families.begin("quorate_clock_timestamp_seconds", MetricType::Gauge, "The node's clock");
+  if (own.time_s != 0) families.gauge({{"node", node}}, static_cast<double>(own.time_s));
+  const auto each = [&](std::uint64_t health::List::*value) {
+    for (const health::List& list : own.lists)
+      families.gauge({{"root", list.root}}, static_cast<double>(list.*value));
+  };
+  families.begin("quorate_list_next_update_timestamp_seconds", MetricType::Gauge,
+                 "When the node's newest revocation list is overdue, and its CRLs end");
+  each(&health::List::next_update);
+  families.begin("quorate_list_bytes", MetricType::Gauge, "The size of that list");
+  each(&health::List::bytes);
+  families.begin("quorate_bundle_expiry_timestamp_seconds", MetricType::Gauge,
+                 "When the node's newest trust bundle expires");
+  if (own.bundle_version != 0) families.gauge({}, static_cast<double>(own.bundle_expires));
+}
+
 void add_documents(Families& families, const std::vector<Document>& documents) {
   families.begin("quorate_document_valid_until_timestamp_seconds", MetricType::Gauge,
                  "When the trust bundle or the revocation list is too old, and nobody is let in");
@@ -183,8 +235,10 @@ std::string metrics(const Overview& overview) {
   families.begin("quorate_start_time_seconds", MetricType::Gauge, "When it was started");
   families.gauge({}, static_cast<double>(overview.started_ms) / 1000);
   families.begin("quorate_disk_failed", MetricType::Gauge,
-                 "Whether a write to its disk failed since it was started");
-  families.gauge({}, truth(!overview.disk_problem.empty()));
+                 "Whether its disk takes no writes now, or a sync failed since it was started");
+  const bool is_unwritable =
+      std::ranges::count(overview.own.faults, health::disk_unwritable, &health::Fault::code) > 0;
+  families.gauge({}, truth(is_unwritable || !overview.disk_problem.empty()));
   families.begin("quorate_decisions_total", MetricType::Counter,
                  "Decisions since the start, by outcome and stable code");
   for (const auto& [key, count] : overview.tally.totals()) {
@@ -200,6 +254,8 @@ std::string metrics(const Overview& overview) {
   add_lives(families, overview.roots);
   add_issued(families, overview.roots);
   add_nodes(families, overview.nodes);
+  add_faults(families, overview.nodes);
+  add_own_health(families, overview.name, overview.own);
   add_documents(families, overview.documents);
   return families.text();
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "platform/text/joined.h"
+
 namespace quorate::status {
 namespace {
 
@@ -14,7 +16,22 @@ std::string counted(std::uint64_t number, const char* one, const char* many) {
   return std::to_string(number) + " " + (number == 1 ? one : many);
 }
 
-void judge(const Root& root, std::vector<Problem>& found) {
+// What keeps a node from signing with any root is said once, as the node's.
+bool is_said_of_node(const Missing& missing, const std::vector<Node>& nodes) {
+  return std::ranges::any_of(nodes, [&](const Node& node) {
+    return node.name == missing.node &&
+           (node.custody_state == missing.why ||
+            std::ranges::count(node.faults, missing.why, &health::Fault::code) > 0);
+  });
+}
+
+Weight weight_of(const health::Fault& fault) {
+  const bool locks_out =
+      fault.code == "list_overdue" || fault.code == "list_ahead" || fault.code == "bundle_expired";
+  return fault.refuses || locks_out ? Weight::broken : Weight::worn;
+}
+
+void judge(const Root& root, const std::vector<Node>& nodes, std::vector<Problem>& found) {
   for (const Notice& notice : root.life.notices) {
     if (notice.weight == Weight::note) continue;
     found.push_back({notice.weight, "root " + root.name + ": " + notice.words});
@@ -23,6 +40,7 @@ void judge(const Root& root, std::vector<Problem>& found) {
   if (!root.usable) {
     for (const Missing& missing : root.missing) {
       if (std::ranges::count(root.life.notices, missing.why, &Notice::code) > 0) continue;
+      if (is_said_of_node(missing, nodes)) continue;
       found.push_back({Weight::broken, "root " + root.name + ": " + missing.why});
     }
     return;
@@ -96,9 +114,12 @@ std::string formatted(Life::State state) {
 
 std::string format_shares(const Life& life, std::uint64_t now_s) {
   std::string out = "epoch " + std::to_string(life.epoch);
-  if (life.shares_since_s == 0) return out;
-  out += ", shares " + format_span(now_s - std::min(now_s, life.shares_since_s)) + " old";
-  if (life.refresh_every_s != 0) out += ", due every " + format_span(life.refresh_every_s);
+  if (life.shares_since_s != 0) {
+    out += ", shares " + format_span(now_s - std::min(now_s, life.shares_since_s)) + " old";
+    if (life.refresh_every_s != 0) out += ", due every " + format_span(life.refresh_every_s);
+  }
+  if (life.reshares_left.value_or(0) > 0)
+    out += ", at least " + counted(*life.reshares_left, "reshare", "reshares") + " left";
   return out;
 }
 
@@ -109,10 +130,32 @@ std::string formatted(const Unaccepted& unaccepted, std::uint64_t now_s) {
          unaccepted.command() + "`";
 }
 
-std::vector<Problem> problems_of(const Overview& overview) {
+std::vector<Problem> problems_of(const std::vector<Node>& nodes) {
   std::vector<Problem> found;
+  std::vector<std::vector<std::string>> names;  // for each of `found`
+  for (const Node& node : nodes) {
+    for (const health::Fault& fault : node.faults) {
+      const auto place = static_cast<std::size_t>(
+          std::ranges::find(found, fault.words, &Problem::words) - found.begin());
+      if (place == found.size()) {
+        found.push_back({weight_of(fault), fault.words});
+        names.emplace_back();
+      }
+      names[place].push_back(node.name);
+    }
+  }
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    std::ranges::sort(names[i]);
+    found[i].words = joined(names[i]) + ": " + found[i].words;
+  }
+  std::ranges::stable_sort(found, {}, &Problem::weight);
+  return found;
+}
+
+std::vector<Problem> problems_of(const Overview& overview) {
+  std::vector<Problem> found = problems_of(overview.nodes);  // causes before what follows from them
   if (!overview.disk_problem.empty()) found.push_back({Weight::broken, overview.disk_problem});
-  for (const Root& root : overview.roots) judge(root, found);
+  for (const Root& root : overview.roots) judge(root, overview.nodes, found);
   for (const Document& document : overview.documents) {
     judge(document, overview.now_ms / 1000, found);
   }

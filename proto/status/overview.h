@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "proto/health/health.h"
 #include "proto/status/tally.h"
 
 namespace quorate::status {
@@ -51,14 +52,15 @@ struct Life {
   std::uint64_t shares_since_s = 0;   // unix time; 0: nobody says, or there are none
   std::uint64_t refresh_every_s = 0;  // 0: no timer
   std::vector<Missing> missing_from_refresh{};
-  std::vector<Notice> notices{};          // the worst first
-  std::uint64_t certificate_until_s = 0;  // of an X.509 root; 0: none is known
+  std::vector<Notice> notices{};               // the worst first
+  std::uint64_t certificate_until_s = 0;       // of an X.509 root; 0: none is known
+  std::optional<std::size_t> reshares_left{};  // of an RSA root: at least so many
 
   bool is_in_use() const { return state == State::active; }
 };
 std::string name(Life::State state);
 std::string formatted(Life::State state);
-// `epoch 7, shares 3 days old, due every 7 days`
+// `epoch 7, shares 3 days old, due every 7 days, at least 12 reshares left`
 std::string format_shares(const Life& life, std::uint64_t now_s);
 
 // A ceremony or a retirement that lacks only the word of a node's operator.
@@ -112,6 +114,7 @@ struct Node {
   std::optional<Ledger> ledger;
   bool is_rewritten = false;  // it showed a smaller ledger than before, or another
   std::vector<Unaccepted> unaccepted{};
+  std::vector<health::Fault> faults{};
 
   bool has_custody() const { return custody_state == "ready"; }
 };
@@ -138,6 +141,7 @@ struct Overview {
   std::uint64_t now_ms = 0;
   std::uint64_t started_ms = 0;  // 0: seen from outside, by a client that decides nothing
   std::string disk_problem;      // a write to its own disk failed since then; empty: none did
+  health::Health own;            // of a node that shows itself
   std::vector<Root> roots;
   std::vector<Node> nodes;
   std::vector<Document> documents;
@@ -151,6 +155,8 @@ struct Problem {
   std::string words;
 };
 std::vector<Problem> problems_of(const Overview& overview);
+// The faults of these nodes alone. What several have alike is one line: `alpha, bravo: ...`.
+std::vector<Problem> problems_of(const std::vector<Node>& nodes);
 
 // `3 min`, `2 h 5 min`, `4 days`: a span of time in the words of the page.
 std::string format_span(std::uint64_t seconds);

@@ -142,7 +142,8 @@ Html nodes_of(const Overview& overview) {
   if (overview.nodes.empty()) return out;
   out.add("<h2>Nodes</h2><ul class=\"cards\">");
   for (const Node& node : overview.nodes) {
-    const bool is_well = node.is_reachable && node.has_custody() && node.problem.empty();
+    const bool is_well = node.is_reachable && node.has_custody() && node.problem.empty() &&
+                         health::refusing(node.faults, "") == nullptr;
     out.add("<li><div class=\"top\"><h3>").say(node.name).add("</h3><span class=\"");
     out.add(is_well ? Markup("good") : Markup("bad")).add("\">");
     out.add(node.is_reachable ? Markup("answers") : Markup("does not answer"));
@@ -160,21 +161,33 @@ Html nodes_of(const Overview& overview) {
   return out.add("</ul>");
 }
 
-Html documents_of(const Overview& overview) {
+Html end_of(std::uint64_t until_s, std::uint64_t now_s) {
   Html out;
-  if (overview.documents.empty()) return out;
+  if (until_s > now_s) return out.add(", good for ").say(format_span(until_s - now_s));
+  out.add(", <span class=\"bad\">out of date for ");
+  return out.say(format_span(now_s - until_s)).add("</span>");
+}
+
+// A gateway has documents, a node its own bundle and lists.
+Html documents_of(const Overview& overview) {
+  const health::Health& own = overview.own;
+  const std::uint64_t now_s = overview.now_ms / 1000;
+  Html out;
+  if (overview.documents.empty() && own.lists.empty() && own.bundle_version == 0) return out;
   out.add("<h2>Whom to trust</h2><dl class=\"panel facts\">");
   for (const Document& document : overview.documents) {
     out.add(document.kind == Document::Kind::bundle ? Markup("<dt>trust bundle</dt><dd>")
                                                     : Markup("<dt>revocation list</dt><dd>"));
-    out.say(document.number);
-    const std::uint64_t now_s = overview.now_ms / 1000;
-    if (document.until_s > now_s) {
-      out.add(", good for ").say(format_span(document.until_s - now_s)).add("</dd>");
-    } else {
-      out.add(", <span class=\"bad\">out of date for ");
-      out.say(format_span(now_s - document.until_s)).add("</span></dd>");
-    }
+    out.say(document.number).add(end_of(document.until_s, now_s)).add("</dd>");
+  }
+  if (own.bundle_version != 0) {
+    out.add("<dt>trust bundle</dt><dd>").say(own.bundle_version);
+    out.add(end_of(own.bundle_expires, now_s)).add("</dd>");
+  }
+  for (const health::List& list : own.lists) {
+    out.add("<dt>revocation list</dt><dd>").say(list.number).add(" of ").say(list.root);
+    out.add(", ").say((list.bytes + 1023) / 1024).add(" KiB");
+    out.add(end_of(list.next_update, now_s)).add("</dd>");
   }
   return out.add("</dl>");
 }

@@ -24,6 +24,7 @@ void downgrade_to_second(v1::Answer& answer) {
   if (!answer.has_description()) return;
   v1::Description& description = *answer.mutable_description();
   description.clear_features();
+  description.clear_health();
   for (v1::Root& root : *description.mutable_roots()) root.clear_handovers();
 }
 

@@ -26,7 +26,7 @@ class Following : public DevQuorum {
     return exit == 0 ? ended.out : ended.out + ended.complaints;
   }
   static json status_of(const std::string& root, const std::string& home) {
-    const json status = json::parse(said("quorate status --json --home " + home));
+    const json status = json::parse(run("quorate status --json --home " + home).out);
     for (const json& one : status["roots"]) {
       if (one["name"] == root) return one;
     }

@@ -59,6 +59,9 @@ std::string format_root(const Client& client, const EpochRecord& record) {
   add("threshold", std::to_string(side.threshold) + " of " + std::to_string(side.members.size()));
   add("members", names_of(client.roster(), identities_of(side)));
   add("epoch", std::to_string(side.epoch));
+  const std::optional<std::size_t> left = status::reshares_left(record);
+  if (left)
+    add("reshares", *left == 0 ? "none left" : "at least " + std::to_string(*left) + " left");
   add("public key", ssh_line(record));
   add("fingerprint", record.public_key().fingerprint());
   add("transcript", to_hex(record.transcript));
@@ -68,7 +71,8 @@ std::string format_root(const Client& client, const EpochRecord& record) {
   }
   if (record.origin() == ceremony::Origin::dealt) text += std::string(status::dealt_words) + "\n";
   if (was_imported(client, record)) text += std::string(status::imported_words) + "\n";
-  return text;
+  const std::string warning = status::warning_of_reshares(record.root, left);
+  return warning.empty() ? text : text + warning + "\n";
 }
 
 Exit print_root(const Console& console, const Client& client, const EpochRecord& record) {
@@ -94,6 +98,7 @@ Json json_of(const Client& client, const EpochRecord& record) {
                {"ssh", ssh_line(record)},
                {"fingerprint", record.public_key().fingerprint()},
                {"transcript", to_hex(record.transcript)}};
+  if (const auto left = status::reshares_left(record)) json["reshares_left"] = *left;
   if (const auto entry = openpgp_key(client, record))
     json["openpgp_fingerprint"] = entry->key().name();
   if (const auto terms = x509::decode_terms(record.terms)) {

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "client/status/shown.h"
 #include "crypto/base/hex.h"
+#include "proto/ceremony/format.h"
 
 namespace quorate::cli {
 namespace {
@@ -87,6 +89,55 @@ std::string format_alarms(const StatusReport& report) {
   return out;
 }
 
+std::string format_faults(const StatusReport& report) {
+  std::string out = report.own_clock.empty() ? "" : "  " + report.own_clock + "\n";
+  for (const status::Problem& problem : status::faults_of_nodes(report))
+    out += "  " + problem.words + "\n";
+  return out.empty() ? out : "needs attention\n" + out;
+}
+
+std::string format_documents(const health::Health& newest) {
+  std::string out;
+  for (const health::List& list : newest.lists) {
+    out += "  revocation list " + std::to_string(list.number) + " of " + list.root + ", " +
+           std::to_string((list.bytes + 1023) / 1024) + " KiB, until " +
+           ceremony::format_minute(list.next_update) + "\n";
+  }
+  if (newest.bundle_version != 0) {
+    out += "  trust bundle " + std::to_string(newest.bundle_version) + ", until " +
+           ceremony::format_minute(newest.bundle_expires) + "\n";
+  }
+  return out.empty() ? out : "lists and bundle\n" + out;
+}
+
+Json documents_json(const health::Health& held) {
+  Json lists = Json::array();
+  for (const health::List& list : held.lists) {
+    lists.push_back({{"root", list.root},
+                     {"number", list.number},
+                     {"next_update", list.next_update},
+                     {"bytes", list.bytes}});
+  }
+  return {{"lists", lists},
+          {"bundle_expires", held.bundle_version == 0 ? Json() : Json(held.bundle_expires)}};
+}
+
+Json faults_json(const NodeStatus& node) {
+  Json out = Json::array();
+  for (const health::Fault& fault : node.faults) {
+    out.push_back({{"code", fault.code},
+                   {"root", fault.root},
+                   {"refuses", fault.refuses},
+                   {"text", fault.words}});
+  }
+  return out;
+}
+
+std::string trouble_of(const NodeStatus& node) {
+  const health::Fault* const fault = health::refusing(node.faults, "");
+  return node.problem.empty() && fault != nullptr ? fault->words : node.problem;
+}
+
 std::string format_unaccepted(const StatusReport& report) {
   std::string out;
   for (const NodeStatus& node : report.nodes) {
@@ -122,6 +173,7 @@ Json life_json(const status::Life& life) {
           {"shares_since", or_null(life.shares_since_s)},
           {"refresh_every_s", or_null(life.refresh_every_s)},
           {"certificate_until", or_null(life.certificate_until_s)},
+          {"reshares_left", life.reshares_left ? Json(*life.reshares_left) : Json()},
           {"missing_from_refresh", missing},
           {"notices", notices}};
 }
@@ -141,7 +193,9 @@ std::string format_roots(const std::vector<RootStatus>& roots, std::uint64_t now
     }
     out += "    " + status::format_shares(root.life, now_s) + "\n";
     for (const status::Notice& notice : root.life.notices) {
-      if (notice.weight != status::Weight::alarm) out += "    " + notice.words + "\n";
+      // Both stand at the top.
+      if (notice.weight == status::Weight::alarm || notice.code == "older_release") continue;
+      out += "    " + notice.words + "\n";
     }
   }
   if (roots.empty()) out += "  none yet: `quorate root create --help` shows how to make one\n";
@@ -161,9 +215,10 @@ Exit exit_of(const StatusReport& report) {
 }
 
 std::string formatted(const StatusReport& report) {
-  return format_alarms(report) + format_roots(report.roots, report.now_s) +
-         format_unaccepted(report) + format_nodes(report.nodes) + format_policies(report) +
-         "this client\n  identity " + report.client + "\n";
+  return format_alarms(report) + format_faults(report) + format_roots(report.roots, report.now_s) +
+         format_documents(report.newest_documents()) + format_unaccepted(report) +
+         format_nodes(report.nodes) + format_policies(report) + "this client\n  identity " +
+         report.client + "\n";
 }
 
 Json json_of(const home::Roster& roster, const StatusReport& report) {
@@ -193,7 +248,8 @@ Json json_of(const home::Roster& roster, const StatusReport& report) {
                      {"operator", node.operator_name},
                      {"address", node.address},
                      {"reachable", node.is_reachable},
-                     {"trouble", node.problem},
+                     {"trouble", trouble_of(node)},
+                     {"faults", faults_json(node)},
                      {"custody", node.custody},
                      {"custody_state", node.custody_state},
                      {"version", node.version},
@@ -205,12 +261,16 @@ Json json_of(const home::Roster& roster, const StatusReport& report) {
                      {"ledger_rewritten", node.is_rewritten},
                      {"waiting", unaccepted_json(node)},
                      {"blames", node.blames}});
+    nodes.back().update(documents_json(node.health));
   }
-  return {{"quorum", roster.quorum},
-          {"client", report.client},
-          {"roots", roots},
-          {"nodes", nodes},
-          {"policies_agree", report.policies().size() < 2}};
+  Json out = {{"quorum", roster.quorum},
+              {"client", report.client},
+              {"roots", roots},
+              {"nodes", nodes},
+              {"policies_agree", report.policies().size() < 2},
+              {"clock_trouble", report.own_clock}};
+  out.update(documents_json(report.newest_documents()));
+  return out;
 }
 
 }  // namespace quorate::cli

@@ -7,6 +7,7 @@
 #include "client/home/file.h"
 #include "client/operations/roots/status.h"
 #include "client/status/shown.h"
+#include "proto/status/metrics.h"
 #include "proto/status/page.h"
 #include "version.h"
 
@@ -18,17 +19,26 @@ constexpr std::chrono::seconds between_looks(2);
 struct StatusArguments {
   bool is_watching = false;
   std::optional<Path> page;
+  std::optional<Path> metrics;
 };
 
-// The same page that a gateway serves, as a file.
-Status write_page(const Client& client, const status::StatusReport& report, const Path& file) {
+// The same page and metrics that a gateway serves, as files.
+Status write_status_files(const Client& client, const status::StatusReport& report,
+                          const StatusArguments& arguments) {
+  if (!arguments.page && !arguments.metrics) return Done{};
   status::Overview overview;
   overview.name = client.roster().quorum;
   overview.about = "a quorum of " + std::to_string(client.roster().nodes.size()) + " nodes";
   overview.version = std::string(version);
   overview.now_ms = now_s() * 1000;
   status::show(report, client.home(), client.roster(), overview);
-  return home::write_file(file, status::page(overview), 0644, home::Existing::replace);
+  if (arguments.page) {
+    QUORATE_CHECK(
+        home::write_file(*arguments.page, status::page(overview), 0644, home::Existing::replace));
+  }
+  if (!arguments.metrics) return Done{};
+  return home::write_file(*arguments.metrics, status::metrics(overview), 0644,
+                          home::Existing::replace);
 }
 
 // With --watch it runs until somebody presses Ctrl-C, and prints one JSON object after another.
@@ -38,7 +48,7 @@ CommandResult<Exit> run_status(const StatusArguments& arguments, const Common& c
   while (true) {
     if (arguments.is_watching && console.style() == Style::text) console.clear();
     QUORATE_TRY(const status::StatusReport report, check_status(client));
-    if (arguments.page) QUORATE_CHECK(write_page(client, report, *arguments.page));
+    QUORATE_CHECK(write_status_files(client, report, arguments));
     std::string text = formatted(report);
     Json json = json_of(client.roster(), report);
     for (const std::string& line : expiring_keys(client)) {
@@ -63,6 +73,8 @@ void add_status(CLI::App& program, Chosen& chosen) {
   auto& arguments = bind_command(command, chosen, run_status, Nodes::asked);
   add_flag(command, {"--watch", "look again every two seconds"}, arguments.is_watching);
   add_path(command, {"--page", "also write the status as a web page", "FILE"}, arguments.page);
+  add_path(command, {"--metrics", "also write the status for Prometheus", "FILE"},
+           arguments.metrics);
 }
 
 }  // namespace quorate::cli

@@ -76,7 +76,8 @@ void Quorums::run() {
     });
     // Not std::ranges': clang 14 does not compile what libstdc++ 12 has there.
     std::stable_partition(seen.nodes.begin(), seen.nodes.end(), [](const status::Node& node) {
-      return !node.is_reachable || !node.has_custody() || !node.problem.empty();
+      return !node.is_reachable || !node.has_custody() || !node.problem.empty() ||
+             health::refusing(node.faults, "") != nullptr;
     });
     lock.lock();
     seen_ = {std::move(seen.roots), std::move(seen.nodes)};

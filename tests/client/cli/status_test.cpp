@@ -229,7 +229,83 @@ TEST_F(StatusTest, NamesWhatANewEpochWaitsFor) {
   EXPECT_THAT(words, HasSubstr("would leave behind: ci"));
   EXPECT_THAT(words, HasSubstr("`quorate root accept ab000000 --nodes bravo`"));
   EXPECT_THAT(words, Not(HasSubstr("cd000000")));
-  EXPECT_THAT(words, HasSubstr("charlie is of an older release"));
+  EXPECT_THAT(words, HasSubstr("charlie: of an older release"));
+}
+
+TEST_F(StatusTest, NamesNodesOfAnOlderReleaseInOneLine) {
+  const auto root = known_to_all();
+  answers[0].description->protocol = layout::Protocol::v2;
+  answers[2].description->protocol = layout::Protocol::v1;
+  const std::string words = formatted(judged({root}));
+  EXPECT_THAT(words, HasSubstr("alpha, charlie: of an older release"));
+  EXPECT_EQ(words.find("older release"), words.rfind("older release")) << words;
+  EXPECT_EQ(judged({root}).roots[0].usable(), 3u);
+}
+
+TEST_F(StatusTest, DoesNotCountANodeForTheRootsThatItRefuses) {
+  const auto root = known_to_all();
+  answers[0].description->health.faults = {{"no_profile", "other", "no profile for other", true}};
+  answers[1].description->health.faults = {{"provider_unavailable", "", "no keys", false}};
+  EXPECT_EQ(judged({root}).roots[0].usable(), 3u);
+  answers[0].description->health.faults = {{"no_profile", "files", "no profile for files", true}};
+  answers[2].description->health.faults = {{"disk_unwritable", "", "its disk is full", true}};
+  const StatusReport report = judged({root});
+  EXPECT_EQ(exit_of(report), Exit::too_few);
+  const std::string words = formatted(report);
+  EXPECT_LT(words.find("charlie: its disk is full"), words.find("can't sign")) << words;
+  EXPECT_EQ(json_of(roster(), report)["nodes"][0]["trouble"], "its disk is full");
+  ASSERT_EQ(report.roots[0].life.missing_from_refresh.size(), 1u);
+  EXPECT_EQ(report.roots[0].life.missing_from_refresh[0].node, "charlie");
+}
+
+TEST_F(StatusTest, BlamesTheClockThatDiffersFromMost) {
+  const auto root = known_to_all();
+  for (std::size_t i = 0; i < 3; ++i) answers[i].description->health.time_s = time_s + 60 * i;
+  EXPECT_THAT(formatted(judged({root})), Not(HasSubstr("needs attention")));
+
+  answers[1].description->health.time_s = time_s + 7200;
+  answers[2].description->health.time_s = time_s;
+  EXPECT_THAT(formatted(judged({root})), HasSubstr("bravo: its clock is 2 h ahead"));
+  EXPECT_EQ(judged({root}).roots[0].usable(), 2u);
+
+  answers[1].description->health.time_s = time_s;
+  time_s -= 7200;
+  EXPECT_THAT(formatted(judged({root})), HasSubstr("this machine's clock is 2 h behind"));
+  EXPECT_EQ(judged({root}).roots[0].usable(), 3u);
+}
+
+TEST_F(StatusTest, OnlyMembersOfTheNewestEpochWaitForAHandOver) {
+  auto root = known_to_all();
+  root.members.epoch = 7;
+  root.members.members.pop_back();
+  told(0).record = told(1).record = root;
+  told(1).state = told(2).state = "handover_pending";
+  const std::string words = formatted(judged({root}));
+  EXPECT_THAT(words, HasSubstr("bravo waits for the hand-over"));
+  EXPECT_THAT(words, HasSubstr("`quorate root handover files`"));
+  EXPECT_THAT(words, Not(HasSubstr("charlie waits")));
+  EXPECT_EQ(judged({root}).roots[0].usable(), 1u);
+}
+
+TEST_F(StatusTest, ARetirementThatWasHandedOverHasNoDateOfDestruction) {
+  const auto root = known_to_all();
+  told(0).life.retirements = {
+      {{ceremony::Retirement::What::retire, root.root_id(), time_s - 60, time_s + 60},
+       ceremony::ends_with_operators_word}};
+  const std::string words = formatted(judged({root}));
+  EXPECT_THAT(words, HasSubstr("until their operators agree to `quorate root retire files`"));
+  EXPECT_THAT(words, Not(HasSubstr("9999")));
+}
+
+TEST_F(StatusTest, GivesTheNewestListAndNamesWhoHoldsAnOverdueOne) {
+  answers[0].description->health.lists = {{"lists", 8, time_s, time_s + 600, 300}};
+  answers[1].description->health.lists = {{"lists", 7, time_s - 600, time_s, 200}};
+  const StatusReport report = judged({});
+  EXPECT_THAT(formatted(report), HasSubstr("  bravo: revocation list 7 of root lists is overdue"));
+  const Json json = json_of(roster(), report);
+  EXPECT_EQ(json["lists"][0]["number"], 8);
+  EXPECT_EQ(json["lists"][0]["next_update"], time_s + 600);
+  EXPECT_TRUE(json["bundle_expires"].is_null());
 }
 
 }  // namespace

@@ -1,0 +1,54 @@
+#include "node/program/health_watch.h"
+
+#include <spdlog/spdlog.h>
+#include <boost/asio/post.hpp>
+
+#include "crypto/base/printable.h"
+#include "node/program/clocks.h"
+#include "proto/status/faults.h"
+
+namespace quorate::node {
+
+// The next look is due only after this one, so that looks do not pile up behind a token that hangs.
+void HealthWatch::keep_looking(server::Worker& worker, Core& core, store::Database& database) {
+  const auto again = [this, &worker, &core, &database](const boost::system::error_code& cancelled) {
+    if (!cancelled) keep_looking(worker, core, database);
+  };
+  worker.post([this, &core, &database, again] {
+    look(core, database, read_clocks());
+    boost::asio::post(io_, [this, again] {
+      timer_.expires_after(std::chrono::seconds(1));
+      timer_.async_wait(again);
+    });
+  });
+}
+
+void HealthWatch::before(std::span<const server::Worker::Asked> asks, store::Database& database,
+                         const Now& now) {
+  bool has_describe = false;
+  for (const server::Worker::Asked& asked : asks) {
+    if (!asked.ask.has_describe()) continue;
+    has_describe = true;
+    clocks_.hear(asked.client, asked.ask.describe().time_s(), now);
+  }
+  if (has_describe) database.look_at_disk();
+}
+
+void HealthWatch::add_clock(health::Health& own, const Now& now) const {
+  if (auto fault = clocks_.fault(now)) own.faults.insert(own.faults.begin(), *std::move(fault));
+}
+
+void HealthWatch::look(Core& core, store::Database& database, const Now& now) {
+  database.look_at_disk();
+  health::Health own = core.report_health(now);
+  add_clock(own, now);
+  for (health::Fault& fault : core.faults_of_shares()) own.faults.push_back(std::move(fault));
+  const FaultLog::News news = log_.update(status::faults_of(own, now.wall_ms / 1000));
+  for (const health::Fault& fault : news.begun) {
+    spdlog::log(fault.refuses ? spdlog::level::err : spdlog::level::warn, "{}: {}", fault.code,
+                printable(fault.words));
+  }
+  for (const std::string& line : news.over) spdlog::info("{}", line);
+}
+
+}  // namespace quorate::node

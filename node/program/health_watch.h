@@ -1,0 +1,42 @@
+// Keeps what a running node says of its health up to date while nobody signs, and logs what changes.
+// Outlives the worker, on whose thread it works.
+
+#pragma once
+
+#include <span>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
+
+#include "node/core/core.h"
+#include "node/server/worker.h"
+#include "node/status/client_clocks.h"
+#include "node/status/fault_log.h"
+
+namespace quorate::node {
+
+class HealthWatch {
+ public:
+  explicit HealthWatch(boost::asio::io_context& io) : io_(io), timer_(io) {}
+
+  // Looks now, and then every second for as long as `io` runs. From any thread.
+  void keep_looking(server::Worker& worker, Core& core, store::Database& database);
+
+  // Before the core handles these: a `describe` brings its client's time, and is to be answered with
+  // the disk as it is now.
+  void before(std::span<const server::Worker::Asked> asks, store::Database& database,
+              const Now& now);
+
+  // For the node's own page. Clients compare the clocks themselves.
+  void add_clock(health::Health& own, const Now& now) const;
+
+ private:
+  void look(Core& core, store::Database& database, const Now& now);
+
+  boost::asio::io_context& io_;
+  boost::asio::steady_timer timer_;
+  ClientClocks clocks_;
+  FaultLog log_;
+};
+
+}  // namespace quorate::node
