@@ -3,18 +3,70 @@
 groups:
   - name: quorate
     rules:
+      # What a gateway's quorate_root_spare_nodes says, from the nodes alone. Only members that are seen to
+      # fail count, so a Prometheus that scrapes some of them raises no false alarm.
+      - record: quorate:spare_nodes
+        expr: >-
+          max by (root) (last_over_time(quorate_root_redundancy[7d]))
+          - count by (root) (
+            quorate_root_share_usable == 0
+            or (last_over_time(quorate_root_share_usable[7d]) and on (job, instance) (up == 0 or quorate_node_up == 0)))
       - alert: QuorateRootCannotSign
-        expr: min by (root) (quorate_root_spare_nodes) < 0
+        expr: min by (root) (quorate_root_spare_nodes or quorate:spare_nodes) < 0
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "Root {{ $labels.root }} can't sign: too few of its nodes are in service"
       - alert: QuorateRootSurvivesNoFailure
-        expr: min by (root) (quorate_root_spare_nodes) == 0
+        expr: min by (root) (quorate_root_spare_nodes or quorate:spare_nodes) == 0
         for: 30m
         labels: {severity: ticket}
         annotations:
           summary: "Root {{ $labels.root }} signs, but the next node that fails stops it"
+      - alert: QuorateNodeRefuses
+        expr: max by (node, code, root) (quorate_node_fault{refuses="true", code!="clock_off"}) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.node }} signs nothing{{ with $labels.root }} with root {{ . }}{{ end }}: {{ $labels.code }}; `quorate status` says what to do"
+      - alert: QuorateClockOff
+        expr: >-
+          max by (node) (abs(quorate_clock_timestamp_seconds - timestamp(quorate_clock_timestamp_seconds)) > 120
+          or quorate_node_fault{refuses="true", code="clock_off"})
+        labels: {severity: ticket}
+        annotations:
+          summary: "The clock of {{ $labels.node }} is more than two minutes off: check `timedatectl` there"
+      - alert: QuorateHandOverPending
+        expr: max by (root, node) (quorate_root_notice{code="handover_pending"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.node }} waits for a hand-over: quorate root handover {{ $labels.root }}"
+      - alert: QuorateListNotRenewed
+        expr: max by (root, node, code) (quorate_node_fault{code=~"list_ends|list_overdue|list_ahead"}) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "The revocation list of root {{ $labels.root }} at {{ $labels.node }} needs renewing ({{ $labels.code }}): quorate revoke --renew"
+      - alert: QuorateListFillsUp
+        expr: max by (root) (quorate_node_fault{code="list_large"}) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "The revocation list of root {{ $labels.root }} is above 512 KiB: quorate revoke --renew --batch"
+      - alert: QuorateBundleEndsSoon
+        expr: max by (node) (quorate_node_fault{code=~"bundle_ends|bundle_expired"}) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "The trust bundle at {{ $labels.node }} has less than 14 days left: sign a new one"
+      - alert: QuorateProviderUnavailable
+        expr: max by (node) (quorate_node_fault{code="provider_unavailable"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.node }} can't fetch the keys of an identity provider"
+      - alert: QuorateFewResharesLeft
+        expr: max by (root) (quorate_root_notice{code="few_reshares_left"}) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "RSA root {{ $labels.root }} has few reshares or repairs left: make its successor"
       - alert: QuorateLedgerRewritten
         expr: max by (node) (quorate_ledger_rewritten) > 0
         labels: {severity: page}

@@ -151,3 +151,82 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, root: old}
             exp_annotations: {summary: "The own certificate of root old ends within a year"}
+  - name: without a gateway, one member refuses and then another is down
+    interval: 1m
+    input_series:
+      - {series: 'quorate_root_redundancy{job="quorate-node", instance="a", root="tls"}', values: '1x60'}
+      - {series: 'quorate_root_share_usable{job="quorate-node", instance="a", root="tls"}', values: '1x4 0x55'}
+      - {series: 'quorate_root_share_usable{job="quorate-node", instance="b", root="tls"}', values: '1x44 stale'}
+      - {series: 'up{job="quorate-node", instance="a"}', values: '1x60'}
+      - {series: 'up{job="quorate-node", instance="b"}', values: '1x44 0x15'}
+      - {series: 'up{job="quorate-node", instance="no-member"}', values: '0x60'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: QuorateRootSurvivesNoFailure}
+      - eval_time: 40m
+        alertname: QuorateRootSurvivesNoFailure
+        exp_alerts:
+          - exp_labels: {severity: ticket, root: tls}
+            exp_annotations: {summary: "Root tls signs, but the next node that fails stops it"}
+      - {eval_time: 40m, alertname: QuorateRootCannotSign}
+      - eval_time: 55m
+        alertname: QuorateRootCannotSign
+        exp_alerts:
+          - exp_labels: {severity: page, root: tls}
+            exp_annotations: {summary: "Root tls can't sign: too few of its nodes are in service"}
+  - name: each fault of a node fires its own alert
+    interval: 1m
+    input_series:
+      - {series: 'quorate_node_fault{node="alpha", code="disk_unwritable", refuses="true"}', values: '1x10'}
+      - {series: 'quorate_node_fault{node="bravo", code="no_profile", root="tls", refuses="true"}', values: '1x10'}
+      - {series: 'quorate_node_fault{node="bravo", code="list_ends", root="lists", refuses="false"}', values: '1x10'}
+      - {series: 'quorate_node_fault{node="bravo", code="list_large", root="lists", refuses="false"}', values: '1x10'}
+      - {series: 'quorate_node_fault{node="bravo", code="bundle_ends", refuses="false"}', values: '1x10'}
+      - {series: 'quorate_node_fault{node="bravo", code="provider_unavailable", refuses="false"}', values: '1x10'}
+      - {series: 'quorate_clock_timestamp_seconds{node="bravo"}', values: '0+60x10'}
+      - {series: 'quorate_clock_timestamp_seconds{node="charlie"}', values: '7200+60x10'}
+      - {series: 'quorate_root_notice{root="tls", code="handover_pending", node="delta"}', values: '1x10'}
+      - {series: 'quorate_root_notice{root="rsa", code="few_reshares_left"}', values: '1x10'}
+    alert_rule_test:
+      - eval_time: 0m
+        alertname: QuorateNodeRefuses
+        exp_alerts:
+          - exp_labels: {severity: ticket, node: alpha, code: disk_unwritable}
+            exp_annotations: {summary: "alpha signs nothing: disk_unwritable; `quorate status` says what to do"}
+          - exp_labels: {severity: ticket, node: bravo, code: no_profile, root: tls}
+            exp_annotations: {summary: "bravo signs nothing with root tls: no_profile; `quorate status` says what to do"}
+      - eval_time: 6m
+        alertname: QuorateClockOff
+        exp_alerts:
+          - exp_labels: {severity: ticket, node: charlie}
+            exp_annotations: {summary: "The clock of charlie is more than two minutes off: check `timedatectl` there"}
+      - {eval_time: 4m, alertname: QuorateHandOverPending}
+      - eval_time: 6m
+        alertname: QuorateHandOverPending
+        exp_alerts:
+          - exp_labels: {severity: ticket, root: tls, node: delta}
+            exp_annotations: {summary: "delta waits for a hand-over: quorate root handover tls"}
+      - eval_time: 0m
+        alertname: QuorateListNotRenewed
+        exp_alerts:
+          - exp_labels: {severity: page, root: lists, node: bravo, code: list_ends}
+            exp_annotations: {summary: "The revocation list of root lists at bravo needs renewing (list_ends): quorate revoke --renew"}
+      - eval_time: 0m
+        alertname: QuorateListFillsUp
+        exp_alerts:
+          - exp_labels: {severity: ticket, root: lists}
+            exp_annotations: {summary: "The revocation list of root lists is above 512 KiB: quorate revoke --renew --batch"}
+      - eval_time: 0m
+        alertname: QuorateBundleEndsSoon
+        exp_alerts:
+          - exp_labels: {severity: ticket, node: bravo}
+            exp_annotations: {summary: "The trust bundle at bravo has less than 14 days left: sign a new one"}
+      - eval_time: 6m
+        alertname: QuorateProviderUnavailable
+        exp_alerts:
+          - exp_labels: {severity: ticket, node: bravo}
+            exp_annotations: {summary: "bravo can't fetch the keys of an identity provider"}
+      - eval_time: 0m
+        alertname: QuorateFewResharesLeft
+        exp_alerts:
+          - exp_labels: {severity: ticket, root: rsa}
+            exp_annotations: {summary: "RSA root rsa has few reshares or repairs left: make its successor"}

@@ -12,6 +12,11 @@ target_compile_options(quorate_crash_points PRIVATE -fno-sanitize=all -U_FORTIFY
 target_link_options(quorate_crash_points PRIVATE -fno-sanitize=all)
 target_link_libraries(quorate_crash_points PRIVATE quorate_warnings ${CMAKE_DL_LIBS})
 
+add_library(quorate_moved_clock MODULE moved_clock.cpp)
+target_compile_options(quorate_moved_clock PRIVATE -fno-sanitize=all -U_FORTIFY_SOURCE)
+target_link_options(quorate_moved_clock PRIVATE -fno-sanitize=all)
+target_link_libraries(quorate_moved_clock PRIVATE quorate_warnings)
+
 function(quorate_lifecycle_test name)
   add_test(NAME lifecycle_${name}_test
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${PROJECT_BINARY_DIR}/bin ${ARGN})
@@ -25,6 +30,8 @@ quorate_lifecycle_test(crashes --rate 10 --together 7 13)
 quorate_lifecycle_test(dealing)
 quorate_lifecycle_test(dealing_crashes 8)
 quorate_lifecycle_test(rsa_liars)
+quorate_lifecycle_test(health)
+set_tests_properties(lifecycle_health_test PROPERTIES LABELS "end_to_end;heavy")  # promtool
 
 # Earlier releases beside this one. Without their programs, in $QUORATE_SHARED/compat, these are skipped.
 foreach(commit ea80cfe 607dda6)
