@@ -47,6 +47,13 @@ constexpr std::array properties = {
     Property{"P12", "verifier: a second evaluator lets in exactly those whom the gateway lets in"},
     Property{"P13", "bounded: batches, pairs, refusals and frames stay within their limits"},
     Property{"P14", "deterministic: one seed, one trace"},
+    Property{"P17", "what is revoked, released or retired stays so, and the numbers of CRLs rise"},
+    Property{"P18",
+             "nothing invented: only what a key may add is revoked, and nobody's certificate for "
+             "another"},
+    Property{"P19",
+             "lists live: once all is well, no member waits, and a keeper with an empty home "
+             "renews, gets each CRL and revokes"},
     Property{"crash", "no run may end the process"},
 };
 
@@ -84,6 +91,19 @@ std::string lines_of_changes(const std::map<std::string, std::uint64_t>& changes
   return text;
 }
 
+std::string shape_of(const RunPlan& plan) {
+  if (plan.is_of_revocation) return "revocations and hand-overs";
+  std::ostringstream out;
+  out << plan.threshold << " of " << plan.nodes << " nodes, " << plan.liars
+      << " of them the adversary's";
+  for (std::size_t i = 0; i < plan.liars && i < plan.strategies.size(); ++i) {
+    out << (i == 0 ? " (" : ", ") << plan.strategies[i];
+  }
+  out << (plan.liars > 0 ? ")" : "") << ", " << plan.clients << " clients, " << plan.faults.size()
+      << " faults in " << duration(plan.length);
+  return out.str();
+}
+
 }  // namespace
 
 std::string duration(Time time) {
@@ -117,13 +137,7 @@ std::string trace_line(Time time, std::string_view host, std::string_view text) 
 
 std::string text_of(const RunPlan& plan, const RunResult& result) {
   std::ostringstream out;
-  out << "seed " << result.seed << ": " << plan.threshold << " of " << plan.nodes << " nodes, "
-      << plan.liars << " of them the adversary's";
-  for (std::size_t i = 0; i < plan.liars && i < plan.strategies.size(); ++i) {
-    out << (i == 0 ? " (" : ", ") << plan.strategies[i];
-  }
-  out << (plan.liars > 0 ? ")" : "") << ", " << plan.clients << " clients, " << plan.faults.size()
-      << " faults in " << duration(plan.length) << '\n';
+  out << "seed " << result.seed << ": " << shape_of(plan) << '\n';
   out << line("events", number(static_cast<double>(result.events)))
       << line("virtual time", duration(result.virtual_time))
       << line("signatures", number(static_cast<double>(result.signatures)))

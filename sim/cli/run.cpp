@@ -93,6 +93,7 @@ struct SwarmCommand {
     if (const auto epochs = options.overrides.epochs)
       words += *epochs ? " --epochs" : " --no-epochs";
     if (options.overrides.rsa) words += " --rsa";
+    if (options.overrides.revocation) words += " --revocation";
     if (!bug.empty()) words += " --plant " + bug;
     return "what happened there: " + words + "\n";
   }
@@ -160,6 +161,7 @@ void add_run(CLI::App& app, Action& action) {
       [arguments](std::int64_t count) { arguments->overrides.epochs = count > 0; }, "as for swarm");
   command->add_flag_callback(
       "--rsa", [arguments] { arguments->overrides.rsa = true; }, "as for swarm");
+  command->add_flag("--revocation", arguments->overrides.revocation, "as for swarm");
   command->add_flag("--twice", arguments->twice,
                     "run it twice, and name the first event that differs");
   command->add_option("--plant", arguments->bug, "with this planted bug");
@@ -187,6 +189,10 @@ void add_swarm(CLI::App& app, Action& action) {
   command->add_flag_callback(
       "--rsa", [arguments] { arguments->options.overrides.rsa = true; },
       "deal RSA roots and ask them for certificates, in every seed");
+  command
+      ->add_flag("--revocation", arguments->options.overrides.revocation,
+                 "revoke, release, retire and hand over, in runs of their own kind (P17 to P19)")
+      ->excludes("--requests", "--epochs", "--rsa");
   command->add_flag("--stop", arguments->options.stops_at_first, "stop at the first failure");
   command->add_option("--plant", arguments->bug, "with this planted bug");
   arguments->progress.add_to(*command);

@@ -29,7 +29,8 @@ class SweepCommand {
   int act() {
     prepare_process();
     if (!plant_named(bug)) return 2;
-    if (!json) std::cout << "run          power cut    points   tried    lost  corrupt  points/s\n";
+    if (!json)
+      std::cout << "run               power cut    points   tried    lost  corrupt  points/s\n";
     for (const std::string& run : name.empty() ? sweep_names() : std::vector{name}) {
       for (const std::string& cut : cuts.empty() ? usual_cuts() : cuts) {
         if (!one(run, cut)) return 2;
@@ -74,7 +75,7 @@ class SweepCommand {
                        {"points_per_second", speed},
                        {"failures", report->failures}});
     } else {
-      std::cout << std::left << std::setw(13) << run << std::setw(10) << cut << std::right
+      std::cout << std::left << std::setw(18) << run << std::setw(10) << cut << std::right
                 << std::setw(9) << report->points << std::setw(8) << tried << std::setw(8)
                 << report->lost << std::setw(9) << report->corrupt << std::setw(10) << std::fixed
                 << std::setprecision(0) << speed << std::endl;

@@ -10,6 +10,7 @@ quorate_module(sim/run
     fault_kinds.cpp
     mutants.cpp
     plan.cpp
+    revocation_runs.cpp
     rsa_roots.cpp
     shrink.cpp
     simulation.cpp
@@ -20,6 +21,6 @@ quorate_module(sim/run
     visits.cpp
   PUBLIC quorate::crypto_base quorate::sim_world quorate::sim_disk quorate::sim_hsm
          quorate::sim_net quorate::sim_node quorate::sim_actors quorate::sim_oracle quorate::sim_adversary quorate::sim_gateway
-         quorate::sim_operators quorate::node_core quorate::client_ceremony_leader quorate::client_audit
+         quorate::sim_operators quorate::sim_revocation quorate::node_core quorate::client_ceremony_leader quorate::client_audit
   PRIVATE quorate::client_driver quorate::proto_record quorate::proto_signing quorate::proto_request quorate::proto_statement quorate::proto_ceremony
           quorate::platform_settings nlohmann_json::nlohmann_json quorate_version quorate::platform_text)

@@ -45,6 +45,31 @@ const std::vector<Mutant>& mutants() {
       {Bug::unchecked_dealt_constant, {"P9"}, ""},
       {Bug::unchecked_eviction, {"P8"}, ""},
       {Bug::key_destroyed_early, {"P8"}, ""},
+      {Bug::short_reshare_coefficients, {"P1a"}, "crypto_rsa_test"},
+      {Bug::approval_binds, {"P19"}, ""},
+      {Bug::holders_uncounted, {"P17"}, ""},
+      {Bug::keeper_ends_root, {"P18"}, ""},
+      {Bug::no_room_for_people, {"P19"}, ""},
+      {Bug::retiring_stops_crl, {"P19"}, ""},
+      {Bug::fork_unmerged, {"P17"}, ""},
+      {Bug::holder_of_any_epoch, {"P17"}, ""},
+      {Bug::timer_adds, {"P18"}, ""},
+      {Bug::ledgers_read_early, {"P17"}, ""},
+      {Bug::ledger_gap_ignored, {"P17"}, ""},
+      {Bug::one_ledger_decides, {"P18"}, ""},
+      {Bug::lists_not_handed_over, {"P17"}, ""},
+      {Bug::names_not_handed_over, {"P17"}, ""},
+      {Bug::retirement_not_handed_over, {"P17"}, ""},
+      {Bug::note_at_deal, {"P17"}, ""},
+      {Bug::stayers_do_not_wait, {"P17"}, ""},
+      {Bug::waiting_gives_note, {"P17"}, ""},
+      {Bug::one_note_vouches, {"P18"}, ""},
+      {Bug::no_late_takeover, {"P19"}, ""},
+      {Bug::two_full_lists, {"P19"}, ""},
+      {Bug::clock_drops_entries, {"P17"}, ""},
+      {Bug::clock_blocks_lists, {"P19"}, ""},
+      {Bug::crl_without_batch, {"P17"}, ""},
+      {Bug::crl_number_falls, {"P17"}, ""},
   };
   return all;
 }
@@ -59,6 +84,7 @@ std::vector<MutantResult> try_mutants(const std::vector<Mutant>& which, const Mu
       options.most_seeds = wanted.most_seeds;
       options.jobs = wanted.jobs;
       options.overrides.without_kinds = wanted.without_kinds;
+      options.overrides.revocation = mutant.is_of_revocation();
       options.bug = mutant.bug;
       options.stops_at = mutant.properties;
       options.runs_twice = mutant.properties.contains("P14");

@@ -17,6 +17,11 @@ struct Mutant {
   plant::Bug bug;
   std::set<std::string> properties;  // any of which is a catch
   std::string where;                 // empty: the swarm finds it; otherwise who does
+
+  // Only the runs of sim/revocation check these.
+  bool is_of_revocation() const {
+    return properties.contains("P17") || properties.contains("P18") || properties.contains("P19");
+  }
 };
 
 const std::vector<Mutant>& mutants();

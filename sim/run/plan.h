@@ -73,6 +73,8 @@ struct RunPlan {
   std::vector<Change> changes;
   // Its first root, and those of `ceremonies`, are RSA: rsa_roots.h.
   bool has_rsa = false;
+  // A run of sim/revocation, which needs nothing of the plan but its seed.
+  bool is_of_revocation = false;
 
   // With those that are no members at first.
   std::size_t machines() const { return nodes + (has_epochs ? 2 : 0); }
@@ -96,6 +98,7 @@ struct Overrides {
   std::optional<bool> epochs;
   std::optional<std::set<std::string>> keep_changes;
   std::optional<bool> rsa;  // no seed draws it
+  bool revocation = false;  // then no other counts
 
   bool is_empty() const;
   friend bool operator==(const Overrides&, const Overrides&) = default;

@@ -10,6 +10,7 @@
 #include "sim/run/doorstep.h"
 #include "sim/run/interior.h"
 #include "sim/run/observer.h"
+#include "sim/run/revocation_runs.h"
 #include "sim/run/rsa_roots.h"
 #include "sim/run/visits.h"
 
@@ -464,6 +465,7 @@ class Run {
 
 RunResult simulate(const RunPlan& plan, const RunOptions& options) {
   begin_run(plan.seed);
+  if (plan.is_of_revocation) return simulate_revocations(plan.seed, options);
   return Run(plan, options).go();
 }
 

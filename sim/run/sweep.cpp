@@ -4,6 +4,7 @@
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
+#include "sim/run/revocation_runs.h"
 #include "sim/run/sweep_epochs.h"
 #include "sim/run/sweep_quorum.h"
 
@@ -109,6 +110,10 @@ Named of_changes(const char* name, const SweptChanges& what) {
   return {name, [what](Seed seed) { return sweep_of_changes(seed, what); }};
 }
 
+Named of_command(const char* name, lists::SweptCommand command) {
+  return {name, [command](Seed seed) { return sweep_of_command(seed, command); }};
+}
+
 const std::vector<Named>& scenarios() {
   using Kind = Change::Kind;
   const auto change = [](Kind kind) { return Change{std::string(name(kind)), 0, kind}; };
@@ -130,6 +135,9 @@ const std::vector<Named>& scenarios() {
       of_changes("import", {2, 3, 3, {change(Kind::import)}}),
       of_changes("retire",
                  {2, 3, 3, {change(Kind::drill), change(Kind::take_back), change(Kind::retire)}}),
+      of_command("revoke", lists::SweptCommand::revoke),
+      of_command("reshare-handover", lists::SweptCommand::reshare),
+      of_command("repair-handover", lists::SweptCommand::repair),
   };
   return all;
 }
