@@ -162,6 +162,10 @@ Result<std::vector<Text>> Replica::texts() const {
 
 Status Replica::open_for_appending() {
   if (leaves_) return Done{};
+  // move_to() may have been cut off before its last step, and the moved copy must not be cut.
+  std::error_code ignored;
+  if (!is_pulled() && std::filesystem::hard_link_count(file("leaves"), ignored) > 1)
+    std::filesystem::remove(file("leaves"), ignored);
   QUORATE_TRY(leaves_,
               home::AppendFile::open(file("leaves"), mark_.leaves_bytes, home::Shorter::refuse));
   // Somebody may have erased what stood behind the veils.
@@ -188,6 +192,36 @@ Status Replica::keep(const Held& held, std::uint64_t now_s) {
   QUORATE_CHECK(home::write_file(file("checkpoint"), format(mark), 0600, home::Existing::replace));
   mark_ = mark;
   return Done{};
+}
+
+Status Replica::move_to(const Path& target) const {
+  namespace fs = std::filesystem;
+  QUORATE_CHECK(home::make_folder(target));
+  const Path leaves = file("leaves");
+  const Path checkpoint = file("checkpoint");
+  std::error_code failed;
+  std::vector<Path> moved;
+  for (fs::directory_iterator one(folder_, failed), end; !failed && one != end;
+       one.increment(failed)) {
+    const std::string name = one->path().filename().string();
+    const bool is_its = name.starts_with(node_ + ".") || name.ends_with(".cosigned." + node_);
+    if (is_its && one->path() != leaves && one->path() != checkpoint) moved.push_back(one->path());
+  }
+  // The leaves say whose copy it is, so they are in both places until the checkpoint has moved.
+  moved.push_back(checkpoint);
+  const Path moved_leaves = target / leaves.filename();
+  if (!failed) fs::remove(moved_leaves, failed);
+  if (!failed) {
+    fs::create_hard_link(leaves, moved_leaves, failed);
+    if (failed) fs::copy_file(leaves, moved_leaves, failed);
+  }
+  for (const Path& path : moved) {
+    if (!failed) fs::rename(path, target / path.filename(), failed);
+  }
+  if (!failed) fs::remove(leaves, failed);
+  if (!failed) return Done{};
+  return fail(Code::io, "can't move " + file("*").string() + " to " + target.string() + ": " +
+                            failed.message());
 }
 
 Status Replica::keep_cosigned(const std::string& other, const std::string& note) const {

@@ -84,6 +84,10 @@ class Replica {
   [[nodiscard]] Status keep_contradiction(const Finding& finding) const;
   [[nodiscard]] Result<std::vector<Finding>> contradictions() const;
 
+  // Moves its files, and the checkpoints of others that this node cosigned, to another folder. If
+  // that is cut off, the copy still opens here, and can be moved again. Fails with `io`.
+  [[nodiscard]] Status move_to(const Path& target) const;
+
  private:
   Replica(Path folder, std::string node, Mark mark)
       : folder_(std::move(folder)), node_(std::move(node)), mark_(std::move(mark)) {}

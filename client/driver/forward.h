@@ -15,6 +15,7 @@ class Description;
 
 namespace quorate::driver {
 
+class Link;             // link.h
 class NodeConnections;  // node_connections.h
 struct Question;        // round.h
 struct UpdatedRoots;    // updating_roots.h

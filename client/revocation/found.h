@@ -28,6 +28,7 @@ struct Gap {
 struct Doubt {
   std::string certificate;                     // ROOT:SERIAL
   std::map<std::string, std::string> ledgers;  // from a node to the person that it names
+  statement::RevocationEntry entry = {};       // that would revoke it to its end
 };
 
 struct Found {

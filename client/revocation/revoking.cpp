@@ -226,6 +226,11 @@ class Revoking {
   Status look_up(const Counted& counted) {
     if (!keeper_.find_certificates) return Done{};
     QUORATE_TRY(out_.found, keeper_.find_certificates(counted));
+    // Somebody has settled these, by naming their serials.
+    const Entries& listed = exchange_.lists().entries(goal_.root_id);
+    std::erase_if(out_.found.in_doubt, [&](const Doubt& one) {
+      return listed.find(one.entry.type, one.entry.value).until >= one.entry.until;
+    });
     Entries known;
     known.add(wanted_, {}, Entries::Age::newest);
     for (const RevocationEntry& entry : out_.found.certificates) {

@@ -66,6 +66,10 @@ class Certificates::Selection {
     return one.serial ? serial_value(id.root_id, *one.serial) : std::string();
   }
 
+  static RevocationType type_of(const Candidate& candidate) {
+    return candidate.one->is_x509 ? RevocationType::person : RevocationType::serial;
+  }
+
   std::string as_typed(const Candidate& candidate) const {
     return read_.root_names_.at(candidate.id->root_id) +
            candidate.value.substr(candidate.value.rfind(':'));
@@ -77,7 +81,8 @@ class Certificates::Selection {
       if (claim->names != Claim::Names::erased) persons.insert(claim->person);
     }
     const std::string& names = candidate.one->names;
-    return "requested by " + (persons.empty() ? "a name that was erased" : joined(persons, " or ")) +
+    return "requested by " +
+           (persons.empty() ? "a name that was erased" : joined(persons, " or ")) +
            (names.empty() ? "" : ", for " + names);
   }
 
@@ -124,10 +129,14 @@ class Certificates::Selection {
   void doubt(Candidate& candidate) {
     candidate.fate = Fate::left;
     if (candidate.value.empty()) return;
-    revocation::Doubt one{as_typed(candidate), {}};
+    revocation::Doubt one{
+        as_typed(candidate),
+        {},
+        {type_of(candidate), read_.until(*candidate.one) - clock_tolerance_s, candidate.value}};
     for (const Claim* claim : candidate.claims) {
       if (claim->names == Claim::Names::revoked || !one.ledgers.contains(claim->by->node))
-        one.ledgers[claim->by->node] = claim->names == Claim::Names::erased ? "erased" : claim->person;
+        one.ledgers[claim->by->node] =
+            claim->names == Claim::Names::erased ? "erased" : claim->person;
     }
     out_.found.in_doubt.push_back(std::move(one));
   }
@@ -162,7 +171,7 @@ class Certificates::Selection {
     const bool is_for_revoked_key = read_.keys_.contains(one.key);
     std::uint64_t& last_end = out_.remarks.last_ends[candidate.id->root_id];
     last_end = std::max(last_end, read_.until(one) - clock_tolerance_s);
-    if (read_.serials_.contains(candidate.value)) return;  // it has an entry already
+    if (one.is_x509 && read_.serials_.contains(candidate.value)) return;  // it has an entry
     if (read_.requests_.contains(candidate.id->request_id) ||
         (one.is_issued && read_.takes_issued_)) {
       candidate.fate = Fate::certain;
@@ -225,9 +234,8 @@ class Certificates::Selection {
       const Certificate& one = *candidate.one;
       if (candidate.fate == Fate::left || candidate.value.empty()) continue;
       const Key* key = key_in_place_of(candidate);
-      const RevocationType type = one.is_x509 ? RevocationType::person : RevocationType::serial;
       const std::string& value = key != nullptr ? one.key : candidate.value;
-      Entry& entry = entries[{key != nullptr ? RevocationType::key : type, value}];
+      Entry& entry = entries[{key != nullptr ? RevocationType::key : type_of(candidate), value}];
       const std::uint64_t until = read_.until(one);
       entry.until =
           std::max(entry.until, one.is_x509 ? x509_entry_end(until - clock_tolerance_s) : until);
@@ -235,7 +243,8 @@ class Certificates::Selection {
       out_.remarks.about[value] =
           key == nullptr ? about(candidate)
                          : "the key of " + std::to_string(key->certificates) + " certificates";
-      if (one.is_x509 && (one.is_server || one.is_issuing_ca)) out_.remarks.servers.insert(one.names);
+      if (one.is_x509 && (one.is_server || one.is_issuing_ca))
+        out_.remarks.servers.insert(one.names);
     }
     for (const auto& [what, entry] : entries) {
       out_.found.certificates.push_back({what.first, entry.until, what.second});
@@ -253,7 +262,8 @@ class Certificates::Selection {
     for (const Candidate& candidate : all_) {
       const Certificate& one = *candidate.one;
       if (one.is_x509) {
-        remarks.x509_serials[x509::derived_serial(candidate.id->root_id, candidate.id->request_id)] =
+        remarks
+            .x509_serials[x509::derived_serial(candidate.id->root_id, candidate.id->request_id)] =
             as_typed(candidate);
       }
       if (!read_.serials_.contains(candidate.value)) continue;

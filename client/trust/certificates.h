@@ -62,7 +62,8 @@ class Certificates {
     // others for their keys, such as renewals, which stay good.
     bool names_roots_own = false;
     std::vector<std::string> of_same_keys = {};
-    std::map<statement::RootId, std::uint64_t> last_ends = {};  // of each root's living certificates
+    std::map<statement::RootId, std::uint64_t> last_ends =
+        {};  // of each root's living certificates
   };
   struct Entries {
     // In the order of a list. A key is never entered that is somebody else's, too.

@@ -115,12 +115,11 @@ void LedgerCoverage::cover(const Root& root, const revocation::Counted& counted,
       missing = unread(root, place, counted);
       if (is_recent && missing.size() >= side.threshold) {
         const std::size_t all = side.members.size();
-        out.gaps.push_back({epoch.root, side.epoch, missing,
-                            "for epoch " + std::to_string(side.epoch) + " of " + epoch.root +
-                                " it takes " + std::to_string(all - side.threshold + 1) +
-                                " of its " + std::to_string(all) +
-                                " members' ledgers, and there is no complete copy of " +
-                                joined(missing)});
+        out.gaps.push_back(
+            {epoch.root, side.epoch, missing,
+             "for epoch " + std::to_string(side.epoch) + " of " + epoch.root + " it takes " +
+                 std::to_string(all - side.threshold + 1) + " of its " + std::to_string(all) +
+                 " members' ledgers, and there is no complete copy of " + joined(missing)});
       }
     }
     out.epochs[epoch.root_id()].try_emplace(side.epoch,

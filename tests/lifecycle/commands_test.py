@@ -166,8 +166,9 @@ class Commands(unittest.TestCase):
         q.start("charlie")
         q.run("quorate root repair burnt --lost charlie")
         q.signs("burnt", key, "--nodes alpha,charlie")
-        self.assertIn("a new machine has taken that name", q.run("quorate audit pull --nodes charlie", exit=2).stderr)
-        q.run("mv q/client/audit/charlie.* ashes && rm -f q/client/ledgers/charlie && quorate audit pull --nodes charlie")
+        self.assertIn("a new machine has taken that name", q.run("quorate audit verify", exit=2).stderr)
+        q.run("rm -f q/client/ledgers/charlie && quorate audit pull --nodes charlie")
+        self.assertEqual(len(list(q.home.glob("audit/former/*/charlie.checkpoint"))), 1)
 
 
 with Quorum(sys.argv.pop(1)) as q:

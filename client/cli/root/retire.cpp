@@ -3,6 +3,7 @@
 #include "client/operations/roots/retire.h"
 #include "client/cli/root/root.h"
 #include "crypto/base/hex.h"
+#include "proto/ceremony/format.h"
 
 namespace quorate::cli {
 namespace {
@@ -37,7 +38,10 @@ CommandResult<Exit> run_retire(const RetireArguments& arguments, const Common& c
   if (arguments.takes_back) return run_take_back(arguments, common, console);
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const Retired result, retire_root(client, arguments));
-  console.result(result.summary + "\n" + format_turned_away(result.turned_away) +
+  const std::optional<std::uint64_t>& ends = result.last_certificate_ends;
+  const std::string last =
+      ends ? "its last certificate ends at " + ceremony::format_minute(*ends) + "\n" : "";
+  console.result(result.summary + "\n" + last + format_turned_away(result.turned_away) +
                      "`quorate status` keeps listing them, and `quorate root retire " +
                      arguments.name + " --take-back` turns the root on again\n",
                  {{"name", arguments.name},
@@ -45,6 +49,7 @@ CommandResult<Exit> run_retire(const RetireArguments& arguments, const Common& c
                   {"ceremony", to_hex(id(result.retirement))},
                   {"from", result.retirement.from},
                   {"until", result.retirement.until},
+                  {"last_certificate_ends", ends ? Json(*ends) : Json()},
                   {"turned_away", result.turned_away}});
   return Exit::done;
 }

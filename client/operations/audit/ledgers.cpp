@@ -2,28 +2,12 @@
 
 #include <algorithm>
 
+#include "client/operations/audit/ledger_copies.h"
 #include "crypto/base/hex.h"
 #include "proto/record/checkpoint.h"
 #include "proto/request/request.h"
 
 namespace quorate::operations {
-
-namespace {
-
-// The copy is intact, but signed by another key than the roster's. The new node must not be blamed for it.
-bool is_of_former_node(const audit::Replica& replica, const audit::Node& node) {
-  if (!replica.is_pulled()) return false;
-  Result<audit::Leaves> leaves = replica.leaves();
-  if (!leaves) return false;
-  const auto first = record::decode_leaf(leaves->next().value_or(std::nullopt).value_or(Bytes()));
-  if (!first || first->record.node == node.identity.bytes()) return false;
-  const auto former = ed25519::Point::parse(first->record.node);
-  const std::string& note = replica.mark().held.note;
-  return former && record::open_note(note, node.origin, *former) &&
-         !record::open_note(note, node.origin, node.identity);
-}
-
-}  // namespace
 
 audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node) {
   return {node.name, record::origin_of(roster.quorum, node.name), node.identity, node.cosigner};
@@ -35,12 +19,13 @@ CommandResult<std::vector<audit::Replica>> open_replicas(const Client& client) {
   for (const home::RosterNode& node : client.roster().nodes) {
     if (!names.empty() && std::ranges::find(names, node.name) == names.end()) continue;
     QUORATE_TRY(audit::Replica replica, audit::Replica::open(client.home().audit(), node.name));
-    if (is_of_former_node(replica, audit_node(client.roster(), node))) {
+    // The new node must not be blamed for it.
+    if (signer_of(replica, client.roster()).value_or(node.identity) != node.identity) {
       return usage(
           "the ledger of " + node.name +
               " that is kept here was signed with another identity key than the roster has",
-          "if a new machine has taken that name, move " + node.name + ".* and *.cosigned." +
-              node.name + " out of " + client.home().audit().string() + ", and keep them");
+          "if a new machine has taken that name, run `quorate audit pull`, which sets that copy "
+          "aside");
     }
     replicas.push_back(std::move(replica));
   }

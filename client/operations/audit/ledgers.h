@@ -6,6 +6,7 @@
 #include "client/audit/node.h"
 #include "client/audit/replica.h"
 #include "client/audit/texts.h"
+#include "client/operations/audit/root_history.h"
 #include "client/operations/base/client.h"
 #include "proto/record/record.h"
 
@@ -25,16 +26,25 @@ struct PulledNode {
   std::vector<std::string> cosigned_by = {};
   std::vector<std::string> notes = {};      // who did not cosign, and why
   std::optional<NodeOutcome> problem = {};  // why nothing was pulled
+  bool is_cut_short = false;   // the problem is that the time was over while it still answered
+  bool is_up_to_date = false;  // it was pulled to its end, and contradicts nothing
 };
 
 struct PullReport {
   std::vector<PulledNode> nodes;
   std::vector<audit::Finding> findings;
+  TracedFrom traced_from = {};
+};
+
+enum class PullTime {
+  unlimited,  // each answer is awaited for the client's timeout
+  limited,    // all pages together get that time, and nothing is cosigned
 };
 
 // Fetches the new records of each ledger, and has the nodes cosign each other's checkpoints.
-// Findings are stored beside the copies.
-[[nodiscard]] CommandResult<PullReport> pull_ledgers(Client& client);
+// Findings are stored beside the copies. The copy of a former node of the same name is set aside.
+[[nodiscard]] CommandResult<PullReport> pull_ledgers(Client& client,
+                                                     PullTime time = PullTime::unlimited);
 // The same, with a warning that begins with `prefix` for each node that could not be pulled.
 [[nodiscard]] CommandResult<std::vector<audit::Finding>> pull_or_warn(Client& client,
                                                                       const std::string& prefix);

@@ -1,5 +1,6 @@
 // Pulling: all ledgers at once, page by page, then every node's checkpoint to every other.
 
+#include <algorithm>
 #include <chrono>
 
 #include "client/audit/cosigning.h"
@@ -7,6 +8,7 @@
 #include "client/driver/answer.h"
 #include "client/driver/round.h"
 #include "client/home/seen_ledgers.h"
+#include "client/operations/audit/ledger_copies.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/audit/root_history.h"
 #include "crypto/base/hex.h"
@@ -31,11 +33,12 @@ class Pulling {
   Pulling(Client& client, driver::NodeConnections& quorum, std::vector<Puller> pullers)
       : client_(client), quorum_(quorum), pullers_(std::move(pullers)) {}
 
-  CommandResult<PullReport> run() {
+  CommandResult<PullReport> run(PullTime time) {
+    if (time == PullTime::limited) ends_ = Clock::now() + client_.options().timeout();
     while (ask_once()) {
     }
     for (Puller& puller : pullers_) QUORATE_CHECK(keep(puller));
-    cosign_all();
+    if (time == PullTime::unlimited) cosign_all();
     follow_roots();
     for (Puller& puller : pullers_) {
       puller.report.size = puller.replica.mark().held.frontier.size();
@@ -47,9 +50,14 @@ class Pulling {
  private:
   using Answers = std::vector<Result<wire::v1::Answer>>;
 
+  using Clock = std::chrono::steady_clock;
+
   Answers ask(std::vector<driver::Question> questions) {
-    return driver::ask_all(quorum_, std::move(questions), client_.options().timeout(),
-                           driver::Patience::first_failure);
+    driver::Milliseconds timeout = client_.options().timeout();
+    if (ends_) timeout = std::chrono::ceil<driver::Milliseconds>(*ends_ - Clock::now());
+    if (timeout.count() <= 0)
+      return Answers(questions.size(), fail(Code::timed_out, "the time for pulling was over"));
+    return driver::ask_all(quorum_, std::move(questions), timeout, driver::Patience::first_failure);
   }
 
   // The next page of every ledger that is not here yet. False: there is none.
@@ -68,6 +76,8 @@ class Pulling {
       if (const Status taken = take(*asked[i], answers[i]); !taken) {
         asked[i]->report.problem = NodeOutcome{
             asked[i]->node.name, std::string(name(taken.error().code)), taken.error().message};
+        asked[i]->report.is_cut_short =
+            ends_ && taken.error().code == Code::timed_out && asked[i]->pull.target_size() > 0;
       }
     }
     return true;
@@ -84,7 +94,7 @@ class Pulling {
 
   // About once a second.
   void tell(const Puller& puller) {
-    const auto now = std::chrono::steady_clock::now();
+    const auto now = Clock::now();
     if (now - told_ < std::chrono::seconds(1)) return;
     told_ = now;
     client_.observer().progress("pulling " + puller.node.name + ": " +
@@ -104,11 +114,12 @@ class Pulling {
     }
     QUORATE_CHECK(puller.replica.keep(puller.pull.held(), puller.began_s));
     puller.report.grown = puller.replica.mark().held.frontier.size() - before;
+    puller.report.is_up_to_date = true;
     return compare_with_seen(puller);
   }
 
   // `quorate status` of this client may have seen more than was ever pulled.
-  Status compare_with_seen(const Puller& puller) {
+  Status compare_with_seen(Puller& puller) {
     const home::SeenLedgers ledgers(client_.home());
     const home::LedgerOwner owner{puller.node.name, puller.node.origin, puller.node.identity};
     const std::string& note = puller.replica.mark().held.note;
@@ -122,7 +133,8 @@ class Pulling {
                           {{"checkpoint seen before", before}, {"checkpoint now", note}}});
   }
 
-  Status found(const Puller& puller, audit::Finding finding) {
+  Status found(Puller& puller, audit::Finding finding) {
+    puller.report.is_up_to_date = false;
     QUORATE_CHECK(puller.replica.keep_contradiction(finding));
     report_.findings.push_back(std::move(finding));
     return Done{};
@@ -162,9 +174,10 @@ class Pulling {
   void follow_roots() {
     std::vector<driver::Link*> answering;
     for (const Puller& puller : pullers_) {
-      if (!puller.report.problem) answering.push_back(puller.link);
+      if (!puller.report.problem || puller.report.is_cut_short) answering.push_back(puller.link);
     }
-    const CommandResult<Done> fetched = fetch_root_histories(client_, answering);
+    const CommandResult<Done> fetched =
+        fetch_root_histories(client_, answering, report_.traced_from);
     if (!fetched) client_.observer().warn(fetched.error().what);
   }
 
@@ -262,12 +275,14 @@ class Pulling {
   driver::NodeConnections& quorum_;
   std::vector<Puller> pullers_;
   PullReport report_;
-  std::chrono::steady_clock::time_point told_ = std::chrono::steady_clock::now();
+  std::optional<Clock::time_point> ends_;
+  Clock::time_point told_ = Clock::now();
 };
 
 }  // namespace
 
-CommandResult<PullReport> pull_ledgers(Client& client) {
+CommandResult<PullReport> pull_ledgers(Client& client, PullTime time) {
+  QUORATE_CHECK(set_former_copies_aside(client));
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(std::vector<audit::Replica> replicas, open_replicas(client));
   std::vector<Puller> pullers;
@@ -279,7 +294,7 @@ CommandResult<PullReport> pull_ledgers(Client& client) {
     pullers.push_back(Puller{quorum->find(node->identity), std::move(who), std::move(replica),
                              std::move(pull), now_s(), std::move(report)});
   }
-  return Pulling(client, *quorum, std::move(pullers)).run();
+  return Pulling(client, *quorum, std::move(pullers)).run(time);
 }
 
 CommandResult<std::vector<audit::Finding>> pull_or_warn(Client& client, const std::string& prefix) {

@@ -28,12 +28,13 @@ std::vector<driver::NodeDescription> describe_only(driver::NodeConnections& quor
 
 Status extend_history(const Client& client, driver::NodeConnections& quorum,
                       const ceremony::EpochRecord& root,
-                      const std::vector<driver::NodeDescription>& answers) {
+                      const std::vector<driver::NodeDescription>& answers,
+                      TracedFrom& traced_from) {
   home::RootHistory history = client.known_roots().history(root);
   const auto has = [&](const auto& record) {
     return std::ranges::count(history.records, record) > 0;
   };
-  if (root.members.epoch == 1 || (history.is_whole && has(root))) return Done{};
+  if (is_traced_back(root, history)) return Done{};
   // A certificate has the record of its base, so that of a creation is never needed.
   std::uint64_t from = 2;
   for (const ceremony::EpochRecord& record : history.records) {
@@ -47,6 +48,7 @@ Status extend_history(const Client& client, driver::NodeConnections& quorum,
     if (!has(link->record)) history.records.push_back(link->record);
     if (link->base && !has(*link->base)) history.records.push_back(*link->base);
   }
+  if (chain.missing != nullptr) traced_from[root.root_id()] = chain.missing->members.epoch;
   history.is_whole =
       chain.missing == nullptr || (history.is_whole && chain.missing->members.epoch == from);
   return client.known_roots().keep_history(history);
@@ -54,14 +56,20 @@ Status extend_history(const Client& client, driver::NodeConnections& quorum,
 
 }  // namespace
 
-CommandResult<Done> fetch_root_histories(Client& client, const std::vector<driver::Link*>& nodes) {
+bool is_traced_back(const ceremony::EpochRecord& root, const home::RootHistory& history) {
+  return root.members.epoch == 1 ||
+         (history.is_whole && std::ranges::count(history.records, root) > 0);
+}
+
+CommandResult<Done> fetch_root_histories(Client& client, const std::vector<driver::Link*>& nodes,
+                                         TracedFrom& traced_from) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   const auto answers = describe_only(*quorum, nodes, client.options().timeout());
   CommandResult<Done> learned =
       client.learn_roots(answers);  // a failure must not stop the other roots
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   for (const ceremony::EpochRecord& root : roots) {
-    QUORATE_CHECK(extend_history(client, *quorum, root, answers));
+    QUORATE_CHECK(extend_history(client, *quorum, root, answers, traced_from));
   }
   return learned;
 }

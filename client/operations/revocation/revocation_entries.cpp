@@ -1,12 +1,14 @@
 #include "client/operations/revocation/revocation_entries.h"
 
 #include <algorithm>
+#include <memory>
 
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/revocation/renew_crls.h"
 #include "client/operations/revocation/revocation_targets.h"
 #include "client/operations/revocation/revoked_in_ledgers.h"
+#include "client/trust/typed_ids.h"
 #include "crypto/base/printable.h"
 #include "proto/statement/root_id.h"
 #include "proto/x509/read.h"
@@ -67,8 +69,9 @@ void warn_of_root_keys(const std::vector<RevocationTarget>& targets, const trust
   for (const auto& [name, id] : roots) {
     const Result<ssh::PublicKey> key = statement::ed25519_root(id);
     if (!key) continue;
+    const std::string fingerprint = key->fingerprint();
     const bool is_revoked = std::ranges::any_of(targets, [&](const RevocationTarget& target) {
-      return target.reading.what.value == key->fingerprint();
+      return target.reading.what.value == fingerprint;
     });
     if (!is_revoked) continue;
     observer.warn("WARNING: this is the key of the root " + name +
@@ -94,7 +97,7 @@ CommandResult<trust::X509Roots> revoking_x509_roots(Client& client) {
 CommandResult<Done> check_what_stays(const RevocationTarget& target, std::uint64_t until,
                                      const ToRevoke& wanted, const Observer& observer) {
   const trust::Reading& read = target.reading;
-  if (read.what.type == RevocationType::key && !wanted.is_stolen) {
+  if (read.what.type == RevocationType::key && !wanted.is_stolen && wanted.skips_ledgers) {
     observer.warn(
         "TLS certificates that were requested with this key have keys of their own, and stay "
         "valid: revoke them or their owner too");
@@ -120,57 +123,185 @@ CommandResult<Done> add_stolen_keys(std::vector<RevocationTarget>& targets) {
   return Done{};
 }
 
+tl::unexpected<CommandError> unknown_certificate(std::string what, std::string next) {
+  return tl::unexpected(
+      CommandError{Exit::usage, "unknown_certificate", std::move(what), std::move(next)});
+}
+
+CommandResult<Done> check_options(const ToRevoke& wanted,
+                                  const std::vector<RevocationTarget>& targets) {
+  if (wanted.takes_issued && wanted.skips_ledgers)
+    return usage("--issued looks certificates up in the ledgers", "leave out --no-ledgers");
+  bool has_key = false;
+  for (const RevocationTarget& target : targets) {
+    const trust::Reading& read = target.reading;
+    has_key = has_key || read.what.type == RevocationType::key;
+    if (wanted.skips_ledgers && read.is_x509 && !read.doubt.empty()) return usage(read.doubt);
+  }
+  if (wanted.takes_issued && !has_key)
+    return usage(
+        "--issued revokes the certificates that were requested with a key, and no key is named",
+        "name its .pub file or SHA256:..., or leave out --issued");
+  return Done{};
+}
+
+// Whether the ledgers must be read again once the list is in force.
+bool can_have_certificates(const trust::Sought& sought, const trust::X509Roots& x509_roots) {
+  return std::ranges::any_of(sought.revoked, [&](const Revocable& what) {
+    // A KRL can name a key; a CRL only its certificates.
+    if (what.type == RevocationType::key) return sought.takes_issued || !x509_roots.empty();
+    return !trust::names_one_certificate(what);
+  });
+}
+
+LookUp second_look(std::shared_ptr<LedgerLookUp> ledgers) {
+  return [kept = std::move(ledgers)](
+             const revocation::Counted& counted) -> CommandResult<revocation::Found> {
+    QUORATE_TRY(InLedgers read, kept->search(PullTime::unlimited, counted));
+    kept->warn_of(read.remarks);
+    return std::move(read.found);
+  };
+}
+
+// These say what gateways call people.
+void see_subjects(const std::vector<driver::NodeDescription>& answers, trust::KnownPeople& people) {
+  for (const driver::NodeDescription& answer : answers) {
+    if (!answer.description || !answer.description->access) continue;
+    for (const auto& profile : answer.description->access->profiles)
+      people.see_subject(profile.subject);
+  }
+}
+
+// A stolen key must not wait for a long ledger, but a mistyped word must not be entered.
+CommandResult<InLedgers> first_look(LedgerLookUp& ledgers,
+                                    const std::vector<RevocationTarget>& targets,
+                                    const std::vector<driver::NodeDescription>& answers) {
+  QUORATE_TRY(InLedgers read, ledgers.search(PullTime::limited, {}));
+  see_subjects(answers, read.people);
+  const bool has_all = std::ranges::all_of(targets, [&](const RevocationTarget& target) {
+    const trust::Reading& one = target.reading;
+    if (one.form != trust::Reading::Form::certain) return read.people.knows(one.what.value);
+    return one.source == trust::Reading::Source::other ||
+           read.remarks.about.contains(one.what.value);
+  });
+  if (has_all || !read.is_cut_short) return read;
+  QUORATE_TRY(read, ledgers.search(PullTime::unlimited, {}));
+  see_subjects(answers, read.people);
+  return read;
+}
+
+// Those whose keys have signed outside this quorum, or still do.
+CommandResult<std::set<statement::RootId>> open_roots(const Client& client,
+                                                      const trust::RootIds& ssh_roots) {
+  std::set<statement::RootId> open;
+  for (const auto& [name, id] : ssh_roots) open.insert(id);
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> pinned, client.roots());
+  for (const ceremony::EpochRecord& root : pinned) {
+    if (client.is_imported(root.root)) {
+      open.insert(root.root_id());
+    } else {
+      open.erase(root.root_id());
+    }
+  }
+  return open;
+}
+
+CommandResult<Done> check_typed_ids(const std::vector<RevocationTarget>& targets,
+                                    const trust::TypedIds& ids, const InLedgers& read,
+                                    const Observer& observer) {
+  using Verdict = trust::TypedIds::Verdict;
+  constexpr std::size_t most_lines = 20;
+  std::vector<std::string> known;
+  std::vector<std::string> unchecked;
+  for (const RevocationTarget& target : targets) {
+    const trust::Reading& one = target.reading;
+    if (one.source == trust::Reading::Source::other) continue;
+    const std::string typed = printable(target.typed);
+    const auto [verdict, meant] = ids.check(one);
+    if (verdict == Verdict::mistyped)
+      return unknown_certificate(
+          "no certificate has the serial " + typed + ", but it is another form of " + meant,
+          "`quorate revoke " + meant + "`");
+    if (verdict == Verdict::unknown && !one.doubt.empty())
+      return unknown_certificate(one.doubt, "`openssl x509 -noout -serial` shows a serial in hex");
+    if (verdict == Verdict::unknown) {
+      const std::string word = one.what.type == RevocationType::request ? "request:" : "serial:";
+      return unknown_certificate(
+          "no ledger has " + typed + ", so it may be mistyped",
+          "check it, or name its file; to enter it anyway, write " + word + typed);
+    }
+    if (verdict == Verdict::unchecked) {
+      unchecked.push_back(typed);
+    } else if (known.size() < most_lines) {
+      known.push_back(typed + " was " + read.remarks.about.at(one.what.value));
+    }
+  }
+  for (const std::string& line : known) observer.note(line);
+  if (!unchecked.empty()) {
+    const std::size_t more = unchecked.size() - 1;
+    observer.warn("WARNING: no ledger that was read has " + unchecked.front() +
+                  (more > 0 ? ", nor " + std::to_string(more) + " more of these" : "") +
+                  ": an entry that is mistyped revokes nothing");
+  }
+  return Done{};
+}
+
 }  // namespace
 
 CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& held,
                                        const ToRevoke& wanted,
                                        const std::vector<driver::NodeDescription>& answers) {
   if (wanted.targets.empty()) return NamedEntries{};
+  const Observer& observer = client.observer();
   QUORATE_TRY(const trust::RootIds roots, certificate_roots(client, held));
   QUORATE_TRY(const trust::X509Roots x509_roots, revoking_x509_roots(client));
   QUORATE_TRY(std::vector<RevocationTarget> targets,
-              read_targets(wanted.targets, roots, x509_roots, client.observer()));
+              read_targets(wanted.targets, roots, x509_roots, observer));
   if (wanted.is_stolen) QUORATE_CHECK(add_stolen_keys(targets));
-  warn_of_root_keys(targets, roots, client.observer());
+  QUORATE_CHECK(check_options(wanted, targets));
+  warn_of_root_keys(targets, roots, observer);
   const std::uint64_t now = now_s();
-  std::vector<Revocable> revoked;
-  std::vector<RevocationEntry> entries;
+  trust::Sought sought{{}, wanted.takes_issued, wanted.keeps_servers};
+  NamedEntries named;
   for (const RevocationTarget& target : targets) {
     const Revocable& what = target.reading.what;
     QUORATE_TRY(const std::uint64_t until, parse_until(wanted, target.reading, now));
-    entries.push_back({what.type, until, what.value});
-    revoked.push_back(what);
-    if (!x509_roots.empty())
-      QUORATE_CHECK(check_what_stays(target, until, wanted, client.observer()));
+    named.entries.push_back({what.type, until, what.value});
+    sought.revoked.push_back(what);
+    if (!x509_roots.empty()) QUORATE_CHECK(check_what_stays(target, until, wanted, observer));
   }
-  const bool has_certificates = std::ranges::any_of(revoked, [&](const Revocable& what) {
-    // A KRL can name a key; a CRL only its certificates.
-    if (what.type == RevocationType::key) return !x509_roots.empty();
-    return what.type == RevocationType::person || what.type == RevocationType::request;
-  });
-  InLedgers found;
-  if (has_certificates && !wanted.skips_ledgers) {
-    QUORATE_TRY(found, look_up_in_ledgers(client, revoked, roots, x509_roots));
+  if (wanted.skips_ledgers) {
+    trust::KnownPeople people;
+    see_subjects(answers, people);
+    QUORATE_CHECK(check_names(targets, people, observer));
+    return named;
   }
-  for (const driver::NodeDescription& answer : answers) {
-    if (!answer.description || !answer.description->access) continue;
-    // These say what gateways call people.
-    for (const auto& profile : answer.description->access->profiles)
-      found.people.see_subject(profile.subject);
-  }
-  QUORATE_CHECK(check_names(targets, found.people, client.observer()));
-  for (RevocationEntry& entry : found.certificates) {
-    const bool was_typed = std::ranges::any_of(targets, [&](const RevocationTarget& target) {
-      return target.reading.is_x509 && target.reading.what.value == entry.value;
-    });
-    if (!was_typed) entries.push_back(std::move(entry));
-  }
-  return NamedEntries{std::move(entries)};
+  const bool looks_again = can_have_certificates(sought, x509_roots);
+  const auto ledgers = std::make_shared<LedgerLookUp>(client, std::move(sought), roots, x509_roots);
+  QUORATE_TRY(InLedgers read, first_look(*ledgers, targets, answers));
+  if (read.remarks.names_roots_own) return trust::refuse_roots_own();
+  QUORATE_CHECK(check_names(targets, read.people, observer));
+  QUORATE_TRY(std::set<statement::RootId> open, open_roots(client, roots));
+  const trust::TypedIds ids(read, {{}, roots, x509_roots}, std::move(open));
+  QUORATE_CHECK(check_typed_ids(targets, ids, read, observer));
+  ledgers->warn_of(read.remarks);
+  // The others wait for the second look, in which a ledger that is missing now may speak against them.
+  named.entries.insert(named.entries.end(), read.certain.begin(), read.certain.end());
+  named.about = std::move(read.remarks.about);
+  if (looks_again) named.look_up = second_look(ledgers);
+  return named;
 }
 
-CommandResult<LookUp> look_up_for(Client& /*client*/, const home::HeldTrust& /*held*/,
-                                  const std::vector<RevocationEntry>& /*entries*/) {
-  return LookUp();
+CommandResult<LookUp> look_up_for(Client& client, const home::HeldTrust& held,
+                                  const std::vector<RevocationEntry>& entries) {
+  trust::Sought sought;
+  for (const RevocationEntry& entry : entries) sought.revoked.push_back({entry.type, entry.value});
+  if (std::ranges::all_of(sought.revoked, trust::names_one_certificate)) return LookUp();
+  QUORATE_TRY(trust::RootIds roots, certificate_roots(client, held));
+  QUORATE_TRY(trust::X509Roots x509_roots, revoking_x509_roots(client));
+  if (!can_have_certificates(sought, x509_roots)) return LookUp();
+  return second_look(std::make_shared<LedgerLookUp>(client, std::move(sought), std::move(roots),
+                                                    std::move(x509_roots)));
 }
 
 }  // namespace quorate::operations

@@ -2,6 +2,8 @@
 
 #pragma once
 
+#include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -25,13 +27,14 @@ struct ToRevoke {
 using LookUp = std::function<CommandResult<revocation::Found>(const revocation::Counted&)>;
 
 struct NamedEntries {
-  // The targets in their order, then the certificates that belong to them as far as they are known yet.
+  // The targets in their order, then the certificates that belong to them as far as that is certain yet.
   std::vector<statement::RevocationEntry> entries = {};
   std::map<std::string, std::string> about = {};  // by an entry's value: whose it is, and for what
   LookUp look_up = {};                            // holds on to the client
 };
 
-// Fails with `usage` if a target is doubtful, because an entry can't be taken back.
+// Fails with `usage` if a target is doubtful, because an entry can't be taken back, and with
+// `unknown_certificate` for a typed serial or request id that no ledger has.
 [[nodiscard]] CommandResult<NamedEntries> entries_of(
     Client& client, const home::HeldTrust& held, const ToRevoke& wanted,
     const std::vector<driver::NodeDescription>& answers);

@@ -2,106 +2,112 @@
 
 #include <algorithm>
 
-#include "client/operations/audit/ledgers.h"
-#include "proto/request/request.h"
-#include "proto/statement/x509.h"
+#include "client/operations/audit/ledger_copies.h"
 
 namespace quorate::operations {
-
-using trust::Certificates;
-using trust::Revocable;
-
 namespace {
 
-// The names that the node has not erased.
-Certificates::Known known_of(const record::Verdict& verdict, const audit::Texts& texts,
-                             const std::string& node, trust::KnownPeople& people) {
-  Certificates::Known known{
-      {}, true, texts.find(verdict.request_id), texts.find(verdict.profile), node};
-  for (const record::SeenEvidence& evidence : verdict.evidence) {
-    const Bytes* const name = texts.find(evidence.person);
-    if (name != nullptr) people.see_name(text_of(*name));
-    if (evidence.type == request::approval) continue;
-    known.has_names = known.has_names && name != nullptr;
-    if (name != nullptr) known.asked_by.emplace_back(text_of(*name));
+CommandResult<std::vector<trust::RootPast>> root_pasts(const Client& client,
+                                                       const TracedFrom& traced_from) {
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
+  std::vector<trust::RootPast> pasts;
+  for (const ceremony::EpochRecord& root : roots) {
+    home::RootHistory history = client.known_roots().history(root);
+    const bool is_whole = is_traced_back(root, history);
+    const auto traced = traced_from.find(root.root_id());
+    history.records.push_back(root);
+    pasts.push_back(
+        {std::move(history.records), is_whole, traced == traced_from.end() ? 0 : traced->second});
   }
-  return known;
-}
-
-void note_what_is_left_out(const Certificates& certificates, const Certificates::Entries& entries,
-                           const Observer& observer) {
-  if (certificates.of_unknown_roots() > 0) {
-    observer.warn(std::to_string(certificates.of_unknown_roots()) +
-                  " certificates in the ledgers are left out: neither this client nor its trust "
-                  "bundle knows their roots, and nodes could not make a KRL of a list with them");
-  }
-  if (entries.without_serial > 0) {
-    observer.warn("WARNING: " + std::to_string(entries.without_serial) +
-                  " certificates are left out, because their serials were chosen with `ssh-keygen "
-                  "-z` and have been erased from the ledgers. sshd STILL ACCEPTS them: revoke them "
-                  "by file or serial");
-  }
-  for (const auto& [node, count] : entries.left_out) {
-    observer.warn("WARNING: " + std::to_string(count) +
-                  " certificates are left out that "
-                  "only the ledger of " +
-                  node + " has, beside " + std::to_string(trust::entries_of_one_ledger) +
-                  " that are entered: the limit keeps a single node from filling the list. If they "
-                  "are real, sshd STILL ACCEPTS them: revoke again when the other nodes answer");
-  }
+  return pasts;
 }
 
 }  // namespace
 
-CommandResult<InLedgers> look_up_in_ledgers(Client& client, const std::vector<Revocable>& revoked,
-                                            const trust::RootIds& roots,
-                                            const trust::X509Roots& x509_roots) {
-  QUORATE_TRY(const auto findings, pull_or_warn(client, "no certificates were looked up at "));
-  for (const audit::Finding& finding : findings) {
-    client.observer().warn("FOUND " + std::string(audit::name(finding.kind)) + ": " + finding.what);
+LedgerLookUp::LedgerLookUp(Client& client, trust::Sought sought, trust::RootIds roots,
+                           trust::X509Roots x509_roots)
+    : client_(client),
+      sought_(std::move(sought)),
+      roots_(std::move(roots)),
+      x509_roots_(std::move(x509_roots)) {}
+
+void LedgerLookUp::warn_once(const std::string& line) {
+  if (said_.insert(line).second) client_.observer().warn(line);
+}
+
+PullReport LedgerLookUp::pull(PullTime time) {
+  CommandResult<PullReport> report = pull_ledgers(client_, time);
+  if (!report) {
+    warn_once("no ledger was pulled: " + report.error().what);
+    return {};
   }
-  QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client));
-  InLedgers found;
-  Certificates certificates(revoked, now_s(), roots, x509_roots);
-  for (const audit::Replica& replica : replicas) {
-    QUORATE_TRY(const audit::Texts texts, texts_of(replica));
-    const Bytes* newest_policy = nullptr;
-    QUORATE_CHECK(read_records(replica, [&](const ReadRecord& read) {
-      if (const auto* verdict = std::get_if<record::Verdict>(&read.record.body)) {
-        certificates.see(read.record, known_of(*verdict, texts, replica.node(), found.people));
-      }
-      if (const auto* people = std::get_if<record::People>(&read.record.body)) {
-        for (const record::Hash& veil : {people->before, people->now}) {
-          const Bytes* const policy = texts.find(veil);
-          if (policy != nullptr) found.people.see_policy(*policy, trust::KnownPeople::Age::former);
-        }
-        newest_policy = texts.find(people->now);
-      }
-    }));
-    if (newest_policy != nullptr) found.people.see_policy(*newest_policy);
+  for (const PulledNode& node : report->nodes) {
+    if (node.problem && !node.is_cut_short)
+      warn_once("the ledger of " + node.node + " was not pulled: " + formatted(*node.problem));
   }
-  Certificates::Entries entries = certificates.entries(found.people);
-  if (entries.names_roots_own) return trust::refuse_roots_own();
-  for (const std::string& serial : entries.of_same_keys)
-    client.observer().warn(
-        "WARNING: this does not revoke " + serial +
-        ", which is for the same key and may be a renewal: name it too, or pass --stolen");
-  note_what_is_left_out(certificates, entries, client.observer());
-  for (const std::string& names : entries.servers)
-    client.observer().warn("this revokes a certificate that servers may use: " + names);
-  found.certificates = std::move(entries.list);
-  const bool is_of_people = std::ranges::any_of(revoked, [](const Revocable& one) {
-    return one.type == statement::RevocationType::person &&
-           !one.value.starts_with(statement::revoked_certificate_prefix);
-  });
-  if (is_of_people && certificates.nameless() > 0) {
-    client.observer().warn(
-        "WARNING: nobody can say whose " + std::to_string(certificates.nameless()) +
-        " certificates are: the names in the ledgers were erased. If one belongs to a person whom "
-        "you are revoking, sshd STILL ACCEPTS IT. Revoke it by its file or serial: `quorate "
-        "revoke alice-cert.pub`, `quorate revoke ROOT:SERIAL`");
+  for (const audit::Finding& finding : report->findings)
+    warn_once("FOUND " + std::string(audit::name(finding.kind)) + ": " + finding.what);
+  return *std::move(report);
+}
+
+CommandResult<InLedgers> LedgerLookUp::search(PullTime time, const revocation::Counted& counted) {
+  const PullReport pulled = pull(time);
+  QUORATE_TRY(std::vector<trust::RootPast> pasts, root_pasts(client_, pulled.traced_from));
+  trust::SearchedRoots roots{std::move(pasts), roots_, x509_roots_};
+  for (const home::RosterNode& node : client_.roster().nodes)
+    roots.node_names.emplace(node.identity, node.name);
+  trust::LedgerSearch searching(sought_, roots, now_s());
+  const LedgerCopies copies = all_ledger_copies(client_);
+  for (const std::string& line : copies.damaged) warn_once(line);
+  for (const LedgerCopy& copy : copies.intact) {
+    const std::string& name = copy.replica.node();
+    const CommandResult<audit::Texts> texts = texts_of(copy.replica);
+    if (!texts) {
+      warn_once("the copy of the ledger of " + name + " is damaged: " + texts.error().what);
+      continue;
+    }
+    const bool is_fresh = std::ranges::any_of(pulled.nodes, [&](const PulledNode& node) {
+      return !copy.is_former && node.node == name && node.is_up_to_date;
+    });
+    const trust::Ledger ledger{copy.is_former ? name + " (former)" : name, copy.identity, is_fresh,
+                               [&](const record::Hash& hash) { return texts->find(hash); }};
+    QUORATE_CHECK(read_records(
+        copy.replica, [&](const ReadRecord& read) { searching.see(ledger, read.record); }));
   }
-  return found;
+  return InLedgers{searching.finish(counted),
+                   std::ranges::any_of(pulled.nodes, &PulledNode::is_cut_short)};
+}
+
+void LedgerLookUp::warn_of_each(const std::vector<std::string>& things, const std::string& before,
+                                const std::string& behind) {
+  constexpr std::size_t most_lines = 100;
+  for (std::size_t i = 0; i < std::min(things.size(), most_lines); ++i)
+    warn_once(std::string(before).append(things[i]).append(behind));
+  if (things.size() > most_lines)
+    warn_once("and so for " + std::to_string(things.size() - most_lines) + " more");
+}
+
+void LedgerLookUp::warn_of(const trust::Certificates::Remarks& remarks) {
+  warn_of_each(remarks.of_same_keys, "WARNING: this does not revoke ",
+               ", which is for the same key and may be a renewal: name it too, or pass --stolen");
+  warn_of_each({remarks.servers.begin(), remarks.servers.end()},
+               "this revokes a certificate that servers may use: ", "");
+  warn_of_each(remarks.kept_servers, "this server's certificate stays valid: ", "");
+  for (const auto& [node, count] : remarks.refuted) {
+    warn_once("WARNING: the ledger of " + node + " gives " + std::to_string(count) +
+              " certificates to a revoked person, but the requests' signatures are false or "
+              "another person's, so they stay valid. Check the people in that node's policy.toml");
+  }
+  if (remarks.issued > 0) {
+    warn_once("WARNING: " + std::to_string(remarks.issued) +
+              " certificates that were requested with a revoked key have keys of their own, and "
+              "stay valid: --issued revokes them too");
+  }
+  if (remarks.of_unknown_roots > 0) {
+    warn_once(std::to_string(remarks.of_unknown_roots) +
+              " certificates in the ledgers are left out: neither this client nor its trust "
+              "bundle knows their roots, and nodes could not make a KRL of a list with them");
+  }
 }
 
 }  // namespace quorate::operations

@@ -1,25 +1,45 @@
 // Looks up the targets of a revocation in the ledgers: whether a name exists, and which certificates
-// belong to it. sshd knows nothing of people, and can only refuse serials and keys.
+// belong to it. client/trust/ledger_search.h decides; this pulls the ledgers and reads the copies.
 
 #pragma once
 
-#include <vector>
+#include <set>
+#include <string>
 
-#include "client/operations/base/client.h"
-#include "client/trust/certificates.h"
-#include "client/trust/known_people.h"
+#include "client/operations/audit/ledgers.h"
+#include "client/trust/ledger_search.h"
 
 namespace quorate::operations {
 
-struct InLedgers {
-  trust::KnownPeople people;
-  std::vector<statement::RevocationEntry> certificates;
+struct InLedgers : trust::LedgerSearch::Report {
+  bool is_cut_short = false;  // a node had more to give when the time was over
 };
 
-// Pulls the ledgers first. Warns of every gap in them, because sshd still accepts a certificate
-// that is not found. `roots`: those that sign SSH certificates.
-[[nodiscard]] CommandResult<InLedgers> look_up_in_ledgers(
-    Client& client, const std::vector<trust::Revocable>& revoked, const trust::RootIds& roots,
-    const trust::X509Roots& x509_roots);
+// A revocation looks twice, and this gives each warning once.
+class LedgerLookUp {
+ public:
+  // `roots`: those that sign SSH certificates. `client` must outlive this object.
+  LedgerLookUp(Client& client, trust::Sought sought, trust::RootIds roots,
+               trust::X509Roots x509_roots);
+
+  // Pulls the ledgers, and reads every copy in the home. A ledger that can't be pulled or read is a
+  // warning, and may leave a gap. `counted` is empty if no holders were counted yet.
+  [[nodiscard]] CommandResult<InLedgers> search(PullTime time, const revocation::Counted& counted);
+
+  // What a person should know of the certificates that are entered or left.
+  void warn_of(const trust::Certificates::Remarks& remarks);
+
+ private:
+  PullReport pull(PullTime time);
+  void warn_once(const std::string& line);
+  void warn_of_each(const std::vector<std::string>& things, const std::string& before,
+                    const std::string& behind);
+
+  Client& client_;
+  trust::Sought sought_;
+  trust::RootIds roots_;
+  trust::X509Roots x509_roots_;
+  std::set<std::string> said_;
+};
 
 }  // namespace quorate::operations

@@ -5,6 +5,7 @@
 
 #include "client/home/proposals.h"
 #include "client/operations/base/validity.h"
+#include "client/operations/revocation/revoked_in_ledgers.h"
 #include "client/operations/roots/lead_ceremony.h"
 
 namespace quorate::operations {
@@ -143,6 +144,38 @@ CommandResult<Retirement> choose_retirement(const RetireParams& params, const Re
   return next;
 }
 
+// Without shares there is no CRL, and servers that check one then refuse every certificate.
+std::optional<std::uint64_t> find_last_certificate(Client& client, const EpochRecord& record,
+                                                   const Retirement& retirement) {
+  if (record.terms.empty() || retirement.what != Retirement::What::retire) return std::nullopt;
+  const Observer& observer = client.observer();
+  LedgerLookUp ledgers(client, {}, {}, {{record.root, record.root_id(), record.public_key()}});
+  const CommandResult<InLedgers> read = ledgers.search(PullTime::limited, {});
+  const std::string unsure =
+      "warning: certificates of " + record.root + " may last longer than the ledgers show: ";
+  if (!read) {
+    observer.warn(unsure + read.error().what);
+    return std::nullopt;
+  }
+  const auto gap = std::ranges::find(read->all_gaps, record.root, &revocation::Gap::root);
+  if (gap != read->all_gaps.end()) {
+    observer.warn(unsure + gap->why);
+  } else if (client.is_imported(record.root)) {
+    observer.warn(unsure + "its key was imported");
+  }
+  const auto last = read->remarks.last_ends.find(record.root_id());
+  if (last == read->remarks.last_ends.end() || last->second <= now_s()) return std::nullopt;
+  if (retirement.until < last->second) {
+    observer.warn(
+        "WARNING: the shares are destroyed at " + ceremony::format_minute(retirement.until) +
+        ", before the last certificate ends at " + ceremony::format_minute(last->second) +
+        ". From then on there is no new CRL: nothing can be revoked, and servers that check "
+        "the CRL soon refuse all certificates of " +
+        record.root + ". To avoid that, use --take-back, then retire it with a later --until");
+  }
+  return last->second;
+}
+
 }  // namespace
 
 CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
@@ -154,6 +187,7 @@ CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
   const home::Proposals proposals(client.home());
   QUORATE_TRY(const ceremony::Shown shown, ceremony::show(ask.retirement, {}, known_names(client)));
   client.observer().note(shown.text.substr(0, shown.text.size() - 1));
+  const std::optional<std::uint64_t> last_ends = find_last_certificate(client, root.record, one);
   QUORATE_TRY(
       ask.administrators,
       sign_as_administrators(client, params.signers, ceremony::retire_namespace, ask.retirement));
@@ -183,7 +217,7 @@ CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
     return tl::unexpected(*std::move(refused));
   }
   proposals.forget(id);
-  return Retired{one, count, root.turned_away};
+  return Retired{one, count, root.turned_away, last_ends};
 }
 
 CommandResult<TakenBack> take_back_retirements(Client& client, const std::string& name,

@@ -57,6 +57,21 @@ TEST_F(ReplicaTest, KeepsWhatWasPulledAndGrowsWithIt) {
   EXPECT_EQ(open().mark().held.note, alpha.note());
 }
 
+TEST_F(ReplicaTest, ThatWasMovedIsWholeAndLeavesItsNameFree) {
+  pull(open());
+  folder.write("bravo.cosigned.alpha", "note");
+  const Path aside = folder / "former";
+  ASSERT_TRUE(open().move_to(aside).has_value());
+  EXPECT_FALSE(open().is_pulled());
+  EXPECT_FALSE(std::filesystem::exists(folder / "bravo.cosigned.alpha"));
+  // As if it had been killed before its last step.
+  std::filesystem::create_hard_link(aside / "alpha.leaves", folder / "alpha.leaves");
+  ASSERT_TRUE(open().append({}).has_value());
+  const Replica moved = Replica::open(aside, "alpha").value();
+  EXPECT_EQ(leaves_of(moved), alpha.leaves);
+  EXPECT_EQ(moved.texts().value(), alpha.texts);
+}
+
 TEST_F(ReplicaTest, CutsOffWhatAPullLeftThatBrokeOff) {
   pull(open());
   const std::vector<Bytes> before = alpha.leaves;

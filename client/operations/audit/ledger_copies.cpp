@@ -1,0 +1,103 @@
+#include "client/operations/audit/ledger_copies.h"
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+#include "proto/record/checkpoint.h"
+#include "proto/record/merkle.h"
+
+namespace quorate::operations {
+namespace {
+
+Path former_folder(const Client& client) { return client.home().audit() / "former"; }
+
+// Sorted; none where there is no such folder.
+std::vector<Path> paths_in(const Path& folder) {
+  std::vector<Path> paths;
+  std::error_code failed;
+  for (std::filesystem::directory_iterator one(folder, failed), end; !failed && one != end;
+       one.increment(failed)) {
+    paths.push_back(one->path());
+  }
+  std::sort(paths.begin(), paths.end());
+  return paths;
+}
+
+// The first line of a note is its origin, which has the quorum's name of that time.
+Result<record::Checkpoint> checkpoint_of(const audit::Replica& replica,
+                                         const ed25519::Point& identity) {
+  const std::string& note = replica.mark().held.note;
+  return record::open_note(note, note.substr(0, note.find('\n')), identity);
+}
+
+Result<LedgerCopy> open_intact_copy(const Path& folder, const std::string& name,
+                                    const home::Roster& roster) {
+  QUORATE_TRY(audit::Replica replica, audit::Replica::open(folder, name));
+  const std::optional<ed25519::Point> identity = signer_of(replica, roster);
+  if (!identity) return fail(Code::signature_invalid, "its node has not signed its checkpoint");
+  QUORATE_TRY(const record::Checkpoint checkpoint, checkpoint_of(replica, *identity));
+  QUORATE_TRY(audit::Leaves leaves, replica.leaves());
+  audit::Frontier frontier;
+  for (;;) {
+    QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
+    if (!leaf) break;
+    frontier.add(record::leaf_hash(*leaf));
+  }
+  if (frontier.tree() != checkpoint.tree)
+    return fail(Code::malformed, "its records are not those that were pulled");
+  const home::RosterNode* node = roster.find(name);
+  const bool is_former = node == nullptr || node->identity != *identity;
+  return LedgerCopy{std::move(replica), *identity, is_former};
+}
+
+}  // namespace
+
+std::optional<ed25519::Point> signer_of(const audit::Replica& replica, const home::Roster& roster) {
+  if (!replica.is_pulled()) return std::nullopt;
+  const home::RosterNode* node = roster.find(replica.node());
+  if (node != nullptr && checkpoint_of(replica, node->identity)) return node->identity;
+  Result<audit::Leaves> leaves = replica.leaves();
+  if (!leaves) return std::nullopt;
+  const auto first = record::decode_leaf(leaves->next().value_or(std::nullopt).value_or(Bytes()));
+  if (!first) return std::nullopt;
+  const auto named = ed25519::Point::parse(first->record.node);
+  if (!named || !checkpoint_of(replica, *named)) return std::nullopt;
+  return *named;
+}
+
+CommandResult<Done> set_former_copies_aside(const Client& client) {
+  for (const home::RosterNode& node : client.roster().nodes) {
+    const Result<audit::Replica> replica = audit::Replica::open(client.home().audit(), node.name);
+    if (!replica) continue;  // whoever reads it says so
+    const std::optional<ed25519::Point> signer = signer_of(*replica, client.roster());
+    if (!signer || *signer == node.identity) continue;
+    const Path target = former_folder(client) / to_hex(signer->bytes());
+    QUORATE_CHECK(replica->move_to(target));
+    client.observer().note("the roster has a new identity key for " + node.name +
+                           ": the ledger of the former node is now kept in " + target.string());
+  }
+  return Done{};
+}
+
+LedgerCopies all_ledger_copies(const Client& client) {
+  std::vector<Path> folders = paths_in(former_folder(client));
+  folders.push_back(client.home().audit());
+  LedgerCopies copies;
+  for (const Path& folder : folders) {
+    for (const Path& file : paths_in(folder)) {
+      if (file.extension() != ".checkpoint" || file.stem().has_extension()) continue;
+      Result<LedgerCopy> copy = open_intact_copy(folder, file.stem().string(), client.roster());
+      if (copy) {
+        copies.intact.push_back(*std::move(copy));
+      } else {
+        copies.damaged.push_back("the copy " + (folder / file.stem()).string() +
+                                 ".* is damaged: " + copy.error().message);
+      }
+    }
+  }
+  std::stable_partition(copies.intact.begin(), copies.intact.end(),
+                        [](const LedgerCopy& copy) { return copy.is_former; });
+  return copies;
+}
+
+}  // namespace quorate::operations

@@ -1,0 +1,30 @@
+// Every copy of a ledger that the home has, also those of nodes that have left the roster.
+//
+//   HOME/audit/NODE.*                   as client/audit/replica.h says
+//   HOME/audit/former/IDENTITY/NODE.*   of a node whose name another one has taken
+
+#pragma once
+
+#include "client/operations/audit/ledgers.h"
+
+namespace quorate::operations {
+
+// The identity key that signed the copy's checkpoint. None if it is empty or damaged.
+std::optional<ed25519::Point> signer_of(const audit::Replica& replica, const home::Roster& roster);
+
+// Moves each copy that the roster's node of that name did not sign to `former/`, and says so.
+[[nodiscard]] CommandResult<Done> set_former_copies_aside(const Client& client);
+
+struct LedgerCopy {
+  audit::Replica replica;
+  ed25519::Point identity;
+  bool is_former;  // the roster has no node of this name and identity
+};
+struct LedgerCopies {
+  std::vector<LedgerCopy> intact = {};    // their records are those that the node signed
+  std::vector<std::string> damaged = {};  // a line for each of the others
+};
+// Whatever --nodes says. Those of former nodes come first.
+LedgerCopies all_ledger_copies(const Client& client);
+
+}  // namespace quorate::operations
