@@ -7,7 +7,7 @@ quorate_test(cores_test
        quorate::proto_statement quorate::proto_signing quorate::proto_ceremony)
 
 quorate_test(cores_epochs_test
-  SOURCES certificates_test.cpp consent_test.cpp epochs_fixture.cpp quorum_fixture.cpp resharing_test.cpp retirement_test.cpp rsa_dealing_test.cpp
+  SOURCES certificates_test.cpp consent_test.cpp epochs_fixture.cpp handover_test.cpp quorum_fixture.cpp resharing_test.cpp retirement_test.cpp rsa_dealing_test.cpp
   LINK quorate::node_core quorate::client_ceremony_leader quorate::sim_node quorate::proto_ssh quorate::proto_signing)
 
 quorate_test(cores_rsa_signing_test

@@ -3,11 +3,34 @@
 #include <gtest/gtest.h>
 
 #include "proto/record/signed_verdict.h"
+#include "proto/request/approval.h"
+#include "proto/request/request.h"
 #include "proto/statement/dsse.h"
 #include "tests/cores/gather.h"
 
 namespace quorate::testing {
 namespace {
+
+constexpr const char* more_keepers = R"(
+[[group]]
+name = "administrators"
+members = ["admin"]
+[[profile]]
+name = "administrators-revoking"
+root = "revocations"
+statement = "revocation"
+requester = { groups = ["administrators"] }
+
+[[group]]
+name = "timers"
+members = ["dave"]
+[[profile]]
+name = "renewing"
+root = "revocations"
+statement = "revocation"
+requester = { groups = ["timers"] }
+revocation = { adds = "nothing" }
+)";
 
 class Revocation : public ::testing::Test {
  protected:
@@ -18,6 +41,8 @@ class Revocation : public ::testing::Test {
     made = world_.create_root("revocations", "revocation");
     ASSERT_TRUE(made);
     revocations_ = std::move(made);
+    for (const auto& host : world_.hosts)
+      ASSERT_TRUE(host->reload(world_.policy() + more_keepers, world_.now()));
   }
 
   std::string payload(std::uint64_t number, const std::string& entries) const {
@@ -45,8 +70,8 @@ class Revocation : public ::testing::Test {
     return asked;
   }
   // The quorum's signature over the list, brought to every node.
-  void publish(const std::string& text) {
-    const coordinator::Action end = gather(world_, *revocations_, list(text));
+  void publish(const std::string& text, const Person* keeper = nullptr) {
+    const coordinator::Action end = gather(world_, *revocations_, list(text), keeper);
     const auto* finished = std::get_if<coordinator::Finished>(&end);
     ASSERT_NE(finished, nullptr);
     const ByteView bytes = bytes_of(text);
@@ -59,6 +84,25 @@ class Revocation : public ::testing::Test {
           << std::get<node::Refused>(answer).refusal.error.message;
     }
   }
+  // `signed`, or the name of the refusal's code.
+  std::string verdict_on(const std::string& text, const Person& keeper,
+                         const Person* approver = nullptr) {
+    const statement::Statement asked = list(text);
+    request::Request whole = request::decode(world_.request_for(asked, keeper)).value();
+    if (approver != nullptr) {
+      Bytes evidence;
+      append(evidence, request::encode(request::Approval{statement::request_id(whole.statement),
+                                                         asked.root_id,
+                                                         world_.now_s(),
+                                                         asked.not_after,
+                                                         {}}));
+      append(evidence, approver->sshsig(std::string(request::approval_namespace), evidence));
+      EXPECT_TRUE(request::add(whole, {request::approval, evidence}));
+    }
+    const node::Answer answer = world_.sign_with(0, *revocations_, request::encode(whole));
+    return std::holds_alternative<node::PartialAnswer>(answer) ? "signed"
+                                                               : std::string(name(code_of(answer)));
+  }
   node::Answer ask_file() {
     return world_.sign_with(0, *files_,
                             world_.request_for(world_.file_statement(*files_), world_.requester));
@@ -70,11 +114,40 @@ class Revocation : public ::testing::Test {
 };
 
 TEST_F(Revocation, ARevokedAdministratorStartsNoCeremony) {
-  publish(payload(1, person("admin")));
+  publish(payload(1, person("admin")), &world_.administrator);
   const Bytes proposal = world_.propose("his-own", "file", 2);
   const ceremony::ask::Open open{proposal,
                                  {world_.administrator.sshsig("quorate-proposal", proposal)}};
   EXPECT_EQ(code_of(world_.ask(0, open)), Code::revoked);
+}
+
+TEST_F(Revocation, AdministratorsAndRootsAreRevokedOnlyWithAnAdministratorsWord) {
+  const auto key = [&](const ssh::PublicKey& revoked) {
+    return R"({"type":"key","until":)" + std::to_string(world_.now_s() + 3600) + R"(,"value":")" +
+           revoked.fingerprint() + "\"}";
+  };
+  for (const std::string& entry :
+       {person("admin"), key(ssh::PublicKey::of(world_.administrator.key.public_key())),
+        key(files_->public_key())}) {
+    const std::string text = payload(1, entry);
+    EXPECT_EQ(verdict_on(text, world_.requester), "administrator_needed") << entry;
+    EXPECT_EQ(verdict_on(text, world_.requester, &world_.carol), "administrator_needed") << entry;
+    EXPECT_EQ(verdict_on(text, world_.requester, &world_.administrator), "signed") << entry;
+  }
+}
+
+TEST_F(Revocation, ATimerRenewsWhateverIsOnTheListAndAddsNothing) {
+  publish(payload(1, person("admin")), &world_.administrator);
+  EXPECT_EQ(verdict_on(payload(2, person("admin")), world_.dave), "signed");
+  EXPECT_EQ(verdict_on(payload(2, person("admin") + "," + person("trudy")), world_.dave),
+            "field_not_allowed");
+  world_.clock_ms += 1000;
+  EXPECT_EQ(verdict_on(payload(2, person("admin")), world_.dave), "field_not_allowed")
+      << "it would end a second later";
+}
+
+TEST_F(Revocation, NewListsCountAgainstNoLimit) {
+  for (std::uint64_t number = 1; number <= 40; ++number) publish(payload(number, ""));
 }
 
 TEST_F(Revocation, ListOfOthersLeavesSigningAsItIsAndStandsInVerdicts) {

@@ -89,8 +89,9 @@ TEST_F(Operations, OpenSshRefusesACertificateThatWasIssuedAndRevoked) {
   certify_new_ssh_key(client, "kept");
 
   const auto revoked = succeeded(operations::revoke(client, revoking("lost-cert.pub")));
-  ASSERT_EQ(revoked.added.size(), 1U);
-  EXPECT_THAT(service_.asked, HasSubstr(revoked.added.front().value));
+  EXPECT_TRUE(revoked.is_complete);
+  ASSERT_EQ(revoked.outcome.entered.size(), 1U);
+  EXPECT_THAT(service_.asked, HasSubstr(revoked.outcome.entered.front().value));
   const operations::MadeKrl krl = succeeded(operations::make_krl(client, {}));
   succeeded(operations::install_krl(client.options(), {{krl.file}, path("revoked_keys")}));
 
@@ -113,7 +114,7 @@ TEST_F(Operations, OpenSslRefusesACertificateThatWasIssuedAndRevoked) {
     succeeded(operations::issue_x509(client, {{"web"}, "+30d"}, applicant, path(name + ".pem")));
   }
 
-  succeeded(operations::revoke(client, revoking("stolen.pem")));
+  EXPECT_TRUE(succeeded(operations::revoke(client, revoking("stolen.pem"))).is_complete);
 
   const std::string verify =
       "openssl verify -crl_check -CAfile published/web.pem -CRLfile published/web.crl ";
@@ -126,7 +127,7 @@ TEST_F(Operations, NoListIsSignedIfTheObserverSaysNo) {
   operations::Client client = open_client();
   certify_new_ssh_key(client, "doubtful");
   const auto number = [&] {
-    return succeeded(operations::fetch_lists(client, "")).held.lists()->number();
+    return succeeded(operations::fetch_lists(client, "")).held->lists()->number();
   };
   const std::uint64_t before = number();
 

@@ -7,8 +7,8 @@ endif()
 
 # NAME is the function quorate::fuzz::NAME in NAME_fuzz.cpp.
 set(targets
-  access answer armour ask attestation blame bundle ceremony checkpoint csr curve json krl node_config oidc_keys
-  oidc_provider
+  access answer armour ask attestation batch blame bundle ceremony checkpoint csr curve handover json krl node_config
+  oidc_keys oidc_provider
   oidc_token policy record recording release_file request revocation roster rule settings ssh_certificate ssh_key sshsig spki
   ssh_agent statement x509_file x509_terms)
 

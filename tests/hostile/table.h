@@ -59,6 +59,10 @@ Table notes();
 Table cosignatures();
 // blames.cpp
 Table blames();
+// handovers.cpp
+Table batches();
+Table handover_notes();
+Table handover_parts();
 
 // --- for the tables
 

@@ -99,15 +99,16 @@ TEST(X509Rules, AHostDoesNotBecomeTheUserOfItsName) {
 }
 
 TEST(X509Rules, TheUsageChoosesBetweenProfilesWhereOnlyOneHasIt) {
+  const std::string limited = "\n[profile.limits]\nper_requester = '10/1d'\n";
   const std::string text =
-      tls_profile("x509", "usages = ['server']\ndns = ['db']\n") +
+      tls_profile("x509", "usages = ['server']\ndns = ['db']\n" + limited) +
       "[[profile]]\nname = 'people'\nroot = 'tls'\nstatement = 'x509'\nrequester = { groups = "
       "['engineers'] }\n[profile.x509]\nmax_validity = '90d'\ncommon_name = '{person}'\n";
-  const Policy apart = load(text + "usages = ['client']");
+  const Policy apart = load(text + "usages = ['client']" + limited);
   EXPECT_EQ(tls_verdict(apart, leaf_for({"db"})), "signed");
   EXPECT_EQ(tls_verdict(apart, leaf_for({}, Usages::client, "alice")), "signed");
   EXPECT_EQ(warnings(apart), warnings(load(example())));
-  const Policy overlapping = load(text + "usages = ['client', 'server']\ndns = ['web']");
+  const Policy overlapping = load(text + "usages = ['client', 'server']\ndns = ['web']" + limited);
   EXPECT_EQ(tls_verdict(overlapping, leaf_for({"db"})), "profile_unknown requester");
   EXPECT_NE(warnings(overlapping), warnings(apart));
 }
@@ -187,6 +188,8 @@ TEST(X509Rules, MoreThanCanBeRevokedIsWorthAWarning) {
   EXPECT_EQ(warnings(load(tls_profile("x509", rules + "'22/1d'"))), warnings(load(example())));
   EXPECT_THAT(warnings(load(tls_profile("x509", rules + "'23/1d'"))),
               ::testing::Contains(HasSubstr("2070 certificates at once")));
+  EXPECT_THAT(warnings(load(tls_profile("x509", "usages = ['server']\ndns = ['db']"))),
+              ::testing::Contains(HasSubstr("has no `per_requester`")));
 }
 
 }  // namespace

@@ -143,10 +143,10 @@ TEST_F(Bundles, ChainIsSignedAsBothSay) {
   EXPECT_EQ(publish_bundle(first_bundle()).value().number, 3u) << "an old one, known";
   reopen();
   EXPECT_EQ(held(0).newest, 3u);
-  EXPECT_EQ(held(0).envelopes.at(0).payload, bytes_of_json(next_bundle(second)));
-  EXPECT_EQ(held(1).envelopes.at(0).payload, bytes_of_json(first_bundle()))
+  EXPECT_EQ(held(0).envelope.value().payload, bytes_of_json(next_bundle(second)));
+  EXPECT_EQ(held(1).envelope.value().payload, bytes_of_json(first_bundle()))
       << "whoever is behind walks through every version";
-  EXPECT_EQ(held(4).envelopes.size(), 0u);
+  EXPECT_EQ(held(4).count, 0u);
 }
 
 TEST_F(Bundles, ChainHasNoGapsAndFits) {
@@ -180,8 +180,8 @@ TEST_F(Bundles, TwoPayloadsOfOneVersionStopEverything) {
   EXPECT_EQ(taken.number, 2u);
   EXPECT_THAT(taken.alarm, HasSubstr("two bundles of version 2"));
   reopen();
-  EXPECT_EQ(held(2).envelopes.size(), 2u) << "the proof is for everybody";
-  EXPECT_EQ(held(2).envelopes.at(1).payload, bytes_of_json(other));
+  EXPECT_EQ(held(2).count, 2u) << "the proof is for everybody";
+  EXPECT_EQ(held(2, 1).envelope.value().payload, bytes_of_json(other));
   EXPECT_THAT(held_trust_->may_sign(bundle_statement(next_bundle(second))),
               FailsWith(Code::field_not_allowed));
   EXPECT_THAT(publish_bundle(next_bundle(second)), FailsWith(Code::field_not_allowed));

@@ -1,6 +1,7 @@
 // Of which list a node lets a CRL be made.
 
 #include "proto/statement/x509.h"
+#include "proto/x509/key.h"
 #include "tests/node/trust/fixture.h"
 #include "tests/support/known_answers.h"
 
@@ -16,14 +17,17 @@ class Crls : public HoldingsTest {
         {{root_id(1), {"first", "revocation"}}, {root_id(2), {"second", "revocation"}}});
   }
 
-  static nlohmann::json certificate_of(std::uint8_t root, std::uint64_t until) {
-    return entry("person", statement::entry_value({root_id(root), {0x4a}}), until);
+  static x509::Issuer issuer() {
+    const nlohmann::json all = known_answers("x509.json");
+    return x509::Issuer::of(x509::key_of(bytes(all["roots"]["ed25519"]["spki"])).value(),
+                            bytes(all["terms"]["ed25519"]))
+        .value();
   }
-  Result<Bytes> ask_for(const nlohmann::json& named) {
+  Result<Bytes> ask_for(const nlohmann::json& named, statement::Kind kind = statement::Kind::crl) {
     const statement::Crl body{root_id(1), named["number"],
                               statement::list_document(bytes_of_json(named))};
-    return held_trust_->list_for_crl(
-        {statement::Kind::crl, root_id(9), "tls", "", {}, start, start + 2 * day, body}, now_);
+    return held_trust_->crl_to_be_signed(
+        {kind, root_id(9), "tls", "", {}, start, start + 2 * day, body}, issuer());
   }
 };
 
@@ -35,12 +39,12 @@ TEST_P(RefusedCrls, HasTheCodeOfTheVectors) {
   Statement asked = statement::decode(bytes(one["statement"])).value();
   statement::RootId& list_root = std::get<statement::Crl>(asked.body).list_root;
   list_root = root_id(list_root[0]);
-  now_ = asked.not_before;
+  set_time(asked.not_before);
   for (const auto& [root, payload] : one["held"].items()) {
     ASSERT_THAT(publish_list(nlohmann::json::parse(payload.get<std::string>()), bytes(root)[0]),
                 IsOk());
   }
-  const Result<Bytes> refused = held_trust_->list_for_crl(asked, now_);
+  const Result<Bytes> refused = held_trust_->crl_to_be_signed(asked, issuer());
   ASSERT_FALSE(refused) << one["name"];
   EXPECT_EQ(name(refused.error().code), one["code"].get<std::string>());
   const std::array reasons = {"lacks certificate 4a01", "newest list is 4",
@@ -52,23 +56,46 @@ INSTANTIATE_TEST_SUITE_P(Vectors, RefusedCrls, ::testing::Range<std::size_t>(0, 
 
 TEST_F(Crls, OfOtherListsOnlyThisRootsLivingEntriesAreMissed) {
   ASSERT_THAT(publish_list(list(1), 1), IsOk());
-  ASSERT_THAT(
-      publish_list(list(1, {certificate_of(8, now_ + day), entry("person", "mallory", now_ + day)}),
-                   2),
-      IsOk());
+  ASSERT_THAT(publish_list(list(1, {certificate_entry(8, 0x4a, now_ + day),
+                                    entry("person", "mallory", now_ + day)}),
+                           2),
+              IsOk());
   EXPECT_THAT(ask_for(list(1)), IsOk());
-  ASSERT_THAT(publish_list(list(2, {certificate_of(9, now_ + 1)}), 2), IsOk());
+  ASSERT_THAT(publish_list(list(2, {certificate_entry(9, 0x4a, now_ + 1)}), 2), IsOk());
   EXPECT_THAT(ask_for(list(1)), FailsWith(Code::field_not_allowed));
-  ++now_;
+  set_time(now_ + 1);
   EXPECT_THAT(ask_for(list(1)), IsOk());
 }
 
 TEST_F(Crls, OfTwoListsWithOneNumberNeitherGivesOne) {
-  const nlohmann::json other = list(1, {certificate_of(9, now_ + day)});
+  const nlohmann::json other = list(1, {certificate_entry(9, 0x4a, now_ + day)});
   ASSERT_THAT(publish_list(list(1), 1), IsOk());
   ASSERT_THAT(publish_list(other, 1), IsOk());
   EXPECT_THAT(ask_for(list(1)), FailsWith(Code::field_not_allowed));
   EXPECT_THAT(ask_for(other), FailsWith(Code::field_not_allowed));
+}
+
+TEST_F(Crls, AListThatForgetsACertificateOfAnOlderOneGivesNone) {
+  ASSERT_THAT(publish_list(list(1, {certificate_entry(9, 1, now_ + day)}), 1), IsOk());
+  ASSERT_THAT(publish_list(list(2), 1), IsOk());
+  EXPECT_THAT(ask_for(list(2)), FailsWith(Code::field_not_allowed));
+}
+
+TEST_F(Crls, BatchesAndTheClocksMarkNeedTheKindThatOlderNodesRefuse) {
+  const Bytes ours = batch_of(9, {{1, now_ + day}});
+  const Bytes theirs = batch_of(8, {{1, now_ + day}});
+  ASSERT_THAT(publish_batch(theirs), IsOk());
+  const nlohmann::json plain = list(1, {batch_entry(theirs)});
+  ASSERT_THAT(publish_list(plain, 1), IsOk());
+  EXPECT_THAT(ask_for(plain), IsOk()) << "the batch is of another root";
+
+  ASSERT_THAT(publish_batch(ours), IsOk());
+  for (const nlohmann::json& named :
+       {list(2, {entry("person", "X509:CLOCK", start)}), list(3, {batch_entry(ours)})}) {
+    ASSERT_THAT(publish_list(named, 1), IsOk());
+    EXPECT_THAT(ask_for(named), FailsWith(Code::field_not_allowed));
+    EXPECT_THAT(ask_for(named, statement::Kind::crl_with_batches), IsOk());
+  }
 }
 
 }  // namespace

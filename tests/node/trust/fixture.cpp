@@ -4,6 +4,7 @@
 #include "proto/statement/canonical_json.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/to_be_signed.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::testing {
 
@@ -56,6 +57,23 @@ Bytes bytes_of_json(const json& value) {
   return Bytes(text.begin(), text.end());
 }
 
+json certificate_entry(std::uint8_t root, std::uint8_t serial, std::uint64_t until) {
+  return entry("person", statement::entry_value({root_id(root), {serial}}), until);
+}
+
+Bytes batch_of(std::uint8_t root, const std::map<std::uint8_t, std::uint64_t>& untils_by_serial) {
+  statement::Batch batch{root_id(root), {}};
+  for (const auto& [serial, until] : untils_by_serial)
+    batch.certificates.push_back({statement::PackedSerial::of(Bytes{serial}).value(), until});
+  return encode(batch);
+}
+
+json batch_entry(const Bytes& batch) {
+  const statement::RevocationEntry named =
+      entry_of(statement::decode_batch(batch).value(), statement::batch_hash(batch));
+  return entry("person", named.value, named.until);
+}
+
 namespace {
 
 Statement statement_of(Kind kind, std::uint8_t root, std::uint64_t not_before,
@@ -93,17 +111,21 @@ void HoldingsTest::reopen() {
   held_trust_.reset();
   database_.reset();
   database_ = store::Database::open(folder_ / "node.db").value();
-  held_trust_ = std::make_unique<HeldTrust>(HeldTrust::open(*database_).value());
+  held_trust_ = std::make_unique<HeldTrust>(HeldTrust::open(*database_, limits_).value());
+  held_trust_->set_time(now_);
   held_trust_->know_roots({{root_id(revocation_root), {"revocations", "revocation"}},
                            {root_id(bundle_root), {"trust", "bundle"}},
                            {root_id(ssh_root), {"ssh-users", "ssh-user-ca"}}});
 }
 
-Result<Taken> HoldingsTest::publish_list(const json& list, std::uint8_t root) {
-  const Bytes payload = bytes_of_json(list);
-  const std::string type(statement::revocation_type);
+void HoldingsTest::set_time(std::uint64_t now_s) {
+  now_ = now_s;
+  held_trust_->set_time(now_s);
+}
+
+Result<Taken> HoldingsTest::publish(const node::trust::Envelope& envelope, std::uint8_t client) {
   EXPECT_TRUE(database_->begin());
-  auto taken = held_trust_->take({type, payload, {signature_over(type, payload, root)}}, now_);
+  auto taken = held_trust_->take(envelope, ByteArray<32>{client});
   if (taken) {
     EXPECT_TRUE(database_->commit());
   } else {
@@ -112,8 +134,18 @@ Result<Taken> HoldingsTest::publish_list(const json& list, std::uint8_t root) {
   return taken;
 }
 
-HeldTrust::Held HoldingsTest::held(std::uint64_t version) {
-  return held_trust_->held({std::string(statement::bundle_type), {}, version}).value();
+Result<Taken> HoldingsTest::publish_batch(const Bytes& batch, std::uint8_t client) {
+  return publish({std::string(statement::batch_type), batch, {}}, client);
+}
+
+Result<Taken> HoldingsTest::publish_list(const json& list, std::uint8_t root) {
+  const Bytes payload = bytes_of_json(list);
+  const std::string type(statement::revocation_type);
+  return publish({type, payload, {signature_over(type, payload, root)}});
+}
+
+HeldTrust::Held HoldingsTest::held(std::uint64_t version, std::uint32_t place) {
+  return held_trust_->held({std::string(statement::bundle_type), {}, version, place}).value();
 }
 
 Result<Taken> HoldingsTest::publish_bundle(const json& bundle,
@@ -124,14 +156,7 @@ Result<Taken> HoldingsTest::publish_bundle(const json& bundle,
   for (const std::uint8_t root : roots) {
     envelope.signatures.push_back(signature_over(type, payload, root));
   }
-  EXPECT_TRUE(database_->begin());
-  auto taken = held_trust_->take(envelope, now_);
-  if (taken) {
-    EXPECT_TRUE(database_->commit());
-  } else {
-    database_->roll_back();
-  }
-  return taken;
+  return publish(envelope);
 }
 
 Status HoldingsTest::approve(const Statement& statement) {

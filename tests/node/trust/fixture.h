@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -45,6 +46,11 @@ nlohmann::json next_bundle(const nlohmann::json& before);
 
 Bytes bytes_of_json(const nlohmann::json& value);
 
+// Of the X.509 root with this number. Serials have one byte, so the entries sort as the numbers do.
+nlohmann::json certificate_entry(std::uint8_t root, std::uint8_t serial, std::uint64_t until);
+Bytes batch_of(std::uint8_t root, const std::map<std::uint8_t, std::uint64_t>& untils_by_serial);
+nlohmann::json batch_entry(const Bytes& batch);
+
 // Statements whose not_before is what the payload's `issued` or `iat` says.
 Statement list_statement(const nlohmann::json& list, std::uint8_t root = revocation_root);
 Statement bundle_statement(const nlohmann::json& bundle);
@@ -54,12 +60,15 @@ class HoldingsTest : public ::testing::Test {
  protected:
   HoldingsTest();
   void reopen();
+  void set_time(std::uint64_t now_s);
   // As Core does it: a transaction, committed when it went well.
+  Result<Taken> publish(const node::trust::Envelope& envelope, std::uint8_t client = 0);
+  Result<Taken> publish_batch(const Bytes& batch, std::uint8_t client = 0);
   Result<Taken> publish_list(const nlohmann::json& list, std::uint8_t root = revocation_root);
   Result<Taken> publish_bundle(const nlohmann::json& bundle,
                                const std::vector<std::uint8_t>& roots = {bundle_root});
   // Bundles of this version; 0: the newest.
-  HeldTrust::Held held(std::uint64_t version);
+  HeldTrust::Held held(std::uint64_t version, std::uint32_t place = 0);
   // may_sign() and remember(), in one transaction.
   Status approve(const Statement& statement);
   void run(const std::function<Status()>& work);
@@ -67,7 +76,8 @@ class HoldingsTest : public ::testing::Test {
   TemporaryFolder folder_;
   std::unique_ptr<store::Database> database_;
   std::unique_ptr<HeldTrust> held_trust_;
-  std::uint64_t now_ = start + day;
+  std::uint64_t now_ = start + day;  // set_time() changes it
+  revocation::Limits limits_;        // from the next reopen() on
 };
 
 }  // namespace quorate::testing

@@ -100,6 +100,15 @@ TEST_F(Krls, OfTwoListsOfOneNumberTheDocumentDecides) {
             held_trust_->krl(krl_statement(second)).value());
 }
 
+TEST_F(Krls, AreNotMadeOfAListThatLacksAnEntryInForce) {
+  const json serial = entry("serial", serial_of(ssh_root, 77), now_ + day);
+  ASSERT_TRUE(publish_list(list(1, {serial})));
+  ASSERT_TRUE(publish_list(list(2)));
+  EXPECT_THAT(held_trust_->may_sign(krl_statement(list(2))), FailsWith(Code::field_not_allowed));
+  ASSERT_TRUE(publish_list(list(3, {serial})));
+  EXPECT_THAT(held_trust_->may_sign(krl_statement(list(3, {serial}))), IsOk());
+}
+
 TEST_F(Krls, NameOnlyRootsWhoseKeysTheNodeKnows) {
   const json revoked = list(1, {entry("serial", serial_of(other_root, 77), start)});
   ASSERT_TRUE(publish_list(revoked));

@@ -83,38 +83,23 @@ TEST_F(Lists, EntryMayGoWhenItsTimeHasCome) {
   EXPECT_THAT(held_trust_->may_sign(list_statement(later)), FailsWith(Code::field_not_allowed));
 }
 
-TEST_F(Lists, WhatWasOnlyApprovedIsNotForgottenEither) {
+TEST_F(Lists, WhatWasOnlyApprovedBindsOnceItIsSigned) {
   ASSERT_TRUE(publish_list(list(1)));
   ASSERT_TRUE(approve(list_statement(list(2, {alice}))));
-  reopen();  // it was durable
-  json other = list(2, {bob});
-  other["issued"] = start + 300;
-  const Status forgotten = held_trust_->may_sign(list_statement(other));
+  EXPECT_THAT(approve(list_statement(list(2, {bob}))), IsOk());
+  ASSERT_TRUE(publish_list(list(2, {bob})));
+  EXPECT_THAT(held_trust_->may_sign(list_statement(list(3, {bob}))), IsOk());
+  // Another quorum finished the first list; the next number has to have both.
+  ASSERT_TRUE(publish_list(list(2, {alice})));
+  const Status forgotten = held_trust_->may_sign(list_statement(list(3, {bob})));
   ASSERT_THAT(forgotten, FailsWith(Code::field_not_allowed));
   EXPECT_THAT(forgotten.error().message, HasSubstr("person alice is missing"));
-  other["entries"] = {alice, bob};
-  EXPECT_THAT(approve(list_statement(other)), IsOk());
-  // Another quorum finished the first list; its next number still has to have both.
-  ASSERT_TRUE(publish_list(list(2, {alice})));
-  json third = list(3, {alice});
-  third["issued"] = start + 400;
-  EXPECT_THAT(held_trust_->may_sign(list_statement(third)), FailsWith(Code::field_not_allowed));
-  third["entries"] = {alice, bob};
-  EXPECT_THAT(held_trust_->may_sign(list_statement(third)), IsOk());
+  EXPECT_THAT(held_trust_->may_sign(list_statement(list(3, {alice, bob}))), IsOk());
 }
 
-TEST_F(Lists, FailedRoundIsRepeatedWithALaterIssueOnly) {
-  ASSERT_TRUE(approve(list_statement(list(1, {alice}))));
-  EXPECT_THAT(approve(list_statement(list(1, {alice}))), IsOk()) << "the same again";
-  json other = list(1, {alice, bob});
-  EXPECT_THAT(held_trust_->may_sign(list_statement(other)), FailsWith(Code::field_not_allowed));
-  other["issued"] = start + 99;
-  EXPECT_THAT(held_trust_->may_sign(list_statement(other)), FailsWith(Code::field_not_allowed));
-  other["issued"] = start + 101;
-  EXPECT_THAT(approve(list_statement(other)), IsOk());
-  // The first would forget bob now, whatever was said of it before.
-  EXPECT_THAT(held_trust_->may_sign(list_statement(list(1, {alice}))),
-              FailsWith(Code::field_not_allowed));
+TEST_F(Lists, FailedRoundIsRepeatedWithAnyEntries) {
+  for (const json& asked : {list(1, {alice}), list(1, {alice, bob}), list(1), list(1, {alice})})
+    EXPECT_THAT(approve(list_statement(asked)), IsOk()) << asked;
 }
 
 TEST_F(Lists, ListThatIsHeldMayBeSignedAgain) {
@@ -152,35 +137,34 @@ std::vector<json> people(const std::string& prefix, std::size_t bytes) {
 }
 
 TEST_F(Lists, OneApprovalAddsOnlySoMuch) {
-  const std::vector<json> most = people("a", node::trust::new_entries_limit);
+  const std::vector<json> most = people("a", limits_.added_bytes);
   std::vector<json> one_more = most;
   one_more.push_back(entry("person", "b", start + 5 * day));
   const Status refused = held_trust_->may_sign(list_statement(list(1, one_more)));
   ASSERT_THAT(refused, FailsWith(Code::field_not_allowed));
   EXPECT_THAT(refused.error().message, HasSubstr("new to this node"));
   ASSERT_THAT(approve(list_statement(list(1, most))), IsOk());
-  json later = list(1, one_more);
-  later["issued"] = start + 200;
-  EXPECT_THAT(approve(list_statement(later)), IsOk())
-      << "what is remembered is not new, or what others remember would find no room";
+  ASSERT_TRUE(publish_list(list(1, most)));
+  EXPECT_THAT(approve(list_statement(list(2, one_more))), IsOk()) << "what is held is not new";
 }
 
-TEST_F(Lists, OperatorFreesWhatWasOnlyApproved) {
+TEST_F(Lists, OperatorFreesAllButOneNewestList) {
+  const json carol = entry("person", "carol", start + 5 * day);
   ASSERT_TRUE(publish_list(list(1, {alice})));
-  ASSERT_TRUE(approve(list_statement(list(2, {alice, bob}))));
-  json other = list(2, {alice});
-  other["issued"] = start + 300;
-  EXPECT_THAT(held_trust_->may_sign(list_statement(other)), FailsWith(Code::field_not_allowed));
+  ASSERT_TRUE(publish_list(list(2, {bob})));
+  ASSERT_TRUE(publish_list(list(2, {bob, carol})));
+  const Statement without_alice = list_statement(list(3, {bob, carol}));
+  EXPECT_THAT(held_trust_->may_sign(without_alice), FailsWith(Code::field_not_allowed));
   run([&]() -> Status {
     EXPECT_EQ(held_trust_->free_list(root_id(other_root)).value(), 0u);
-    EXPECT_EQ(held_trust_->free_list(root_id(revocation_root)).value(), 1u);
+    EXPECT_EQ(held_trust_->free_list(root_id(revocation_root)).value(), 2u);
     EXPECT_EQ(held_trust_->free_list(root_id(revocation_root)).value(), 0u);
     return Done{};
   });
-  EXPECT_THAT(held_trust_->may_sign(list_statement(other)), IsOk());
-  other["entries"] = json::array();
-  EXPECT_THAT(held_trust_->may_sign(list_statement(other)), FailsWith(Code::field_not_allowed))
-      << "what a held list has is never freed";
+  reopen();
+  EXPECT_THAT(held_trust_->may_sign(without_alice), IsOk());
+  EXPECT_THAT(held_trust_->may_sign(list_statement(list(3))), FailsWith(Code::field_not_allowed))
+      << "what the list that stays has is never freed";
 }
 
 // --- what is published
@@ -195,7 +179,7 @@ TEST_F(Lists, OnlyListsOfRootsThatCountAreTaken) {
 
 TEST_F(Lists, FormOfWhatIsPublished) {
   const auto take = [&](const node::trust::Envelope& envelope) {
-    return code_of(held_trust_->take(envelope, now_));
+    return code_of(held_trust_->take(envelope));
   };
   const std::string type = "application/vnd.quorate.revocation.v1+json";
   const Bytes payload = bytes_of_json(list(1));
@@ -229,7 +213,7 @@ TEST_F(Lists, NewestCountsAndAnOlderOneStillBinds) {
   EXPECT_EQ(held_trust_->revocation().value(), 3u);
   using statement::RevocationType;
   EXPECT_TRUE(held_trust_->is_revoked(RevocationType::person, "bob").value());
-  EXPECT_FALSE(held_trust_->is_revoked(RevocationType::person, "alice").value());
+  EXPECT_TRUE(held_trust_->is_revoked(RevocationType::person, "alice").value());
   const auto judged = [&](const std::vector<json>& entries) {
     return code_of(held_trust_->may_sign(list_statement(list(4, entries))));
   };

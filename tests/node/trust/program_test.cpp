@@ -82,27 +82,33 @@ TEST_F(BundleProgram, TrustsAHashOnly) {
   EXPECT_THAT(nobody.output, HasSubstr("has no node.db"));
 }
 
-TEST_F(BundleProgram, FreesWhatWasApprovedOfARootsLists) {
+TEST_F(BundleProgram, TrustsFreesAndForgetsARevocationRoot) {
+  folder_.write("lists.pub", ssh::PublicKey::of(root_key(revocation_root).public_key()).line(""));
+  const std::string trust = "list trust " + directory_ + " " + directory_ + "/lists.pub";
+  const std::string root = directory_ + " " + to_hex(root_id(revocation_root));
+  EXPECT_EQ(quorate_node("list free " + root).exit, 2) << "it is not heeded yet";
+  ASSERT_EQ(quorate_node(trust).exit, 0);
   {
     const auto store = open();
     HeldTrust held_trust = HeldTrust::open(store->database()).value();
     auto transaction = store->begin();
-    ASSERT_TRUE(store->roots().put({"revocations", root_id(revocation_root), {}, {}, {}}));
-    ASSERT_TRUE(
-        held_trust.remember(list_statement(list(1, {entry("person", "alice", start + 5 * day)}))));
+    ASSERT_TRUE(held_trust.remember(list_statement(list(1))));
     ASSERT_TRUE(transaction->commit());
   }
   EXPECT_EQ(quorate_node("list free " + directory_ + " others").exit, 2);
-  const Outcome freed = quorate_node("list free " + directory_ + " revocations");
-  EXPECT_EQ(freed.exit, 0);
-  EXPECT_THAT(freed.output, HasSubstr("only approved: 1"));
-  EXPECT_EQ(quorate_node("list free " + directory_ + " revocations").exit, 1);
+  EXPECT_EQ(quorate_node("list free " + root).exit, 0);
+  EXPECT_EQ(quorate_node("list free " + root).exit, 1);
   json renamed = list(1);
   renamed["list"] = "persons";
-  renamed["issued"] = start + 200;
-  const auto store = open();
-  EXPECT_TRUE(HeldTrust::open(store->database()).value().may_sign(list_statement(renamed)))
-      << "nor is the name left of a list that nobody holds";
+  {
+    const auto store = open();
+    EXPECT_TRUE(HeldTrust::open(store->database()).value().may_sign(list_statement(renamed)))
+        << "no name is left of a list that nobody holds";
+  }
+  EXPECT_EQ(quorate_node("list forget " + root).exit, 0);
+  const Outcome again = quorate_node(trust);
+  EXPECT_NE(again.exit, 0);
+  EXPECT_THAT(again.output, HasSubstr("for good"));
 }
 
 }  // namespace

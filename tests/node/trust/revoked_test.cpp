@@ -89,11 +89,41 @@ TEST_F(Revoked, ListThatTheBundleNoLongerNamesDoesNotCount) {
   EXPECT_EQ(held_trust_->revocation().value(), 0u);
 }
 
-TEST_F(Revoked, ExpiredBundleNamesNoRoot) {
+TEST_F(Revoked, RootOfABundleIsHeededAlsoAfterThatHasExpired) {
   ASSERT_TRUE(publish_bundle(first_bundle()));
-  now_ = start + 30 * day;
-  EXPECT_THAT(publish_list(list(1), other_root), FailsWith(Code::expired));
-  EXPECT_THAT(publish_list(list(1)), IsOk()) << "of its own root";
+  set_time(start + 30 * day);
+  EXPECT_THAT(publish_list(list(1, {entry("person", "alice", now_ + day)}), other_root), IsOk());
+  EXPECT_TRUE(held_trust_->is_revoked(RevocationType::person, "alice").value());
+}
+
+TEST_F(Revoked, EntryThatHasEndedCountsOnlyUntilItsListIsOverdue) {
+  const std::uint64_t next_update = start + 100 + day;
+  ASSERT_TRUE(publish_list(
+      list(1, {entry("person", "alice", start), entry("person", "bob", next_update + 1)})));
+  set_time(next_update - 1);
+  EXPECT_TRUE(held_trust_->is_revoked(RevocationType::person, "alice").value());
+  set_time(next_update);
+  EXPECT_FALSE(held_trust_->is_revoked(RevocationType::person, "alice").value());
+  EXPECT_TRUE(held_trust_->is_revoked(RevocationType::person, "bob").value());
+}
+
+TEST_F(Revoked, RootIsHeededFromTheOperatorsWordUntilHeForgetsItForGood) {
+  const json revoking = list(1, {entry("person", "alice", now_ + day)});
+  const ssh::PublicKey key = ssh::PublicKey::of(root_key(other_root).public_key());
+  EXPECT_THAT(publish_list(revoking, other_root), FailsWith(Code::signature_invalid));
+  run([&] { return held_trust_->heed(key); });
+  ASSERT_THAT(publish_list(revoking, other_root), IsOk());
+  reopen();
+  EXPECT_TRUE(held_trust_->is_revoked(RevocationType::person, "alice").value());
+  run([&]() -> Status {
+    EXPECT_TRUE(held_trust_->forget_lists(root_id(other_root)).value());
+    return Done{};
+  });
+  EXPECT_FALSE(held_trust_->is_revoked(RevocationType::person, "alice").value());
+  reopen();
+  ASSERT_TRUE(publish_bundle(first_bundle())) << "it names that root";
+  EXPECT_THAT(publish_list(revoking, other_root), FailsWith(Code::unknown_root));
+  EXPECT_THAT(held_trust_->heed(key), FailsWith(Code::field_not_allowed));
 }
 
 TEST_F(Revoked, WhatIsHeededHasOneHash) {

@@ -37,7 +37,9 @@ TEST_F(Rewritten, IsNoticedWhenItIsOpened) {
       {"UPDATE holding_entry SET listed = 0", "alice stands on list"},
       {"UPDATE holding_entry SET until = 1 WHERE value = 'alice'", "alice stands on list"},
       {"DELETE FROM holding_entry", "alice stands on list"},
-      {"UPDATE holding_entry SET listed = 2 WHERE value = 'bob'", "bob is said to stand"},
+      {"INSERT INTO holding_entry (root_id, type, value, until, listed)"
+       " SELECT root_id, type, 'bob', until, listed FROM holding_entry",
+       "bob is said to stand"},
       {"UPDATE holding_entry SET value = 'carol' WHERE value = 'alice'", "alice stands on list"},
       {"DELETE FROM holding_list", "no such list is held"},
       {"DELETE FROM holding_list_name", "two names"},
@@ -64,6 +66,21 @@ TEST_F(Rewritten, IsNoticedWhenItIsOpened) {
     EXPECT_THAT(opened.error().message, HasSubstr(item.reason)) << item.sql;
   }
   EXPECT_TRUE(HeldTrust::open(*database_));
+}
+
+TEST_F(Rewritten, OlderListsAndBatchesAreVerifiedToo) {
+  const Bytes batch = batch_of(9, {{1, now_ + day}});
+  ASSERT_TRUE(publish_batch(batch));
+  ASSERT_TRUE(publish_list(list(3, {batch_entry(batch)})));  // without alice, so list 2 is kept
+  for (const char* sql : {"UPDATE holding_list_kept SET signature = zeroblob(64)",
+                          "UPDATE holding_list_kept SET payload = x'7b7d'",
+                          "UPDATE holding_batch SET batch = x'00'"}) {
+    ASSERT_TRUE(database_->begin());
+    ASSERT_TRUE(database_->run(sql));
+    const auto opened = HeldTrust::open(*database_);
+    database_->roll_back();
+    EXPECT_THAT(opened, FailsWith(Code::ledger_rewritten)) << sql;
+  }
 }
 
 }  // namespace

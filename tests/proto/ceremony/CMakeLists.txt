@@ -1,4 +1,4 @@
 quorate_test(proto_ceremony_test
-  SOURCES blame_test.cpp create_vector_test.cpp epoch_record_test.cpp message_test.cpp
+  SOURCES blame_test.cpp create_vector_test.cpp epoch_record_test.cpp handover_test.cpp message_test.cpp
           proposal_test.cpp resharing_vector_test.cpp transcript_test.cpp
   LINK quorate::proto_ceremony quorate::crypto_dkg quorate::crypto_frost quorate::proto_ssh)

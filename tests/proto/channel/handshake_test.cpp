@@ -131,7 +131,7 @@ TEST_F(Handshake, RefusesTls12) {
 
 TEST_F(Handshake, RefusesAnotherProtocol) {
   const Credentials who = credentials(key(2));
-  expect_node_refuses(&who, Code::unreachable, {.protocol = "quorate/3"});
+  expect_node_refuses(&who, Code::unreachable, {.protocol = "quorate/4"});
 }
 
 TEST_F(Handshake, RefusesAClientThatNamesNoProtocol) {

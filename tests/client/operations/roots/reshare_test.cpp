@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "proto/ceremony/handover.h"
 #include "tests/support/dealer.h"
 
 namespace quorate::operations {
@@ -63,17 +64,20 @@ TEST_F(PlanReshare, ARepairDropsASilentMemberUnlessItHasBegunWithIt) {
   EXPECT_EQ(resumed.error().nodes.at(0).node, "charlie");
 }
 
-TEST_F(PlanReshare, TheHandOverOffersAListUntilItIsTakenAndNamesWhoTookNone) {
-  const Bytes list{1};
-  HandOver hand_over;
-  EXPECT_FALSE(hand_over.is_uninformed("delta")) << "nobody has been revoked";
-  hand_over.on_answer(list, {roster_.nodes[3], fail(Code::unreachable, "no route")});
-  EXPECT_TRUE(hand_over.should_offer(list));
-  EXPECT_TRUE(hand_over.is_uninformed("delta"));
-  hand_over.on_answer(list, {roster_.nodes[3], 1U});
-  EXPECT_FALSE(hand_over.should_offer(list));
-  EXPECT_TRUE(hand_over.should_offer({2}));
-  EXPECT_FALSE(hand_over.is_uninformed("delta"));
+TEST_F(PlanReshare, ProposesAHandOverWhereAThresholdOfTheMembersCanGiveIt) {
+  params_.threshold = 2;
+  params_.members = {"alpha", "bravo", "delta"};
+  const auto has_handover = [&] { return handover::is_part_of(plan().value().proposal); };
+  const auto upgrade = [&](std::size_t node) {
+    survey_.answers[node].description->features.emplace(layout::revocation_feature);
+  };
+  upgrade(0);
+  upgrade(3);
+  EXPECT_FALSE(has_handover()) << "delta is no member yet";
+  upgrade(1);
+  EXPECT_TRUE(has_handover());
+  params_.is_without_handover = true;
+  EXPECT_FALSE(has_handover());
 }
 
 }  // namespace

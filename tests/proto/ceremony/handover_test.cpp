@@ -1,0 +1,74 @@
+// Notes and parts, and which notes count. tests/hostile has those that are refused.
+
+#include "proto/ceremony/handover.h"
+
+#include <gmock/gmock.h>
+
+#include "tests/support/result.h"
+#include "tests/support/seeded_entropy.h"
+
+namespace quorate::handover {
+namespace {
+
+using ::testing::ElementsAre;
+
+class HandOverNotes : public ::testing::Test {
+ protected:
+  testing::SeededEntropy entropy_{1};
+  const ed25519::SigningKey giver_ = ed25519::SigningKey::draw(entropy_);
+  const ed25519::SigningKey stranger_ = ed25519::SigningKey::draw(entropy_);
+  const ssh::PublicKey list_root_ = ssh::PublicKey::of(stranger_.public_key());
+};
+
+TEST_F(HandOverNotes, EveryByteIsSignedByTheGiverThatItNames) {
+  const Note note{{1}, {2}, giver_.public_key().bytes(), true, {list_root_}, {}, {3}, {Hash{4}}};
+  const layout::Signed good = sign(giver_, note);
+  EXPECT_EQ(sign(giver_, open_note(good).value()).body, good.body);
+  EXPECT_THAT(open_note(sign(stranger_, note)), FailsWith(Code::signature_invalid));
+  for (std::size_t i = 0; i < good.body.size(); ++i) {
+    layout::Signed changed = good;
+    changed.body[i] ^= 1;
+    EXPECT_FALSE(open_note(changed)) << i;
+  }
+}
+
+TEST_F(HandOverNotes, OneGiverAloneBringsNoRevocationRootAndNoRetirement) {
+  Note with_root;
+  with_root.list_roots.insert(list_root_);
+  Note with_retirement;
+  with_retirement.retirements.insert(Bytes{1});
+  const Known known{with_root.list_roots, with_retirement.retirements};
+  const Note plain;
+  const Note other_plain;
+  for (const Note& claim : {with_root, with_retirement}) {
+    const std::vector<const Note*> alone = {&claim, &plain, &other_plain};
+    const Choice choice = choose(alone, 2, {});
+    EXPECT_THAT(choice.taken, ElementsAre(&plain, &other_plain));
+    EXPECT_EQ(choice.passed_over, &claim);
+    EXPECT_THAT(choose(alone, 2, known).taken, ElementsAre(&claim, &plain));
+    const Note same =
+        claim;  // NOLINT(performance-unnecessary-copy-initialization): of another giver
+    const std::vector<const Note*> vouched = {&claim, &plain, &same};
+    EXPECT_THAT(choose(vouched, 2, {}).taken, ElementsAre(&claim, &plain));
+  }
+}
+
+TEST(HandOverParts, NamesAreSplitIntoPartsThatCanBeReadAndNoneIsLost) {
+  EXPECT_TRUE(parts_of({}).empty());
+  // With its name and its lengths, the first fills a part to the last byte.
+  const Names names = {
+      {"a", std::string(largest_part_of_names - 20, 'x'), 1}, {"b", "y", 2}, {"c", "z", 3}};
+  const std::vector<Bytes> parts = parts_of(names);
+  ASSERT_EQ(parts.size(), 2U);
+  EXPECT_EQ(parts.front().size(), largest_part_of_names);
+  Names read;
+  for (const Bytes& part : parts) {
+    EXPECT_TRUE(is_part_of_names(part));
+    const Names some = std::get<Names>(decode_part(part).value());
+    read.insert(read.end(), some.begin(), some.end());
+  }
+  EXPECT_EQ(encode(read), encode(names));
+}
+
+}  // namespace
+}  // namespace quorate::handover
