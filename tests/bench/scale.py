@@ -24,7 +24,7 @@ def at_size(records: int) -> None:
         quorum.start(*quorum.names())
         quorum.run("echo >file; quorate sign --root files --nodes alpha,bravo file")
         for number in range(lists):
-            quorum.run(f"quorate revoke --yes --until 30d $(seq -f ssh-users:{number + 1}%03.0f 400)")
+            quorum.run(f"quorate revoke --yes --until 30d $(seq -f serial:ssh-users:{number + 1}%03.0f 400)")
         quorum.kill(*quorum.names())
         keys = [line.split(" ", 1) for line in quorum.run(f"quorate-grow {people}").stdout.splitlines()]
         quorum.add_requesters({f"person-{i}": key[1] for i, key in enumerate(keys)})
@@ -41,7 +41,7 @@ def at_size(records: int) -> None:
         for line in ("quorate-node policy check q/nodes/alpha", "quorate status", "quorate sign --root files --nodes alpha,bravo -o - file",
                      "quorate audit pull", "quorate audit verify", "quorate audit trace file.sig"):
             cost(quorum, line)
-        cost(quorum, "quorate revoke --yes --until 30d $(seq -f ssh-users:%.0f 50000)", 1)
+        cost(quorum, "quorate revoke --yes --until 30d $(seq -f serial:ssh-users:%.0f 50000)", 1)
         quorum.kill(*quorum.names())
         most = quorum.measure("ssh-users", 5)
         print(f"  {most.rate:.0f} certificates a second, {most.nodes_us():.0f} us of the nodes each")

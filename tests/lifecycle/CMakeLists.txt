@@ -7,15 +7,12 @@ quorate_program(quorate-stolen-share SOURCES stolen_share.cpp
   LINK quorate::node_program quorate::node_custody_pkcs11 sodium)
 
 # Preloaded into programs that may not be built as this one is.
-add_library(quorate_crash_points MODULE crash_points.cpp)
-target_compile_options(quorate_crash_points PRIVATE -fno-sanitize=all -U_FORTIFY_SOURCE)
-target_link_options(quorate_crash_points PRIVATE -fno-sanitize=all)
-target_link_libraries(quorate_crash_points PRIVATE quorate_warnings ${CMAKE_DL_LIBS})
-
-add_library(quorate_moved_clock MODULE moved_clock.cpp)
-target_compile_options(quorate_moved_clock PRIVATE -fno-sanitize=all -U_FORTIFY_SOURCE)
-target_link_options(quorate_moved_clock PRIVATE -fno-sanitize=all)
-target_link_libraries(quorate_moved_clock PRIVATE quorate_warnings)
+foreach(shim crash_points moved_clock)
+  add_library(quorate_${shim} MODULE ${shim}.cpp)
+  target_compile_options(quorate_${shim} PRIVATE -fno-sanitize=all -U_FORTIFY_SOURCE)
+  target_link_options(quorate_${shim} PRIVATE -fno-sanitize=all)
+  target_link_libraries(quorate_${shim} PRIVATE quorate_warnings ${CMAKE_DL_LIBS})
+endforeach()
 
 function(quorate_lifecycle_test name)
   add_test(NAME lifecycle_${name}_test
@@ -30,6 +27,12 @@ quorate_lifecycle_test(crashes --rate 10 --together 7 13)
 quorate_lifecycle_test(dealing)
 quorate_lifecycle_test(dealing_crashes 8)
 quorate_lifecycle_test(rsa_liars)
+quorate_lifecycle_test(revocation)
+quorate_lifecycle_test(revocation_crashes --samples 3)
+quorate_lifecycle_test(mass_revocation)
+quorate_lifecycle_test(upgrade_revocation 607dda6)
+set_tests_properties(lifecycle_mass_revocation_test lifecycle_upgrade_revocation_test
+  PROPERTIES SKIP_RETURN_CODE 77 LABELS "end_to_end;heavy")
 quorate_lifecycle_test(health)
 set_tests_properties(lifecycle_health_test PROPERTIES LABELS "end_to_end;heavy")  # promtool
 

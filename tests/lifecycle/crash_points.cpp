@@ -2,9 +2,14 @@
 // $QUORATE_TEST_CRASH_AT, counted from 1. There is one before and one after each durable write of a
 // ceremony: a node's transaction, a key that its SoftHSM makes or destroys, a sync of the leader's.
 // What signing writes meanwhile is not counted, so the numbers are the same under any load.
+//
+// With $QUORATE_TEST_CRASH_WIDELY there are more: around a node's transaction that takes a revocation
+// list or ends a hand-over, and before all that the leader sends, since it writes nothing of either.
+// The file $QUORATE_TEST_CRASH_LOG gets a byte for each point that is passed.
 
 #include <dlfcn.h>
 #include <fcntl.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <atomic>
@@ -26,8 +31,25 @@ Function* real(const char* name) {
 void pass_point() {
   static std::atomic<long> passed = 0;
   // NOLINTNEXTLINE(concurrency-mt-unsafe): nobody writes the environment by now
+  if (const char* const log = std::getenv("QUORATE_TEST_CRASH_LOG")) {
+    const int file = ::openat(AT_FDCWD, log, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
+    if (::write(file, ".", 1) != 1) std::abort();
+    (void)::close(file);
+  }
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): as above
   const char* const order = std::getenv("QUORATE_TEST_CRASH_AT");
   if (order != nullptr && ++passed == std::strtol(order, nullptr, 10)) (void)::raise(SIGKILL);
+}
+
+// NOLINTNEXTLINE(concurrency-mt-unsafe): as above
+bool crashes_widely() { return std::getenv("QUORATE_TEST_CRASH_WIDELY") != nullptr; }
+
+bool is_leader() { return std::string_view(program_invocation_short_name) == "quorate"; }
+
+bool is_counted_write(std::string_view sql) {
+  if (sql.starts_with("INSERT INTO ceremony")) return true;
+  return crashes_widely() &&
+         (sql.starts_with("INSERT INTO holding_list ") || sql.starts_with("UPDATE handover"));
 }
 
 bool is_token_object(std::string_view path) { return path.ends_with(".object"); }
@@ -38,11 +60,11 @@ bool is_token_object(std::string_view path) { return path.ends_with(".object"); 
 extern "C" int sqlite3_step(void* statement) {
   static const auto step = real<int(void*)>("sqlite3_step");
   static const auto text = real<const char*(void*)>("sqlite3_sql");
-  static bool is_of_ceremony = false;
+  static bool is_counted = false;
   const std::string_view sql = text(statement) != nullptr ? text(statement) : "";
-  is_of_ceremony = is_of_ceremony || sql.starts_with("INSERT INTO ceremony");
-  if (!is_of_ceremony || !sql.starts_with("COMMIT")) return step(statement);
-  is_of_ceremony = false;
+  is_counted = is_counted || is_counted_write(sql);
+  if (!is_counted || !sql.starts_with("COMMIT")) return step(statement);
+  is_counted = false;
   pass_point();
   const int result = step(statement);
   pass_point();
@@ -67,13 +89,22 @@ extern "C" int remove(const char* path) noexcept {
 }
 
 extern "C" int fsync(int descriptor) {
-  const bool is_leader = std::string_view(program_invocation_short_name) == "quorate";
-  if (is_leader) pass_point();
+  if (is_leader()) pass_point();
   const int result = real<int(int)>("fsync")(descriptor);
   std::error_code ignored;
   const auto file =
       std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(descriptor), ignored);
-  if (is_leader || file.filename() == "token") pass_point();
+  if (is_leader() || file.filename() == "token") pass_point();
   return result;
+}
+
+extern "C" ssize_t send(int socket, const void* bytes, size_t size, int flags) {
+  if (is_leader() && crashes_widely()) pass_point();
+  return real<ssize_t(int, const void*, size_t, int)>("send")(socket, bytes, size, flags);
+}
+
+extern "C" ssize_t sendmsg(int socket, const msghdr* message, int flags) {
+  if (is_leader() && crashes_widely()) pass_point();
+  return real<ssize_t(int, const msghdr*, int)>("sendmsg")(socket, message, flags);
 }
 // NOLINTEND(readability-inconsistent-declaration-parameter-name,cert-dcl50-cpp)

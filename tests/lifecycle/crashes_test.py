@@ -60,8 +60,11 @@ def reshare(quorum, victims, point):
             command = f"quorate root reshare moving --threshold 4 --members {AFTER}"
             settings = " ".join(f"{name}={value}" for name, value in doom.items()) if "leader" in victims else ""
             first = quorum.run(f"exec env {settings} {command}", exit=None)
-            assert first.returncode in (0, -signal.SIGKILL), first.stderr
-            if first.returncode != 0:
+            assert first.returncode in (0, 3, -signal.SIGKILL), first.stderr
+            if first.returncode == 3:  # a member was dead when the hand-over came
+                assert "root handover" in first.stderr, first.stderr
+                finish_handover(quorum, watches)
+            elif first.returncode != 0:
                 killed.append("leader")
                 await_restarts(watches)
                 quorum.run(command)
@@ -83,6 +86,16 @@ def await_restarts(watches):
     for process, watch in watches.values():
         if process.returncode is not None:
             watch.result()
+
+
+def finish_handover(quorum, watches):
+    """Each node dies once at most."""
+    for _ in watches:
+        await_restarts(watches)
+        if quorum.run("quorate root handover moving", exit=None).returncode == 0:
+            return
+    await_restarts(watches)
+    quorum.run("quorate root handover moving")
 
 
 def judge(quorum):

@@ -102,7 +102,8 @@ class Revoking(unittest.TestCase):
         self.assertIn(f"web:{self.serial('renewed').lower()}", said)
         self.assertIn("valid again", said)
         self.assertIn("valid again", self.q.run(f"{revoke} renewed.pem --stolen --until 1d", 2).stderr)
-        self.assertIn("requested with", self.q.run(f"ssh-keygen -q -t ed25519 -N '' -f laptop; {revoke} laptop.pub").stderr)
+        self.q.run("ssh-keygen -q -t ed25519 -N '' -f laptop")
+        self.assertIn("requested with", self.q.run(f"{revoke} laptop.pub --no-ledgers").stderr)
 
     def test_an_earlier_certificate_of_the_root_is_refused_by_serial_too(self) -> None:
         self.q.run("quorate root certify web -V +11y")

@@ -39,7 +39,7 @@ def importing(root, options):
 
 class Dealing(unittest.TestCase):
     def setUp(self):
-        """Anew for each test: together they publish more than a node takes of one client in a minute."""
+        """Anew for each test, so that none meets a limit that another has used up."""
         quorum.start(*quorum.names())
         self.addCleanup(quorum.kill, *quorum.names())
 

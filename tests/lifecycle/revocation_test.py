@@ -1,0 +1,193 @@
+"""What is revoked, released or retired stays so: promise 10 of SECURITY.md, with real nodes. Stock tools judge.
+
+    revocation_test.py BIN
+"""
+
+import itertools
+import signal
+import subprocess
+import sys
+import unittest
+
+from revoking_quorum import FOUNDERS, THREE, RevokingQuorum
+
+NEWCOMERS = "--threshold 2 --members delta,echo"
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        q.restore()
+        q.start(*q.names())
+
+
+class APersonsCertificates(Case):
+    def test_one_that_she_gets_while_the_keeper_reads_the_question_is_revoked_too(self):
+        q.issue("early", "alice")
+        with subprocess.Popen(["script", "-qec", "quorate revoke alice --to served", "/dev/null"], cwd=q.folder, env=q.environment,
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as keeper:
+            try:
+                self.assertTrue(any("To be revoked" in line for line in keeper.stdout))
+                q.issue("late", "alice")
+                said = keeper.communicate("yes\n", timeout=300)[0]
+            finally:
+                keeper.kill()
+        self.assertEqual(keeper.returncode, 0, said)
+        self.assertTrue(q.is_revoked("early") and q.is_revoked("late"))
+
+    def test_one_whose_signers_are_gone_is_found_in_their_ledgers_or_missed_aloud(self):
+        q.run(f"quorate root reshare tls {NEWCOMERS}")
+        q.issue("hers", "alice")
+        q.run(f"quorate root reshare tls {THREE}")
+        q.switch_off("delta", "echo")
+        missed = q.json(f"revoke alice {q.fresh_home()}", exit=3)
+        self.assertEqual((missed["error"]["code"], missed["complete"]), ("too_few_ledgers", False))
+        self.assertEqual({gap["root"] for gap in missed["gaps"]}, {"tls"})
+        self.assertTrue(q.json("revoke alice --to served")["complete"])
+        self.assertTrue(q.is_revoked("hers"))
+
+    def test_a_keeper_who_may_read_no_ledger_revokes_her_and_fails(self):
+        q.issue("hers", "alice")
+        q.edit("node.toml", lambda text: text.replace('"operator", "auditor"', '"operator"'))
+        q.restart(*q.names())
+        self.assertEqual(q.json("revoke person:alice", exit=3)["error"]["code"], "too_few_ledgers")
+        q.refuses("alice")
+        self.assertFalse(q.json("revoke person:alice --allow-gaps")["complete"])
+
+    def test_one_node_that_calls_bob_alice_does_not_get_his_revoked(self):
+        hers, his = ((q.folder / f"{name}.pub").read_text().strip() for name in ("alice", "bob"))
+        q.edit("policy.toml", lambda text: hers.join(part.replace(hers, his) for part in text.split(his)), ["alpha"])
+        q.restart("alpha")
+        q.issue("his", "bob", "--nodes alpha,bravo")
+        q.issue("hers", "alice", "--nodes bravo,charlie")
+        self.assertIn("alpha", q.run("quorate revoke alice --to served").stderr)
+        self.assertEqual((q.is_revoked("hers"), q.is_revoked("his")), (True, False))
+
+    def test_a_mistyped_serial_enters_nothing_and_a_stolen_key_takes_what_it_fetched(self):
+        q.issue("hers", "alice")
+        serial = q.run("openssl x509 -noout -serial -in hers.pem").stdout.strip().removeprefix("serial=")
+        for mistyped in (f"tls:{int(serial, 16) ^ 1:032x}", f"tls:{int(serial, 16)}", f"serial:tls:{int(serial, 16)}"):
+            self.assertEqual(q.json(f"revoke {mistyped}", exit=2)["error"]["code"], "unknown_certificate")
+        self.assertEqual(q.json("revoke --list")["entries"], [])
+        self.assertIn("--issued", q.run("quorate revoke alice.pub --to served").stderr)
+        self.assertFalse(q.is_revoked("hers"))
+        q.run("quorate revoke alice.pub --issued --to served")
+        self.assertTrue(q.is_revoked("hers"))
+
+
+class NewMembers(Case):
+    def test_when_all_are_replaced_the_crl_has_every_serial_and_a_release_is_final(self):
+        q.run(f"quorate root create downloads --purpose sums {THREE} && echo first >v1.0 && quorate sign --root downloads --force v1.0")
+        q.issue("good", "bob")
+        q.issue("hers", "alice")
+        q.run("quorate revoke alice --to served")
+        steps = ("bravo,charlie,delta", "charlie,delta,echo", "delta,echo")
+        for turn, members in enumerate(steps):
+            q.issue(f"lost-{turn}", "bob")
+            q.run(f"quorate revoke lost-{turn}.pem")
+            for root in ("tls", "revocations", "downloads"):
+                self.assertTrue(q.json(f"root reshare {root} --threshold 2 --members {members}")["handover"])
+        before = q.crl_number()
+        q.switch_off(*FOUNDERS)
+
+        fresh = q.fresh_home()
+        q.refuses("alice", fresh)
+        q.run(f"rm -r served; quorate revoke --renew --to served {fresh}")
+        self.assertGreater(q.crl_number(), before)
+        names = ["hers", "good", *(f"lost-{turn}" for turn in range(len(steps)))]
+        self.assertEqual([name for name in names if not q.is_revoked(name)], ["good"])
+        signing = f"quorate sign --root downloads --force v1.0 {fresh}"
+        q.run(signing)
+        self.assertIn("takes no other content", q.run(f"echo second >v1.0; {signing}", exit=1).stderr)
+
+    def test_they_heed_the_lists_of_a_root_that_they_never_had(self):
+        q.issue("hers", "alice")
+        q.run(f"quorate revoke alice && quorate root reshare tls {NEWCOMERS}")
+        q.switch_off(*FOUNDERS)
+        q.refuses("alice")
+        q.issue("his", "bob")
+        q.run(f"quorate root create second --purpose revocation {NEWCOMERS}")
+        q.run(f"quorate revoke --renew --root second --to served {q.fresh_home()}", exit=1)
+        self.assertFalse((q.folder / "served/tls.crl").exists(), "a CRL without her certificate")
+        q.run("quorate revoke --renew --root second --to served")
+        self.assertEqual((q.is_revoked("hers"), q.is_revoked("his")), (True, False))
+
+    def test_they_keep_a_retiring_root_turned_off(self):
+        q.run(f"quorate root retire files --until 30d && quorate root reshare files {NEWCOMERS}")
+        self.assertIn("retired", q.run("date >note; quorate sign --root files --namespace file --force note", exit=1).stderr)
+
+
+class Keepers(Case):
+    def test_one_who_is_killed_at_any_write_holds_up_no_other(self):
+        for point in itertools.count(1, 2):
+            ended = q.run(f"exec env LD_PRELOAD={q.shim('crash_points')} QUORATE_TEST_CRASH_AT={point} "
+                          f"quorate revoke --no-ledgers person:his-{point}", exit=None)
+            self.assertIn(ended.returncode, (0, -signal.SIGKILL), ended.stderr)
+            q.run(f"quorate revoke --no-ledgers person:hers-{point} --home other")
+            if ended.returncode == 0:
+                break
+        self.assertGreater(point, 3)
+        listed = {entry["value"] for entry in q.json("revoke --list")["entries"]}
+        self.assertLessEqual({f"hers-{one}" for one in range(1, point + 1, 2)} | {f"his-{point}"}, listed)
+
+    def test_the_timer_adds_nothing_and_only_an_administrator_ends_a_root(self):
+        q.new_key("laptop")
+        q.run("quorate ssh-cert --force --root ssh-users -I laptop -n alice -V +1h laptop.pub")
+        q.run("quorate root show ssh-users --format ssh >ssh-users.pub")
+        query = "quorate krl make >/dev/null && ssh-keygen -Q -f q/client/trust/revocation.krl laptop-cert.pub"
+        self.assertTrue(q.json("revoke --renew --key timer")["renewed"])
+        self.assertIn("may add nothing", q.run("quorate revoke bob --key timer", exit=1).stderr)
+        for protected in ("ssh-users.pub", "admin", "q/client/admin.pub"):
+            self.assertIn("only an administrator", q.run(f"quorate revoke {protected}", exit=1).stderr)
+        self.assertEqual(q.json("revoke --list")["entries"], [])
+        q.run(query)
+        q.run("quorate revoke ssh-users.pub --admin-key q/client/admin")
+        self.assertIn("REVOKED", q.run(query, exit=1).stdout)
+
+    def test_the_last_of_many_revocations_in_a_row_is_held_like_the_first(self):
+        for _ in range(31):
+            q.new_key("laptop")
+            self.assertEqual(q.json("revoke --no-ledgers laptop.pub")["holders"], len(FOUNDERS))
+        said = q.run("quorate ssh-cert --force --root ssh-users -I laptop -n alice -V +1h laptop.pub", exit=1).stderr
+        self.assertIn("subject key is on", said)
+
+    def test_a_root_whose_members_take_no_list_fails_the_revocation_until_one_does(self):
+        q.run(f"quorate root create downloads --purpose sums {NEWCOMERS}")
+        failed = q.json("revoke alice", exit=3)
+        self.assertEqual(failed["error"]["code"], "too_few_holders")
+        self.assertEqual([one["root"] for one in failed["roots"] if one["holders"] < one["needed"]], ["downloads"])
+        self.assertIn("quorate-node list trust", failed["error"]["next"])
+        q.kill("delta")
+        q.run("quorate root show revocations --format ssh >lists.pub && quorate-node list trust q/nodes/delta lists.pub")
+        q.start("delta")
+        q.run("quorate revoke alice")
+        self.assertIn("revoked", q.run("date >v2.0; quorate sign --root downloads --force --key alice v2.0", exit=1).stderr)
+
+
+class Crls(Case):
+    def test_a_retiring_root_signs_them_and_nothing_else(self):
+        q.issue("lost", "alice")
+        q.issue("good", "alice")
+        q.run("quorate root retire tls --until 30d && quorate revoke lost.pem --to served")
+        self.assertEqual((q.is_revoked("lost"), q.is_revoked("good")), (True, False))
+        self.assertIn("retired", q.issue("more", "alice", exit=1))
+
+    def test_a_renewal_under_wrong_clocks_is_undone_by_the_next(self):
+        q.issue("early", "alice")
+        q.issue("late", "alice")
+        q.run("quorate revoke early.pem")
+        q.run(f"{q.move_clocks(60)} quorate revoke --renew --key timer --to served")
+        self.assertIn("No Revoked Certificates", q.run("openssl crl -in served/tls.crl -noout -text").stdout)
+        wrong = q.crl_number()
+
+        q.restart(*q.names(), options=["--accept-clock"])
+        self.assertTrue(q.json("revoke --renew --key timer --to served")["renewed"])
+        self.assertEqual((q.is_revoked("early"), q.is_revoked("late")), (True, False))
+        renewed = q.crl_number()
+        q.run("quorate revoke late.pem --to served")
+        self.assertTrue(q.is_revoked("early") and q.is_revoked("late"))
+        self.assertTrue(wrong < renewed < q.crl_number())
+
+
+with RevokingQuorum(sys.argv.pop(1)) as q:
+    q.prepare()
+    unittest.main()
