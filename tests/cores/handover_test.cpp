@@ -52,12 +52,9 @@ TEST_F(HandingOver, NewcomersAndThoseWhoStayWaitAlsoAfterARestartAndARefresh) {
 }
 
 TEST_F(HandingOver, NoNoteIsGivenBeforeTheCertificateOrByANewcomerThatWaits) {
-  const Proposal proposal = with_handover(root, {3, 4});
-  const Record moved = finish(proposal, [&](std::size_t host, const ceremony::Ask& what) {
-                         const bool is_kept_from_it =
-                             host == 2 && std::holds_alternative<ceremony::ask::Activate>(what);
-                         return is_kept_from_it ? std::nullopt : std::optional(ask(host, what));
-                       }).record;
+  hosts[2]->crash();
+  const Record moved = finish(with_handover(root, {3, 4})).record;
+  start(2);
   EXPECT_EQ(code_of(ask_note(2, moved.transcript)), Code::epoch_behind);
   EXPECT_EQ(code_of(ask_note(3, moved.transcript)), Code::handover_pending);
   EXPECT_EQ(code_of(ask_note(3, {})), Code::handover_pending);

@@ -24,7 +24,7 @@ RevocationContents list_issued_at(std::uint64_t issued, std::vector<RevocationEn
   return list;
 }
 
-TEST(Batches, HaveTheLayoutOfTheReferenceAndAscendAsNumbers) {
+TEST(BatchOfCertificates, HaveTheLayoutOfTheReferenceAndAscendAsNumbers) {
   const Bytes written = encode(Batch{RootId{7}, {batched({0xff}, 5), batched({1, 0}, 0x0102)}});
   EXPECT_EQ(to_hex(written), "07" + std::string(62, '0') +
                                  "0002"
@@ -33,7 +33,7 @@ TEST(Batches, HaveTheLayoutOfTheReferenceAndAscendAsNumbers) {
   EXPECT_EQ(encode(decode_batch(written).value()), written);
 }
 
-TEST(Batches, TheLargestFitsAMessage) {
+TEST(BatchOfCertificates, TheLargestFitsAMessage) {
   Batch batch{RootId{7}, {}};
   for (std::size_t i = 0; i < most_in_a_batch; ++i) {
     Bytes serial(x509::serial_limit, 0x40);
@@ -46,7 +46,7 @@ TEST(Batches, TheLargestFitsAMessage) {
   EXPECT_LE(written.size(), largest_statement);
 }
 
-TEST(Batches, AreNamedWithTheirLatestEndAndAreNoCertificate) {
+TEST(BatchOfCertificates, AreNamedWithTheirLatestEndAndAreNoCertificate) {
   const RevocationEntry named =
       entry_of(Batch{RootId{7}, {batched({1}, 9), batched({2}, 5)}}, Hash{8});
   EXPECT_EQ(named.value, "X509:BATCH:" + to_hex(RootId{7}) + ":" + to_hex(Hash{8}));
@@ -57,7 +57,7 @@ TEST(Batches, AreNamedWithTheirLatestEndAndAreNoCertificate) {
   EXPECT_FALSE(batch_in({RevocationType::request, 9, named.value}));
 }
 
-TEST(Batches, ACrlHasTheirLivingCertificatesOnceAndInOrder) {
+TEST(BatchOfCertificates, ACrlHasTheirLivingCertificatesOnceAndInOrder) {
   const RootId root{7};
   const Batch batch{root, {batched({1}, 1000), batched({2}, 1001), batched({4}, 1001)}};
   const RevocationContents list =
@@ -71,7 +71,7 @@ TEST(Batches, ACrlHasTheirLivingCertificatesOnceAndInOrder) {
   EXPECT_TRUE(crl_of(RootId{6}, list, {}).value().serials.empty());
 }
 
-TEST(Batches, TheNumberOfACrlRisesAfterAWrongClock) {
+TEST(BatchOfCertificates, TheNumberOfACrlRisesAfterAWrongClock) {
   RevocationContents after =
       list_issued_at(1000, {{RevocationType::person, 9001, std::string(clock_mark)}});
   after.number = 2;
