@@ -22,7 +22,9 @@ bool Survey::is_retired(const ceremony::EpochRecord& record) const {
     const RootAtNode* root = said == nullptr ? nullptr : said->root(record.root_id());
     return root != nullptr && root->state == "retired";
   };
-  return std::ranges::count_if(record.members.members, says_so) >= record.members.threshold;
+  const auto retired = std::ranges::count_if(record.members.members, says_so);
+  return retired >= record.members.threshold &&
+         std::ssize(record.members.members) - retired < record.members.threshold;
 }
 
 }  // namespace quorate::nodes

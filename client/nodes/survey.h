@@ -34,7 +34,7 @@ struct Survey {
   std::vector<Surveyed> nodes;               // those that were asked
 
   const Surveyed* find(const ed25519::Point& identity) const;
-  // Whether a threshold of its members say so, and so an honest one.
+  // Whether a threshold of its members say so, and so an honest one, and the rest could not sign.
   bool is_retired(const ceremony::EpochRecord& record) const;
 };
 

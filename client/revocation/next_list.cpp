@@ -247,6 +247,7 @@ class ListWriter {
     std::erase_if(additions_, [&](const Addition& one) {
       const auto certificate = certificate_in(one.entry);
       if (certificate && moved.contains(certificate->root_id)) note_added(one);
+      out_.is_needed = out_.is_needed || certificate;  // also if its root was put off
       return certificate.has_value();
     });
   }

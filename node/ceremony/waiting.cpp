@@ -14,8 +14,8 @@ Status Ceremonies::write_handover(const Proposal& proposal, const Record& record
   const HeldRoot* own = held(record.root);
   const bool has_handover = handover::is_part_of(proposal);
   const bool had_share = own != nullptr && own->state == HeldRoot::State::active;
-  // An epoch that it skips may have had a hand-over, whose certificate comes later.
-  if (had_share && (has_handover || base_of(proposal) != own->record)) {
+  // Of every epoch: the certificate of a reshare from it may come after that of a refresh.
+  if (had_share) {
     QUORATE_CHECK(
         store_.marks().put({store::Mark::held_to_the_end, own->record.transcript, record.root}));
   }

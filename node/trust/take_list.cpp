@@ -105,7 +105,14 @@ Result<Taken> HeldTrust::take_list(const Envelope& envelope, const HandedBatches
   const ListRow row{author.root_id, list.number,      document,         list.list,
                     list.issued,    list.next_update, envelope.payload, author.signature};
   QUORATE_CHECK(index_->put_list(rows, row, std::move(list), now_s_));
-  for (const auto& [hash, bytes] : brought) offered_.erase(hash);
+  for (const auto& [hash, bytes] : brought) {
+    offered_.erase(hash);
+    // An older release may have taken a list of another root that names it.
+    const auto names_it = [&, id = hash](const auto& one) {
+      return one.first != author.root_id && one.second.names(id);
+    };
+    if (std::ranges::any_of(index_->roots(), names_it)) index_->count_batch(hash);
+  }
   taken.is_new = true;
   return taken;
 }
@@ -135,8 +142,8 @@ Status HeldTrust::heed(const ssh::PublicKey& list_root) {
   QUORATE_TRY(const Summary* const known, summary());
   if (known->forgotten_roots.contains(*root_id))
     return fail(Code::field_not_allowed, "this node has forgotten that root's lists for good");
-  if (known->heeded_roots.contains(*root_id)) return Done{};
-  if (known->heeded_roots.size() >= most_heeded_roots)
+  // Also one that is heeded already gets its row: `bundle free` may drop the bundle that names it.
+  if (!known->heeded_roots.contains(*root_id) && known->heeded_roots.size() >= most_heeded_roots)
     return fail(Code::too_large, "a node heeds at most 64 revocation roots");
   summary_.reset();
   return Rows(*database_).put_heeded({*root_id, list_root.blob(), false});

@@ -10,6 +10,7 @@ namespace {
 using statement::PackedSerial;
 
 std::uint64_t extend(Ends& ends, std::uint64_t until, Entries::Age age) {
+  until = std::max<std::uint64_t>(until, 1);  // 0 means that it does not stand there
   if (age == Entries::Age::newest) ends.on_newest = std::max(ends.on_newest, until);
   if (until <= ends.until) return 0;
   ends.until = until;

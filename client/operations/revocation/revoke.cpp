@@ -84,6 +84,15 @@ void write_results(Client& client, const ListRoot& root, const RevokeParams& par
   if (const auto written = write_copy(*root.held, params.to); !written)
     add_failure(out, written.error(), observer);
   if (out.failure && (newest.size() > 1 || !check_fresh(out.list, now_s()))) return;
+  const std::vector<attestation::Envelope>& stored = root.held->lists()->envelopes();
+  if (stored.empty() || root.held->lists()->number() != out.list.number) {
+    return add_failure(out,
+                       rejection("field_not_allowed",
+                                 "this home has refused the newest list, so no CRL is made of it",
+                                 "the warning above says why")
+                           .value(),
+                       observer);
+  }
   const CrlParams crls{out.outcome.x509_roots, out.outcome.entered, params.signing.credentials,
                        params.crl_profile, params.to};
   if (auto problem = renew_crls(client, root, crls, out.crls))
