@@ -80,7 +80,7 @@ CommandError explained(const Error& failure) {
   }
   if (failure.code != Code::busy) return command_error(failure).value();
   return {Exit::too_few, "too_few_holders", failure.message,
-          "run the command again; `quorate audit log` shows who asks for the other lists"};
+          "run the command again; `quorate audit show` shows who asks for the other lists"};
 }
 
 CommandError without_room(const Outcome& outcome) {
