@@ -33,8 +33,9 @@ Answer Core::answer(const Point& client, const Publish& ask, const Now& now) {
   auto transaction = parts_.store.begin();
   if (!transaction) return refused(refusal(transaction.error()));
   const Result<trust::Taken> taken = take_published(client, ask, now);
-  // A root has signed a list that waits for its batches.
-  if (!taken && taken.error().code != Code::batch_missing) {
+  // A root has signed these lists, and an honest client can't know that this node won't take them.
+  if (!taken && taken.error().code != Code::batch_missing &&
+      taken.error().code != Code::list_full) {
     (void)refused_publishes_.count(who, limits::refused_publishes_a_minute, ticks(now));
   } else if (!taken || !taken->is_new) {
     (void)idle_publishes_.count(who, limits::idle_publishes_a_minute, ticks(now));

@@ -90,6 +90,7 @@ class HandOvers {
   Result<handover::Known> known_here(const ByteArray<32>& root_id);
   Answered<Collection> choose_notes(const Row& row, const std::vector<Signed>& notes,
                                     std::uint64_t now_s);
+  static Status use_own_part(Collection& collection, const Bytes& bytes);
   Answered<Done> add_part(Collection& collection, const Bytes& bytes);
   Answered<Done> finish(const Row& row, const Collection& collection,
                         const TakeCertificate& take_certificate);

@@ -7,6 +7,7 @@
 #include "node/ceremony/admission.h"
 #include "node/handover/handovers.h"
 #include "proto/statement/dsse.h"
+#include "proto/statement/release.h"
 
 namespace quorate::node {
 
@@ -15,7 +16,7 @@ using handover::Note;
 namespace {
 
 // Of clients that carry a hand-over at once, and of what one of them has brought. 200,000 revoked
-// certificates take 6 MB, a million released names 100.
+// certificates take 6 MB, a million released names 180.
 constexpr std::size_t most_collections = 4;
 constexpr std::size_t largest_collection = std::size_t{384} * 1024 * 1024;
 
@@ -93,7 +94,7 @@ Answered<HandOvers::Collection> HandOvers::choose_notes(const Row& row,
         collection.lacking.insert(note->parts.begin(), note->parts.end());
       }
       QUORATE_TRY(const std::vector<Bytes> own, own_parts(row.root_id));
-      for (const Bytes& part : own) collection.lacking.erase(handover::part_hash(part));
+      for (const Bytes& part : own) QUORATE_CHECK(use_own_part(collection, part));
       return collection;
     }
     if (choice.passed_over != nullptr && of_side.size() >= side->threshold) {
@@ -102,6 +103,17 @@ Answered<HandOvers::Collection> HandOvers::choose_notes(const Row& row,
     }
   }
   return tl::unexpected(std::move(why));
+}
+
+// Nobody needs to bring it. A batch is set aside all the same: the list of one note may make the node
+// drop it before the list of the next names it again.
+Status HandOvers::use_own_part(Collection& collection, const Bytes& bytes) {
+  const layout::Hash hash = handover::part_hash(bytes);
+  if (collection.lacking.erase(hash) == 0 || handover::is_part_of_names(bytes)) return Done{};
+  QUORATE_TRY(handover::Part part, handover::decode_part(bytes));
+  if (std::get<handover::Published>(part).type == statement::batch_type)
+    collection.parts.emplace(hash, std::move(part));
+  return Done{};
 }
 
 Answered<Done> HandOvers::add_part(Collection& collection, const Bytes& bytes) {
@@ -114,6 +126,8 @@ Answered<Done> HandOvers::add_part(Collection& collection, const Bytes& bytes) {
   if (!part)
     return invalid_note(giver->note, giver->as_signed, "has a wrong part: " + part.error().message);
   collection.bytes += bytes.size();
+  if (const auto* names = std::get_if<handover::Names>(&*part))
+    collection.bytes += names->size() * sizeof(handover::ReleasedName);
   if (collection.bytes > largest_collection) {
     const auto& largest = *std::ranges::max_element(
         collection.notes, {}, [](const TakenNote& taken) { return taken.note.parts.size(); });
@@ -143,6 +157,9 @@ Status HandOvers::write_part(const Row& row, const handover::Part& part,
                              const trust::HeldTrust::HandedBatches& batches,
                              const TakeCertificate& take_certificate) {
   if (const auto* names = std::get_if<handover::Names>(&part)) {
+    const auto kind = statement::release_kind(find_root(row.root_id)->record.purpose);
+    if (!kind || !has_names(*kind))
+      return fail(Code::malformed, "a root of this purpose releases no names");
     if (QUORATE_PLANTED(names_not_handed_over)) return Done{};
     for (const handover::ReleasedName& one : *names)
       QUORATE_CHECK(

@@ -194,6 +194,7 @@ class HeldTrust {
   //   unknown_root          no root is heeded here that could have signed it, or its root is forgotten
   //   signature_invalid     not signed by such a root, or not as the update rules demand
   //   field_not_allowed     another list's name, a gap in the chain, a chain that was split
+  //   list_full             too many lists side by side, or one that free_list() has ended
   //   batch_missing         bring the list's batches, and then the list again
   //   io
   [[nodiscard]] Result<Taken> take(const Envelope& envelope, const ByteArray<32>& client = {});
@@ -236,8 +237,8 @@ class HeldTrust {
   [[nodiscard]] Status heed(const ssh::PublicKey& list_root);
   // Drops the root's lists, and takes none of it ever again. False: it was not heeded.
   [[nodiscard]] Result<bool> forget_lists(const RootId& root_id);
-  // Drops all of this root's lists but one newest; where none is held, the list's name. Says how
-  // many things it dropped.
+  // Drops all of this root's lists but one newest, and takes no other up to that number again. Where
+  // none is held, it drops the list's name. Says how many things it dropped.
   [[nodiscard]] Result<std::uint64_t> free_list(const RootId& root_id);
 
  private:
@@ -263,8 +264,8 @@ class HeldTrust {
   [[nodiscard]] Result<Held> held_lists(const RootId& root_id, const Wanted& wanted);
   [[nodiscard]] Result<Held> held_bundles(const Wanted& wanted);
   [[nodiscard]] Result<Taken> take_batch(const Envelope& envelope, const ByteArray<32>& client);
-  [[nodiscard]] Result<revocation::Author> author_of(const Envelope& envelope,
-                                                     const statement::RevocationContents& list);
+  [[nodiscard]] Result<revocation::Author> author_of(const Envelope& envelope);
+  [[nodiscard]] Status check_list_name(const RootId& root_id, const std::string& called);
   [[nodiscard]] Result<statement::Batches> batches_of(const RootLists& own,
                                                       const statement::RevocationContents& asked);
   [[nodiscard]] Status check_clock_mark(const Summary& known, const revocation::Entries& asked,

@@ -124,8 +124,20 @@ Result<std::optional<std::string>> Rows::list_name(const RootId& root_id) {
 Status Rows::put_list_name(const RootId& root_id, const std::string& list) {
   QUORATE_TRY(Query query,
               database_.query("INSERT INTO holding_list_name (root_id, list) VALUES (?1, ?2)"
-                              " ON CONFLICT (root_id) DO NOTHING"));
+                              " ON CONFLICT (root_id) DO UPDATE SET list = ?2"));
   return query.bind(1, root_id).bind(2, list).run();
+}
+
+Result<std::uint64_t> Rows::freed_up_to(const RootId& root_id) {
+  QUORATE_TRY(Query query,
+              database_.query("SELECT number FROM holding_list_freed WHERE root_id = ?1"));
+  QUORATE_TRY(const bool has_row, query.bind(1, root_id).step());
+  return has_row ? number_at(query, 0) : 0;
+}
+
+Status Rows::put_freed_up_to(const RootId& root_id, std::uint64_t number) {
+  QUORATE_TRY(Query query, database_.query("REPLACE INTO holding_list_freed VALUES (?1, ?2)"));
+  return query.bind(1, root_id).bind(2, column(number)).run();
 }
 
 Result<std::vector<EntryRow>> Rows::entries(const RootId& root_id) {

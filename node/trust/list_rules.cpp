@@ -16,6 +16,8 @@ using statement::RevocationContents;
 
 namespace {
 
+constexpr std::size_t roots_that_fit = 5;  // with as many certificates as one root may have
+
 tl::unexpected<Error> wrong_list(std::string why) {
   return fail(Code::field_not_allowed, std::move(why));
 }
@@ -89,6 +91,14 @@ Status check_counts(const Entries& asked, const std::vector<RevocationEntry>& ad
   std::set<RootId> growing;
   for (const RevocationEntry& entry : added) {
     if (const auto certificate = certificate_in(entry)) growing.insert(certificate->root_id);
+  }
+  // Any 32 bytes pass as a root's id, and a certificate that has ended takes memory too.
+  std::size_t of_all_roots = 0;
+  for (const auto& [root_id, some] : asked.certificates()) of_all_roots += some.size();
+  const std::size_t most = roots_that_fit * limits.certificates_of_a_root;
+  if (!growing.empty() && of_all_roots > most) {
+    return fail(Code::list_full,
+                "a list and its batches have at most " + std::to_string(most) + " certificates");
   }
   for (const RootId& root_id : growing) {
     if (asked.count_certificates(root_id, now_s) <= limits.certificates_of_a_root) continue;
@@ -180,15 +190,20 @@ Result<std::vector<RevocationEntry>> HeldTrust::check_list(const Statement& stat
     QUORATE_CHECK(check_approved_entries(rows, statement.root_id, asked, list.issued));
 
   // An entry that has ended is in force again as long as it stands on the newest list.
+  // `issued` is the requester's word, so this node's clock has a say too.
+  const std::uint64_t ended_s =
+      std::max(list.issued, now_s_ - std::min(now_s_, revocation::ahead_s));
+  const bool is_overdue = now_s_ >= own.next_update();
   const auto is_new = [&](Ends wanted, Ends held) {
-    return wanted.until > held.until || (wanted.until <= list.issued && held.on_newest == 0);
+    return wanted.until > held.until ||
+           (wanted.until <= ended_s && (held.on_newest == 0 || is_overdue));
   };
   std::vector<RevocationEntry> added = asked.select(own.entries, is_new);
   for (const auto& [root_id, key] : known->heeded_roots) {
     if (root_id == statement.root_id) continue;
     const Entries& theirs = index_->of(root_id).entries;
     std::erase_if(added, [&](const RevocationEntry& entry) {
-      return entry.until > list.issued && theirs.find(entry.type, entry.value).until >= entry.until;
+      return entry.until > ended_s && theirs.find(entry.type, entry.value).until >= entry.until;
     });
   }
   QUORATE_CHECK(

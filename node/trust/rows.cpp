@@ -37,6 +37,8 @@ constexpr const char* tables[] = {
     " document BLOB NOT NULL, list TEXT NOT NULL, issued INTEGER NOT NULL,"
     " next_update INTEGER NOT NULL, payload BLOB NOT NULL, signature BLOB NOT NULL,"
     " UNIQUE (root_id, document)) STRICT",
+    "CREATE TABLE IF NOT EXISTS holding_list_freed (root_id BLOB PRIMARY KEY,"
+    " number INTEGER NOT NULL) STRICT, WITHOUT ROWID",
     "CREATE TABLE IF NOT EXISTS holding_batch (hash BLOB PRIMARY KEY, batch BLOB NOT NULL) STRICT",
     "CREATE TABLE IF NOT EXISTS holding_heeded (root_id BLOB PRIMARY KEY, key BLOB NOT NULL,"
     " forgotten INTEGER NOT NULL) STRICT, WITHOUT ROWID",

@@ -76,6 +76,10 @@ class Rows {
   [[nodiscard]] Result<std::optional<std::string>> list_name(const RootId& root_id);
   [[nodiscard]] Status put_list_name(const RootId& root_id, const std::string& list);
 
+  // The number of the list that the operator kept when he last dropped the others; else 0.
+  [[nodiscard]] Result<std::uint64_t> freed_up_to(const RootId& root_id);
+  [[nodiscard]] Status put_freed_up_to(const RootId& root_id, std::uint64_t number);
+
   // The entries of the newest lists once more, for older releases that open this database: they
   // look up nothing else. `listed` is the list's number.
   [[nodiscard]] Result<std::vector<EntryRow>> entries(const RootId& root_id);

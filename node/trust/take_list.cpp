@@ -32,16 +32,15 @@ bool is_worth_keeping(const RootLists& held, const RevocationContents& list, std
 Status check_has_room_for(const RootLists& held, const RevocationContents& list) {
   constexpr std::size_t most_kept = 256 + ended_lists_kept;
   if (list.number == held.number() && held.newest.size() >= lists_of_one_number_limit)
-    return fail(Code::field_not_allowed, "number: too many lists of one number");
+    return fail(Code::list_full, "number: too many lists of one number");
   if (list.number < held.number() && held.kept.size() >= most_kept)
-    return fail(Code::field_not_allowed, "number: too many older lists that no newer one covers");
+    return fail(Code::list_full, "number: too many older lists that no newer one covers");
   return Done{};
 }
 
 }  // namespace
 
-Result<revocation::Author> HeldTrust::author_of(const Envelope& envelope,
-                                                const RevocationContents& list) {
+Result<revocation::Author> HeldTrust::author_of(const Envelope& envelope) {
   QUORATE_TRY(const Summary* const known, summary());
   auto author = revocation::find_author(known->heeded_roots, envelope.payload, envelope.signatures);
   if (!author) {
@@ -52,28 +51,40 @@ Result<revocation::Author> HeldTrust::author_of(const Envelope& envelope,
       return fail(Code::unknown_root, "this node knows no root whose revocation lists it takes");
     return fail(Code::signature_invalid, "not signed by a root whose lists count");
   }
+  return *std::move(author);
+}
+
+Status HeldTrust::check_list_name(const RootId& root_id, const std::string& called) {
   Rows rows(*database_);
   QUORATE_TRY(const std::optional<BundleRow> bundle, rows.newest_bundle());
-  if (bundle && bundle->list_root == author->root_id && !roots_.contains(author->root_id) &&
-      bundle->list != list.list) {
+  if (bundle && bundle->list_root == root_id && !roots_.contains(root_id) && bundle->list != called)
     return fail(Code::field_not_allowed, "list: the bundle's list is called " + bundle->list);
-  }
-  QUORATE_TRY(const std::optional<std::string> name, rows.list_name(author->root_id));
-  if (name && *name != list.list)
+  QUORATE_TRY(const std::optional<std::string> name, rows.list_name(root_id));
+  if (name && *name != called)
     return fail(Code::field_not_allowed, "list: this root's list is called " + *name);
-  return *std::move(author);
+  return Done{};
 }
 
 Result<Taken> HeldTrust::take_list(const Envelope& envelope, const HandedBatches* handed) {
   QUORATE_TRY(RevocationContents list, statement::parse_revocation(envelope.payload));
-  QUORATE_TRY(const revocation::Author author, author_of(envelope, list));
+  QUORATE_TRY(const revocation::Author author, author_of(envelope));
+  const RootLists& held = index_->of(author.root_id);
+  // The givers are bound by this list, so its name counts for more than one that was only expected.
+  if (handed == nullptr || !held.newest.empty())
+    QUORATE_CHECK(check_list_name(author.root_id, list.list));
   // A list that is never past its next update would never have to be renewed.
   QUORATE_CHECK(statement::check_times(list));
-  const RootLists& held = index_->of(author.root_id);
   const Hash document = statement::list_document(envelope.payload);
   Taken taken{std::max(held.number(), list.number), {}};
   if (held.has(document) || (list.number < held.number() && !is_worth_keeping(held, list, now_s_)))
     return taken;
+  Rows rows(*database_);
+  QUORATE_TRY(const std::uint64_t freed, rows.freed_up_to(author.root_id));
+  if (list.number <= freed) {
+    if (handed != nullptr) return taken;
+    return fail(Code::list_full, "this node's operator has dropped the other lists up to number " +
+                                     std::to_string(freed));
+  }
   // What a hand-over brings is in force at the giver, and must not be lost.
   if (handed == nullptr) QUORATE_CHECK(check_has_room_for(held, list));
   if (list.number == held.number()) {
@@ -98,13 +109,15 @@ Result<Taken> HeldTrust::take_list(const Envelope& envelope, const HandedBatches
     return statement::missing_batch(hash);
   }
 
-  Rows rows(*database_);
   begin_change();
   for (const auto& [hash, bytes] : brought) QUORATE_CHECK(index_->put_batch(rows, hash, *bytes));
   QUORATE_CHECK(rows.put_list_name(author.root_id, list.list));
   const ListRow row{author.root_id, list.number,      document,         list.list,
                     list.issued,    list.next_update, envelope.payload, author.signature};
   QUORATE_CHECK(index_->put_list(rows, row, std::move(list), now_s_));
+  // Only its batches made it look new. That cost a pass over all entries, so it counts as refused.
+  if (handed == nullptr && !index_->of(author.root_id).has(document))
+    return fail(Code::field_not_allowed, "number: newer lists have all that this one has");
   for (const auto& [hash, bytes] : brought) {
     offered_.erase(hash);
     // An older release may have taken a list of another root that names it.
@@ -173,6 +186,8 @@ Result<std::uint64_t> HeldTrust::free_list(const RootId& root_id) {
   QUORATE_TRY(const RevocationContents list, statement::parse_revocation(row.payload));
   QUORATE_CHECK(rows.put_list_name(root_id, row.list));
   QUORATE_CHECK(rows.put_list(row, list.entries));
+  // The dropped ones stay validly signed, and any client could bring them again.
+  if (newest.size() + kept.size() > 1) QUORATE_CHECK(rows.put_freed_up_to(root_id, row.number));
   return newest.size() - 1 + kept.size();
 }
 

@@ -83,11 +83,15 @@ Result<Published> read_published(layout::Reader& in) {
 Result<Names> read_names(layout::Reader& in) {
   if (in.left() >= largest_part_of_names)
     return fail(Code::too_large, "a part with names has at most 768 KiB");
+  // Above what any release has. A longer one could grow when it is merged, and then no honest member
+  // could hand it on.
+  constexpr std::size_t longest_name = 1024;
+  constexpr std::size_t longest_content = 128;
   QUORATE_TRY(const std::uint16_t count, in.count(UINT16_MAX, "names"));
   Names names;
   for (std::uint16_t i = 0; i < count; ++i) {
-    QUORATE_TRY(const ByteView name, in.blob(largest_part_of_names, "a name"));
-    QUORATE_TRY(const ByteView content, in.blob(largest_part_of_names, "a name's content"));
+    QUORATE_TRY(const ByteView name, in.blob(longest_name, "a name"));
+    QUORATE_TRY(const ByteView content, in.blob(longest_content, "a name's content"));
     QUORATE_TRY(const std::uint64_t since_s, in.u64("since"));
     if (since_s > INT64_MAX) return fail(Code::malformed, "a name's time is out of range");
     if (i > 0 && text_of(name) <= names.back().name)

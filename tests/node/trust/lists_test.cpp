@@ -162,6 +162,7 @@ TEST_F(Lists, OperatorFreesAllButOneNewestList) {
     return Done{};
   });
   reopen();
+  EXPECT_THAT(publish_list(list(1, {alice})), FailsWith(Code::list_full)) << "nor does it return";
   EXPECT_THAT(held_trust_->may_sign(without_alice), IsOk());
   EXPECT_THAT(held_trust_->may_sign(list_statement(list(3))), FailsWith(Code::field_not_allowed))
       << "what the list that stays has is never freed";
@@ -243,7 +244,17 @@ TEST_F(Lists, ListsOfOneNumberAreLimited) {
   for (std::uint64_t i = 0; i < node::trust::lists_of_one_number_limit; ++i) {
     ASSERT_TRUE(publish_list(list(1, {entry("person", "alice", start + i)})));
   }
-  EXPECT_THAT(publish_list(list(1, {bob})), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(publish_list(list(1, {bob})), FailsWith(Code::list_full));
+}
+
+TEST_F(Lists, EndedEntryOfAnOverdueListIsNewAgain) {
+  const json ended = entry("person", "carol", start + 200);
+  ASSERT_TRUE(publish_list(list(1, {ended})));
+  const Statement backdated = list_statement(list(2, {ended}));
+  set_time(start + day);
+  EXPECT_THAT(held_trust_->check_list(backdated).value(), ::testing::IsEmpty());
+  set_time(start + 2 * day);
+  EXPECT_THAT(held_trust_->check_list(backdated).value(), ::testing::SizeIs(1));
 }
 
 }  // namespace

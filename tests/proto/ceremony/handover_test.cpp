@@ -55,12 +55,11 @@ TEST_F(HandOverNotes, OneGiverAloneBringsNoRevocationRootAndNoRetirement) {
 
 TEST(HandOverParts, NamesAreSplitIntoPartsThatCanBeReadAndNoneIsLost) {
   EXPECT_TRUE(parts_of({}).empty());
-  // With its name and its lengths, the first fills a part to the last byte.
-  const Names names = {
-      {"a", std::string(largest_part_of_names - 20, 'x'), 1}, {"b", "y", 2}, {"c", "z", 3}};
+  Names names;
+  for (int i = 1000; i < 2000; ++i)
+    names.push_back({std::to_string(i) + std::string(1000, 'n'), std::string(128, 'x'), 1});
   const std::vector<Bytes> parts = parts_of(names);
   ASSERT_EQ(parts.size(), 2U);
-  EXPECT_EQ(parts.front().size(), largest_part_of_names);
   Names read;
   for (const Bytes& part : parts) {
     EXPECT_TRUE(is_part_of_names(part));
@@ -68,6 +67,13 @@ TEST(HandOverParts, NamesAreSplitIntoPartsThatCanBeReadAndNoneIsLost) {
     read.insert(read.end(), some.begin(), some.end());
   }
   EXPECT_EQ(encode(read), encode(names));
+}
+
+TEST(HandOverParts, NoNameIsSoLongThatMergingCouldMakeItUnreadable) {
+  EXPECT_THAT(decode_part(encode(Names{{std::string(1025, 'n'), "", 1}})),
+              FailsWith(Code::too_large));
+  EXPECT_THAT(decode_part(encode(Names{{"n", std::string(129, 'x'), 1}})),
+              FailsWith(Code::too_large));
 }
 
 }  // namespace
