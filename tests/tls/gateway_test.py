@@ -29,6 +29,12 @@ class Gateway(Case):
         self.sh("quorate-gateway check gateway.toml")
         self.gateway = self.serve("quorate-gateway", "run", "gateway.toml")
 
+    def restart_after(self, line: str) -> None:
+        self.gateway.terminate()
+        self.gateway.wait()
+        self.sh(f"rm own.json second.json && {line}")
+        self.gateway = self.serve("quorate-gateway", "run", "gateway.toml")
+
     def visit(self, name: str, answer: str, is_attested: bool = True) -> None:
         self.sh(f"test -e {name}.json || quorate attest --policy policy.toml --aud https://gateway.dev --res wiki/home --act read"
                 f" --cnf {name}.pem -o {name}.json")
@@ -51,5 +57,17 @@ class Gateway(Case):
         self.visit("own", "HTTP/1.1 401", is_attested=False)
         self.sh("quorate revoke own.pem --to trust")
         self.gateway.send_signal(signal.SIGHUP)
+        self.visit("own", "Reason: revoked")
+        self.visit("second", "Subject: requester")
+
+        # The entry moves into a batch, which comes late, and is then known from the memory alone.
+        self.restart_after("quorate revoke --renew --batch --to trust && mkdir late && mv trust/batch-* late")
+        self.visit("own", "Reason: revocation_stale")
+        self.visit("second", "Reason: revocation_stale")
+        self.sh("mv late/* trust")
+        self.gateway.send_signal(signal.SIGHUP)
+        self.visit("own", "Reason: revoked")
+        self.visit("second", "Subject: requester")
+        self.restart_after("rm trust/batch-*")
         self.visit("own", "Reason: revoked")
         self.visit("second", "Subject: requester")

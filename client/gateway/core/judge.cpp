@@ -179,8 +179,7 @@ Verdict Judge::decide(const Question& question, const Case& shown, const Moment&
   }
 
   Decision decision = attestation::verify(bytes_of(shown.envelope), trust_state.policy, context);
-  tls_clients_.restrict_to_holder(decision, question.shown.certificate, moment.revocations(),
-                                  moment.now_s);
+  tls_clients_.restrict_to_holder(decision, question.shown.certificate, trust_state, moment.now_s);
   if (decision.is_allowed()) use_up(proofs, decision);
   if (decision.is_allowed() && !moment.challenge.empty()) {
     challenges_.use(moment.challenge, moment.now_s);

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "client/gateway/core/proofs.h"
+#include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "proto/attestation/possession/certificate.h"
 #include "proto/statement/root_id.h"
@@ -50,14 +51,13 @@ Result<TlsClients::Verified> TlsClients::verify(const std::string& forwarded) {
   if (!certificate.key) return fail(Code::key_not_allowed, "has a key that no quorum certifies");
   QUORATE_TRY(std::string common_name, name_of_client(der));
   if (known_.size() == Certificates::limit) known_.clear();
-  return known_[forwarded] = {std::move(common_name), certificate.validity,
+  return known_[forwarded] = {std::move(common_name), certificate.validity, *root_id,
                               statement::entry_value({*root_id, certificate.serial}),
                               certificate.key->fingerprint()};
 }
 
 void TlsClients::restrict_to_holder(attestation::Decision& decision, const std::string& forwarded,
-                                    const attestation::Revocations* revocations,
-                                    std::uint64_t now_s) {
+                                    const TrustState& trust_state, std::uint64_t now_s) {
   if (roots_.empty() || !decision.is_allowed() ||
       decision.access->cnf_type != statement::AccessPayload::Confirmation::x5t_s256)
     return;
@@ -66,6 +66,8 @@ void TlsClients::restrict_to_holder(attestation::Decision& decision, const std::
     decision.reason = reason;
     decision.why = "the TLS certificate " + why;
   };
+  const std::optional<attestation::Revocations>& revocations = trust_state.revocations;
+  const BatchedCertificates& batched = trust_state.batched;
   const Result<Verified> shown = verify(forwarded);
   if (!shown) {
     deny(attestation::Reason::possession, shown.error().message);
@@ -77,10 +79,15 @@ void TlsClients::restrict_to_holder(attestation::Decision& decision, const std::
     deny(attestation::Reason::not_yet, "is not valid yet");
   } else if (now_s >= shown->validity.valid_before) {
     deny(attestation::Reason::expired, "has expired");
-  } else if (revocations != nullptr &&
-             (revocations->names(statement::RevocationType::person, shown->entry, now_s) ||
+  } else if (revocations &&
+             (batched.names(shown->entry, now_s) ||
+              revocations->names(statement::RevocationType::person, shown->entry, now_s) ||
               revocations->names(statement::RevocationType::key, shown->fingerprint, now_s))) {
     deny(attestation::Reason::revoked, shown->entry + " or its key is revoked");
+  } else if (batched.lacking.contains(shown->root_id)) {
+    deny(attestation::Reason::revocation_stale,
+         "may be revoked in batch-" + to_hex(batched.lacking.at(shown->root_id)) +
+             ", which this gateway has not got from its trust folder");
   }
 }
 

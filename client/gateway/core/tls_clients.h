@@ -5,8 +5,8 @@
 
 #include <map>
 
+#include "client/gateway/core/trust_state.h"
 #include "proto/attestation/decision.h"
-#include "proto/attestation/revocations.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/x509/validity.h"
 
@@ -16,15 +16,17 @@ class TlsClients {
  public:
   explicit TlsClients(std::vector<ssh::PublicKey> roots) : roots_(std::move(roots)) {}
 
-  // Leaves the decision as it is, or denies: `possession`, `not_yet`, `expired`, `revoked`. Without roots it denies nobody.
+  // Leaves the decision as it is, or denies: `possession`, `not_yet`, `expired`, `revoked`; and
+  // `revocation_stale` while a batch of the certificate's root is missing. Without roots it denies nobody.
   void restrict_to_holder(attestation::Decision& decision, const std::string& forwarded,
-                          const attestation::Revocations* revocations, std::uint64_t now_s);
+                          const TrustState& trust_state, std::uint64_t now_s);
 
  private:
   // What does not change with time.
   struct Verified {
     std::string common_name;
     x509::Validity validity;
+    statement::RootId root_id;
     std::string entry;        // on a revocation list
     std::string fingerprint;  // of its key
   };

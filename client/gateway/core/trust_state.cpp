@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <limits>
 
+#include "proto/statement/root_id.h"
+
 namespace quorate::gateway {
 
 using attestation::KnownBundles;
@@ -17,7 +19,17 @@ Result<TrustKeeper::Taken> take_list(attestation::HeldLists& lists,
                                                         : TrustKeeper::Taken::nothing;
 }
 
+bool is_of(const statement::BatchName& name, const std::vector<ssh::PublicKey>& roots) {
+  return std::ranges::any_of(
+      roots, [&](const ssh::PublicKey& key) { return statement::root_id_of(key) == name.root_id; });
+}
+
 }  // namespace
+
+bool BatchedCertificates::names(std::string_view entry, std::uint64_t now_s) const {
+  const revocation::Ends ends = entries.find(statement::RevocationType::person, entry);
+  return ends.on_newest > 0 || now_s < ends.until;
+}
 
 Result<TrustKeeper::Taken> TrustKeeper::take(Kind kind, std::string_view text) {
   if (kind == Kind::bundle) return take_bundle(text);
@@ -79,6 +91,56 @@ std::vector<statement::RevocationEntry> TrustKeeper::former_entries() const {
   return out;
 }
 
+std::vector<TrustKeeper::NamedBatch> TrustKeeper::named_batches() const {
+  using Age = revocation::Entries::Age;
+  std::vector<NamedBatch> out;
+  if (!lists_) return out;
+  std::uint64_t issued_s = 0;
+  for (const statement::RevocationContents& list : lists_->held.contents()) {
+    issued_s = list.issued;
+    for (const statement::RevocationEntry& entry : list.entries) {
+      if (const auto name = batch_in(entry)) out.push_back({*name, entry, Age::newest});
+    }
+  }
+  // A former root's list is never replaced, so its batches must end by their time.
+  for (const statement::RevocationEntry& entry : former_entries()) {
+    const auto name = batch_in(entry);
+    if (name && entry.until > issued_s) out.push_back({*name, entry, Age::older});
+  }
+  return out;
+}
+
+Result<TrustKeeper::Taken> TrustKeeper::take_batch(ByteView bytes) {
+  std::map<statement::Hash, statement::RootId> named;
+  for (const NamedBatch& one : named_batches()) named.emplace(one.name.hash, one.name.root_id);
+  const statement::Hash hash = statement::batch_hash(bytes);
+  const auto wanted = named.find(hash);
+  if (wanted == named.end() || batches_.contains(hash)) return Taken::nothing;
+  QUORATE_TRY(statement::Batch batch, statement::decode_batch(bytes));
+  if (batch.root_id != wanted->second)
+    return fail(Code::malformed, "it is of another root than the revocation list says");
+  std::erase_if(batches_, [&](const auto& held) { return !named.contains(held.first); });
+  batches_.emplace(hash, std::make_shared<const statement::Batch>(std::move(batch)));
+  return Taken::news;
+}
+
+std::vector<statement::BatchName> TrustKeeper::lacking_batches(
+    const std::vector<ssh::PublicKey>& roots) const {
+  std::vector<statement::BatchName> out;
+  for (const NamedBatch& one : named_batches()) {
+    if (!batches_.contains(one.name.hash) && is_of(one.name, roots)) out.push_back(one.name);
+  }
+  return out;
+}
+
+BatchedCertificates TrustKeeper::batched(const std::vector<ssh::PublicKey>& roots) const {
+  BatchedCertificates out;
+  for (const NamedBatch& one : named_batches()) out.entries.add(one.entry, batches_, one.age);
+  for (const statement::BatchName& name : lacking_batches(roots))
+    out.lacking.emplace(name.root_id, name.hash);
+  return out;
+}
+
 namespace {
 
 attestation::Fact<KnownBundles> known_bundles(const Config& config, const TrustKeeper* trust) {
@@ -117,14 +179,16 @@ Result<std::shared_ptr<const TrustState>> TrustState::of(const Config& config,
   QUORATE_TRY(Policy policy, load_policy(config, source, trust));
   QUORATE_TRY(attestation::ProviderKeys tokens, attestation::ProviderKeys::of(policy));
   std::optional<attestation::Revocations> revocations;
+  BatchedCertificates batched;
   if (config.needs_revocation && trust != nullptr && trust->lists() != nullptr &&
       trust->lists()->number() > 0) {
     QUORATE_TRY(revocations,
                 attestation::Revocations::of(trust->lists()->contents(), trust->former_entries()));
+    batched = trust->batched(config.tls_roots);
   }
   return std::make_shared<const TrustState>(
       TrustState{std::move(policy), std::move(tokens), known_bundles(config, trust),
-                 config.needs_revocation, std::move(revocations)});
+                 config.needs_revocation, std::move(revocations), std::move(batched)});
 }
 
 std::uint64_t TrustState::open_until_s() const {

@@ -1,5 +1,5 @@
 // What a gateway must not forget: statements that were used, sessions, which attestation belongs to
-// which SSH certificate, and the trust bundles and revocation lists that it took. Durable as a
+// which SSH certificate, and the trust bundles, revocation lists and their batches that it took. Durable as a
 // node's ledger is (platform/sqlite).
 //
 //   memory->begin(now_s)              one batch of requests
@@ -58,8 +58,9 @@ class Memory final : public attestation::ReplayMemory {
   [[nodiscard]] Result<std::optional<std::string>> of_certificate(const std::string& ca,
                                                                   std::uint64_t serial);
 
-  // Each a batch of its own. Envelopes as text, in the order in which they were taken.
-  enum class Trust { bundle = 1, list = 2 };
+  // Each a batch of its own. Envelopes as text, in the order in which they were taken; the
+  // batches of revocation lists in hex. A release asks only for the kinds that it knows.
+  enum class Trust { bundle = 1, list = 2, list_batch = 3 };
   [[nodiscard]] Status keep(Trust kind, const std::vector<std::string>& envelopes);
   [[nodiscard]] Result<std::vector<std::string>> kept(Trust kind);
   // A database that came from a backup does not know what was used since: everything that expires

@@ -4,8 +4,10 @@
 #include <chrono>
 #include <fstream>
 #include <iterator>
+#include <set>
 #include <utility>
 
+#include "crypto/base/hex.h"
 #include "proto/attestation/envelope.h"
 #include "proto/attestation/lint.h"
 #include "proto/oidc/fetch/page.h"
@@ -103,6 +105,7 @@ Result<std::shared_ptr<const TrustState>> Refresher::know() {
 void Refresher::News::add(News later) {
   std::move(later.bundles.begin(), later.bundles.end(), std::back_inserter(bundles));
   std::move(later.lists.begin(), later.lists.end(), std::back_inserter(lists));
+  std::move(later.batches.begin(), later.batches.end(), std::back_inserter(batches));
 }
 
 // Once, and again when something else is wrong: a web server may be down for hours.
@@ -150,6 +153,34 @@ void Refresher::look_for_bundles(News& news) {
   take(Kind::bundle, "bundle.json", *newest, news);
 }
 
+Status Refresher::fetch_batch(const statement::Hash& hash, News& news) {
+  const std::string name = "batch-" + to_hex(hash);
+  QUORATE_TRY(const std::string text, read_trust(name));
+  if (statement::batch_hash(bytes_of(text)) != hash)
+    return fail(Code::malformed, name + " is damaged: it has another hash");
+  const auto taken = trust_->take_batch(bytes_of(text));
+  if (!taken) return fail(taken.error().code, name + ": " + taken.error().message);
+  if (*taken == TrustKeeper::Taken::nothing) return Done{};
+  news.batches.push_back(to_hex(bytes_of(text)));
+  log_("took " + name);
+  return Done{};
+}
+
+// One failure ends the look for its root: a server that hangs must not cost a timeout for each batch.
+void Refresher::look_for_batches(News& news) {
+  std::set<statement::RootId> failed;
+  std::string why;
+  for (const statement::BatchName& name : lacking_batches()) {
+    if (failed.contains(name.root_id)) continue;
+    const Status fetched = fetch_batch(name.hash, news);
+    if (fetched) continue;
+    failed.insert(name.root_id);
+    why += fetched.error().message + ": no client certificate of the root " + to_hex(name.root_id) +
+           " is let in; ";
+  }
+  if (!why.empty()) complain(why + "`quorate trust update --to DIR` writes the batches");
+}
+
 Refresher::News Refresher::look() {
   News news;
   if (!trust_) return news;
@@ -160,6 +191,7 @@ Refresher::News Refresher::look() {
   } else {
     complain(list.error().message);
   }
+  look_for_batches(news);
   return news;
 }
 
@@ -169,6 +201,8 @@ Status Refresher::keep(Memory& memory) {
   unkept_.bundles.clear();
   QUORATE_CHECK(memory.keep(Memory::Trust::list, unkept_.lists));
   unkept_.lists.clear();
+  QUORATE_CHECK(memory.keep(Memory::Trust::list_batch, unkept_.batches));
+  unkept_.batches.clear();
   return Done{};
 }
 
@@ -186,6 +220,10 @@ Result<std::shared_ptr<const TrustState>> Refresher::begin(Memory& memory) {
       if (const auto taken = trust_->take_again(Kind::list, text); !taken)
         complain(taken.error().message);
     }
+    QUORATE_TRY(const auto batches, memory.kept(Memory::Trust::list_batch));
+    // One that is damaged counts as missing, and is fetched again.
+    for (const std::string& text : batches)
+      (void)trust_->take_batch(from_hex(text).value_or(Bytes()));
   }
   unkept_ = look();
   QUORATE_CHECK(keep(memory));
@@ -207,9 +245,11 @@ void Refresher::follow(Gateway& gateway) {
 void Refresher::run(Gateway& gateway) {
   const std::chrono::seconds usual(trust_ ? config_.trust->refresh_s : 86'400);
   std::uint64_t looked_for = 0;  // the highest number of a list
+  bool lacks_batch = !lacking_batches().empty();
   std::unique_lock lock(mutex_);
   while (!is_stopping_) {
-    const auto pause = lacks_list(named_list_) ? std::min(usual, pause_without_list) : usual;
+    const bool is_behind = lacks_batch || lacks_list(named_list_);
+    const auto pause = is_behind ? std::min(usual, pause_without_list) : usual;
     changed_.wait_for(lock, pause, [&] {
       return is_stopping_ || is_hurried_ || (named_list_ > looked_for && lacks_list(named_list_));
     });
@@ -218,6 +258,7 @@ void Refresher::run(Gateway& gateway) {
     looked_for = named_list_;
     lock.unlock();
     refresh(gateway, is_hurried);
+    lacks_batch = !lacking_batches().empty();
     lock.lock();
   }
 }
@@ -225,6 +266,11 @@ void Refresher::run(Gateway& gateway) {
 bool Refresher::lacks_list(std::uint64_t number) const {
   return trust_ && trust_->lists() != nullptr && config_.needs_revocation &&
          number > trust_->lists()->number();
+}
+
+std::vector<statement::BatchName> Refresher::lacking_batches() const {
+  if (!trust_ || !config_.needs_revocation) return {};
+  return trust_->lacking_batches(config_.tls_roots);
 }
 
 void Refresher::refresh(Gateway& gateway, bool is_hurried) {

@@ -9,7 +9,8 @@
 //   refresher.hurry();                                        SIGHUP: the policy is read again, too
 //
 // A statement that names a newer revocation list than ours is a proof that there is one. It is
-// looked for at once, and then every few seconds until it is there.
+// looked for at once, and then every few seconds until it is there. So is a batch that a list names
+// of a root of [tls], whose client certificates are denied meanwhile.
 //
 // What can't be read or does not verify is logged, and changes nothing: what was known counts until
 // its own time is over. The door is shut at once, and stays so over a restart, by two bundles of
@@ -64,7 +65,8 @@ class Refresher final : public Witness {
   struct News {
     std::vector<std::string> bundles;
     std::vector<std::string> lists;
-    bool is_empty() const { return bundles.empty() && lists.empty(); }
+    std::vector<std::string> batches;  // in hex
+    bool is_empty() const { return bundles.empty() && lists.empty() && batches.empty(); }
     void add(News later);
   };
 
@@ -81,6 +83,8 @@ class Refresher final : public Witness {
   Status read_policy();
   News look();
   void look_for_bundles(News& news);
+  void look_for_batches(News& news);
+  Status fetch_batch(const statement::Hash& hash, News& news);
   bool is_first(const std::string& text) const;
   void take(Kind kind, const std::string& name, const std::string& text, News& news);
   void complain(const std::string& what);
@@ -90,6 +94,7 @@ class Refresher final : public Witness {
   void learn(Gateway& gateway, const PolicyText* before);
   void warn_of(const attestation::Policy& policy);
   bool lacks_list(std::uint64_t number) const;
+  std::vector<statement::BatchName> lacking_batches() const;
 
   const Config& config_;
   const std::filesystem::path folder_;

@@ -4,6 +4,9 @@
 
 #include <gmock/gmock.h>
 
+#include "crypto/base/hex.h"
+#include "proto/statement/root_id.h"
+#include "proto/statement/x509.h"
 #include "tests/client/gateway/core/site.h"
 #include "tests/proto/attestation/documents.h"
 #include "tests/support/failing_disk.h"
@@ -33,15 +36,16 @@ class TrustFolder : public Site {
   void publish(const Bundle& bundle, const std::string& name) {
     folder_.write("trust/" + name, attestation::write(bundle.by({"eu", "us"})));
   }
-  void publish_list(std::uint64_t number) {
+  void publish_list(std::uint64_t number, const nlohmann::json& entries = nlohmann::json::array(),
+                    const std::string& root = "eu") {
     const nlohmann::json payload = {{"v", 1},
                                     {"list", "people"},
                                     {"number", number},
                                     {"issued", now + number},
                                     {"next_update", now + 500 + number},
-                                    {"entries", nlohmann::json::array()}};
+                                    {"entries", entries}};
     folder_.write("trust/revocation.json", attestation::write(attestation::signed_document(
-                                               statement::revocation_type, payload, {"eu"})));
+                                               statement::revocation_type, payload, {root})));
   }
   std::unique_ptr<Refresher> refresher() {
     return std::make_unique<Refresher>(*config_, folder_.path(),
@@ -215,6 +219,90 @@ TEST_F(TrustFolder, IsFollowedThoughTheDiskFails) {
   while (running.gateway.trust_state()->revocations->number() != 2) std::this_thread::yield();
   running.refresher->stop();
   EXPECT_THAT(log_, ::testing::HasSubstr("not kept yet"));
+}
+
+// The keys of `eu` and `us` stand in for two X.509 roots.
+class ListBatches : public TrustFolder {
+ protected:
+  struct OneBatch {
+    statement::RootId root_id;
+    std::string file;
+    std::string bytes;
+    nlohmann::json entry;
+    std::string certificate;  // the one that it revokes
+  };
+  void SetUp() override {
+    TrustFolder::SetUp();
+    config_->tls_roots = {key_of("eu"), key_of("us")};
+    publish(first_, "bundle.json");
+  }
+  static ssh::PublicKey key_of(const std::string& root) {
+    return ssh::PublicKey::of(testing::Roots::instance().key(root).public_key());
+  }
+  static OneBatch batch_of(const std::string& root, std::uint8_t serial) {
+    const statement::Batch batch{*statement::root_id_of(key_of(root)),
+                                 {{*statement::PackedSerial::of(Bytes{serial}), now + 1000}}};
+    const Bytes bytes = statement::encode(batch);
+    const statement::Hash hash = statement::batch_hash(bytes);
+    return {batch.root_id,
+            "trust/batch-" + to_hex(hash),
+            std::string(text_of(bytes)),
+            {{"type", "person"}, {"until", now + 1000}, {"value", entry_of(batch, hash).value}},
+            statement::entry_value({batch.root_id, x509::Serial{serial}})};
+  }
+  BatchedCertificates after_restart() {
+    reopen_memory();
+    return begin().value()->batched;
+  }
+
+  OneBatch eu_ = batch_of("eu", 7);
+  OneBatch us_ = batch_of("us", 8);
+};
+
+TEST_F(ListBatches, AreMissedOnlyForTheirOwnRootAndOutlastTheFolder) {
+  const bool is_eu_first = eu_.root_id < us_.root_id;
+  const OneBatch& damaged = is_eu_first ? eu_ : us_;
+  const OneBatch& sound = is_eu_first ? us_ : eu_;
+  publish_list(1, nlohmann::json::array({damaged.entry, sound.entry}));
+  folder_.write(damaged.file, batch_of(is_eu_first ? "eu" : "us", 9).bytes);
+  folder_.write(sound.file, sound.bytes);
+  BatchedCertificates known = after_restart();
+  EXPECT_TRUE(known.lacking.contains(damaged.root_id));
+  EXPECT_FALSE(known.lacking.contains(sound.root_id));
+  EXPECT_TRUE(known.names(sound.certificate, now));
+  EXPECT_THAT(log_, ::testing::HasSubstr("has another hash"));
+
+  folder_.write(damaged.file, damaged.bytes);
+  EXPECT_TRUE(after_restart().lacking.empty());
+  std::filesystem::remove_all(folder_ / "trust");
+  known = after_restart();
+  EXPECT_TRUE(known.lacking.empty());
+  EXPECT_TRUE(known.names(eu_.certificate, now));
+  EXPECT_TRUE(known.names(us_.certificate, now));
+  EXPECT_FALSE(known.names(batch_of("eu", 8).certificate, now));
+}
+
+TEST_F(ListBatches, AreNotAskedForOfRootsThatTheGatewayDoesNotCheck) {
+  config_->tls_roots = {key_of("us")};
+  publish_list(1, nlohmann::json::array({eu_.entry}));
+  EXPECT_TRUE(after_restart().lacking.empty());
+  EXPECT_THAT(log_, ::testing::Not(::testing::HasSubstr("batch-")));
+}
+
+TEST_F(ListBatches, CountUntilTheirEndWhenAnotherRootSignsTheLists) {
+  publish_list(1, nlohmann::json::array({eu_.entry}));
+  folder_.write(eu_.file, eu_.bytes);
+  EXPECT_TRUE(after_restart().names(eu_.certificate, now + 1000));
+  Bundle second = first_.next();
+  second.revocation = "us";
+  publish(second, "bundle.json");
+  publish_list(1, nlohmann::json::array(), "us");
+  std::filesystem::remove(folder_ / eu_.file);
+  for (int start = 0; start < 2; ++start) {
+    const BatchedCertificates known = after_restart();
+    EXPECT_TRUE(known.names(eu_.certificate, now + 999)) << log_;
+    EXPECT_FALSE(known.names(eu_.certificate, now + 1000));
+  }
 }
 
 }  // namespace
