@@ -46,6 +46,12 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "The revocation list of root {{ $labels.root }} at {{ $labels.node }} needs renewing ({{ $labels.code }}): quorate revoke --renew"
+      - alert: QuorateCrlRefused
+        expr: max by (root, node, code) (quorate_node_fault{code=~"no_crl_profile|crl_refused"}) > 0
+        for: 15m  # one refusal shows for ten minutes
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.node }} signs no CRL of root {{ $labels.root }} ({{ $labels.code }}); `quorate status` says what to do"
       - alert: QuorateListFillsUp
         expr: max by (root) (quorate_node_fault{code="list_large"}) > 0
         labels: {severity: ticket}
@@ -62,6 +68,12 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.node }} can't fetch the keys of an identity provider"
+      - alert: QuoratePinnedKeysStale
+        expr: max by (node) (quorate_node_fault{code="pinned_keys_stale"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.node }} refuses ID tokens whose key is not in its keys_file"
       - alert: QuorateFewResharesLeft
         expr: max by (root) (quorate_root_notice{code="few_reshares_left"}) > 0
         labels: {severity: ticket}

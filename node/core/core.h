@@ -177,10 +177,19 @@ class Core {
     std::string failure{};  // of the last that ended; empty: it went well
     std::uint64_t failed_ms = 0;
   };
-  [[nodiscard]] Status add_health_of_roots(health::Health& out, std::uint64_t now_s);
+  [[nodiscard]] Status add_health_of_roots(health::Health& out, const Now& now);
   [[nodiscard]] Status add_lists(health::Health& out, std::uint64_t now_s);
   std::optional<health::Fault> fault_of_root(const ceremony::EpochRecord& record,
                                              bool is_list_stale, std::uint64_t split) const;
+  struct RefusedCrl {
+    Code code;
+    std::uint64_t at_ms;
+  };
+  std::optional<health::Fault> fault_of_crl(const ceremony::EpochRecord& record,
+                                            std::uint64_t now_ms) const;
+  // Of faults that show only when somebody asks.
+  void note_crl(const Judged& judged, const Root& root, std::uint64_t now_ms);
+  void note_pinned_keys(const Judged& judged, std::uint64_t now_ms);
 
   // roots.cpp
   [[nodiscard]] Status load_roots(const Now& now);
@@ -293,6 +302,8 @@ class Core {
   std::string policy_trouble_;  // why a newer policy is not in force; empty: none was brought
   oidc::Providers providers_;
   std::map<std::string, ProviderFetch> provider_fetches_;  // by the issuer's name
+  std::set<std::string> stale_issuers_;  // whose pinned keys lacked that of a token
+  std::map<RootId, RefusedCrl> refused_crls_;
   std::vector<std::string> alarms_;
   std::map<RootId, Root> roots_;
   bool are_roots_old_ = false;  // the store may hold others

@@ -1,12 +1,13 @@
-// Every lasting reason for which this node refuses, found without waiting for a request to meet it.
+// Every lasting reason for which this node refuses. Most are found without waiting for a request.
 
 #include <algorithm>
 
 #include "crypto/base/hex.h"
-#include "node/core/core.h"
+#include "node/core/judge.h"
 #include "node/core/limits.h"
 #include "node/policy/profile.h"
 #include "proto/layout/reader.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::node {
 
@@ -14,6 +15,8 @@ namespace {
 
 // A provider is asked only when a token needs it, so nothing else would end the warning.
 constexpr std::uint64_t provider_failure_shown_ms = 10 * limits::minute_ms;
+// Other nodes may have signed the CRL since. While they have not, the timer asks again and again.
+constexpr std::uint64_t refused_crl_shown_ms = 10 * limits::minute_ms;
 
 health::Fault fault_of_disk(const std::string& why) {
   return {std::string(health::disk_unwritable), "",
@@ -26,6 +29,14 @@ health::Fault fault_of_disk(const std::string& why) {
 health::Fault fault_of_database(const std::string& why) {
   return {std::string(name(Code::ledger_unavailable)), "",
           why + ", so it signs nothing: stop it, and run `quorate-node ledger verify DIR`", true};
+}
+
+health::Fault fault_of_pinned_keys(const std::string& issuer, const std::string& node) {
+  return {"pinned_keys_stale", "",
+          "it refused an ID token of issuer " + issuer +
+              " whose key is not in its keys_file: if the provider has new keys, replace that "
+              "file, and run `systemctl reload quorate-node@" +
+              node + "`"};
 }
 
 }  // namespace
@@ -42,7 +53,7 @@ health::Health Core::report_health(const Now& now) {
                               "`quorate-node run DIR --accept-clock`",
                           true});
   }
-  Status read = add_health_of_roots(out, time_s(now));
+  Status read = add_health_of_roots(out, now);
   if (read && are_roots_old_) read = fail(Code::io, "it can't read its roots");
   if (!read && disk.empty()) out.faults.push_back(fault_of_database(read.error().message));
   for (const auto& [issuer, fetch] : provider_fetches_) {
@@ -51,10 +62,13 @@ health::Health Core::report_health(const Now& now) {
                           "it could not fetch an identity provider's keys (" + fetch.failure +
                               "): check that its machine reaches the [[issuer]] of policy.toml"});
   }
+  for (const std::string& issuer : stale_issuers_)
+    out.faults.push_back(fault_of_pinned_keys(issuer, parts_.config.name));
   return out;
 }
 
-Status Core::add_health_of_roots(health::Health& out, std::uint64_t now_s) {
+Status Core::add_health_of_roots(health::Health& out, const Now& now) {
+  const std::uint64_t now_s = time_s(now);
   QUORATE_TRY(const trust::BundleState bundle, held_trust_.bundle_state());
   QUORATE_TRY(const bool is_list_stale, held_trust_.list_is_stale(now_s));
   bool is_in_use = false;
@@ -68,7 +82,42 @@ Status Core::add_health_of_roots(health::Health& out, std::uint64_t now_s) {
   if (!is_in_use) return Done{};  // nobody brings it lists any more
   out.bundle_version = bundle.version;
   out.bundle_expires = bundle.expires;
-  return add_lists(out, now_s);
+  QUORATE_CHECK(add_lists(out, now_s));
+  if (out.lists.empty()) return Done{};  // a CRL is made of a list: this quorum has none yet
+  // A root that is turned off signs CRLs, too.
+  for (const auto& [id, root] : roots_) {
+    if (root.state == Root::State::removed || root.state == Root::State::retired) continue;
+    if (health::refusing(out.faults, root.record.root) != nullptr) continue;
+    if (auto fault = fault_of_crl(root.record, ticks(now))) out.faults.push_back(*std::move(fault));
+  }
+  return Done{};
+}
+
+std::optional<health::Fault> Core::fault_of_crl(const ceremony::EpochRecord& record,
+                                                std::uint64_t now_ms) const {
+  if (!fits_purpose(statement::Kind::crl, record.purpose)) return std::nullopt;
+  const std::string& root = record.root;
+  const bool has_profile =
+      std::ranges::any_of(policy_.contents().profiles, [&](const policy::Profile& profile) {
+        return profile.root == root && profile.kind == statement::Kind::crl;
+      });
+  if (!has_profile) {
+    return health::Fault{"no_crl_profile", root,
+                         "its policy.toml allows no CRL of root " + root +
+                             ", so it helps to revoke none of its certificates: add a [[profile]] "
+                             "with root = \"" +
+                             root + "\" and statement = \"crl\", and run `systemctl reload " +
+                             "quorate-node@" + parts_.config.name + "`"};
+  }
+  const auto last = refused_crls_.find(record.root_id());
+  if (last == refused_crls_.end() || now_ms - last->second.at_ms > refused_crl_shown_ms)
+    return std::nullopt;
+  // Not the reason, which may name a person: the page is open to whoever reaches it.
+  return health::Fault{"crl_refused", root,
+                       "it refused the last CRL of root " + root + " (" +
+                           std::string(name(last->second.code)) +
+                           "), so the CRL may lack certificates or run out: `quorate revoke "
+                           "--renew` or `journalctl -u quorate-renew` says why"};
 }
 
 std::optional<health::Fault> Core::fault_of_root(const ceremony::EpochRecord& record,
@@ -140,6 +189,33 @@ std::vector<health::Fault> Core::faults_of_shares() const {
         {std::string(name(usable.error().code)), root.record.root, usable.error().message, true});
   }
   return out;
+}
+
+void Core::note_crl(const Judged& judged, const Root& root, std::uint64_t now_ms) {
+  // What a stranger is refused says nothing about the CRL.
+  if (!judged.requester || !is_crl(judged.statement->kind)) return;
+  if (judged.outcome() == record::Decision::refuse) {
+    refused_crls_[root.record.root_id()] = {judged.status.error().code, now_ms};
+  } else {
+    refused_crls_.erase(root.record.root_id());
+  }
+}
+
+// A token under an unknown key can't be verified, and may be made up. So it is only a warning, which
+// the issuer's next good token ends.
+void Core::note_pinned_keys(const Judged& judged, std::uint64_t now_ms) {
+  const bool is_unknown = !judged.status && judged.status.error().code == Code::token_key_unknown;
+  if (!is_unknown && (!judged.requester || stale_issuers_.empty())) return;
+  for (const request::Evidence& evidence : judged.request.evidence) {
+    if (evidence.type != request::oidc) continue;
+    const auto token = oidc::Token::parse(std::string(evidence.data.begin(), evidence.data.end()));
+    const oidc::Issuer* const issuer = token ? providers_.issuer_of(*token) : nullptr;
+    if (issuer == nullptr || !issuer->is_pinned()) continue;
+    const bool has_key =
+        providers_.find(*issuer, token->key_id, token->algorithm, now_ms) != nullptr;
+    if (is_unknown && !has_key) stale_issuers_.insert(issuer->name);
+    if (!is_unknown && has_key) stale_issuers_.erase(issuer->name);
+  }
 }
 
 std::vector<oidc::Fetch> Core::take_fetches() {

@@ -75,6 +75,8 @@ class Buckets final : public policy::Limits {
 Core::Judged Core::judge(const Root& root, const SignAsk& ask, const Time& time) {
   Judged judged{};
   judged.status = judge_into(judged, root, ask, time);
+  note_crl(judged, root, time.monotonic_ms);
+  note_pinned_keys(judged, time.monotonic_ms);
   return judged;
 }
 

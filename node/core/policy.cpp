@@ -54,6 +54,7 @@ Status Core::take_policy(Result<PolicyFiles> files, const Now& now) {
   policy_ = std::move(next);
   issuers_ = std::move(files->issuers);
   pinned_keys_ = std::move(files->pinned_keys);
+  stale_issuers_.clear();
   return Done{};
 }
 

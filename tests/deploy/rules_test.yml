@@ -173,6 +173,27 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, root: tls}
             exp_annotations: {summary: "Root tls can't sign: too few of its nodes are in service"}
+  - name: a CRL or a token that is refused for long fires an alert, and a single refusal of a CRL does not
+    interval: 1m
+    input_series:
+      - {series: 'quorate_node_fault{node="alpha", code="no_crl_profile", root="tls", refuses="false"}', values: '1x20'}
+      - {series: 'quorate_node_fault{node="bravo", code="crl_refused", root="tls", refuses="false"}', values: '1x20'}
+      - {series: 'quorate_node_fault{node="charlie", code="crl_refused", root="tls", refuses="false"}', values: '1x10 stale'}
+      - {series: 'quorate_node_fault{node="alpha", code="pinned_keys_stale", refuses="false"}', values: '1x20'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: QuorateCrlRefused}
+      - eval_time: 16m
+        alertname: QuorateCrlRefused
+        exp_alerts:
+          - exp_labels: {severity: ticket, node: alpha, root: tls, code: no_crl_profile}
+            exp_annotations: {summary: "alpha signs no CRL of root tls (no_crl_profile); `quorate status` says what to do"}
+          - exp_labels: {severity: ticket, node: bravo, root: tls, code: crl_refused}
+            exp_annotations: {summary: "bravo signs no CRL of root tls (crl_refused); `quorate status` says what to do"}
+      - eval_time: 6m
+        alertname: QuoratePinnedKeysStale
+        exp_alerts:
+          - exp_labels: {severity: ticket, node: alpha}
+            exp_annotations: {summary: "alpha refuses ID tokens whose key is not in its keys_file"}
   - name: each fault of a node fires its own alert
     interval: 1m
     input_series:

@@ -251,5 +251,28 @@ TEST_F(Oidc, NodesWithPinnedKeysAskNobody) {
   for (const char* name : nodes) write_policy(name, discovery());
 }
 
+TEST_F(Oidc, StatusNamesPinnedKeysThatTheProviderHasReplacedUntilTheyAreReloaded) {
+  const auto pin_keys = [] {
+    for (const char* name : nodes) shell().write(node(name) / "keys.json", provider_->key_set());
+  };
+  pin_keys();
+  for (const char* name : nodes) {
+    write_policy(name, "keys_file = \"keys.json\"\nissuer = \"" + provider_->issuer() + "\"");
+  }
+  SetUp();
+  const std::string is_named = "quorate status | grep 'issuer corp whose key is not in its'";
+  expect_signed(send_with_token_for(alices));
+  EXPECT_EQ(run(is_named).exit, 1);
+
+  provider_->rotate("not-pinned");
+  expect_refused(send_with_token_for(alices), "token_key_unknown");
+  EXPECT_EQ(run(is_named).exit, 0);
+
+  pin_keys();
+  EXPECT_EQ(run("kill -HUP $(cat d/nodes/*/pid)").exit, 0);
+  EXPECT_EQ(until(1, is_named).exit, 1);
+  for (const char* name : nodes) write_policy(name, discovery());
+}
+
 }  // namespace
 }  // namespace quorate::testing

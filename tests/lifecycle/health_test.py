@@ -1,10 +1,11 @@
-"""A full disk, a wrong clock and a forgotten timer show in the status, on the page, in the metrics and in the log,
-and promtool says which alerts those metrics fire. Takes the folder of the programs."""
+"""A full disk, a wrong clock, a forgotten timer and a CRL that is not signed show in the status, on the page, in the metrics
+and in the log, and promtool says which alerts those metrics fire. Takes the folder of the programs."""
 
 import errno
 import json
 import pathlib
 import re
+import signal
 import socket
 import subprocess
 import sys
@@ -149,6 +150,38 @@ class Health(unittest.TestCase):
         self.set_clock("all", left_s + 60)
         self.assert_shown("list_overdue", f"{called} is overdue", exit=3)  # the root `access` needs a fresh list
         self.assert_alerts(["QuorateListNotRenewed", "QuorateNodeRefuses"], left_s + 60)
+
+    def allow_crls(self, group, names):
+        self.q.edit("policy.toml", lambda text: text + f'\n[[profile]]\nname = "crl"\nroot = "tls"\nstatement = "crl"\n'
+                    f'requester = {{ groups = ["{group}"] }}\n', names)
+
+    def test_a_ca_without_a_profile_for_its_crl_is_named(self):
+        self.q.allow_servers("tls")
+        self.allow_crls("keepers", ["alpha", "bravo"])
+        self.start()
+        self.q.create_ca("tls", "ed25519")
+        self.assert_shown("no_crl_profile", "its policy.toml allows no CRL of root tls")
+        self.assertEqual(self.usable(), {3})
+        self.allow_crls("keepers", ["charlie"])
+        self.q.running["charlie"].send_signal(signal.SIGHUP)
+        self.wait_for("no_crl_profile of root tls is over", self.log.read_text)
+        self.assert_well()
+
+    def test_a_crl_that_is_refused_while_its_list_is_fresh_is_named_until_one_is_signed(self):
+        self.q.allow_servers("tls")
+        self.allow_crls("keepers", ["alpha", "bravo"])
+        self.allow_crls("approvers", ["charlie"])
+        self.start()
+        self.q.create_ca("tls", "ed25519")
+        self.assert_well()
+        renew = "quorate revoke --renew --nodes bravo,charlie"
+        self.assertIn("NO CRL", self.q.run(renew, None).stderr)
+        self.assert_shown("crl_refused", "it refused the last CRL of root tls (requester_not_allowed)")
+        self.q.run("cp q/nodes/alpha/policy.toml q/nodes/charlie")
+        self.q.running["charlie"].send_signal(signal.SIGHUP)
+        self.wait_for("is in force", self.log.read_text)
+        self.q.run(renew)
+        self.assert_well()
 
 
 if __name__ == "__main__":

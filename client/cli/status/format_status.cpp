@@ -75,7 +75,7 @@ std::string format_policies(const StatusReport& report) {
     for (const std::string& node : nodes) out += " " + node;
     out += "\n";
   }
-  return out;
+  return out + "  `quorate-node policy diff A B`, with two of their policy.toml, says in what\n";
 }
 
 std::string format_alarms(const StatusReport& report) {

@@ -170,6 +170,7 @@ TEST_F(StatusTest, NamesTheNodesWhosePoliciesDiffer) {
   EXPECT_NE(words.find("0000000000000000  alpha charlie\n  7700000000000000  bravo\n"),
             std::string::npos)
       << words;
+  EXPECT_NE(words.find("quorate-node policy diff"), std::string::npos);
   EXPECT_EQ(json_of(roster(), judged({}))["policies_agree"], false);
 }
 
