@@ -1,16 +1,44 @@
 #include "client/operations/signing/failure.h"
 
 #include <algorithm>
+#include <array>
 
+#include "client/driver/node_connections.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::operations {
 namespace {
 
+// It would refuse any request, and has not judged this one.
+bool is_out_of_order(const coordinator::NodeReport& node) {
+  constexpr std::array faults = {Code::custody_unavailable, Code::ledger_unavailable,
+                                 Code::share_missing, Code::rolled_back, Code::clock_behind};
+  return node.conduct == coordinator::Conduct::refused &&
+         std::ranges::any_of(faults, [&](Code fault) { return node.code == number(fault); });
+}
+
+// Empty unless mending those nodes could be enough.
+std::string advice_on_faults(const coordinator::Report& report) {
+  std::string names;
+  std::size_t possible = 0;
+  for (const coordinator::NodeReport& node : report.nodes) {
+    if (is_out_of_order(node)) names += (names.empty() ? "" : ", ") + node.name;
+    if (is_out_of_order(node) || (node.conduct != coordinator::Conduct::refused &&
+                                  node.conduct != coordinator::Conduct::lied &&
+                                  node.conduct != coordinator::Conduct::not_asked))
+      ++possible;
+  }
+  if (names.empty() || possible < report.threshold) return "";
+  return names +
+         " can sign nothing now, whatever is asked: `quorate status` says what to mend; then "
+         "give the same command again";
+}
+
 std::string advice_on_refusals(const coordinator::Report& report) {
+  if (std::string advice = advice_on_faults(report); !advice.empty()) return advice;
   std::uint32_t code = 0;
   for (const coordinator::NodeReport& node : report.nodes) {
-    if (node.conduct == coordinator::Conduct::refused) code = node.code;
+    if (node.conduct == coordinator::Conduct::refused && !is_out_of_order(node)) code = node.code;
   }
   if (code == number(Code::expired) || code == number(Code::not_yet)) {
     return "make the request again; if that does not help, compare this machine's clock with those "
@@ -22,8 +50,7 @@ std::string advice_on_refusals(const coordinator::Report& report) {
   }
   if (code == number(Code::handover_pending)) {
     return "a reshare is not finished: a client with the role operator runs `quorate root "
-           "handover` "
-           "while the former members answer";
+           "handover` while the former members answer";
   }
   if (code == number(Code::administrator_needed)) {
     return "if that is what you want, add --admin-key with the key of an administrator";
