@@ -15,6 +15,14 @@ bool is_possible(const nodes::Survey& survey, const ceremony::EpochRecord& base)
   return std::ranges::count_if(base.members.members, has_feature) >= base.members.threshold;
 }
 
+bool is_ruled_out(const nodes::Survey& survey, const ceremony::EpochRecord& base) {
+  const auto may_have_feature = [&](const ceremony::Member& member) {
+    const nodes::Surveyed* said = survey.find(member.identity);
+    return said == nullptr || said->problem || said->has_revocation;
+  };
+  return std::ranges::count_if(base.members.members, may_have_feature) < base.members.threshold;
+}
+
 std::vector<Obstacle> try_notes(nodes::Nodes& nodes, const nodes::Survey& survey,
                                 const ceremony::EpochRecord& base, const ceremony::Side& target) {
   std::vector<nodes::Node> asked;

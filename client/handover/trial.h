@@ -12,6 +12,8 @@ namespace quorate::handover {
 
 // Whether a threshold of the root's members can give notes, by their release.
 bool is_possible(const nodes::Survey& survey, const ceremony::EpochRecord& base);
+// Whether so many say that they can't that the rest are too few. A silent member may be able to.
+bool is_ruled_out(const nodes::Survey& survey, const ceremony::EpochRecord& base);
 
 // Why the notes would not count at one new member. With neither of the two, too few give one.
 struct Obstacle {

@@ -1,5 +1,8 @@
 #include "client/revocation/holders.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
 
@@ -58,6 +61,35 @@ std::vector<Holders> count_holders(const ListExchange& exchange, const SignedLis
     }
   }
   return all;
+}
+
+std::vector<UnpinnedRoot> unpinned_roots(const nodes::Survey& survey,
+                                         const std::set<ed25519::Point>& roster,
+                                         const std::vector<statement::TrustRoot>& of_bundle) {
+  std::map<RootId, UnpinnedRoot> found;
+  for (const nodes::Surveyed& said : survey.nodes) {
+    for (const nodes::RootAtNode& root : said.roots) {
+      if (root.state != "retired" && root.record.members.find(said.node.identity) != nullptr)
+        found.try_emplace(root.record.root_id(), UnpinnedRoot{root.record.root, false});
+    }
+  }
+  for (const statement::TrustRoot& root : of_bundle) {
+    const std::optional<RootId> id = root.root_id();
+    const auto is_ours = [&](const ed25519::Point& member) { return roster.contains(member); };
+    const auto is_unheard = [&](const ed25519::Point& member) {
+      const nodes::Surveyed* said = survey.find(member);
+      return said == nullptr || said->problem.has_value();
+    };
+    const bool may_sign_unheard =
+        std::ranges::any_of(root.members, is_ours) &&
+        std::cmp_greater_equal(std::ranges::count_if(root.members, is_unheard), root.threshold);
+    if (id && (found.contains(*id) || may_sign_unheard))
+      found.insert_or_assign(*id, UnpinnedRoot{root.name, true});
+  }
+  for (const ceremony::EpochRecord& record : survey.roots) found.erase(record.root_id());
+  std::vector<UnpinnedRoot> out;
+  for (auto& [id, root] : found) out.push_back(std::move(root));
+  return out;
 }
 
 }  // namespace quorate::revocation

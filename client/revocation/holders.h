@@ -9,6 +9,7 @@
 
 #include "client/nodes/survey.h"
 #include "client/revocation/list_exchange.h"
+#include "proto/statement/trust_root.h"
 
 namespace quorate::revocation {
 
@@ -34,5 +35,15 @@ struct Holders {
 // younger than what `exchange` was shown: else the member may have left before it took the list.
 std::vector<Holders> count_holders(const ListExchange& exchange, const SignedList& list,
                                    const nodes::Survey& survey);
+
+// A root that may be able to sign, and is not among the survey's: too few nodes vouched for it.
+struct UnpinnedRoot {
+  std::string name;
+  bool is_in_bundle;  // else there is only the word of some nodes for it
+};
+// Those that a member describes, and those of the bundle that have members in the roster.
+std::vector<UnpinnedRoot> unpinned_roots(const nodes::Survey& survey,
+                                         const std::set<ed25519::Point>& roster,
+                                         const std::vector<statement::TrustRoot>& of_bundle);
 
 }  // namespace quorate::revocation

@@ -39,6 +39,13 @@ const Shown& ListExchange::shown(const Node& node, const RootId& root_id) const 
   return found == shown_.end() ? nothing : found->second;
 }
 
+std::uint64_t ListExchange::highest_number(const RootId& root_id) const {
+  const std::vector<const SignedList*> newest = lists_.newest(root_id);
+  const auto passed = passed_over_.find(root_id);
+  return std::max(newest.empty() ? 0 : newest.front()->contents.number,
+                  passed == passed_over_.end() ? 0 : passed->second);
+}
+
 bool ListExchange::find_batch(const Hash& hash, const Node* first) {
   const auto is_it = [&](const Bytes& bytes) {
     return statement::batch_hash(bytes) == hash && lists_.add_batch(bytes);
@@ -59,6 +66,7 @@ Result<bool> ListExchange::take(SignedList list, const Node* from) {
     if (find_batch(name.hash, from)) continue;
     warn_once("the revocation list " + std::to_string(list.contents.number) +
               " is passed over: nobody has its batch " + to_hex(name.hash));
+    passed_over_[list.root_id] = std::max(passed_over_[list.root_id], list.contents.number);
     return false;
   }
   const std::vector<const SignedList*> newest = lists_.newest(list.root_id);

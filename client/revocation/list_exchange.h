@@ -62,6 +62,8 @@ class ListExchange {
   const KnownLists& lists() const { return lists_; }
   // As of the last fetch() or gather().
   const Shown& shown(const nodes::Node& node, const RootId& root_id) const;
+  // Of all validly signed lists, also those that were passed over for want of a batch.
+  std::uint64_t highest_number(const RootId& root_id) const;
 
  private:
   using Place = std::pair<ed25519::Point, RootId>;
@@ -86,6 +88,7 @@ class ListExchange {
   // A node that does not heed a root is not offered its lists again: refusals count against a limit.
   std::map<Place, Error> refusals_;
   std::set<std::pair<ed25519::Point, Hash>> stored_batches_;  // at the nodes
+  std::map<RootId, std::uint64_t> passed_over_;
   std::set<std::string> warnings_;
 };
 

@@ -249,6 +249,12 @@ class Revoking {
       const bool is_first = reported.find(entry.type, entry.value).until == 0;
       if (is_listed && is_first) out_.entered.push_back(entry);
       reported.add(entry, {}, Entries::Age::newest);
+      // Only so far ahead, because a list shortens an end that is beyond its reach.
+      const std::uint64_t needed =
+          std::min(entry.until, now_s + statement::longest_entry_life_s / 2);
+      if (out_.without_room.empty() && entry.until > now_s + ahead_s &&
+          listed.find(entry.type, entry.value).on_newest < needed)
+        note_failure({Code::busy, entry.value + " is NOT on the newest revocation list"});
     }
   }
 

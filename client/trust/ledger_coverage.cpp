@@ -57,28 +57,33 @@ void LedgerCoverage::see(const Ledger& ledger, const record::Record& record) {
   const auto* step = std::get_if<record::Ceremony>(&record.body);
   if (step == nullptr) return;
   const bool is_activation = step->event == record::CeremonyEvent::activated;
-  if (!is_activation && step->event != record::CeremonyEvent::removed) return;
+  const bool is_confirm = step->event == record::CeremonyEvent::confirm;
+  if (!is_activation && !is_confirm && step->event != record::CeremonyEvent::removed) return;
   const auto found = places_.find(step->object);
   if (found == places_.end()) return;
   Root& root = roots_[found->second.first];
   const std::size_t place = found->second.second;
+  std::size_t& since = root.kept_since.try_emplace(ledger.identity, place).first->second;
+  since = is_recent_time(record.time_ms / 1000) ? std::min(since, place) : 0;
+  if (is_confirm) return;
   root.reached[ledger.identity] = std::max(root.reached[ledger.identity], place);
   if (is_activation && root.past.epochs[place].members.find(ledger.identity) != nullptr)
     root.activated[place][ledger.identity] = record.time_ms / 1000;
 }
 
+bool LedgerCoverage::is_recent_time(std::uint64_t time_s) const {
+  return time_s >= now_s_ || now_s_ - time_s < longest_certificate_s;
+}
+
 // The number of a reshare's epoch is the time of its proposal. Its leader may have put the activation
 // off, which a threshold of the new members must say, so that none of them can cause a gap alone.
 bool LedgerCoverage::began_recently(const Root& root, std::size_t place) const {
-  const auto is_recent = [&](std::uint64_t time_s) {
-    return time_s >= now_s_ || now_s_ - time_s < longest_certificate_s;
-  };
   const ceremony::Side& side = root.past.epochs[place].members;
-  if (is_recent(side.epoch)) return true;
+  if (is_recent_time(side.epoch)) return true;
   const auto times = root.activated.find(place);
   return times != root.activated.end() &&
          std::ranges::count_if(times->second, [&](const auto& one) {
-           return is_recent(one.second);
+           return is_recent_time(one.second);
          }) >= side.threshold;
 }
 
@@ -86,13 +91,17 @@ std::vector<std::string> LedgerCoverage::unread(const Root& root, std::size_t pl
                                                 const revocation::Counted& counted) const {
   const ceremony::EpochRecord& epoch = root.past.epochs[place];
   const auto holders = counted.find(epoch.root_id());
+  std::size_t first = place;
+  while (first > 0 && is_same_quorum(root.past.epochs[first - 1].members, epoch.members)) --first;
   std::vector<std::string> missing;
   for (const ceremony::Member& member : epoch.members.members) {
     const ed25519::Point& node = member.identity;
     const auto reached = root.reached.find(node);
-    if (reached != root.reached.end() && reached->second > place) continue;
+    const bool has_left = reached != root.reached.end() && reached->second > place;
     const bool has_stopped = holders == counted.end() || holders->second.contains(node);
-    if (has_stopped && fresh_.contains(node)) continue;
+    const auto since = root.kept_since.find(node);
+    const bool reaches_back = since != root.kept_since.end() && since->second <= first;
+    if (reaches_back && (has_left || (has_stopped && fresh_.contains(node)))) continue;
     const auto name = names_.find(node);
     missing.push_back(name != names_.end() ? name->second : to_hex(node.bytes()).substr(0, 16));
   }

@@ -2,8 +2,9 @@
 // sign one, so it stands in one of any n - t + 1 ledgers of its epoch, if these are complete.
 //
 // A copy is complete for an epoch if it has the record of leaving that epoch, or if it was pulled
-// after its node was seen to hold the revocation list. Epochs that have been over for longer than a
-// certificate lives need no ledgers.
+// after its node was seen to hold the revocation list. It must also reach back to the making of
+// that epoch: a node that lost its database and was repaired has begun a new ledger. Epochs that
+// have been over for longer than a certificate lives need no ledgers.
 
 #pragma once
 
@@ -75,9 +76,12 @@ class LedgerCoverage {
     RootPast past;  // oldest first
     // By node: the place of the newest epoch that it has entered or was left out of.
     std::map<ed25519::Point, std::size_t> reached = {};
+    // By node: the place of the oldest epoch of which it has a record; 0 if that is long ago.
+    std::map<ed25519::Point, std::size_t> kept_since = {};
     // By place and member: when it began to sign.
     std::map<std::size_t, std::map<ed25519::Point, std::uint64_t>> activated = {};
   };
+  bool is_recent_time(std::uint64_t time_s) const;
   bool began_recently(const Root& root, std::size_t place) const;
   std::vector<std::string> unread(const Root& root, std::size_t place,
                                   const revocation::Counted& counted) const;

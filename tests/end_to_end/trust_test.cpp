@@ -198,7 +198,7 @@ TEST_F(Trust, AStrangersFirstBundleIsNotWhatAClientBeginsWith) {
                     "\"\n[[root]]\nname = \"mallory\"\noperator = \"m\"\ntype = \"ssh\"\nkey = \"" +
                     key + "\"\n");
   const Ended made = run("quorate trust propose theirs.toml --key mallory --home stranger --json");
-  ASSERT_EQ(made.exit, 0) << shown(made);
+  ASSERT_EQ(made.exit, 3) << shown(made);  // no node takes it
   const Ended refused = run("quorate trust sign theirs.json --yes --home newcomer");
   EXPECT_EQ(refused.exit, 2) << shown(refused);
   EXPECT_THAT(refused.complaints, HasSubstr("quorate trust init --sha256"));

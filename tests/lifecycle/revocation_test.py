@@ -4,6 +4,7 @@
 """
 
 import itertools
+import re
 import signal
 import subprocess
 import sys
@@ -111,6 +112,12 @@ class NewMembers(Case):
         q.run("quorate revoke --renew --root second --to served")
         self.assertEqual((q.is_revoked("hers"), q.is_revoked("his")), (True, False))
 
+    def test_a_second_run_of_the_reshare_pulls_the_ledgers_of_those_who_left(self):
+        q.issue("hers", "alice")
+        q.run(f"quorate root reshare tls {NEWCOMERS}")
+        q.run(f"quorate root reshare tls {NEWCOMERS} --home other")
+        q.run("cd other/audit && ls alpha.checkpoint bravo.checkpoint charlie.checkpoint")
+
     def test_they_keep_a_retiring_root_turned_off(self):
         q.run(f"quorate root retire files --until 30d && quorate root reshare files {NEWCOMERS}")
         self.assertIn("retired", q.run("date >note; quorate sign --root files --namespace file --force note", exit=1).stderr)
@@ -161,6 +168,40 @@ class Keepers(Case):
         q.start("delta")
         q.run("quorate revoke alice")
         self.assertIn("revoked", q.run("date >v2.0; quorate sign --root downloads --force --key alice v2.0", exit=1).stderr)
+
+    def test_a_root_that_a_new_home_cannot_pin_is_not_passed_over_in_silence(self):
+        q.run(f"quorate root create downloads --purpose sums {NEWCOMERS}")
+        q.kill("echo")
+        said = q.run(f"quorate revoke alice {q.fresh_home()}").stderr
+        self.assertIn("root downloads, so it may STILL SIGN", said)
+        self.assertFalse(q.json("revoke alice --home fresh")["complete"])
+
+    def test_a_list_that_waited_for_approval_is_finished_with_its_options(self):
+        q.issue("server", "alice")
+        keepers = 'statement = "revocation"\nrequester = { groups = ["keepers"] }\n'
+        q.edit("policy.toml", lambda text: text.replace(keepers, keepers + 'approval = [{ count = 1, groups = ["requesters"] }]\n', 1))
+        q.restart(*q.names())
+
+        def approved(what):
+            file = re.search(r"`quorate approve (\S+)`", q.run(f"quorate revoke {what}", exit=1).stderr)[1]
+            q.run(f"quorate approve {file} --key bob --yes")
+            return file
+
+        self.assertTrue(q.json(f"request sign {approved('alice --keep-servers --to served')}")["complete"])
+        q.refuses("alice")
+        self.assertFalse(q.is_revoked("server"))
+        self.assertFalse(q.json(f"request sign {approved('person:carol')} --home other")["complete"])
+
+    def test_a_home_without_its_old_lists_copies_nothing_of_a_forgotten_root(self):
+        q.issue("framed", "alice")
+        q.run(f"quorate revoke framed.pem && quorate root create second --purpose revocation {THREE}")
+        q.kill(*FOUNDERS)
+        for name in FOUNDERS:
+            q.run(f"quorate-node list forget {q.node(name)} revocations")
+        q.start(*FOUNDERS)
+        q.run("cd q/client/trust && rm -f revocation.json revocation-*.json attempted.json")
+        q.run("quorate revoke --renew --root second --to served")
+        self.assertFalse(q.is_revoked("framed"))
 
 
 class Crls(Case):

@@ -135,9 +135,8 @@ class Pulling {
 
   Status found(Puller& puller, audit::Finding finding) {
     puller.report.is_up_to_date = false;
-    QUORATE_CHECK(puller.replica.keep_contradiction(finding));
-    report_.findings.push_back(std::move(finding));
-    return Done{};
+    report_.findings.push_back(std::move(finding));  // also if it can't be stored
+    return puller.replica.keep_contradiction(report_.findings.back());
   }
 
   // Finds the first record that has changed since it was pulled.

@@ -51,6 +51,7 @@ CommandResult<attestation::Envelope> sign_list(Client& client, const ListRoot& r
                                            ? sign_with_approval(client, record, statement, signing)
                                            : sign(client, record, statement, signing.credentials);
   if (!signature) {
+    if (signature.error().code == "pending") run.pending = statement::list_document(next.payload);
     std::error_code ignored;
     if (std::ranges::none_of(signature.error().nodes, may_remember))
       std::filesystem::remove(attempt, ignored);

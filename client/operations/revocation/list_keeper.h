@@ -10,6 +10,7 @@ struct KeptRun {
   revocation::Outcome outcome;
   std::optional<Signature> signature = {};   // of the last list
   std::optional<CommandError> failure = {};  // outcome.failure, with each node's answer and advice
+  std::optional<statement::Hash> pending = {};  // the list that waits for approvals
 };
 
 // Fills in the goal's root, its list's name, and the list that an earlier run in this home asked for

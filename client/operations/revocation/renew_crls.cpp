@@ -10,17 +10,23 @@ namespace quorate::operations {
 
 namespace {
 
+// Fails only if the home is left without it.
+CommandResult<Done> renew_root_certificate(Client& client, const home::TrustFolder& folder,
+                                           const ceremony::EpochRecord& record) {
+  const bool has_own = home::is_there(folder.root_certificate(record.root));
+  const auto own =
+      fetch_x509_root(client, record, has_own ? root_certificate_wait : client.options().timeout());
+  if (own) QUORATE_CHECK(write_root_certificate(folder, record, own->der, client.observer()));
+  if (own || has_own) return Done{};
+  CommandError why = own.error();
+  why.what = "the revocation list is in force, but " + record.root + ".pem is missing: " + why.what;
+  return tl::unexpected(std::move(why));
+}
+
 // Whether one had to be signed.
 CommandResult<bool> renew_crl(Client& client, const ListRoot& list_root,
                               const ceremony::EpochRecord& record, const CrlParams& params) {
   const home::HeldTrust& held = *list_root.held;
-  const bool has_own = home::is_there(held.folder().root_certificate(record.root));
-  if (const auto own = fetch_x509_root(
-          client, record, has_own ? root_certificate_wait : client.options().timeout())) {
-    QUORATE_CHECK(write_root_certificate(held.folder(), record, own->der, client.observer()));
-  } else if (!has_own) {
-    client.observer().explain(own.error());
-  }
   if (held.lists()->envelopes().empty())
     return command_error({Code::field_not_allowed, "this home has stored no revocation list"});
   if (current_crl(held.folder(), record, held)) return false;
@@ -68,19 +74,21 @@ std::optional<CommandError> renew_crls(Client& client, const ListRoot& list_root
   const home::HeldTrust& held = *list_root.held;
   const home::TrustFolder target = params.to ? home::TrustFolder(*params.to) : held.folder();
   std::optional<CommandError> failed;
-  for (const ceremony::EpochRecord& record : params.roots) {
-    const CommandResult<bool> is_new = renew_crl(client, list_root, record, params);
-    if (!is_new) {
-      CommandError why = without_crl(is_new.error(), record.root);
-      const bool counts = !is_refused_with(Code::requester_not_allowed, why) ||
-                          is_crl_relied_on(held, record, params);
-      if (counts && !failed) {
-        failed = std::move(why);
-      } else {
-        client.observer().explain(why);
-      }
-      continue;
+  const auto report = [&](CommandError why, bool counts) {
+    if (counts && !failed) {
+      failed = std::move(why);
+    } else {
+      client.observer().explain(why);
     }
+  };
+  for (const ceremony::EpochRecord& record : params.roots) {
+    const CommandResult<Done> has_own = renew_root_certificate(client, held.folder(), record);
+    const CommandResult<bool> is_new = renew_crl(client, list_root, record, params);
+    const bool counts = is_new || !is_refused_with(Code::requester_not_allowed, is_new.error()) ||
+                        is_crl_relied_on(held, record, params);
+    if (!is_new) report(without_crl(is_new.error(), record.root), counts);
+    if (!has_own) report(has_own.error(), counts);
+    if (!is_new) continue;
     const auto fields = crl_of(record.root_id(), held.lists()->contents().back(),
                                list_root.lists->lists().batches());
     written.push_back(

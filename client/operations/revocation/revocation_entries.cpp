@@ -262,7 +262,7 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
   warn_of_root_keys(targets, roots, observer);
   const std::uint64_t now = now_s();
   trust::Sought sought{{}, wanted.takes_issued, wanted.keeps_servers};
-  NamedEntries named;
+  NamedEntries named{{}, targets.size()};
   for (const RevocationTarget& target : targets) {
     const Revocable& what = target.reading.what;
     QUORATE_TRY(const std::uint64_t until, parse_until(wanted, target.reading, now));
@@ -293,10 +293,12 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
 }
 
 CommandResult<LookUp> look_up_for(Client& client, const home::HeldTrust& held,
-                                  const std::vector<RevocationEntry>& entries) {
-  trust::Sought sought;
-  for (const RevocationEntry& entry : entries) sought.revoked.push_back({entry.type, entry.value});
-  if (std::ranges::all_of(sought.revoked, trust::names_one_certificate)) return LookUp();
+                                  const ToRevoke& wanted,
+                                  std::span<const RevocationEntry> targets) {
+  trust::Sought sought{{}, wanted.takes_issued, wanted.keeps_servers};
+  for (const RevocationEntry& entry : targets) sought.revoked.push_back({entry.type, entry.value});
+  if (wanted.skips_ledgers || std::ranges::all_of(sought.revoked, trust::names_one_certificate))
+    return LookUp();
   QUORATE_TRY(trust::RootIds roots, certificate_roots(client, held));
   QUORATE_TRY(trust::X509Roots x509_roots, revoking_x509_roots(client));
   if (!can_have_certificates(sought, x509_roots)) return LookUp();

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,7 @@ using LookUp = std::function<CommandResult<revocation::Found>(const revocation::
 struct NamedEntries {
   // The targets in their order, then the certificates that belong to them as far as that is certain yet.
   std::vector<statement::RevocationEntry> entries = {};
+  std::size_t targets = 0;
   std::map<std::string, std::string> about = {};  // by an entry's value: whose it is, and for what
   LookUp look_up = {};                            // holds on to the client
 };
@@ -39,9 +41,9 @@ struct NamedEntries {
     Client& client, const home::HeldTrust& held, const ToRevoke& wanted,
     const std::vector<driver::NodeDescription>& answers);
 
-// For entries that are on a signed list already.
+// For targets that were checked by an earlier run. Only the options of `wanted` count.
 [[nodiscard]] CommandResult<LookUp> look_up_for(
-    Client& client, const home::HeldTrust& held,
-    const std::vector<statement::RevocationEntry>& entries);
+    Client& client, const home::HeldTrust& held, const ToRevoke& wanted,
+    std::span<const statement::RevocationEntry> targets);
 
 }  // namespace quorate::operations

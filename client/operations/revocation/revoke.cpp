@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/operations/revocation/list_keeper.h"
+#include "client/operations/revocation/revocation_order.h"
 #include "client/operations/trust/trust_sync.h"
 #include "platform/text/joined.h"
 #include "proto/statement/describe.h"
@@ -60,18 +61,44 @@ void add_failure(Revocation& out, CommandError problem, const Observer& observer
   }
 }
 
-void judge_outcome(Revocation& out, const RevokeParams& params, const Observer& observer) {
+void judge_outcome(Revocation& out, const RevocationOrder& order, const Observer& observer) {
   std::optional<CommandError> shortfall = explain_shortfall(out.outcome, out.root.root);
   if (!shortfall) return;
   const Shortfall which = out.outcome.shortfall();
-  const bool is_waived =
-      (which == Shortfall::too_few_holders && params.what.targets.empty()) ||
-      (params.allows_gaps && (which == Shortfall::too_few_ledgers || which == Shortfall::in_doubt));
+  const bool is_waived = (which == Shortfall::too_few_holders && order.is_renewal()) ||
+                         (order.params.allows_gaps &&
+                          (which == Shortfall::too_few_ledgers || which == Shortfall::in_doubt));
   if (is_waived) {
     observer.warn("WARNING: " + shortfall->what);
   } else {
     add_failure(out, *std::move(shortfall), observer);
   }
+}
+
+// No holders are counted for a root that this home could not pin. Returns whether there is none.
+bool judge_unpinned(const Client& client, const ListRoot& root, const RevocationOrder& order,
+                    Revocation& out) {
+  const auto* bundle = root.held->newest_bundle();
+  const nodes::Survey survey = driver::survey_of(
+      client.roots().value_or(std::vector<ceremony::EpochRecord>()), root.answers);
+  std::set<ed25519::Point> roster;
+  for (const home::RosterNode& node : client.roster().nodes) roster.insert(node.identity);
+  const auto unpinned = revocation::unpinned_roots(
+      survey, roster,
+      bundle != nullptr ? bundle->contents.roots : std::vector<statement::TrustRoot>());
+  for (const revocation::UnpinnedRoot& one : unpinned) {
+    CommandError problem{Exit::too_few, "too_few_holders",
+                         "too few nodes vouch for the root " + one.name +
+                             ", so it may STILL SIGN for what the revocation list names",
+                         "run the same command again when its members answer, or in a home that "
+                         "knows that root"};
+    if (one.is_in_bundle && !order.is_renewal()) {
+      add_failure(out, std::move(problem), client.observer());
+    } else {
+      client.observer().warn("WARNING: " + problem.what + "; " + problem.next);
+    }
+  }
+  return unpinned.empty();
 }
 
 // Step 6. A renewal that got no new list still makes the CRLs of the present one.
@@ -85,7 +112,8 @@ void write_results(Client& client, const ListRoot& root, const RevokeParams& par
     add_failure(out, written.error(), observer);
   if (out.failure && (newest.size() > 1 || !check_fresh(out.list, now_s()))) return;
   const std::vector<attestation::Envelope>& stored = root.held->lists()->envelopes();
-  if (stored.empty() || root.held->lists()->number() != out.list.number) {
+  if (stored.empty() ||
+      statement::list_document(stored.front().payload) != newest.front()->document) {
     return add_failure(out,
                        rejection("field_not_allowed",
                                  "this home has refused the newest list, so no CRL is made of it",
@@ -100,12 +128,18 @@ void write_results(Client& client, const ListRoot& root, const RevokeParams& par
   root.held->folder().drop_unnamed_batches();
 }
 
-CommandResult<Revocation> run_revocation(Client& client, ListRoot& root, const RevokeParams& params,
-                                         Goal goal, const LookUp& look_up) {
+CommandResult<Revocation> run_revocation(Client& client, ListRoot& root,
+                                         const RevocationOrder& order, Goal goal,
+                                         const LookUp& look_up) {
+  const RevokeParams& params = order.params;
   goal.valid_s = params.valid_s;
   goal.wants_batches = params.wants_batches;
   const bool is_revocation = goal.signing == Goal::Signing::always;
   KeptRun run = run_keeper(client, root, std::move(goal), params.signing, look_up);
+  if (run.pending) {
+    if (const Status kept = keep_order(client.home(), *run.pending, order); !kept)
+      client.observer().warn(kept.error().message);
+  }
   Revocation out{root.record, root.held->list_of(root.record.root_id())};
   out.signature = std::move(run.signature);
   out.outcome = std::move(run.outcome);
@@ -114,10 +148,13 @@ CommandResult<Revocation> run_revocation(Client& client, ListRoot& root, const R
   if (out.failure && (!has_list || (is_revocation && out.outcome.lists_signed == 0)))
     return tl::unexpected(*std::move(out.failure));
   warn_of_outcome(out.outcome, client.observer());
-  judge_outcome(out, params, client.observer());
+  // Of several failures, a full list comes first.
+  const bool knows_all_roots =
+      out.outcome.without_room.empty() && judge_unpinned(client, root, order, out);
+  judge_outcome(out, order, client.observer());
   if (has_list) write_results(client, root, params, out);
-  out.is_complete =
-      !out.failure && out.outcome.shortfall() == Shortfall::none && !params.what.skips_ledgers;
+  out.is_complete = !out.failure && out.outcome.shortfall() == Shortfall::none && knows_all_roots &&
+                    !params.what.skips_ledgers && !order.is_guessed;
   return out;
 }
 
@@ -134,9 +171,10 @@ CommandResult<Revocation> revoke(Client& client, const RevokeParams& params) {
   QUORATE_TRY(NamedEntries named, entries_of(client, *root.held, params.what, root.answers));
   if (!named.entries.empty() && !params.is_confirmed)
     QUORATE_CHECK(confirm_entries(named, client.observer()));
-  Goal goal{{}, std::move(named.entries)};
-  if (params.what.targets.empty()) goal.signing = Goal::Signing::when_due;
-  return run_revocation(client, root, params, std::move(goal), named.look_up);
+  const RevocationOrder order{params, std::move(named.entries), named.targets};
+  const Goal goal{
+      {}, order.entries, order.is_renewal() ? Goal::Signing::when_due : Goal::Signing::always};
+  return run_revocation(client, root, order, goal, named.look_up);
 }
 
 CommandResult<Revocation> finish_revocation(Client& client, const ceremony::EpochRecord& record,
@@ -152,15 +190,24 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
   const bool is_held = lists.has(list.root_id, list.document);
   const revocation::Entries before = is_held ? revocation::Entries() : lists.entries(list.root_id);
   QUORATE_CHECK(root.lists->exchange().publish(envelope));
-  RevokeParams params{{}};
-  params.signing = {record.root, statement.profile, credentials};
   Goal goal{{}, entries_of(lists, list), Goal::Signing::when_needed};
   std::erase_if(goal.entries, [&](const RevocationEntry& entry) {
     return is_clock_mark(entry) || before.find(entry.type, entry.value).until >= entry.until;
   });
-  for (const RevocationEntry& entry : goal.entries) params.what.targets.push_back(entry.value);
-  QUORATE_TRY(const LookUp look_up, look_up_for(client, *root.held, goal.entries));
-  QUORATE_TRY(Revocation out, run_revocation(client, root, params, std::move(goal), look_up));
+  std::optional<RevocationOrder> order = kept_order(client.home(), list.document);
+  if (!order) {
+    order = RevocationOrder{{}, goal.entries, goal.entries.size(), true};
+    order->params.what.keeps_servers = true;  // an entry can't be taken back
+  }
+  order->params.signing = {record.root, statement.profile, credentials};
+  goal.entries.insert(goal.entries.begin(), order->entries.begin(), order->entries.end());
+  QUORATE_TRY(const LookUp look_up, look_up_for(client, *root.held, order->params.what,
+                                                std::span(order->entries).first(order->targets)));
+  QUORATE_TRY(Revocation out, run_revocation(client, root, *order, std::move(goal), look_up));
+  if (order->is_guessed)
+    client.observer().warn(
+        "WARNING: this list was asked for in another home, so certificates may be missing from it: "
+        "run the same `quorate revoke` again");
   if (!out.signature) out.signature = signature;
   return out;
 }

@@ -46,7 +46,8 @@ struct Revocation {
 // all that it can, and says in `failure` what it could not.
 [[nodiscard]] CommandResult<Revocation> revoke(Client& client, const RevokeParams& params);
 
-// Goes on with a list that was signed from a saved request, as revoke() would have.
+// Goes on with a list that was signed from a saved request, as revoke() would have. If another home
+// asked for it, the options are unknown: servers keep their certificates, and it is not complete.
 [[nodiscard]] CommandResult<Revocation> finish_revocation(Client& client,
                                                           const ceremony::EpochRecord& root,
                                                           const statement::Statement& statement,

@@ -82,11 +82,11 @@ CommandResult<Done> check_has_handover(const Client& client, const WaitingFile& 
   options.nodes.clear();
   QUORATE_TRY(Client of_all, Client::open(options, client.observer()));
   QUORATE_TRY(const Survey survey, take_survey(of_all));
-  if (!handover::is_possible(driver::survey_of({}, survey.answers), base_of(*proposal)))
+  if (handover::is_ruled_out(driver::survey_of({}, survey.answers), base_of(*proposal)))
     return Done{};
   return rejection(
       std::string(name(Code::handover_pending)),
-      "this reshare has no hand-over, although the members could make one: afterwards the "
+      "this reshare has no hand-over, although the members may be able to make one: afterwards the "
       "root may sign for revoked people, and replace what it has released",
       "have it proposed again by this release; or, if that is meant, accept it with "
       "--without-handover");

@@ -1,7 +1,9 @@
 #include "client/operations/roots/reshare.h"
 
 #include <algorithm>
+#include <functional>
 
+#include "client/driver/node_connections.h"
 #include "client/handover/trial.h"
 #include "client/home/proposals.h"
 #include "client/operations/audit/ledgers.h"
@@ -93,19 +95,48 @@ void forget_proposals_of(const Client& client, const EpochRecord& record,
   }
 }
 
+// The newest epoch with a member that `record` lacks. If `base` has none, an earlier run may have
+// been cut off after its ceremony.
+EpochRecord epoch_of_leavers(Client& client, const Survey& survey, const EpochRecord& base,
+                             const EpochRecord& record) {
+  const auto has_leaver = [&](const EpochRecord& epoch) {
+    return std::ranges::any_of(epoch.members.members, [&](const ceremony::Member& member) {
+      return record.members.find(member.identity) == nullptr;
+    });
+  };
+  const auto quorum = client.quorum();
+  if (has_leaver(base) || !quorum) return base;
+  std::vector<driver::Link*> answering;
+  for (const driver::NodeDescription& answer : survey.answers) {
+    if (answer.description) answering.push_back((*quorum)->find(answer.node.identity));
+  }
+  TracedFrom traced_from;
+  if (const auto fetched = fetch_root_histories(client, answering, traced_from); !fetched)
+    client.observer().warn(fetched.error().what);
+  std::vector<EpochRecord> past = client.known_roots().history(record).records;
+  std::erase_if(past, std::not_fn(has_leaver));
+  if (past.empty()) return base;
+  return *std::ranges::max_element(
+      past, [](const auto& one, const auto& other) { return is_newer(other, one); });
+}
+
 // Only they know which certificates they signed, and their machines may be switched off soon.
-void pull_ledgers_of_leavers(const Client& client, const EpochRecord& before,
+void pull_ledgers_of_leavers(Client& client, const Survey& survey, const EpochRecord& base,
                              const EpochRecord& record) {
   const bool signs_certificates = !record.terms.empty() || record.purpose.starts_with("ssh-");
   ClientOptions options = client.options();
   options.nodes.clear();
   options.record.reset();
-  for (const ceremony::Member& member : before.members.members) {
-    const home::RosterNode* node = client.roster().find(member.identity);
-    if (node != nullptr && record.members.find(member.identity) == nullptr)
-      options.nodes.push_back(node->name);
+  std::vector<home::RosterNode> others = client.roster().nodes;
+  std::erase_if(others, [&](const home::RosterNode& node) {
+    return record.members.find(node.identity) != nullptr;
+  });
+  if (!signs_certificates || others.empty()) return;
+  const EpochRecord before = epoch_of_leavers(client, survey, base, record);
+  for (const home::RosterNode& node : others) {
+    if (before.members.find(node.identity) != nullptr) options.nodes.push_back(node.name);
   }
-  if (!signs_certificates || options.nodes.empty()) return;
+  if (options.nodes.empty()) return;
   constexpr double longest_wait_s = 20;
   options.timeout_s = std::min(options.timeout_s, longest_wait_s);
   const std::string prefix = "warning: this home has no complete copy of the ledger of ";
@@ -184,7 +215,9 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
   QUORATE_TRY(const ceremony_leader::Base base, find_base(client, survey, params.name));
   QUORATE_TRY(const std::vector<Bytes> begun, home::Proposals(client.home()).unfinished());
   if (is_only_handover_left(params, client.roster(), survey, base.record)) {
-    QUORATE_CHECK(welcome_members(client, base.record, true));
+    const CommandResult<Done> welcomed = welcome_members(client, base.record, true);
+    pull_ledgers_of_leavers(client, survey, base.record, base.record);
+    QUORATE_CHECK(welcomed);
     forget_proposals_of(client, base.record, begun);
     return Reshared{base.record, true};
   }
@@ -212,7 +245,7 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
     client.observer().warn("a new member signs once its policy.toml has a profile for " +
                            record.root + ", for clients that have it in their roster.toml");
   const CommandResult<Done> welcomed = welcome_members(client, record, has_handover);
-  pull_ledgers_of_leavers(client, base.record, record);
+  pull_ledgers_of_leavers(client, survey, base.record, record);
   // The receivers of a rival reshare hold shares until they see this ceremony's certificate.
   Identities all;
   for (const home::RosterNode& node : client.roster().nodes) all.push_back(node.identity);

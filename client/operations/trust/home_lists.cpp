@@ -31,6 +31,18 @@ CommandResult<std::unique_ptr<HomeLists>> HomeLists::open(Client& client, home::
   return std::unique_ptr<HomeLists>(new HomeLists(client, *quorum, held, std::move(roots)));
 }
 
+CommandResult<Done> HomeLists::check_has_newest() const {
+  if (!held_.followed_root()) return Done{};
+  const std::uint64_t highest = exchange_.highest_number(*held_.followed_root());
+  if (held_.lists()->number() >= highest) return Done{};
+  return rejection("stale",
+                   "the revocation list " + std::to_string(highest) +
+                       " is signed, but this home could not take it: the warning above says why",
+                   "if a batch is missing, start the nodes that are down, or copy its file from "
+                   "the keeper's trust folder to " +
+                       held_.folder().folder().string());
+}
+
 std::uint64_t HomeLists::now_s() const { return operations::now_s(); }
 
 Result<std::vector<attestation::Envelope>> HomeLists::stored_lists() const {

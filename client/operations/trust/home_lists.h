@@ -26,6 +26,8 @@ class HomeLists final : public revocation::ListHome {
   driver::ConnectedNodes& nodes() { return nodes_; }
   revocation::ListExchange& exchange() { return exchange_; }
   const revocation::KnownLists& lists() const { return exchange_.lists(); }
+  // Fails if a list with a higher number was seen than the home has taken of the root that it follows.
+  [[nodiscard]] CommandResult<Done> check_has_newest() const;
 
   std::uint64_t now_s() const override;
   void warn(const std::string& line) const override { observer_.warn(line); }

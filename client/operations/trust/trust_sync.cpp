@@ -170,7 +170,7 @@ CommandResult<Done> check_enough_answered(const Client& client, HomeLists& lists
     if (shown.problem && shown.newest.empty() && shown.problem->code != Code::unknown_root)
       silent.push_back({node.name, std::string(name(shown.problem->code)), shown.problem->message});
   }
-  if (asked - silent.size() >= needed) return Done{};
+  if (asked - silent.size() >= needed) return lists.check_has_newest();
   auto few = command_error(
       {Code::too_few_nodes, "too few nodes say which revocation list is the newest: " +
                                 std::to_string(asked - silent.size()) + " of the " +

@@ -31,6 +31,7 @@ namespace quorate::operations {
 // After an exchange of lists. Fails with `too_few_nodes` unless as many nodes have said what they hold
 // as the root's threshold, so that one of them has every list that `quorate revoke` succeeded with.
 // One node is enough for a root that is not pinned, and all are where fewer were asked.
+// Then as HomeLists::check_has_newest().
 [[nodiscard]] CommandResult<Done> check_enough_answered(const Client& client, HomeLists& lists,
                                                         const statement::RootId& root_id);
 

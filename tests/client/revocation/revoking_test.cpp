@@ -4,6 +4,7 @@
 
 #include <gmock/gmock.h>
 
+#include "client/handover/trial.h"
 #include "proto/wire/quorate.pb.h"
 #include "tests/support/dealer.h"
 #include "tests/support/signed_trust.h"
@@ -193,6 +194,44 @@ TEST_F(RevokingSteps, LedgersAreReadOnceTheListIsHeldAndAGapIsReportedAtTheEnd) 
   };
   EXPECT_EQ(revoke_bob().shortfall(), Shortfall::too_few_ledgers);
   EXPECT_THAT(listed(), ::testing::ElementsAre("bob", "his certificate"));
+}
+
+TEST_F(RevokingSteps, ARootThatIsNotPinnedIsNamedIfItMaySign) {
+  statement::TrustRoot named;
+  named.name = "files";
+  named.key = record_.public_key();
+  named.threshold = 2;
+  for (const nodes::Node& node : nodes_.all()) named.members.push_back(node.identity);
+  const std::set<ed25519::Point> roster(named.members.begin(), named.members.end());
+  EXPECT_TRUE(unpinned_roots(survey_, roster, {named}).empty());
+
+  survey_.roots.clear();
+  EXPECT_FALSE(unpinned_roots(survey_, roster, {}).at(0).is_in_bundle);
+  for (nodes::Surveyed& said : survey_.nodes) said.roots.clear();
+  survey_.nodes[0].problem = Error{Code::unreachable, "down"};
+  EXPECT_TRUE(unpinned_roots(survey_, roster, {named}).empty());
+  survey_.nodes[1].problem = survey_.nodes[0].problem;
+  EXPECT_TRUE(unpinned_roots(survey_, roster, {named}).at(0).is_in_bundle);
+  EXPECT_TRUE(unpinned_roots(survey_, {}, {named}).empty()) << "it is another quorum's";
+}
+
+TEST_F(RevokingSteps, ASilentMemberDoesNotRuleAHandOverOut) {
+  survey_.nodes[0].has_revocation = survey_.nodes[1].has_revocation = false;
+  EXPECT_TRUE(handover::is_ruled_out(survey_, record_));
+  survey_.nodes[0].problem = Error{Code::unreachable, "down"};
+  EXPECT_FALSE(handover::is_ruled_out(survey_, record_));
+}
+
+TEST_F(RevokingSteps, AListWhoseBatchNobodyHasIsStillKnownToBeNewer) {
+  const ed25519::Point key = testing::numbered_key(testing::revocation_key).public_key();
+  const std::string batch = "X509:BATCH:" + std::string(64, 'a') + ":" + std::string(64, 'b');
+  (void)nodes_.publish(nodes_.all(), testing::signed_list(testing::people_list(2, {batch})));
+  ListRoots roots;
+  roots.emplace(key.bytes(), ssh::PublicKey::of(key));
+  ListExchange exchange(nodes_, home_, roots);
+  ASSERT_TRUE(exchange.fetch());
+  EXPECT_TRUE(exchange.lists().newest(key.bytes()).empty());
+  EXPECT_EQ(exchange.highest_number(key.bytes()), 2U);
 }
 
 TEST_F(RevokingSteps, ARefusedListEntersNothingAndIsAFailure) {

@@ -111,6 +111,15 @@ TEST_F(Gaps, AreNotClosedByANodeThatDoesNotHoldTheList) {
   EXPECT_THAT(gaps(), ElementsAre("1 bravo charlie"));
 }
 
+TEST_F(Gaps, AreNotClosedByALedgerThatBeganAnewUntilAYearHasPassed) {
+  bravo.first_epoch = reshare(today - one_day, {&alpha, &bravo, &charlie}).members.epoch;
+  EXPECT_THAT(gaps(), IsEmpty());
+  alpha.is_read = false;
+  EXPECT_THAT(gaps(), ElementsAre(std::to_string(today - one_day) + " alpha bravo"));
+  bravo.confirmed_s = today - longest_certificate_s;
+  EXPECT_THAT(gaps(), IsEmpty());
+}
+
 TEST_F(Gaps, OfFormerMembersAreClosedByOldCopiesThatShowThemLeave) {
   const auto refreshed = reshare(2, {&alpha, &bravo, &charlie});
   const auto next = reshare(today - one_day, {&delta, &echo});

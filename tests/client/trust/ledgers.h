@@ -77,6 +77,8 @@ struct Node {
   ed25519::Point identity;
   bool is_read = true;
   bool is_fresh = true;
+  std::uint64_t first_epoch = 0;  // it has lost its records of those before
+  std::uint64_t confirmed_s = today;
   std::deque<record::Record> records = {};
   std::map<record::Hash, Bytes> texts = {};
 
@@ -208,6 +210,16 @@ struct Quorum {
                             const auto found = node->texts.find(hash);
                             return found == node->texts.end() ? nullptr : &found->second;
                           }};
+      for (const RootPast& past : roots.pasts) {
+        for (const ceremony::EpochRecord& epoch : past.epochs) {
+          const ceremony::Side& side = epoch.members;
+          if (side.epoch < node->first_epoch || side.find(node->identity) == nullptr) continue;
+          searching.see(
+              ledger,
+              {node->identity.bytes(), node->confirmed_s * 1000,
+               record::Ceremony{{}, record::CeremonyEvent::confirm, side.epoch, epoch.transcript}});
+        }
+      }
       for (const record::Record& one : node->records) searching.see(ledger, one);
     }
     return searching.finish(counted);
