@@ -86,7 +86,8 @@ Command::Command(Stage& stage, Home& home, Fate fate, const std::string& words)
     : stage_(stage), home_(home), fate_(std::move(fate)) {
   Quorum& quorum = stage_.quorum;
   quorum.pass(61);
-  std::string line = "$ " + words + (fate_.is_hasty ? ", hastily" : "");
+  std::string line =
+      "$ " + words + (fate_.is_hasty && words.starts_with("root reshare") ? ", hastily" : "");
   for (const Host host : fate_.away) line += ", " + quorum.name_of(host) + " is away";
   for (const Host host : fate_.unread) line += ", no ledger of " + quorum.name_of(host);
   for (const Host host : fate_.put_off) line += ", no certificate for " + quorum.name_of(host);

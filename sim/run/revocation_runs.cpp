@@ -1,6 +1,7 @@
 #include "sim/run/revocation_runs.h"
 
 #include "sim/revocation/scenes.h"
+#include "sim/run/interior.h"
 
 namespace quorate::sim {
 namespace {
@@ -37,6 +38,7 @@ class CommandSweep final : public SweepScenario {
 
 RunResult simulate_revocations(Seed seed, const RunOptions& options) {
   Trace trace(options.reader, options.watcher);
+  const Interior interior(seed, false);
   const lists::Played played = lists::play(seed, trace);
   RunResult result;
   result.seed = seed;
@@ -50,6 +52,7 @@ RunResult simulate_revocations(Seed seed, const RunOptions& options) {
   result.changes = played.tally.ceremonies;
   for (const lists::Broken& one : played.tally.broken)
     result.violations.push_back({one.property, one.time, one.what});
+  result.probes = interior.reached_names();
   result.hash = trace.hash();
   return result;
 }
