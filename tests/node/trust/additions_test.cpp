@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "proto/statement/dsse.h"
 #include "tests/node/trust/fixture.h"
 
 namespace quorate::testing {

@@ -56,6 +56,7 @@ Body body_of(const json& fields) {
     case Kind::krl: return Krl{fields.at("number"), array<32>(fields.at("list_document"))};
     case Kind::x509:
     case Kind::crl:
+    case Kind::crl_with_batches:
     case Kind::x509_root:
     case Kind::issuing_ca:
     case Kind::apt:
