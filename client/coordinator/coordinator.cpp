@@ -99,7 +99,9 @@ void Coordinator::on(const Refused& event) {
   Node* node = find(event.node);
   if (node == nullptr) return;
   const bool is_asked = node->place == Place::asking || node->place == Place::pending;
-  if (is_asked && is_code(event.code, Code::busy)) {
+  // A hand-over usually follows its reshare within a moment.
+  if (is_asked &&
+      (is_code(event.code, Code::busy) || is_code(event.code, Code::handover_pending))) {
     come_again_later(event.node, *node, event);
     return;
   }

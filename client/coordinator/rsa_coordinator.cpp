@@ -46,7 +46,7 @@ void RsaCoordinator::on(const PartialArrived& event) {
 void RsaCoordinator::on(const Refused& event) {
   Node* node = find(event.node);
   if (node == nullptr || node->place != Place::pending) return;
-  if (event.code == number(Code::busy)) {
+  if (event.code == number(Code::busy) || event.code == number(Code::handover_pending)) {
     let_rest(*node, event);
   } else if (const auto answer = answers_.find(event.node); answer != answers_.end()) {
     answer->second.proof = Proof::withheld;  // its partial may be right all the same

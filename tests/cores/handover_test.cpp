@@ -78,7 +78,18 @@ TEST_F(HandingOver, OnlyAThresholdOfTrueNotesEndsTheWait) {
   EXPECT_TRUE(handover::open_note(note_of(3, moved.transcript)).value().list_roots.empty());
 }
 
+TEST_F(HandingOver, NoNamesAreTakenForARootThatReleasesNone) {
+  const Record moved = finish(with_handover(root, {3, 4})).record;
+  const Bytes names = handover::encode(handover::Names{{"v1.0", "content", 1}});
+  const layout::Signed lie = lie_of(
+      1, moved, [&](handover::Note& note) { note.parts.push_back(handover::part_hash(names)); });
+  EXPECT_EQ(bring(3, moved, {note_of(0, moved.transcript), lie}, names), "note_invalid");
+}
+
 TEST_F(HandingOver, EveryPartOfANoteMustComeAndBeValid) {
+  Proposal for_releases = creation("downloads");
+  for_releases.purpose = "sums";
+  root = finish(for_releases).record;
   const Record moved = finish(with_handover(root, {3, 4})).record;
   const auto naming = [&](const Bytes& part) {
     return std::vector{note_of(0, moved.transcript), lie_of(1, moved, [&](handover::Note& note) {

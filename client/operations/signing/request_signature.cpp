@@ -220,7 +220,7 @@ Signature signature_of(Client& client, const coordinator::Task& asked, const Ans
   return signature;
 }
 
-// Whether members waited for a hand-over, and one of them has it now.
+// Whether members waited for a hand-over until the time was up, and one of them has it now.
 bool carry_handover(Client& client, driver::NodeConnections& quorum, const Answers& answers) {
   const auto& nodes = std::get<coordinator::Failed>(answers.end).report.nodes;
   if (std::ranges::count(nodes, number(Code::handover_pending), &coordinator::NodeReport::code) ==

@@ -172,7 +172,8 @@ TEST(Blamed, StillSignsWhereItIsNeeded) {
 // --- busy
 
 // How long a node that is always busy is let alone, each time.
-std::vector<std::uint64_t> waits_of(std::uint64_t seed, std::uint32_t wait_s) {
+std::vector<std::uint64_t> waits_of(std::uint64_t seed, std::uint32_t wait_s,
+                                    Code code = Code::busy) {
   SimulatedQuorum world(2, {Conduct::silent, Conduct::silent}, seed);
   Latencies latencies;
   Coordinator coordinator = Coordinator::make(world.task(), latencies).value();
@@ -181,7 +182,7 @@ std::vector<std::uint64_t> waits_of(std::uint64_t seed, std::uint32_t wait_s) {
   std::vector<std::uint64_t> waits;
   std::vector<Action> actions = coordinator.handle(now, Start{});
   for (int i = 0; i < 9; ++i) {
-    actions = coordinator.handle(now, Refused{who, number(Code::busy), "later", wait_s});
+    actions = coordinator.handle(now, Refused{who, number(code), "later", wait_s});
     std::optional<std::uint64_t> wake;
     for (const Action& action : actions) {
       EXPECT_FALSE(std::holds_alternative<AskCommitments>(action)) << "asked at once";
@@ -205,6 +206,10 @@ TEST(Busy, IsLetAloneForAtLeastWhatItSaysAndEachTimeTwiceAsLongUpToAMinute) {
     pause = std::min<std::uint64_t>(2 * pause, 60'000);
   }
   EXPECT_GE(waits_of(1, 3'600).front(), 3'600'000u) << "what the node says itself has no limit";
+}
+
+TEST(Busy, SoIsAMemberThatWaitsForItsHandOver) {
+  EXPECT_EQ(waits_of(1, 0, Code::handover_pending), waits_of(1, 1));
 }
 
 TEST(Busy, RequestsThatWereTurnedAwayTogetherDoNotComeBackTogether) {

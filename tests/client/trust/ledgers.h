@@ -190,9 +190,13 @@ struct Quorum {
   }
   Asked ask_tls(std::uint64_t end_s = today + hour, x509::Usages usages = x509::Usages::client,
                 std::uint8_t key = laptop_key) {
-    return ask(
-        Kind::x509, today - one_day,
-        x509::Leaf{{ssh_key(key).blob(), {}, "holder"}, {}, {today - one_day, end_s}, usages});
+    std::vector<x509::Name> names;
+    if (has_server(usages)) names.push_back(x509::parse_name("www.corp.example").value());
+    return ask(Kind::x509, today - one_day,
+               x509::Leaf{{ssh_key(key).blob(), {}, names.empty() ? "holder" : ""},
+                          names,
+                          {today - one_day, end_s},
+                          usages});
   }
   // alpha and bravo approve it.
   Asked sign(const Asked& asked, const Said& said) {
