@@ -160,6 +160,9 @@ bool change_epoch(Stage& stage, Command& command, Home& home, RootHistory& histo
   plan.without_share = members_without_share(survey, base);
   const bool is_led = lead(quorum, command, history, std::move(plan),
                            resumes ? leader::Begin::resume : leader::Begin::anew);
+  // As the command does, it proposes a new ceremony where the old one can't go on.
+  if (resumes && !is_led && !history.unfinished)
+    return change_epoch(stage, command, home, history, members, is_hasty);
   if (members == nullptr) return is_led;
   const EpochRecord newest = history.epochs.back();
   return carry_hand_over(command, newest) && is_led;
