@@ -40,6 +40,9 @@ def shows_what_it_showed(quorum):
     stale = 1 if revoked["overdue"] else 0
     for command, expected, exit_code in (("root list", roots, 0), ("revoke --list", revoked, stale), ("trust show", trust, stale)):
         shown = quorum.json(command, exit_code)
+        for root in shown["roots"] if command == "root list" else ():
+            if root["algorithm"] != "ed25519":
+                assert root.pop("reshares_left") > 0  # a field that no stored release had
         assert shown == expected, f"`quorate {command}` shows\n{shown}\nand not\n{expected}"
 
 
