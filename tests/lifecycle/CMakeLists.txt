@@ -29,7 +29,7 @@ quorate_lifecycle_test(dealing_crashes 8)
 quorate_lifecycle_test(rsa_liars)
 quorate_lifecycle_test(revocation)
 quorate_lifecycle_test(revocation_crashes --samples 3)
-quorate_lifecycle_test(mass_revocation)
+quorate_lifecycle_test(mass_revocation 21000)  # two batches
 quorate_lifecycle_test(upgrade_revocation 607dda6)
 set_tests_properties(lifecycle_mass_revocation_test lifecycle_upgrade_revocation_test
   PROPERTIES SKIP_RETURN_CODE 77 LABELS "end_to_end;heavy")

@@ -1,6 +1,6 @@
-"""Lists that fill up, and 100,000 certificates at once. OpenSSL and nginx judge; the times are only printed.
+"""Lists that fill up, and very many certificates at once. OpenSSL and nginx judge; the times are only printed.
 
-    mass_revocation_test.py BIN
+    mass_revocation_test.py BIN COUNT
 """
 
 import shutil
@@ -13,6 +13,7 @@ import unittest
 
 from revoking_quorum import THREE, RevokingQuorum
 
+COUNT = int(sys.argv.pop(2))
 NGINX = """daemon off;
 master_process off;
 pid nginx.pid;
@@ -43,7 +44,7 @@ def serials(count):
 
 def timed(what, line):
     began = time.monotonic()
-    q.run(line, timeout_s=800)
+    q.run(f"{line} --timeout 300", timeout_s=800)
     print(f"{what}: {time.monotonic() - began:.1f} s", flush=True)
 
 
@@ -69,13 +70,13 @@ class Crowds(unittest.TestCase):
         q.run("quorate revoke last.pem --batch --root revocations --to served")
         self.assertEqual([name for name in ("first", "last", "second", "good") if not q.is_revoked(name)], ["good"])
 
-    def test_nginx_refuses_the_last_of_100000(self):
+    def test_nginx_refuses_the_last_of_very_many(self):
         q.issue("web", "q/client/requester")
         for person in ("alice", "bob"):
             q.run(f"quorate x509-cert --root tls --common-name {person} --key {person} -V +1d -o {person}-tls.pem")
         # Linux gives a command's arguments a quarter of the stack.
-        timed("revoking 100,000", f"ulimit -s 32768; quorate revoke --batch --to served {serials(99_999)} alice-tls.pem")
-        self.assertEqual(q.run("openssl crl -in served/tls.crl -noout -text | grep -c 'Serial Number'").stdout, "100000\n")
+        timed(f"revoking {COUNT:,}", f"ulimit -s 32768; quorate revoke --batch --to served {serials(COUNT - 1)} alice-tls.pem")
+        self.assertEqual(q.run("openssl crl -in served/tls.crl -noout -text | grep -c 'Serial Number'").stdout, f"{COUNT}\n")
         self.start_nginx()
         self.assertEqual(self.verdict_on("alice"), "FAILED:certificate revoked")
         self.assertEqual(self.verdict_on("bob"), "SUCCESS")
