@@ -19,7 +19,8 @@ PROGRAMS = sys.argv.pop(1)
 RULES = pathlib.Path(__file__).resolve().parents[2] / "deploy/prometheus/quorate.rules.yml"
 PATIENCE_S = 60
 # Keeps a small disk under a node's folder until its input ends.
-SMALL_DISK = 'cp -a "$0" "$0.copy" && mount -t tmpfs -o size=16m none "$0" && cp -a "$0.copy/." "$0" && rm -r "$0.copy" && echo ready && exec cat'
+SMALL_DISK = ('cp -a "$0" "$0.copy" && mount -t tmpfs -o size=16m none "$0" && cp -a "$0.copy/." "$0" && rm -r "$0.copy" '
+              '&& echo ready && exec cat')
 
 
 def free_port():

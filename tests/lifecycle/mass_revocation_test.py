@@ -15,7 +15,6 @@ from revoking_quorum import THREE, RevokingQuorum
 
 COUNT = int(sys.argv.pop(2))
 NGINX = """daemon off;
-master_process off;
 pid nginx.pid;
 error_log stderr;
 events {}
@@ -23,7 +22,7 @@ http {
   access_log off;
   client_body_temp_path tmp; proxy_temp_path tmp; fastcgi_temp_path tmp; uwsgi_temp_path tmp; scgi_temp_path tmp;
   server {
-    listen unix:FOLDER/nginx.socket ssl;
+    listen 127.0.0.1:PORT ssl;
     ssl_certificate web.pem;
     ssl_certificate_key web.key;
     ssl_verify_client on;
@@ -90,22 +89,21 @@ class Crowds(unittest.TestCase):
 
     def start_nginx(self):
         """It is given a socket that listens already, so a client can't come too early."""
-        (q.folder / "nginx.conf").write_text(NGINX.replace("FOLDER", str(q.folder)))
-        with socket.socket(socket.AF_UNIX) as listener:
-            listener.bind(str(q.folder / "nginx.socket"))
-            listener.listen()
+        with socket.create_server(("127.0.0.1", 0)) as listener:
+            self.address = listener.getsockname()
+            (q.folder / "nginx.conf").write_text(NGINX.replace("PORT", str(self.address[1])))
             listener.setblocking(False)
             server = subprocess.Popen([shutil.which("nginx") or "/usr/sbin/nginx", "-e", "stderr", "-p", q.folder, "-c", "nginx.conf"],
                                       env={"NGINX": f"{listener.fileno()};"}, pass_fds=[listener.fileno()])
         self.addCleanup(server.wait)
-        self.addCleanup(server.kill)
+        self.addCleanup(server.terminate)
 
     def verdict_on(self, person):
         context = ssl.create_default_context(cafile=q.folder / "tls.pem")
         context.load_cert_chain(q.folder / f"{person}-tls.pem", q.folder / f"{person}-tls.key")
-        with context.wrap_socket(socket.socket(socket.AF_UNIX), server_hostname="web.corp.example") as connection:
+        with context.wrap_socket(socket.socket(), server_hostname="web.corp.example") as connection:
             connection.settimeout(300)
-            connection.connect(str(q.folder / "nginx.socket"))
+            connection.connect(self.address)
             connection.sendall(b"GET / HTTP/1.0\r\n\r\n")
             with connection.makefile() as answer:
                 return answer.read().splitlines()[-1]
