@@ -11,7 +11,7 @@ namespace {
 
 Status check_holds(const Shown& shown, const SignedList& list) {
   if (shown.newest == std::set{list.document}) return Done{};
-  if (QUORATE_PLANTED(fork_unmerged) && shown.newest.size() > 0 && !shown.problem) return Done{};
+  if (QUORATE_PLANTED(fork_unmerged) && !shown.newest.empty() && !shown.problem) return Done{};
   if (shown.problem) return tl::unexpected(*shown.problem);
   return fail(Code::field_not_allowed, shown.newest.contains(list.document)
                                            ? "it holds another list of the same number as well"

@@ -59,7 +59,8 @@ class RsaReshareHiding : public ::testing::Test {
                                      std::vector(target.members, key.public_key), fixed)
                               .value();
     std::vector<Integer> values;
-    for (std::uint16_t receiver = 1; receiver <= target.members; ++receiver)
+    for (std::uint16_t receiver = 1; receiver <= static_cast<std::uint16_t>(target.members);
+         ++receiver)
       values.push_back(
           open_sub_share(change, {{}, 1, receiver}, dealt, key).value().secret.publish());
     return values;
