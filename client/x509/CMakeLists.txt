@@ -2,4 +2,4 @@
 quorate_module(client/x509
   SOURCES applicant.cpp existing_ca.cpp new_key.cpp openssl_values.cpp typed.cpp
   PUBLIC quorate::crypto_base quorate::proto_x509 quorate::proto_ssh
-  PRIVATE quorate::platform_text OpenSSL::Crypto PkgConfig::idn2 sodium)
+  PRIVATE quorate::proto_file_type quorate::platform_text OpenSSL::Crypto PkgConfig::idn2 sodium)

@@ -6,6 +6,7 @@
 #include "client/x509/typed.h"
 #include "crypto/base/printable.h"
 #include "platform/text/saved.h"
+#include "proto/file_type/wrong_file.h"
 #include "proto/ssh/armour.h"
 
 namespace quorate::x509 {
@@ -28,13 +29,7 @@ Result<Bytes> csr_in(ByteView file) {
   if (has_label || has_old_label)
     return ssh::from_armour(has_label ? "CERTIFICATE REQUEST" : "NEW CERTIFICATE REQUEST", text,
                             csr_limit);
-  if (has("BEGIN CERTIFICATE"))
-    return fail(Code::usage, "it is a certificate, not a CSR: --renew-in renews one");
-  if (has(" KEY-----"))
-    return fail(Code::usage,
-                "it is a key, not a CSR: `openssl req -new -key FILE` makes one of a private key");
   std::erase_if(text, [](char c) { return c == ' ' || c == '\n'; });
-  if (text.empty()) return fail(Code::usage, "it is empty");
   if (Result<Bytes> bare = ssh::from_base64(text)) return bare;
   return fail(Code::usage, "there is no line -----BEGIN CERTIFICATE REQUEST----- in it");
 }
@@ -141,6 +136,8 @@ void fit_common_name(Leaf& leaf, std::vector<std::string>& left_out) {
 
 Result<Applicant> read_csr(ByteView file) {
   const ErrorQueueEmptied emptied;
+  if (auto other = file_type::wrong_file(text_of(file), file_type::Wanted::csr))
+    return fail(Code::usage, *std::move(other));
   const Result<Bytes> der = csr_in(file);
   if (!der) return fail(Code::usage, der.error().message);
   if (der->size() > csr_limit)

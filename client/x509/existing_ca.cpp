@@ -5,6 +5,7 @@
 #include <set>
 
 #include "client/x509/openssl_values.h"
+#include "proto/file_type/wrong_file.h"
 #include "proto/x509/read.h"
 #include "proto/x509/subject.h"
 
@@ -16,8 +17,12 @@ Result<Bytes> only_document(std::string_view label, ByteView file) {
   const Result<std::vector<Bytes>> all = documents_in(label, file);
   if (!all) return fail(Code::usage, all.error().message);
   if (all->size() == 1) return all->front();
-  if (all->empty())
-    return fail(Code::usage, "it holds no " + std::string(label) + " in PEM or DER");
+  if (all->empty()) {
+    using file_type::Wanted;
+    const Wanted wanted = label == crl_label ? Wanted::crl : Wanted::certificate;
+    return fail(Code::usage, file_type::wrong_file(text_of(file), wanted)
+                                 .value_or("it holds no " + std::string(label) + " in PEM or DER"));
+  }
   return fail(Code::usage, "it holds " + std::to_string(all->size()) + " times " +
                                std::string(label) + ": give a file with this CA's alone");
 }

@@ -3,7 +3,7 @@
 //
 //   if (!found) return fail(Code::usage, file_type::wrong_file(content, Wanted::crl).value_or("…"));
 //
-// It only words a refusal, and never decides what is accepted. No message holds anything of the file,
+// It only words refusals: that it says nothing does not make a file good. No message holds anything of the file,
 // and copies of the content are wiped.
 
 #pragma once

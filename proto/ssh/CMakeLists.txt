@@ -4,4 +4,4 @@ quorate_module(proto/ssh
   SOURCES armour.cpp certificate_check.cpp der.cpp key_text.cpp krl.cpp network.cpp spki.cpp ssh_buffer.cpp
     ssh_certificate.cpp ssh_key.cpp ssh_verify.cpp sshd_word.cpp sshsig.cpp
   PUBLIC quorate::proto_layout quorate::crypto_base quorate::crypto_ed25519
-  PRIVATE quorate::platform_text sodium OpenSSL::Crypto)
+  PRIVATE quorate::proto_file_type quorate::platform_text sodium OpenSSL::Crypto)

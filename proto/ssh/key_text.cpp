@@ -1,40 +1,15 @@
 #include "proto/ssh/key_text.h"
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <vector>
 
 #include "platform/text/characters.h"
 #include "platform/text/saved.h"
+#include "proto/file_type/wrong_file.h"
 
 namespace quorate::ssh {
 namespace {
-
-// By what it holds, and what to say of it. The first that fits.
-struct OtherForm {
-  std::string_view sign;
-  std::string_view words;
-};
-constexpr std::array other_forms = {
-    OtherForm{"PuTTY-User-Key-File-",
-              "this is a private key of PuTTY's, which stays where it is: `puttygen FILE -O "
-              "public-openssh` prints its public half, and PuTTYgen shows it"},
-    OtherForm{"PRIVATE KEY-----",
-              "this is a private key, which stays where it is: `ssh-keygen -y -f FILE` prints its "
-              "public half"},
-    OtherForm{"---- BEGIN SSH2 PUBLIC KEY",
-              "this is a public key in the form of RFC 4716, which PuTTY and others write: "
-              "`ssh-keygen -i -f FILE` prints it as it is read here"},
-    OtherForm{"-----BEGIN RSA PUBLIC KEY",
-              "this is a public key in PEM: `ssh-keygen -i -m PEM -f FILE` prints it as it is read "
-              "here"},
-    OtherForm{"-----BEGIN PUBLIC KEY",
-              "this is a public key in PEM: `ssh-keygen -i -m PKCS8 -f FILE` prints it as it is "
-              "read here"},
-    OtherForm{"-----BEGIN CERTIFICATE", "this is an X.509 certificate, and no SSH key"},
-    OtherForm{"-----BEGIN ", "this is something else in an armour, and no SSH key"},
-};
 
 tl::unexpected<Error> no_key(std::string message) {
   return fail(Code::malformed, std::move(message));
@@ -96,13 +71,6 @@ std::vector<std::string_view> lines_of(std::string_view text) {
   return lines;
 }
 
-std::string what_else(std::string_view text) {
-  for (const OtherForm& form : other_forms) {
-    if (text.find(form.sign) != std::string_view::npos) return std::string(form.words);
-  }
-  return "expected one line with the key's type and its base64, as in id_ed25519.pub";
-}
-
 bool is_control(char c) {
   const auto byte = static_cast<unsigned char>(c);
   return (byte < 0x20 && c != '\n') || byte == 0x7f;
@@ -120,7 +88,11 @@ Result<std::string> find_line(std::string_view text) {
     if (words && found) return no_key("there are several keys in it: keep the one that is meant");
     if (words) found = words;
   }
-  if (!found) return no_key(what_else(tidied));
+  if (!found) {
+    return no_key(
+        file_type::wrong_file(text, file_type::Wanted::ssh_key)
+            .value_or("expected one line with the key's type and its base64, as in id_ed25519.pub"));
+  }
   std::string line = std::string(found->type) + " " + std::string(found->base64);
   if (!found->comment.empty()) line.append(" ").append(found->comment);
   return line;

@@ -65,7 +65,7 @@ class Input(Case):
 
     def test_what_is_no_good_csr_is_told_why(self) -> None:
         self.csr()
-        for made, words in (("cat a.key", "it is a key"), (f"cat {root('ed')}", "it is a certificate"), (":", "empty"),
+        for made, words in (("cat a.key", "it is a private key"), (f"cat {root('ed')}", "it is a certificate"), (":", "empty"),
                             ("cat a.csr a.csr", "more than one"), ("head -n 3 a.csr", "a part was lost"),
                             ("openssl req -in a.csr -outform DER | LC_ALL=C sed s/web/www/", "signature does not verify"),
                             ("openssl req -in a.csr -outform DER | head -c 99", "damaged")):

@@ -11,6 +11,7 @@
 #include "client/key_file/exchange.h"
 #include "client/key_file/reader/formats.h"
 #include "crypto/base/owned.h"
+#include "proto/file_type/wrong_file.h"
 #include "proto/x509/decoded.h"
 
 namespace quorate::key_file {
@@ -106,13 +107,8 @@ tl::unexpected<Error> other_algorithm(int nid) {
 }
 
 tl::unexpected<Error> other_der(ByteView bytes) {
-  if (x509::decoded<X509, d2i_X509, X509_free>(bytes)) return not_private("a certificate");
-  if (x509::decoded<EVP_PKEY, d2i_PUBKEY, EVP_PKEY_free>(bytes)) return not_private("a public key");
-  if (x509::decoded<PKCS12, d2i_PKCS12, PKCS12_free>(bytes)) {
-    return fail(
-        Code::malformed,
-        "this is PKCS#12: take the key out with `openssl pkcs12 -nocerts -in FILE -out NEW`");
-  }
+  if (auto other = file_type::wrong_file(text_of(bytes), file_type::Wanted::private_key))
+    return fail(Code::malformed, *std::move(other));
   if (const auto key = x509::decoded<EVP_PKEY, d2i_AutoPrivateKey, EVP_PKEY_free>(bytes)) {
     return other_algorithm(EVP_PKEY_get_base_id(key.get()));
   }

@@ -5,6 +5,7 @@
 
 #include "crypto/base/printable.h"
 #include "platform/text/saved.h"
+#include "proto/file_type/wrong_file.h"
 #include "proto/release/nix.h"
 
 namespace quorate::key_file {
@@ -133,10 +134,9 @@ void find_tauri(std::string_view text, Finds& finds) {
   }
 }
 
-tl::unexpected<Error> other_text(std::string_view text) {
-  if (has(text, "-cert-v01@openssh.com") || has(text, "BEGIN CERTIFICATE")) {
-    return not_private("a certificate");
-  }
+tl::unexpected<Error> other_text(std::string_view text, std::string_view saved_text) {
+  if (auto other = file_type::wrong_file(saved_text, file_type::Wanted::private_key))
+    return fail(Code::malformed, *std::move(other));
   if (has(text, "PRIVATE KEY")) return damaged("its line -----BEGIN is missing or changed");
   if (has(text, "SIGNATURE-----") || has(text, "\ntrusted comment:")) {
     return not_private("a signature");
@@ -166,11 +166,9 @@ Result<Found> found_in_text(std::string_view saved_text) {
   find_tauri(text, finds);
   find_nix(text, finds);
   if (has(text, "PuTTY-User-Key-File-")) {
-    finds.emplace_back(
-        fail(Code::malformed,
-             "this is a key of PuTTY: convert it with `puttygen FILE -O private-openssh -o NEW`"));
+    finds.emplace_back(other_text(text, saved_text));
   }
-  if (finds.empty()) return other_text(text);
+  if (finds.empty()) return other_text(text, saved_text);
   if (finds.size() > 1) {
     return fail(Code::malformed,
                 "it holds more than one private key: keep each in a file of its own");

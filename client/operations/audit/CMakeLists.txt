@@ -3,4 +3,4 @@ quorate_module(client/operations/audit
   SOURCES find_records.cpp ledger_copies.cpp ledgers.cpp pull_ledgers.cpp read_artifact.cpp root_history.cpp
     trace.cpp verify_ledgers.cpp
   PUBLIC quorate::client_audit quorate::client_operations_releases quorate::client_operations_signing
-  PRIVATE quorate::platform_text)
+  PRIVATE quorate::proto_file_type quorate::platform_text)

@@ -3,6 +3,7 @@
 #include "client/home/file.h"
 #include "client/operations/signing/file_digest.h"
 #include "client/operations/signing/saved_request.h"
+#include "proto/file_type/wrong_file.h"
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"
@@ -16,7 +17,7 @@
 namespace quorate::operations {
 namespace {
 
-constexpr std::size_t traced_file_limit = std::size_t{2} * 1024 * 1024;
+constexpr std::size_t traced_file_limit = 2 * statement::largest_crl;  // in PEM
 
 CommandResult<record::Hash> root_of(const ssh::PublicKey& key) {
   if (const auto point = key.ed25519_point()) return *point;
@@ -133,6 +134,8 @@ CommandResult<Traced> read_traced(const Path& file, const std::optional<Path>& o
   const Result<std::optional<Traced>> of_x509 = trace_x509(text);
   if (!of_x509) return usage(file.string() + ": " + of_x509.error().message);
   if (*of_x509) return **of_x509;
+  if (const auto other = file_type::wrong_file(text, file_type::Wanted::traceable))
+    return usage(file.string() + ": " + *other);
   return trace_certificate(text, file);
 }
 

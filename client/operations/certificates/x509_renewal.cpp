@@ -12,6 +12,7 @@
 #include "client/revocation/list_exchange.h"
 #include "platform/open_file/open_file.h"
 #include "platform/process/spawning.h"
+#include "proto/file_type/wrong_file.h"
 #include "proto/statement/x509.h"
 #include "proto/x509/read.h"
 #include "proto/x509/subject.h"
@@ -38,7 +39,8 @@ CommandResult<Installed> read_installed(const Path& file) {
   const auto all = x509::documents_in(x509::certificate_label, bytes_of(content));
   if (!all || all->empty())
     return usage(file.string() + ": " +
-                 (all ? "there is no certificate in it" : all.error().message));
+                 file_type::wrong_file(content, file_type::Wanted::certificate)
+                     .value_or(all ? "there is no certificate in it" : all.error().message));
   Result<x509::Certificate> first = x509::read_certificate(all->front());
   if (!first) return usage(file.string() + ": " + first.error().message);
   Installed out{file, std::move(content), all->front(), *std::move(first)};
