@@ -6,6 +6,7 @@
 //   batch-HASH                                       each batch that it names
 //   revocation.krl, revocation.krl.sig               what sshd reads, signed from outside
 //   NAME.pem, NAME.crl                               of each X.509 root: its certificate and CRL
+//   NAME.crl.der                                     that CRL in DER, for the address in certificates
 //
 // Each file is replaced as a whole. Nothing that is read here has been verified.
 
@@ -37,6 +38,11 @@ class TrustFolder {
   Path krl_signature() const { return folder_ / "revocation.krl.sig"; }
   Path root_certificate(const std::string& root) const { return folder_ / (root + ".pem"); }
   Path crl(const std::string& root) const { return folder_ / (root + ".crl"); }
+  // Not NAME.der.crl: people join `*.crl` into one PEM file for nginx.
+  Path der_crl(const std::string& root) const { return folder_ / (root + ".crl.der"); }
+  bool has_crl(const std::string& root) const {
+    return is_there(crl(root)) || is_there(der_crl(root));
+  }
 
   // All that lie there, ascending by the version in their names, and then bundle.json: a folder
   // that somebody filled by hand may have only that. `io`, or as read_envelope() does.

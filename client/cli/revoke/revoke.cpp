@@ -212,7 +212,8 @@ Exit print_revocation(const Console& console, const Revocation& done, Json json)
     json["crls"].push_back({{"root", crl.root},
                             {"entries", crl.entries},
                             {"renewed", crl.is_new},
-                            {"written", crl.file.string()}});
+                            {"written", crl.file.string()},
+                            {"written_der", crl.der_file.string()}});
   }
   console.result(format_revocation(done) + what_follows(done.outcome.entered), json);
   return Exit::done;

@@ -101,7 +101,7 @@ void add_terms(CLI::App& command, TermsParams& terms) {
            {"-V,--valid", "x509-ca: when it expires, such as 2040-12-31 (default: +10y)", "END"},
            Need::optional, terms.validity);
   add_text(command,
-           {"--crl", "x509-ca: the http:// address where clients can fetch its CRL", "URL"},
+           {"--crl", "x509-ca: the http:// address that will serve its NAME.crl.der", "URL"},
            Need::optional, terms.crl);
   add_flag(command,
            {"--issuing", "x509-ca: let it sign issuing CAs; it then signs no client certificates"},

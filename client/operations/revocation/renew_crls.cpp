@@ -29,7 +29,10 @@ CommandResult<bool> renew_crl(Client& client, const ListRoot& list_root,
   const home::HeldTrust& held = *list_root.held;
   if (held.lists()->envelopes().empty())
     return command_error({Code::field_not_allowed, "this home has stored no revocation list"});
-  if (current_crl(held.folder(), record, held)) return false;
+  if (const std::optional<Bytes> crl = current_crl(held.folder(), record, held)) {
+    QUORATE_CHECK(write_crl(held.folder(), record, *crl));
+    return false;
+  }
   const statement::Crl body{list_root.record.root_id(), held.lists()->number(),
                             statement::list_document(held.lists()->envelopes().front().payload)};
   QUORATE_TRY(const statement::Statement asked,
@@ -47,7 +50,7 @@ bool is_refused_with(Code code, const CommandError& problem) {
 
 bool is_crl_relied_on(const home::HeldTrust& held, const ceremony::EpochRecord& record,
                       const CrlParams& params) {
-  if (home::is_there(held.folder().crl(record.root))) return true;
+  if (held.folder().has_crl(record.root)) return true;
   return std::ranges::any_of(params.added, [&](const statement::RevocationEntry& entry) {
     const auto revoked = certificate_in(entry);
     return revoked && revoked->root_id == record.root_id();
@@ -91,8 +94,8 @@ std::optional<CommandError> renew_crls(Client& client, const ListRoot& list_root
     if (!is_new) continue;
     const auto fields = crl_of(record.root_id(), held.lists()->contents().back(),
                                list_root.lists->lists().batches());
-    written.push_back(
-        {record.root, fields ? fields->serials.size() : 0, *is_new, target.crl(record.root)});
+    written.push_back({record.root, fields ? fields->serials.size() : 0, *is_new,
+                       target.crl(record.root), target.der_crl(record.root)});
   }
   if (!params.to) return failed;
   const Status copied = copy_crls({held.folder(), target}, params.roots, held, client.observer());

@@ -22,7 +22,8 @@ struct WrittenCrl {
   std::string root;
   std::size_t entries;
   bool is_new;
-  Path file;
+  Path file;  // PEM
+  Path der_file;
 };
 
 // Has each CRL signed that the home lacks, and writes it with the root's certificate to the home's

@@ -68,6 +68,10 @@ void announce_terms(const Observer& observer, ByteView terms) {
       read->scope.empty()
           ? "without a scope, whoever trusts this root trusts it for every site, for ever"
           : "the scope can never be changed: another domain or network needs another root");
+  if (!read->crl.empty())
+    observer.warn(read->crl +
+                  " must serve the CRL in DER: that is the file NAME.crl.der of the trust folder, "
+                  "not NAME.crl");
   observer.warn(
       "a CRL is valid for at most seven days: run `quorate revoke --renew` from a timer, or "
       "servers that check the CRL will refuse everybody");

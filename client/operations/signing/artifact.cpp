@@ -54,6 +54,12 @@ CommandResult<Done> write_public_file(std::string_view text, const Path& path,
 
 CommandResult<Signed> write_out(const Observer& observer, Signed made, Overwrite overwrite) {
   note_others(observer, made.signature);
+  if (is_crl(made.statement.kind) && made.target.extension() == ".der") {
+    const Bytes der =
+        x509::assemble(made.signature.to_be_signed, made.record.public_key(), made.signature.bytes);
+    QUORATE_CHECK(write_public_file(text_of(der), made.target, overwrite));
+    return made;
+  }
   if (made.target != "-") QUORATE_CHECK(write_public_file(made.artifact, made.target, overwrite));
   return made;
 }

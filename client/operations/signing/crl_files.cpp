@@ -38,19 +38,26 @@ std::optional<Bytes> current_crl(const home::TrustFolder& folder,
                                  const ceremony::EpochRecord& record, const home::HeldTrust& held) {
   const auto issuer = x509::Issuer::of(record.public_key(), record.terms);
   if (!issuer || !held.lists() || held.lists()->envelopes().size() != 1) return std::nullopt;
-  Bytes der = only_document_in(folder.crl(record.root), x509::crl_label);
+  if (!folder.has_crl(record.root)) return std::nullopt;
   const statement::RevocationContents& list = held.lists()->contents().back();
   auto fields = crl_of(record.root_id(), list, held.folder().batches_of(list));
-  if (!fields ||
-      !x509::verify_document(der, x509::to_be_signed(*std::move(fields), *issuer), issuer->key))
-    return std::nullopt;
-  return der;
+  if (!fields) return std::nullopt;
+  const Bytes expected = x509::to_be_signed(*std::move(fields), *issuer);
+  for (const home::Path& file : {folder.crl(record.root), folder.der_crl(record.root)}) {
+    Bytes der = only_document_in(file, x509::crl_label);
+    if (x509::verify_document(der, expected, issuer->key)) return der;
+  }
+  return std::nullopt;
 }
 
 Status write_crl(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
                  ByteView der) {
-  return home::write_file(folder.crl(record.root), x509::pem(x509::crl_label, der), 0644,
-                          home::Existing::replace);
+  const home::Path binary = folder.der_crl(record.root);
+  if (home::read_file(binary, der.size()).value_or("") != text_of(der))
+    QUORATE_CHECK(home::write_file(binary, text_of(der), 0644, home::Existing::replace));
+  const home::Path text = folder.crl(record.root);
+  if (text_of(only_document_in(text, x509::crl_label)) == text_of(der)) return Done{};
+  return home::write_file(text, x509::pem(x509::crl_label, der), 0644, home::Existing::replace);
 }
 
 Status write_root_certificate(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
@@ -77,10 +84,11 @@ Status copy_crls(const FolderCopy& copy, const std::vector<ceremony::EpochRecord
         only_document_in(copy.from.root_certificate(record.root), x509::certificate_label);
     if (as_certificate_of(record, own))
       QUORATE_CHECK(write_root_certificate(copy.to, record, own, observer));
-    if (current_crl(copy.to, record, held)) continue;
-    if (const std::optional<Bytes> crl = current_crl(copy.from, record, held)) {
+    std::optional<Bytes> crl = current_crl(copy.to, record, held);
+    if (!crl) crl = current_crl(copy.from, record, held);
+    if (crl) {
       QUORATE_CHECK(write_crl(copy.to, record, *crl));
-    } else if (home::is_there(copy.from.crl(record.root))) {
+    } else if (copy.from.has_crl(record.root)) {
       observer.warn(copy.from.crl(record.root).string() +
                     " is not the CRL of the newest list, and is not copied: `quorate revoke "
                     "--renew` makes a new one");

@@ -1,5 +1,5 @@
-// NAME.pem and NAME.crl in trust folders. No trust bundle covers them, so such a file counts only
-// if it is exactly what the pinned root's terms and this home's newest revocation list give.
+// NAME.pem, NAME.crl and NAME.crl.der in trust folders. No trust bundle covers them, so such a file
+// counts only if it is exactly what the pinned root's terms and this home's newest revocation list give.
 
 #pragma once
 
@@ -16,9 +16,12 @@ namespace quorate::operations {
                                       const statement::Statement& statement);
 
 // The folder's CRL of this root in DER, if it is that of the one newest list that `held` follows.
+// Either of the two files is enough.
 std::optional<Bytes> current_crl(const home::TrustFolder& folder,
                                  const ceremony::EpochRecord& record, const home::HeldTrust& held);
 
+// In PEM and in DER. A file that holds this CRL already is not touched. So a second call completes a
+// folder that an interrupted run or an earlier release left with one of them.
 [[nodiscard]] Status write_crl(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
                                ByteView der);
 // Keeps an existing certificate that lasts as long. Any other file of that name stays too, with a warning.

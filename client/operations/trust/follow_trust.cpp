@@ -81,13 +81,13 @@ CommandResult<Done> check_crls_came(const HeldTrust& held, const home::TrustFold
                                     const std::vector<ceremony::EpochRecord>& roots) {
   if (!held.lists()) return Done{};
   for (const ceremony::EpochRecord& record : roots) {
-    const Path file = from.crl(record.root);
-    if (record.terms.empty() || !home::is_there(file) || current_crl(held.folder(), record, held))
+    if (record.terms.empty() || !from.has_crl(record.root) || current_crl(held.folder(), record, held))
       continue;
     return rejection("stale", "the root " + record.root + " has no CRL of the newest list here",
                      "run `quorate revoke --renew --to DIR` where the folder is made, and fetch it "
                      "again; if the root has ended, remove " +
-                         file.string());
+                         from.crl(record.root).string() + " and " +
+                         from.der_crl(record.root).string());
   }
   return Done{};
 }
