@@ -74,11 +74,7 @@ Result<Reading> read_fingerprint(std::string_view word) {
   return Reading{{RevocationType::key, value}};
 }
 
-bool is_md5(std::string_view word) {
-  constexpr std::size_t with_colons = 47;  // 16 bytes
-  return in_lower_case(word).starts_with("md5:") ||
-         (word.size() == with_colons && consists_of(word, "0123456789abcdefABCDEF:"));
-}
+bool is_md5(std::string_view word) { return in_lower_case(word).starts_with("md5:"); }
 
 // Alone, or in a line of `ssh-keygen -l`: `256 SHA256:… alice@pc (ED25519)`. Nothing where there is
 // none.
@@ -183,6 +179,36 @@ bool is_address(std::string_view text) {
          text.substr(0, at).find_first_of("/: ") == std::string_view::npos;
 }
 
+// Of hex that is written in pairs, as in `42:A5:CA`, how many there are. Else 0.
+std::size_t pairs_in(std::string_view text) {
+  if (text.size() % 3 != 2) return 0;
+  for (std::size_t at = 0; at < text.size(); at += 3) {
+    if (!is_hex(text.substr(at, 2)) || (at > 0 && !consists_of(text.substr(at - 1, 1), ":- ")))
+      return 0;
+  }
+  return text.size() / 3 + 1;
+}
+
+// Such a number must not pass for a name, or for ISSUER:SUBJECT. Empty if the text is none.
+std::string what_number_is(std::string_view text) {
+  constexpr std::size_t fewest_pairs = 8;
+  constexpr std::size_t md5_size = 16;
+  constexpr std::size_t sha1_size = 20;
+  const std::size_t pairs = pairs_in(text);
+  if (pairs > sha1_size + 1 || in_lower_case(text).find(" fingerprint=") != std::string::npos) {
+    return "looks like a certificate's fingerprint, and lists hold serials: name the certificate's "
+           "file, or write ROOT:SERIAL";
+  }
+  if (pairs < fewest_pairs && !text.starts_with("serial=")) return {};
+  std::string words =
+      "looks like a certificate's serial, and no ledger that was read names its root: write "
+      "ROOT:SERIAL";
+  if (pairs == md5_size)
+    words += ". If it is a key's MD5 fingerprint, `ssh-keygen -l -E sha256` shows the one to use";
+  if (pairs == sha1_size) words += ". If it is a certificate's SHA-1 fingerprint, name its file";
+  return words;
+}
+
 // What somebody may rather have meant; empty where it could well be a name.
 std::string doubt_of(std::string_view text, const RootIds& roots) {
   constexpr std::size_t shown_digits = 12;  // of an id that was shortened
@@ -212,7 +238,7 @@ std::string doubt_of(std::string_view text, const RootIds& roots) {
   if (is_address(text)) return {};
   if (text.size() >= shown_digits && is_hex(text)) {
     return "looks like the beginning of an id: a request's has 64 digits, and `quorate audit show "
-           "--json` shows them all";
+           "--json` shows them all. If it is a certificate's serial, write ROOT:SERIAL";
   }
   if (layout::is_name(text)) return {};
   return "is no name that a policy can have (those are of a-z, 0-9 and -), nor an address, a "
@@ -281,6 +307,8 @@ Result<Reading> read_revocable(std::string_view typed, const RootIds& roots) {
   }
   if (is_serial) return read_serial(rest, roots, Source::insisted);
   if (is_hash(text)) return typed_id(RevocationType::request, in_lower_case(text), Source::typed);
+  if (const std::string number = what_number_is(text); !number.empty())
+    return misread(text, number);
   if (looks_like_serial(text, roots)) return read_serial(text, roots, Source::typed);
   if (is_number(text)) {
     return misread(text, "could be anything: write ROOT:SERIAL for a certificate, or person:" +

@@ -58,8 +58,8 @@ struct Reading {
     insisted,  // typed, with `serial:` or `request:` before it
   };
   Source source = Source::other;
-  // Of an X.509 serial without letters: the one that its digits mean as a decimal number. If they
-  // can mean nothing else, `doubt` says why, and it must not be entered.
+  // Of an X.509 serial without letters: the one that its digits mean as a decimal number. If that
+  // is what they probably mean, `doubt` says why, and it must not be entered.
   Bytes as_decimal = {};
 };
 

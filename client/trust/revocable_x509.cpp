@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/trust/shown_serial.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "proto/x509/read.h"
@@ -23,36 +24,14 @@ bool skip(std::string_view& text, std::string_view prefix) {
   return true;
 }
 
-std::optional<x509::Serial> hex_serial(std::string_view text) {
-  skip(text, "serial=");
-  skip(text, "0x");
-  std::string digits;
-  for (const char c : text) {
-    if (c != ':' && c != ' ') digits += c >= 'A' && c <= 'F' ? static_cast<char>(c - 'A' + 'a') : c;
-  }
-  if (digits.empty()) return std::nullopt;
-  digits.erase(0, std::min(digits.find_first_not_of('0'), digits.size() - 1));
-  const Result<Bytes> serial = from_hex(std::string(digits.size() % 2, '0').append(digits));
-  if (!serial) return std::nullopt;
-  return *serial;
-}
-
 constexpr std::size_t derived_size = 16;
+// A serial in hex of more bytes than this has a letter, but for one in 3,000.
+constexpr std::size_t longest_without_letters = 8;
 
-// Some tools show serials in decimal. Empty unless it has the size of those that nodes derive.
-x509::Serial decimal_serial(std::string_view text) {
-  if (text.find_first_not_of("0123456789") != std::string_view::npos) return {};
-  x509::Serial serial(derived_size, 0);
-  for (const char digit : text) {
-    auto carry = static_cast<unsigned>(digit - '0');
-    for (auto byte = serial.rbegin(); byte != serial.rend(); ++byte) {
-      carry += *byte * 10U;
-      *byte = static_cast<std::uint8_t>(carry);
-      carry >>= 8U;
-    }
-    if (carry != 0) return {};
-  }
-  return serial.front() == 0 ? x509::Serial() : serial;
+X509Roots::const_iterator skip_root(std::string_view& text, const X509Roots& roots) {
+  return std::ranges::find_if(roots, [&](const X509Root& one) {
+    return skip(text, one.name + ":") || skip(text, to_hex(one.id) + ":");
+  });
 }
 
 }  // namespace
@@ -100,27 +79,44 @@ Result<std::optional<Reading>> read_x509_serial(std::string_view text, const X50
   const bool has_word = skip(text, "serial:");
   const bool is_person = !has_word && skip(text, "person:X509:");
   const bool is_entry = is_person || skip(text, statement::revoked_certificate_prefix);
-  const auto root = std::ranges::find_if(roots, [&](const X509Root& one) {
-    return skip(text, one.name + ":") || skip(text, to_hex(one.id) + ":");
-  });
+  const auto root = skip_root(text, roots);
   if (root == roots.end()) return std::nullopt;
-  const std::optional<x509::Serial> serial = hex_serial(text);
-  if (!serial || serial->size() > x509::serial_limit) {
+  const std::optional<ShownSerial> shown = read_shown_serial(text);
+  if (!shown || (is_entry && shown->as_hex.empty())) {
     return fail(Code::usage,
                 typed +
-                    " names a root, and no serial in hex behind it: `openssl x509 -noout -serial` "
-                    "shows that. If this is a person's name, put person: in front");
+                    " names a root, and no serial behind it: `openssl x509 -noout -serial` shows "
+                    "that. If this is a person's name, put person: in front");
   }
-  if (*serial == root->own_serial) return refuse_roots_own();
+  const x509::Serial& serial = shown->as_hex.empty() ? shown->as_decimal : shown->as_hex;
+  if (serial == root->own_serial) return refuse_roots_own();
   const std::uint64_t longest =
       root->is_imported ? statement::longest_entry_life_s : x509::longest_validity_s;
-  Reading read = x509_reading(*root, *serial, now_s + longest);
+  Reading read = x509_reading(*root, serial, now_s + longest);
   read.source = has_word || is_person ? Reading::Source::insisted : Reading::Source::typed;
-  read.as_decimal = decimal_serial(text);
-  if (is_entry || root->is_imported || serial->size() == derived_size) return read;
-  read.doubt = typed + " is no certificate of " + root->name + ": its serials have 32 hex digits";
-  if (read.as_decimal.empty()) return fail(Code::usage, read.doubt);
+  if (is_entry || (!root->is_imported && serial.size() == derived_size)) return read;
+  if (shown->as_decimal != serial) read.as_decimal = shown->as_decimal;
+  if (!root->is_imported) {
+    read.doubt = typed + " is no certificate of " + root->name + ": its serials have 32 hex digits";
+    if (read.as_decimal.size() != derived_size) return fail(Code::usage, read.doubt);
+  } else if (!read.as_decimal.empty() && serial.size() > longest_without_letters) {
+    read.doubt = typed + " looks like a decimal number, which no ledger confirms: write " +
+                 root->name + ":0x" + to_hex(read.as_decimal) + " if it is one, or " + root->name +
+                 ":0x" + to_hex(serial) + " if it is hex";
+  }
   return read;
+}
+
+std::optional<LooseSerial> read_loose_serial(std::string_view text, const X509Roots& roots) {
+  skip(text, "serial:");
+  const auto root = skip_root(text, roots);
+  const std::optional<ShownSerial> shown = read_shown_serial(text);
+  if (!shown || roots.empty()) return std::nullopt;
+  const bool has_root = root != roots.end();
+  if (shown->as_decimal.size() == derived_size)
+    return LooseSerial{has_root ? root->name : "", shown->as_decimal};
+  if (has_root || shown->as_hex.size() != derived_size) return std::nullopt;
+  return LooseSerial{"", shown->as_hex};
 }
 
 }  // namespace quorate::trust

@@ -1,6 +1,6 @@
 // How people name an X.509 certificate that is to be revoked: by its file, or by root and serial.
 //
-//   tls:42A5CAAD…  tls:42:a5:ca:…  tls:0x42a5…    in hex, as OpenSSL, browsers and logs show it
+//   tls:42A5CAAD…  tls:42:a5:ca:…  tls:0x42a5…    in any form of shown_serial.h
 //   X509:<root id>:42a5caad…                      as a list has it
 
 #pragma once
@@ -40,6 +40,14 @@ bool names_one_certificate(const Revocable& what);
 [[nodiscard]] Result<std::optional<Reading>> read_x509_serial(std::string_view text,
                                                               const X509Roots& roots,
                                                               std::uint64_t now_s);
+
+// A serial of the size that nodes give, without its root or in decimal. Only a ledger can say which
+// certificate it means.
+struct LooseSerial {
+  std::string root;  // empty: any
+  x509::Serial serial;
+};
+std::optional<LooseSerial> read_loose_serial(std::string_view text, const X509Roots& roots);
 
 // `usage`: why a root's own certificate is not revoked.
 tl::unexpected<Error> refuse_roots_own();

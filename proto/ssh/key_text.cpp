@@ -91,7 +91,8 @@ Result<std::string> find_line(std::string_view text) {
   if (!found) {
     return no_key(
         file_type::wrong_file(text, file_type::Wanted::ssh_key)
-            .value_or("expected one line with the key's type and its base64, as in id_ed25519.pub"));
+            .value_or(
+                "expected one line with the key's type and its base64, as in id_ed25519.pub"));
   }
   std::string line = std::string(found->type) + " " + std::string(found->base64);
   if (!found->comment.empty()) line.append(" ").append(found->comment);

@@ -66,7 +66,7 @@ class APersonsCertificates(Case):
     def test_a_mistyped_serial_enters_nothing_and_a_stolen_key_takes_what_it_fetched(self):
         q.issue("hers", "alice")
         serial = q.run("openssl x509 -noout -serial -in hers.pem").stdout.strip().removeprefix("serial=")
-        for mistyped in (f"tls:{int(serial, 16) ^ 1:032x}", f"tls:{int(serial, 16)}", f"serial:tls:{int(serial, 16)}"):
+        for mistyped in (f"tls:{int(serial, 16) ^ 1:032x}", f"tls:{int(serial, 16) ^ 1}", f"serial:tls:{int(serial, 16) ^ 1}"):
             self.assertEqual(q.json(f"revoke {mistyped}", exit=2)["error"]["code"], "unknown_certificate")
         self.assertEqual(q.json("revoke --list")["entries"], [])
         self.assertIn("--issued", q.run("quorate revoke alice.pub --to served").stderr)

@@ -1,6 +1,7 @@
 #include "client/operations/revocation/revocation_entries.h"
 
 #include <algorithm>
+#include <map>
 #include <memory>
 
 #include "client/operations/base/validity.h"
@@ -190,6 +191,36 @@ CommandResult<InLedgers> first_look(LedgerLookUp& ledgers,
   return read;
 }
 
+// Puts ROOT:SERIAL in the place of each serial that was typed without its root or in decimal, if a
+// ledger has it. The others stay as they are, and are refused later.
+CommandResult<std::vector<std::string>> with_whole_serials(Client& client, const ToRevoke& wanted,
+                                                           const trust::RootIds& roots,
+                                                           const trust::X509Roots& x509_roots) {
+  std::vector<std::string> words = wanted.targets;
+  std::map<std::size_t, trust::LooseSerial> loose;  // by its place among them
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (auto one = trust::read_loose_serial(words[i], x509_roots)) loose[i] = *std::move(one);
+  }
+  if (loose.empty() || wanted.skips_ledgers) return words;
+  // With any certificate sought, the search reports the serials of all.
+  const statement::RevokedCertificate any{x509_roots.front().id, loose.begin()->second.serial};
+  trust::Sought sought;
+  sought.revoked.push_back({RevocationType::person, statement::entry_value(any)});
+  LedgerLookUp ledgers(client, std::move(sought), roots, x509_roots);
+  for (const PullTime time : {PullTime::limited, PullTime::unlimited}) {
+    QUORATE_TRY(const InLedgers read, ledgers.search(time, {}));
+    std::erase_if(loose, [&](const auto& one) {
+      const auto known = read.remarks.x509_serials.find(one.second.serial);
+      if (known == read.remarks.x509_serials.end()) return false;
+      const std::string& root = one.second.root;
+      if (root.empty() || known->second.starts_with(root + ":")) words[one.first] = known->second;
+      return true;
+    });
+    if (loose.empty() || !read.is_cut_short) break;
+  }
+  return words;
+}
+
 // Those whose keys have signed outside this quorum, or still do.
 CommandResult<std::set<statement::RootId>> open_roots(const Client& client,
                                                       const trust::RootIds& ssh_roots) {
@@ -225,10 +256,12 @@ CommandResult<Done> check_typed_ids(const std::vector<RevocationTarget>& targets
     if (verdict == Verdict::unknown && !one.doubt.empty())
       return unknown_certificate(one.doubt, "`openssl x509 -noout -serial` shows a serial in hex");
     if (verdict == Verdict::unknown) {
-      const std::string word = one.what.type == RevocationType::request ? "request:" : "serial:";
+      const bool is_request = one.what.type == RevocationType::request;
       return unknown_certificate(
-          "no ledger has " + typed + ", so it may be mistyped",
-          "check it, or name its file; to enter it anyway, write " + word + typed);
+          "no ledger has " + typed + ", so it may be mistyped" +
+              (is_request ? ", or a certificate's fingerprint, which no list can hold" : ""),
+          std::string("check it, or name its file; to enter it anyway, write ") +
+              (is_request ? "request:" : "serial:") + typed);
     }
     if (verdict == Verdict::unchecked) {
       unchecked.push_back(typed);
@@ -255,8 +288,9 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
   const Observer& observer = client.observer();
   QUORATE_TRY(const trust::RootIds roots, certificate_roots(client, held));
   QUORATE_TRY(const trust::X509Roots x509_roots, revoking_x509_roots(client));
+  QUORATE_TRY(const auto words, with_whole_serials(client, wanted, roots, x509_roots));
   QUORATE_TRY(std::vector<RevocationTarget> targets,
-              read_targets(wanted.targets, roots, x509_roots, observer));
+              read_targets(words, roots, x509_roots, observer));
   if (wanted.is_stolen) QUORATE_CHECK(add_stolen_keys(targets));
   QUORATE_CHECK(check_options(wanted, targets));
   warn_of_root_keys(targets, roots, observer);
@@ -274,6 +308,12 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
     trust::KnownPeople people;
     see_subjects(answers, people);
     QUORATE_CHECK(check_names(targets, people, observer));
+    const auto typed = std::ranges::find_if(targets, [](const RevocationTarget& target) {
+      return target.reading.source == trust::Reading::Source::typed;
+    });
+    if (typed != targets.end())
+      observer.warn("WARNING: with --no-ledgers nothing checks " + printable(typed->typed) +
+                    ": a mistyped serial or id, or a certificate's fingerprint, revokes nothing");
     return named;
   }
   const bool looks_again = can_have_certificates(sought, x509_roots);

@@ -1,11 +1,14 @@
 #include "client/operations/revocation/revocation_targets.h"
 
 #include <algorithm>
+#include <array>
 
 #include "client/home/file.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/text/lower_case.h"
 #include "platform/text/nearest.h"
+#include "proto/file_type/wrong_file.h"
 #include "proto/request/request.h"
 #include "proto/x509/read.h"
 
@@ -29,7 +32,13 @@ bool is_file(const std::string& path) {
 // Fails as read_public_text() does, where it holds no request either.
 Result<Reading> read_target_in(const std::string& file, const trust::RootIds& roots) {
   QUORATE_TRY(const std::string text, home::read_file(file, revocable_file_limit));
-  if (!request::is_armour(text)) return trust::read_public_text(text, roots);
+  if (!request::is_armour(text)) {
+    Result<Reading> read = trust::read_public_text(text, roots);
+    if (read) return read;
+    auto other = file_type::wrong_file(text, file_type::Wanted::revocable);
+    if (other) return fail(Code::malformed, *std::move(other));
+    return read;
+  }
   QUORATE_TRY(const request::Request request, request::decode_armour(text));
   return Reading{{RevocationType::request, to_hex(statement::request_id(request.statement))}};
 }
@@ -70,9 +79,10 @@ CommandResult<Reading> look_into_files(const std::string& typed, Reading doubtfu
 
 // `alice@example.com.pem` is nobody's address.
 bool has_certificate_suffix(const std::string& typed) {
-  const Path suffix = Path(typed).extension();
-  return (suffix == ".pem" || suffix == ".crt" || suffix == ".cer" || suffix == ".der") &&
-         !typed.starts_with("person:");
+  constexpr auto suffixes = std::to_array<std::string_view>(
+      {".pem", ".crt", ".cer", ".der", ".csr", ".crl", ".key", ".p12", ".pfx", ".p7b", ".jks"});
+  const std::string suffix = in_lower_case(Path(typed).extension().string());
+  return std::ranges::count(suffixes, suffix) > 0 && !typed.starts_with("person:");
 }
 
 // None if it is not an X.509 certificate. A file does not count if its name could be a person's.
@@ -88,7 +98,10 @@ Result<std::optional<Reading>> read_x509_target(const std::string& typed,
   const auto in_file = [&](const Error& error) {
     return fail(Code::usage, printable(typed) + ": " + error.message);
   };
-  const std::string text = home::read_file(typed, revocable_file_limit).value_or("");
+  const Result<std::string> content = home::read_file(typed, revocable_file_limit);
+  if (!content && content.error().code == Code::too_large)
+    return fail(Code::usage, content.error().message);
+  const std::string text = content.value_or("");
   const auto certificates = x509::documents_in(x509::certificate_label, bytes_of(text));
   if (!certificates) return in_file(certificates.error());
   if (certificates->empty()) return std::nullopt;
@@ -148,6 +161,10 @@ CommandResult<std::vector<RevocationTarget>> read_targets(const std::vector<std:
     }
     QUORATE_TRY(std::optional<Reading> certificate, read_x509_target(one, x509_roots));
     if (certificate) {
+      if (!certificate->as_decimal.empty() && certificate->doubt.empty())
+        observer.warn("WARNING: the serial of " + printable(one) +
+                      " is read as hex. If it is decimal, write it as 0x" +
+                      to_hex(certificate->as_decimal));
       targets.push_back({one, *std::move(certificate)});
       continue;
     }

@@ -81,7 +81,8 @@ CommandResult<Done> check_crls_came(const HeldTrust& held, const home::TrustFold
                                     const std::vector<ceremony::EpochRecord>& roots) {
   if (!held.lists()) return Done{};
   for (const ceremony::EpochRecord& record : roots) {
-    if (record.terms.empty() || !from.has_crl(record.root) || current_crl(held.folder(), record, held))
+    if (record.terms.empty() || !from.has_crl(record.root) ||
+        current_crl(held.folder(), record, held))
       continue;
     return rejection("stale", "the root " + record.root + " has no CRL of the newest list here",
                      "run `quorate revoke --renew --to DIR` where the folder is made, and fetch it "
