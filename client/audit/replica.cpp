@@ -6,6 +6,7 @@
 
 #include "client/home/file.h"
 #include "crypto/base/hex.h"
+#include "platform/text/json_depth.h"
 #include "platform/text/split.h"
 #include "platform/text/whole_number.h"
 #include "proto/layout/writer.h"
@@ -259,7 +260,7 @@ Result<std::vector<Finding>> Replica::contradictions() const {
     const Path path = file("contradiction." + std::to_string(number));
     if (!is_there(path)) return found;
     QUORATE_TRY(const std::string text, home::read_file(path, contradiction_limit));
-    const json what = json::parse(text, nullptr, false);
+    const json what = json::parse(unless_too_deep(text), nullptr, false);
     Finding finding{Kind::rewritten, {node_}, path.string() + " can't be read", {}, {}};
     if (what.is_object()) {
       finding.what = text_of(what, "what");

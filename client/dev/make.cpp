@@ -9,6 +9,7 @@
 #include "client/home/home.h"
 #include "client/home/identity.h"
 #include "crypto/base/hex.h"
+#include "platform/text/json_depth.h"
 
 namespace quorate::dev {
 namespace {
@@ -48,7 +49,7 @@ Result<home::RosterNode> make_node(const Place& place, const std::string& name, 
                                           {"init", dir.string(), "--name", name, "--quorum", "dev",
                                            "--operator", operator_name, "--listen", address.text(),
                                            "--custody", word(custody), "--json"}));
-  const nlohmann::json answer = nlohmann::json::parse(said, nullptr, false);
+  const nlohmann::json answer = nlohmann::json::parse(unless_too_deep(said), nullptr, false);
   if (!answer.is_object()) {
     return fail(Code::tool_failed, "quorate-node init did not answer with a JSON object");
   }

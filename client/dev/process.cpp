@@ -1,4 +1,5 @@
 #include "client/dev/process.h"
+#include "platform/open_file/open_file.h"
 #include "platform/process/pidfd.h"
 
 #include <fcntl.h>
@@ -14,7 +15,6 @@
 #include <csignal>
 #include <cstdlib>
 #include <ctime>
-#include <fstream>
 #include <sstream>
 #include <string_view>
 #include <utility>
@@ -115,9 +115,14 @@ std::string without_line_feeds_at_end(std::string text) {
   return text;
 }
 
+// Empty where it can't be read.
+std::string small_text(const Path& file) {
+  return read_path(file, std::size_t{64} * 1024, Pipes::refused).value_or("");
+}
+
 // The command line of a process; empty where there is none (any more).
 std::vector<std::string> command_line(pid_t process) {
-  std::ifstream file("/proc/" + std::to_string(process) + "/cmdline", std::ios::binary);
+  std::istringstream file(small_text("/proc/" + std::to_string(process) + "/cmdline"));
   std::vector<std::string> out;
   for (std::string word; std::getline(file, word, '\0');) out.push_back(word);
   return out;
@@ -125,9 +130,7 @@ std::vector<std::string> command_line(pid_t process) {
 
 // Whether the file was written while this process lived: not by an earlier one that had its number.
 bool has_written(pid_t process, const Path& file) {
-  std::ifstream stat_file("/proc/" + std::to_string(process) + "/stat");
-  std::string text;
-  std::getline(stat_file, text);
+  const std::string text = small_text("/proc/" + std::to_string(process) + "/stat");
   // The 22nd field, counted behind the name, which is in parentheses and may hold anything.
   std::istringstream fields(text.substr(std::min(text.size(), text.rfind(')') + 1)));
   std::string skipped;
@@ -201,7 +204,10 @@ bool has_ended(pid_t child) {
 }
 
 std::string tail(const Path& file, std::size_t lines) {
-  std::ifstream in(file);
+  constexpr off_t last_bytes = off_t{64} * 1024;
+  const OpenFile log(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
+  ::lseek(log.number(), -last_bytes, SEEK_END);  // a shorter file stays at its beginning
+  std::istringstream in(read_all(log, file, std::size_t{1} << 20).value_or(""));  // it may grow
   std::vector<std::string> all;
   for (std::string line; std::getline(in, line);) {
     all.push_back(line);
@@ -212,7 +218,8 @@ std::string tail(const Path& file, std::size_t lines) {
 
 std::optional<pid_t> running_node(const Path& dir) {
   pid_t process = 0;
-  if (!(std::ifstream(dir / "pid") >> process) || process <= 0) return std::nullopt;
+  if (!(std::istringstream(small_text(dir / "pid")) >> process) || process <= 0)
+    return std::nullopt;
   const std::vector<std::string> line = command_line(process);
   const bool is_node =
       line.size() >= 3 && Path(line[0]).filename() == "quorate-node" && line[1] == "run";

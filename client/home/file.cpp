@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <system_error>
 
+#include "client/home/mapped_file.h"
 #include "platform/open_file/open_file.h"
 
 namespace quorate::home {
@@ -50,11 +51,8 @@ Status make_folder(const Path& folder) {
 }
 
 Result<std::string> read_file(const Path& path, std::size_t limit) {
-  const bool is_input = path == "-";
-  const Path name = is_input ? Path("standard input") : path;
-  const OpenFile file(is_input ? ::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
-                               : ::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  return read_all(file, name, limit);
+  if (path != "-") return read_path(path, limit, Pipes::read);
+  return read_all(OpenFile(::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)), "standard input", limit);
 }
 
 Status write_file(const Path& path, std::string_view content, mode_t mode, Existing existing) {
@@ -62,14 +60,19 @@ Status write_file(const Path& path, std::string_view content, mode_t mode, Exist
 }
 
 Status write_parts(const Path& path, std::initializer_list<std::string_view> parts, mode_t mode,
-                   Existing existing) {
+                   Existing existing, const MappedFile* source) {
   QUORATE_CHECK(make_folder(path.parent_path()));
   std::string temporary = path.string() + ".new-XXXXXX";
   const OpenFile file(::mkostemp(temporary.data(), O_CLOEXEC));
   if (file.number() < 0) return cannot("write", path);
   Status status = Done{};
+  constexpr std::size_t slice = std::size_t{4} * 1024 * 1024;
   for (const std::string_view part : parts) {
-    if (status && !write_all(file.number(), bytes_of(part))) status = cannot("write", path);
+    for (std::size_t at = 0; status && at < part.size(); at += slice) {
+      if (!write_all(file.number(), bytes_of(part.substr(at, slice))))
+        status = cannot("write", path);
+      if (source != nullptr) source->release_pages();
+    }
   }
   if (status && (::fchmod(file.number(), mode) != 0 || ::fsync(file.number()) != 0))
     status = cannot("write", path);

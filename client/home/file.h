@@ -26,9 +26,13 @@ enum class Existing { refuse, replace };
 [[nodiscard]] Status write_file(const Path& path, std::string_view content, mode_t mode,
                                 Existing existing);
 
-// The same of several parts, one after the other.
+class MappedFile;
+
+// The same of several parts, one after the other. Where they lie in `source`, only a few MiB of it
+// are in memory at a time.
 [[nodiscard]] Status write_parts(const Path& path, std::initializer_list<std::string_view> parts,
-                                 mode_t mode, Existing existing);
+                                 mode_t mode, Existing existing,
+                                 const MappedFile* source = nullptr);
 
 // Whether there is a file; not why not.
 bool is_there(const Path& path);

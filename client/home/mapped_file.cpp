@@ -22,4 +22,8 @@ Result<MappedFile> MappedFile::open(const Path& path) {
   return out;
 }
 
+void MappedFile::release_pages() const {
+  if (start_) ::madvise(start_.get(), size_, MADV_DONTNEED);
+}
+
 }  // namespace quorate::home

@@ -14,6 +14,8 @@ class MappedFile {
   // `io` unless it is a regular file that can be read.
   [[nodiscard]] static Result<MappedFile> open(const Path& path);
   ByteView bytes() const { return {static_cast<const std::uint8_t*>(start_.get()), size_}; }
+  // Gives back the memory of what was looked at. The bytes stay as they are.
+  void release_pages() const;
 
  private:
   std::shared_ptr<void> start_;

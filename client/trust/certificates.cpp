@@ -9,6 +9,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/joined.h"
+#include "platform/text/json_depth.h"
 #include "proto/request/request.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"
@@ -69,24 +70,25 @@ Certificates::Certificates(const Sought& sought, std::uint64_t now_s, const Root
 }
 
 void Certificates::learn_profile(const record::Hash& hash, const Bytes& json) {
-  if (!longest_.try_emplace(hash, longest_certificate_s).second) return;
-  const auto profile = nlohmann::json::parse(text_of(json), nullptr, false);
+  if (!longest_.try_emplace(hash, UINT64_MAX).second) return;
+  const auto profile = nlohmann::json::parse(unless_too_deep(text_of(json)), nullptr, false);
   const nlohmann::json::json_pointer place(profile.contains("x509") ? "/x509/max_validity"
                                                                     : "/ssh/max_validity");
   if (!profile.is_object() || !profile.contains(place)) return;
   const nlohmann::json& longest = profile.at(place);
   if (!longest.is_number_unsigned()) return;
-  longest_[hash] = std::min(longest.get<std::uint64_t>(), longest_certificate_s);
+  longest_[hash] = longest.get<std::uint64_t>();
 }
 
 std::uint64_t Certificates::until(const Certificate& one) const {
   // A list takes no entry that is too long, whatever a node's clock says.
-  const std::uint64_t latest = now_s_ + 2 * longest_certificate_s;
+  const std::uint64_t most = longest_life_of(one.is_long);
+  const std::uint64_t latest = now_s_ + std::max(most, 2 * longest_certificate_s);
   if (one.valid_before) return std::min(*one.valid_before, latest) + clock_tolerance_s;
   std::uint64_t longest = 0;
   for (const record::Hash& profile : one.profiles) {
     const auto known = longest_.find(profile);
-    longest = std::max(longest, known == longest_.end() ? longest_certificate_s : known->second);
+    longest = std::max(longest, known == longest_.end() ? most : std::min(known->second, most));
   }
   return std::min(one.approved + longest, latest) + clock_tolerance_s;
 }
@@ -96,6 +98,7 @@ void Certificates::learn_statement(Certificate& one, const Id& id,
                                    const statement::Statement& asked) const {
   if (one.is_x509) {
     one.is_roots_own |= asked.kind == statement::Kind::x509_root;
+    one.is_long |= asked.kind == statement::Kind::x509_long;
     const x509::Holder* holder = holder_of(asked);
     if (holder == nullptr) return;
     one.valid_before = validity_of(asked)->valid_before;
@@ -154,8 +157,9 @@ void Certificates::see(const record::Record& record, const Witness& by, const Fi
   const statement::Kind kind{verdict->kind};
   // It may have been asked for in a time that began a little later.
   const std::uint64_t approved = record.time_ms / 1000 + statement::clock_skew_s;
+  const bool is_long = kind == statement::Kind::x509_long;
   const bool is_over = kind != statement::Kind::x509_root &&
-                       approved + longest_certificate_s + clock_tolerance_s <= now_s_;
+                       approved + longest_life_of(is_long) + clock_tolerance_s <= now_s_;
   if (is_over && serials_.empty()) return;
   Claim claim = claim_of(*verdict, by, text);
   if (!root_names_.contains(id.root_id)) {
@@ -179,6 +183,7 @@ void Certificates::see(const record::Record& record, const Witness& by, const Fi
   one.approved = std::max(one.approved, approved);
   if (const auto x509_root = x509_roots_.find(id.root_id); x509_root != x509_roots_.end()) {
     one.is_x509 = true;
+    one.is_long |= is_long;
     one.is_roots_own |= x509::derived_serial(id.root_id, id.request_id) == x509_root->second;
   } else if (!is_learned) {
     one.is_serial_chosen |= has_chosen_serial(kind);

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/printable.h"
+#include "platform/text/json_depth.h"
 
 namespace quorate::trust {
 namespace {
@@ -52,7 +53,7 @@ std::optional<Filled> filled_in(std::string_view pattern, std::string_view name)
 void KnownPeople::see_policy(ByteView people_json, Age age) {
   const std::string_view text = text_of(people_json);
   if (age == Age::former && text == policy_) return;
-  const json policy = json::parse(text, nullptr, false);
+  const json policy = json::parse(unless_too_deep(text), nullptr, false);
   if (!policy.is_object() || !policy.contains("persons")) return;
   policy_ = text;
   const bool is_newest = age == Age::newest;

@@ -148,7 +148,7 @@ Status read_person(Section& section, NodeConfig& config) {
 using ReadSection = Status (*)(Section&, NodeConfig&);
 
 Status read_each(Section& file, std::string_view key, ReadSection read, NodeConfig& config) {
-  QUORATE_TRY(std::vector<Section> sections, file.sections(key));
+  QUORATE_TRY(std::vector<Section> sections, file.sections(key, settings::most_sections));
   for (Section& section : sections) QUORATE_CHECK(read(section, config));
   return Done{};
 }

@@ -1,5 +1,6 @@
 // The policy in force, and how another takes its place.
 
+#include "crypto/base/printable.h"
 #include "node/core/core.h"
 #include "node/core/veiler.h"
 
@@ -26,6 +27,10 @@ Status Core::keep_profiles(const policy::Policy& policy) {
 Status Core::reload(Result<PolicyFiles> files, const Now& now) {
   Status taken = take_policy(std::move(files), now);
   policy_trouble_ = taken ? std::string() : taken.error().message;
+  // It may quote the file, and must fit into every description of this node.
+  constexpr std::size_t longest_trouble = 4096;
+  if (policy_trouble_.size() > longest_trouble)
+    policy_trouble_ = printable(policy_trouble_.substr(0, longest_trouble));
   return taken;
 }
 

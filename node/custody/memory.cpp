@@ -1,13 +1,15 @@
 #include "node/custody/memory.h"
 
 #include <cerrno>
-#include <fstream>
+#include <sstream>
 
 #include <sodium.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <unistd.h>
+
+#include "platform/open_file/open_file.h"
 
 namespace quorate::custody {
 namespace {
@@ -19,7 +21,7 @@ tl::unexpected<Error> refused(const std::string& what) {
 
 // Locked memory of this process in KiB, from /proc/self/status; -1 where that can't be read.
 long locked_kib() {
-  std::ifstream status("/proc/self/status");
+  std::istringstream status(read_path("/proc/self/status", 1 << 20, Pipes::refused).value_or(""));
   std::string word;
   while (status >> word) {
     long kib = -1;

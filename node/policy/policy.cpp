@@ -13,7 +13,10 @@ namespace {
 using ReadSection = Status (*)(Section&, Contents&);
 
 Status read_each(Section& file, std::string_view key, ReadSection read, Contents& contents) {
-  QUORATE_TRY(std::vector<Section> sections, file.sections(key));
+  // Each issuer and each profile is compared with all before it.
+  const bool is_people = key == "person" || key == "group";
+  QUORATE_TRY(std::vector<Section> sections,
+              file.sections(key, is_people ? settings::most_sections : settings::usual_sections));
   for (Section& section : sections) QUORATE_CHECK(read(section, contents));
   return Done{};
 }

@@ -59,13 +59,15 @@ Result<Bytes> signature_of(const Arguments& arguments, Word word, const ceremony
                 ssh_keygen::sign({name_space, arguments.key, Bytes(id.begin(), id.end())}));
     return made.blob();
   }
-  QUORATE_TRY(const std::string text, read_text(arguments.signature));
+  QUORATE_TRY(const std::string text, read_text(arguments.signature, Pipes::read));
   if (const auto saved = ceremony::decode_waiting_file(text)) return saved->operator_word;
   QUORATE_TRY(const ssh::Sshsig given, ssh::Sshsig::parse_armour(text));
   return given.blob();
 }
 
 Result<int> decide(const Arguments& arguments, Word word) {
+  QUORATE_CHECK(check_file_size(arguments.key, ssh_keygen::key_file_limit));
+  QUORATE_CHECK(check_file_size(arguments.signature, settings::file_limit));
   QUORATE_TRY(const config::NodeConfig config, read_config(arguments.directory));
   const WaitingFolder folder(arguments.directory);
   std::vector<ceremony::Id> ids = folder.ids();
@@ -90,8 +92,7 @@ Result<int> decide(const Arguments& arguments, Word word) {
           Code::usage,
           "there is no terminal to ask for confirmation; read the ceremony above, then add --yes");
     std::cout << "Type yes to accept it as the operator of " << config.name << ": " << std::flush;
-    std::string answer;
-    if (!std::getline(std::cin, answer) || answer != "yes") {
+    if (read_line(std::cin, "the terminal", 1024).value_or(std::nullopt) != "yes") {
       std::cerr << "quorate-node: you did not accept it: nothing was signed\n";
       return exit_refused;
     }

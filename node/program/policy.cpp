@@ -39,12 +39,12 @@ Result<PolicyFiles> read_from(const fs::path& path) {
     QUORATE_CHECK(providers.configure(files.issuers, files.pinned_keys));
     return files;
   }
-  QUORATE_TRY(const std::string text, read_text(path));
+  QUORATE_TRY(const std::string text, read_text(path, Pipes::read));
   QUORATE_TRY(files.policy, policy::Policy::load(text, path.string()));
   for (const oidc::Issuer& issuer : files.policy.issuers()) {
     const fs::path keys = path.parent_path() / issuer.keys_file;
     if (!issuer.is_pinned() || !fs::exists(keys, failed)) continue;
-    QUORATE_TRY(std::string pinned, read_text(keys));
+    QUORATE_TRY(std::string pinned, read_text(keys, Pipes::refused, oidc::largest_document));
     files.pinned_keys.emplace(issuer.name, std::move(pinned));
   }
   return files;
@@ -97,7 +97,7 @@ Result<int> check_policy(const Arguments& arguments) {
 Result<int> explain_policy(const Arguments& arguments) {
   QUORATE_TRY(const std::uint64_t at_s, parse_time(arguments.at));
   QUORATE_TRY(const PolicyFiles files, read_from(arguments.directory));
-  QUORATE_TRY(const std::string text, read_text(arguments.request));
+  QUORATE_TRY(const std::string text, read_text(arguments.request, Pipes::read));
   const Result<request::Request> request = request::decode_armour(text);
   if (!request) {
     return fail(Code::configuration,

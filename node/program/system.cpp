@@ -3,9 +3,6 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "platform/open_file/open_file.h"
-#include "platform/settings/settings.h"
-
 namespace quorate::node {
 namespace {
 
@@ -17,9 +14,8 @@ Status write_durably(int descriptor, std::string_view content) {
 
 }  // namespace
 
-Result<std::string> read_text(const std::filesystem::path& file) {
-  const OpenFile opened(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
-  Result<std::string> text = read_all(opened, file, settings::file_limit);
+Result<std::string> read_text(const std::filesystem::path& file, Pipes pipes, std::size_t limit) {
+  Result<std::string> text = read_path(file, limit, pipes);
   if (text) return text;
   const bool lacks_node = text.error().code == Code::io && file.filename() == "node.toml";
   return fail(

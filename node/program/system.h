@@ -7,11 +7,16 @@
 
 #include "crypto/base/result.h"
 #include "node/config/config.h"
+#include "platform/open_file/open_file.h"
+#include "platform/settings/settings.h"
 
 namespace quorate::node {
 
-// Fails with `configuration` and the name of the file, also above settings::file_limit.
-[[nodiscard]] Result<std::string> read_text(const std::filesystem::path& file);
+// Fails with `configuration` and the name of the file, also above the limit. Only a file that
+// was named on the command line may be a pipe.
+[[nodiscard]] Result<std::string> read_text(const std::filesystem::path& file,
+                                            Pipes pipes = Pipes::refused,
+                                            std::size_t limit = settings::file_limit);
 [[nodiscard]] Result<config::NodeConfig> read_config(const std::filesystem::path& directory);
 
 // Refuses to write over anything. Durable when it returns. Fails with `io`.

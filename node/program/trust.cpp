@@ -84,7 +84,7 @@ Result<int> free_list(const Arguments& arguments) {
 }
 
 Result<int> trust_list(const Arguments& arguments) {
-  QUORATE_TRY(const std::string text, read_text(arguments.key));
+  QUORATE_TRY(const std::string text, read_text(arguments.key, Pipes::read));
   const Result<ssh::PublicKey> key = ssh::read_key(text);
   if (!key) return fail(Code::usage, arguments.key + ": " + key.error().message);
   QUORATE_TRY(const auto store, store_of_stopped(arguments.directory));

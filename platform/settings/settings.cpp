@@ -21,6 +21,17 @@ std::string place(const std::string& file, std::size_t line) {
   return file + ":" + std::to_string(line) + ": ";
 }
 
+// Messages quote the file, and go on into logs and a node's status. A key may be as long as its file.
+tl::unexpected<Error> mistake(std::string message) {
+  constexpr std::size_t longest = 2000;
+  if (message.size() > longest) {
+    std::size_t end = longest;
+    while (end > 0 && (static_cast<unsigned char>(message[end]) & 0xc0) == 0x80) --end;
+    message.replace(end, std::string::npos, "...");
+  }
+  return fail(Code::configuration, std::move(message));
+}
+
 std::size_t line_of(const toml::node& node) { return node.source().begin.line; }
 
 std::optional<std::uint64_t> seconds_of_unit(char unit) {
@@ -152,22 +163,18 @@ Section::~Section() = default;
 Result<Section> Section::parse(std::string_view text, const std::string& file) {
   const Result<std::string> readable = toml_text(text);
   if (!readable) {
-    return fail(Code::configuration, file + ": not TOML: " + readable.error().message);
+    return mistake(file + ": not TOML: " + readable.error().message);
   }
-  if (const std::optional<std::size_t> line = line_of_too_deep_key(*readable)) {
-    return fail(Code::configuration, place(file, *line) + "a key or a section's name has at most " +
-                                         std::to_string(most_key_parts) +
-                                         " parts between dots; a text with dots needs quotes");
-  }
+  if (const std::optional<Excess> excess = first_excess(*readable))
+    return mistake(place(file, excess->line) + excess->what);
   try {
     auto document = std::make_shared<const toml::table>(toml::parse(*readable, file));
     const toml::table* table = document.get();
     return Section(std::make_unique<Position>(Position{std::move(document), table, file, {}, {}}));
   } catch (const toml::parse_error& error) {
     const toml::source_position at = error.source().begin;
-    return fail(Code::configuration,
-                place(file, at.line) + "not TOML: " +
-                    with_remedy(error.description(), *readable, {at.line, at.column}));
+    return mistake(place(file, at.line) + "not TOML: " +
+                   with_remedy(error.description(), *readable, {at.line, at.column}));
   }
 }
 
@@ -192,16 +199,16 @@ std::size_t Section::line_of(std::string_view key) const {
 tl::unexpected<Error> Section::expected(std::string_view key, std::string_view what) const {
   const std::string where = place(position_->file, line_of(key));
   if (!has(key)) {
-    return fail(Code::configuration, where + in_backquotes(key) + " is missing: expected " +
-                                         std::string(what) + position_->misspelt(key));
+    return mistake(where + in_backquotes(key) + " is missing: expected " + std::string(what) +
+                   position_->misspelt(key));
   }
-  return fail(Code::configuration, where + in_backquotes(key) + ": expected " + std::string(what));
+  return mistake(where + in_backquotes(key) + ": expected " + std::string(what));
 }
 
 tl::unexpected<Error> Section::expected(std::string_view key, const Item& item,
                                         std::string_view what) const {
-  return fail(Code::configuration, place(position_->file, item.line) + in_backquotes(key) +
-                                       ": expected " + std::string(what));
+  return mistake(place(position_->file, item.line) + in_backquotes(key) + ": expected " +
+                 std::string(what));
 }
 
 tl::unexpected<Error> Section::expected_word(std::string_view key, const Item& written,
@@ -217,7 +224,7 @@ tl::unexpected<Error> Section::expected_word(std::string_view key, const std::st
 }
 
 tl::unexpected<Error> Section::wrong(std::string_view what) const {
-  return fail(Code::configuration, place(position_->file, line()) + std::string(what));
+  return mistake(place(position_->file, line()) + std::string(what));
 }
 
 Result<std::string> Section::text(std::string_view key) {
@@ -284,12 +291,13 @@ Result<Section> Section::section(std::string_view key) {
   return Section(position_->inside(table, key));
 }
 
-Result<std::vector<Section>> Section::sections(std::string_view key) {
+Result<std::vector<Section>> Section::sections(std::string_view key, std::size_t most) {
   const toml::node* node = position_->ask(key);
   std::vector<Section> sections;
   if (node == nullptr) return sections;
   const toml::array* array = node->as_array();
   if (array == nullptr) return expected(key, "sections [" + position_->header(key) + "]");
+  if (array->size() > most) return expected(key, "at most " + std::to_string(most) + " sections");
   for (const toml::node& item : *array) {
     const toml::table* table = item.as_table();
     if (table == nullptr) return expected(key, "sections [" + position_->header(key) + "]");
@@ -333,9 +341,8 @@ Result<Rate> Section::rate(std::string_view key) {
 Status Section::finish() const {
   for (const auto& [key, node] : *position_->table) {
     if (!position_->asked.contains(key.str())) {
-      return fail(Code::configuration, place(position_->file, settings::line_of(node)) +
-                                           "nothing is called " + in_backquotes(key.str()) +
-                                           " here" + position_->likely_slip(key.str()));
+      return mistake(place(position_->file, settings::line_of(node)) + "nothing is called " +
+                     in_backquotes(key.str()) + " here" + position_->likely_slip(key.str()));
     }
   }
   return Done{};

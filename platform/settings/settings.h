@@ -47,10 +47,15 @@ std::string in_quotes(std::string_view text);
 
 // The most that a program reads of such a file.
 inline constexpr std::size_t file_limit = std::size_t{16} * 1024 * 1024;
+// In all of a file.
+inline constexpr std::size_t most_sections = 100'000;
+// Of one name. Their readers may compare each with all before it.
+inline constexpr std::size_t usual_sections = 10'000;
 
 class Section {
  public:
-  // Any line ends, and a byte-order mark; UTF-16 is refused by name.
+  // Any line ends, and a byte-order mark; UTF-16 is refused by name. What is nested too deeply, or
+  // has too many values, is refused before it is parsed.
   [[nodiscard]] static Result<Section> parse(std::string_view text, const std::string& file);
 
   Section(const Section&) = delete;
@@ -77,8 +82,10 @@ class Section {
   [[nodiscard]] Result<std::optional<bool>> truth_if_present(std::string_view key);
   // [key], or `key = { … }`
   [[nodiscard]] Result<Section> section(std::string_view key);
-  // [[key]], or `key = [{ … }, …]`; none where the key is absent.
-  [[nodiscard]] Result<std::vector<Section>> sections(std::string_view key);
+  // [[key]], or `key = [{ … }, …]`; none where the key is absent. More than `usual_sections` are
+  // for a caller whose work grows no faster than their number.
+  [[nodiscard]] Result<std::vector<Section>> sections(std::string_view key,
+                                                      std::size_t most = usual_sections);
   // "90s", "30m", "24h", "7d": in seconds.
   [[nodiscard]] Result<std::uint64_t> duration_s(std::string_view key);
   [[nodiscard]] Result<std::uint64_t> duration_s_or(std::string_view key, std::uint64_t otherwise);

@@ -68,6 +68,42 @@ std::size_t size_of_string(std::string_view text) {
   return text.size();
 }
 
+// No less than what the parser would build, counted from what stands outside of strings and comments.
+class Extent {
+ public:
+  // Says which limit this character goes beyond.
+  std::optional<std::string> add(char c) {
+    const bool opens = c == '[' || c == '{';
+    if (c == '\n' || c == '=' || c == ',') dots_ = 0;
+    if (c == '\n' || c == '=') is_behind_key_ = c == '=';
+    if ((c == ']' || c == '}') && levels_ > 0) --levels_;
+    if (c == '.' && ++dots_ == most_key_parts) {
+      return "a key or a section's name has at most " + std::to_string(most_key_parts) +
+             " parts between dots; a text with dots needs quotes";
+    }
+    // The parser searches a list of all these tables whenever it meets one of them again.
+    const bool begins_header = opens && levels_ == 0 && !is_behind_key_;
+    if ((c == '.' || begins_header) && ++sections_ > most_sections) {
+      return "a file has at most " + std::to_string(most_sections) +
+             " sections, and each dot in a name counts as one";
+    }
+    if (opens && ++levels_ > most_toml_levels) {
+      return "lists and tables are nested at most " + std::to_string(most_toml_levels) +
+             " levels deep";
+    }
+    if ((opens || c == '=' || c == ',') && ++values_ > most_values)
+      return "a file has at most " + std::to_string(most_values) + " values";
+    return std::nullopt;
+  }
+
+ private:
+  std::size_t dots_ = 0;  // of one key: no value has more than one outside of its quotes
+  std::size_t levels_ = 0;
+  std::size_t sections_ = 0;
+  std::size_t values_ = 0;
+  bool is_behind_key_ = false;
+};
+
 }  // namespace
 
 std::string in_quotes(std::string_view text) {
@@ -112,13 +148,14 @@ Result<std::string> toml_text(std::string_view text) {
   return out;
 }
 
-std::optional<std::size_t> line_of_too_deep_key(std::string_view text) {
-  std::size_t dots = 0;  // no value has more than one outside of its quotes
+std::optional<Excess> first_excess(std::string_view text) {
+  Extent extent;
   for (std::size_t i = 0; i < text.size();) {
     const char c = text[i];
-    if (c == '\n' || c == '=' || c == ',') dots = 0;
-    if (c == '.' && ++dots == most_key_parts)
-      return 1 + static_cast<std::size_t>(std::ranges::count(text.substr(0, i), '\n'));
+    if (std::optional<std::string> what = extent.add(c)) {
+      const auto before = static_cast<std::size_t>(std::ranges::count(text.substr(0, i), '\n'));
+      return Excess{before + 1, *std::move(what)};
+    }
     if (c == '"' || c == '\'') {
       i += size_of_string(text.substr(i));
     } else {

@@ -16,11 +16,18 @@ namespace quorate::settings {
 // line that only some programs see could hide behind a comment.
 [[nodiscard]] Result<std::string> toml_text(std::string_view text);
 
-// The parser makes a table for each part of `a.b.c`, and walks them by recursion. It limits how deep
-// values nest, but not this.
+// The parser makes a table for each part of `a.b.c`, and walks tables and lists by recursion.
 inline constexpr std::size_t most_key_parts = 16;
-// The first line with a key or a section's name of more parts. `text` is from toml_text().
-std::optional<std::size_t> line_of_too_deep_key(std::string_view text);
+inline constexpr std::size_t most_toml_levels = 16;
+// It needs up to 200 bytes for a value, which the text can say in two.
+inline constexpr std::size_t most_values = 500'000;
+
+struct Excess {
+  std::size_t line;
+  std::string what;
+};
+// Where the text first goes beyond these limits, or `most_sections`. `text` is from toml_text().
+std::optional<Excess> first_excess(std::string_view text);
 
 // Where the parser gave up. Both count from 1, columns by characters.
 struct Place {

@@ -13,6 +13,9 @@
 
 namespace quorate::oidc {
 
+// Debian's file of all public CAs has some 220 KiB.
+inline constexpr std::size_t ca_file_limit = std::size_t{4} * 1024 * 1024;
+
 // What says in a token for which request it was asked for.
 enum class Binding {
   nonce,     // of people: the claim `nonce`

@@ -1,10 +1,14 @@
 #include "proto/release/rpm.h"
 
 #include <map>
+#include <set>
 
+#include "platform/text/split.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
 #include "proto/release/lines.h"
+#include "proto/release/openpgp_packet.h"
+#include "proto/ssh/armour.h"
 
 namespace quorate::release {
 
@@ -14,12 +18,14 @@ constexpr std::uint64_t header_magic = 0x8eade801'00000000;
 constexpr std::size_t lead_size = 96;
 constexpr std::uint32_t entry_size = 16;
 constexpr std::uint32_t most_entries = 1000;
+constexpr std::uint32_t largest_header = 16 * 1024 * 1024;
 
 namespace rpm_type {
 constexpr std::uint32_t int16 = 3, int64 = 5, string = 6, binary = 7, strings = 8, translated = 9;
 }
 namespace rpm_tag {
-constexpr std::uint32_t signatures = 62, eddsa = 267, rsa = 268, whole_rsa = 1002, whole_dsa = 1005;
+constexpr std::uint32_t signatures = 62, eddsa = 267, rsa = 268, openpgp = 278, whole_rsa = 1002,
+                        whole_dsa = 1005, whole_pgp5 = 1006;
 constexpr std::uint32_t immutable = 63, name = 1000, version = 1001, release = 1002,
                         architecture = 1022, source_rpm = 1044, is_source = 1106,
                         payload_hash = 5092;
@@ -38,6 +44,7 @@ Result<RpmEntries> read_entries(layout::Reader& in, std::uint32_t region) {
   QUORATE_TRY(const std::uint32_t count, in.u32("the number of entries"));
   QUORATE_TRY(const std::uint32_t size, in.u32("the header's size"));
   if (count > most_entries) return fail(Code::too_large, "an rpm header has at most 1,000 entries");
+  if (size > largest_header) return fail(Code::too_large, "an rpm header has more than 16 MiB");
   QUORATE_TRY(const ByteView table,
               in.raw(std::size_t{count} * entry_size, "the header's entries"));
   QUORATE_TRY(const ByteView data, in.raw(size, "the header's data"));
@@ -84,6 +91,28 @@ std::string string_of(const RpmEntries& entries, std::uint32_t tag,
   return value ? std::string(text_of(value->first(value->size() - 1))) : "";
 }
 
+Result<Bytes> header_signatures(const RpmEntries& signatures) {
+  std::set<Bytes> packets;
+  // rpm takes any algorithm under each tag.
+  for (const auto tag : {rpm_tag::eddsa, rpm_tag::rsa, rpm_tag::openpgp}) {
+    if (!signatures.contains(tag)) continue;
+    QUORATE_TRY(const ByteView value, value_of(signatures.at(tag)));
+    if (tag != rpm_tag::openpgp) {
+      packets.emplace(value.begin(), value.end());
+      continue;
+    }
+    for (std::string_view rest = text_of(value); !rest.empty();) {
+      std::string digits(take_until(rest, '\0'));
+      std::erase(digits, '\n');
+      QUORATE_TRY(Bytes packet, ssh::from_base64(digits));
+      packets.insert(std::move(packet));
+    }
+  }
+  Bytes all;
+  for (const Bytes& packet : packets) append(all, packet);
+  return all;
+}
+
 std::size_t padding(std::size_t size, std::size_t unit) { return (unit - size % unit) % unit; }
 
 }  // namespace
@@ -92,14 +121,17 @@ Result<RpmHeader> parse_rpm_header(ByteView header) {
   layout::Reader in(header);
   QUORATE_TRY(const RpmEntries entries, read_entries(in, rpm_tag::immutable));
   QUORATE_CHECK(in.finish("the rpm header"));
+  bool is_narrow = true;
   for (const auto tag :
        {rpm_tag::name, rpm_tag::version, rpm_tag::release, rpm_tag::architecture}) {
     const std::string word = string_of(entries, tag);
-    if (!is_word(word.substr(0, 1), 1, "") || !is_word(word, 128, "._+~^-")) {
+    // Four of these fit a name that a hand-over carries.
+    if (!is_word(word, 250, "._+~^%{}-")) {
       return fail(Code::malformed,
-                  "a package's name, version, release and architecture are 1 to 128 letters, "
-                  "digits and ._+~^-");
+                  "a package's name, version, release and architecture are 1 to 250 letters, "
+                  "digits and ._+~^%{}-");
     }
+    is_narrow &= is_word(word.substr(0, 1), 1, "") && is_word(word, 128, "._+~^-");
   }
   if (!is_hex(string_of(entries, rpm_tag::payload_hash, rpm_type::strings), 64)) {
     return fail(
@@ -111,7 +143,7 @@ Result<RpmHeader> parse_rpm_header(ByteView header) {
   return RpmHeader{
       string_of(entries, rpm_tag::name),
       string_of(entries, rpm_tag::version) + "-" + string_of(entries, rpm_tag::release),
-      is_source ? "src" : string_of(entries, rpm_tag::architecture)};
+      is_source ? "src" : string_of(entries, rpm_tag::architecture), is_narrow};
 }
 
 bool is_rpm(ByteView file) { return text_of(file).starts_with("\xed\xab\xee\xdb"); }
@@ -123,12 +155,7 @@ Result<RpmPackage> split_rpm(ByteView file) {
   QUORATE_TRY(out.lead, in.raw(lead_size, "the package's lead"));
   QUORATE_TRY(const RpmEntries signatures, read_entries(in, rpm_tag::signatures));
   out.signatures = file.subspan(lead_size, file.size() - lead_size - in.left());
-  // rpm takes any algorithm under either tag.
-  for (const auto tag : {rpm_tag::eddsa, rpm_tag::rsa}) {
-    if (!signatures.contains(tag)) continue;
-    QUORATE_TRY(const ByteView packet, value_of(signatures.at(tag)));
-    append(out.openpgp, packet);
-  }
+  QUORATE_TRY(out.openpgp, header_signatures(signatures));
   QUORATE_CHECK(in.raw(padding(out.signatures.size(), 8), "the padding"));
   const ByteView rest = file.last(in.left());
   QUORATE_CHECK(read_entries(in, rpm_tag::immutable));
@@ -140,17 +167,25 @@ Result<RpmPackage> split_rpm(ByteView file) {
 Result<Bytes> signed_rpm_start(const RpmPackage& package, ByteView packet) {
   layout::Reader in(package.signatures);
   QUORATE_TRY(RpmEntries entries, read_entries(in, rpm_tag::signatures));
-  for (const auto tag : {rpm_tag::signatures, rpm_tag::rsa, rpm_tag::whole_rsa, rpm_tag::whole_dsa})
+  for (const auto tag : {rpm_tag::signatures, rpm_tag::eddsa, rpm_tag::rsa, rpm_tag::whole_rsa,
+                         rpm_tag::whole_dsa, rpm_tag::whole_pgp5})
     entries.erase(tag);
-  entries[rpm_tag::eddsa] = {rpm_type::binary, static_cast<std::uint32_t>(packet.size()), packet};
+  const openpgp::Packets parsed = openpgp::parse_packets(packet).value_or(openpgp::Packets());
+  const bool is_rsa = !parsed.empty() && suite_of(parsed.front()) == openpgp::rsa_suite;
+  entries[is_rsa ? rpm_tag::rsa : rpm_tag::eddsa] = {
+      rpm_type::binary, static_cast<std::uint32_t>(packet.size()), packet};
+  const std::string digits = ssh::to_base64(packet) + '\0';
+  entries[rpm_tag::openpgp] = {rpm_type::strings, 1, bytes_of(digits)};
   layout::Writer index;
   Bytes data;
   for (const auto& [tag, entry] : entries) {
     QUORATE_TRY(const ByteView value, value_of(entry));
+    if (data.size() + value.size() > largest_header)  // entries may overlap
+      return fail(Code::too_large, "the package's signatures have more than 16 MiB");
     data.resize(data.size() + padding(data.size(), width_of(entry)));
     index.u32(tag).u32(entry.type).u32(static_cast<std::uint32_t>(data.size())).u32(entry.count);
     append(data, value);
-    if (data.size() > package.signatures.size() + packet.size())
+    if (data.size() > package.signatures.size() + packet.size() + digits.size())
       return fail(Code::malformed, "the package's signatures overlap");
   }
   const auto count = static_cast<std::uint32_t>(entries.size() + 1);

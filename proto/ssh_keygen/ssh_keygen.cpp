@@ -67,16 +67,11 @@ tl::unexpected<Error> does_not_start(const std::string& tool, int error) {
 
 // The tool would read all of a wrong file, and of the .pub beside it, before it gives up.
 Status check_key(const std::filesystem::path& key) {
-  constexpr std::uintmax_t key_file_limit = std::uintmax_t{1024} * 1024;
   if (::access(key.c_str(), R_OK) != 0)
     return fail(Code::configuration, "can't read the key " + key.string() + ": " + reason(errno));
   for (const std::string& file : {key.string(), key.string() + ".pub"}) {
-    std::error_code has_no_size;  // it is absent, or a pipe
-    const std::uintmax_t size = std::filesystem::file_size(file, has_no_size);
-    if (!has_no_size && size > key_file_limit) {
-      return fail(Code::configuration, file + " has more than " + std::to_string(key_file_limit) +
-                                           " bytes, and is no key: name an SSH key's file");
-    }
+    if (const Status fits = check_file_size(file, key_file_limit); !fits)
+      return fail(Code::configuration, fits.error().message + ": name an SSH key's file");
   }
   return Done{};
 }
@@ -109,7 +104,15 @@ tl::unexpected<Error> did_not_sign(const std::string& tool, const std::filesyste
                                    const OpenFile& complaints) {
   const std::string said = complaints.number() >= 0 ? ": " + one_line(content_of(complaints))
                                                     : "; its own message is above";
-  return fail(Code::tool_failed, tool + " did not sign with " + key.string() + said);
+  // The agent's protocol gives no reason. What went to a terminal, we have not seen.
+  const bool may_be_agent = complaints.number() >= 0
+                                ? said.find("agent refused operation") != std::string::npos
+                                : key.extension() == ".pub";
+  const char* const advice =
+      may_be_agent ? "; an agent signs only logins with a key that was added with `ssh-add -h`: if "
+                     "this one was, add it without -h, or use another key"
+                   : "";
+  return fail(Code::tool_failed, tool + " did not sign with " + key.string() + said + advice);
 }
 
 // For what the tool reads and writes by name; gone with all that is in it.

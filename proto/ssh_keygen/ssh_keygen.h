@@ -23,6 +23,8 @@
 
 namespace quorate::ssh_keygen {
 
+inline constexpr std::size_t key_file_limit = std::size_t{1024} * 1024;
+
 struct ToSign {
   std::string name_space;     // request::requester_namespace, ceremony::proposal_namespace, ...
   std::filesystem::path key;  // a private key, or a public one whose other half an agent holds

@@ -8,6 +8,10 @@
 #include <vector>
 
 #include "client/home/file.h"
+#include "client/home/mapped_file.h"
+#include "platform/open_file/open_file.h"
+#include "platform/settings/settings.h"
+#include "platform/text/json_depth.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/format.h"
 #include "sim/cli/story.h"
@@ -20,7 +24,7 @@
 namespace quorate::sim {
 namespace {
 
-constexpr std::size_t largest_file = std::size_t{2} << 30;
+constexpr std::size_t longest_trace_line = std::size_t{1} << 20;
 constexpr std::string_view recording_begins = "QREC";
 constexpr std::chrono::minutes longest_run{30};
 
@@ -72,7 +76,10 @@ struct ReplayCommand {
   int act() const {
     if (!traces.empty()) return compare_traces();
     if (file.empty()) return complain({Code::usage, "replay wants a file, or --diff and two"});
-    const Result<std::string> content = home::read_file(file, largest_file);
+    const Result<home::MappedFile> mapped = home::MappedFile::open(file);
+    const std::string_view bytes = mapped ? quorate::text_of(mapped->bytes()) : "";
+    if (bytes.starts_with(recording_begins)) return replay_recording(bytes);
+    const Result<std::string> content = home::read_file(file, settings::file_limit);
     if (!content) return complain(content.error());
     return content->starts_with(recording_begins) ? replay_recording(*content)
                                                   : replay_case(*content);
@@ -89,14 +96,21 @@ struct ReplayCommand {
              name + " is not a trace; make one: quorate-sim run --seed 7 --trace json"});
       }
     }
-    const auto lines = [](std::ifstream& from) -> Lines {
-      return [&from]() -> std::optional<std::string> {
-        std::string line;
-        if (!std::getline(from, line)) return std::nullopt;
-        return line;
+    std::optional<Error> trouble;
+    const auto lines = [&trouble](std::istream& from, const std::string& name) -> Lines {
+      return [&trouble, &from, name]() -> std::optional<std::string> {
+        Result<std::optional<std::string>> next = read_line(from, name, longest_trace_line);
+        if (next && *next && unless_too_deep(**next).size() < (*next)->size()) {
+          next = fail(Code::too_large, name + " is nested more than " +
+                                           std::to_string(most_json_levels) + " levels deep");
+        }
+        if (next) return *std::move(next);
+        trouble = next.error();
+        return std::nullopt;
       };
     };
-    const std::optional<std::string> difference = first_difference(lines(a), lines(b));
+    const auto difference = first_difference(lines(a, traces[0]), lines(b, traces[1]));
+    if (trouble) return complain(*trouble);
     if (!difference) {
       std::cout << "all events are the same\n";
       return 0;
@@ -128,7 +142,7 @@ struct ReplayCommand {
   }
 
   // Points in a recording are real, so the transparent group can't read them.
-  int replay_recording(const std::string& content) const {
+  int replay_recording(std::string_view content) const {
     if (is_group_transparent()) return run_real({"replay", file, "--follow", telling.subject()});
     const Result<Folder> folder = Folder::make();
     if (!folder) return complain(folder.error());

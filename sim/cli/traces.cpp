@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
+#include "platform/text/json_depth.h"
 #include "proto/layout/labelled.h"
 #include "proto/wire/quorate.pb.h"
 #include "sim/cli/format.h"
@@ -36,11 +37,19 @@ std::string shown_event(const nlohmann::json& event, const char* whose) {
                     event.value("event", "") + (data.empty() ? "" : "  (" + data + ")"));
 }
 
+// As shown_event() reads it.
+bool is_event(const nlohmann::json& read) {
+  return read.is_object() && read.contains("event") && read["event"].is_string() &&
+         read.value("at", nlohmann::json(0)).is_number() &&
+         read.value("host", nlohmann::json("")).is_string() &&
+         read.value("data", nlohmann::json("")).is_string();
+}
+
 // Only lines that are events; a trace ends with its result, which is not one.
 std::optional<nlohmann::json> next_event(const Lines& lines) {
   while (const std::optional<std::string> line = lines()) {
-    nlohmann::json read = nlohmann::json::parse(*line, nullptr, false);
-    if (read.is_object() && read.contains("event")) return read;
+    nlohmann::json read = nlohmann::json::parse(unless_too_deep(*line), nullptr, false);
+    if (is_event(read)) return read;
   }
   return std::nullopt;
 }

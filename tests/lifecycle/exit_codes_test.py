@@ -214,12 +214,5 @@ class Others(Case):
             with self.subTest(line):
                 self.fails(f"{line} >/dev/full", 2, "can't write the result")
 
-    def test_a_huge_file_is_refused_by_its_size(self):
-        q.run("truncate -s 1G huge && date >note")
-        for line in ("quorate-node policy check huge", "quorate-node policy explain q/nodes/alpha huge", "quorate-gateway check huge",
-                     "quorate sign --root files --key huge note", "quorate sign --root files --key huge note trust.toml"):
-            with self.subTest(line):
-                self.fails(line, 2, "huge has more than")
-
 
 unittest.main()

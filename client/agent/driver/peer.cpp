@@ -6,17 +6,15 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#include <fstream>
 #include <sstream>
 
 namespace quorate::agent {
 namespace {
 
 std::string proc_line(pid_t process, const char* file) {
-  std::ifstream in("/proc/" + std::to_string(process) + "/" + file);
-  std::string line;
-  std::getline(in, line);
-  return line;
+  const std::string path = "/proc/" + std::to_string(process) + "/" + file;
+  const std::string text = read_path(path, 4096, Pipes::refused).value_or("");
+  return text.substr(0, text.find('\n'));
 }
 
 // proc(5): pid (comm) state ppid pgrp session tty_nr. 0 for none.

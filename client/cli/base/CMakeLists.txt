@@ -2,4 +2,4 @@
 quorate_module(client/cli/base
   SOURCES arguments.cpp console.cpp format_signed.cpp format_verdict.cpp signing.cpp
   PUBLIC quorate::client_operations_certificates nlohmann_json::nlohmann_json
-  PRIVATE quorate::platform_command_line quorate::platform_text CLI11::CLI11)
+  PRIVATE quorate::platform_command_line quorate::platform_open_file quorate::platform_text quorate::proto_ssh_keygen CLI11::CLI11)

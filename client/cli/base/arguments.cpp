@@ -4,6 +4,9 @@
 
 #include <CLI/CLI.hpp>
 
+#include "platform/open_file/open_file.h"
+#include "proto/ssh_keygen/ssh_keygen.h"
+
 namespace quorate::cli {
 namespace {
 
@@ -12,6 +15,15 @@ CLI::Option& add(CLI::App& command, const Named& named, Need need, T& value) {
   CLI::Option* const option = command.add_option(named.name, value, named.what);
   if (!named.value.empty()) option->type_name(named.value);
   return *option->required(need == Need::required);
+}
+
+// A command may need its key late, or only for some nodes: by then a ceremony has begun.
+void check_if_key(CLI::Option& option, const Named& named) {
+  if (named.value != "KEY") return;
+  option.check([](const std::string& file) {
+    const Status fits = check_file_size(file, ssh_keygen::key_file_limit);
+    return fits ? std::string() : fits.error().message;
+  });
 }
 
 }  // namespace
@@ -73,7 +85,7 @@ void add_path(CLI::App& command, const Named& named, Need need, Path& value) {
 }
 
 void add_path(CLI::App& command, const Named& named, std::optional<Path>& value) {
-  add(command, named, Need::optional, value);
+  check_if_key(add(command, named, Need::optional, value), named);
 }
 
 void add_number(CLI::App& command, const Named& named, std::uint16_t& value, Range range) {
@@ -90,7 +102,7 @@ void add_list(CLI::App& command, const Named& named, Need need, std::vector<std:
 }
 
 void add_repeated(CLI::App& command, const Named& named, std::vector<std::string>& value) {
-  add(command, named, Need::optional, value).allow_extra_args(false);
+  check_if_key(*add(command, named, Need::optional, value).allow_extra_args(false), named);
 }
 
 void add_places(CLI::App& command, const Named& named, std::vector<std::string>& value) {

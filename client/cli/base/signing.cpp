@@ -4,10 +4,8 @@ namespace quorate::cli {
 namespace {
 
 CommandResult<std::string> read_token_from_input() {
-  Result<std::string> text = home::read_file("-", token_source_limit);
-  if (text) return *std::move(text);
-  if (text.error().code != Code::too_large) return command_error(text.error());
-  return usage("standard input is too long for an ID token");
+  QUORATE_TRY(std::string text, home::read_file("-", token_source_limit));
+  return text;
 }
 
 }  // namespace

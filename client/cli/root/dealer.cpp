@@ -9,6 +9,7 @@
 #include "client/cli/root/root.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/open_file/open_file.h"
 #include "proto/ceremony/format.h"
 #include "proto/ssh/armour.h"
 
@@ -48,6 +49,10 @@ ceremony::ToDealer await_proposal(const Console& console, const Path& folder,
   }
 }
 
+Result<std::optional<std::string>> read_typed_line() {
+  return read_line(std::cin, "standard input", 4096);
+}
+
 // The id is not shown. People would copy it from this screen, which whoever brought the file controls.
 CommandResult<Done> compare_ceremony(const ceremony::Proposal& proposal) {
   ceremony::Names names;
@@ -59,9 +64,9 @@ CommandResult<Done> compare_ceremony(const ceremony::Proposal& proposal) {
     std::cerr << (tries == 0 ? "" : "These are not its first 40 digits. ")
               << "To deal, type the first 40 digits of the ceremony's id, from the screen of an "
                  "administrator or operator:\n";
-    std::string typed;
-    if (!std::getline(std::cin, typed)) break;
-    typed = ceremony::without_groups(typed);
+    QUORATE_TRY(const auto line, read_typed_line());
+    if (!line) break;
+    const std::string typed = ceremony::without_groups(*line);
     if (typed.size() >= compared_digits && to_hex(shown.id).starts_with(typed)) return Done{};
   }
   return command_error(
@@ -76,7 +81,7 @@ CommandResult<Done> write_dealt(const Path& file, const ceremony::FromDealer& de
     const Status written = home::write_file(file, armour(dealt), 0644, home::Existing::replace);
     if (written) return Done{};
     std::cerr << written.error().message << "\nFix that, and press Enter.\n";
-    if (std::string line; !std::getline(std::cin, line)) return command_error(written.error());
+    if (!read_typed_line().value_or(std::nullopt)) return command_error(written.error());
   }
 }
 

@@ -254,6 +254,11 @@ Result<const Route*> find_route(const std::vector<Route>& routes, std::string_vi
 }
 
 std::vector<std::string> notes_on(const std::vector<Route>& routes, const std::string& file) {
+  constexpr std::size_t most_compared = 500;  // each is tried against all others
+  if (routes.size() > most_compared) {
+    return {file + ": with more than " + std::to_string(most_compared) +
+            " routes, they are not checked for one that hides another"};
+  }
   std::vector<std::string> notes;
   const auto note = [&](const Route& route, const std::string& what) {
     notes.push_back(file + ":" + std::to_string(route.line) + ": " + what);

@@ -5,6 +5,7 @@
 
 #include "platform/text/lower_case.h"
 #include "proto/oidc/url.h"
+#include "proto/statement/access_payload.h"
 
 namespace quorate::login {
 namespace {
@@ -54,7 +55,7 @@ Result<std::vector<Site>> read_sites(Section& section) {
 }
 
 Result<std::map<std::string, std::string>> read_persons(Section& section) {
-  QUORATE_TRY(std::vector<Section> entries, section.sections("person"));
+  QUORATE_TRY(std::vector<Section> entries, section.sections("person", settings::most_sections));
   std::map<std::string, std::string> persons;
   for (Section& entry : entries) {
     QUORATE_TRY(std::string name, entry.text("name"));

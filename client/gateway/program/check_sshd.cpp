@@ -4,13 +4,14 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <memory>
 #include <system_error>
 
 #include "client/gateway/sshd/doors.h"
+#include "platform/open_file/open_file.h"
+#include "platform/settings/settings.h"
 
 namespace quorate::gateway {
 namespace {
@@ -21,14 +22,10 @@ using File = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
 
 File nameless_file() { return {std::tmpfile(), &std::fclose}; }
 
-std::string text_of(std::FILE* file) {
-  if (std::fseek(file, 0, SEEK_SET) != 0) return {};
-  std::string text;
-  std::array<char, 4096> part{};
-  while (const std::size_t size = std::fread(part.data(), 1, part.size(), file)) {
-    text.append(part.data(), size);
-  }
-  return text;
+Result<std::string> written_to(std::FILE* file) {
+  const OpenFile copy(::dup(::fileno(file)));
+  ::lseek(copy.number(), 0, SEEK_SET);
+  return read_all(copy, "what `sshd -T` says", 4 * settings::file_limit);
 }
 
 std::string last_line(std::string text) {
@@ -67,7 +64,9 @@ Result<Said> run_sshd(std::vector<std::string> words) {
   int status = 0;
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
   }
-  Said said{text_of(out.get()), text_of(err.get())};
+  Said said;
+  QUORATE_TRY(said.out, written_to(out.get()));
+  QUORATE_TRY(said.err, written_to(err.get()));
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return said;
   return fail(Code::tool_failed, "`sshd -T` says: " + last_line(said.err) +
                                      (::geteuid() == 0 ? "" : " (only root may ask it)"));
@@ -103,6 +102,7 @@ std::string format_findings(const SshdFindings& found, const std::string& about)
 }  // namespace
 
 Result<SshdChecked> check_sshd(const SshdAsked& asked) {
+  QUORATE_CHECK(check_file_size(asked.file, settings::file_limit));
   std::vector<std::string> words = {path_of_sshd(), "-T", "-ddd"};
   if (!asked.file.empty()) words.insert(words.end(), {"-f", asked.file});
   std::string about;

@@ -1,7 +1,5 @@
 #include "client/gateway/program/run.h"
 
-#include <fcntl.h>
-
 #include <algorithm>
 #include <csignal>
 #include <ctime>
@@ -20,6 +18,7 @@
 #include "client/gateway/status/status_page.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/system_entropy.h"
+#include "platform/listener/place.h"
 #include "platform/open_file/open_file.h"
 #include "platform/settings/settings.h"
 #include "platform/web/server.h"
@@ -38,8 +37,7 @@ std::uint64_t unix_time_s() {
 }
 
 Result<Config> read_config(const fs::path& file) {
-  const OpenFile opened(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
-  const Result<std::string> text = read_all(opened, file, settings::file_limit);
+  const Result<std::string> text = read_path(file, settings::file_limit, Pipes::read);
   if (!text) return fail(Code::configuration, text.error().message);
   return parse(*text, file.string());
 }
@@ -86,8 +84,7 @@ class Process {
  private:
   Status open_login(const fs::path& folder);
   Status open_status(const fs::path& folder);
-  Status open_servers(const fs::path& folder);
-  Result<asio::ip::tcp::endpoint> address(const std::string& host, std::uint16_t port);
+  Result<std::string> open_servers(const fs::path& folder);
   void watch_signals();
   void stop();
 
@@ -128,38 +125,35 @@ Status Process::open_status(const fs::path& folder) {
   gateway_->add(*status_);
   gateway_->add_pages(StatusPage::path, *status_, Guard::rule);
   if (!settings.listen) return Done{};
-  QUORATE_TRY(const asio::ip::tcp::endpoint listen,
-              address(settings.listen->host, settings.listen->port));
-  if (!listen.address().is_loopback()) {
+  QUORATE_TRY(const listener::Place place,
+              listener::resolve(settings.listen->host, settings.listen->port));
+  if (!place.address.address().is_loopback()) {
     return fail(Code::configuration,
                 "[status] listens on a loopback address only, not on " + settings.listen->host);
   }
-  QUORATE_TRY(status_server_, web::Server::open(io_, {listen}, status_->endpoint()));
+  QUORATE_TRY(status_server_, web::Server::open(io_, {place.address}, status_->endpoint()));
+  spdlog::info("status page on {}", place.text());
   return Done{};
 }
 
-Status Process::open_servers(const fs::path& folder) {
+// Says where they listen.
+Result<std::string> Process::open_servers(const fs::path& folder) {
+  std::string bound;
   if (!config_.socket_file.empty()) {
+    bound = absolute_socket(config_, folder).string();
     web::Settings settings;
     settings.socket = folder / config_.socket_file;
     QUORATE_TRY(servers_.emplace_back(), web::Server::open(io_, settings, *gateway_));
   }
   if (config_.listen_port != 0) {
     web::Settings settings;
-    QUORATE_TRY(settings.listen, address(config_.listen_host, config_.listen_port));
+    QUORATE_TRY(const auto place, listener::resolve(config_.listen_host, config_.listen_port));
+    settings.listen = place.address;
     QUORATE_TRY(servers_.emplace_back(), web::Server::open(io_, settings, *gateway_));
+    if (const auto warning = place.loopback_warning()) spdlog::warn("{}", *warning);
+    bound += (bound.empty() ? "" : " and ") + place.text();
   }
-  return Done{};
-}
-
-Result<asio::ip::tcp::endpoint> Process::address(const std::string& host, std::uint16_t port) {
-  boost::system::error_code failed;
-  asio::ip::tcp::resolver resolver(io_);
-  const auto found = resolver.resolve(host, std::to_string(port), failed);
-  if (failed || found.empty()) {
-    return fail(Code::configuration, "`listen`: " + host + ": " + failed.message());
-  }
-  return found.begin()->endpoint();
+  return bound;
 }
 
 void Process::watch_signals() {
@@ -198,10 +192,10 @@ Status Process::run(const RunOptions& options) {
   gateway_->learn(std::move(trust_state));
   QUORATE_CHECK(open_login(folder));
   QUORATE_CHECK(open_status(folder));
-  QUORATE_CHECK(open_servers(folder));
+  QUORATE_TRY(const std::string bound, open_servers(folder));
   refresher_->follow(*gateway_);
   watch_signals();
-  spdlog::info("{} listens on {}", config_.name, places(config_, folder));
+  spdlog::info("{} listens on {}", config_.name, bound);
   io_.run();
   refresher_->stop();
   gateway_->stop();

@@ -3,4 +3,4 @@ quorate_module(client/gateway/server
   SOURCES gateway.cpp refresher.cpp
   PUBLIC quorate::crypto_base quorate::client_gateway_config quorate::client_gateway_core
          quorate::client_gateway_memory quorate::platform_web Boost::headers Threads::Threads
-  PRIVATE quorate::proto_attestation quorate::proto_oidc_fetch quorate::proto_statement)
+  PRIVATE quorate::platform_open_file quorate::proto_attestation quorate::proto_oidc_fetch quorate::proto_statement)

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <chrono>
-#include <fstream>
 #include <iterator>
 #include <set>
 #include <utility>
 
 #include "crypto/base/hex.h"
+#include "platform/open_file/open_file.h"
 #include "proto/attestation/envelope.h"
 #include "proto/attestation/lint.h"
 #include "proto/oidc/fetch/page.h"
@@ -20,6 +20,10 @@ constexpr auto fetch_within = std::chrono::seconds(10);
 constexpr auto pause_without_list = std::chrono::seconds(15);  // that we know to exist
 constexpr std::size_t largest_file = std::size_t{2} << 20;     // of an envelope, or a policy
 constexpr std::size_t most_steps = 1000;                       // of a chain, in one look
+
+Result<std::string> read_file(const std::string& path) {
+  return read_path(path, largest_file, Pipes::refused);
+}
 
 std::uint64_t newest_version(const TrustKeeper& trust) {
   const auto& links = trust.chain().links();
@@ -56,17 +60,6 @@ void Refresher::saw(const Record& record) {
   if (record.decision.access->rev_number <= named_list_) return;
   named_list_ = record.decision.access->rev_number;
   changed_.notify_all();
-}
-
-Result<std::string> Refresher::read_file(const std::string& path) const {
-  std::error_code failed;
-  const std::uintmax_t size = std::filesystem::file_size(path, failed);
-  std::ifstream in(path, std::ios::binary);
-  if (failed || !in) return fail(Code::io, "can't read " + path);
-  if (size > largest_file) return fail(Code::too_large, path + " is longer than 2 MiB");
-  std::string text(std::istreambuf_iterator<char>(in), {});
-  if (in.bad()) return fail(Code::io, "can't read " + path);
-  return text;
 }
 
 Result<std::string> Refresher::read_trust(const std::string& name) {
@@ -275,8 +268,11 @@ std::vector<statement::BatchName> Refresher::lacking_batches() const {
 
 void Refresher::refresh(Gateway& gateway, bool is_hurried) {
   const PolicyText before = policy_;
+  bool is_read = false;
   if (is_hurried) {
-    if (const Status read = read_policy(); !read) log_("reload: " + read.error().message);
+    const Status read = read_policy();
+    if (!read) log_("reload: the policy before stays in force: " + read.error().message);
+    is_read = read.has_value();
   }
   News news = look();
   const bool is_news = !news.is_empty();
@@ -287,7 +283,7 @@ void Refresher::refresh(Gateway& gateway, bool is_hurried) {
     const Status kept = gateway.with_memory([this](Memory& memory) { return keep(memory); });
     if (!kept) complain("bundles and lists are not kept yet: " + kept.error().message);
   }
-  if (is_hurried || is_news) learn(gateway, is_hurried ? &before : nullptr);
+  if (is_hurried || is_news) learn(gateway, is_read ? &before : nullptr);
 }
 
 void Refresher::warn_of(const attestation::Policy& policy) {

@@ -76,7 +76,6 @@ class Refresher final : public Witness {
     std::map<std::string, std::string> files;
   };
 
-  Result<std::string> read_file(const std::string& path) const;
   Result<std::string> read_beside_policy(const std::string& path);
   Result<std::string> read_trust(const std::string& name);
   Result<std::shared_ptr<const TrustState>> know();

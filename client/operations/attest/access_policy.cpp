@@ -62,6 +62,7 @@ CommandResult<attestation::HeldKey> read_held_key(const std::string& text) {
     if (text.starts_with(prefix)) return attestation::HeldKey{kind, text.substr(prefix.size())};
   }
   const Result<std::string> file = home::read_file(text, attestation::forwarded_certificate_limit);
+  if (!file && file.error().code == Code::too_large) return usage(file.error().message);
   if (!file) {
     return usage(
         text + " is neither a key's thumbprint nor a file that can be read",

@@ -18,7 +18,8 @@ namespace quorate::operations {
 namespace {
 
 // --beside: the user's gpg signs the same text in the same form, so that both signatures fit into one armour.
-CommandResult<openpgp::Packets> sign_with_gpg(std::string_view text, const std::string& key) {
+CommandResult<openpgp::Packets> sign_with_gpg(std::string_view text, const std::string& key,
+                                              const openpgp::Suite& suite) {
   const OpenFile in(::memfd_create("text", MFD_CLOEXEC));
   const OpenFile out(::memfd_create("signature", MFD_CLOEXEC));
   QUORATE_CHECK(key_file::write_whole(in.number(), bytes_of(text)));
@@ -27,9 +28,9 @@ CommandResult<openpgp::Packets> sign_with_gpg(std::string_view text, const std::
   spawning.give(in, STDIN_FILENO);
   spawning.give(out, STDOUT_FILENO);
   pid_t child = 0;
-  if (spawning.run(
-          {"gpg", "--textmode", "--digest-algo", "SHA512", "--local-user", key, "--detach-sign"},
-          child) != 0) {
+  if (spawning.run({"gpg", "--textmode", "--digest-algo", std::string(suite.hash_name),
+                    "--local-user", key, "--detach-sign"},
+                   child) != 0) {
     return command_error({Code::tool_failed, "--beside needs gpg, which does not start"});
   }
   if (process::wait_for(child) != 0)
@@ -52,7 +53,7 @@ struct ReleaseWriter {
   ReleaseOptions options;
   Overwrite forced;
   // prepare() fills these in.
-  openpgp::Key openpgp_public = {};
+  openpgp::Key openpgp_public = {record.public_key()};
   openpgp::Packets beside = {};
   minisign::PublicKey minisign_public = {};
 
@@ -80,7 +81,8 @@ struct ReleaseWriter {
       openpgp_public = entry.key();
     }
     if (options.beside.empty()) return Done{};
-    QUORATE_TRY(beside, sign_with_gpg(release_text(asked), options.beside));
+    QUORATE_TRY(beside, sign_with_gpg(release_text(asked), options.beside,
+                                      openpgp::suite_of(record.public_key())));
     return Done{};
   }
 
@@ -135,7 +137,8 @@ struct ReleaseWriter {
 
   openpgp::Packets packets(const Signature& signature) const {
     openpgp::Packets all = beside;
-    all.push_back(signature_packet(openpgp_draft(asked), openpgp_public, signature.ed25519()));
+    all.push_back(signature_packet(openpgp_draft(asked, openpgp_public.root), openpgp_public,
+                                   signature.bytes));
     return all;
   }
 
@@ -151,14 +154,15 @@ struct ReleaseWriter {
 
   // Keeps the file's permissions, and follows a symbolic link.
   CommandResult<Signed> write_amended(const Signature& signature,
-                                      std::initializer_list<std::string_view> parts) const {
+                                      std::initializer_list<std::string_view> parts,
+                                      const home::MappedFile* source = nullptr) const {
     struct stat about {};
     std::error_code failed;
     const Path behind = weakly_canonical(target(), failed);
     if (failed || ::stat(file.c_str(), &about) != 0) return changed();
     QUORATE_CHECK(home::write_parts(
         behind, parts, about.st_mode & 0777,
-        overwrite() == Overwrite::yes ? home::Existing::replace : home::Existing::refuse));
+        overwrite() == Overwrite::yes ? home::Existing::replace : home::Existing::refuse, source));
     note_others(client.observer(), signature);
     return Signed{record, asked, signature, target()};
   }
@@ -169,8 +173,8 @@ struct ReleaseWriter {
     const auto package = release::split_rpm(mapped.bytes());
     if (!package || text_of(package->header) != release_text(asked)) return changed();
     QUORATE_TRY(const Bytes start, signed_rpm_start(*package, encode(packets(signature))));
-    return write_amended(signature,
-                         {text_of(start), text_of(package->header), text_of(package->payload)});
+    return write_amended(
+        signature, {text_of(start), text_of(package->header), text_of(package->payload)}, &mapped);
   }
 
   CommandResult<Signed> write_narinfo(const Signature& signature) const {

@@ -12,6 +12,8 @@ namespace {
 
 // Each costs a hash of the whole text.
 constexpr std::size_t most_traced_signatures = 256;
+// The message of an RSA signature has the whole text.
+constexpr std::size_t most_traced_bytes = std::size_t{32} << 20;
 
 ReleaseSignature signature_over(ByteView message, ByteView signature) {
   return {Bytes(message.begin(), message.end()), Bytes(signature.begin(), signature.end())};
@@ -21,10 +23,13 @@ CommandResult<ReleaseSignatures> openpgp_signatures(const openpgp::Packets& pack
                                                     ByteView data) {
   if (packets.size() > most_traced_signatures) return usage("it has more than 256 signatures");
   std::vector<ReleaseSignature> all;
+  std::size_t kept = 0;
   for (const openpgp::Packet& packet : packets) {
     const auto parsed = parse_signature(packet);
-    if (parsed && parsed->ed25519)
-      all.push_back(signature_over(parsed->digest(data), *parsed->ed25519));
+    if (!parsed || parsed->value.empty()) continue;
+    if (kept > most_traced_bytes) return usage("it has too many RSA signatures for its size");
+    all.push_back({parsed->message(data), parsed->value});
+    kept += all.back().message.size();
   }
   return all;
 }
@@ -35,7 +40,10 @@ CommandResult<ReleaseSignatures> package_signatures(const Path& file) {
   if (!home::is_there(file)) return std::nullopt;
   const auto mapped = home::MappedFile::open(file);
   if (!mapped || !release::is_rpm(mapped->bytes())) return std::nullopt;
-  QUORATE_TRY(const release::RpmPackage package, release::split_rpm(mapped->bytes()));
+  const Result<release::RpmPackage> split = release::split_rpm(mapped->bytes());
+  if (!split)
+    return command_error({split.error().code, file.string() + ": " + split.error().message});
+  const release::RpmPackage& package = *split;
   QUORATE_TRY(const openpgp::Packets packets, openpgp::parse_packets(package.openpgp));
   return openpgp_signatures(packets, package.header);
 }

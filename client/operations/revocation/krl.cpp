@@ -106,8 +106,9 @@ CommandResult<Done> check_follows(const ssh::KrlHeader& next, const Path& target
   }
   const CommandResult<ReadKrl> installed = read_krl(target);
   if (!installed) {
-    return usage(target.string() + " exists, and is not a KRL that Quorate made",
-                 "move it away if sshd is to read the KRL from there");
+    return usage(
+        target.string() + " exists, and is not a KRL that Quorate made: " + installed.error().what,
+        "move it away if sshd is to read the KRL from there");
   }
   if (next.version >= installed->header.version) return Done{};
   return rejection(

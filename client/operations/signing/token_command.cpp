@@ -53,19 +53,6 @@ int start_shell(const std::string& command, const std::string& nonce, const Open
   return spawning.run_shell(fill_places(command, nonce), environment_for(nonce), child);
 }
 
-// Up to the limit and a little more.
-std::string read_all(const OpenFile& source) {
-  std::string out;
-  char buffer[4096];
-  while (out.size() <= token_source_limit) {
-    const ssize_t got = ::read(source.number(), buffer, sizeof buffer);
-    if (got < 0 && errno == EINTR) continue;
-    if (got <= 0) break;
-    out.append(buffer, static_cast<std::size_t>(got));
-  }
-  return out;
-}
-
 }  // namespace
 
 CommandResult<std::string> run_token_command(const std::string& command, const std::string& nonce) {
@@ -73,7 +60,7 @@ CommandResult<std::string> run_token_command(const std::string& command, const s
   if (::pipe2(ends, O_CLOEXEC) != 0) {
     return failed("can't be started: " + std::generic_category().message(errno));
   }
-  std::string output;
+  Result<std::string> output = std::string();
   pid_t child = -1;
   {
     const OpenFile source(ends[0]);
@@ -83,18 +70,16 @@ CommandResult<std::string> run_token_command(const std::string& command, const s
         return failed("can't be started: " + std::generic_category().message(error));
       }
     }
-    output = read_all(source);
+    output = read_all(source, "the output of --token-command", token_source_limit);
   }  // closed: a command that writes without end ends here
   const int status = process::wait_for(child).value_or(0);
-  if (output.size() > token_source_limit) {
-    return usage("the output of --token-command is too long for an ID token");
-  }
+  if (!output) return usage(output.error().message);
   if (!WIFEXITED(status)) return failed("was ended by a signal");
   if (WEXITSTATUS(status) != 0) {
     return failed("ended with " + std::to_string(WEXITSTATUS(status)) +
                   "; its own message is above");
   }
-  return output;
+  return *std::move(output);
 }
 
 }  // namespace quorate::operations

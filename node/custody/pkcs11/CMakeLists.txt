@@ -4,4 +4,4 @@ quorate_module(node/custody/pkcs11
           sealing.cpp session.cpp softhsm.cpp uri.cpp wrapping.cpp
   PUBLIC quorate::node_custody
   PRIVATE quorate::proto_layout OpenSSL::Crypto PkgConfig::p11kit Threads::Threads ${CMAKE_DL_LIBS} sodium
-    quorate::platform_http)
+    quorate::platform_http quorate::platform_open_file)

@@ -1,11 +1,13 @@
 #include "node/custody/pkcs11/refused_pin.h"
 
 #include <fstream>
+#include <sstream>
 #include <system_error>
 
 #include <sodium.h>
 
 #include "crypto/base/invariant.h"
+#include "platform/open_file/open_file.h"
 
 namespace quorate::custody::pkcs11 {
 namespace {
@@ -19,7 +21,7 @@ const char* chars(const Pin& pin) {
 RefusedPin::RefusedPin(std::optional<std::filesystem::path> marker) : marker_(std::move(marker)) {
   randombytes_buf(quick_key_.writable().data(), 32);
   if (!marker_) return;
-  std::ifstream file(*marker_);
+  std::istringstream file(read_path(*marker_, 1024, Pipes::refused).value_or(""));
   Refused found{};
   if (file >> found.changed_ns >> found.hash) refused_ = std::move(found);
 }

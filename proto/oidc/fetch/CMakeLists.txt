@@ -2,4 +2,4 @@
 quorate_module(proto/oidc/fetch
   SOURCES code_exchange.cpp blocking_calls.cpp fetcher.cpp page.cpp
   PUBLIC quorate::crypto_base quorate::proto_oidc Threads::Threads
-  PRIVATE CURL::libcurl sodium quorate::proto_layout)
+  PRIVATE CURL::libcurl sodium quorate::proto_layout quorate::platform_open_file)

@@ -5,7 +5,9 @@
 #include <curl/curl.h>
 
 #include "crypto/base/invariant.h"
+#include "platform/open_file/open_file.h"
 #include "proto/oidc/cache_control.h"
+#include "proto/oidc/issuer.h"
 
 namespace quorate::oidc {
 namespace {
@@ -53,6 +55,7 @@ struct Connection::Handle {
   std::unique_ptr<CURL, Free> curl;
   std::unique_ptr<curl_slist, Free> headers;
   std::array<char, CURL_ERROR_SIZE> complaint{};
+  std::string ca_file;
 };
 
 Connection::Connection(const std::string& ca_file, Clock::time_point deadline,
@@ -71,6 +74,7 @@ Connection::Connection(const std::string& ca_file, Clock::time_point deadline,
     // The library would trust the system's folder besides.
     set(curl, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
     set(curl, CURLOPT_CAINFO, ca_file.c_str());
+    handle_->ca_file = ca_file;
   }
   set(curl, CURLOPT_FOLLOWLOCATION, 0L);
   set(curl, CURLOPT_PROXY, "");  // the environment's is passed over
@@ -94,6 +98,11 @@ Result<unsigned> Connection::perform(const std::string& url, std::string& body, 
   CURL* curl = handle_->curl.get();
   const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline_ - Clock::now());
   if (left.count() <= 0) return unavailable(url, "no time is left for it");
+  if (!handle_->ca_file.empty()) {
+    // The library would read all of any file, and wait for ever at a pipe.
+    const Result<std::string> fits = read_path(handle_->ca_file, ca_file_limit, Pipes::refused);
+    if (!fits) return unavailable(url, fits.error().message);
+  }
   set(curl, CURLOPT_URL, url.c_str());
   set(curl, CURLOPT_TIMEOUT_MS, static_cast<long>(left.count()));
   set(curl, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(left.count()));

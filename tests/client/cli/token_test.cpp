@@ -116,7 +116,7 @@ TEST(TokenCommand, ThatFailsIsNamed) {
   EXPECT_THAT(what("exit 7"), ::testing::HasSubstr("--token-command ended with 7"));
   EXPECT_THAT(what("kill -9 $$"), ::testing::HasSubstr("was ended by a signal"));
   EXPECT_THAT(what("true"), ::testing::HasSubstr("there is no ID token"));
-  EXPECT_THAT(what("yes"), ::testing::HasSubstr("too long for an ID token"));
+  EXPECT_THAT(what("yes"), ::testing::HasSubstr("--token-command has more than 64 KiB"));
   EXPECT_THAT(what("echo hello"), ::testing::HasSubstr("that is not an ID token"));
   EXPECT_FALSE(read_token({Path("token"), "true"}, "n", "").has_value());
 }

@@ -67,6 +67,30 @@ TEST(Settings, AKeyOfTooManyPartsIsRefusedBeforeItFillsTheStack) {
   }
 }
 
+TEST(Settings, ListsAreNestedSixteenLevelsDeepAtMost) {
+  const auto nested = [](std::size_t levels) {
+    return "# [[[\nb = '[[['\na = " + std::string(levels, '[') + std::string(levels, ']') + "\n";
+  };
+  EXPECT_EQ(refusal(nested(16)), "accepted");
+  EXPECT_THAT(refusal(nested(17)), AllOf(StartsWith("a.toml:3: "), HasSubstr("16 levels")));
+}
+
+TEST(Settings, ThirtyThousandPeopleAreWithinTheLimits) {
+  std::string text;
+  for (int i = 0; i < 30'000; ++i)
+    text += "[[person]]\nname = 'a'\nkeys = ['a', 'b']\noidc = [{ issuer = 'a', subject = 'b' }]\n";
+  Result<Section> file = Section::parse(text, "a.toml");
+  ASSERT_TRUE(file.has_value()) << file.error().message;
+  EXPECT_TRUE(file->sections("person", most_sections).has_value());
+  EXPECT_FALSE(file->sections("person").has_value());
+}
+
+TEST(Settings, AMessageQuotesOnlyTheBeginningOfALongKey) {
+  const Result<Section> file = Section::parse(std::string(100'000, 'a') + " = 1\n", "a.toml");
+  ASSERT_TRUE(file.has_value());
+  EXPECT_LT(file->finish().error().message.size(), 2100U);
+}
+
 TEST(Settings, DotsInTextsCommentsAndNumbersAreNoPartsOfAKey) {
   const std::string dots = dotted("a", 100);
   std::string numbers;

@@ -1,1 +1,1 @@
-quorate_test(platform_text_test SOURCES nearest_test.cpp saved_test.cpp LINK quorate::platform_text)
+quorate_test(platform_text_test SOURCES json_depth_test.cpp nearest_test.cpp saved_test.cpp LINK quorate::platform_text)

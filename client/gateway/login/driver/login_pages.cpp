@@ -3,6 +3,7 @@
 #include <boost/asio/post.hpp>
 
 #include "client/home/file.h"
+#include "platform/open_file/open_file.h"
 #include "platform/text/saved.h"
 
 namespace quorate::login {
@@ -49,6 +50,7 @@ Result<std::unique_ptr<LoginPages>> LoginPages::open(
   }
   if (!settings.provider.ca_file.empty()) {
     settings.provider.ca_file = (folder / settings.provider.ca_file).string();
+    QUORATE_CHECK(check_file_size(settings.provider.ca_file, oidc::ca_file_limit));
   }
   attest::QuorumHomes homes;
   for (const std::string& quorum : settings.quorums) {
