@@ -217,7 +217,8 @@ def write_settings(url):
     issuer = 'version = 1\n[[issuer]]\nname = "corp"\naudience = "quorate"\nalgorithms = ["ES256"]\n'
     write("pinned/policy.toml", issuer + f'issuer = "{url}"\nkeys_file = "keys.json"\n')
     write("fetching/policy.toml", issuer + f'url = "{url}"\nca_file = "ca.pem"\n')
-    root = f'[[root]]\nname = "idp"\ntype = "oidc"\nissuer = "{url}"\naudience = "quorate"\njwks = "provider.json"\noperator = "it"\n'
+    root = f'[[root]]\nname = "idp"\ntype = "oidc"\nissuer = "{url}"\naudience = "quorate"\noperator = "it"\n'
+    root += 'jwks = "provider.json"\n'
     write("with-provider.toml", root + '[require]\nrule = "1 of (idp)"\n')
     write("with-provider-draft.toml", (q.folder / "trust.toml").read_text() + root)
     write("of-bundle.toml", '[require]\nrule = "1 of (access)"\n')
