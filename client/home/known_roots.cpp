@@ -30,12 +30,15 @@ Path certificate_path(const Path& folder, const std::string& root) {
   return folder / (root + ".certificate");
 }
 
-// Older releases pass over names with a dot, and can't read records with terms.
-constexpr std::string_view version_2_ending = ".v2";
+// Older releases pass over names with a dot, and can't read records of later versions.
+constexpr std::array<std::string_view, 3> version_endings = {"", ".v2", ".v3"};
 
 Path pin_path(const Path& folder, std::string_view root) {
-  const Path of_version_2 = folder / std::string(root).append(version_2_ending);
-  return is_there(of_version_2) ? of_version_2 : folder / root;
+  Path path = folder / root;
+  for (const std::string_view ending : std::span(version_endings).subspan(1)) {
+    if (Path later = folder / std::string(root).append(ending); is_there(later)) path = later;
+  }
+  return path;
 }
 
 // Held from reading a pin to writing it: else a slower process would put an older record back.
@@ -92,7 +95,8 @@ Result<std::vector<ceremony::EpochRecord>> KnownRoots::list() const {
   for (auto it = std::filesystem::directory_iterator(folder_, error);
        !error && it != std::filesystem::directory_iterator(); it.increment(error)) {
     std::string name = it->path().filename().string();
-    if (name.ends_with(version_2_ending)) name.resize(name.size() - version_2_ending.size());
+    if (std::ranges::count(version_endings, it->path().extension().string()) > 0)
+      name = it->path().stem().string();
     if (layout::is_name(name)) names.insert(name);  // not what a crash left half written
   }
   if (error && error != std::errc::no_such_file_or_directory) {
@@ -133,7 +137,7 @@ Status KnownRoots::write(const ceremony::EpochRecord& record) const {
   if (const auto before = find(record.root); before && before->members.epoch == 1) {
     QUORATE_CHECK(keep_history({{*before}, true}));
   }
-  const std::string ending(record.terms.empty() ? "" : version_2_ending);
+  const std::string ending(version_endings.at(record.version() - 1U));
   return write_file(folder_ / (record.root + ending), to_hex(ceremony::encode(record)) + '\n', 0600,
                     Existing::replace);
 }

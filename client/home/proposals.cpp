@@ -9,6 +9,9 @@ namespace quorate::home {
 
 namespace {
 
+// Older releases would take such a deal for a damaged one.
+constexpr const char* later_deal_ending = ".deal3";
+
 Result<Proposals::Dealt> read_dealt(const Path& file) {
   QUORATE_TRY(const std::string content, read_file(file, ceremony::certificate_limit));
   const auto parts = ceremony::decode_certificate(bytes_of(content));
@@ -62,7 +65,8 @@ void Proposals::forget(const ceremony::Id& id) const {
 }
 
 Result<layout::Signed> Proposals::keep(const Dealt& dealt) const {
-  const Path file = path(id(dealt.proposal)).concat(".deal");
+  const Path file =
+      path(id(dealt.proposal)).concat(dealt.proposal.version() < 3 ? ".deal" : later_deal_ending);
   const Bytes bytes = encode(ceremony::Certificate{encode(dealt.proposal), {}, {dealt.deal}, {}});
   const Status written = write_file(file, text_of(bytes), 0600, Existing::refuse);
   if (!written && written.error().code != Code::usage) return tl::unexpected(written.error());
@@ -71,7 +75,9 @@ Result<layout::Signed> Proposals::keep(const Dealt& dealt) const {
 }
 
 Result<std::vector<Proposals::Dealt>> Proposals::dealt() const {
-  QUORATE_TRY(const std::vector<Path> all, files(".deal"));
+  QUORATE_TRY(std::vector<Path> all, files(".deal"));
+  QUORATE_TRY(const std::vector<Path> later, files(later_deal_ending));
+  all.insert(all.end(), later.begin(), later.end());
   std::vector<Dealt> deals;
   for (const Path& file : all) {
     QUORATE_TRY(Dealt one, read_dealt(file));

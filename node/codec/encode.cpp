@@ -67,6 +67,7 @@ void put(v1::Answer& answer, const Description& description) {
   for (const auto& waiting : description.waiting)
     *message.add_waiting() = wire::message_of(waiting);
   message.add_features(std::string(layout::batches_feature));
+  message.add_features(std::string(layout::openpgp_rsa_feature));
   message.add_features(std::string(layout::revocation_feature));
   *message.mutable_health() = wire::message_of(description.health);
   if (description.access) put(*message.mutable_access(), *description.access);

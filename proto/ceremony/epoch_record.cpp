@@ -9,6 +9,7 @@
 #include "proto/ceremony/limits.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
+#include "proto/statement/statement.h"
 #include "proto/x509/terms.h"
 
 namespace quorate::ceremony {
@@ -54,6 +55,11 @@ Result<dkg::Commitments> read_commitments(layout::Reader& reader, const Side& me
 Algorithm EpochRecord::algorithm() const {
   static_assert(std::variant_size_v<decltype(key)> == 2);
   return std::holds_alternative<RsaKey>(key) ? Algorithm::rsa : Algorithm::ed25519;
+}
+
+std::uint8_t EpochRecord::version() const {
+  if (!terms.empty()) return 2;
+  return algorithm() == Algorithm::rsa ? 3 : 1;
 }
 
 std::string EpochRecord::algorithm_name() const {
@@ -137,8 +143,8 @@ void set_base(Proposal& proposal, const EpochRecord& base) {
 
 Bytes encode(const EpochRecord& record) {
   layout::Writer writer;
-  // No name is empty, so neither version is taken for the other.
-  if (!record.terms.empty()) writer.u8(0).u8(2);
+  // No name is empty, so no version is taken for another.
+  if (record.version() > 1) writer.u8(0).u8(record.version());
   writer.str(record.root)
       .str(record.purpose)
       .u8(static_cast<std::uint8_t>(record.algorithm()))
@@ -161,12 +167,13 @@ Bytes encode(const EpochRecord& record) {
 }
 
 Result<EpochRecord> decode_epoch_record(ByteView bytes) {
-  layout::Reader reader(bytes.subspan(has_terms(bytes) ? 2 : 0));
+  const std::uint8_t version = record_version(bytes);
+  layout::Reader reader(bytes.subspan(version > 1 ? 2 : 0));
   EpochRecord record;
   QUORATE_TRY(record.root, reader.name("root"));
   QUORATE_TRY(record.purpose, reader.name("purpose"));
   QUORATE_TRY(const std::uint8_t algorithm, reader.u8("algorithm"));
-  const bool is_rsa = Algorithm{algorithm} == Algorithm::rsa && has_terms(bytes);
+  const bool is_rsa = Algorithm{algorithm} == Algorithm::rsa && version > 1;
   if (Algorithm{algorithm} != Algorithm::ed25519 && !is_rsa)
     return fail(Code::malformed, "a root of an unknown algorithm");
   QUORATE_TRY(record.members.epoch, reader.u64("epoch"));
@@ -179,9 +186,12 @@ Result<EpochRecord> decode_epoch_record(ByteView bytes) {
     QUORATE_TRY(record.key, read_commitments(reader, record.members));
   }
 
-  if (has_terms(bytes)) {
+  // Callers rely on it: a root of any other purpose than these and x509-ca has an Ed25519 key.
+  if (version == 3 &&
+      (!is_rsa || !fits_purpose(statement::Kind::openpgp_certificate, record.purpose)))
+    return fail(Code::malformed, "a record of version 3 is of an RSA root for OpenPGP");
+  if (version == 2) {
     QUORATE_TRY(const ByteView terms, reader.blob(largest_terms, "terms"));
-    // Callers rely on it: a root of any other purpose has an Ed25519 key.
     if (record.purpose != x509::root_purpose || !x509::decode_terms(terms))
       return fail(Code::malformed, "a record of version 2 is of purpose x509-ca, with valid terms");
     append(record.terms, terms);
@@ -191,10 +201,15 @@ Result<EpochRecord> decode_epoch_record(ByteView bytes) {
   return record;
 }
 
-bool has_terms(ByteView record) { return record.size() > 1 && record[0] == 0 && record[1] == 2; }
+std::uint8_t record_version(ByteView record) {
+  const bool is_marked = record.size() > 1 && record[0] == 0 && (record[1] == 2 || record[1] == 3);
+  return is_marked ? record[1] : std::uint8_t{1};
+}
 
 std::string root_name(ByteView record) {
-  return layout::Reader(record.subspan(has_terms(record) ? 2 : 0)).name("root").value_or("");
+  return layout::Reader(record.subspan(record_version(record) > 1 ? 2 : 0))
+      .name("root")
+      .value_or("");
 }
 
 }  // namespace quorate::ceremony

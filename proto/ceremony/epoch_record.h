@@ -26,8 +26,9 @@ struct EpochRecord {
   Side members;                                // with epoch and threshold
   std::variant<dkg::Commitments, RsaKey> key;  // Ed25519: A'_0 .. A'_(t-1)
   layout::Hash transcript;
-  Bytes terms{};  // x509::Terms, encoded: version 2, of X.509 roots alone; empty in version 1
+  Bytes terms{};  // x509::Terms, encoded: version 2, of X.509 roots alone; else empty
 
+  std::uint8_t version() const;  // as Proposal::version()
   Algorithm algorithm() const;
   std::string algorithm_name() const;    // `ed25519`, `rsa-3072`
   const ByteArray<32>& root_id() const;  // Ed25519: the key itself
@@ -68,7 +69,7 @@ Bytes encode(const EpochRecord& record);
 [[nodiscard]] Result<EpochRecord> decode_epoch_record(ByteView bytes);
 
 // Of an encoded record, without the cost of decoding it. The name is empty where it has none.
-[[nodiscard]] bool has_terms(ByteView record);
+[[nodiscard]] std::uint8_t record_version(ByteView record);
 std::string root_name(ByteView record);
 
 }  // namespace quorate::ceremony

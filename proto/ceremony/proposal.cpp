@@ -75,12 +75,11 @@ Status read_repair(layout::Reader& reader, Proposal& proposal) {
   return check_ascending(proposal.helpers, "helpers");
 }
 
-Status read_version_2(layout::Reader& reader, Proposal& proposal) {
+Status read_terms_and_rsa(layout::Reader& reader, Proposal& proposal) {
   QUORATE_TRY(proposal.modulus_bits, reader.u16("modulus bits"));
   QUORATE_TRY(const auto dealer, reader.array<32>("dealer"));
   QUORATE_TRY(proposal.imported_rsa_id, reader.array<32>("imported key"));
   QUORATE_TRY(const ByteView terms, reader.blob(largest_terms, "terms"));
-  if (terms.empty()) return fail(Code::malformed, "a proposal without terms is of version 1");
   append(proposal.terms, terms);
   if (proposal.is_rsa() && !proposal.has_rsa_dealer()) {
     QUORATE_TRY(RsaKey key, read_rsa_key(reader, proposal.base));
@@ -126,7 +125,7 @@ const Member* Side::find(const Point& identity) const {
 
 Bytes encode(const Proposal& proposal) {
   layout::Writer writer;
-  writer.u8(proposal.terms.empty() ? 1 : 2)
+  writer.u8(proposal.version())
       .u8(proposal.kind_byte())
       .u8(static_cast<std::uint8_t>(proposal.algorithm()))
       .raw(proposal.nonce)
@@ -141,7 +140,7 @@ Bytes encode(const Proposal& proposal) {
   write(writer, proposal.target);
   writer.u16(proposal.lost).count(proposal.helpers.size());
   for (const Identifier helper : proposal.helpers) writer.u16(helper.number());
-  if (!proposal.terms.empty()) {
+  if (proposal.version() > 1) {
     writer.u16(proposal.modulus_bits)
         .raw(proposal.has_rsa_dealer() ? proposal.base.members.front().identity.bytes()
                                        : ByteArray<32>{})
@@ -162,8 +161,8 @@ Result<Proposal> decode_proposal(ByteView bytes) {
   QUORATE_TRY(const std::uint8_t version, reader.u8("version"));
   QUORATE_TRY(const std::uint8_t kind, reader.u8("kind"));
   QUORATE_TRY(const std::uint8_t algorithm, reader.u8("algorithm"));
-  if (version != 1 && version != 2) {
-    return fail(Code::malformed, "this program knows proposals of versions 1 and 2 only");
+  if (version < 1 || version > 3) {
+    return fail(Code::malformed, "this program knows proposals of versions 1 to 3 only");
   }
   proposal.follows_import = (kind & imported_bit) != 0;
   QUORATE_TRY(proposal.kind, kind_of(kind & (imported_bit - 1)));
@@ -175,7 +174,9 @@ Result<Proposal> decode_proposal(ByteView bytes) {
   QUORATE_CHECK(read_base(reader, proposal));
   QUORATE_TRY(proposal.target, read_side(reader));
   QUORATE_CHECK(read_repair(reader, proposal));
-  if (version == 2) QUORATE_CHECK(read_version_2(reader, proposal));
+  if (version > 1) QUORATE_CHECK(read_terms_and_rsa(reader, proposal));
+  if (version != proposal.version())
+    return fail(Code::malformed, "version 2 has terms, and version 3 an RSA key without terms");
   if (Algorithm{algorithm} != proposal.algorithm() ||
       (proposal.kind == Kind::deal && !proposal.is_rsa())) {
     return fail(Code::malformed, "the algorithm is unknown, or does not go with the proposal");
@@ -196,6 +197,8 @@ bool makes_key(ByteView proposal) {
 }
 
 bool is_of_first_protocol(ByteView proposal) { return is_create(proposal) && proposal[0] == 1; }
+
+bool is_of_third_version(ByteView proposal) { return !proposal.empty() && proposal[0] == 3; }
 
 std::optional<ByteArray<32>> Proposal::root_id() const {
   if (makes_key()) return std::nullopt;

@@ -74,13 +74,14 @@ struct Proposal {
   std::vector<frost::Identifier> helpers{};
   bool follows_import = false;  // `imported_bit`
 
-  // Version 2, of X.509 roots alone.
+  // Version 2, of X.509 roots; version 3, of RSA roots for OpenPGP, has no terms.
   Bytes terms{};                    // x509::Terms, encoded; empty in version 1
   std::uint16_t modulus_bits = 0;   // of an RSA root
   ByteArray<32> imported_rsa_id{};  // the root id of an RSA key that is imported; else zeros
   std::optional<rsa::Sharing> base_sharing{};  // of an RSA root that is refreshed or reshared
 
   bool is_rsa() const { return modulus_bits != 0; }
+  std::uint8_t version() const { return terms.empty() ? (is_rsa() ? 3 : 1) : 2; }
   Algorithm algorithm() const { return is_rsa() ? Algorithm::rsa : Algorithm::ed25519; }
   // Whether one who has the whole key deals it.
   bool has_rsa_dealer() const { return is_rsa() && (kind == Kind::deal || kind == Kind::import); }
@@ -118,6 +119,7 @@ Id id(const Proposal& proposal);
 [[nodiscard]] bool makes_key(ByteView proposal);
 // A `create` of version 1: all that programs on `quorate/1` can read.
 [[nodiscard]] bool is_of_first_protocol(ByteView proposal);
+[[nodiscard]] bool is_of_third_version(ByteView proposal);
 
 // Whether a proposal makes sense by itself: sizes, the base that its kind needs, epoch, window.
 // Fails with `limits`, `outside_window`, `epoch_used` (not above the base's). Time, administrators,

@@ -5,6 +5,7 @@
 #include "proto/ceremony/proposal.h"
 #include "proto/ceremony/rsa_dealing.h"
 #include "proto/ceremony/rsa_key.h"
+#include "proto/statement/statement.h"
 #include "proto/x509/terms.h"
 
 namespace quorate::ceremony {
@@ -84,9 +85,11 @@ Status check_base(const Proposal& proposal) {
 }
 
 Status check_terms(const Proposal& proposal) {
-  if (proposal.terms.empty() && !proposal.is_rsa()) return Done{};
+  const bool is_openpgp = fits_purpose(statement::Kind::openpgp_certificate, proposal.purpose);
+  if (proposal.terms.empty() && (is_openpgp || !proposal.is_rsa())) return Done{};
   if (proposal.purpose != x509::root_purpose)
-    return fail(Code::limits, "only a root of purpose x509-ca has terms, or is RSA");
+    return fail(Code::limits,
+                "only a root of purpose x509-ca has terms, and only it or one for OpenPGP is RSA");
   const Result<x509::Terms> terms = x509::decode_terms(proposal.terms);
   if (!terms) return fail(Code::limits, terms.error().message);
   return Done{};

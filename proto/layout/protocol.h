@@ -16,5 +16,7 @@ enum class Protocol {
 // A node with this keeps promise 10 of SECURITY.md: it has the hand-over, and only signed lists bind it.
 inline constexpr std::string_view revocation_feature = "revocation";
 inline constexpr std::string_view batches_feature = "batches";
+// A node with this can be a member of an RSA root for OpenPGP.
+inline constexpr std::string_view openpgp_rsa_feature = "openpgp-rsa";
 
 }  // namespace quorate::layout

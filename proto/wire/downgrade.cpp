@@ -25,7 +25,17 @@ void downgrade_to_second(v1::Answer& answer) {
   v1::Description& description = *answer.mutable_description();
   description.clear_features();
   description.clear_health();
-  for (v1::Root& root : *description.mutable_roots()) root.clear_handovers();
+  auto& roots = *description.mutable_roots();
+  const auto is_new_root = [](const v1::Root& root) {
+    return ceremony::record_version(view(root.record())) > 2;
+  };
+  roots.erase(std::remove_if(roots.begin(), roots.end(), is_new_root), roots.end());
+  for (v1::Root& root : roots) root.clear_handovers();
+  auto& ceremonies = *description.mutable_ceremonies();
+  const auto is_new = [](const v1::Ceremony& one) {
+    return ceremony::is_of_third_version(view(one.proposal()));
+  };
+  ceremonies.erase(std::remove_if(ceremonies.begin(), ceremonies.end(), is_new), ceremonies.end());
 }
 
 void downgrade_to_first(v1::Answer& answer) {
@@ -38,7 +48,7 @@ void downgrade_to_first(v1::Answer& answer) {
   description.clear_waiting();
   auto& roots = *description.mutable_roots();
   const auto has_terms = [](const v1::Root& root) {
-    return ceremony::has_terms(view(root.record()));
+    return ceremony::record_version(view(root.record())) > 1;
   };
   roots.erase(std::remove_if(roots.begin(), roots.end(), has_terms), roots.end());
   for (v1::Root& root : roots) {

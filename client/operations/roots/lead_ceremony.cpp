@@ -248,6 +248,7 @@ void warn_of_members(const Observer& observer, const ceremony_leader::Finished& 
 
 CommandResult<EpochRecord> lead_ceremony(Client& client, const Survey& survey,
                                          const CeremonyParams& params) {
+  QUORATE_CHECK(check_releases(client.roster(), survey, params.proposal));
   const ceremony::Side& target = params.proposal.target;
   if (params.proposal.needs_operators() && target.members.size() == target.threshold)
     client.observer().warn(no_spare_member);

@@ -134,6 +134,25 @@ CommandResult<Done> check_present(const home::Roster& roster, const Survey& surv
                                      std::move(reasons)});
 }
 
+CommandResult<Done> check_releases(const home::Roster& roster, const Survey& survey,
+                                   const ceremony::Proposal& proposal) {
+  if (proposal.version() < 3) return Done{};
+  Identities old;
+  std::vector<NodeOutcome> reasons;
+  for (const Point& node : identities_of(proposal.target)) {
+    const driver::Description* said = survey.of(node);
+    if (said == nullptr || said->features.contains(layout::openpgp_rsa_feature)) continue;
+    old.push_back(node);
+    reasons.push_back({node_name(roster, node), std::string(name(Code::unknown_kind)),
+                       "it is of an older release: upgrade it first"});
+  }
+  if (old.empty()) return Done{};
+  return tl::unexpected(CommandError{
+      Exit::too_few, std::string(name(Code::too_few_nodes)),
+      "nodes of an older release can't be members of an RSA root for OpenPGP",
+      "upgrade " + names_of(roster, old) + ", or choose other members", std::move(reasons)});
+}
+
 CommandResult<Done> check_old_clients(const Survey& survey, const EpochRecord& record,
                                       const std::vector<std::string>& left_behind) {
   std::set<std::string> old;

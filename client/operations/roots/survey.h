@@ -48,6 +48,10 @@ std::optional<NodeOutcome> why_absent(const home::Roster& roster, const Survey& 
 [[nodiscard]] CommandResult<Done> check_present(const home::Roster& roster, const Survey& survey,
                                                 const Identities& nodes, const std::string& next);
 
+// Fails with `too_few_nodes`, and names them, if members are of a release that can't hold such a root.
+[[nodiscard]] CommandResult<Done> check_releases(const home::Roster& roster, const Survey& survey,
+                                                 const ceremony::Proposal& proposal);
+
 // Clients of an older release can't sign in a new epoch. Fails unless `left_behind` names them all.
 [[nodiscard]] CommandResult<Done> check_old_clients(const Survey& survey, const EpochRecord& record,
                                                     const std::vector<std::string>& left_behind);

@@ -37,6 +37,21 @@ TEST(Downgrade, NewCodesBecomeOldOnesAndKeepTheirReason) {
     EXPECT_EQ(refusal_for(Protocol::v3, code).code(), code);
 }
 
+TEST(Downgrade, OnlyTheThirdProtocolHearsOfRsaRootsForOpenPgp) {
+  v1::Answer answer;
+  for (const char version : {'\2', '\3'}) {
+    answer.mutable_description()->add_roots()->set_record(std::string{'\0', version});
+    answer.mutable_description()->add_ceremonies()->set_proposal(std::string{version});
+  }
+  downgrade(answer, Protocol::v3);
+  EXPECT_EQ(answer.description().roots_size() + answer.description().ceremonies_size(), 4);
+  downgrade(answer, Protocol::v2);
+  ASSERT_EQ(answer.description().roots_size(), 1);
+  ASSERT_EQ(answer.description().ceremonies_size(), 1);
+  EXPECT_EQ(answer.description().roots(0).record().back(), '\2');
+  EXPECT_EQ(answer.description().ceremonies(0).proposal(), "\2");
+}
+
 TEST(Downgrade, OnlyTheThirdProtocolHearsOfFeaturesAndHandOvers) {
   v1::Answer known;
   known.mutable_description()->add_roots()->set_state("active");
