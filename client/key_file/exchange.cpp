@@ -29,6 +29,14 @@ Status receive_error(ssh::Reader& in) {
   return fail(static_cast<Code>(code), std::string(text_of(message)));
 }
 
+Result<rsa::PrivateKey> receive_numbers(ssh::Reader& in) {
+  rsa::PrivateKey::Numbers numbers;
+  for (ByteView* number : {&numbers.modulus, &numbers.exponent, &numbers.p, &numbers.q}) {
+    QUORATE_TRY(*number, in.raw(rsa_number_size, "the RSA key"));
+  }
+  return rsa::PrivateKey::from(numbers);
+}
+
 }  // namespace
 
 std::string system_words() { return std::generic_category().message(errno); }
@@ -88,12 +96,30 @@ Result<std::optional<rsa::PrivateKey>> receive_rsa_answer(int pipe) {
   ssh::Reader in(bytes.expose());
   QUORATE_CHECK(receive_error(in));
   if (in.finish("the reader's answer")) return std::nullopt;
-  rsa::PrivateKey::Numbers numbers;
-  for (ByteView* number : {&numbers.modulus, &numbers.exponent, &numbers.p, &numbers.q}) {
-    QUORATE_TRY(*number, in.raw(rsa_number_size, "the RSA key"));
-  }
-  QUORATE_TRY(rsa::PrivateKey key, rsa::PrivateKey::from(numbers));
+  QUORATE_TRY(rsa::PrivateKey key, receive_numbers(in));
   return std::optional(std::move(key));
+}
+
+Status send_openpgp_answer(int pipe, const Result<OpenPgpNumbers>& answer) {
+  if (!answer) return send_error(pipe, answer.error());
+  ssh::Writer out;
+  out.u32(no_error).text(answer->name).u8(answer->holds_other_keys ? 1 : 0);
+  out.string(bytes_of(answer->public_file));
+  QUORATE_CHECK(write_whole(pipe, out.bytes()));
+  return write_whole(pipe, answer->numbers.expose());
+}
+
+Result<std::optional<OpenPgpRsaKey>> receive_openpgp_answer(int pipe) {
+  QUORATE_TRY(const Wiped bytes, read_up_to(pipe, 2 * words_limit + 2 * size_limit));
+  ssh::Reader in(bytes.expose());
+  QUORATE_CHECK(receive_error(in));
+  QUORATE_TRY(std::string name, in.text(words_limit, "the key's name"));
+  QUORATE_TRY(const std::uint8_t others, in.u8("whether there are other keys"));
+  QUORATE_TRY(const ByteView public_file, in.string(2 * size_limit, "the public key"));
+  if (in.finish("the reader's answer")) return std::nullopt;
+  QUORATE_TRY(rsa::PrivateKey key, receive_numbers(in));
+  return std::optional(OpenPgpRsaKey{std::move(key), std::move(name), others != 0,
+                                     std::string(text_of(public_file))});
 }
 
 }  // namespace quorate::key_file

@@ -1,4 +1,4 @@
-// What passes between `quorate` and `quorate-read-key FILE CHOICE [rsa]`, which are of one release.
+// What passes between `quorate` and `quorate-read-key FILE CHOICE [rsa | openpgp-rsa]`, which are of one release.
 //
 // In: nothing, or a passphrase and a line feed. Out: a key or an error, which is `pin_missing` where
 // the key is locked and no passphrase came, and `pin_refused` where the wrong one did.
@@ -24,6 +24,16 @@ inline constexpr std::size_t passphrase_limit = 2048;
 inline constexpr std::size_t rsa_number_size = 2048;
 [[nodiscard]] Status send_rsa_answer(int pipe, const Result<Wiped>& numbers);
 [[nodiscard]] Result<std::optional<rsa::PrivateKey>> receive_rsa_answer(int pipe);
+
+// With `openpgp-rsa`: the same numbers, and what Key says of its file; nothing for any other key.
+struct OpenPgpNumbers {
+  Wiped numbers;
+  std::string name = {};
+  bool holds_other_keys = false;
+  std::string public_file = {};
+};
+[[nodiscard]] Status send_openpgp_answer(int pipe, const Result<OpenPgpNumbers>& answer);
+[[nodiscard]] Result<std::optional<OpenPgpRsaKey>> receive_openpgp_answer(int pipe);
 
 // What errno says.
 std::string system_words();

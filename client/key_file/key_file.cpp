@@ -114,4 +114,8 @@ Result<std::optional<rsa::PrivateKey>> read_rsa(const Source& source) {
   return read_as<std::optional<rsa::PrivateKey>>({{"rsa"}, receive_rsa_answer}, source);
 }
 
+Result<std::optional<OpenPgpRsaKey>> read_openpgp_rsa(const Source& source) {
+  return read_as<std::optional<OpenPgpRsaKey>>({{"openpgp-rsa"}, receive_openpgp_answer}, source);
+}
+
 }  // namespace quorate::key_file

@@ -1,5 +1,5 @@
 // The Ed25519 private key in a file of OpenSSH, PKCS#8, OpenPGP, minisign (or Tauri) or Nix, and
-// the RSA key of a CA.
+// the RSA key of a CA or of OpenPGP.
 //
 //   QUORATE_TRY(const key_file::Key key, key_file::read({.file = "release_key"}));
 //
@@ -55,5 +55,15 @@ struct Source {
 // The same for PKCS#1 or PKCS#8, as PEM or DER, encrypted or not. Nothing where the file holds a key that read()
 // takes. Fails also as rsa::PrivateKey::from() does.
 [[nodiscard]] Result<std::optional<rsa::PrivateKey>> read_rsa(const Source& source);
+
+// The fields are those of Key.
+struct OpenPgpRsaKey {
+  rsa::PrivateKey secret;
+  std::string name;
+  bool holds_other_keys;
+  std::string public_file;
+};
+// The same for an OpenPGP export. Nothing for a key of another format or algorithm, whose passphrase is not asked for.
+[[nodiscard]] Result<std::optional<OpenPgpRsaKey>> read_openpgp_rsa(const Source& source);
 
 }  // namespace quorate::key_file

@@ -42,10 +42,11 @@ tl::unexpected<Error> damaged(std::string_view how) {
 }
 
 tl::unexpected<Error> not_ed25519(std::string_view algorithm) {
-  return fail(
-      Code::malformed,
-      "the key is " + printable(algorithm) +
-          ", and only Ed25519 can be imported, and with --certificate a CA's RSA key: " + new_root);
+  return fail(Code::malformed, "the key is " + printable(algorithm) +
+                                   ", and only Ed25519 can be imported, or RSA from a CA (add "
+                                   "--certificate) or from gpg (use `quorate root import --from`, "
+                                   "with the purpose apt, git, sums or rpm). For any other key, " +
+                                   new_root);
 }
 
 tl::unexpected<Error> not_private(std::string_view what) {

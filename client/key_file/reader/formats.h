@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "client/key_file/exchange.h"
 #include "client/key_file/key_file.h"
 #include "client/key_file/wiped.h"
 
@@ -20,6 +21,11 @@ using Passphrase = std::optional<Wiped>;
 [[nodiscard]] Result<Key> read_minisign(ByteView bytes, const Passphrase& passphrase);
 [[nodiscard]] Result<Key> read_openpgp(ByteView bytes, const Passphrase& passphrase,
                                        std::string_view choice);
+
+// Without numbers where the chosen key is not RSA.
+[[nodiscard]] Result<OpenPgpNumbers> read_openpgp_numbers(ByteView bytes,
+                                                          const Passphrase& passphrase,
+                                                          std::string_view choice);
 
 // PKCS#1 or PKCS#8, as the numbers of exchange.h. `dek_info`: that line of a PEM file, or empty.
 [[nodiscard]] Result<Wiped> read_rsa_der(ByteView bytes, const std::string& dek_info,

@@ -123,7 +123,7 @@ Result<const Listed*> chosen_of(const std::vector<Listed>& keys, std::string_vie
                                      " it has only a stub: run `gpg --export-secret-keys` where "
                                      "that key is kept");
   }
-  if (key.algorithm != "Ed25519") return not_ed25519(key.algorithm);
+  if (key.algorithm != "Ed25519" && key.algorithm != "RSA") return not_ed25519(key.algorithm);
   if (choice.empty() && key.is(rnp_key_is_revoked)) {
     return must_choose("the key is revoked, so you must name it to import it", keys);
   }
@@ -150,6 +150,28 @@ Result<KeyParts> numbers_in(ByteView packet) {
     return fail(Code::malformed, "its numbers are not those of Ed25519");
   }
   return KeyParts{seed, point.subspan(1)};
+}
+
+// The same of an RSA key, as exchange.h has them.
+Result<Wiped> rsa_numbers_of(ByteView packet) {
+  ssh::Reader in(packet);
+  // It has between 256 and 8,383 bytes, so that either form of header has three.
+  QUORATE_CHECK(in.raw(3 + 1 + 4 + 1, "header, version, time and algorithm"));
+  QUORATE_TRY(const ByteView modulus, next_mpi(in));
+  QUORATE_TRY(const ByteView exponent, next_mpi(in));
+  QUORATE_TRY(const std::uint8_t protection, in.u8("the protection"));
+  QUORATE_CHECK(next_mpi(in));  // d follows from the others
+  QUORATE_TRY(const ByteView p, next_mpi(in));
+  QUORATE_TRY(const ByteView q, next_mpi(in));
+  Wiped numbers(4 * rsa_number_size);
+  std::uint8_t* end = numbers.writable().data();
+  for (const ByteView number : {modulus, exponent, p, q}) {
+    if (protection != 0 || number.size() > rsa_number_size)
+      return fail(Code::malformed, "its numbers are not those of RSA");
+    end += rsa_number_size;
+    std::copy_backward(number.begin(), number.end(), end);
+  }
+  return numbers;
 }
 
 Result<Wiped> open_packet(const Listed& key, const Passphrase& passphrase) {
@@ -192,19 +214,50 @@ Result<std::string> public_file_of(const Listed& key, const std::vector<Listed>&
   return std::string(text_of({data, size}));
 }
 
-}  // namespace
+struct Export {
+  Owned<rnp_ffi_st, rnp_ffi_destroy> ring;  // outlives the keys' handles
+  std::vector<Listed> keys = {};
+  const Listed* chosen = nullptr;
 
-Result<Key> read_openpgp(ByteView bytes, const Passphrase& passphrase, std::string_view choice) {
+  bool holds_other_keys() const {
+    return std::ranges::any_of(
+        keys, [&](const Listed& one) { return &one != chosen && one.secret == Secret::here; });
+  }
+};
+
+Result<Export> open_export(ByteView bytes, std::string_view choice) {
   rnp_ffi_t ring = nullptr;
   if (rnp_ffi_create(&ring, "GPG", "GPG") != RNP_SUCCESS) {
     return fail(Code::tool_failed, "librnp does not start");
   }
-  const Owned<rnp_ffi_st, rnp_ffi_destroy> owned(ring);
-  QUORATE_TRY(const std::vector<Listed> keys, load_keys(ring, bytes));
-  if (std::ranges::none_of(keys, [](const Listed& one) { return one.is(rnp_key_have_secret); })) {
+  Export file{decltype(Export::ring)(ring)};
+  QUORATE_TRY(file.keys, load_keys(ring, bytes));
+  if (std::ranges::none_of(file.keys,
+                           [](const Listed& one) { return one.is(rnp_key_have_secret); })) {
     return not_private("a public key");
   }
-  QUORATE_TRY(const Listed* const chosen, chosen_of(keys, choice));
+  QUORATE_TRY(file.chosen, chosen_of(file.keys, choice));
+  return file;
+}
+
+}  // namespace
+
+Result<OpenPgpNumbers> read_openpgp_numbers(ByteView bytes, const Passphrase& passphrase,
+                                            std::string_view choice) {
+  QUORATE_TRY(const Export file, open_export(bytes, choice));
+  if (file.chosen->algorithm != "RSA") return OpenPgpNumbers{Wiped(std::size_t{0})};
+  QUORATE_TRY(const Wiped packet, open_packet(*file.chosen, passphrase));
+  Result<Wiped> numbers = rsa_numbers_of(packet.expose());
+  if (!numbers) return damaged(numbers.error().message);
+  QUORATE_TRY(std::string public_file, public_file_of(*file.chosen, file.keys));
+  return OpenPgpNumbers{*std::move(numbers), file.chosen->fingerprint, file.holds_other_keys(),
+                        std::move(public_file)};
+}
+
+Result<Key> read_openpgp(ByteView bytes, const Passphrase& passphrase, std::string_view choice) {
+  QUORATE_TRY(const Export file, open_export(bytes, choice));
+  const Listed* const chosen = file.chosen;
+  if (chosen->algorithm != "Ed25519") return not_ed25519(chosen->algorithm);
   QUORATE_TRY(const Wiped packet, open_packet(*chosen, passphrase));
   const Result<KeyParts> numbers = numbers_in(packet.expose());
   if (!numbers) return damaged(numbers.error().message);
@@ -212,9 +265,8 @@ Result<Key> read_openpgp(ByteView bytes, const Passphrase& passphrase, std::stri
   std::copy_backward(numbers->seed.begin(), numbers->seed.end(), seed.writable().end());
   QUORATE_TRY(Key key,
               key_of({seed.expose(), numbers->public_key}, "OpenPGP", chosen->fingerprint));
-  QUORATE_TRY(key.public_file, public_file_of(*chosen, keys));
-  key.holds_other_keys = std::ranges::any_of(
-      keys, [&](const Listed& one) { return &one != chosen && one.secret == Secret::here; });
+  QUORATE_TRY(key.public_file, public_file_of(*chosen, file.keys));
+  key.holds_other_keys = file.holds_other_keys();
   return key;
 }
 

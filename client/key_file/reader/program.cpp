@@ -1,4 +1,4 @@
-// quorate-read-key FILE CHOICE [rsa]: started by key_file::read(), and speaks as exchange.h says.
+// quorate-read-key FILE CHOICE [rsa | openpgp-rsa]: started by key_file::read(), and speaks as exchange.h says.
 
 #include <fcntl.h>
 #include <sys/prctl.h>
@@ -61,12 +61,21 @@ Result<T> answer_for(const char* path, std::string_view choice,
   return find(content.expose(), passphrase, choice);
 }
 
+Status answer_in_mode(std::string_view mode, const char* path, std::string_view choice) {
+  if (mode == "rsa")
+    return send_rsa_answer(STDOUT_FILENO, answer_for(path, choice, rsa_key_in_file));
+  if (mode == "openpgp-rsa")
+    return send_openpgp_answer(STDOUT_FILENO, answer_for(path, choice, openpgp_rsa_in_file));
+  return send_answer(STDOUT_FILENO, answer_for(path, choice, key_in_file));
+}
+
 }  // namespace
 }  // namespace quorate::key_file
 
 int main(int count, char** words) {
   using namespace quorate::key_file;
-  const bool is_rsa = count == 4 && words[3] == std::string_view("rsa");
+  const std::string_view mode = count == 4 ? words[3] : "";
+  const bool is_rsa = mode == "rsa" || mode == "openpgp-rsa";
   if ((count != 3 && !is_rsa) || !is_pipe(STDIN_FILENO) || !is_pipe(STDOUT_FILENO)) {
     std::cerr << "quorate-read-key is a part of `quorate root import`: use that. It writes a "
                  "secret, and so only into a pipe, never to a terminal or a file.\n";
@@ -75,9 +84,7 @@ int main(int count, char** words) {
   // Debian's librnp logs places in its source, and has no switch for that. Our words go by the pipe.
   const quorate::OpenFile silence(::open("/dev/null", O_WRONLY));
   ::dup2(silence.number(), STDERR_FILENO);
-  const quorate::Status is_sent =
-      is_rsa ? send_rsa_answer(STDOUT_FILENO, answer_for(words[1], words[2], rsa_key_in_file))
-             : send_answer(STDOUT_FILENO, answer_for(words[1], words[2], key_in_file));
+  const quorate::Status is_sent = answer_in_mode(mode, words[1], words[2]);
   // Without handlers at exit: LeakSanitizer's can't look into a process that is not dumpable.
   ::_exit(is_sent ? 0 : 1);
 }

@@ -152,7 +152,7 @@ tl::unexpected<Error> other_text(std::string_view text, std::string_view saved_t
   if (has(text, tauri_start)) return not_private("a public key of Tauri, or a part of a key");
   return fail(Code::malformed,
               "no private key is in it: give an Ed25519 key file of OpenSSH, PKCS#8, OpenPGP, "
-              "minisign, Tauri or Nix, or the RSA key of a CA");
+              "minisign, Tauri or Nix, or the RSA key of a CA or of OpenPGP");
 }
 
 Result<Found> found_in_text(std::string_view saved_text) {
@@ -226,6 +226,13 @@ Result<Wiped> rsa_key_in_file(ByteView content, const Passphrase& passphrase,
   if (!choice.empty() || (found.format != Format::pkcs1 && found.format != Format::pkcs8))
     return Wiped(std::size_t{0});
   return read_rsa_der(found.bytes.expose(), found.name, passphrase);
+}
+
+Result<OpenPgpNumbers> openpgp_rsa_in_file(ByteView content, const Passphrase& passphrase,
+                                           std::string_view choice) {
+  QUORATE_TRY(const Found found, found_in(text_of(content)));
+  if (found.format != Format::openpgp) return OpenPgpNumbers{Wiped(std::size_t{0})};
+  return read_openpgp_numbers(found.bytes.expose(), passphrase, choice);
 }
 
 }  // namespace quorate::key_file

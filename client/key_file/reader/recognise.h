@@ -15,4 +15,8 @@ namespace quorate::key_file {
 [[nodiscard]] Result<Wiped> rsa_key_in_file(ByteView content, const Passphrase& passphrase,
                                             std::string_view choice);
 
+[[nodiscard]] Result<OpenPgpNumbers> openpgp_rsa_in_file(ByteView content,
+                                                         const Passphrase& passphrase,
+                                                         std::string_view choice);
+
 }  // namespace quorate::key_file

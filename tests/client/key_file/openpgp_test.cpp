@@ -77,6 +77,25 @@ TEST_F(OpenPgpKeys, ASigningSubkeyOfAnRsaKeyIsTaken) {
   EXPECT_THAT(outcome(gpg("--export-secret-keys"), primary), HasSubstr("is RSA"));
 }
 
+TEST_F(OpenPgpKeys, AnRsaKeyIsReadWithItsModulusAndFingerprint) {
+  lock = "pw";
+  const std::string primary = generate("rsa2048 sign");
+  const std::string small = add(primary, "rsa1024 sign");
+  const std::string other = add(primary, "ed25519 sign");
+  const auto file = folder.write("given", gpg("--armor --export-secret-keys"));
+  const auto key = read_openpgp_rsa({file, passphrase, primary}).value();
+  ASSERT_TRUE(key);
+  EXPECT_EQ(to_hex(key->secret.modulus()),
+            to_hex(bytes_of(gpg("--export-ssh-key " + primary +
+                                "! | cut -d' ' -f2 | base64 -d | tail -c 256"))));
+  EXPECT_EQ(key->name, primary);
+  EXPECT_TRUE(key->holds_other_keys);
+  EXPECT_EQ(code_of(read_openpgp_rsa({file, passphrase, small})), Code::key_not_allowed);
+  const auto wrong = folder.write("wrong", "other\n");
+  EXPECT_EQ(code_of(read_openpgp_rsa({file, wrong, primary})), Code::usage);
+  EXPECT_FALSE(read_openpgp_rsa({file, wrong, other}).value());
+}
+
 TEST_F(OpenPgpKeys, ARevokedKeyIsTakenOnlyByName) {
   const std::string primary = generate("ed25519 sign");
   sh("sed 's/^:-/-/' openpgp-revocs.d/*.rev >revocation");
