@@ -4,10 +4,12 @@
 
 #include "client/key_file/exchange.h"
 #include "client/operations/releases/release_key.h"
+#include "client/operations/releases/sign_files.h"
 #include "client/wrapper/gpg_call.h"
 #include "client/wrapper/signing.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "proto/release/apt.h"
 #include "proto/release/lines.h"
 #include "proto/release/openpgp_armour.h"
 #include "proto/statement/release.h"
@@ -46,23 +48,27 @@ cli::CommandResult<Done> sign_for(cli::Client& client, const ceremony::EpochReco
   if (!check_target(target, overwrite))
     return cli::usage(target + " exists", "--yes overwrites it");
 
-  QUORATE_TRY(const std::string text, home::read_file(file, statement::largest_statement));
+  QUORATE_TRY(std::string text, home::read_file(file, statement::largest_statement));
+  if (is_clear) text = release::without_trailing_blanks(text);
   QUORATE_TRY(const statement::Statement asked,
-              statement_for(record, request, kind,
-                            statement::ReleaseText{Bytes(text.begin(), text.end())}));
+              cli::release_statement(record, request,
+                                     statement::ReleaseText{Bytes(text.begin(), text.end())}));
   QUORATE_TRY(const cli::Signature signature, sign(client, record, asked, request.credentials));
   note_others(client.observer(), signature);
-  const openpgp::Draft draft = openpgp_draft(asked);
-  const openpgp::Packets packets = {signature_packet(draft, key, signature.ed25519())};
+  cli::warn_of_ended_key(client, record);
+  const openpgp::Suite suite = openpgp::suite_of(key.root);
+  const openpgp::Draft draft = openpgp_draft(asked, key.root);
+  const openpgp::Packets packets = {signature_packet(draft, key, signature.bytes)};
   std::string made = call.is_armoured ? armour(openpgp::signature_label, packets)
                                       : std::string(text_of(encode(packets)));
   if (is_clear) made = clear_signed(text, packets);
   QUORATE_CHECK(cli::write_output(made, target, overwrite));
   if (call.status_fd.empty()) return Done{};
   // git looks for the second line, with a line feed in front of it.
-  const std::string lines = "[GNUPG:] BEGIN_SIGNING H10\n[GNUPG:] SIG_CREATED " +
-                            std::string(is_clear ? "C" : "D") + " 22 10 " +
-                            to_hex(ByteView(draft.hashed).subspan(1, 1)) + " " +
+  const std::string lines = "[GNUPG:] BEGIN_SIGNING H" + std::to_string(suite.hash) +
+                            "\n[GNUPG:] SIG_CREATED " + std::string(is_clear ? "C" : "D") + " " +
+                            std::to_string(suite.algorithm) + " " + std::to_string(suite.hash) +
+                            " " + to_hex(ByteView(draft.hashed).subspan(1, 1)) + " " +
                             std::to_string(asked.not_before) + " " + key.name() + "\n";
   QUORATE_CHECK(
       key_file::write_whole(static_cast<int>(*release::decimal(call.status_fd)), bytes_of(lines)));

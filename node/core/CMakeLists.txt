@@ -9,4 +9,4 @@ quorate_module(node/core
          quorate::node_ceremony quorate::node_config quorate::node_custody quorate::node_handover quorate::node_trust
          quorate::node_journal quorate::node_refusal quorate::node_ledger quorate::proto_oidc quorate::node_policy
          quorate::node_store
-  PRIVATE quorate::proto_ssh quorate::proto_layout quorate::proto_signing quorate_version sodium)
+  PRIVATE quorate::platform_text quorate::proto_ssh quorate::proto_layout quorate::proto_signing quorate_version sodium)

@@ -1,20 +1,37 @@
 // A root's own certificate: administrators have it signed, anybody brings and fetches it.
 
 #include "node/core/judge.h"
+#include "platform/text/utf8.h"
 #include "proto/layout/reader.h"
 #include "proto/ssh/der.h"
+#include "proto/statement/root_id.h"
 #include "proto/statement/x509.h"
 #include "proto/x509/read.h"
 
 namespace quorate::node {
 
+namespace {
+
+Status check_self_signature(const openpgp::Certificate& held, const openpgp::SelfSignature& self,
+                            bool is_imported) {
+  // Whatever the former holder of a key brought here, it does not keep the key from being revoked.
+  if (self.revoked != openpgp::Revoked::no) return Done{};
+  // Which user ids an imported key has, and in which encoding, only its users' keyrings say.
+  if (is_imported) return held.check_created(self.created);
+  if (!utf8::is_printable(self.user_id))
+    return fail(Code::field_not_allowed, "user id: it must be printable UTF-8");
+  return held.check_fits(self);
+}
+
+}  // namespace
+
 // `created` is believed only of an imported key that has no certificate here yet.
 Result<openpgp::Certificate> Core::certificate_of(const Root& root, std::uint64_t created) {
   QUORATE_TRY(const Bytes held, parts_.store.releases().certificate(root.record.root_id()));
-  if (!held.empty()) return openpgp::verify_certificate(held, root.record.group_key());
-  return openpgp::Certificate{{root.record.root_id(), root.life.is_imported()
-                                                          ? static_cast<std::uint32_t>(created)
-                                                          : openpgp::usual_creation}};
+  if (!held.empty()) return openpgp::verify_certificate(held, root.record.public_key());
+  return openpgp::Certificate{{root.record.public_key(), root.life.is_imported()
+                                                             ? static_cast<std::uint32_t>(created)
+                                                             : openpgp::usual_creation}};
 }
 
 Status Core::judge_self_signature(Judged& judged, const Root& root, std::uint64_t time_ms) {
@@ -27,8 +44,7 @@ Status Core::judge_self_signature(Judged& judged, const Root& root, std::uint64_
   std::size_t needed = parts_.config.administrators_needed;
   if (const auto* self = std::get_if<openpgp::SelfSignature>(&judged.statement->body)) {
     QUORATE_TRY(const openpgp::Certificate held, certificate_of(root, self->created));
-    // Whatever the former holder of a key brought here, it does not keep the key from being revoked.
-    if (self->revoked == openpgp::Revoked::no) QUORATE_CHECK(held.check_fits(*self));
+    QUORATE_CHECK(check_self_signature(held, *self, root.life.is_imported()));
   } else {
     QUORATE_TRY(const x509::Terms terms, x509::decode_terms(root.record.terms));
     // Enough of them signed these times with the proposal.
@@ -60,20 +76,21 @@ Result<trust::Taken> Core::take_certificate(const Publish& ask) {
   if (!key || !ask.signatures.empty())
     return fail(Code::malformed,
                 "a certificate begins with its key, and has no signatures beside it");
-  const auto root = roots_.find(key->point);
+  const RootId id = *statement::root_id_of(key->root);
+  const auto root = roots_.find(id);
   if (root == roots_.end() ||
       !fits_purpose(statement::Kind::openpgp_certificate, root->second.record.purpose)) {
     return fail(Code::unknown_root, "this node has no root for OpenPGP with that key");
   }
   QUORATE_TRY(const auto brought,
-              openpgp::verify_certificate(ask.payload, root->second.record.group_key()));
+              openpgp::verify_certificate(ask.payload, root->second.record.public_key()));
   QUORATE_TRY(openpgp::Certificate held, certificate_of(root->second, key->created));
   QUORATE_CHECK(held.merge(brought));
   const Bytes all = encode(held.packets());
   if (all.size() > openpgp::certificate_limit)
     return fail(Code::too_large, "with what this node holds, the certificate has more than 64 KiB");
-  QUORATE_TRY(const Bytes before, parts_.store.releases().certificate(key->point));
-  if (all != before) QUORATE_CHECK(parts_.store.releases().put_certificate(key->point, all));
+  QUORATE_TRY(const Bytes before, parts_.store.releases().certificate(id));
+  if (all != before) QUORATE_CHECK(parts_.store.releases().put_certificate(id, all));
   return trust::Taken{held.signatures.size(), {}, all != before};
 }
 

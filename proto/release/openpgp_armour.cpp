@@ -79,8 +79,9 @@ Result<Packets> read_packets(std::string_view label, std::string_view file) {
 }
 
 std::string clear_signed(std::string_view text, const Packets& signatures) {
-  return begin_line(message_label) + "\nHash: SHA512\n\n" + std::string(text) + "\n" +
-         armour(signature_label, signatures);
+  const Suite suite = signatures.empty() ? eddsa_suite : suite_of(signatures.back());
+  return begin_line(message_label) + "\nHash: " + std::string(suite.hash_name) + "\n\n" +
+         std::string(text) + "\n" + armour(signature_label, signatures);
 }
 
 Result<SignedFile> read_signed(std::string_view file) {

@@ -14,7 +14,7 @@ std::string armour(std::string_view label, const Packets& packets);
 [[nodiscard]] Result<Packets> read_packets(std::string_view label, std::string_view file);
 
 // InRelease, for a text that parse_apt() accepts. Its last line feed is signed, so that the same
-// packets are Release.gpg.
+// packets are Release.gpg. The root's signature is the last, and the others have its hash.
 std::string clear_signed(std::string_view text, const Packets& signatures);
 
 // A detached signature, a clear-signed text, or a text with its signature behind it, as git has tags.

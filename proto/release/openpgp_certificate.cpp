@@ -1,5 +1,7 @@
 #include "proto/release/openpgp_certificate.h"
 
+#include <algorithm>
+
 #include "crypto/base/printable.h"
 #include "proto/layout/writer.h"
 
@@ -10,6 +12,7 @@ namespace {
 Result<SelfSignature> self_signature_in(const ParsedSignature& parsed, const Key& key,
                                         const std::string& user_id) {
   SelfSignature self{parsed.time, static_cast<Revoked>(parsed.reason), key.created, 0, user_id};
+  self.is_primary = parsed.is_primary;
   if (parsed.key_life_s != 0) self.expires = self.created + parsed.key_life_s;
   QUORATE_CHECK(check_form(self));
   return self;
@@ -27,18 +30,22 @@ std::string_view name(Revoked reason) {
   return "no";
 }
 
+bool SelfSignature::is_plain() const {
+  return revoked != Revoked::no || (!is_primary && !user_id.empty() &&
+                                    user_id.size() <= plain_user_id_limit && is_printable(user_id));
+}
+
 Status check_form(const SelfSignature& self) {
+  if (self.is_primary && self.user_id.empty())
+    return fail(Code::malformed, "only a user id can be primary");
   if (self.revoked > Revoked::retired)
     return fail(Code::malformed, "there is no such reason for a revocation");
   if (self.revoked != Revoked::no) {
     if (self.expires == 0 && self.user_id.empty()) return Done{};
     return fail(Code::malformed, "a revocation has neither an end nor a user id");
   }
-  if (!self.user_id.empty() && self.user_id.size() <= user_id_limit && is_printable(self.user_id))
-    return Done{};
-  return fail(Code::malformed,
-              "a user id is 1 to 255 characters of printable ASCII, like \"Example Archive "
-              "<archive@example.org>\"");
+  if (self.user_id.size() <= user_id_limit) return Done{};
+  return fail(Code::malformed, "a user id has at most 2,048 bytes");
 }
 
 Status check_times(const SelfSignature& self, std::uint64_t asked_s) {
@@ -52,21 +59,24 @@ Status check_times(const SelfSignature& self, std::uint64_t asked_s) {
               "a key expires after the request, and within 136 years of its creation");
 }
 
-Draft draft_of(const SelfSignature& self, const ByteArray<32>& point) {
+Draft draft_of(const SelfSignature& self, const ssh::PublicKey& root) {
   constexpr std::uint8_t certifies_and_signs = 3;
   const auto time = static_cast<std::uint32_t>(self.time);
   layout::Writer data;
-  data.raw(hashed_key(Key{point, static_cast<std::uint32_t>(self.created)}.packet()));
+  data.raw(hashed_key(Key{root, static_cast<std::uint32_t>(self.created)}.packet()));
   layout::Writer more;
   if (self.revoked != Revoked::no) {
     more.u8(2).u8(subpacket::reason).u8(static_cast<std::uint8_t>(self.revoked));
-    return draft_of(Type::revocation, data.bytes(), time, more.bytes());
+    return draft_of(root, Type::revocation, data.bytes(), time, more.bytes());
   }
-  data.u8(0xb4).blob(bytes_of(self.user_id));
+
   more.u8(2).u8(subpacket::key_flags).u8(certifies_and_signs);
   if (self.expires != 0)
     more.u8(5).u8(subpacket::key_life).u32(static_cast<std::uint32_t>(self.expires - self.created));
-  return draft_of(Type::certification, data.bytes(), time, more.bytes());
+  if (self.user_id.empty()) return draft_of(root, Type::direct, data.bytes(), time, more.bytes());
+  if (self.is_primary) more.u8(2).u8(subpacket::primary).u8(1);
+  data.u8(0xb4).blob(bytes_of(self.user_id));
+  return draft_of(root, Type::certification, data.bytes(), time, more.bytes());
 }
 
 std::string Certificate::user_id() const {
@@ -77,39 +87,47 @@ std::string Certificate::user_id() const {
 }
 
 Packets Certificate::packets() const {
-  const std::string id = user_id();
   Packets all = {key.packet()};
-  Packets certified = {{Tag::user_id, Bytes(id.begin(), id.end())}};
+  std::map<std::string, Packets> certified;  // under "", and so first, the direct-key signatures
   for (const auto& [self, signature] : signatures) {
-    (self.revoked == Revoked::no ? certified : all)
-        .push_back(signature_packet(draft_of(self, key.point), key, signature));
+    (self.revoked == Revoked::no ? certified[self.user_id] : all)
+        .push_back(signature_packet(draft_of(self, key.root), key, signature));
   }
-  if (!id.empty()) all.insert(all.end(), certified.begin(), certified.end());
+  for (const auto& [id, its] : certified) {
+    if (!id.empty()) all.push_back({Tag::user_id, Bytes(id.begin(), id.end())});
+    all.insert(all.end(), its.begin(), its.end());
+  }
   return all;
 }
 
+Status Certificate::check_created(std::uint64_t created) const {
+  if (created == key.created) return Done{};
+  return fail(Code::field_not_allowed, "created: the root keeps its fingerprint " + key.name());
+}
+
 Status Certificate::check_fits(const SelfSignature& self) const {
-  if (self.created != key.created)
-    return fail(Code::field_not_allowed, "created: the root keeps its fingerprint " + key.name());
+  QUORATE_CHECK(check_created(self.created));
   const std::string id = user_id();
-  if (id.empty() || self.user_id.empty() || self.user_id == id) return Done{};
-  return fail(Code::field_not_allowed, "user id: the root keeps its first, " + id);
+  const auto has_it = [&](const auto& one) { return one.first.user_id == self.user_id; };
+  if (id.empty() || self.user_id.empty() || std::ranges::any_of(signatures, has_it)) return Done{};
+  return fail(Code::field_not_allowed,
+              "user id: the root keeps its first, " + printable(id.substr(0, plain_user_id_limit)));
 }
 
 Status Certificate::merge(const Certificate& other) {
-  QUORATE_CHECK(check_fits({.created = other.key.created, .user_id = other.user_id()}));
+  QUORATE_CHECK(check_created(other.key.created));
   signatures.insert(other.signatures.begin(), other.signatures.end());
   return Done{};
 }
 
-Result<Certificate> verify_certificate(ByteView bytes, const ed25519::Point& root) {
+Result<Certificate> verify_certificate(ByteView bytes, const ssh::PublicKey& root) {
   if (bytes.size() > certificate_limit)
     return fail(Code::too_large, "a root's certificate has at most 64 KiB");
   const auto foreign = fail(
       Code::malformed, "this is no certificate as `quorate root certify` makes it for this root");
   QUORATE_TRY(const Packets packets, parse_packets(bytes));
   const std::optional<Key> key = packets.size() < 2 ? std::nullopt : key_in(packets.front());
-  if (!key || key->point != root.bytes()) return foreign;
+  if (!key || key->root != root) return foreign;
   Certificate out{*key};
   std::string user_id;
   for (const Packet& packet : std::span(packets).subspan(1)) {
@@ -119,8 +137,8 @@ Result<Certificate> verify_certificate(ByteView bytes, const ed25519::Point& roo
     }
     QUORATE_TRY(const ParsedSignature parsed, parse_signature(packet));
     QUORATE_TRY(const SelfSignature self, self_signature_in(parsed, *key, user_id));
-    if (!parsed.ed25519 || !out.signatures.emplace(self, *parsed.ed25519).second) return foreign;
-    if (!ed25519::verifies(root, draft_of(self, key->point).digest, *parsed.ed25519)) {
+    if (parsed.value.empty() || !out.signatures.emplace(self, parsed.value).second) return foreign;
+    if (!is_signed_by(root, draft_of(self, root).message, parsed.value)) {
       return fail(Code::signature_invalid, "a self-signature of the certificate does not hold");
     }
   }

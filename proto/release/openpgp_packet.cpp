@@ -1,12 +1,14 @@
 #include "proto/release/openpgp_packet.h"
 
 #include <openssl/sha.h>
+#include <bit>
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "platform/text/lower_case.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
+#include "proto/ssh/key_fields.h"
 
 namespace quorate::openpgp {
 
@@ -30,6 +32,26 @@ Result<std::size_t> old_length(layout::Reader& in, int form) {
   if (form == 1) return in.u16("a packet's length");
   if (form == 2) return in.u32("a packet's length");
   return in.left();
+}
+
+ByteView significant_part(ByteView number) {
+  while (!number.empty() && number[0] == 0) number = number.subspan(1);
+  return number;
+}
+
+// The caller compares the whole packet.
+Result<Key> claimed_key(layout::Reader in) {
+  QUORATE_CHECK(in.u8("the version"));
+  QUORATE_TRY(const std::uint32_t created, in.u32("the time"));
+  QUORATE_TRY(const std::uint8_t algorithm, in.u8("the algorithm"));
+  if (algorithm == rsa_suite.algorithm) {
+    QUORATE_TRY(const ByteView modulus, read_mpi(in));
+    if (modulus.empty() || modulus.size() > 512) return fail(Code::malformed, "no root's modulus");
+    return Key{ssh::PublicKey::of_rsa_root(modulus), created};
+  }
+  QUORATE_CHECK(in.raw(before_point.size(), "the curve"));
+  QUORATE_TRY(const ed25519::Point point, in.point("the key"));
+  return Key{ssh::PublicKey::of(point), created};
 }
 
 }  // namespace
@@ -78,21 +100,47 @@ Result<std::vector<std::pair<std::uint8_t, ByteView>>> parse_subpackets(ByteView
   return all;
 }
 
+Bytes mpi(ByteView number) {
+  number = significant_part(number);
+  const auto unused = static_cast<std::size_t>(number.empty() ? 0 : std::countl_zero(number[0]));
+  return layout::Writer().count(number.size() * 8 - unused).raw(number).bytes();
+}
+
+Result<ByteView> read_mpi(layout::Reader& in) {
+  QUORATE_TRY(const std::size_t bits, in.u16("a number's length"));
+  QUORATE_TRY(const ByteView number, in.raw((bits + 7) / 8, "a number"));
+  return significant_part(number);
+}
+
+Suite suite_of(const ssh::PublicKey& root) {
+  return root.kind() == ssh::KeyKind::rsa ? rsa_suite : eddsa_suite;
+}
+
+Suite suite_of(const Packet& signature) {
+  const bool is_rsa = signature.body.size() > 2 && signature.body[2] == rsa_suite.algorithm;
+  return is_rsa ? rsa_suite : eddsa_suite;
+}
+
 Packet Key::packet() const {
-  return {Tag::key,
-          layout::Writer().u8(4).u32(created).u8(eddsa).raw(before_point).raw(point).bytes()};
+  const Result<ssh::KeyFields> fields = ssh::read_key_fields(root.blob());
+  QUORATE_INVARIANT(fields.has_value());
+  layout::Writer out;
+  out.u8(4).u32(created).u8(suite_of(root).algorithm);
+  if (suite_of(root) == rsa_suite) {
+    out.raw(mpi(fields->modulus)).raw(mpi(fields->exponent));
+  } else {
+    out.raw(before_point).raw(fields->point);
+  }
+  return {Tag::key, std::move(out).bytes()};
 }
 
 std::string Key::name() const { return in_upper_case(to_hex(fingerprint(packet()))); }
 
 std::optional<Key> key_in(const Packet& packet) {
-  const ByteView body = packet.body;
-  if ((packet.tag != Tag::key && packet.tag != Tag::subkey) || body.size() != 51)
-    return std::nullopt;
-  const Key key{*layout::Reader(body.last(32)).array<32>("the key"),
-                *layout::Reader(body.subspan(1)).u32("the time")};
-  if (key.packet().body != packet.body) return std::nullopt;
-  return key;
+  if (packet.tag != Tag::key && packet.tag != Tag::subkey) return std::nullopt;
+  Result<Key> key = claimed_key(layout::Reader(packet.body));
+  if (!key || key->packet().body != packet.body) return std::nullopt;
+  return *std::move(key);
 }
 
 Bytes hashed_key(const Packet& key) {

@@ -1,5 +1,5 @@
-// OpenPGP's packets (RFC 9580 section 4), and that of an Ed25519 key of version 4, which is what gpg,
-// apt and rpm read. Not by librnp: it signs only with keys that it holds, and every node must build the
+// OpenPGP's packets (RFC 9580 section 4), and that of an Ed25519 or RSA key of version 4, which is what
+// gpg, apt and rpm read. Not by librnp: it signs only with keys that it holds, and every node must build the
 // same bytes. Errors are `malformed`.
 
 #pragma once
@@ -10,10 +10,12 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "proto/layout/reader.h"
+#include "proto/ssh/ssh_key.h"
 
 namespace quorate::openpgp {
 
-enum class Tag : std::uint8_t { signature = 2, key = 6, user_id = 13, subkey = 14 };
+enum class Tag : std::uint8_t { signature = 2, key = 6, user_id = 13, subkey = 14, photo = 17 };
 
 struct Packet {
   Tag tag;  // or any other number
@@ -30,12 +32,29 @@ Bytes encode(const Packets& packets);
 [[nodiscard]] Result<std::vector<std::pair<std::uint8_t, ByteView>>> parse_subpackets(
     ByteView bytes);
 
-inline constexpr std::uint8_t eddsa = 22;
+// A number as OpenPGP writes it, and reads it: without leading zeros.
+Bytes mpi(ByteView number);
+[[nodiscard]] Result<ByteView> read_mpi(layout::Reader& in);
+
+// What follows from a root's algorithm. Nodes pad for RSA with SHA-256, whatever the format.
+struct Suite {
+  std::uint8_t algorithm;
+  std::uint8_t hash;
+  std::string_view hash_name;
+
+  friend bool operator==(const Suite&, const Suite&) = default;
+};
+inline constexpr Suite eddsa_suite{22, 10, "SHA512"};
+inline constexpr Suite rsa_suite{1, 8, "SHA256"};
+Suite suite_of(const ssh::PublicKey& root);
+// The one that a root with this signature's algorithm would use.
+Suite suite_of(const Packet& signature);
+
 // 2026-01-01, for every root that was not imported: its fingerprint follows from its public key.
 inline constexpr std::uint32_t usual_creation = 1'767'225'600;
 
 struct Key {
-  ByteArray<32> point{};
+  ssh::PublicKey root;  // Ed25519, or RSA with the exponent 65537
   std::uint32_t created = usual_creation;
 
   Packet packet() const;

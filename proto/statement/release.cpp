@@ -3,15 +3,33 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/split.h"
+#include "platform/text/utf8.h"
 #include "proto/layout/sha256.h"
 #include "proto/release/apt.h"
 #include "proto/release/git_tag.h"
+#include "proto/release/lines.h"
+#include "proto/release/repomd.h"
 #include "proto/release/rpm.h"
 #include "proto/release/sums.h"
 #include "proto/statement/body_format.h"
 
 namespace quorate::statement {
 namespace {
+
+constexpr std::uint8_t wide_offset = 26;
+
+// Also true for a body that can't be read: parse() then says what is wrong with it.
+bool has_narrow_body(const Statement& statement) {
+  if (const auto* file = std::get_if<minisign::File>(&statement.body)) return is_narrow(*file);
+  if (const auto* info = std::get_if<nix::PathInfo>(&statement.body)) return is_narrow(*info);
+  if (!std::holds_alternative<ReleaseText>(statement.body)) return true;
+  const auto holds = [](const auto& read) { return !read || read->is_narrow; };
+  const std::string_view text = release_text(statement);
+  if (statement.kind == Kind::apt) return holds(release::parse_apt(text));
+  if (statement.kind == Kind::git) return holds(release::parse_tag(text));
+  if (statement.kind == Kind::sums) return holds(release::parse_sums(text));
+  return statement.kind != Kind::rpm || holds(release::parse_rpm_header(bytes_of(text)));
+}
 
 Status check_openpgp_time(const Statement& statement) {
   if (statement.not_before <= UINT32_MAX) return Done{};
@@ -50,8 +68,8 @@ struct TextFormat final : FormatOf<ReleaseText> {
     return Done{};
   }
 
-  Result<Bytes> to_be_signed(const Statement& statement, const RootKey& /*root*/) const override {
-    return owned(openpgp_draft(statement).digest);
+  Result<Bytes> to_be_signed(const Statement& statement, const RootKey& root) const override {
+    return openpgp_draft(statement, root.key).message;
   }
 
   // The names on the left are ours: no text passes for another field of the request.
@@ -60,7 +78,7 @@ struct TextFormat final : FormatOf<ReleaseText> {
     if (statement.kind == Kind::apt) {
       release::AptRelease apt = *release::parse_apt(text);
       for (auto& [name, value] : apt.fields)
-        out.emplace_back("field", name.append(": ").append(value));
+        out.emplace_back("field", printable(name.append(": ").append(value)));
     } else if (statement.kind == Kind::git) {
       const release::GitTag tag = *release::parse_tag(text);
       for (const std::string_view line : split(tag.message, '\n')) {
@@ -68,11 +86,15 @@ struct TextFormat final : FormatOf<ReleaseText> {
       }
       out.emplace_back("tagger", printable(tag.tagger));
       // Last, so that no long message pushes them off the screen.
-      out.emplace_back("tag", tag.name);
-      out.emplace_back("commit", tag.object);
+      out.emplace_back("tag", printable(tag.name));
+      out.emplace_back(tag.type == "commit" ? tag.type : "tagged " + tag.type, tag.object);
     } else if (statement.kind == Kind::sums) {
+      const release::Sums sums = *release::parse_sums(text);
+      for (const release::ListedFile& file : sums.files)
+        out.emplace_back("file", file.hash + "  " + printable(file.name));
+    } else if (statement.kind == Kind::repomd) {
       for (const std::string_view line : split(text, '\n')) {
-        if (!line.empty()) out.emplace_back("file", line);
+        if (!line.empty()) out.emplace_back("line", printable(release::without_blanks(line)));
       }
     } else {
       out.emplace_back("package", release::parse_rpm_header(bytes_of(text))->full_name());
@@ -81,22 +103,30 @@ struct TextFormat final : FormatOf<ReleaseText> {
   }
 };
 
+constexpr std::uint8_t wide_self_signature = 48;
+constexpr std::uint8_t primary_bit = 0x80;
+
 struct SelfSignatureFormat final : FormatOf<openpgp::SelfSignature> {
   Result<Body> read(Reader& in, Kind /*kind*/) const override {
     openpgp::SelfSignature out;
     QUORATE_TRY(const std::uint8_t what, in.u8("what is said of the key"));
-    out.revoked = static_cast<openpgp::Revoked>(what);
+    out.revoked = static_cast<openpgp::Revoked>(what & (primary_bit - 1));
+    out.is_primary = (what & primary_bit) != 0;
     QUORATE_TRY(out.created, in.u64("created"));
     QUORATE_TRY(out.time, in.u64("the time"));
     QUORATE_TRY(out.expires, in.u64("expires"));
-    QUORATE_TRY(out.user_id, in.text(openpgp::user_id_limit, "the user id"));
+    QUORATE_TRY(const std::uint16_t size, in.count(openpgp::user_id_limit, "the user id"));
+    QUORATE_TRY(const ByteView user_id, in.raw(size, "the user id"));
+    out.user_id = quorate::text_of(user_id);
     return out;
   }
 
   void write(Writer& out, const Statement& statement) const override {
     const openpgp::SelfSignature& self = body(statement);
-    out.u8(static_cast<std::uint8_t>(self.revoked));
-    out.u64(self.created).u64(self.time).u64(self.expires).text(self.user_id);
+    out.u8(static_cast<std::uint8_t>(static_cast<int>(self.revoked) |
+                                     (self.is_primary ? primary_bit : 0)));
+    out.u64(self.created).u64(self.time).u64(self.expires);
+    out.count(self.user_id.size()).raw(bytes_of(self.user_id));
   }
 
   Status check_texts(const Statement& statement) const override { return check_form(statement); }
@@ -109,8 +139,8 @@ struct SelfSignatureFormat final : FormatOf<openpgp::SelfSignature> {
     return openpgp::check_times(body(statement), statement.not_before);
   }
 
-  Result<Bytes> to_be_signed(const Statement& statement, const RootKey& /*root*/) const override {
-    return owned(openpgp_draft(statement).digest);
+  Result<Bytes> to_be_signed(const Statement& statement, const RootKey& root) const override {
+    return openpgp_draft(statement, root.key).message;
   }
 
   void describe(Lines& out, const Statement& statement) const override {
@@ -121,31 +151,37 @@ struct SelfSignatureFormat final : FormatOf<openpgp::SelfSignature> {
       out.emplace_back("REVOKES the key as", name(self.revoked));
       return;
     }
-    out.emplace_back("user id", self.user_id);
+    if (self.user_id.empty()) {
+      out.emplace_back("certifies", "the key itself, in a direct-key signature");
+    } else {
+      out.emplace_back(self.is_primary ? "primary user id" : "user id",
+                       utf8::printable(self.user_id));
+    }
     out.emplace_back("key expires", self.expires == 0 ? "never" : utc(self.expires));
   }
 };
 
 struct MinisignFormat final : FormatOf<minisign::File> {
-  Result<Body> read(Reader& in, Kind /*kind*/) const override {
+  Result<Body> read(Reader& in, Kind kind) const override {
     minisign::File out;
     QUORATE_TRY(out.blake2b, in.array<64>("the file's hash"));
     QUORATE_TRY(out.size, in.u64("the file's size"));
-    QUORATE_TRY(out.comment, in.text(minisign::comment_limit, "the comment"));
+    const std::size_t limit =
+        kind == Kind::minisign ? minisign::narrow_comment_limit : minisign::comment_limit;
+    QUORATE_TRY(const std::uint16_t size, in.count(limit, "the comment"));
+    QUORATE_TRY(const ByteView comment, in.raw(size, "the comment"));
+    out.comment = quorate::text_of(comment);
     return out;
   }
 
   void write(Writer& out, const Statement& statement) const override {
-    out.raw(body(statement).blake2b).u64(body(statement).size).text(body(statement).comment);
+    const minisign::File& file = body(statement);
+    out.raw(file.blake2b).u64(file.size).count(file.comment.size()).raw(bytes_of(file.comment));
   }
 
-  Status check_texts(const Statement& statement) const override {
-    return check_text(body(statement).comment, minisign::comment_limit, "the comment");
-  }
-
+  Status check_texts(const Statement& statement) const override { return check_form(statement); }
   Status check_form(const Statement& statement) const override {
-    if (body(statement).comment.empty()) return fail(Code::malformed, "the comment is empty");
-    return Done{};
+    return minisign::check_comment(body(statement).comment);
   }
 
   Result<Bytes> to_be_signed(const Statement& statement, const RootKey& /*root*/) const override {
@@ -156,7 +192,7 @@ struct MinisignFormat final : FormatOf<minisign::File> {
     const minisign::File& file = body(statement);
     out.emplace_back("BLAKE2b-512", to_hex(file.blake2b));
     out.emplace_back("size", std::to_string(file.size) + " bytes");
-    out.emplace_back("trusted comment", file.comment);
+    out.emplace_back("trusted comment", printable(file.comment));
   }
 };
 
@@ -204,6 +240,21 @@ const BodyFormat& self_signature_format() { return instance<SelfSignatureFormat>
 const BodyFormat& minisign_format() { return instance<MinisignFormat>; }
 const BodyFormat& nix_format() { return instance<NixFormat>; }
 
+std::uint8_t written_kind(const Statement& statement) {
+  const auto* self = std::get_if<openpgp::SelfSignature>(&statement.body);
+  if (self != nullptr && !self->is_plain()) return wide_self_signature;
+  const int offset = has_narrow_body(statement) ? 0 : wide_offset;
+  return static_cast<std::uint8_t>(static_cast<int>(statement.kind) + offset);
+}
+
+Kind meant_kind(std::uint8_t written) {
+  if (written == wide_self_signature) return Kind::openpgp_certificate;
+  const auto narrow = static_cast<Kind>(static_cast<std::uint8_t>(written - wide_offset));
+  const bool is_wide =
+      narrow >= Kind::apt && narrow <= Kind::nix && narrow != Kind::openpgp_certificate;
+  return is_wide ? narrow : Kind{written};
+}
+
 std::optional<Kind> release_kind(std::string_view root_purpose) {
   for (const KindInfo& info : kinds) {
     if (is_release(info.kind) && !info.name.empty() && info.purpose == root_purpose)
@@ -221,14 +272,15 @@ Status check_release_text(Kind kind, ByteView text) {
   if (kind == Kind::git) QUORATE_CHECK(release::parse_tag(quorate::text_of(text)));
   if (kind == Kind::sums) QUORATE_CHECK(release::parse_sums(quorate::text_of(text)));
   if (kind == Kind::rpm) QUORATE_CHECK(release::parse_rpm_header(text));
+  if (kind == Kind::repomd) QUORATE_CHECK(release::check_repomd(quorate::text_of(text)));
   return Done{};
 }
 
-openpgp::Draft openpgp_draft(const Statement& statement) {
+openpgp::Draft openpgp_draft(const Statement& statement, const ssh::PublicKey& root) {
   if (const auto* self = std::get_if<openpgp::SelfSignature>(&statement.body))
-    return draft_of(*self, statement.root_id);
+    return draft_of(*self, root);
   const bool is_text = statement.kind == Kind::apt || statement.kind == Kind::sums;
-  return draft_of(is_text ? openpgp::Type::text : openpgp::Type::binary,
+  return draft_of(root, is_text ? openpgp::Type::text : openpgp::Type::binary,
                   bytes_of(release_text(statement)),
                   static_cast<std::uint32_t>(statement.not_before));
 }
@@ -239,7 +291,13 @@ std::map<std::string, std::string> released_names(const Statement& statement) {
     return {{info->hash_part(),
              to_hex(info->nar_hash) + to_hex(layout::sha256({bytes_of(fingerprint(*info))}))}};
   const std::string_view text = release_text(statement);
-  if (statement.kind == Kind::sums) return *release::parse_sums(text);
+  if (statement.kind == Kind::sums) {
+    const release::Sums sums = *release::parse_sums(text);
+    std::map<std::string, std::string> names;
+    for (const release::ListedFile& file : sums.files)
+      names.emplace(remembered_name(file.name, file.function), file.hash);
+    return names;
+  }
   if (statement.kind == Kind::rpm)
     return {{release::parse_rpm_header(bytes_of(text))->full_name(),
              to_hex(layout::sha256({bytes_of(text)}))}};

@@ -24,7 +24,7 @@ Result<Kind> read_kind(Reader& in, std::size_t statement_size) {
     return fail(Code::too_large, "a statement of this kind has at most " +
                                      std::to_string(size_limit(kind)) + " bytes");
   }
-  const auto known = static_cast<Kind>(kind);
+  const Kind known = meant_kind(kind);
   if (find_kind(known) == nullptr) {
     return fail(Code::unknown_kind, "there is no kind " + std::to_string(kind) + " of statement");
   }
@@ -48,7 +48,7 @@ Result<Statement> read_layout(ByteView statement) {
   QUORATE_TRY(out.nonce, in.array<16>("the nonce"));
   QUORATE_TRY(out.not_before, in.u64("not_before"));
   QUORATE_TRY(out.not_after, in.u64("not_after"));
-  QUORATE_TRY(out.body, info_of(out.kind).format().read(in, out.kind));
+  QUORATE_TRY(out.body, info_of(out.kind).format().read(in, Kind{statement[1]}));
   if (has_chosen_serial(out.kind)) {
     ChosenSerial& chosen = out.chosen.emplace();
     QUORATE_TRY(chosen.nonce, in.array<32>("the certificate's nonce"));
@@ -78,7 +78,7 @@ const BodyFormat& format_of(const Statement& statement) {
 }
 
 std::size_t size_limit(std::uint8_t kind) {
-  const KindInfo* info = find_kind(Kind{kind});
+  const KindInfo* info = find_kind(meant_kind(kind));
   return info != nullptr ? info->size_limit : usual_size_limit;
 }
 
@@ -107,6 +107,8 @@ Result<Statement> parse(ByteView statement) {
     return fail(Code::malformed, "a chosen serial is 1 to " + std::to_string(last_chosen_serial));
   }
   QUORATE_CHECK(format_of(out).check_form(out));
+  if (const std::uint8_t kind = written_kind(out); kind != statement[1])
+    return fail(Code::malformed, "a statement with this body has the kind " + std::to_string(kind));
   return out;
 }
 
@@ -153,7 +155,11 @@ Result<Statement> decode(ByteView statement) {
     QUORATE_CHECK(check_x509_fields(out));
     return out;
   }
-  QUORATE_TRY(const ssh::PublicKey root, ed25519_root(out.root_id));
+  // The id of an RSA root is no key, and no field of OpenPGP's kinds is judged by the key.
+  QUORATE_TRY(const ssh::PublicKey root,
+              is_openpgp(out.kind)
+                  ? Result<ssh::PublicKey>(ssh::PublicKey::of_rsa_root(out.root_id))
+                  : ed25519_root(out.root_id));
   QUORATE_CHECK(check_life(out));
   QUORATE_CHECK(check_fields(out, root));
   return out;
@@ -162,7 +168,7 @@ Result<Statement> decode(ByteView statement) {
 Bytes encode(const Statement& statement) {
   QUORATE_INVARIANT(has_chosen_serial(statement.kind) == statement.chosen.has_value());
   Writer out;
-  out.u8(1).u8(static_cast<std::uint8_t>(statement.kind)).raw(statement.root_id);
+  out.u8(1).u8(written_kind(statement)).raw(statement.root_id);
   out.str(statement.root).str(statement.profile).raw(statement.nonce);
   out.u64(statement.not_before).u64(statement.not_after);
   format_of(statement).write(out, statement);

@@ -66,12 +66,21 @@ enum class Kind : std::uint8_t {
   x509_root = 20,
   issuing_ca = 21,
   crl_with_batches = 22,  // as 9, of a list with batches or the clock's mark: batch.h
+  // As 8 and 21, for what those can't say: kind_for() in x509.h
+  x509_wide = 30,
+  issuing_ca_wide = 31,
+  x509_long = 32,  // as 30, for more than 366 days: ledgers say so even when their texts are erased
+  // 37 to 43 stand only in the bytes, for wide bodies of 11 to 17: release.h
+  repomd = 44,
+  // 48 stands only in the bytes, for a body of 15 that is not plain: release.h
 };
 
-// The kind whose profiles judge it: 1 for 18, 2 for 19, 9 for 22, else itself.
+// The kind whose profiles judge it: 1 for 18, 2 for 19, 9 for 22, 8 for 30 and 32, 21 for 31, else itself.
 constexpr Kind plain_kind(Kind kind) {
   if (kind == Kind::ssh_user_chosen) return Kind::ssh_user;
   if (kind == Kind::crl_with_batches) return Kind::crl;
+  if (kind == Kind::x509_wide || kind == Kind::x509_long) return Kind::x509;
+  if (kind == Kind::issuing_ca_wide) return Kind::issuing_ca;
   return kind == Kind::ssh_host_chosen ? Kind::ssh_host : kind;
 }
 constexpr bool has_chosen_serial(Kind kind) {
@@ -139,7 +148,7 @@ struct Crl {
   friend bool operator==(const Crl&, const Crl&) = default;
 };
 
-// Kinds 11 to 14: a Release, a tag, a list of hashes, a package's header. Never a hash in its place.
+// Kinds 11 to 14 and 44: a Release, a tag, a list of hashes, a package's header, a repomd.xml. Never a hash in its place.
 struct ReleaseText {
   Bytes text;
 
@@ -195,7 +204,7 @@ inline constexpr std::uint64_t clock_skew_s = 120;
 [[nodiscard]] Status check_fields(const Statement& statement, const ssh::PublicKey& root);
 
 // parse(), check_life(), check_fields() with the Ed25519 key that the root id is; `unknown_root`
-// where it is not one. The kinds of X.509, whose root may be RSA, need no key.
+// where it is not one. The kinds of X.509 and OpenPGP, whose root may be RSA, need no key.
 [[nodiscard]] Result<Statement> decode(ByteView statement);
 
 // For statements that parse() or compose() accepted, or that obey the same rules: a text that is

@@ -3,7 +3,7 @@
 //
 //   1, 2  SSH certificate up to its signature      3  SSHSIG over the file's hash
 //   4..6  DSSE PAE of the payload                  7  SSHSIG, namespace `krl`, over the KRL
-//   11..15  OpenPGP's SHA-512                      16  the file's BLAKE2b: minisign's first
+//   11..15  openpgp::Draft::message                      16  the file's BLAKE2b: minisign's first
 //   17    Nix's fingerprint of the store path       8, 20, 21  TBSCertificate; 9  TBSCertList
 
 #pragma once

@@ -15,12 +15,14 @@ void release_file(ByteView input) {
     QUORATE_INVARIANT(*openpgp::read_packets("X", openpgp::armour("X", file->signatures)) ==
                       file->signatures);
     for (const openpgp::Packet& packet : file->signatures) {
-      if (const auto one = parse_signature(packet)) one->digest(bytes_of(file->text.value_or("")));
+      if (const auto one = parse_signature(packet)) one->message(bytes_of(file->text.value_or("")));
     }
     if (const auto key = key_in(file->signatures.front())) {
-      if (const auto entry = openpgp::KeyringEntry::find(text, key->point)) entry->expires();
-      const auto root = ed25519::Point::parse(key->point);
-      if (root && openpgp::verify_certificate(input, *root)) same(encode(file->signatures), input);
+      if (const auto entry = openpgp::KeyringEntry::find(text, key->root)) {
+        entry->expires();
+        entry->live_user_ids();
+      }
+      if (openpgp::verify_certificate(input, key->root)) same(encode(file->signatures), input);
     }
   }
   if (const auto package = release::split_rpm(input)) {

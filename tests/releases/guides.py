@@ -42,7 +42,9 @@ def policy(text):
     text += blocks("releases.md", "toml").replace("[profile.rpm]", '[profile.rpm]\nfinal_after = "0s"')
     for kind in ANY:
         text += profile(f"old-{kind}", kind) + profile(f"approved-{kind}", kind, '[[profile.approval]]\ncount = 1\ngroups = ["approvers"]')
-    return text + profile("ending", "sums")
+    for kind in ("apt", "git", "sums", "rpm"):
+        text += profile(f"rsa-{kind}", kind)
+    return text + profile("ending", "sums") + profile("several-ids", "sums")
 
 
 def prepare():

@@ -30,6 +30,7 @@ class Imports(Case):
         self.sh(f"echo >file; gpg --faked-system-time 20250601T000000 -u {key} -b file; gpg --export-secret-keys {key} >secret")
         self.bring("sums")
         self.assertIn("old-sums EXPIRED", self.sh("quorate status"))
+        self.assertIn("old-sums EXPIRED", self.sh("quorate sign --root old-sums file; rm SHA256SUMS*"))
         self.sh("""quorate root certify old-sums; quorate root show old-sums --format openpgp >new.asc; quorate sign --root old-sums file
             sqv --keyring new.asc file.sig file; sqv --keyring new.asc SHA256SUMS.asc SHA256SUMS; gpg --import new.asc""")
         self.assertIn("GOODSIG", self.sh("gpg --status-fd 1 --verify SHA256SUMS.asc"))

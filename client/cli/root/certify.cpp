@@ -1,6 +1,7 @@
 #include "client/cli/root/certify.h"
 
 #include "client/cli/root/root.h"
+#include "platform/text/utf8.h"
 #include "proto/statement/describe.h"
 
 namespace quorate::cli {
@@ -18,13 +19,14 @@ CommandResult<Exit> run_certify(const CertifyParams& params, const Common& commo
 CommandResult<Exit> print(const Console& console, const CertifiedOpenPgpKey& key) {
   const openpgp::SelfSignature& self = key.self;
   Json json = json_of(key.record, key.signature);
-  json.update({{"openpgp_fingerprint", key.all.key.name()},
-               {"user_id", key.all.user_id()},
-               {"expires", key.expires},
-               {"revoked", name(self.revoked)}});
+  json.update(
+      {{"openpgp_fingerprint", key.all.key.name()},
+       {"user_id", utf8::printable(self.user_id.empty() ? key.all.user_id() : self.user_id)},
+       {"expires", key.expires},
+       {"revoked", name(self.revoked)}});
   std::string what =
-      self.user_id +
-      (self.expires == 0 ? ", does not expire" : ", expires " + statement::utc(self.expires));
+      (self.user_id.empty() ? "the key itself" : utf8::printable(self.user_id)) +
+      (key.expires == 0 ? ", does not expire" : ", expires " + statement::utc(key.expires));
   if (self.revoked != openpgp::Revoked::no) what = "revoked as " + std::string(name(self.revoked));
   console.result(key.all.key.name() + ": " + what + ", " + format_signers(key.signature) +
                      "\n  next: give users what `quorate root show " + key.record.root +

@@ -161,11 +161,11 @@ void add_root_create(CLI::App& root, Chosen& chosen) {
 
 void add_root_deal(CLI::App& root, Chosen& chosen) {
   CLI::App& command = add_command(
-      root, "deal", "Make an RSA root for TLS certificates, and deal its shares",
+      root, "deal", "Make an RSA root for TLS certificates or OpenPGP, and deal its shares",
       "  quorate root deal tls --purpose x509-ca --threshold 2 --members alpha,bravo,charlie \\\n"
       "      --subject \"O=Corp Example, CN=Corp Example TLS Root 1\" --scope corp.example");
   auto& arguments = bind_command(command, chosen, run_deal, Nodes::asked, usual_timeout_s);
-  add_dealing(command, arguments, "x509-ca");
+  add_dealing(command, arguments, "x509-ca, apt, git, sums or rpm");
   add_text(command, {"--algorithm", "the size of the key", "A"}, Need::optional,
            arguments.algorithm, {"rsa-2048", "rsa-3072", "rsa-4096"});
 }

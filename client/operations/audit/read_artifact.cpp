@@ -75,6 +75,10 @@ CommandResult<Traced> trace_request(const Path& file) {
     traced.names = certified_names(asked);
     return traced;
   }
+  if (is_openpgp(asked.kind)) {
+    traced.openpgp_statement = asked;
+    return traced;
+  }
   const Result<ssh::PublicKey> root = statement::ed25519_root(asked.root_id);
   if (!root) return usage("the request's root id is not a valid key");
   if (const auto bytes = statement::to_be_signed(asked, *root))
@@ -142,17 +146,23 @@ CommandResult<Traced> read_traced(const Path& file, const std::optional<Path>& o
 CommandResult<Traced> attribute(Traced traced, const std::vector<ceremony::EpochRecord>& roots) {
   if (traced.x509_statement || !traced.x509_document.empty())
     return attribute_x509(std::move(traced), roots);
+  for (const ceremony::EpochRecord& root : roots) {
+    if (!traced.openpgp_statement || root.root_id() != traced.root_id) continue;
+    if (const auto bytes = statement::to_be_signed(*traced.openpgp_statement, root.public_key()))
+      traced.document = layout::document(*bytes);
+  }
   if (!traced.unattributed) return traced;
   for (const ceremony::EpochRecord& root : roots) {
     const auto kind = statement::release_kind(root.purpose);
     if (!kind) continue;
     for (const auto& [message, signature, file_hash] : *traced.unattributed) {
-      if (!ed25519::verifies(root.group_key(), message, signature)) continue;
+      if (!openpgp::is_signed_by(root.public_key(), message, signature)) continue;
       Traced found{std::string(title(*kind)), root.root_id(), layout::document(message),
                    std::nullopt, ""};
       if (file_hash.empty()) return found;
       found.first_document = layout::document(file_hash);
-      if (ed25519::verifies(root.group_key(), file_hash, ByteView(message).first(signature.size())))
+      if (openpgp::is_signed_by(root.public_key(), file_hash,
+                                ByteView(message).first(signature.size())))
         return found;
     }
   }

@@ -24,6 +24,8 @@ struct Traced {
   Bytes x509_document = {};
   std::optional<statement::Statement> x509_statement = {};
   std::string names = {};  // that it certifies
+  std::optional<statement::Statement> openpgp_statement =
+      {};  // its document depends on the root, too
 };
 
 // `of` is the signed file for a detached signature; by default it is the signature's name without

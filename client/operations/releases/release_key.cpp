@@ -4,6 +4,7 @@
 #include "client/home/file.h"
 #include "client/key_file/key_file.h"
 #include "platform/text/saved.h"
+#include "proto/statement/describe.h"
 #include "proto/statement/release.h"
 
 namespace quorate::operations {
@@ -27,7 +28,7 @@ CommandResult<std::optional<std::string>> read_public_file(const Client& client,
                                                            const ceremony::EpochRecord& record) {
   const Path file = public_file_of(client, record);
   if (!home::is_there(file)) {
-    if (client.is_imported(record.root))
+    if (client.is_imported(record.root) || record.origin() == ceremony::Origin::imported)
       return no_public_file(client, record, "an imported root needs this file");
     return std::nullopt;
   }
@@ -45,8 +46,8 @@ CommandResult<openpgp::KeyringEntry> openpgp_key(const Client& client,
                  std::string(purpose(statement::Kind::openpgp_certificate)));
   }
   QUORATE_TRY(const auto text, read_public_file(client, record));
-  if (!text) return openpgp::KeyringEntry({record.root_id()});
-  auto entry = openpgp::KeyringEntry::find(*text, record.root_id());
+  if (!text) return openpgp::KeyringEntry({record.public_key()});
+  auto entry = openpgp::KeyringEntry::find(*text, record.public_key());
   if (!entry) return no_public_file(client, record, entry.error().message);
   return *std::move(entry);
 }
@@ -80,7 +81,7 @@ CommandResult<Done> keep_public_file(const Client& client, const ceremony::Epoch
   const auto kind = statement::release_kind(record.purpose);
   if (!kind) return Done{};
   if (text.empty())
-    text = is_openpgp(*kind) ? openpgp::KeyringEntry({record.root_id()}).text()
+    text = is_openpgp(*kind) ? openpgp::KeyringEntry({record.public_key()}).text()
                              : nix::named_text(record.root, record.root_id());
   const Path file = public_file_of(client, record);
   QUORATE_CHECK(home::write_file(file, text, 0644, home::Existing::replace));
@@ -112,7 +113,7 @@ CommandResult<openpgp::Certificate> fetch_self_signatures(Client& client,
     }
     if (record.members.find(node.identity) != nullptr) ++answered;
     if (!holding->envelope) continue;
-    const auto held = openpgp::verify_certificate(holding->envelope->payload, record.group_key());
+    const auto held = openpgp::verify_certificate(holding->envelope->payload, record.public_key());
     const Status merged = held ? all.merge(*held) : tl::unexpected(held.error());
     if (!merged)
       client.observer().warn("the certificate of " + node.name +
@@ -129,6 +130,29 @@ CommandResult<openpgp::KeyringEntry> certified_key(Client& client,
   QUORATE_TRY(const openpgp::Certificate held, fetch_self_signatures(client, record, timeout));
   if (!held.signatures.empty()) entry.add(held);
   return entry;
+}
+
+std::string expiry_warning(const std::string& root, const openpgp::KeyringEntry& entry,
+                           std::uint64_t ahead_s) {
+  const std::uint64_t end = entry.expires();
+  if (end == 0 || end > now_s() + ahead_s) return "";
+  const std::string remedy = entry.is_subkey()
+                                 ? "renew it with gpg and its primary key, export it to roots/" +
+                                       root + ".public in the home"
+                                 : "`quorate root certify " + root + "` renews it";
+  return "the OpenPGP key of " + root + (end > now_s() ? " expires on " : " EXPIRED on ") +
+         statement::utc(end) + ": " + remedy + ", and its users must fetch it anew";
+}
+
+void warn_of_ended_key(Client& client, const ceremony::EpochRecord& record) {
+  // The signature is made: a node that hangs must not hold it up for long.
+  const auto entry = certified_key(client, record,
+                                   std::min(client.options().timeout(), driver::Milliseconds(500)));
+  if (!entry) return;
+  const std::string why = entry->is_revoked() ? "the OpenPGP key of " + record.root + " is REVOKED"
+                                              : expiry_warning(record.root, *entry, 0);
+  if (!why.empty())
+    client.observer().warn("warning: verifiers will reject this signature, because " + why);
 }
 
 CommandResult<std::string> release_key_text(Client& client, const ceremony::EpochRecord& record,

@@ -32,6 +32,12 @@ namespace quorate::operations {
 [[nodiscard]] CommandResult<openpgp::KeyringEntry> certified_key(
     Client& client, const ceremony::EpochRecord& record, driver::Milliseconds timeout);
 
+// With the way out. Empty unless the key has expired `ahead_s` from now.
+std::string expiry_warning(const std::string& root, const openpgp::KeyringEntry& entry,
+                           std::uint64_t ahead_s);
+// After signing: warns if the root's OpenPGP key has expired or is revoked. Does nothing for other roots.
+void warn_of_ended_key(Client& client, const ceremony::EpochRecord& record);
+
 // `root show --format openpgp`, `minisign`, `tauri` or `nix`. `usage` for a root of another purpose.
 [[nodiscard]] CommandResult<std::string> release_key_text(Client& client,
                                                           const ceremony::EpochRecord& record,

@@ -9,6 +9,7 @@
 #include "client/operations/releases/release_key.h"
 
 #include "platform/process/spawning.h"
+#include "proto/release/apt.h"
 #include "proto/release/openpgp_armour.h"
 #include "proto/release/rpm.h"
 #include "proto/statement/release.h"
@@ -71,6 +72,11 @@ struct ReleaseWriter {
     if (options.inline_output == "-" || options.inline_output == target())
       return usage("--inline needs a file of its own");
     if (lacks_list()) QUORATE_CHECK(check_target(file, overwrite()));
+    if (inline_target() &&
+        release::without_trailing_blanks(release_text(asked)) != release_text(asked)) {
+      return usage("lines of this Release end in blanks, so InRelease would need another signature",
+                   "name the file to `quorate sign`, which then takes those blanks out");
+    }
     if (asked.kind == Kind::minisign) {
       QUORATE_TRY(minisign_public, minisign_key(client, record));
     } else if (asked.kind == Kind::nix) {
@@ -98,6 +104,12 @@ struct ReleaseWriter {
     const std::string detached = armour(openpgp::signature_label, packets(signature));
     if (asked.kind == Kind::git) return write_text(signature, text + detached);
     if (lacks_list()) QUORATE_CHECK(write_public_file(text, file, overwrite()));
+    if (has_lost_blanks()) {
+      QUORATE_CHECK(write_public_file(text, file, Overwrite::yes));
+      client.observer().note(file.string() +
+                             " is written anew without the blanks at the ends of its lines, which "
+                             "InRelease can't hold");
+    }
     QUORATE_TRY(Signed out, write_text(signature, detached));
     if (asked.kind == Kind::sums && file != "-") out.list = file;
     out.inline_file = inline_target();
@@ -112,7 +124,7 @@ struct ReleaseWriter {
     if (options.output || file == "-") return options.output.value_or(file);
     if (asked.kind == Kind::apt) return file.string() + ".gpg";
     if (asked.kind == Kind::git) return file.string() + ".signed";
-    if (asked.kind == Kind::sums) return file.string() + ".asc";
+    if (asked.kind == Kind::sums || asked.kind == Kind::repomd) return file.string() + ".asc";
     if (asked.kind == Kind::minisign)
       return file.string() + (options.is_for_tauri ? ".sig" : ".minisig");
     return file;
@@ -127,7 +139,16 @@ struct ReleaseWriter {
   // A repository is signed again with each change, and the old signatures are of no use then.
   Overwrite overwrite() const {
     const bool is_in_place = !options.output && target() == file;
-    return is_in_place || asked.kind == Kind::apt ? Overwrite::yes : forced;
+    const bool is_index = asked.kind == Kind::apt || asked.kind == Kind::repomd;
+    return is_in_place || is_index ? Overwrite::yes : forced;
+  }
+
+  // Whether what is signed is the file but for the blanks at the ends of its lines.
+  bool has_lost_blanks() const {
+    if (asked.kind != Kind::apt || file == "-") return false;
+    const std::string there = home::read_file(file, statement::largest_statement).value_or("");
+    return there != release_text(asked) &&
+           release::without_trailing_blanks(there) == release_text(asked);
   }
 
   bool lacks_list() const {

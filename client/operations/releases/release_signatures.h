@@ -9,7 +9,7 @@
 namespace quorate::operations {
 
 struct ReleaseSignature {
-  Bytes message;  // that Ed25519 signed
+  Bytes message;  // that a root would have signed
   Bytes signature;
   // Of minisign, where `message` is the first signature and the comment: what that first one signed.
   Bytes file_hash = {};

@@ -1,9 +1,13 @@
 #include "client/operations/releases/sign_files.h"
 
+#include "client/operations/releases/release_key.h"
+
 #include <algorithm>
 
 #include "client/operations/signing/file_digest.h"
 #include "crypto/base/printable.h"
+#include "proto/release/apt.h"
+#include "proto/release/repomd.h"
 #include "proto/statement/form.h"
 #include "proto/statement/release.h"
 
@@ -49,6 +53,11 @@ CommandResult<Done> check_sign_params(const SignParams& params, const ceremony::
   QUORATE_CHECK(check_release_options(written, kind));
   if (!params.comment.empty() && kind != statement::Kind::minisign)
     return usage("--comment is for a root of purpose minisign");
+  if (!params.app_version.empty() && kind != statement::Kind::minisign)
+    return usage("--app-version is for a root of purpose minisign");
+  if (!params.hash.empty() &&
+      (kind != statement::Kind::sums || std::ranges::all_of(params.files, is_meant_as_list)))
+    return usage("--hash is for files that a root of purpose sums is to list");
   if (!is_release(kind)) return Done{};
   if (params.name_space != "file")
     return usage("--namespace is for a root of purpose file, and " + record.root + " has " +
@@ -61,7 +70,48 @@ CommandResult<Done> check_sign_params(const SignParams& params, const ceremony::
   return Done{};
 }
 
+CommandResult<Done> set_comment(const Client& client, const SignParams& params,
+                                std::string& comment) {
+  if (!params.comment.empty()) comment = params.comment;
+  // Tauri's updater splits the comment at tabs.
+  const bool has_version = ("\t" + comment).find("\tversion:") != std::string::npos;
+  if (!params.app_version.empty()) {
+    if (has_version || params.app_version.find_first_of(" \t") != std::string::npos)
+      return usage("--app-version takes one word, and the comment must name no other version");
+    comment += "\tversion:" + params.app_version;
+  } else if (params.written.is_for_tauri && !has_version &&
+             comment.find(" version:") != std::string::npos) {
+    client.observer().warn(
+        "Tauri's updater does not find a version behind a blank: give it with --app-version");
+  }
+  return Done{};
+}
+
+// InRelease and Release.gpg share one signature. A saved request may become both.
+bool may_become_inline(const SignParams& params, const Path& file) {
+  return file != "-" && (!params.written.output || params.written.inline_output);
+}
+
 }  // namespace
+
+CommandResult<statement::Statement> release_statement(const ceremony::EpochRecord& record,
+                                                      const RequestParams& request,
+                                                      statement::Body body) {
+  using statement::Kind;
+  Kind kind = *statement::release_kind(record.purpose);
+  std::uint64_t begin_s = now_s();
+  if (const auto* signed_text = std::get_if<statement::ReleaseText>(&body)) {
+    const std::string_view text = quorate::text_of(signed_text->text);
+    if (kind == Kind::rpm && release::looks_like_repomd(text)) kind = Kind::repomd;
+    if (kind == Kind::apt) {
+      // The machine that made it may be a little ahead, and nodes take a request that is.
+      const Result<release::AptRelease> apt = release::parse_apt(text);
+      if (apt && apt->date <= begin_s + statement::clock_skew_s)
+        begin_s = std::max(begin_s, apt->date);
+    }
+  }
+  return statement_for(record, request, kind, std::move(body), begin_s);
+}
 
 CommandResult<SigningJob> file_job(const Client& client, const ceremony::EpochRecord& record,
                                    const SignParams& params, const Path& file) {
@@ -77,11 +127,15 @@ CommandResult<SigningJob> file_job(const Client& client, const ceremony::EpochRe
 
 CommandResult<SigningJob> release_job(const Client& client, const ceremony::EpochRecord& record,
                                       const SignParams& params, ReleaseInput input) {
-  auto* const hashed = std::get_if<minisign::File>(&input.body);
-  if (hashed != nullptr && !params.comment.empty()) hashed->comment = params.comment;
+  if (auto* const hashed = std::get_if<minisign::File>(&input.body))
+    QUORATE_CHECK(set_comment(client, params, hashed->comment));
+  if (record.purpose == purpose(statement::Kind::apt) && may_become_inline(params, input.file)) {
+    Bytes& text = std::get<statement::ReleaseText>(input.body).text;
+    const std::string trimmed = release::without_trailing_blanks(quorate::text_of(text));
+    text.assign(trimmed.begin(), trimmed.end());
+  }
   QUORATE_TRY(statement::Statement asked,
-              statement_for(record, params.request, *statement::release_kind(record.purpose),
-                            std::move(input.body)));
+              release_statement(record, params.request, std::move(input.body)));
   SigningJob job{std::move(asked), input.file, params.request.overwrite()};
   if (params.request.save) return job;
   QUORATE_TRY(WriteRelease write, prepare_release(client, record, job.statement, input.file,
@@ -109,22 +163,32 @@ CommandResult<SignedFiles> sign_files(Client& client, const SignParams& params,
                              : params.written.inline_output ? "--inline"
                                                             : "";
   const std::string for_one = option_for_one_file(client, params.request, output);
-  if (kind != Kind::sums) QUORATE_CHECK(check_several(files, for_one));
+  // Several lists are signed each as it is.
+  const bool is_one_list =
+      kind == Kind::sums && files.size() > 1 && !std::ranges::all_of(files, is_meant_as_list);
+  if (!is_one_list) QUORATE_CHECK(check_several(files, for_one));
   if (kind == Kind::nix && for_one.empty()) return sign_cache(client, record, params);
   if (kind == Kind::nix && !home::is_there(files.front()))
     return usage(for_one + " is for one .narinfo file");
-  const bool is_one_list = kind == Kind::sums && files.size() > 1;
+  const auto function = params.hash == "sha512" ? HashFunction::sha512 : HashFunction::sha256;
   const auto prepare = [&](const Path& file) -> CommandResult<SigningJob> {
     if (kind == Kind::file) return file_job(client, record, params, file);
     if (const auto& save = params.request.save)  // before standard input is used up
       QUORATE_CHECK(check_target(*save, params.request.overwrite()));
-    QUORATE_TRY(ReleaseInput input, is_one_list ? list_hashes(files) : read_release(kind, file));
+    QUORATE_TRY(ReleaseInput input,
+                is_one_list ? list_hashes(files, function) : read_release(kind, file, function));
     return release_job(client, record, params, std::move(input));
   };
-  if (files.size() > 1 && !is_one_list)
-    return sign_several(client, record, params.request.credentials, {files, prepare, on_signed});
+  if (files.size() > 1 && !is_one_list) {
+    QUORATE_TRY(auto several, sign_several(client, record, params.request.credentials,
+                                           {files, prepare, on_signed}));
+    warn_of_ended_key(client, record);
+    return several;
+  }
   QUORATE_TRY(const SigningJob job, prepare(files.front()));
-  return sign_or_save(client, record, params.request, job);
+  QUORATE_TRY(auto one, sign_or_save(client, record, params.request, job));
+  if (!params.request.save) warn_of_ended_key(client, record);
+  return one;
 }
 
 }  // namespace quorate::operations

@@ -2,6 +2,7 @@
 
 #include "client/home/request_file.h"
 #include "client/operations/releases/release_input.h"
+#include "client/operations/releases/release_key.h"
 #include "client/operations/revocation/revocation_root.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/release.h"
@@ -16,7 +17,8 @@ Path target_of(const Path& file, const statement::Statement& statement) {
   Path stem = file;
   if (stem.extension() == ".request" || stem.extension() == ".req") stem.replace_extension();
   if (statement.kind == statement::Kind::apt) return stem.replace_filename("Release");
-  if (statement.kind == statement::Kind::sums) return stem.replace_filename(sums_name);
+  if (statement.kind == statement::Kind::sums) return stem.replace_filename(sums_name(statement));
+  if (statement.kind == statement::Kind::repomd) return stem.replace_filename("repomd.xml");
   if (is_release(statement.kind)) return stem;
   if (is_x509(statement.kind)) return stem.string() + (is_crl(statement.kind) ? ".crl" : ".pem");
   const bool is_certificate = std::holds_alternative<statement::SshCertificate>(statement.body);
@@ -44,12 +46,12 @@ CommandResult<Path> signed_file_of(const CompletionParams& params,
   const bool is_there = home::is_there(file);
   if (statement.kind == Kind::sums) {
     std::error_code ignored;
-    if (file.filename() == sums_name) return file;  // the list is written there
+    const std::string list = sums_name(statement);
+    if (file.filename() == list) return file;  // the list is written there
     if (is_there || is_directory(file, ignored)) {
       QUORATE_CHECK(check_same_content(statement, file));
-      if (!is_there) return file / sums_name;
-      QUORATE_TRY(const ReleaseInput own, read_release(statement.kind, file));
-      return own.file;
+      if (!is_there) return file / list;
+      return is_meant_as_list(file) ? file : file.parent_path() / list;
     }
   }
   const bool is_needed =
@@ -67,7 +69,10 @@ CommandResult<Signed> complete_release(Client& client, const ceremony::EpochReco
   QUORATE_TRY(const WriteRelease write, prepare_release(client, record, loaded.statement, file,
                                                         params.written, params.overwrite()));
   const CommandResult<Signature> signature = send_saved(client, record, params, loaded);
-  if (signature) return write(*signature);
+  if (signature) {
+    warn_of_ended_key(client, record);
+    return write(*signature);
+  }
   if (!params.signed_file) return tl::unexpected(signature.error());
   return tl::unexpected(
       with_file_to_finish(signature.error(), file, params.written, params.overwrite()));

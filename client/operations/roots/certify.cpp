@@ -2,6 +2,8 @@
 
 #include "client/operations/base/validity.h"
 #include "client/operations/releases/release_key.h"
+#include "platform/text/utf8.h"
+#include "proto/statement/describe.h"
 #include "proto/x509/read.h"
 
 namespace quorate::operations {
@@ -25,30 +27,82 @@ CommandResult<openpgp::SelfSignature> revocation_to_sign(const CertifyParams& pa
   return self;
 }
 
-CommandResult<openpgp::SelfSignature> self_signature_to_sign(const CertifyParams& params,
-                                                             const Observer& observer,
-                                                             openpgp::KeyringEntry entry,
-                                                             const openpgp::Certificate& held) {
+// The primary one first.
+CommandResult<std::vector<std::string>> user_ids_to_certify(const CertifyParams& params,
+                                                            const openpgp::KeyringEntry& entry,
+                                                            const openpgp::Certificate& held) {
+  std::vector<std::string> ids = entry.live_user_ids();
+  if (!params.user_id.empty() && std::ranges::count(ids, params.user_id) == 0) {
+    if (!utf8::is_printable(params.user_id) || params.user_id.size() > openpgp::user_id_limit)
+      return usage(
+          "a user id has at most 2,048 bytes of UTF-8, and no control or invisible characters",
+          "write it like \"Example Archive <archive@example.org>\"");
+    QUORATE_CHECK(held.check_fits({.created = held.key.created, .user_id = params.user_id}));
+    ids.push_back(params.user_id);
+  }
+  if (!ids.empty()) return ids;
+  return usage("the first certificate needs a user id",
+               "quorate root certify " + params.name + " \"NAME <MAIL>\"");
+}
+
+// One for each place in which some tool looks for the key's end.
+CommandResult<std::vector<openpgp::SelfSignature>> self_signatures_to_sign(
+    const CertifyParams& params, const Observer& observer, openpgp::KeyringEntry entry,
+    const openpgp::Certificate& held) {
   entry.add(held);
   const std::uint64_t now = now_s();
   openpgp::SelfSignature self{.time = now, .created = entry.key().created};
-  if (!params.reason.empty()) return revocation_to_sign(params, observer, self);
+  if (!params.reason.empty()) {
+    QUORATE_TRY(self, revocation_to_sign(params, observer, self));
+    return std::vector{self};
+  }
   if (entry.user_id().empty()) {
     self.time = self.created;  // sqv refuses what was signed before the first
-    if (params.user_id.empty())
-      return usage("the first certificate needs a user id",
-                   "quorate root certify " + params.name + " \"NAME <MAIL>\"");
   } else if (entry.certified_at() >= now && entry.certified_at() < now + statement::clock_skew_s) {
     self.time = entry.certified_at() + 1;  // tools disagree on two from the same second
   }
-  self.user_id = params.user_id.empty() ? held.user_id() : params.user_id;
-  if (self.user_id.empty()) self.user_id = entry.user_id();
   if (!params.validity.empty() && params.validity != "forever") {
     const std::string_view end = params.validity;
     QUORATE_TRY(self.expires, parse_end(end.substr(end.starts_with('+') ? 1 : 0), 36'600, now));
+  } else if (entry.has_photo_end()) {
+    return usage("the key has a photo id with an end, which gpg uses if no user id has one",
+                 "give an end, such as -V +50y");
   }
-  QUORATE_CHECK(held.check_fits(self));
-  return self;
+  QUORATE_TRY(const std::vector<std::string> ids, user_ids_to_certify(params, entry, held));
+  std::vector<openpgp::SelfSignature> all(ids.size() + (entry.has_direct_end() ? 1 : 0), self);
+  for (std::size_t i = 0; i < ids.size(); ++i) all[i].user_id = ids[i];
+  all.front().is_primary = ids.size() > 1;
+  return all;
+}
+
+// Publishes nothing unless all are signed. Those that wait for approvals are named together.
+CommandResult<CertifyResult> sign_self_signatures(
+    Client& client, const EpochRecord& record, const CertifyParams& params,
+    const std::vector<openpgp::SelfSignature>& wanted) {
+  Credentials credentials;
+  QUORATE_TRY(credentials.key, client.home().administrator_key(params.administrator_key));
+  std::optional<std::pair<statement::Statement, Signature>> first;
+  openpgp::SelfSignatures made;
+  std::optional<CommandError> waiting;
+  for (const openpgp::SelfSignature& self : wanted) {
+    QUORATE_TRY(const statement::Statement asked,
+                new_statement(record, {statement::Kind::openpgp_certificate, "", saved_life_s, self,
+                                       std::max(self.time, now_s())}));
+    const CommandResult<Signature> signature = sign(client, record, asked, credentials);
+    if (signature) {
+      made.emplace(self, signature->bytes);
+      if (!first) first.emplace(asked, *signature);
+    } else if (signature.error().code != "pending") {
+      return tl::unexpected(for_administrators(signature.error(), params.output));
+    } else if (waiting) {
+      waiting->next += "; then the same for " + signature.error().file;
+    } else {
+      waiting = for_administrators(signature.error(), params.output);
+    }
+  }
+  if (waiting) return tl::unexpected(*std::move(waiting));
+  return add_self_signature(client, record, first->first, first->second, params.output,
+                            Overwrite::no, made);
 }
 
 }  // namespace
@@ -71,16 +125,9 @@ CommandResult<CertifyResult> certify_root(Client& client, const CertifyParams& p
                  "do that with gpg, and export it to roots/" + record.root + ".public in the home");
   QUORATE_TRY(const openpgp::Certificate held,
               fetch_self_signatures(client, record, client.options().timeout()));
-  QUORATE_TRY(const openpgp::SelfSignature self,
-              self_signature_to_sign(params, client.observer(), std::move(entry), held));
-  QUORATE_TRY(const statement::Statement asked,
-              new_statement(record, {statement::Kind::openpgp_certificate, "", saved_life_s, self,
-                                     std::max(self.time, now_s())}));
-  Credentials credentials;
-  QUORATE_TRY(credentials.key, client.home().administrator_key(params.administrator_key));
-  const CommandResult<Signature> signature = sign(client, record, asked, credentials);
-  if (!signature) return tl::unexpected(for_administrators(signature.error(), params.output));
-  return add_self_signature(client, record, asked, *signature, params.output, Overwrite::no);
+  QUORATE_TRY(const std::vector<openpgp::SelfSignature> wanted,
+              self_signatures_to_sign(params, client.observer(), std::move(entry), held));
+  return sign_self_signatures(client, record, params, wanted);
 }
 
 CommandResult<Done> publish_again(Client& client, const EpochRecord& record) {
@@ -100,14 +147,22 @@ CommandResult<CertifyResult> add_self_signature(Client& client, const EpochRecor
                                                 const statement::Statement& statement,
                                                 const Signature& signature,
                                                 const std::optional<Path>& output,
-                                                Overwrite overwrite) {
+                                                Overwrite overwrite,
+                                                const openpgp::SelfSignatures& more) {
   const auto& self = std::get<openpgp::SelfSignature>(statement.body);
   QUORATE_TRY(openpgp::KeyringEntry entry, openpgp_key(client, record));
   QUORATE_TRY(openpgp::Certificate all,
               fetch_self_signatures(client, record, client.options().timeout()));
-  QUORATE_CHECK(all.check_fits(self));
-  all.signatures.emplace(self, signature.ed25519());
+  QUORATE_CHECK(all.check_created(self.created));
+  all.signatures.emplace(self, signature.bytes);
+  all.signatures.insert(more.begin(), more.end());
   entry.add(all);
+  if (self.revoked == openpgp::Revoked::no && entry.expires() != 0 &&
+      entry.expires() != self.expires)
+    client.observer().warn(
+        "warning: for some tools the key still ends on " + statement::utc(entry.expires()) +
+        ": finish the requests for its other user ids, or run `quorate root certify " +
+        record.root + "` again");
   if (output)
     return write_out(client.observer(), {record, statement, signature, *output, entry.text()},
                      overwrite);

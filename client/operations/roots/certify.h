@@ -18,9 +18,9 @@ struct CertifyParams : X509RootParams {
 struct CertifiedOpenPgpKey {
   EpochRecord record;
   Signature signature;
-  openpgp::SelfSignature self;  // the new one
+  openpgp::SelfSignature self;  // the new one; of several, that of the primary user id
   openpgp::Certificate all;
-  std::uint64_t expires;
+  std::uint64_t expires;  // as KeyringEntry says it now
 };
 using CertifyResult =
     std::variant<CertifiedX509Root, CertifiedOpenPgpKey, Signed>;  // Signed: with `output`
@@ -29,9 +29,11 @@ using CertifyResult =
                                                         const CertifyParams& params);
 
 // Adds a self-signature to those that the members hold, and publishes them all. With `output` it only writes that file.
+// `more`: others that were just made.
 [[nodiscard]] CommandResult<CertifyResult> add_self_signature(
     Client& client, const EpochRecord& record, const statement::Statement& statement,
-    const Signature& signature, const std::optional<Path>& output, Overwrite overwrite);
+    const Signature& signature, const std::optional<Path>& output, Overwrite overwrite,
+    const openpgp::SelfSignatures& more = {});
 
 // Certifies a new X.509 root. Does nothing for a root without terms. Fails unless every share has signed,
 // so that an import does not go on to destroy the key.

@@ -28,14 +28,18 @@ CommandResult<EpochRecord> create_root(Client& client, const RootParams& params)
               "Ed25519 roots; `quorate root deal` makes an RSA root, which they accept");
   }
   if (params.members.size() <= threshold) observer.warn(no_spare_member);
-  const auto kind = statement::release_kind(params.purpose);
-  if (kind && has_names(*kind) && threshold <= params.members.size() / 2)
-    observer.warn(
-        "warning: final_after protects releases only if the threshold is more than half of the "
-        "members");
+  warn_of_final_after(observer, params);
   QUORATE_TRY(EpochRecord record, lead_creation(client, params, terms));
   QUORATE_CHECK(certify_new_root(client, record, params.signers));
   return record;
+}
+
+void warn_of_final_after(const Observer& observer, const RootParams& params) {
+  const auto kind = statement::release_kind(params.purpose);
+  if (kind && has_names(*kind) && params.threshold.value_or(0) <= params.members.size() / 2)
+    observer.warn(
+        "warning: final_after protects releases only if the threshold is more than half of the "
+        "members");
 }
 
 CommandResult<EpochRecord> lead_creation(Client& client, const RootParams& params,

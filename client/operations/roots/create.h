@@ -18,6 +18,8 @@ struct RootParams {
 
 // Warns of weak choices, leads the ceremony, and has an X.509 root sign its own certificate.
 [[nodiscard]] CommandResult<EpochRecord> create_root(Client& client, const RootParams& params);
+// If the threshold is too small for nodes to keep released names from changing.
+void warn_of_final_after(const Observer& observer, const RootParams& params);
 // Only the ceremony, with terms that are already encoded.
 [[nodiscard]] CommandResult<EpochRecord> lead_creation(Client& client, const RootParams& params,
                                                        const Bytes& terms = {});

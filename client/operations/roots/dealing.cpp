@@ -32,8 +32,9 @@ driver::Holder dealing_once(const Client& client, const driver::Holder& deal) {
 CommandResult<DealingOutcome> deal_new_key(Client& client, const DealingParams& params,
                                            std::uint16_t modulus_bits) {
   QUORATE_TRY(ceremony_leader::NewRoot root, root_to_deal(client.roster(), params));
-  if (root.purpose != x509::root_purpose)
-    return usage("only a root of purpose x509-ca is dealt",
+  if (root.purpose != x509::root_purpose &&
+      !fits_purpose(statement::Kind::openpgp_certificate, root.purpose))
+    return usage("only a root of purpose x509-ca, apt, git, sums or rpm is dealt",
                  "make other roots with `quorate root create`: then nobody ever holds their key");
   if (client.known_roots().find(root.name))
     return usage(
@@ -52,6 +53,7 @@ CommandResult<DealingOutcome> deal_new_key(Client& client, const DealingParams& 
   QUORATE_TRY(const ceremony::Proposal proposal,
               propose_rsa(root, {modulus_bits, dealer}, {}, now_s(), entropy));
   announce_terms(client.observer(), root.terms);
+  warn_of_final_after(client.observer(), params);
 
   QUORATE_TRY(const Survey survey, take_survey(client));
   QUORATE_CHECK(check_present(client.roster(), survey, root.members, "dealing needs every member"));

@@ -17,7 +17,7 @@ struct DealingParams : RootParams {
 // The root, or what must be carried to the offline dealer before the ceremony can continue.
 using DealingOutcome = std::variant<EpochRecord, ceremony::ToDealer>;
 
-// Has a new RSA key dealt, and has the root sign its own certificate.
+// Has a new RSA key dealt, and has an X.509 root sign its own certificate.
 [[nodiscard]] CommandResult<DealingOutcome> deal_root(Client& client, const DealingParams& params,
                                                       std::uint16_t modulus_bits);
 

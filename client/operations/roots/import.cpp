@@ -10,6 +10,7 @@
 #include "client/operations/revocation/carried_revocations.h"
 #include "client/operations/roots/certify.h"
 #include "client/operations/roots/refresh.h"
+#include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
 #include "crypto/rsa/primes.h"
 #include "proto/ssh/key_fields.h"
@@ -124,10 +125,17 @@ CommandResult<DealingOutcome> lead_import(Client& client, const Import& job, con
   const ceremony_leader::NewRoot& root = job.root;
   const ceremony_leader::ProposalBounds bounds = job.survey.bounds(root.name, root.members);
   SystemEntropy entropy;
+  std::optional<ceremony_leader::RsaSource> source;
+  if (job.is_rsa()) {
+    source = {job.ca->modulus_bits, identity, job.ca->root_id};
+  } else if (dealer != nullptr && dealer->imported_rsa) {
+    const Bytes& modulus = dealer->imported_rsa->modulus();
+    source = {static_cast<std::uint16_t>(8 * modulus.size()), identity,
+              ceremony::rsa_root_id(modulus)};
+  }
   QUORATE_TRY(const ceremony::Proposal proposal,
-              job.is_rsa() ? propose_rsa(root, {job.ca->modulus_bits, identity, job.ca->root_id},
-                                         bounds, now_s(), entropy)
-                           : propose_import(root, identity, bounds, now_s(), entropy));
+              source ? propose_rsa(root, *source, bounds, now_s(), entropy)
+                     : propose_import(root, identity, bounds, now_s(), entropy));
   if (job.ca && job.ca->root_id != proposal.root_id()) return usage(not_its_key);
   if (job.known && (job.known->root_id() != proposal.root_id() || job.known->terms != root.terms)) {
     return usage("there is a root " + root.name + " already, with another key" +
@@ -150,15 +158,42 @@ CommandResult<DealingOutcome> lead_import(Client& client, const Import& job, con
   return lead_dealing(client, job.survey, proposal, signers, dealer);
 }
 
-CommandResult<DealingOutcome> import_rsa_file(Client& client, const Import& job,
-                                              const ImportParams& params) {
-  QUORATE_TRY(std::optional<rsa::PrivateKey> key, key_file::read_rsa(params.source));
-  if (!key || ceremony::rsa_root_id(key->modulus()) != job.ca->root_id) return usage(not_its_key);
+CommandResult<DealingOutcome> import_rsa_key(Client& client, const Import& job,
+                                             const ImportParams& params, rsa::PrivateKey key) {
   SystemEntropy entropy;
   QUORATE_TRY(ed25519::SigningKey identity,
               job.known ? ed25519::SigningKey::draw(entropy) : local_dealer(client, params.name));
   const Dealer dealer{std::move(identity), std::move(key)};
   return lead_import(client, job, params.signers, dealer.identity.public_key(), &dealer);
+}
+
+CommandResult<DealingOutcome> import_rsa_file(Client& client, const Import& job,
+                                              const ImportParams& params) {
+  QUORATE_TRY(std::optional<rsa::PrivateKey> key, key_file::read_rsa(params.source));
+  if (!key || ceremony::rsa_root_id(key->modulus()) != job.ca->root_id) return usage(not_its_key);
+  return import_rsa_key(client, job, params, *std::move(key));
+}
+
+tl::unexpected<CommandError> would_lose_other_keys(const std::string& file) {
+  return usage(file + " holds other secret keys too, which would be destroyed with it",
+               "add --keep-key, and afterwards delete this one key with its own tool");
+}
+
+CommandResult<DealingOutcome> import_openpgp_rsa(Client& client, const Import& job,
+                                                 const ImportParams& params,
+                                                 key_file::OpenPgpRsaKey key) {
+  const std::string file = params.source.file.string();
+  const ssh::PublicKey root = ssh::PublicKey::of_rsa_root(key.secret.modulus());
+  client.observer().warn(file + " holds the OpenPGP key " + key.name + ", RSA, root id " +
+                         to_hex(ceremony::rsa_root_id(key.secret.modulus())));
+  if (key.holds_other_keys && !params.keeps_key) return would_lose_other_keys(file);
+  const auto entry = openpgp::KeyringEntry::find(key.public_file, root);
+  if (!entry || entry->key().name() != key.name)
+    return usage(file + ": the key is in an obsolete form, and would not keep its fingerprint",
+                 "make a new root with `quorate root deal`, and sign with both keys for a while");
+  QUORATE_TRY(DealingOutcome dealt, import_rsa_key(client, job, params, std::move(key.secret)));
+  QUORATE_CHECK(keep_public_file(client, std::get<EpochRecord>(dealt), key.public_file));
+  return dealt;
 }
 
 CommandResult<DealingOutcome> import_ed25519_file(Client& client, const Import& job,
@@ -168,9 +203,7 @@ CommandResult<DealingOutcome> import_ed25519_file(Client& client, const Import& 
   client.observer().warn(file + " holds the " + key.format + " key " +
                          (key.name.empty() ? "" : key.name + ", ") +
                          ssh::PublicKey::of(key.public_key).fingerprint());
-  if (key.holds_other_keys && !params.keeps_key)
-    return usage(file + " holds other secret keys too, which would be destroyed with it",
-                 "add --keep-key, and afterwards delete this one key with its own tool");
+  if (key.holds_other_keys && !params.keeps_key) return would_lose_other_keys(file);
   QUORATE_CHECK(check_key_purpose(params.purpose, key.format));
   const Dealer dealer{ed25519::SigningKey(key.seed)};
   QUORATE_TRY(DealingOutcome dealt,
@@ -186,6 +219,10 @@ CommandResult<DealingOutcome> share_key(Client& client, const Import& job,
     return lead_import(client, job, params.signers, dealer, nullptr);
   }
   if (job.known && key_file::is_overwritten(params.source.file)) return *job.known;
+  if (fits_purpose(statement::Kind::openpgp_certificate, params.purpose)) {
+    QUORATE_TRY(auto key, key_file::read_openpgp_rsa(params.source));
+    if (key) return import_openpgp_rsa(client, job, params, *std::move(key));
+  }
   return (job.is_rsa() ? import_rsa_file : import_ed25519_file)(client, job, params);
 }
 

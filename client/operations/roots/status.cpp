@@ -55,12 +55,9 @@ std::vector<std::string> expiring_keys(Client& client) {
   std::vector<std::string> lines;
   for (const EpochRecord& record : client.roots().value_or(std::vector<EpochRecord>())) {
     const auto entry = certified_key(client, record, short_wait(client));
-    const std::uint64_t end = entry ? entry->expires() : 0;
-    if (end == 0 || end > now_s() + ahead_s) continue;
-    lines.push_back("the OpenPGP key of " + record.root +
-                    (end > now_s() ? " expires on " : " EXPIRED on ") + statement::utc(end) +
-                    ": `quorate root certify " + record.root +
-                    "` renews it, and its users must fetch it anew");
+    if (!entry) continue;
+    if (std::string line = expiry_warning(record.root, *entry, ahead_s); !line.empty())
+      lines.push_back(std::move(line));
   }
   return lines;
 }

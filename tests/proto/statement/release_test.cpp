@@ -62,8 +62,9 @@ TEST(ReleaseVectors, OpenPgpSignaturesAreWrittenAndReadAlsoWithShortNumbers) {
   for (const char* part : {"apt", "git", "sums", "rpm"}) {
     for (const auto& one : releases(part)) {
       const Statement asked = release_in(one);
+      const ssh::PublicKey root = ed25519_root(asked.root_id).value();
       const openpgp::Packets packets = {
-          signature_packet(openpgp_draft(asked), {asked.root_id}, signature_in(one))};
+          signature_packet(openpgp_draft(asked, root), {root}, signature_in(one))};
       const nlohmann::json forms = {{"packet", to_hex(encode(packets))},
                                     {"detached", armour(openpgp::signature_label, packets)},
                                     {"InRelease", clear_signed(release_text(asked), packets)}};
@@ -74,19 +75,19 @@ TEST(ReleaseVectors, OpenPgpSignaturesAreWrittenAndReadAlsoWithShortNumbers) {
                               .value()
                               .signatures.at(0))
               .value();
-      EXPECT_EQ(read.ed25519, signature_in(one));
-      EXPECT_EQ(to_hex(read.digest(testing::bytes(one.at("text")))), one.at("signed"));
+      EXPECT_EQ(to_hex(read.value), one.at("signature"));
+      EXPECT_EQ(to_hex(read.message(testing::bytes(one.at("text")))), one.at("signed"));
     }
   }
 }
 
 TEST(ReleaseVectors, ACertificateGrowsAndTakesNoChangedByte) {
-  const ed25519::Point root = testing::point(releases("keys").at("apt").at("public"));
-  openpgp::Certificate all{{root.bytes()}};
+  const auto root = ssh::PublicKey::of(testing::point(releases("keys").at("apt").at("public")));
+  openpgp::Certificate all{{root}};
   openpgp::KeyringEntry entry(all.key);
   for (const auto& one : releases("certificate")) {
     all.signatures.emplace(std::get<openpgp::SelfSignature>(release_in(one).body),
-                           signature_in(one));
+                           testing::bytes(one.at("signature")));
     entry.add(all);
     EXPECT_EQ(entry.text(), one.at("artifact").at("certificate"));
     EXPECT_EQ(to_hex(fingerprint(all.key.packet())), one.at("artifact").at("fingerprint"));
@@ -99,6 +100,41 @@ TEST(ReleaseVectors, ACertificateGrowsAndTakesNoChangedByte) {
     EXPECT_FALSE(openpgp::verify_certificate(published, root));
     byte ^= 1;
   }
+}
+
+TEST(SelfSignatures, OnlyWhatKind15CannotSayIsWrittenAs48) {
+  Statement asked = release_in(releases("certificate").at(0));
+  auto& self = std::get<openpgp::SelfSignature>(asked.body);
+  for (const auto& [user_id, is_primary, kind] : std::vector<std::tuple<std::string, bool, int>>{
+           {"Example, Inc. (\"apt\") <a@example.org>", false, 15},
+           {"A", true, 48},
+           {"Jürgen", false, 48},
+           {"J\xfcrgen", false, 48},
+           {std::string(256, 'a'), false, 48},
+           {"", false, 48}}) {
+    self.user_id = user_id;
+    self.is_primary = is_primary;
+    Bytes bytes = compose(asked).value();
+    EXPECT_EQ(bytes[1], kind) << user_id;
+    EXPECT_EQ(decode(bytes).value(), asked);
+    bytes[1] = static_cast<std::uint8_t>(15 + 48 - kind);
+    EXPECT_FALSE(decode(bytes)) << user_id;
+  }
+}
+
+// gpg makes no such signature, and Sequoia makes one for every key.
+TEST(SelfSignatures, ADirectKeySignatureEndsTheKeyUntilItIsRenewed) {
+  const openpgp::Key key{
+      ssh::PublicKey::of(testing::point(releases("keys").at("apt").at("public")))};
+  const std::uint64_t born = key.created;
+  const Bytes unchecked(64, 1);
+  openpgp::KeyringEntry entry(key);
+  entry.add({key,
+             {{{.time = born, .expires = born + 9}, unchecked},
+              {{.time = born + 1, .user_id = "A"}, unchecked}}});
+  EXPECT_EQ(entry.expires(), born + 9);
+  entry.add({key, {{{.time = born + 2}, unchecked}}});
+  EXPECT_EQ(entry.expires(), 0U);
 }
 
 TEST(ReleaseVectors, MinisignAndNixHaveTheirFiles) {
