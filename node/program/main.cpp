@@ -1,6 +1,7 @@
 // The command line of quorate-node, with all of its help texts.
 
 #include <algorithm>
+#include <charconv>
 #include <cstdio>
 #include <exception>
 #include <map>
@@ -148,6 +149,23 @@ void add_run(CLI::App& app, RunOptions& options, bool& accept_clock) {
   run->add_option("DIR", options.directory, "The node's directory")->required();
   run->add_flag("--accept-clock", accept_clock,
                 "Start even though the clock is behind the last ledger record");
+  run->add_option_function<std::string>(
+         "--wait",
+         [&options](const std::string& word) {
+           std::uint32_t seconds = 0;
+           const char* const end = word.data() + word.size();
+           const auto read = std::from_chars(word.data(), end, seconds);
+           if (word == "forever") {
+             options.wait.reset();
+           } else if (read.ec == std::errc() && read.ptr == end) {
+             options.wait = std::chrono::seconds(seconds);
+           } else {
+             throw CLI::ValidationError("--wait", "expected a number of seconds, or `forever`");
+           }
+         },
+         "How long to wait for an address that is not up or a clock that is behind, or `forever` "
+         "(default: 300)")
+      ->type_name("SECONDS");
   run->add_option_function<std::string>(
       "--record",
       [&options](const std::string& file) {

@@ -17,6 +17,8 @@
 #include "node/program/health_watch.h"
 #include "node/program/keys.h"
 #include "node/program/log.h"
+#include "node/program/page_server.h"
+#include "node/program/patience.h"
 #include "node/program/pid_file.h"
 #include "node/program/policy_files.h"
 #include "node/program/recorder.h"
@@ -32,8 +34,8 @@
 #include "node/server/worker.h"
 #include "node/status/status_page.h"
 #include "node/store/newest_verdicts.h"
+#include "platform/listener/place.h"
 #include "proto/oidc/fetch/fetcher.h"
-#include "proto/status/http/endpoint.h"
 #include "version.h"
 
 namespace quorate::node {
@@ -57,18 +59,14 @@ class Node {
  private:
   Status open_custody();
   Result<bool> try_custody(Complaint& complaint);
+  Status wait_out(Code passing, const std::function<Status()>& attempt);
   Status start_core(const std::string& node_toml);
+  Status start_worker();
   std::vector<Bytes> root_records();
-  Result<asio::ip::tcp::endpoint> address(const std::string& host, std::uint16_t port);
-  Result<asio::ip::tcp::endpoint> address() {
-    return address(config_.listen_host, config_.listen_port);
-  }
-
-  void start_rudeness();
   server::Service& service();
   Answer ask_self(Ask what, const Now& now);
   Status listen();
-  Status open_status_page();
+  void open_status_page();
   void close_shares();
   void keep_time();
   void take_words();
@@ -104,8 +102,8 @@ class Node {
   std::unique_ptr<server::RudeService> rude_;  // almost always none
   std::unique_ptr<server::Server> server_;
   StatusPage status_page_;  // on the worker's thread, as the core is
-  std::unique_ptr<status::Endpoint> endpoint_;
-  std::unique_ptr<web::Server> web_server_;
+  std::optional<PageServer> page_server_;
+  Status page_outcome_ = Done{};
   bool is_stopping_ = false;
 };
 
@@ -116,29 +114,30 @@ Status Node::run() {
   QUORATE_TRY(config_, config::parse(text, file));
   QUORATE_TRY(web_, config::parse_web(text, file));
   if (config_.requires_memory_lock) QUORATE_CHECK(custody::check_memory_lock());
-  const auto is_loopback = [this]() -> Result<bool> {
-    QUORATE_TRY(const asio::ip::tcp::endpoint here, address());
-    return here.address().is_loopback();
-  };
-  QUORATE_CHECK(begin_test_modes(options_, config_.listen_host, is_loopback));
+  QUORATE_CHECK(begin_test_modes(options_, config_.listen_host));
   custody::pkcs11::use_softhsm_configuration(directory);
   QUORATE_TRY(store_, store::Store::open(directory / "node.db"));
   const PidFile pid(directory / "pid");
   watch_signals();
   QUORATE_CHECK(open_custody());
   if (is_stopping_) return Done{};
-  QUORATE_CHECK(start_core(text));
+  threads_.emplace(config_.threads);
+  QUORATE_CHECK(wait_out(Code::clock_behind, [&] { return start_core(text); }));
+  if (!core_) return Done{};
+  QUORATE_CHECK(start_worker());
   QUORATE_CHECK(listen());
-  QUORATE_CHECK(open_status_page());
   io_.restart();
-  io_.run();
+  if (server_) {
+    open_status_page();
+    io_.run();
+  }
   fetcher_.reset();  // it calls the worker
   worker_->stop();
   rsa_->stop();
   Status stopped = core_->stop(read_clocks());
   say_alarms();
   if (stopped) spdlog::info("stopped");
-  return stopped;
+  return page_outcome_ ? stopped : page_outcome_;
 }
 
 Status Node::open_custody() {
@@ -178,8 +177,18 @@ Result<bool> Node::try_custody(Complaint& complaint) {
   return true;
 }
 
+// Tries until `attempt` no longer fails with `passing`, the wait is over, or the node is told to stop.
+Status Node::wait_out(Code passing, const std::function<Status()>& attempt) {
+  for (Patience patience(options_.wait); !is_stopping_;) {
+    Status done = attempt();
+    if (done || done.error().code != passing || !patience.bears(done.error())) return done;
+    io_.restart();
+    io_.run_for(retry_pause);
+  }
+  return Done{};
+}
+
 Status Node::start_core(const std::string& node_toml) {
-  threads_.emplace(config_.threads);
   const auto spread = [this](std::size_t count, const auto& work) {
     threads_->spread(count, work);
   };
@@ -190,12 +199,25 @@ Status Node::start_core(const std::string& node_toml) {
   Result<PolicyFiles> policy = read_policy(options_.directory);
   if (!policy) return tl::unexpected(std::move(policy).error());
   const Now now = read_clocks();
+  std::optional<recording::Begin> begin;
   if (options_.record) {
-    QUORATE_TRY(recorder_, Recorder::create(options_.record->file, options_.record->limit_bytes));
-    recorder_.begin({std::string(version), node_toml, keys_->identity.public_key(), now, word,
-                     texts_of(options_.directory, policy), root_records()});
+    if (!recorder_.is_on()) {
+      QUORATE_TRY(recorder_, Recorder::create(options_.record->file, options_.record->limit_bytes));
+    }
+    begin = recording::Begin{std::string(version),
+                             node_toml,
+                             keys_->identity.public_key(),
+                             now,
+                             word,
+                             texts_of(options_.directory, policy),
+                             root_records()};
   }
   QUORATE_TRY(core_, Core::start(parts, *std::move(policy), now, word));
+  if (begin) recorder_.begin(*begin);  // of the attempt that succeeded
+  return Done{};
+}
+
+Status Node::start_worker() {
   QUORATE_TRY(const auto verdicts, store::newest_verdicts(*store_, verdicts_remembered));
   for (const Bytes& record : root_records()) status_page_.know(record);
   for (const Bytes& record : verdicts) status_page_.remember(record);
@@ -306,17 +328,6 @@ void Node::reload() {
   });
 }
 
-Result<asio::ip::tcp::endpoint> Node::address(const std::string& host, std::uint16_t port) {
-  boost::system::error_code failed;
-  asio::ip::tcp::resolver resolver(io_);
-  const auto found =
-      resolver.resolve(host, std::to_string(port), asio::ip::tcp::resolver::passive, failed);
-  if (failed || found.empty()) {
-    return fail(Code::configuration, "node.toml: can't resolve the host in `listen`: " + host);
-  }
-  return found.begin()->endpoint();
-}
-
 server::Service& Node::service() {
   stand_in_ = std::make_unique<server::StandIn>(io_, *rsa_, [this] {
     const custody::Health health = custody_->health();
@@ -338,36 +349,26 @@ Answer Node::ask_self(Ask what, const Now& now) {
   return *core_->handle({&ask, 1}, now).front();
 }
 
-void Node::start_rudeness() {
-  if (!rude_) return;
-  spdlog::warn(
-      "RUDE, with seed {}: this node will answer late, refuse and go offline now and then; its "
-      "decisions and signatures are unchanged",
-      options_.rude->seed);
-  rude_->watch([this](server::RudeService::Presence presence) {
-    if (presence == server::RudeService::Presence::away) {
-      spdlog::warn("rude: away; so far {}", rude_->summary());
-      server_->stay_away();
-    } else {
-      spdlog::warn("rude: back");
-      server_->come_back();
-    }
-  });
-}
-
 Status Node::listen() {
+  listener::Place place;
+  QUORATE_CHECK(wait_out(Code::io, [&]() -> Status {
+    QUORATE_TRY(place, listener::resolve(config_.listen_host, config_.listen_port));
+    return listener::check_is_up(place);
+  }));
+  if (is_stopping_) return Done{};
   server::Settings settings;
-  QUORATE_TRY(settings.listen, address());
+  settings.listen = place.address;
   QUORATE_TRY(server_, server::Server::open(
                            io_, keys_->identity, settings,
                            [this](const ed25519::Point& client) {
                              return config_.find_client(client) != nullptr;
                            },
                            service()));
-  spdlog::info("{} of quorum {}, custody {}, listening on {}:{}", config_.name, config_.quorum,
-               custody_->description(), config_.listen_host, server_->port());
+  if (const auto warning = place.loopback_warning()) spdlog::warn("{}", *warning);
+  spdlog::info("{} of quorum {}, custody {}, listening on {}", config_.name, config_.quorum,
+               custody_->description(), place.text());
   spdlog::info("identity {}", to_hex(keys_->identity.public_key().bytes()));
-  start_rudeness();
+  if (rude_) start_rudeness(*rude_, *server_, options_.rude->seed);
   close_shares();
   worker_->post([this] { take_words(); });
   keep_time();
@@ -379,17 +380,8 @@ Status Node::listen() {
 }
 
 // After listen(), so that a status page always belongs to a node that is serving.
-Status Node::open_status_page() {
-  if (!web_) return Done{};
-  web::Settings settings;
-  QUORATE_TRY(settings.listen, address(web_->host, web_->port));
-  const bool is_loopback = settings.listen.address().is_loopback();
-  if (!is_loopback && !web_->is_public) {
-    return fail(
-        Code::configuration,
-        "node.toml: [web] listens on a loopback address only, not on " + web_->host +
-            "; to show the page to everybody who can reach that address, set `public = true`");
-  }
+void Node::open_status_page() {
+  if (!web_) return;
   const std::uint64_t started_ms = read_clocks().wall_ms;
   const auto look = [this, started_ms](status::Endpoint::Tell tell) {
     worker_->post([this, started_ms, tell = std::move(tell)] {
@@ -404,12 +396,12 @@ Status Node::open_status_page() {
       say_alarms();
     });
   };
-  endpoint_ = std::make_unique<status::Endpoint>(
-      look, is_loopback ? status::Endpoint::For::loopback : status::Endpoint::For::anybody);
-  QUORATE_TRY(web_server_, web::Server::open(io_, settings, *endpoint_));
-  spdlog::info("status page on http://{}:{}/, metrics on /metrics", web_->host,
-               web_server_->port());
-  return Done{};
+  page_server_.emplace(io_, *web_, look, Patience(options_.wait), [this](const Error& error) {
+    if (is_stopping_) return;
+    page_outcome_ = tl::unexpected(error);
+    stop();
+  });
+  page_server_->open();
 }
 
 // On a timer, because no further request may come to close an idle share.
@@ -470,7 +462,7 @@ void Node::watch_signals() {
 }
 
 void Node::stop() {
-  is_stopping_ = true;
+  if (std::exchange(is_stopping_, true)) return;
   if (rude_) rude_->stop();
   if (server_) {
     server_->stop([this] { io_.stop(); });

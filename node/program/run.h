@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <chrono>
 #include <filesystem>
 #include <optional>
 
@@ -23,6 +24,9 @@ struct RecordingParams {
 struct RunOptions {
   std::filesystem::path directory;
   AcceptClock accept_clock = AcceptClock::no;
+  // For each of its address, its status page's address and its clock. Nothing: without an end. It has
+  // one unless asked, because a mistyped name looks like a late network, and scripts want to hear.
+  std::optional<std::chrono::seconds> wait = std::chrono::minutes(5);
   std::optional<RecordingParams> record = {};
   // Only on a loopback address: for clients that are to meet bad days early.
   std::optional<server::Rudeness> rude = {};
@@ -30,8 +34,8 @@ struct RunOptions {
   plant::Bug planted = plant::Bug::none;
 };
 
-// Logs to standard error. While the token is away at the start it waits, and says so. Fails with
-// `configuration` for what a person must mend, `io`, `clock_behind`.
+// Logs to standard error. While the token, the address or the right time is missing at the start it
+// waits, and says so. Fails with `configuration` for what a person must mend, `io`, `clock_behind`.
 [[nodiscard]] Status run(const RunOptions& options);
 
 }  // namespace quorate::node

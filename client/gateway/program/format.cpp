@@ -21,6 +21,8 @@ std::filesystem::path absolute_socket(const Config& config, const std::filesyste
   return std::filesystem::absolute(folder / config.socket_file, unknown).lexically_normal();
 }
 
+namespace {
+
 std::string places(const Config& config, const std::filesystem::path& folder) {
   const std::string socket =
       config.socket_file.empty() ? "" : absolute_socket(config, folder).string();
@@ -28,6 +30,8 @@ std::string places(const Config& config, const std::filesystem::path& folder) {
   return socket + (socket.empty() ? "" : " and ") + config.listen_host + ":" +
          std::to_string(config.listen_port);
 }
+
+}  // namespace
 
 std::string formatted(const Config& config, const TrustState& trust_state,
                       const std::filesystem::path& folder, std::uint64_t now_s) {

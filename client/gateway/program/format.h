@@ -13,7 +13,6 @@ namespace quorate::gateway {
 
 // Where it is asked, as proxies and sshd must be told. `folder`: of gateway.toml.
 std::filesystem::path absolute_socket(const Config& config, const std::filesystem::path& folder);
-std::string places(const Config& config, const std::filesystem::path& folder);
 
 // Lines that end with a line feed.
 std::string formatted(const Config& config, const TrustState& trust_state,

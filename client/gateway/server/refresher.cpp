@@ -128,6 +128,7 @@ bool Refresher::is_first(const std::string& text) const {
 // bundle.json alone, where it is the next one; else every version between.
 void Refresher::look_for_bundles(News& news) {
   const auto newest = read_trust("bundle.json");
+  has_fetch_failed_ = !newest && !config_.trust->url.empty();
   if (!newest) return complain(newest.error().message);
   const auto envelope = attestation::parse_envelope(bytes_of(*newest), attestation::bundle_form);
   const auto bundle = envelope
@@ -222,6 +223,11 @@ Result<std::shared_ptr<const TrustState>> Refresher::begin(Memory& memory) {
   QUORATE_CHECK(keep(memory));
   auto trust_state = know();
   if (trust_state) warn_of((*trust_state)->policy);
+  if (!trust_state && has_fetch_failed_ && trust_->chain().links().empty()) {
+    // A first start, perhaps before the network: the service is to try again.
+    const auto needs_bundle = attestation::Policy::needs_bundle(policy_.text, config_.policy_file);
+    if (needs_bundle && *needs_bundle) return fail(Code::io, trust_state.error().message);
+  }
   return trust_state;
 }
 

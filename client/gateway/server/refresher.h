@@ -102,6 +102,7 @@ class Refresher final : public Witness {
   std::optional<TrustKeeper> trust_;
   News unkept_;  // taken, and not yet durable
   std::string last_complaint_;
+  bool has_fetch_failed_ = false;  // the last one of bundle.json, from a web server
 
   std::atomic<bool> is_stopping_{false};
   std::mutex mutex_;  // guards what follows
