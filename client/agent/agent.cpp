@@ -108,7 +108,8 @@ Reply Agent::identities(ConnectionId id, Time now) {
     all.insert(is_first ? all.begin() : all.end(),
                {connection.offered, "quorate certificate " + settings_.login_root});
   }
-  if (connection.is_key_tool() && !is_locked_) {
+  // Not to ssh-add: ssh-copy-id would install what that lists as the user's login keys.
+  if (connection.is_key_tool() && connection.program == "ssh-keygen" && !is_locked_) {
     for (const Root& root : settings_.roots) {
       all.push_back({root.key.blob(), "quorate root " + root.name});
     }

@@ -226,8 +226,13 @@ TEST_F(SshAgent, RenewalHoldsNobodyUpAndALoginUnderWayKeepsItsCertificate) {
 TEST_F(SshAgent, ACertificateAboutToEndIsNotOfferedAndNobodyIsAskedWithoutALogin) {
   fetch();
   pass(3'590'000);
-  EXPECT_EQ(keys(send(open("ssh-add"), {11})), (std::vector{users_key.blob(), root.blob()}));
+  EXPECT_EQ(keys(send(open("ssh-add"), {11})), only_the_users);
   EXPECT_EQ(touches, 1);
+}
+
+TEST_F(SshAgent, RootsAreListedForSshKeygenAlone) {
+  EXPECT_EQ(keys(send(open("ssh-keygen"), {11})), (std::vector{users_key.blob(), root.blob()}));
+  EXPECT_EQ(keys(send(open("ssh-add"), {11})), only_the_users);
 }
 
 TEST_F(SshAgent, AForwardedConnectionStaysSoAndGetsNeitherRootsNorEvidence) {

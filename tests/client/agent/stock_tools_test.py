@@ -25,6 +25,7 @@ run = q.run
 SOCKET = q.folder / "agent"
 SSH = f"ssh -F {q.folder}/ssh_config"
 LOGIN = "--root ssh-users --profile login -n alice"
+ANSWERS = "ssh-add -l | grep 'has no identities'"
 KEYS = ("ed25519", "rsa", "ecdsa", "ed25519-sk")
 SSH_RULES = """[profile.ssh]
 principals = ["alice"]
@@ -253,6 +254,17 @@ class Logins(unittest.TestCase):
                 run(f"{add} -X")
             run(f"{SSH} ours true")
 
+    def test_a_key_with_destinations_gets_no_certificate_and_the_reason_is_given(self):
+        with own_agent(), agent(f"{LOGIN} --upstream own --hosts all", "only-ed25519.pub"):
+            run("ssh-add -H other_hosts -h elsewhere ed25519")
+            self.assertIn("`ssh-add -h`", on_terminal(f"{SSH} ours true", 255))
+
+    def test_ssh_copy_id_installs_no_root(self):
+        with own_agent("ecdsa"), agent("--upstream own --sign files:git"):
+            said = run("mkdir -p .ssh && ssh-copy-id -f -n elsewhere").stdout
+        self.assertIn(read("ecdsa.pub").split()[1], said)
+        self.assertNotIn(read("files.pub").split()[1], said)
+
     def test_a_forwarded_agent_logs_in_and_signs_nothing_for_the_quorum(self):
         with own_agent("ed25519"), agent(f"{LOGIN} --upstream own --sign files:git", "only-ed25519.pub"):
             sign = "ssh-keygen -Y sign <principals"
@@ -305,7 +317,7 @@ class Socket(unittest.TestCase):
             first.kill()
         self.assertTrue(SOCKET.exists())
         with agent("--sign files --upstream link"):
-            run("ln -s agent link && ssh-add -l")  # it is not its own agent behind
+            run(f"ln -s agent link && {ANSWERS}")  # it is not its own agent behind
         self.assertFalse(SOCKET.exists())
 
     def test_clients_that_break_the_limits_or_stall_harm_nobody(self):
@@ -319,14 +331,14 @@ class Socket(unittest.TestCase):
             crowd = [connection() for _ in range(98)]
             with connection() as one_too_many:
                 self.assertEqual(one_too_many.recv(1), b"")
-            run("ssh-add -l")  # by another process
+            run(ANSWERS)  # by another process
 
             for client in crowd:
                 client.sendall(b"\0\0\0\1\x0d")
             for client in crowd:
                 with client:
                     self.assertEqual(client.recv(5, socket.MSG_WAITALL), b"\0\0\0\1\5")
-            run("ssh-add -l")
+            run(ANSWERS)
 
     def test_what_cannot_work_is_said_at_the_start(self):
         for options, words in {"": "nothing to do", "--root ssh-users": "needs -n", "--root files -n a": "purpose",
