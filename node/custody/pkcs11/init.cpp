@@ -164,6 +164,19 @@ std::optional<std::string> why_no_share_keys(const Site& site, const Sealing& se
   return std::nullopt;
 }
 
+// How a key that C_DestroyObject has removed comes back, for the services that are known to keep it.
+std::optional<std::string> how_keys_come_back(const Site& site, const TokenUri& token, Way way) {
+  if (is_of_google(site.functions, site.slot)) {
+    return "Google Cloud KMS can restore a destroyed key, by default for 30 days";
+  }
+  // AWS's module is known by its file, or by its way with IVs.
+  if (way == Way::gcm_iv_in_buffer ||
+      token.module_path.string().find("libcloudhsm") != std::string::npos) {
+    return "AWS CloudHSM keeps a destroyed key in the cluster's backups, for 7 to 379 days";
+  }
+  return std::nullopt;
+}
+
 Result<TokenKeys> choose(const Site& site, const Params& params) {
   constexpr WrapMode modes[] = {WrapMode::gcm, WrapMode::gcm_device_iv, WrapMode::cbc,
                                 WrapMode::rsa_oaep};
@@ -249,6 +262,9 @@ Result<TokenKeys> init_token_keys(const TokenUri& token, const PinSource& pin_so
       keys.sealing.shares = Sealing::Shares::seal_key;
       keys.note = "all shares are sealed under one key (" + *why +
                   "): an old copy of node.db stays readable with this token";
+    } else if (const auto how = how_keys_come_back(site, token, keys.sealing.way)) {
+      keys.note += (keys.note.empty() ? "" : "; ") + *how +
+                   ": until then the account's owner can open old shares in a copy of node.db";
     }
   }
   // As the next start of the node will find it: a key that is only in the module's memory would be

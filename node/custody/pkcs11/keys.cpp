@@ -83,14 +83,6 @@ bool is_about_template(CK_RV code) {
   return false;
 }
 
-bool is_of_google(CK_FUNCTION_LIST& token, SlotId slot) {
-  CK_TOKEN_INFO info{};
-  return token.C_GetTokenInfo(slot, &info) == CKR_OK &&
-         std::string_view(reinterpret_cast<const char*>(info.manufacturerID),
-                          sizeof(info.manufacturerID))
-             .starts_with("Google ");
-}
-
 struct MayBeRefused {
   CK_ATTRIBUTE attribute;
   std::string_view name;
@@ -145,6 +137,14 @@ class NewKey {
 };
 
 }  // namespace
+
+bool is_of_google(void* functions, SlotId slot) {
+  CK_TOKEN_INFO info{};
+  return table(functions).C_GetTokenInfo(slot, &info) == CKR_OK &&
+         std::string_view(reinterpret_cast<const char*>(info.manufacturerID),
+                          sizeof(info.manufacturerID))
+             .starts_with("Google ");
+}
 
 // The key that is meant, where all is sealed under one.
 KeyId Session::meant_by(const KeyId& key) const {
@@ -240,7 +240,7 @@ Answer<Session::Generated> Session::generate(const KeyId& key) const {
     made.refused_attributes += made.refused_attributes.empty() ? "" : ", ";
     made.refused_attributes += wanted.more.back().name;
   }
-  if (is_about_template(code) && is_of_google(token, slot_)) {
+  if (is_about_template(code) && is_of_google(functions_, slot_)) {
     const std::string label = label_with_id(key);
     CK_ULONG algorithm = is_pair ? kms_rsa_decrypt_oaep_2048_sha256 : kms_aes_256_cbc;
     wanted.public_half.clear();

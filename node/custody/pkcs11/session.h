@@ -34,6 +34,9 @@ struct Slot {
 // the label is there under another serial.
 [[nodiscard]] Result<Slot> find_token(void* functions, const TokenUri& token);
 
+// Whether the token is a key ring of Google Cloud KMS.
+bool is_of_google(void* functions, SlotId slot);
+
 // What an operator does about a token that nobody has given a user PIN.
 std::string no_user_pin(const TokenUri& token);
 inline constexpr const char* pin_is_locked =

@@ -105,6 +105,16 @@ TEST_F(MakersTest, AModeThatIsPassedOverSaysWhy) {
   EXPECT_THAT(keys->passed_over, HasSubstr("cbc: C_GenerateKey: CKR_FUNCTION_NOT_SUPPORTED"));
 }
 
+TEST_F(MakersTest, InitSaysWhichCloudsKeepADestroyedKey) {
+  const auto note_of = [this](Maker maker) {
+    set_maker(maker);
+    return init().value().note;
+  };
+  EXPECT_THAT(note_of(Maker::google), HasSubstr("Google Cloud KMS can restore a destroyed key"));
+  EXPECT_THAT(note_of(Maker::cloudhsm), HasSubstr("in the cluster's backups"));
+  EXPECT_THAT(note_of(Maker::luna), ::testing::Not(HasSubstr("destroyed key")));
+}
+
 // SoftHSM takes the zeros that a CloudHSM replaces for an IV.
 TEST_F(MakersTest, ATokenThatDrawsNoIvIsNotTrustedToAndIsLeftAsItWas) {
   const auto keys = init({WrapMode::gcm_device_iv, {}});
