@@ -30,7 +30,7 @@ quorate_install(quorate
   EXAMPLES prometheus)
 quorate_install(quorate-node
   UNITS quorate-node@.service
-  EXAMPLES systemd/drop-in)
+  EXAMPLES polkit systemd/drop-in)
 quorate_install(quorate-gateway
   UNITS quorate-gateway.service
   EXAMPLES caddy envoy ingress-nginx nginx sshd traefik)

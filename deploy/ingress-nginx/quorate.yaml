@@ -2,6 +2,8 @@
 # `listen = "0.0.0.0:8180"`, and `trusted` has the network of the controller's pods and nobody else's. Without snippets, which
 # are off by default, one cookie can't be taken out of many: give each program a host of its own, since the cookies of the login
 # page open every door of theirs.
+#
+# ingress-nginx has had no security fixes since March 2026. For a new cluster, use Envoy or Traefik.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

@@ -75,9 +75,40 @@ def missing_programs(unit, programs):
     return [program for program in sorted(ours) if not os.path.exists(os.path.join(programs, program))]
 
 
+def may_chown(drop_in):
+    """Of the privileged system calls, systemd names the first that the signer may make."""
+    with tempfile.TemporaryDirectory() as folder:
+        copy = shutil.copy(os.path.join(UNITS, "quorate-node@.service"), folder)
+        os.mkdir(copy + ".d")
+        shutil.copy(os.path.join(UNITS, "drop-in", drop_in), copy + ".d")
+        return "chown is allowed" in told("systemd-analyze", "security", "--offline=yes", copy)[1]
+
+
+def polkit_says(user, action):
+    """Our rule, in the JavaScript engine that polkit uses."""
+    with open(os.path.join(UNITS, "..", "polkit", "50-quorate-node.rules"), encoding="utf-8") as file:
+        rule = file.read()
+    polkit = ("var polkit = {Result: {YES: 'yes', NOT_HANDLED: null},"
+              f" addRule: function (rule) {{ print(rule({{id: '{action}'}}, {{user: '{user}'}})); }}}};\n")
+    return told("duk", "-e", polkit + rule)[1].strip()
+
+
+def judge_device_access():
+    wrong = []
+    if not may_chown("opencryptoki.conf") or may_chown("tpm.conf"):
+        wrong.append("opencryptoki needs chown, and no other device does")
+    for user, action, expected in (("quorate-node", "org.debian.pcsc-lite.access_pcsc", "yes"),
+                                   ("quorate-node", "org.debian.pcsc-lite.access_card", "yes"),
+                                   ("quorate-node", "org.freedesktop.systemd1.manage-units", "null"),
+                                   ("nobody", "org.debian.pcsc-lite.access_card", "null")):
+        if (said := polkit_says(user, action)) != expected:
+            wrong.append(f"polkit's rule says {said} to {user} for {action}")
+    return wrong
+
+
 def main():
     programs = os.path.abspath(sys.argv[1])
-    wrong = []
+    wrong = judge_device_access()
     services = sorted(glob.glob(os.path.join(UNITS, "*.service")))
     timers = sorted(glob.glob(os.path.join(UNITS, "*.timer")))
     assert services and timers, UNITS
