@@ -16,7 +16,12 @@ class Guide(Case):
         renewed = (self.folder / "web.pem").read_text()
         self.until(f"curl -sS --cacert tls.pem -w '%{{certs}}' https://web.corp.localhost:{self.ports['8443']}/", renewed)
         self.type_in(guide("Clean up"))
-        self.assertNotIn("corp-", self.sh("certutil -d ~/.pki/nssdb -L"))
+        self.assertNotIn("corp-", self.sh('certutil -d "$NSSDB" -L'))
+
+    def test_the_browsers_own_database_is_not_hidden(self) -> None:
+        self.preamble += 'export HOME="$PWD"; mkdir -p .local/share/pki/nssdb\n'
+        self.type_in(guide("Set up a browser").split("certutil")[0])
+        self.sh('test "$NSSDB" = ~/.local/share/pki/nssdb; test ! -e ~/.pki')
 
 
 class Ed25519(Case):
