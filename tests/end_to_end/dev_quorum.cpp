@@ -1,12 +1,8 @@
 #include "tests/end_to_end/dev_quorum.h"
 
-// glibc 2.36 declares these without saying that they are C.
-extern "C" {
-#include <sys/pidfd.h>
-}
-
 #include <poll.h>
 #include <signal.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -57,9 +53,9 @@ void DevQuorum::kill_node(const std::string& name) { end_node(name, SIGKILL); }
 void DevQuorum::stop_node(const std::string& name) { end_node(name, SIGTERM); }
 
 void DevQuorum::end_node(const std::string& name, int signal) {
-  const int descriptor = pidfd_open(process_of(name), 0);
+  const int descriptor = static_cast<int>(syscall(SYS_pidfd_open, process_of(name), 0));
   ASSERT_GE(descriptor, 0) << name << " does not run";
-  ASSERT_EQ(pidfd_send_signal(descriptor, signal, nullptr, 0), 0);
+  ASSERT_EQ(syscall(SYS_pidfd_send_signal, descriptor, signal, nullptr, 0), 0);
   pollfd ended{descriptor, POLLIN, 0};
   EXPECT_EQ(poll(&ended, 1, 60'000), 1);
   close(descriptor);

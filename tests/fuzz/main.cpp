@@ -4,7 +4,10 @@
 #include <cstdlib>
 #include <string_view>
 
+#include <google/protobuf/stubs/common.h>
+#if GOOGLE_PROTOBUF_VERSION < 4022000
 #include <google/protobuf/stubs/logging.h>
+#endif
 #include <sodium.h>
 
 #include "targets.h"
@@ -32,8 +35,10 @@ extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
     }
     std::exit(2);  // NOLINT(concurrency-mt-unsafe): no thread runs yet
   }
+#if GOOGLE_PROTOBUF_VERSION < 4022000
   // What is no UTF-8 would be complained of a million times.
   google::protobuf::SetLogHandler(nullptr);
+#endif
   return sodium_init() < 0 ? 1 : 0;
 }
 
