@@ -94,7 +94,7 @@ root = "archive"
 statement = "apt"
 requester = { groups = ["requesters"] }
 [profile.apt]
-suites = ["stable"]
+suites = ["stable", "./"]
 
 [[profile]]
 name = "downloads"

@@ -64,7 +64,9 @@ bool is_wrapped(std::string_view called_as) {
 int run(int argc, char** argv) {
   std::string name = cli::Path(argv[0]).filename();
   leave_path();
-  const cli::Console console(cli::Style::text, cli::ShowProgress::automatic);
+  cli::Console console(cli::Style::text, cli::ShowProgress::automatic);
+  // git drops what gpg.program prints, and says only that it failed.
+  if (name == "gpg") console.show_problems_on_terminal();
   const auto on_broken_pipe = std::signal(SIGPIPE, SIG_IGN);
   const cli::CommandResult<bool> is_signed =
       sign_if_for_root(name, {argv + 1, argv + argc}, console);

@@ -4,6 +4,7 @@
 #include "node/policy/sections.h"
 #include "proto/request/request.h"
 #include "proto/statement/kinds.h"
+#include "proto/statement/release.h"
 
 namespace quorate::policy {
 
@@ -205,8 +206,7 @@ Status read_profile(Section& section, Contents& contents) {
     note_lines(limits, "limits.", {"per_requester", "per_profile", "hours"}, profile);
     QUORATE_CHECK(read_limits(limits, profile));
   }
-  const bool is_bulky =
-      (profile.kind >= Kind::apt && profile.kind <= Kind::sums) || profile.kind == Kind::crl;
+  const bool is_bulky = has_lines(profile.kind) || profile.kind == Kind::crl;
   if (is_bulky && !profile.per_requester) profile.per_requester = usual_rate_of_texts;
   if (profile.rules && !profile.per_requester) profile.per_requester = profile.rules->usual_rate();
   QUORATE_CHECK(section.finish());

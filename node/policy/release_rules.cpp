@@ -4,8 +4,11 @@
 
 #include "node/policy/pattern.h"
 #include "node/policy/sections.h"
+#include "platform/text/utf8.h"
 #include "proto/release/apt.h"
+#include "proto/release/git_tag.h"
 #include "proto/release/rpm.h"
+#include "proto/release/sums.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/release.h"
 
@@ -34,13 +37,16 @@ struct ReleaseRules final : Rules {
   Check check_after_limits(const Case& asked) const override;
 };
 
+// In `suites` it allows a Release that names none. Flat repositories have it in their sources line.
+constexpr const char* flat_suite = "./";
+
 constexpr Longest longest_for_releases{std::uint64_t{3660} * 86'400, "3660d"};
 
 Status read_names(Section& section, const std::string& key, ReleaseRules& rules) {
   QUORATE_TRY(const auto items, read_list(section, key, "one name"));
   for (const Item& item : items) {
-    if (item.text.empty() || item.text.size() > 255 || !is_printable(item.text))
-      return section.expected(key, item, "1 to 255 characters of printable ASCII");
+    if (item.text.empty() || item.text.size() > 255 || !utf8::is_printable(item.text))
+      return section.expected(key, item, "1 to 255 bytes of printable UTF-8");
     if (!ReleaseRules::has_patterns(key) && item.text.find('*') != std::string::npos)
       return section.expected(key, item, "exact names: `*` is not allowed in this list");
     if (key == "paths" && item.text.find('/') != std::string::npos)
@@ -116,16 +122,26 @@ Check check_listed(const Case& asked, const ReleaseRules& rules, const std::stri
                    const std::string& name) {
   const auto list = rules.lists.find(key);
   if (list == rules.lists.end()) return std::nullopt;
-  for (const std::string& allowed : list->second) {
-    if (ReleaseRules::has_patterns(key) ? fits_pattern(name, allowed, "/ ") : name == allowed)
-      return std::nullopt;
-  }
+  const auto is_allowed = [&](std::string_view stops) {
+    return std::ranges::any_of(list->second, [&](const std::string& allowed) {
+      return ReleaseRules::has_patterns(key) ? fits_pattern(name, allowed, stops) : name == allowed;
+    });
+  };
+  if (is_allowed("/ ")) return std::nullopt;
+  const char* const hint = is_allowed("/") ? "; `*` stops at a blank, and `**` does not" : "";
   return not_released(asked, key,
-                      "profile " + asked.profile.name + " does not allow `" + name + "`, only " +
-                          listed(list->second));
+                      printable("profile " + asked.profile.name + " does not allow `" + name +
+                                "`, only " + listed(list->second) + hint));
 }
 
 Check check_apt(const Case& asked, const ReleaseRules& rules, const release::AptRelease& apt) {
+  // apt takes such a Release for any suite.
+  if (apt.suites.empty() && check_listed(asked, rules, "suites", flat_suite)) {
+    return not_released(asked, "suites",
+                        "Release has neither Suite nor Codename: give apt-ftparchive -o "
+                        "APT::FTPArchive::Release::Suite=stable, or add \"./\" to the profile's "
+                        "suites for a flat repository");
+  }
   for (const std::string& suite : apt.suites) {
     if (Check wrong = check_listed(asked, rules, "suites", suite)) return wrong;
   }
@@ -163,7 +179,10 @@ Check check_release(const Case& asked, const ReleaseRules& rules) {
     if (file->size > most)
       return not_released(asked, "max_size",
                           "the file has more than " + std::to_string(most) + " bytes");
-    return check_listed(asked, rules, "comments", file->comment);
+    // Tabs separate fields as blanks do, so no star passes one.
+    std::string comment = file->comment;
+    std::ranges::replace(comment, '\t', ' ');
+    return check_listed(asked, rules, "comments", comment);
   }
   const std::string_view text = release_text(statement);
   if (statement.kind == statement::Kind::apt)
@@ -173,10 +192,34 @@ Check check_release(const Case& asked, const ReleaseRules& rules) {
     if (Check wrong = check_listed(asked, rules, "packages", header.name)) return wrong;
     return check_listed(asked, rules, "architectures", header.architecture);
   }
-  for (const auto& [name, content] : released_names(statement)) {
-    if (Check wrong = check_listed(asked, rules,
-                                   statement.kind == statement::Kind::git ? "tags" : "files", name))
-      return wrong;
+  if (statement.kind == statement::Kind::git)
+    return check_listed(asked, rules, "tags", release::parse_tag(text)->name);
+  const release::Sums sums = *release::parse_sums(text);
+  for (const release::ListedFile& file : sums.files) {
+    if (Check wrong = check_listed(asked, rules, "files", file.name)) return wrong;
+  }
+  return std::nullopt;
+}
+
+// `names`: first the one that gets `content`, then others under which the same thing may be out.
+Check check_final(const Case& asked, std::uint64_t final_after_s, const std::string& shown,
+                  const std::vector<std::string>& names, const std::string& content) {
+  for (const std::string& name : names) {
+    const auto found = asked.facts.released(name);
+    if (!found) return Breach{found.error(), "final_after", asked.profile.line};
+    const std::optional<store::ReleasedName>& before = *found;
+    if (!before) continue;
+    if (before->content == content) break;
+    // A clock that was set back opens nothing again.
+    const std::uint64_t now_s = asked.facts.now_s;
+    if (now_s >= before->since_s && now_s - before->since_s < final_after_s) continue;
+    const char* const why =
+        name == names.front()
+            ? " and takes no other content: release a new version; "
+            : " with another hash function, and nodes can't tell that the file is the same; ";
+    return not_released(asked, "final_after",
+                        printable(shown) + " was first approved on " +
+                            statement::utc(before->since_s) + why + how_to_replace(asked));
   }
   return std::nullopt;
 }
@@ -184,18 +227,19 @@ Check check_release(const Case& asked, const ReleaseRules& rules) {
 Check ReleaseRules::check_after_limits(const Case& asked) const {
   if (Check wrong = check_release(asked, *this)) return wrong;
   if (!final_after_s || !asked.facts.released) return std::nullopt;
-  for (const auto& [name, content] : released_names(asked.facts.statement)) {
-    const auto found = asked.facts.released(name);
-    if (!found) return Breach{found.error(), "final_after", asked.profile.line};
-    const std::optional<store::ReleasedName>& before = *found;
-    if (!before || before->content == content) continue;
-    // A clock that was set back opens nothing again.
-    const std::uint64_t now_s = asked.facts.now_s;
-    if (now_s >= before->since_s && now_s - before->since_s < *final_after_s) continue;
-    return not_released(asked, "final_after",
-                        name + " was first approved on " + statement::utc(before->since_s) +
-                            " and takes no other content: release a new version; " +
-                            how_to_replace(asked));
+  if (asked.facts.statement.kind != statement::Kind::sums) {
+    for (const auto& [name, content] : released_names(asked.facts.statement)) {
+      if (Check wrong = check_final(asked, *final_after_s, name, {name}, content)) return wrong;
+    }
+    return std::nullopt;
+  }
+  using enum release::HashFunction;
+  const release::Sums sums = *release::parse_sums(release_text(asked.facts.statement));
+  for (const release::ListedFile& file : sums.files) {
+    const std::vector<std::string> names = {
+        remembered_name(file.name, file.function),
+        remembered_name(file.name, file.function == sha256 ? sha512 : sha256)};
+    if (Check wrong = check_final(asked, *final_after_s, file.name, names, file.hash)) return wrong;
   }
   return std::nullopt;
 }

@@ -119,13 +119,19 @@ Status HeldTrust::may_sign(const Statement& statement) {
     case Kind::git:
     case Kind::sums:
     case Kind::rpm:
+    case Kind::repomd:
     case Kind::minisign:
     case Kind::nix:
     case Kind::x509:
     case Kind::crl:
     case Kind::crl_with_batches:
     case Kind::x509_root:
+    case Kind::x509_request:
+    case Kind::x509_chain:
     case Kind::issuing_ca:
+    case Kind::x509_wide:
+    case Kind::x509_long:
+    case Kind::issuing_ca_wide:
     case Kind::openpgp_certificate: return Done{};
     case Kind::access: return check_access(*this, rows, statement);
     case Kind::bundle: return check_bundle(rows, roots_, statement);

@@ -23,32 +23,37 @@ std::size_t hash_digits(std::string_view upper) {
   return upper == "SHA512" ? 128 : 0;
 }
 
-bool is_hash_line(std::string_view line, std::size_t digits) {
-  std::vector<std::string_view> words = split(line, ' ');
-  if (words[words.size() - 2].empty()) return false;
-  std::erase(words, "");
-  return words.size() == 3 && is_hex(words[0], digits) && decimal(words[1]) &&
-         is_path(words[2], "._+~:@%/-");
+std::vector<std::string_view> words_in(std::string_view text) {
+  std::vector<std::string_view> words;
+  while (!(text = without_blanks(text)).empty()) {
+    words.push_back(text.substr(0, text.find_first_of(" \t")));
+    text.remove_prefix(words.back().size());
+  }
+  return words;
 }
 
 std::optional<std::uint64_t> second_of_day(std::string_view text) {
-  if (text.size() != 8 || text[2] != ':' || text[5] != ':') return std::nullopt;
-  const std::uint64_t hour = decimal(text.substr(0, 2)).value_or(24);
-  const std::uint64_t minute = decimal(text.substr(3, 2)).value_or(60);
-  const std::uint64_t second = decimal(text.substr(6, 2)).value_or(60);
+  const auto parts = split(text, ':');
+  if (parts.size() != 3 || parts[0].size() > 2 || parts[1].size() != 2 || parts[2].size() != 2)
+    return std::nullopt;
+  const std::uint64_t hour = decimal(parts[0]).value_or(24);
+  const std::uint64_t minute = decimal(parts[1]).value_or(60);
+  const std::uint64_t second = decimal(parts[2]).value_or(60);
   if (hour > 23 || minute > 59 || second > 59) return std::nullopt;
   return (hour * 60 + minute) * 60 + second;
 }
 
-Result<std::uint64_t> date_in(const AptRelease& release, const std::string& name) {
+Result<std::uint64_t> read_date(const std::string& name, AptRelease& release) {
   namespace chrono = std::chrono;
   const auto wrong =
       fail(Code::malformed,
            name + " must be a time like `Tue, 22 Dec 2026 12:53:27 UTC`, as `date -Ru` writes it");
   const std::string text = release.field(name).value_or("");
-  const auto words = split(text, ' ');
+  const auto words = words_in(text);
   if (words.size() != 6 || words[1].size() > 2 || words[3].size() != 4) return wrong;
-  if (words[5] != "UTC" && words[5] != "GMT" && words[5] != "+0000") return wrong;
+  // apt takes no other zone.
+  const bool is_usual_zone = words[5] == "UTC" || words[5] == "GMT" || words[5] == "+0000";
+  if (!is_usual_zone && words[5] != "-0000" && words[5] != "Z") return wrong;
   const auto months = split("Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec", ' ');
   const auto month = std::find(months.begin(), months.end(), words[2]) - months.begin() + 1;
   const chrono::year_month_day day{
@@ -56,52 +61,82 @@ Result<std::uint64_t> date_in(const AptRelease& release, const std::string& name
       chrono::month(static_cast<unsigned>(month)),
       chrono::day(static_cast<unsigned>(decimal(words[1]).value_or(0)))};
   const auto second = second_of_day(words[4]);
-  if (!second || !day.ok() || day.year() < chrono::year(1970)) return wrong;
+  const auto weekdays = split("Sun, Mon, Tue, Wed, Thu, Fri, Sat,", ' ');
+  if (!second || !day.ok() || day.year() < chrono::year(1970) ||
+      std::ranges::count(weekdays, words[0]) == 0)
+    return wrong;
   const chrono::sys_days days(day);
-  if (words[0] !=
-      split("Sun, Mon, Tue, Wed, Thu, Fri, Sat,", ' ')[chrono::weekday(days).c_encoding()]) {
-    return fail(Code::malformed, name + " has a weekday that is not that day's");
-  }
+  release.is_narrow &= is_usual_zone && words[4].size() == 8 && split(text, ' ').size() == 6 &&
+                       words[0] == weekdays[chrono::weekday(days).c_encoding()];
   return static_cast<std::uint64_t>(days.time_since_epoch().count()) * 86'400 + *second;
 }
 
-Status read_fields(const std::vector<std::string_view>& lines, AptRelease& out) {
-  std::set<std::string> seen;
-  std::size_t digits = 0;
+// Takes the lines of a Release in their order. Its errors say what is wrong with the line.
+struct AptReader {
+  AptRelease out;
+  std::set<std::string> seen = {};
+  std::size_t digits = 0;  // of the field that is being read
   bool has_strong_hash = false;
+
+  Status take_field(std::string_view line) {
+    const std::string name(line.substr(0, line.find(':')));
+    if (name.starts_with("-----BEGIN PGP"))
+      return fail(Code::malformed, "is of a signed file: give Release itself");
+    // A line that begins with a hyphen would need an escape in InRelease.
+    if (name.size() == line.size() || !is_word(name, 64, "._-") || name[0] == '-')
+      return fail(Code::malformed, "is no field of a Release, like `Suite: stable`");
+    const std::string upper = in_upper_case(name);
+    if (!seen.insert(upper).second) return fail(Code::malformed, "has " + name + " a second time");
+    digits = hash_digits(upper);
+    const std::string value(without_blanks(line.substr(name.size() + 1)));
+    if (digits != 0 && !value.empty())
+      return fail(Code::malformed, "must end with its colon: the hashes stand below it");
+    out.is_narrow &= is_word(name, 64, "-") && name[0] >= 'A' && name[0] <= 'Z' &&
+                     (digits != 0 || line == name + ": " + value);
+    if (digits == 0) out.fields.emplace_back(name, value);
+    return Done{};
+  }
+
+  Status take_continuation(std::string_view line) {
+    if (seen.empty()) return fail(Code::malformed, "begins with a blank");
+    if (digits == 0) {
+      // With its line feed, so that it equals nothing that a policy names.
+      out.fields.back().second.append("\n").append(line);
+      out.is_narrow = false;
+      return Done{};
+    }
+    const auto words = words_in(line);
+    if (words.size() != 3 || !is_hex(in_lower_case(words[0]), digits) || !decimal(words[1]))
+      return fail(Code::malformed, "is not a hash of its section, a size and a path");
+    out.is_narrow &= is_hex(words[0], digits) && is_path(words[2], "._+~:@%/-") &&
+                     line[line.size() - words[2].size() - 2] != ' ';
+    has_strong_hash |= digits >= 64;
+    return Done{};
+  }
+};
+
+Result<AptRelease> read_fields(std::string_view text) {
+  QUORATE_TRY(const std::vector<std::string_view> lines, printable_lines(text));
+  AptReader reader;
+  reader.out.is_narrow = is_narrow_text(text) && text.find(" \n") == std::string_view::npos;
+  bool has_ended = false;
   for (std::size_t i = 0; i < lines.size(); ++i) {
     const std::string_view line = lines[i];
     if (line.size() > longest_line)
       return fail(Code::too_large,
                   "line " + std::to_string(i + 1) + " has more than 4,000 characters");
-    if (line.empty() || line.back() == ' ') return wrong_line(i, "is empty, or ends with a blank");
-    if (line.front() == ' ') {
-      if (digits == 0) return wrong_line(i, "continues a field: write it on one line");
-      if (!is_hash_line(line, digits))
-        return wrong_line(i, "is not a hash of its section, a size and a path");
-      has_strong_hash |= digits >= 64;
+    if (without_blanks(line).empty()) {
+      has_ended = true;
       continue;
     }
-    const std::string name(line.substr(0, line.find(':')));
-    if (name.starts_with("-----BEGIN PGP"))
-      return wrong_line(i, "is of a signed file: give Release itself");
-    if (!is_word(name, 64, "-") || name[0] < 'A' || name[0] > 'Z')
-      return wrong_line(i, "is no field of a Release, like `Suite: stable`");
-    const std::string upper = in_upper_case(name);
-    if (!seen.insert(upper).second) return wrong_line(i, "has " + name + " a second time");
-    digits = hash_digits(upper);
-    std::string_view value = line.substr(name.size());
-    if (digits != 0) {
-      if (value != ":") return wrong_line(i, "must end with its colon: the hashes stand below it");
-      continue;
-    }
-    if (!skip(value, ": ") || value.front() == ' ')
-      return wrong_line(i, "must have a colon, one blank and a value");
-    out.fields.emplace_back(name, value);
+    if (has_ended) return wrong_line(i, "follows an empty line, where apt stops reading");
+    const Status taken = line[0] == ' ' || line[0] == '\t' ? reader.take_continuation(line)
+                                                           : reader.take_field(line);
+    if (!taken) return wrong_line(i, taken.error().message);
   }
-  if (!has_strong_hash)
+  if (!reader.has_strong_hash)
     return fail(Code::malformed, "a Release lists files under SHA256 or SHA512");
-  return Done{};
+  return std::move(reader.out);
 }
 
 }  // namespace
@@ -115,22 +150,27 @@ std::optional<std::string> AptRelease::field(std::string_view name) const {
 }
 
 Result<AptRelease> parse_apt(std::string_view text) {
-  QUORATE_TRY(const auto lines, ascii_lines(text));
-  AptRelease out;
-  QUORATE_CHECK(read_fields(lines, out));
+  QUORATE_TRY(AptRelease out, read_fields(text));
+  // To apt an empty field is one that is not there.
   for (const std::string_view name : {"Suite", "Codename"}) {
-    const auto suite = out.field(name);
-    if (suite && (out.suites.empty() || out.suites.front() != *suite)) out.suites.push_back(*suite);
+    const std::string suite = out.field(name).value_or("");
+    if (!suite.empty() && std::ranges::count(out.suites, suite) == 0) out.suites.push_back(suite);
   }
-  if (out.suites.empty()) {
-    return fail(Code::malformed,
-                "a Release needs Suite or Codename; apt-ftparchive takes -o "
-                "APT::FTPArchive::Release::Suite=stable");
+  out.is_narrow &= !out.suites.empty();
+  QUORATE_TRY(out.date, read_date("Date", out));
+  if (!out.field("Valid-Until").value_or("").empty()) {
+    QUORATE_TRY(out.valid_until, read_date("Valid-Until", out));
   }
-  QUORATE_TRY(out.date, date_in(out, "Date"));
-  if (out.field("Valid-Until")) {
-    QUORATE_TRY(out.valid_until, date_in(out, "Valid-Until"));
+  return out;
+}
+
+std::string without_trailing_blanks(std::string_view text) {
+  std::string out;
+  for (const std::string_view line : split(text, '\n')) {
+    out += line.substr(0, line.find_last_not_of(" \t\r") + 1);
+    out += line.ends_with('\r') ? "\r\n" : "\n";
   }
+  out.pop_back();
   return out;
 }
 

@@ -1,18 +1,18 @@
 #include "proto/release/git_tag.h"
 
-#include <simdjson.h>
-
 #include "platform/text/split.h"
+#include "platform/text/utf8.h"
 #include "proto/release/lines.h"
 
 namespace quorate::release {
 
 namespace {
 
-// Of valid UTF-8.
+// Of valid UTF-8 that ends in a line feed. Joiners pass: emoji have them, and no policy reads a message.
 bool has_hidden_character(ByteView text) {
   for (std::size_t i = 0; i < text.size(); ++i) {
     const std::uint8_t c = text[i];
+    if (c == '\r' && text[i + 1] == '\n') continue;
     if ((c < 0x20 && c != '\n' && c != '\t') || c == 0x7f || (c == 0xc2 && text[i + 1] < 0xa0))
       return true;
     if (c != 0xe2) continue;
@@ -22,13 +22,24 @@ bool has_hidden_character(ByteView text) {
   return false;
 }
 
-bool is_tag_name(std::string_view name) {
+bool is_narrow_tag_name(std::string_view name) {
   for (const std::string_view part : split(name, '/')) {
     if (part.empty() || part.front() == '.') return false;
   }
   // With @ in front, too: packages of a monorepo are tagged @scope/name@1.0.
   return is_word(name, 255, "._+@%=,/-") && name.front() != '-' &&
          name.find("..") == std::string_view::npos;
+}
+
+// The rules of git-check-ref-format(1), within what a hand-over carries.
+bool is_tag_name(std::string_view name) {
+  for (const std::string_view part : split(name, '/')) {
+    if (part.empty() || part.front() == '.' || part.ends_with(".lock")) return false;
+  }
+  constexpr auto nowhere = std::string_view::npos;
+  return name.size() <= 1000 && utf8::is_printable(name) && name.front() != '-' &&
+         name.back() != '.' && name.find_first_of(" ~^:?*[\\") == nowhere &&
+         name.find("..") == nowhere && name.find("@{") == nowhere;
 }
 
 bool is_tagger(std::string_view text) {
@@ -54,18 +65,25 @@ Result<GitTag> parse_tag(std::string_view text) {
       !text.ends_with('\n')) {
     return fail(Code::malformed, "this is no tag as `git cat-file tag NAME` writes it");
   }
-  if (!simdjson::validate_utf8(text) || has_hidden_character(bytes_of(text))) {
+  if (!utf8::is_valid(text) || has_hidden_character(bytes_of(text))) {
     return fail(Code::malformed,
-                "a tag is UTF-8 without control characters, carriage returns included, and without "
-                "marks that turn the direction of writing");
+                "a tag is UTF-8 without control characters, and without marks that turn the "
+                "direction of writing");
   }
   if (!is_hex(head[0], 40) && !is_hex(head[0], 64)) return wrong_line(0, "has no object id");
-  if (head[1] != "commit") return wrong_line(1, "names no commit: tag NAME^{commit}");
-  if (!is_tag_name(head[2]))
-    return wrong_line(2, "has no tag's name of letters, digits and ._+@%=,/-");
+  if (std::ranges::count(split("commit tag tree blob", ' '), head[1]) == 0)
+    return wrong_line(1, "has no type of object");
+  const bool has_narrow_name = is_narrow_tag_name(head[2]);
+  if (!has_narrow_name && !is_tag_name(head[2]))
+    return wrong_line(2, "has a name that git refuses, or one with hidden characters");
   if (!is_tagger(head[3])) return wrong_line(3, "is not `tagger WHO <MAIL> SECONDS ZONE`");
-  return GitTag{std::string(head[0]), std::string(head[2]), std::string(head[3]),
-                std::string(text.substr(gap + 2))};
+  return GitTag{
+      std::string(head[0]),
+      std::string(head[1]),
+      std::string(head[2]),
+      std::string(head[3]),
+      std::string(text.substr(gap + 2)),
+      has_narrow_name && head[1] == "commit" && text.find('\r') == std::string_view::npos};
 }
 
 }  // namespace quorate::release

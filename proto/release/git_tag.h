@@ -1,4 +1,4 @@
-// An annotated tag of a commit, as git hands it to a signer.
+// An annotated tag, as git hands it to a signer.
 
 #pragma once
 
@@ -10,9 +10,11 @@ namespace quorate::release {
 
 struct GitTag {
   std::string object;  // 40 or 64 hex digits
+  std::string type;    // of that object: `commit`, `tag`, `tree` or `blob`
   std::string name;
   std::string tagger;  // `WHO <MAIL> SECONDS ZONE`. This and the message are UTF-8
   std::string message;
+  bool is_narrow;  // see lines.h
 };
 
 // `malformed`; also for control characters and those that turn the direction of writing.

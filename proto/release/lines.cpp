@@ -4,6 +4,7 @@
 #include "platform/text/characters.h"
 #include "platform/text/saved.h"
 #include "platform/text/split.h"
+#include "platform/text/utf8.h"
 #include "platform/text/whole_number.h"
 
 namespace quorate::release {
@@ -12,22 +13,35 @@ tl::unexpected<Error> wrong_line(std::size_t index, const std::string& what) {
   return fail(Code::malformed, "line " + std::to_string(index + 1) + " " + what);
 }
 
-Result<std::vector<std::string_view>> ascii_lines(std::string_view text) {
+Result<std::vector<std::string_view>> printable_lines(std::string_view text) {
   if (text.empty()) return fail(Code::malformed, "the text is empty");
   QUORATE_CHECK(saved::check_encoding(text));
   if (saved::without_mark(text).size() != text.size())
     return wrong_line(0, "begins with a byte-order mark: save it without one");
   std::vector<std::string_view> lines = split(text, '\n');
   for (std::size_t i = 0; i < lines.size(); ++i) {
-    if (lines[i].find('\r') != std::string_view::npos)
-      return wrong_line(i, "has a carriage return: save it with the line ends of Unix");
-    if (!is_printable(lines[i]))
-      return wrong_line(
-          i, "has a character that is not printable ASCII: " + printable(lines[i].substr(0, 160)));
+    if (i + 1 < lines.size() && lines[i].ends_with('\r')) lines[i].remove_suffix(1);
+    for (const std::string_view part : split(lines[i], '\t')) {
+      if (utf8::is_printable(part)) continue;
+      return wrong_line(i, (utf8::is_valid(part) ? "has a control character or a hidden one: "
+                                                 : "is not UTF-8: ") +
+                               printable(lines[i].substr(0, 160)));
+    }
   }
-  if (!lines.back().empty()) return wrong_line(lines.size() - 1, "lacks its line feed");
-  lines.pop_back();
+  if (lines.back().empty()) lines.pop_back();
   return lines;
+}
+
+bool is_narrow_text(std::string_view text) {
+  return text.ends_with('\n') && !text.starts_with('\n') &&
+         text.find("\n\n") == std::string_view::npos &&
+         std::all_of(text.begin(), text.end(), [](char c) { return c == '\n' || is_printable(c); });
+}
+
+std::string_view without_blanks(std::string_view text) {
+  constexpr std::string_view blanks = " \t\r\n";
+  text.remove_prefix(std::min(text.find_first_not_of(blanks), text.size()));
+  return text.substr(0, text.find_last_not_of(blanks) + 1);
 }
 
 bool skip(std::string_view& text, std::string_view prefix) {

@@ -1,4 +1,8 @@
 // What the readers of line-based formats share.
+//
+// Each reader takes what the format's own tools write, and says whether that is also *narrow*: in the
+// form that every release of Quorate reads. Statements keep the two apart by their kind, so what is
+// narrow must never change.
 
 #pragma once
 
@@ -12,11 +16,16 @@
 
 namespace quorate::release {
 
-// Of a text that is signed: `malformed` unless it is printable ASCII and each line ends in a line feed.
-[[nodiscard]] Result<std::vector<std::string_view>> ascii_lines(std::string_view text);
+// Of a text that is signed, without their ends, LF or CR LF; the last may have none. `malformed` unless
+// there is nothing in them but printable UTF-8 and tabs.
+[[nodiscard]] Result<std::vector<std::string_view>> printable_lines(std::string_view text);
+// Printable ASCII, in lines that are not empty and end in LF.
+bool is_narrow_text(std::string_view text);
 // `malformed`, with the line's number; `index` counts from 0.
 tl::unexpected<Error> wrong_line(std::size_t index, const std::string& what);
 
+// Without blanks, tabs and line ends around it.
+std::string_view without_blanks(std::string_view text);
 // Takes the prefix off, if it is there.
 bool skip(std::string_view& text, std::string_view prefix);
 

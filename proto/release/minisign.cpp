@@ -1,7 +1,9 @@
 #include "proto/release/minisign.h"
 
+#include "crypto/base/printable.h"
 #include "platform/text/saved.h"
 #include "platform/text/split.h"
+#include "platform/text/utf8.h"
 #include "proto/layout/labelled.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
@@ -32,6 +34,22 @@ std::vector<std::string> lines_in(std::string_view saved_text) {
 }
 
 }  // namespace
+
+Status check_comment(std::string_view comment) {
+  if (comment.empty()) return fail(Code::malformed, "the comment is empty");
+  if (comment.size() > comment_limit)
+    return fail(Code::too_large, "the comment has more than 1,000 bytes");
+  for (const std::string_view field : split(comment, '\t')) {
+    if (!utf8::is_printable(field))
+      return fail(Code::malformed,
+                  "the comment must be UTF-8 without control or hidden characters");
+  }
+  return Done{};
+}
+
+bool is_narrow(const File& file) {
+  return file.comment.size() <= narrow_comment_limit && is_printable(file.comment);
+}
 
 Bytes commented(ByteView first, std::string_view comment) {
   return layout::Writer().raw(first).raw(bytes_of(comment)).bytes();

@@ -11,7 +11,8 @@
 
 namespace quorate::minisign {
 
-inline constexpr std::size_t comment_limit = 255;
+inline constexpr std::size_t comment_limit = 1000;
+inline constexpr std::size_t narrow_comment_limit = 255;
 
 struct File {
   ByteArray<64> blake2b{};
@@ -20,6 +21,10 @@ struct File {
 
   friend bool operator==(const File&, const File&) = default;
 };
+
+// A comment is printable UTF-8, with tabs between its fields; beyond the limit it is `too_large`.
+[[nodiscard]] Status check_comment(std::string_view comment);
+bool is_narrow(const File& file);  // see lines.h
 
 // What the second signature signs.
 Bytes commented(ByteView first, std::string_view comment);

@@ -23,8 +23,9 @@ Status check_path(std::string_view path) {
   std::string_view rest = path;
   if (release::skip(rest, store) && rest.find_first_not_of(alphabet) == path_digits) {
     rest.remove_prefix(path_digits);
-    if (release::skip(rest, "-") && release::is_word(rest, 211, "+._?=-") && rest.front() != '.')
-      return Done{};
+    const bool has_name = release::skip(rest, "-") && release::is_word(rest, 211, "+._?=-");
+    const std::string_view first = rest.substr(0, rest.find('-'));
+    if (has_name && first != "." && first != "..") return Done{};
   }
   return fail(Code::malformed, "`" + printable(path.substr(0, path_limit)) +
                                    "` is no store path, /nix/store/HASH-NAME");
@@ -79,6 +80,14 @@ Status check_form(const PathInfo& info) {
     before = reference;
   }
   return Done{};
+}
+
+bool is_narrow(const PathInfo& info) {
+  const auto has_dot = [](std::string_view path) {
+    constexpr std::size_t name_at = store.size() + path_digits + 1;
+    return path.size() > name_at && path[name_at] == '.';
+  };
+  return !has_dot(info.path) && std::ranges::none_of(info.references, has_dot);
 }
 
 std::string fingerprint(const PathInfo& info) {

@@ -27,6 +27,8 @@ struct PathInfo {
 };
 
 [[nodiscard]] Status check_form(const PathInfo& info);
+// Whether no name begins with a dot: see lines.h.
+bool is_narrow(const PathInfo& info);
 // What a cache's key signs.
 std::string fingerprint(const PathInfo& info);
 

@@ -1,4 +1,4 @@
-// An rpm package of version 4: lead, signatures, header, payload. The header is what is signed; it has
+// An rpm package of format 4 or 6: lead, signatures, header, payload. The header is what is signed; it has
 // the payload's hash. Errors are `malformed` and `too_large`.
 
 #pragma once
@@ -14,6 +14,7 @@ struct RpmHeader {
   std::string name;
   std::string version;       // with its release: `1.0-1`
   std::string architecture;  // `src` for a source package, whose header has that of its builder
+  bool is_narrow;            // see lines.h
 
   std::string full_name() const { return name + "-" + version + "." + architecture; }
 };
@@ -25,13 +26,13 @@ struct RpmPackage {
   ByteView signatures;
   ByteView header;
   ByteView payload;
-  Bytes openpgp;  // the packets that sign the header
+  Bytes openpgp;  // the packets that sign the header, each once
 };
 bool is_rpm(ByteView file);
 [[nodiscard]] Result<RpmPackage> split_rpm(ByteView file);
 
-// All that stands before the header, with this packet in the place of all OpenPGP signatures, as
-// `rpmsign --addsign` leaves it.
+// All that stands before the header, with this packet in the place of all OpenPGP signatures. It stands
+// there twice: where rpm 4 looks, and where rpm 6 does.
 [[nodiscard]] Result<Bytes> signed_rpm_start(const RpmPackage& package, ByteView packet);
 
 }  // namespace quorate::release

@@ -1,46 +1,138 @@
 #include "proto/release/sums.h"
 
+#include <map>
+#include <set>
+
 #include "crypto/base/printable.h"
+#include "platform/text/joined.h"
+#include "platform/text/lower_case.h"
+#include "platform/text/saved.h"
 #include "platform/text/split.h"
+#include "platform/text/utf8.h"
 #include "proto/release/lines.h"
 
 namespace quorate::release {
 
-Status check_listed_name(std::string_view name) {
-  const std::string shown = "the name `" + printable(name.substr(0, 255)) + "`";
-  for (const std::string_view part : split(name, '/')) {
-    if (part.empty() || part == "." || part == "..")
-      return fail(Code::malformed, shown + " must be relative, without ./ and ../");
+namespace {
+
+// With remembered_name()'s prefix it stays within what a hand-over carries.
+constexpr std::size_t longest_listed_name = 1000;
+
+// A line in its parts, whatever the hash function.
+struct SumsLine {
+  std::string_view tag;  // SHA256 in `SHA256 (name) = hash`; empty in `hash  name`
+  std::string_view hash;
+  std::string_view mark;  // between the hash and the name: one blank, two, or ` *`
+  std::string_view name;
+};
+
+std::optional<SumsLine> split_sums_line(std::string_view line) {
+  constexpr std::string_view digits = "0123456789abcdefABCDEF";
+  const auto is_hash = [&](std::string_view word) {
+    return word.size() >= 32 && word.size() % 8 == 0 &&
+           word.find_first_not_of(digits) == std::string_view::npos;
+  };
+  const std::string_view first = line.substr(0, line.find_first_of(" ("));
+  std::string_view rest = line.substr(first.size());
+  if (is_hash(first) && rest.starts_with(' ')) {
+    const std::size_t width = rest.starts_with("  ") || rest.starts_with(" *") ? 2 : 1;
+    return SumsLine{"", first, rest.substr(0, width), rest.substr(width)};
   }
-  if (is_path(name, "._+~@/-")) return Done{};
-  return fail(Code::malformed, shown +
-                                   " must be at most 255 letters, digits and ._+~@/-, and begin "
-                                   "with a letter, a digit or _");
+  // Without the blanks it is what `openssl dgst` writes.
+  if (!is_word(first, 16, "-/") || !(skip(rest, " (") || skip(rest, "("))) return std::nullopt;
+  const std::string_view name = rest.substr(0, rest.rfind(')'));
+  rest.remove_prefix(name.size());
+  if (!(skip(rest, ") = ") || skip(rest, ")= ")) || !is_hash(rest)) return std::nullopt;
+  return SumsLine{first, rest, "", name};
+}
+
+std::optional<HashFunction> function_of(const SumsLine& line) {
+  if (line.hash.size() == 64 && (line.tag.empty() || line.tag == "SHA256"))
+    return HashFunction::sha256;
+  if (line.hash.size() == 128 && (line.tag.empty() || line.tag == "SHA512"))
+    return HashFunction::sha512;
+  return std::nullopt;
+}
+
+}  // namespace
+
+Result<std::string> listed_name(std::string_view written) {
+  const auto wrong = [&](const std::string& why) {
+    return fail(Code::malformed, "the name `" + printable(written.substr(0, 255)) + "` " + why);
+  };
+  if (!utf8::is_printable(written)) return wrong("must be UTF-8 without hidden characters");
+  if (written.find('\\') != std::string_view::npos)
+    return wrong("has a backslash, which only Windows takes for a slash");
+  std::vector<std::string_view> parts = split(written, '/');
+  if (parts.front().empty() || std::ranges::count(parts, "..") > 0)
+    return wrong("must be relative, without ../: make the list in the folder of its files");
+  if (parts.back().empty() || parts.back() == ".") return wrong("is that of a folder");
+  std::erase_if(parts, [](std::string_view part) { return part.empty() || part == "."; });
+  for (const std::string_view part : parts) {
+    if (part.starts_with(' ') || part.ends_with(' '))
+      return wrong("has a blank at its beginning or end");
+  }
+  std::string name = joined(parts, "/");
+  if (name == "-") return wrong("stands for standard input: give sha256sum the file's name");
+  if (name.starts_with('*')) return wrong("begins with the mark of binary mode");
+  if (name.size() > longest_listed_name) return wrong("has more than 1,000 bytes");
+  return name;
 }
 
 Result<Sums> parse_sums(std::string_view text) {
-  QUORATE_TRY(const auto lines, ascii_lines(text));
-  if (lines.size() > most_sums) return fail(Code::too_large, "a list has at most 1,000 files");
-  Sums sums;
+  QUORATE_TRY(const std::vector<std::string_view> lines, printable_lines(text));
+  Sums out{{}, is_narrow_text(text)};
+  std::map<std::string, std::string> hashes;
+  std::set<std::size_t> widths;
   for (std::size_t i = 0; i < lines.size(); ++i) {
-    const std::string_view hash = lines[i].substr(0, 64);
-    std::string_view name = lines[i].substr(hash.size());
-    if (!is_hex(hash, 64) || !skip(name, "  ")) {
-      return wrong_line(
-          i,
-          "is not a SHA-256 in lower case, two blanks and a name, as `sha256sum --text` writes it");
-    }
-    QUORATE_CHECK(check_listed_name(name));
-    if (!sums.emplace(name, hash).second)
-      return wrong_line(i, "names " + std::string(name) + " a second time");
+    const std::string_view written = lines[i];
+    if (written.empty()) continue;
+    if (written.starts_with('#'))
+      return wrong_line(i, "is a comment, which no policy could judge: take it out");
+    if (written.starts_with('\\'))
+      return wrong_line(i, "has a name with a backslash or a line feed: rename the file");
+    const std::optional<SumsLine> line = split_sums_line(written);
+    const auto function = line ? function_of(*line) : std::nullopt;
+    if (!function)
+      return wrong_line(i, "is not a hash and a name as `sha256sum` or `sha512sum` write them");
+    // After a line with one blank, sha256sum takes a second blank or a star for a part of the name.
+    if (line->tag.empty()) widths.insert(line->mark.size());
+    if (widths.size() > 1) return wrong_line(i, "has another number of blanks than those above");
+    QUORATE_TRY(std::string name, listed_name(line->name));
+    const std::string hash = in_lower_case(line->hash);
+    const auto [known, is_new] = hashes.emplace(remembered_name(name, *function), hash);
+    if (known->second != hash)
+      return wrong_line(i, "names " + printable(name) + " a second time, with another hash");
+    out.is_narrow &= is_new && is_hex(line->hash, 64) && line->mark == "  " && name == line->name &&
+                     is_path(name, "._+~@/-");
+    if (is_new) out.files.push_back({std::move(name), *function, hash});
+    if (out.files.size() > most_sums)
+      return fail(Code::too_large, "a list has at most 1,000 files");
   }
-  return sums;
+  if (out.files.empty()) return fail(Code::malformed, "the list names no file");
+  return out;
 }
 
-std::string sums_text(const Sums& sums) {
+std::string sums_text(const std::vector<ListedFile>& files) {
   std::string text;
-  for (const auto& [name, hash] : sums) text.append(hash).append("  ").append(name).append("\n");
+  for (const ListedFile& file : files) text += file.hash + "  " + file.name + "\n";
   return text;
+}
+
+bool looks_like_sums(std::string_view text) {
+  const std::string beginning = saved::narrowed(text.substr(0, 8192));
+  for (std::string_view line : split(saved::without_mark(beginning), '\n')) {
+    line = without_blanks(line);
+    if (line.empty() || line.starts_with('#')) continue;
+    skip(line, "\\");
+    return split_sums_line(line).has_value();
+  }
+  return false;
+}
+
+std::string remembered_name(const std::string& name, HashFunction function) {
+  // No listed name begins with a slash.
+  return function == HashFunction::sha256 ? name : "/SHA512/" + name;
 }
 
 }  // namespace quorate::release

@@ -1,9 +1,9 @@
-// A list of SHA-256 hashes, as `sha256sum` writes and checks it.
+// A list of hashes, as `sha256sum` and `sha512sum` write and check it: docs/reference/protocol-releases.md.
 
 #pragma once
 
-#include <map>
 #include <string>
+#include <vector>
 
 #include "crypto/base/result.h"
 
@@ -11,12 +11,30 @@ namespace quorate::release {
 
 inline constexpr std::size_t most_sums = 1000;
 
-using Sums = std::map<std::string, std::string>;  // from a file's name to its hash in hex
+enum class HashFunction { sha256, sha512 };
 
-// `malformed` where the name would need escapes, leads out of the folder, or has a shorter spelling.
-[[nodiscard]] Status check_listed_name(std::string_view name);
+struct ListedFile {
+  std::string name;  // as listed_name() spells it
+  HashFunction function;
+  std::string hash;  // in lower-case hex
+};
+
+struct Sums {
+  std::vector<ListedFile> files;  // in their order; a name stands once for each function
+  bool is_narrow = true;          // see lines.h
+};
+
+// The one spelling of a file's name: `./a//b` is `a/b`. `malformed` where the name leads out of the
+// folder, or where a person or a program could take it for another.
+[[nodiscard]] Result<std::string> listed_name(std::string_view written);
 // `malformed`, `too_large`.
 [[nodiscard]] Result<Sums> parse_sums(std::string_view text);
-std::string sums_text(const Sums& sums);
+std::string sums_text(const std::vector<ListedFile>& files);
+
+// Whether a text begins like a list of hashes by any function, also one that parse_sums() refuses.
+bool looks_like_sums(std::string_view text);
+
+// The name under which nodes remember a file's hash by this function.
+std::string remembered_name(const std::string& name, HashFunction function);
 
 }  // namespace quorate::release

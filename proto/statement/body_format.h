@@ -26,7 +26,8 @@ struct RootKey {
 class BodyFormat {
  public:
   virtual bool holds(const Body& body) const = 0;
-  // Looks at the layout alone. check_form() comes when the whole statement has been read.
+  // Looks at the layout alone. check_form() comes when the whole statement has been read. `kind` is
+  // the number in the bytes: see written_kind().
   virtual Result<Body> read(Reader& in, Kind kind) const = 0;
   virtual void write(Writer& out, const Statement& statement) const = 0;
   // For compose(): what write() takes for granted of the body's texts.

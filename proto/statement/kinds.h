@@ -26,6 +26,8 @@ const BodyFormat& leaf_format();  // x509.cpp, as the next three
 const BodyFormat& crl_format();
 const BodyFormat& x509_root_format();
 const BodyFormat& issuing_ca_format();
+const BodyFormat& parent_request_format();  // x509_chain.cpp, as the next
+const BodyFormat& chain_format();
 
 struct KindInfo {
   Kind kind;
@@ -59,6 +61,7 @@ inline constexpr auto kinds = [] {
     {git,                 "git",        "git",         "git tag",                 large, text_format},
     {sums,                "sums",       "sums",        "list of hashes",          large, text_format},
     {rpm,                 "rpm",        "rpm",         "rpm package",             large, text_format},
+    {repomd,              "repomd",     "rpm",         "rpm repository index",    large, text_format},
     {openpgp_certificate, "", "apt, git, sums or rpm", "OpenPGP certificate",     small, self_signature_format},
     {minisign,            "minisign",   "minisign",    "minisign signature",      small, minisign_format},
     {nix,                 "nix",        "nix",         "Nix store path",          large, nix_format},
@@ -67,6 +70,11 @@ inline constexpr auto kinds = [] {
     {crl_with_batches,    "",           x509_ca,       "X.509 CRL",               small, crl_format},
     {x509_root,           "",           x509_ca,       "X.509 root certificate",  small, x509_root_format, certificate},
     {issuing_ca,          "issuing-ca", x509_ca,       "X.509 issuing CA",        small, issuing_ca_format, certificate},
+    {x509_wide,           "",           x509_ca,       "X.509 certificate",       small, leaf_format, certificate},
+    {x509_long,           "",           x509_ca,       "X.509 certificate",       small, leaf_format, certificate},
+    {issuing_ca_wide,     "",           x509_ca,       "X.509 issuing CA",        small, issuing_ca_format, certificate},
+    {x509_request,        "",           x509_ca,       "CSR of an X.509 root",    small, parent_request_format},
+    {x509_chain,          "",           x509_ca,       "chain of an X.509 root",  small, chain_format},
   });
   // clang-format on
 }();

@@ -33,6 +33,7 @@
 #include "proto/release/nix.h"
 #include "proto/release/openpgp_certificate.h"
 #include "proto/ssh/ssh_certificate.h"
+#include "proto/x509/chain.h"
 #include "proto/x509/fields.h"
 
 namespace quorate::statement {
@@ -70,6 +71,9 @@ enum class Kind : std::uint8_t {
   x509_wide = 30,
   issuing_ca_wide = 31,
   x509_long = 32,  // as 30, for more than 366 days: ledgers say so even when their texts are erased
+  // A root under a parent: its CSR, and its word on the chain
+  x509_request = 34,
+  x509_chain = 35,
   // 37 to 43 stand only in the bytes, for wide bodies of 11 to 17: release.h
   repomd = 44,
   // 48 stands only in the bytes, for a body of 15 that is not plain: release.h
@@ -157,7 +161,7 @@ struct ReleaseText {
 
 using Body = std::variant<SshCertificate, File, Access, Bundle, RevocationList, Krl, ReleaseText,
                           openpgp::SelfSignature, minisign::File, nix::PathInfo, x509::Leaf, Crl,
-                          x509::RootCertificate, x509::IssuingCa>;
+                          x509::RootCertificate, x509::IssuingCa, x509::ParentRequest, x509::Chain>;
 
 // The kind goes with the body.
 struct Statement {

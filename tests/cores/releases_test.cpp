@@ -79,6 +79,29 @@ TEST_F(Releasing, TheHourCountsFromTheFirstApprovalAndTheLastContentStays) {
   EXPECT_EQ(ask(list('c', "in/app")), "files");
 }
 
+TEST_F(Releasing, NoOtherSpellingGetsRoundPatternsOrAFinalName) {
+  ASSERT_TRUE(allow("sums", "files = ['app*']\nfinal_after = '1h'"));
+  const std::string longer(128, 'a');
+  const std::string other(64, 'b');
+  EXPECT_EQ(ask(list('a')), "signed");
+  EXPECT_EQ(ask(list('a', "app-short")), "signed");
+  EXPECT_EQ(ask(text(Kind::sums, longer + "  app\n" + longer + "  app-long\n")), "signed");
+  world_.clock_ms += 3'600'000;
+  EXPECT_EQ(ask(text(Kind::sums, std::string(64, 'A') + " *./app\r\n")), "signed");
+  EXPECT_EQ(ask(text(Kind::sums, "SHA512 (app) = " + longer)), "signed");
+  for (const std::string& line :
+       {other + "  ./app", other + " *app", "SHA256 (app) = " + other, other + other + "  app",
+        longer + "  app-short", other + "  app-long"})
+    EXPECT_EQ(ask(text(Kind::sums, line + "\n")), "final_after") << line;
+  EXPECT_EQ(ask(list('a', "app x")), "files");
+  EXPECT_EQ(ask(text(Kind::sums, "SHA256 (app) = x/y) = " + other)), "files");
+}
+
+TEST_F(Releasing, AProfileForPackagesSignsNoIndex) {
+  ASSERT_TRUE(allow("rpm", "packages = ['**']"));
+  EXPECT_EQ(ask(text(Kind::repomd, "<repomd></repomd>")), "requester_not_allowed");
+}
+
 TEST_F(Releasing, TwoContentsInOneBatchDoNotBothPass) {
   ASSERT_TRUE(allow("sums", "files = ['*']\nfinal_after = '0s'"));
   const std::vector<node::Asked> both = {{world_.desk.public_key(), sign_ask(list('a'))},

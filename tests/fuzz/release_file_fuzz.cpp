@@ -5,6 +5,7 @@
 #include "proto/release/openpgp_armour.h"
 #include "proto/release/openpgp_keyring.h"
 #include "proto/release/rpm.h"
+#include "proto/release/sums.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {
@@ -30,6 +31,11 @@ void release_file(ByteView input) {
       append(*again, package->header);
       if (const auto read = release::split_rpm(*again)) same(read->openpgp, package->lead);
     }
+  }
+  if (const auto sums = release::parse_sums(text)) {
+    const std::string again = sums_text(sums->files);
+    QUORATE_INVARIANT(sums_text(release::parse_sums(again)->files) == again);
+    QUORATE_INVARIANT(!sums->is_narrow || again == text);
   }
   if (const auto narinfo = nix::parse_narinfo(text)) printable(fingerprint(narinfo->info));
   if (const auto key = minisign::parse_key(text))

@@ -39,6 +39,8 @@ set_tests_properties(lifecycle_mass_revocation_test lifecycle_upgrade_revocation
   PROPERTIES SKIP_RETURN_CODE 77 LABELS "end_to_end;heavy")
 quorate_lifecycle_test(upgrade_openpgp 607dda6)
 set_tests_properties(lifecycle_upgrade_openpgp_test PROPERTIES SKIP_RETURN_CODE 77 LABELS "end_to_end;heavy")
+quorate_lifecycle_test(upgrade_releases 607dda6)
+set_tests_properties(lifecycle_upgrade_releases_test PROPERTIES SKIP_RETURN_CODE 77 LABELS "end_to_end;heavy")
 quorate_lifecycle_test(health)
 set_tests_properties(lifecycle_health_test PROPERTIES LABELS "end_to_end;heavy")  # promtool
 

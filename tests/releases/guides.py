@@ -18,6 +18,15 @@ ANY = {"apt": 'suites = ["stable"]', "git": 'tags = ["v*"]', "sums": 'files = ["
        "nix": 'paths = ["*"]', "minisign": 'comments = ["**"]'}
 
 
+def signed_text(file):
+    if not file.startswith(b"-----BEGIN PGP"):
+        return file
+    return file.split(b"\n\n", 1)[1].split(b"-----BEGIN PGP SIGNATURE")[0]
+
+
+APT_LISTS = {str(path): signed_text(path.read_bytes()) for path in pathlib.Path("/var/lib/apt/lists").glob("*Release")}
+
+
 def blocks(page, language, heading=None):
     text = (HERE.parent.parent / "docs/how-to" / page).read_text()
     if heading:
@@ -44,6 +53,9 @@ def policy(text):
         text += profile(f"old-{kind}", kind) + profile(f"approved-{kind}", kind, '[[profile.approval]]\ncount = 1\ngroups = ["approvers"]')
     for kind in ("apt", "git", "sums", "rpm"):
         text += profile(f"rsa-{kind}", kind)
+    suites = re.findall(r"^(?:Suite|Codename): *(\S+)", b"\n".join(APT_LISTS.values()).decode(), re.M)
+    text += profile("mirror", "apt", 'max_age = "3660d"').replace('["stable"]', json.dumps(sorted({"./", *suites})))
+    text += profile("lists", "sums") + profile("dotted", "nix") + profile("former", "rpm")
     return text + profile("ending", "sums") + profile("several-ids", "sums")
 
 

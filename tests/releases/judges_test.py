@@ -43,8 +43,8 @@ class Apt(Case):
 
     def test_a_release_that_apt_would_read_otherwise_is_refused_with_the_cause(self):
         self.make_release()
-        for change, words in ((r"sed 's/$/\r/'", "carriage return"), ("iconv -t utf-16", "UTF-16"), ("sed 1iLabel:\\ Müller", "line 1"),
-                              ("sed 1iSIGNED-BY:\\ x", "Signed-By"), ("sed /^Suite/d", "Release::Suite=stable"), ("head -c0", "empty")):
+        for change, words in ((r"sed 's/^Suite/\r&/'", "control character"), ("iconv -t utf-16", "UTF-16"), ("sed 1iLabel:\\ \u202e", "line 1"),
+                              ("sed 1iSIGNED-BY:\\ x", "Signed-By"), ("sed 1G", "empty line"), ("head -c0", "empty")):
             self.refused(f"{change} <dists/stable/Release >Release; quorate sign --root archive {TOKEN} Release", words, 2)
         self.sh("test ! -e InRelease")
         for option in ("-o", "--inline"):
@@ -67,8 +67,8 @@ class Project(Case):
     def test_a_list_that_the_build_wrote_is_signed_as_it_is(self):
         self.sh(f"echo 1 >app-2; sha256sum app-2 >list; quorate sign --root downloads {TOKEN} list")
         self.sh("sqv --keyring downloads.asc list.asc list")
-        self.refused(f"sha256sum -b app-2 >other; quorate sign --root downloads {TOKEN} other", "sha256sum --text", 2)
-        self.refused(f"echo >'app 3'; quorate sign --root downloads {TOKEN} app*", "`app 3`", 2)
+        self.refused(f"sha256sum $PWD/app-2 >other; quorate sign --root downloads {TOKEN} other", "must be relative", 2)
+        self.refused(f"echo >'app-3 '; quorate sign --root downloads {TOKEN} app*", "`app-3 `", 2)
         self.refused(f"mkdir in; quorate sign --root downloads {TOKEN} app-2 in", "not their folders", 2)
 
     def test_gitlab_signs_in_two_jobs_from_a_home_without_a_key(self):

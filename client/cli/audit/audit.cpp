@@ -104,8 +104,7 @@ CommandResult<Exit> show_statement(const std::string& id, const Common& common,
   Json json = {{"request", to_hex(kept.request_id)}, {"node", kept.node}};
   for (const auto& [field, value] : fields)
     json["fields"].push_back({{"name", field}, {"value", value}});
-  const statement::Kind kind = kept.statement.kind;
-  const bool is_text = kind >= statement::Kind::apt && kind <= statement::Kind::sums;
+  const bool is_text = has_lines(kept.statement.kind);
   if (is_text) json["text"] = release_text(kept.statement);
   console.result(
       is_text ? std::string(release_text(kept.statement)) : operations::formatted(fields), json);

@@ -42,6 +42,14 @@ Console::Console(Style style, ShowProgress progress)
       shows_progress_(progress == ShowProgress::always || isatty(STDERR_FILENO) == 1),
       started_(std::chrono::steady_clock::now()) {}
 
+void Console::show_problems_on_terminal() { copies_problems_ = isatty(STDERR_FILENO) != 1; }
+
+void Console::write_problem(std::string_view text) const {
+  write(stderr, text);
+  // With `in`, so that no file is made where there is no such device.
+  if (copies_problems_) std::ofstream("/dev/tty", std::ios::in | std::ios::out) << text;
+}
+
 void Console::result(std::string_view words, const Json& json) const {
   if (style_ == Style::json) {
     write_line(stdout, text_of(json));
@@ -66,7 +74,9 @@ void Console::progress(std::string_view line) const {
 
 void Console::note(std::string_view line) const { write_line(stderr, line); }
 
-void Console::warn(std::string_view line) const { note("quorate: " + std::string(line)); }
+void Console::warn(std::string_view line) const {
+  write_problem("quorate: " + std::string(line) + "\n");
+}
 
 void Console::explain(const CommandError& problem) const {
   std::string text = "quorate: " + problem.what + "\n";
@@ -76,7 +86,7 @@ void Console::explain(const CommandError& problem) const {
     text += "  " + padded(node.node, width) + "  " + formatted(node) + "\n";
   }
   if (!problem.next.empty()) text += "  next: " + problem.next + "\n";
-  write(stderr, text);
+  write_problem(text);
 }
 
 bool has_terminal() { return isatty(STDIN_FILENO) == 1 && isatty(STDERR_FILENO) == 1; }

@@ -27,6 +27,10 @@ class Console final : public Observer {
 
   Style style() const { return style_; }
 
+  // For a caller that hides standard error: from now on warnings and errors also go to the
+  // controlling terminal, if there is one and standard error is none.
+  void show_problems_on_terminal();
+
   // Writes the text or the JSON, as the style says.
   void result(std::string_view words, const Json& json) const;
   // One of many results, as JSON on a line of its own, whatever the style.
@@ -44,9 +48,12 @@ class Console final : public Observer {
   void failed(const CommandError& problem, const Json& beside = Json::object()) const;
 
  private:
+  void write_problem(std::string_view text) const;
+
   Style style_;
   ShowProgress progress_;
   bool shows_progress_;
+  bool copies_problems_ = false;
   std::chrono::steady_clock::time_point started_;
 };
 

@@ -71,6 +71,12 @@ void add_sign(CLI::App& program, Chosen& chosen) {
   add_release_options(command, params->written);
   add_text(command, {"--comment", "minisign: the trusted comment (default: file:NAME)", "TEXT"},
            Need::optional, params->comment);
+  add_text(command,
+           {"--app-version",
+            "minisign: add this version to the comment, as Tauri's updater reads it", "VERSION"},
+           Need::optional, params->app_version);
+  add_text(command, {"--hash", "sums: sha512 makes SHA512SUMS (default: sha256)", "NAME"},
+           Need::optional, params->hash, {"sha256", "sha512"});
   add_flag(command, {"--force", "overwrite existing files"}, params->request.is_forced);
   add_foreign_flags(
       command, {{"-Y", "this command only signs; check signatures with `ssh-keygen -Y verify`"},

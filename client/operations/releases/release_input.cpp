@@ -1,13 +1,17 @@
 #include "client/operations/releases/release_input.h"
 
+#include <set>
+
 #include "client/home/mapped_file.h"
 #include "client/operations/signing/file_digest.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/lower_case.h"
-#include "proto/release/lines.h"
+#include "platform/text/split.h"
+#include "platform/text/utf8.h"
+#include "proto/release/apt.h"
+#include "proto/release/repomd.h"
 #include "proto/release/rpm.h"
-#include "proto/release/sums.h"
 #include "proto/statement/release.h"
 
 namespace quorate::operations {
@@ -27,28 +31,34 @@ CommandResult<ReleaseInput> text_input(statement::Kind kind, const Path& file, B
   return ReleaseInput{statement::ReleaseText{Bytes(text.begin(), text.end())}, file};
 }
 
-CommandResult<std::string> sha256_in_hex(const Path& file) {
-  QUORATE_TRY(const FileDigest digest, digest_file(file, {}, Hashed::sha256));
-  return to_hex(ByteView(digest.hash).first(32));
+CommandResult<std::string> hash_in_hex(const Path& file, HashFunction function) {
+  const bool is_short = function == HashFunction::sha256;
+  QUORATE_TRY(const FileDigest digest,
+              digest_file(file, {}, is_short ? Hashed::sha256 : Hashed::sha512));
+  return to_hex(ByteView(digest.hash).first(is_short ? 32 : 64));
 }
 
-// Also true for a list that would be refused: nobody wants a list that holds only the hash of a list.
-bool is_meant_as_list(const Path& file) {
-  const std::string name = in_upper_case(file.filename().string());
-  if (name == "-" || name.ends_with("SUMS") || name.ends_with("SUMS.TXT") ||
-      name.ends_with(".SHA256"))
-    return true;
+// Of a statement of the kind `sums`.
+std::vector<release::ListedFile> listed_in(const statement::Statement& statement) {
+  return release::parse_sums(release_text(statement))->files;
+}
+
+// Whether `is_so` holds for the first bytes of the file.
+bool begins_so(const Path& file, bool (*is_so)(std::string_view)) {
   const auto mapped = home::MappedFile::open(file);
-  const std::string_view text = mapped ? quorate::text_of(mapped->bytes()) : "";
-  return text.starts_with("SHA256 (") ||
-         (text.size() > 64 && release::is_hex(text.substr(0, 64), 64) && text[64] == ' ');
+  return mapped && is_so(quorate::text_of(mapped->bytes()).substr(0, 8192));
+}
+
+bool is_own_list(const std::string& name) {
+  return std::ranges::count(split("SHA256SUMS SHA256SUMS.asc SHA512SUMS SHA512SUMS.asc", ' '),
+                            std::string_view(name)) > 0;
 }
 
 CommandResult<ReleaseInput> minisign_input(const Path& file) {
   QUORATE_TRY(const FileDigest digest, digest_file(file, {}, Hashed::blake2b));
-  const std::string comment = "file:" + printable(file.filename().string());
   return ReleaseInput{
-      minisign::File{digest.hash, digest.size, comment.substr(0, minisign::comment_limit)}, file};
+      minisign::File{digest.hash, digest.size, "file:" + utf8::printable(file.filename().string())},
+      file};
 }
 
 CommandResult<Done> other_content(const Path& file) {
@@ -60,10 +70,29 @@ CommandResult<Done> other_content(const Path& file) {
 
 }  // namespace
 
-CommandResult<ReleaseInput> read_release(statement::Kind kind, const Path& file) {
+std::string sums_name(HashFunction function) {
+  return function == HashFunction::sha256 ? "SHA256SUMS" : "SHA512SUMS";
+}
+
+std::string sums_name(const statement::Statement& statement) {
+  return sums_name(listed_in(statement).front().function);
+}
+
+bool is_meant_as_list(const Path& file) {
+  const std::string name = in_upper_case(file.filename().string());
+  for (const std::string_view ending :
+       split("SUMS SUMS.TXT .MD5 .SHA1 .SHA256 .SHA384 .SHA512 .SHA256SUM .SHA512SUM", ' ')) {
+    if (name.ends_with(ending)) return true;
+  }
+  return name == "-" || begins_so(file, release::looks_like_sums);
+}
+
+CommandResult<ReleaseInput> read_release(statement::Kind kind, const Path& file,
+                                         HashFunction function) {
   using statement::Kind;
   if (kind == Kind::minisign) return minisign_input(file);
-  if (kind == Kind::sums && !is_meant_as_list(file)) return list_hashes({file});
+  if (kind == Kind::sums && !is_meant_as_list(file)) return list_hashes({file}, function);
+  if (kind == Kind::rpm && begins_so(file, release::looks_like_repomd)) kind = Kind::repomd;
   if (kind == Kind::rpm) {
     QUORATE_TRY(const home::MappedFile mapped, home::MappedFile::open(file));
     QUORATE_TRY(const release::RpmPackage package,
@@ -83,7 +112,8 @@ CommandResult<ReleaseInput> read_release(statement::Kind kind, const Path& file)
   return ReleaseInput{std::move(narinfo.info), file};
 }
 
-CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files) {
+CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
+                                        HashFunction function) {
   const Path here = std::filesystem::current_path();
   const auto whole = [&](const std::string& file) { return (here / file).lexically_normal(); };
   Path folder = whole(files.front()).parent_path();
@@ -92,21 +122,23 @@ CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files) {
       return usage(printable(file) + " is no file", "name the files to list, not their folders");
     while (*whole(file).lexically_relative(folder).begin() == "..") folder = folder.parent_path();
   }
-  release::Sums sums;
+  std::set<std::string> names;
   for (const std::string& file : files) {
     const std::string name = whole(file).lexically_relative(folder);
-    if (name == sums_name || name == std::string(sums_name) + ".asc") continue;
-    QUORATE_CHECK(in_file(file, release::check_listed_name(name)));
-    sums.emplace(name, "");
+    if (is_own_list(name)) continue;
+    QUORATE_CHECK(in_file(file, release::listed_name(name)));
+    names.insert(name);
   }
-  if (sums.empty() || sums.size() > release::most_sums) {
+  if (names.empty() || names.size() > release::most_sums) {
     return usage("a list of hashes has 1 to 1,000 files, and these are " +
-                 std::to_string(sums.size()));
+                 std::to_string(names.size()));
   }
-  for (auto& [name, hash] : sums) {
-    QUORATE_TRY(hash, sha256_in_hex(folder / name));
+  std::vector<release::ListedFile> sums;
+  for (const std::string& name : names) {
+    QUORATE_TRY(std::string hash, hash_in_hex(folder / name, function));
+    sums.push_back({name, function, std::move(hash)});
   }
-  const Path list = folder / sums_name;
+  const Path list = folder / sums_name(function);
   return text_input(statement::Kind::sums,
                     Path(files.front()).is_absolute() ? list : list.lexically_relative(here),
                     bytes_of(release::sums_text(sums)));
@@ -124,14 +156,20 @@ CommandResult<Done> check_same_content(const statement::Statement& statement, co
   }
   std::error_code ignored;
   if (statement.kind == Kind::sums && std::filesystem::is_directory(file, ignored)) {
-    for (const auto& [name, hash] : released_names(statement)) {
+    for (const auto& [name, function, hash] : listed_in(statement)) {
       if (!home::is_there(file / name)) return other_content(file / name);
-      QUORATE_TRY(const std::string own, sha256_in_hex(file / name));
+      QUORATE_TRY(const std::string own, hash_in_hex(file / name, function));
       if (own != hash) return other_content(file / name);
     }
     return Done{};
   }
-  QUORATE_TRY(ReleaseInput own, read_release(statement.kind, file));
+  const HashFunction function =
+      statement.kind == Kind::sums ? listed_in(statement).front().function : HashFunction::sha256;
+  QUORATE_TRY(ReleaseInput own, read_release(statement.kind, file, function));
+  if (statement.kind == Kind::apt &&
+      release::without_trailing_blanks(quorate::text_of(
+          std::get<statement::ReleaseText>(own.body).text)) == release_text(statement))
+    return Done{};
   if (auto* hashed = std::get_if<minisign::File>(&own.body))
     hashed->comment = std::get<minisign::File>(statement.body).comment;
   return own.body == statement.body ? Done{} : other_content(file);

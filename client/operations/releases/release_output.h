@@ -1,8 +1,9 @@
 // Writes the signature of a release. What is written depends on the root's purpose:
 //
-//   apt       Release.gpg and InRelease beside it
+//   apt       Release.gpg and InRelease beside it; Release anew if it was signed without its trailing blanks
 //   git       FILE.signed, the whole tag, for `git mktag`
 //   sums      FILE.asc, and the list itself where it is not there
+//   repomd    FILE.asc
 //   minisign  FILE.minisig; for Tauri FILE.sig
 //   rpm, nix  the package or .narinfo itself, with the signature in it
 

@@ -15,6 +15,9 @@ struct SignParams {
   std::string name_space = "file";
   std::string comment = {};  // minisign's trusted comment
   ReleaseOptions written = {};
+  std::string app_version = {};  // a further field of that comment, which Tauri's updater compares
+  std::string hash =
+      {};  // of a list that is to be made: `sha256`, which is the default, or `sha512`
 };
 
 // The store paths of a Nix binary cache, counted.
@@ -29,7 +32,11 @@ using SignedFiles = std::variant<SigningResult, SignedCache>;
 [[nodiscard]] CommandResult<SignedFiles> sign_files(Client& client, const SignParams& params,
                                                     const OnSigned& on_signed = {});
 
-// Its steps. These two read one file and make its statement: for an SSH signature, and for a release.
+// For a root that signs releases. A text decides between `rpm` and `repomd`.
+[[nodiscard]] CommandResult<statement::Statement> release_statement(
+    const ceremony::EpochRecord& record, const RequestParams& request, statement::Body body);
+
+// The steps of sign_files(). These two read one file and make its statement: for an SSH signature, and for a release.
 [[nodiscard]] CommandResult<SigningJob> file_job(const Client& client,
                                                  const ceremony::EpochRecord& record,
                                                  const SignParams& params, const Path& file);

@@ -20,6 +20,7 @@ Path target_of(const Path& file, const statement::Statement& statement) {
   if (statement.kind == statement::Kind::sums) return stem.replace_filename(sums_name(statement));
   if (statement.kind == statement::Kind::repomd) return stem.replace_filename("repomd.xml");
   if (is_release(statement.kind)) return stem;
+  if (statement.kind == statement::Kind::x509_request) return stem.string() + ".csr";
   if (is_x509(statement.kind)) return stem.string() + (is_crl(statement.kind) ? ".crl" : ".pem");
   const bool is_certificate = std::holds_alternative<statement::SshCertificate>(statement.body);
   if (is_certificate) return stem.string() + "-cert.pub";
@@ -105,7 +106,10 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
     return usage("this request is for an attestation: use `quorate attest`");
   const std::optional<Path>& output = params.written.output;
   const Path target = output.value_or(target_of(params.file, statement));
-  const bool is_own_certificate = kind == Kind::x509_root || kind == Kind::openpgp_certificate;
+  const bool is_own_certificate =
+      kind == Kind::x509_root || kind == Kind::x509_chain || kind == Kind::openpgp_certificate;
+  if (kind == Kind::x509_chain && output)
+    return usage("a chain is published to the nodes, and written to no file", "leave -o out");
   const bool is_signed_release = is_release(kind) && !is_own_certificate;
   QUORATE_CHECK(check_release_options(params.written, kind));
   if (params.signed_file && !is_signed_release)
@@ -115,7 +119,10 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   QUORATE_TRY(const ceremony::EpochRecord record, root_of_request(client, statement));
   if (is_signed_release) return complete_release(client, record, params, loaded);
 
+  const bool has_holder = holder_of(statement) != nullptr;
+  if (has_holder) QUORATE_CHECK(check_against_chain(client, record, statement));
   QUORATE_TRY(const Signature signature, send_saved(client, record, params, loaded));
+  if (kind == Kind::x509_chain) return publish_x509_chain(client, record, statement, signature);
   if (kind == Kind::x509_root && !output)
     return publish_x509_root(client, record, loaded, signature);
   if (kind == Kind::openpgp_certificate)
@@ -123,6 +130,7 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   if (kind == Kind::revocation)
     return finish_revocation(client, record, statement, signature, params.credentials);
   Signed made{record, statement, signature, target};
+  if (has_holder) return write_with_chain(client, std::move(made), params.overwrite());
   if (purpose(kind) == "revocation" || kind == Kind::bundle || (is_crl(kind) && !output))
     return store_trust(client, std::move(made));
   const auto* certificate = std::get_if<statement::SshCertificate>(&statement.body);

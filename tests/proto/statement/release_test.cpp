@@ -181,9 +181,80 @@ TEST(ReleaseVectors, EachRefusalHasItsCode) {
 }
 
 TEST(ReleaseNames, AFileHasOneSpelling) {
-  EXPECT_TRUE(release::check_listed_name("v1/app..tar"));
-  for (const char* name : {"v1//app", "v1/./app", "v1/app/", "./app"})
-    EXPECT_FALSE(release::check_listed_name(name)) << name;
+  for (const char* name : {"v1/app", "v1//app", "v1/./app", "././v1/app"})
+    EXPECT_EQ(release::listed_name(name).value_or(""), "v1/app") << name;
+  for (const char* name : {"", "v1/app/", "/app", "v1/../app", "v1\\app", "app ", "./ app", "*app",
+                           "-", "a\tb", "app\xe2\x80\x8b", "\xe4"})
+    EXPECT_FALSE(release::listed_name(name)) << name;
+}
+
+// The number that stands in the bytes; 0 if the statement is refused.
+int kind_written_for(Kind kind, Body body) {
+  Statement asked = release_in(releases("apt").at(0));
+  asked.kind = kind;
+  asked.body = std::move(body);
+  const Result<Bytes> bytes = compose(asked);
+  if (!bytes) return 0;
+  EXPECT_TRUE(decode(*bytes).value() == asked);
+  Bytes other = *bytes;
+  other[1] = static_cast<std::uint8_t>(other[1] < 37 ? other[1] + 26 : other[1] - 26);
+  EXPECT_FALSE(decode(other));
+  return bytes->at(1);
+}
+
+int kind_written_for(Kind kind, const std::string& text) {
+  return kind_written_for(kind, Body(ReleaseText{Bytes(text.begin(), text.end())}));
+}
+
+TEST(ReleaseForms, OnlyAReleaseThatOlderNodesCantReadHasTheNewKind) {
+  const std::string hashes = "SHA256:\n " + std::string(64, 'a') + "   1 Packages\n";
+  const std::string rest = "Date: Thu, 01 Jan 1970 08:00:00 UTC\n" + hashes;
+  EXPECT_EQ(kind_written_for(Kind::apt, "Suite: s\n" + rest), 11);
+  for (const char* head : {"", "suite: s\n", "Suite:s\n", "Suite: s \n", "Suite: s\r\n",
+                           "Suite: s\nLabel:\n", "Suite: s\nLabel: a\n b\n", "Suite: \xc3\xbc\n"})
+    EXPECT_EQ(kind_written_for(Kind::apt, head + rest), 37) << head;
+  EXPECT_EQ(kind_written_for(Kind::apt, "Suite: s\nDate: Thu, 01 Jan 1970  8:00:00 UTC\n" + hashes),
+            37);
+  for (const char* head : {"Suite: s\n\n", "Suite: s\n \n", " a\n", "-a: b\n", "Suite : s\n",
+                           "Suite: s\nsuite: t\n", "Label: a\rSuite: s\n", "Label: \xe2\x80\x8f\n"})
+    EXPECT_EQ(kind_written_for(Kind::apt, head + rest), 0) << head;
+}
+
+TEST(ReleaseForms, AListIsReadAsSha256sumReadsItOrNotAtAll) {
+  const std::string hash(64, 'a');
+  EXPECT_EQ(kind_written_for(Kind::sums, hash + "  k\n"), 13);
+  for (const std::string& list : {hash + " *k\n", hash + " k\n", hash + "  k", hash + "  k\r\n",
+                                  hash + hash + "  k\n", "SHA256 (k) = " + hash + "\n"})
+    EXPECT_EQ(kind_written_for(Kind::sums, list), 39) << list;
+  const std::string other = std::string(64, 'b') + " *./k\n";
+  for (const std::string& list : {hash + " j\n" + other, hash + "  k\n" + other, "# " + other,
+                                  "SHA512 (k) = " + hash + "\n", hash.substr(24) + "  k\n"})
+    EXPECT_EQ(kind_written_for(Kind::sums, list), 0) << list;
+}
+
+TEST(ReleaseForms, TagsCommentsPathsAndIndexesFollowTheirToolsRules) {
+  const auto tag = [](const std::string& type, const std::string& called) {
+    return kind_written_for(Kind::git, "object " + std::string(40, 'a') + "\ntype " + type +
+                                           "\ntag " + called + "\ntagger A <a> 1 +0000\n\nm\n");
+  };
+  EXPECT_EQ(tag("commit", "v1"), 12);
+  EXPECT_EQ(tag("tag", "v1"), 38);
+  EXPECT_EQ(tag("commit", "build#12"), 38);
+  EXPECT_EQ(tag("commit", "v1^"), 0);
+  EXPECT_EQ(tag("commit", "v1\xe2\x80\x8d"), 0);
+  EXPECT_EQ(kind_written_for(Kind::minisign, minisign::File{{}, 1, "a\tb"}), 42);
+  EXPECT_EQ(kind_written_for(Kind::minisign, minisign::File{{}, 1, "a\nb"}), 0);
+  const auto path = [](const std::string& called) {
+    return kind_written_for(
+        Kind::nix, nix::PathInfo{"/nix/store/" + std::string(32, 'a') + "-" + called, {}, 1, {}});
+  };
+  EXPECT_EQ(path(".npmrc"), 43);
+  for (const char* called : {".", "..", ".-a", "..-a"}) EXPECT_EQ(path(called), 0) << called;
+  EXPECT_TRUE(
+      check_release_text(Kind::repomd, bytes_of("<?xml version='1.0'?>\n<repomd></repomd>\n")));
+  for (const char* text : {"<repomd><!-- --></repomd>", "<repomdx></repomd>", "<repomd>",
+                           "<?xml encoding='UTF-7'?><repomd></repomd>"})
+    EXPECT_FALSE(check_release_text(Kind::repomd, bytes_of(text))) << text;
 }
 
 }  // namespace

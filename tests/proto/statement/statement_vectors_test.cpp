@@ -58,11 +58,17 @@ Body body_of(const json& fields) {
     case Kind::crl:
     case Kind::crl_with_batches:
     case Kind::x509_root:
+    case Kind::x509_request:
+    case Kind::x509_chain:
     case Kind::issuing_ca:
+    case Kind::x509_wide:
+    case Kind::x509_long:
+    case Kind::issuing_ca_wide:
     case Kind::apt:
     case Kind::git:
     case Kind::sums:
     case Kind::rpm:
+    case Kind::repomd:
     case Kind::openpgp_certificate:
     case Kind::minisign:
     case Kind::nix: break;  // x509_test.cpp, release_test.cpp
