@@ -48,7 +48,7 @@ Status take_subject(const X509_NAME* subject, Applicant& out) {
       std::swap(value, out.holder.common_name);
       if (value.empty()) continue;
     }
-    if (type == "O" && is_attribute(value)) {
+    if (type == "O" && check_form(Attribute{AttributeType::organization, value})) {
       out.holder.organizations.push_back(value);
     } else {
       out.left_out.push_back(type + "=" + printable(value));
@@ -114,12 +114,13 @@ bool seems_a_server(std::string_view common_name) {
           (common_name.find(':') != std::string_view::npos && typed_name(common_name)));
 }
 
-void fit_common_name(Leaf& leaf, std::vector<std::string>& left_out) {
-  std::string& common_name = leaf.holder.common_name;
+void fit_common_name(std::string& common_name, const Leaf& leaf,
+                     std::vector<std::string>& left_out) {
   const Result<Name> own = typed_name(common_name);
   const bool is_named = own && std::ranges::count(leaf.names, *own) > 0;
   const auto fits = [](const Name& name) {
-    return name.type == NameType::host && name.value.size() <= attribute_limit;
+    return name.type == NameType::host &&
+           check_form(Attribute{AttributeType::common_name, text(name)}).has_value();
   };
   if (is_named && fits(*own)) {
     common_name = text(*own);
@@ -204,9 +205,13 @@ Result<Leaf> make_leaf(Applicant& applicant, const Validity& validity) {
     return fail(
         Code::usage,
         "it names nobody: --common-name says who a client is, --name gives a server's host");
-  Leaf leaf{applicant.holder, std::move(names), validity,
+  Leaf leaf{{},
+            std::move(names),
+            validity,
             applicant.usages.value_or(is_server ? Usages::server : Usages::client)};
-  fit_common_name(leaf, applicant.left_out);
+  std::string fitting = common_name;
+  fit_common_name(fitting, leaf, applicant.left_out);
+  leaf.holder = {applicant.holder.key, applicant.holder.organizations, fitting};
   return leaf;
 }
 

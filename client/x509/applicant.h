@@ -10,7 +10,11 @@
 namespace quorate::x509 {
 
 struct Applicant {
-  Holder holder;
+  struct {
+    Bytes key;
+    std::vector<std::string> organizations;
+    std::string common_name;
+  } holder;
   std::vector<std::string> names;  // for typed_name()
   std::optional<Usages> usages;
   Scope scope;                        // of an issuing CA; else empty

@@ -4,6 +4,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
+#include "crypto/base/printable.h"
 #include "proto/statement/body_format.h"
 #include "proto/statement/root_id.h"
 #include "proto/x509/key.h"
@@ -14,16 +15,32 @@ namespace {
 
 void describe_holder(Lines& out, const x509::Holder& holder) {
   out.emplace_back("subject key", format_key(holder.key));
-  for (const std::string& organization : holder.organizations)
-    out.emplace_back("organization", organization);
-  if (!holder.common_name.empty()) out.emplace_back("common name", holder.common_name);
+  // With escapes, so that no letter of another script passes for the one that an approver expects.
+  for (const x509::Attribute& attribute : holder.subject)
+    out.emplace_back(x509::title(attribute.type), printable(attribute.value));
+}
+
+x509::Form form_in(Kind kind) {
+  return kind == plain_kind(kind) ? x509::Form::plain : x509::Form::wide;
+}
+
+template <typename T>
+Status check_form_in(Kind kind, const T& body) {
+  QUORATE_CHECK(x509::check_form(body));
+  if (form_in(kind) == x509::Form::wide || form_of(body) == x509::Form::plain) return Done{};
+  return fail(Code::malformed, "this subject or these names take a statement of kind " +
+                                   std::to_string(static_cast<int>(kind_for(body))));
 }
 
 // What the three kinds of certificate share.
 template <typename T>
 struct CertificateFormat : FormatOf<T> {
   void write(Writer& out, const Statement& statement) const override {
-    x509::write(out, this->body(statement));
+    if constexpr (std::is_same_v<T, x509::RootCertificate>) {
+      x509::write(out, this->body(statement));
+    } else {
+      x509::write(out, this->body(statement), form_in(statement.kind));
+    }
   }
 
   Status check_texts(const Statement& statement) const override {
@@ -52,10 +69,12 @@ struct CertificateFormat : FormatOf<T> {
 };
 
 struct LeafFormat final : CertificateFormat<x509::Leaf> {
-  Result<Body> read(Reader& in, Kind /*kind*/) const override { return x509::read_leaf(in); }
+  Result<Body> read(Reader& in, Kind kind) const override {
+    return x509::read_leaf(in, form_in(kind));
+  }
 
   Status check_form(const Statement& statement) const override {
-    return x509::check_form(body(statement));
+    return check_form_in(statement.kind, body(statement));
   }
 
   void describe(Lines& out, const Statement& statement) const override {
@@ -67,10 +86,12 @@ struct LeafFormat final : CertificateFormat<x509::Leaf> {
 };
 
 struct IssuingCaFormat final : CertificateFormat<x509::IssuingCa> {
-  Result<Body> read(Reader& in, Kind /*kind*/) const override { return x509::read_issuing_ca(in); }
+  Result<Body> read(Reader& in, Kind kind) const override {
+    return x509::read_issuing_ca(in, form_in(kind));
+  }
 
   Status check_form(const Statement& statement) const override {
-    return x509::check_form(body(statement));
+    return check_form_in(statement.kind, body(statement));
   }
 
   void describe(Lines& out, const Statement& statement) const override {
@@ -120,6 +141,18 @@ const BodyFormat& issuing_ca_format() { return instance<IssuingCaFormat>; }
 const BodyFormat& x509_root_format() { return instance<RootFormat>; }
 const BodyFormat& crl_format() { return instance<CrlFormat>; }
 
+Kind kind_for(const x509::Leaf& leaf) {
+  const x509::Validity& validity = leaf.validity;
+  if (validity.valid_before > validity.valid_after &&
+      validity.valid_before - validity.valid_after > x509::longest_validity_s)
+    return Kind::x509_long;
+  return form_of(leaf) == x509::Form::plain ? Kind::x509 : Kind::x509_wide;
+}
+
+Kind kind_for(const x509::IssuingCa& ca) {
+  return form_of(ca) == x509::Form::plain ? Kind::issuing_ca : Kind::issuing_ca_wide;
+}
+
 const x509::Holder* holder_of(const Statement& statement) {
   if (const auto* leaf = std::get_if<x509::Leaf>(&statement.body)) return &leaf->holder;
   const auto* ca = std::get_if<x509::IssuingCa>(&statement.body);
@@ -128,12 +161,12 @@ const x509::Holder* holder_of(const Statement& statement) {
 
 std::string certified_names(const Statement& statement) {
   if (const auto* ca = std::get_if<x509::IssuingCa>(&statement.body))
-    return ca->holder.common_name + " (CA of " + x509::text(ca->scope) + ")";
+    return printable(ca->holder.common_name()) + " (CA of " + x509::text(ca->scope) + ")";
   const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
   if (leaf == nullptr) return "";
-  if (has_server(leaf->usages)) return x509::text(leaf->names);
-  return leaf->holder.common_name +
-         (leaf->names.empty() ? "" : " (" + x509::text(leaf->names) + ")");
+  const std::string common_name = printable(leaf->holder.common_name());
+  if (has_server(leaf->usages) || common_name.empty()) return x509::text(leaf->names);
+  return common_name + (leaf->names.empty() ? "" : " (" + x509::text(leaf->names) + ")");
 }
 
 std::optional<x509::Validity> validity_of(const Statement& statement) {
@@ -154,7 +187,9 @@ Status check_x509_fields(const Statement& statement) {
   const Result<ssh::PublicKey> key = x509::certifiable_key(holder->key);
   if (key && root_id_of(*key) == statement.root_id)
     return fail(Code::subject_is_ca_key, "the subject key is the root's own");
-  QUORATE_CHECK(check_validity(*validity, x509::longest_validity_s));
+  QUORATE_CHECK(check_validity(*validity, statement.kind == Kind::x509_long
+                                              ? x509::longest_leaf_validity_s
+                                              : x509::longest_validity_s));
   QUORATE_CHECK(check_backdating(validity->valid_after, statement));
   if (!key) return tl::unexpected(key.error());
   return Done{};

@@ -1,4 +1,4 @@
-// Kinds 8, 9 and 20 to 22, which a root of purpose `x509-ca` signs: docs/reference/protocol-x509.md. What takes a Statement here takes
+// Kinds 8, 9, 20 to 22 and 30 to 32, which a root of purpose `x509-ca` signs: docs/reference/protocol-x509.md. What takes a Statement here takes
 // one that parse() made.
 
 #pragma once
@@ -12,18 +12,26 @@
 
 namespace quorate::statement {
 
+constexpr bool is_about_parent(Kind kind) {
+  return kind == Kind::x509_request || kind == Kind::x509_chain;
+}
 constexpr bool is_x509(Kind kind) {
-  return kind == Kind::x509 || is_crl(kind) || kind == Kind::x509_root || kind == Kind::issuing_ca;
+  kind = plain_kind(kind);
+  return kind == Kind::x509 || is_crl(kind) || kind == Kind::x509_root || kind == Kind::issuing_ca || is_about_parent(kind);
 }
 
 // What a root says of itself, in X.509 or OpenPGP: administrators decide it, and no profile.
 constexpr bool is_root_certificate(Kind kind) {
-  return kind == Kind::x509_root || kind == Kind::openpgp_certificate;
+  return kind == Kind::x509_root || kind == Kind::openpgp_certificate || is_about_parent(kind);
 }
 
-// Of kinds 8 and 21; else null.
+// The kind in which to ask for it: 8 or 21, which older nodes know, whenever that can say it.
+Kind kind_for(const x509::Leaf& leaf);
+Kind kind_for(const x509::IssuingCa& ca);
+
+// Of leaves and issuing CAs; else null.
 const x509::Holder* holder_of(const Statement& statement);
-// For people: `db.corp.example, 10.1.2.3`, `alice`, `Issuing 1 (CA of k8s.corp.example)`. Empty for other kinds.
+// For people: `db.corp.example, 10.1.2.3`, `alice`, `Issuing 1 (CA of k8s.corp.example)`. Printable ASCII; empty for other kinds.
 std::string certified_names(const Statement& statement);
 // Of a certificate, SSH's or X.509's; else none.
 std::optional<x509::Validity> validity_of(const Statement& statement);
@@ -31,7 +39,7 @@ std::optional<x509::Validity> validity_of(const Statement& statement);
 // Part of check_fields(): what can be said without the root's terms.
 [[nodiscard]] Status check_x509_fields(const Statement& statement);
 
-// Kinds 8, 20 and 21. Fails as check_fields() and x509::to_be_signed() do.
+// Of a leaf, an issuing CA or the root's own certificate. Fails as check_fields() and x509::to_be_signed() do.
 [[nodiscard]] Result<Bytes> certificate_to_be_signed(const Statement& statement,
                                                      const x509::Issuer& issuer);
 

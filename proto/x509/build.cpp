@@ -41,14 +41,10 @@ Bytes extension(Extension id, Critical critical, ByteView value) {
                    der::value(Tag::octet_string, {value})});
 }
 
-Bytes root_key_id(const Issuer& issuer) {
-  return issuer.terms.key_id.empty() ? key_id_of(issuer.key) : issuer.terms.key_id;
-}
-
 // By the key alone: with issuer and serial it would name one certificate of the root, and no renewed one.
 Bytes authority_key_id(const Issuer& issuer) {
   return extension(Extension::authority_key_id, Critical::no,
-                   sequence({der::value(der::primitive(0), {root_key_id(issuer)})}));
+                   sequence({der::value(der::primitive(0), {issuer.key_id()})}));
 }
 
 Bytes subject_key_id(ByteView id) {
@@ -73,11 +69,19 @@ Bytes general_name(NameType type, ByteView value) {
   return der::value(der::primitive(static_cast<std::uint8_t>(type)), {value});
 }
 
+Bytes alternative_name(const Name& name) {
+  if (name.type != NameType::upn) return general_name(name.type, name.value);
+  return der::value(
+      der::constructed(0),
+      {der::oid({0x2b, 6, 1, 4, 1, 0x82, 0x37, 20, 2, 3}),
+       der::value(der::constructed(0), {der::value(Tag::utf8_string, {name.value})})});
+}
+
 Bytes alternative_names(const Leaf& leaf) {
   if (leaf.names.empty()) return {};
   Bytes names;
-  for (const Name& name : leaf.names) append(names, general_name(name.type, name.value));
-  const bool has_subject = !leaf.holder.organizations.empty() || !leaf.holder.common_name.empty();
+  for (const Name& name : leaf.names) append(names, alternative_name(name));
+  const bool has_subject = !leaf.holder.subject.empty();
   return extension(Extension::alternative_names, has_subject ? Critical::no : Critical::yes,
                    sequence({names}));
 }
@@ -99,6 +103,13 @@ Bytes name_constraints(const Scope& scope) {
                    sequence({der::value(der::constructed(0), {permitted}), excluded}));
 }
 
+Bytes root_extensions(const Issuer& issuer) {
+  Bytes out = subject_key_id(issuer.key_id());
+  append(out, ca_extensions(issuer.terms.issuing ? 1 : 0));
+  append(out, name_constraints(issuer.terms.scope));
+  return out;
+}
+
 Bytes crl_points(const Terms& terms) {
   if (terms.crl.empty()) return {};
   const Bytes uri = der::value(der::primitive(6), {bytes_of(terms.crl)});
@@ -114,7 +125,7 @@ struct Certified {
 
 Result<Certified> certified(const Holder& holder, const Terms& terms) {
   QUORATE_TRY(ssh::PublicKey key, certifiable_key(holder.key));
-  Bytes subject = subject_of(holder.organizations, holder.common_name);
+  Bytes subject = der_of(holder.subject);
   // Such a certificate is self-issued, and neither name constraints nor path lengths apply to it.
   if (is_same_subject(subject, terms.subject))
     return fail(Code::field_not_allowed,
@@ -130,6 +141,39 @@ Status check_within(const Scope& scope, const std::vector<Item>& items) {
                   "`" + text(item) + "` is outside the root's scope, which is " + text(scope));
   }
   return Done{};
+}
+
+// Verifiers hold the subject's mail address against the name constraints, too.
+Status check_subject_within(const Scope& scope, const Holder& holder) {
+  std::vector<Name> mailboxes;
+  for (const Attribute& attribute : holder.subject) {
+    if (attribute.type == AttributeType::mailbox)
+      mailboxes.push_back(
+          {NameType::mailbox, Bytes(attribute.value.begin(), attribute.value.end())});
+  }
+  return check_within(scope, mailboxes);
+}
+
+Status check_common_name_within(const Scope& scope, const Leaf& leaf) {
+  if (scope.empty()) return Done{};
+  const std::string common_name = leaf.holder.common_name();
+  const std::optional<Name> name = name_in_common_name(leaf);
+  const bool is_within = name && covers(scope, *name);
+  const std::string taken = "verifiers take the common name `" + common_name +
+                            "` for a host, which is outside the root's scope, " + text(scope);
+  // Those that look there despite the names check no constraint on it.
+  if (name && !is_within && has_server(leaf.usages))
+    return fail(Code::name_not_allowed, taken + ": choose one of the server's hosts");
+  // Where it finds no host among the names, OpenSSL holds whatever has a dot against the hosts of the
+  // name constraints, even an IPv4 address.
+  const bool is_refused = looks_like_host(common_name) && !has_name_of(leaf, NameType::host) &&
+                          common_name.find(':') == std::string::npos &&
+                          !(is_within && name->type == NameType::host);
+  if (!is_refused) return Done{};
+  return fail(Code::name_not_allowed,
+              taken +
+                  ", and OpenSSL would refuse the certificate: add a host within the scope to "
+                  "its names, or choose a common name without a dot or a whole mail address");
 }
 
 Bytes tbs_certificate(const Issuer& issuer, ByteView serial, const Validity& validity,
@@ -160,6 +204,8 @@ Result<Bytes> to_be_signed(const Leaf& leaf, const Issuer& issuer, ByteView seri
                 "could be anybody: clients need a root of their own");
   }
   QUORATE_CHECK(check_within(issuer.terms.scope, leaf.names));
+  QUORATE_CHECK(check_subject_within(issuer.terms.scope, leaf.holder));
+  QUORATE_CHECK(check_common_name_within(issuer.terms.scope, leaf));
   const bool enciphers = has_server(leaf.usages) && whom.key.kind() == ssh::KeyKind::rsa;
   return tbs_certificate(
       issuer, serial, leaf.validity, whom,
@@ -176,6 +222,7 @@ Result<Bytes> to_be_signed(const IssuingCa& ca, const Issuer& issuer, ByteView s
     return fail(Code::field_not_allowed,
                 "this root was made without --issuing, and signs no issuing CA");
   QUORATE_CHECK(check_within(issuer.terms.scope, ca.scope));
+  QUORATE_CHECK(check_subject_within(issuer.terms.scope, ca.holder));
   return tbs_certificate(
       issuer, serial, ca.validity, whom,
       {authority_key_id(issuer), subject_key_id(key_id_of(whom.key)), ca_extensions(0),
@@ -183,10 +230,17 @@ Result<Bytes> to_be_signed(const IssuingCa& ca, const Issuer& issuer, ByteView s
 }
 
 Bytes to_be_signed(const RootCertificate& root, const Issuer& issuer, ByteView serial) {
-  return tbs_certificate(
-      issuer, serial, root.validity, {issuer.terms.subject, issuer.key},
-      {subject_key_id(root_key_id(issuer)), ca_extensions(issuer.terms.issuing ? 1 : 0),
-       name_constraints(issuer.terms.scope)});
+  return tbs_certificate(issuer, serial, root.validity, {issuer.terms.subject, issuer.key},
+                         {root_extensions(issuer)});
+}
+
+Bytes request_to_be_signed(const Issuer& issuer) {
+  const Bytes extension_request =
+      sequence({der::oid({0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x09, 0x0e}),
+                der::value(Tag::set, {sequence({root_extensions(issuer)})})});
+  const Bytes version_1 = der::value(Tag::integer, {Bytes{0}});
+  return sequence({version_1, issuer.terms.subject, spki_of(issuer.key),
+                   der::value(der::constructed(0), {extension_request})});
 }
 
 Bytes to_be_signed(CrlFields crl, const Issuer& issuer) {

@@ -4,6 +4,7 @@
 
 #include "crypto/base/printable.h"
 #include "platform/text/characters.h"
+#include "platform/text/lower_case.h"
 #include "proto/ssh/network.h"
 #include "proto/ssh/ssh_key.h"
 
@@ -11,59 +12,76 @@ namespace quorate::x509 {
 
 namespace {
 
-Status check_attribute(const std::string& value, const std::string& field) {
-  if (value.size() > attribute_limit)
-    return fail(Code::too_large, field + " has at most 64 characters");
-  if (is_attribute(value)) return Done{};
-  return fail(Code::malformed,
-              field + " has letters of ASCII, digits, single blanks and ._@:*- only, not `" +
-                  printable(value) + "`");
-}
+constexpr std::size_t plain_organizations_limit = 4;
+constexpr std::size_t plain_attribute_limit = 64;
 
 Status check_holder(const Holder& holder) {
   const Result<ssh::PublicKey> key = ssh::PublicKey::parse(holder.key);
   if (!key && key.error().code != Code::key_not_allowed) return tl::unexpected(key.error());
-  if (holder.organizations.size() > organizations_limit)
-    return fail(Code::too_large, "a subject has at most 4 organizations");
-  for (const std::string& organization : holder.organizations)
-    QUORATE_CHECK(check_attribute(organization, "an organization"));
-  if (holder.common_name.empty()) return Done{};
-  return check_attribute(holder.common_name, "a common name");
+  return check_form(holder.subject);
 }
 
-// Some verifiers still take a server's name from there, past the scope.
-Status check_common_name(const Leaf& leaf) {
-  const std::string& common_name = leaf.holder.common_name;
-  if (common_name.empty()) {
-    if (has_server(leaf.usages)) return Done{};
-    return fail(Code::malformed, "a client's certificate has a common name");
+bool is_plain_holder(const Holder& holder) {
+  const std::vector<std::string> organizations = holder.organizations();
+  return organizations.size() <= plain_organizations_limit &&
+         holder.subject == attributes_of(organizations, holder.common_name()) &&
+         std::ranges::all_of(holder.subject, is_plain_attribute, &Attribute::value);
+}
+
+bool is_plain_name(const Name& name) {
+  if (name.type == NameType::host) return text_of(name.value).find('_') == std::string_view::npos;
+  return name.type == NameType::mailbox || name.type == NameType::address;
+}
+
+// Verifiers that find no host among a server's names fall back on its common name, and some look
+// there in any case.
+bool passes_for_host(const Leaf& leaf) {
+  const std::string common_name = leaf.holder.common_name();
+  return looks_like_host(common_name) ||
+         (has_server(leaf.usages) && !has_name_of(leaf, NameType::host) && !common_name.empty() &&
+          is_made_of(common_name, Letters::any_case, "_*-"));
+}
+
+void write_holder(layout::Writer& out, const Holder& holder, Form form) {
+  out.blob(holder.key);
+  if (form == Form::wide) {
+    out.count(holder.subject.size());
+    for (const Attribute& attribute : holder.subject)
+      out.u8(static_cast<std::uint8_t>(attribute.type)).blob(bytes_of(attribute.value));
+    return;
   }
-  const Name as_host{NameType::host, Bytes(common_name.begin(), common_name.end())};
-  if (std::find(leaf.names.begin(), leaf.names.end(), as_host) != leaf.names.end()) return Done{};
-  if (has_server(leaf.usages))
-    return fail(Code::malformed,
-                "a server's common name is one of its hosts, and `" + common_name + "` is not");
-  if (!looks_like_host(common_name)) return Done{};
-  return fail(Code::malformed,
-              "the common name `" + common_name +
-                  "` would pass for a server's: take one without a dot, or a whole mailbox");
+  const std::vector<std::string> organizations = holder.organizations();
+  out.count(organizations.size());
+  for (const std::string& organization : organizations) out.text(organization);
+  out.text(holder.common_name());
 }
 
-void write_holder(layout::Writer& out, const Holder& holder) {
-  out.blob(holder.key).count(holder.organizations.size());
-  for (const std::string& organization : holder.organizations) out.text(organization);
-  out.text(holder.common_name);
+Result<Attributes> read_plain_subject(layout::Reader& in) {
+  QUORATE_TRY(const std::uint16_t count, in.count(plain_organizations_limit, "the organizations"));
+  std::vector<std::string> organizations;
+  for (std::uint16_t i = 0; i < count; ++i) {
+    QUORATE_TRY(organizations.emplace_back(), in.text(plain_attribute_limit, "an organization"));
+  }
+  QUORATE_TRY(const std::string common_name, in.text(plain_attribute_limit, "the common name"));
+  return attributes_of(organizations, common_name);
 }
 
-Result<Holder> read_holder(layout::Reader& in) {
+Result<Attributes> read_wide_subject(layout::Reader& in) {
+  QUORATE_TRY(const std::uint16_t count, in.count(attributes_limit, "the subject"));
+  Attributes out;
+  for (std::uint16_t i = 0; i < count; ++i) {
+    QUORATE_TRY(const std::uint8_t type, in.u8("an attribute's type"));
+    QUORATE_TRY(const ByteView value, in.blob(attribute_bytes_limit, "an attribute"));
+    out.push_back({AttributeType{type}, std::string(text_of(value))});
+  }
+  return out;
+}
+
+Result<Holder> read_holder(layout::Reader& in, Form form) {
   Holder out;
   QUORATE_TRY(const ByteView key, in.blob(ssh::public_blob_limit, "the subject key"));
   append(out.key, key);
-  QUORATE_TRY(const std::uint16_t count, in.count(organizations_limit, "the organizations"));
-  for (std::uint16_t i = 0; i < count; ++i) {
-    QUORATE_TRY(out.organizations.emplace_back(), in.text(attribute_limit, "an organization"));
-  }
-  QUORATE_TRY(out.common_name, in.text(attribute_limit, "the common name"));
+  QUORATE_TRY(out.subject, form == Form::plain ? read_plain_subject(in) : read_wide_subject(in));
   return out;
 }
 
@@ -74,9 +92,17 @@ std::string_view text(Usages usages) {
   return usages == Usages::server ? "server" : "client";
 }
 
-bool is_attribute(std::string_view text) {
-  return !text.empty() && text.size() <= attribute_limit &&
-         is_made_of(text, Letters::any_case, " ._@:*-") && only_separates(' ', text);
+std::string Holder::common_name() const {
+  const auto found = std::ranges::find(subject, AttributeType::common_name, &Attribute::type);
+  return found == subject.end() ? std::string() : found->value;
+}
+
+std::vector<std::string> Holder::organizations() const {
+  std::vector<std::string> out;
+  for (const Attribute& attribute : subject) {
+    if (attribute.type == AttributeType::organization) out.push_back(attribute.value);
+  }
+  return out;
 }
 
 bool looks_like_host(std::string_view common_name) {
@@ -85,21 +111,41 @@ bool looks_like_host(std::string_view common_name) {
          ssh::Network::read(common_name).has_value();
 }
 
+bool has_name_of(const Leaf& leaf, NameType type) {
+  return std::ranges::count(leaf.names, type, &Name::type) > 0;
+}
+
+std::optional<Name> name_in_common_name(const Leaf& leaf) {
+  if (!passes_for_host(leaf)) return std::nullopt;
+  std::string host = in_lower_case(leaf.holder.common_name());
+  if (host.ends_with('.')) host.pop_back();
+  Result<Name> name = parse_name(host);
+  if (!name) return std::nullopt;
+  return *std::move(name);
+}
+
 Status check_form(const Leaf& leaf) {
   QUORATE_CHECK(check_holder(leaf.holder));
   QUORATE_CHECK(check_form(leaf.names));
   if (leaf.usages < Usages::server || leaf.usages > Usages::both)
     return fail(Code::malformed, "the usages are server, client, or both");
-  const bool can_be_reached = std::ranges::any_of(
-      leaf.names, [](const Name& name) { return name.type != NameType::mailbox; });
-  if (has_server(leaf.usages) && !can_be_reached)
-    return fail(Code::malformed, "a server's certificate has a host or an address");
-  return check_common_name(leaf);
+  const auto has = [&](NameType type) { return has_name_of(leaf, type); };
+  if (!has_server(leaf.usages)) {
+    if (!leaf.holder.common_name().empty() || has(NameType::uri) || has(NameType::upn))
+      return Done{};
+    return fail(Code::malformed, "a client's certificate has a common name, a URI or a UPN");
+  }
+  if (!has(NameType::host) && !has(NameType::address) && !has(NameType::uri))
+    return fail(Code::malformed, "a server's certificate has a host, an address or a URI");
+  if (!passes_for_host(leaf) || name_in_common_name(leaf)) return Done{};
+  return fail(Code::malformed, "the common name `" + printable(leaf.holder.common_name()) +
+                                   "` would pass for a server's name, and is no host or address");
 }
 
 Status check_form(const IssuingCa& ca) {
   QUORATE_CHECK(check_holder(ca.holder));
-  if (ca.holder.common_name.empty() || looks_like_host(ca.holder.common_name)) {
+  const std::string common_name = ca.holder.common_name();
+  if (common_name.empty() || looks_like_host(common_name)) {
     return fail(Code::malformed,
                 "an issuing CA has a common name that does not look like a host, as in `Example "
                 "Issuing 1`");
@@ -108,24 +154,37 @@ Status check_form(const IssuingCa& ca) {
   return check_form(ca.scope);
 }
 
-void write(layout::Writer& out, const Leaf& leaf) {
-  write_holder(out, leaf.holder);
+Form form_of(const Leaf& leaf) {
+  if (!is_plain_holder(leaf.holder) || !std::ranges::all_of(leaf.names, is_plain_name))
+    return Form::wide;
+  const std::string common_name = leaf.holder.common_name();
+  const Name as_host{NameType::host, Bytes(common_name.begin(), common_name.end())};
+  const bool has_to_be_host = has_server(leaf.usages) || looks_like_host(common_name);
+  const bool fits =
+      common_name.empty() || !has_to_be_host || std::ranges::count(leaf.names, as_host) > 0;
+  return fits ? Form::plain : Form::wide;
+}
+
+Form form_of(const IssuingCa& ca) { return is_plain_holder(ca.holder) ? Form::plain : Form::wide; }
+
+void write(layout::Writer& out, const Leaf& leaf, Form form) {
+  write_holder(out, leaf.holder, form);
   write(out, leaf.names);
   write(out, leaf.validity);
   out.u8(static_cast<std::uint8_t>(leaf.usages));
 }
 
-void write(layout::Writer& out, const IssuingCa& ca) {
-  write_holder(out, ca.holder);
+void write(layout::Writer& out, const IssuingCa& ca, Form form) {
+  write_holder(out, ca.holder, form);
   write(out, ca.scope);
   write(out, ca.validity);
 }
 
 void write(layout::Writer& out, const RootCertificate& root) { write(out, root.validity); }
 
-Result<Leaf> read_leaf(layout::Reader& in) {
+Result<Leaf> read_leaf(layout::Reader& in, Form form) {
   Leaf out;
-  QUORATE_TRY(out.holder, read_holder(in));
+  QUORATE_TRY(out.holder, read_holder(in, form));
   QUORATE_TRY(out.names, read_names(in));
   QUORATE_TRY(out.validity, read_validity(in));
   QUORATE_TRY(const std::uint8_t usages, in.u8("the usages"));
@@ -133,9 +192,9 @@ Result<Leaf> read_leaf(layout::Reader& in) {
   return out;
 }
 
-Result<IssuingCa> read_issuing_ca(layout::Reader& in) {
+Result<IssuingCa> read_issuing_ca(layout::Reader& in, Form form) {
   IssuingCa out;
-  QUORATE_TRY(out.holder, read_holder(in));
+  QUORATE_TRY(out.holder, read_holder(in, form));
   QUORATE_TRY(out.scope, read_scope(in));
   QUORATE_TRY(out.validity, read_validity(in));
   return out;

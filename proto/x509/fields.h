@@ -1,10 +1,22 @@
-// What a requester chooses of a certificate: the bodies of statements of kinds 8, 20 and 21.
+// What a requester chooses of a certificate: the bodies of statements of kinds 8, 20, 21 and 30 to 32.
+//
+// To ask for a leaf, fill in all that it is to say, and let statement::kind_for() pick the kind. That
+// is the one which older nodes know, whenever it can say the same:
+//
+//   Leaf leaf{{key, {{AttributeType::country, "DE"}, {AttributeType::common_name, "alice.smith"}}},
+//             {parse_name("URI:spiffe://corp.example/alice").value()}, validity, Usages::client};
+//   statement_for(record, params, statement::kind_for(leaf), leaf, now);
+//
+// statement::compose() then says what is wrong with its form, and certificate_to_be_signed() what the
+// root's terms forbid. read_fields.h gives these fields of a certificate or CSR.
 
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "proto/x509/attribute.h"
 #include "proto/x509/name.h"
 #include "proto/x509/validity.h"
 
@@ -16,14 +28,20 @@ constexpr bool has_client(Usages usages) { return usages != Usages::server; }
 // `server`, `client`, `server and client`
 std::string_view text(Usages usages);
 
-inline constexpr std::size_t organizations_limit = 4;
-inline constexpr std::size_t attribute_limit = 64;
-
 // To whom a certificate is given.
 struct Holder {
-  Bytes key;  // an SSH public key blob; key.h makes one of a SubjectPublicKeyInfo
-  std::vector<std::string> organizations;
-  std::string common_name;  // may be empty
+  Bytes key;           // an SSH public key blob; key.h makes one of a SubjectPublicKeyInfo
+  Attributes subject;  // may be empty
+
+  Holder() = default;
+  Holder(Bytes its_key, Attributes its_subject)
+      : key(std::move(its_key)), subject(std::move(its_subject)) {}
+  Holder(Bytes its_key, const std::vector<std::string>& its_organizations,
+         const std::string& its_common_name)
+      : Holder(std::move(its_key), attributes_of(its_organizations, its_common_name)) {}
+
+  std::string common_name() const;  // empty if there is none
+  std::vector<std::string> organizations() const;
 
   friend bool operator==(const Holder&, const Holder&) = default;
 };
@@ -52,20 +70,34 @@ struct RootCertificate {
   friend bool operator==(const RootCertificate&, const RootCertificate&) = default;
 };
 
-// An organization or common name: 1 to 64 letters, digits, single blanks between them, and ._@:*-
-bool is_attribute(std::string_view text);
 // Whether some verifier would take this common name for a server's name or address.
 bool looks_like_host(std::string_view common_name);
+bool has_name_of(const Leaf& leaf, NameType type);
+// The host or address that a verifier may take the common name for, in its one form: `Web.Corp.Example.`
+// is web.corp.example. That is one with a dot, or an address; where a server has no host, also `nas`.
+// Of a server it is bound by the root's scope and by policy, like each of its names.
+std::optional<Name> name_in_common_name(const Leaf& leaf);
 
-// `malformed`, `too_large`. Times and the quality of the key are judged with the statement.
+// `malformed`, `too_large`. Times and the quality of the key are judged with the statement. A server
+// has a host, an address or a URI; a client alone has a common name, a URI or a UPN.
 [[nodiscard]] Status check_form(const Leaf& leaf);
 [[nodiscard]] Status check_form(const IssuingCa& ca);
 
-// The writers are for what check_form() passed; the readers look at the layout alone.
-void write(layout::Writer& out, const Leaf& leaf);
-void write(layout::Writer& out, const IssuingCa& ca);
+// The plain form is that of kinds 8 and 21:
+//   - up to 4 organizations and then the common name, each an is_plain_attribute()
+//   - hosts without underscores, addresses and mailboxes
+//   - a common name that is a server's, or looks like a host, is one of the hosts
+// The wide form says everything.
+enum class Form { plain, wide };
+// The plain one if it can say this.
+Form form_of(const Leaf& leaf);
+Form form_of(const IssuingCa& ca);
+
+// The writers are for what check_form() passed and the form can say; the readers look at the layout alone.
+void write(layout::Writer& out, const Leaf& leaf, Form form);
+void write(layout::Writer& out, const IssuingCa& ca, Form form);
 void write(layout::Writer& out, const RootCertificate& root);
-[[nodiscard]] Result<Leaf> read_leaf(layout::Reader& in);
-[[nodiscard]] Result<IssuingCa> read_issuing_ca(layout::Reader& in);
+[[nodiscard]] Result<Leaf> read_leaf(layout::Reader& in, Form form);
+[[nodiscard]] Result<IssuingCa> read_issuing_ca(layout::Reader& in, Form form);
 
 }  // namespace quorate::x509

@@ -1,10 +1,12 @@
 #include "proto/x509/name.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/characters.h"
+#include "platform/text/lower_case.h"
 #include "proto/ssh/network.h"
 
 namespace quorate::x509 {
@@ -15,16 +17,20 @@ constexpr std::size_t host_limit = 253;
 constexpr std::size_t label_limit = 63;
 constexpr std::size_t local_part_limit = 64;
 constexpr std::size_t mailbox_limit = local_part_limit + 1 + host_limit;
+constexpr std::size_t uri_limit = 2048;  // SPIFFE's
+constexpr std::string_view uri_prefix = "URI:";
+constexpr std::string_view upn_prefix = "UPN:";
 
 constexpr std::string_view host_rule =
     "a host has at most 253 lower-case letters, digits, hyphens and dots, no empty label, none "
     "above 63, and no number as the last";
 constexpr std::string_view type_rule =
-    "there are hosts, mailboxes and addresses, and no other types";
+    "a scope has hosts, mailboxes and addresses, and a certificate also URIs and UPNs";
 
-bool is_label(std::string_view label) {
+bool is_label(std::string_view label, Underscores underscores) {
   return !label.empty() && label.size() <= label_limit && label.front() != '-' &&
-         label.back() != '-' && is_made_of(label, Letters::lower_case, "-");
+         label.back() != '-' &&
+         is_made_of(label, Letters::lower_case, underscores == Underscores::yes ? "-_" : "-");
 }
 
 // Browsers read both forms as part of an IPv4 address.
@@ -42,8 +48,58 @@ bool is_mailbox(std::string_view mailbox) {
          is_host(mailbox.substr(at + 1));
 }
 
+// Windows compares it without case, and a machine's ends in `$`.
+bool is_upn(std::string_view upn) {
+  const std::size_t at = upn.find('@');
+  return at != 0 && at <= local_part_limit &&
+         is_made_of(upn.substr(0, at), Letters::any_case, "_+.-$'") &&
+         is_host(in_lower_case(upn.substr(at + 1)), Underscores::yes);
+}
+
+struct UriParts {
+  std::string_view scheme;
+  std::optional<std::string_view> host = {};
+  std::optional<std::string_view> port = {};
+  std::string_view path = {};
+};
+
+UriParts parts_of_uri(std::string_view uri) {
+  const std::size_t colon = uri.find(':');
+  if (colon == std::string_view::npos) return {};
+  UriParts out{.scheme = uri.substr(0, colon), .path = uri.substr(colon + 1)};
+  if (!out.path.starts_with("//")) return out;
+  const std::string_view authority = out.path.substr(2, out.path.find('/', 2) - 2);
+  out.path.remove_prefix(2 + authority.size());
+  out.host = authority.substr(0, authority.find(':'));
+  if (out.host->size() < authority.size()) out.port = authority.substr(out.host->size() + 1);
+  return out;
+}
+
+// Without all that lets two readers see two identities in it: a user in front of the host, escapes,
+// and segments that some resolve.
+bool is_uri(std::string_view uri) {
+  const UriParts parts = parts_of_uri(uri);
+  if (uri.size() > uri_limit || parts.scheme.empty() || parts.scheme.front() < 'a' ||
+      !is_made_of(parts.scheme, Letters::lower_case, "+.-"))
+    return false;
+  if (parts.host ? !is_host(*parts.host, Underscores::yes) : parts.path.empty()) return false;
+  if (parts.port && (parts.port->empty() || !std::ranges::all_of(*parts.port, is_digit)))
+    return false;
+  const std::string closed = std::string(1, '/').append(parts.path).append("/");
+  return is_made_of(parts.path, Letters::any_case, "-._~:/@+") &&
+         parts.path.find("//") == std::string_view::npos &&
+         closed.find("/./") == std::string::npos && closed.find("/../") == std::string::npos;
+}
+
 // The narrowest base that holds the name.
 Base base_of(const Name& name) {
+  if (name.type == NameType::uri || name.type == NameType::upn) {
+    const std::string_view value = text_of(name.value);
+    const std::string host =
+        in_lower_case(name.type == NameType::uri ? parts_of_uri(value).host.value_or("")
+                                                 : value.substr(value.find('@') + 1));
+    return {NameType::host, Bytes(host.begin(), host.end())};
+  }
   Base base{name.type, name.value};
   if (name.type == NameType::address) base.value.resize(2 * name.value.size(), 0xff);
   if (name.type == NameType::mailbox) {
@@ -76,9 +132,20 @@ std::string_view broken_rule(const Name& name) {
                              : "a mailbox has up to 64 letters, digits and _%+.- before its @, and "
                                "a host in lower case behind it";
   }
+  if (name.type == NameType::uri) {
+    return is_uri(value) ? ""
+                         : "a URI has its scheme and host in lower case, no user, and a path of "
+                           "letters, digits and -._~:/@+ in which no segment is empty, `.` or `..`";
+  }
+  if (name.type == NameType::upn) {
+    return is_upn(value) ? ""
+                         : "a UPN has up to 64 letters, digits and _+.-$' before its @, and a "
+                           "domain behind it";
+  }
+  if (name.type == NameType::host && is_host(value, Underscores::yes)) return "";
   if (name.type == NameType::host && value.find('*') != std::string_view::npos) {
     const bool is_wildcard = value.starts_with("*.") && value.size() <= host_limit &&
-                             is_host(value.substr(2)) &&
+                             is_host(value.substr(2), Underscores::yes) &&
                              value.find('.', 2) != std::string_view::npos;
     return is_wildcard ? "" : "a wildcard is `*.` in front of a host of two labels or more";
   }
@@ -124,7 +191,8 @@ Result<std::vector<Item>> read_items(layout::Reader& in, std::size_t limit,
   std::vector<Item> items;
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const std::uint8_t tag, in.u8("a name's type"));
-    QUORATE_TRY(const ByteView value, in.blob(mailbox_limit, "a name"));
+    QUORATE_TRY(const ByteView value,
+                in.blob(NameType{tag} == NameType::uri ? uri_limit : mailbox_limit, "a name"));
     items.push_back({NameType{tag}, Bytes(value.begin(), value.end())});
   }
   return items;
@@ -144,16 +212,21 @@ bool holds(const Base& outer, const Base& inner) {
 
 }  // namespace
 
-bool is_host(std::string_view text) {
+bool is_host(std::string_view text, Underscores underscores) {
   if (text.size() > host_limit) return false;
   for (std::size_t dot = text.find('.'); dot != std::string_view::npos; dot = text.find('.')) {
-    if (!is_label(text.substr(0, dot))) return false;
+    if (!is_label(text.substr(0, dot), underscores)) return false;
     text.remove_prefix(dot + 1);
   }
-  return is_label(text) && !is_number(text);
+  return is_label(text, underscores) && !is_number(text);
 }
 
 Result<Name> parse_name(std::string_view text) {
+  if (text.starts_with(uri_prefix) || text.starts_with(upn_prefix)) {
+    const std::string_view value = text.substr(text.find(':') + 1);
+    return well_formed(Name{text.starts_with(uri_prefix) ? NameType::uri : NameType::upn,
+                            Bytes(value.begin(), value.end())});
+  }
   const Result<ssh::Network> network = ssh::Network::read(text);
   if (network && is_made_of(text, Letters::any_case, ".:")) {
     Bytes address = network->masked();
@@ -176,6 +249,10 @@ Result<Base> parse_base(std::string_view text) {
 }
 
 std::string text(const Name& name) {
+  if (name.type == NameType::uri || name.type == NameType::upn) {
+    return std::string(name.type == NameType::uri ? uri_prefix : upn_prefix)
+        .append(printable(text_of(name.value)));
+  }
   if (name.type != NameType::address) return printable(text_of(name.value));
   const auto network = ssh::Network::from_masked(base_of(name).value);
   if (!network) return to_hex(name.value);
@@ -210,7 +287,9 @@ Status check_form(const Scope& scope) {
 }
 
 bool covers(const std::vector<Base>& bases, const Name& name) {
-  return covers(bases, base_of(name));
+  const Base base = base_of(name);
+  return covers(bases, base) ||
+         (name.type == NameType::upn && covers(bases, Base{NameType::mailbox, base.value}));
 }
 
 bool covers(const std::vector<Base>& bases, const Base& inner) {

@@ -14,8 +14,8 @@
 
 namespace quorate::x509 {
 
-// The tags of GeneralName.
-enum class NameType : std::uint8_t { mailbox = 1, host = 2, address = 7 };
+// The tags of GeneralName. Of otherName there is only Microsoft's user principal name.
+enum class NameType : std::uint8_t { upn = 0, mailbox = 1, host = 2, uri = 6, address = 7 };
 
 struct Name {
   NameType type;
@@ -24,6 +24,7 @@ struct Name {
   friend bool operator==(const Name&, const Name&) = default;
 };
 
+// Of a mailbox, a host or an address. covers() says how these hold URIs and UPNs.
 struct Base {
   NameType type;
   Bytes value;  // a host, for it and all below it | the host of mailboxes | address ‖ mask
@@ -36,9 +37,11 @@ inline constexpr std::size_t names_limit = 100;
 inline constexpr std::size_t scope_limit = 32;
 
 // Lower-case letters, digits and hyphens in labels of which the last is no number. No wildcard.
-bool is_host(std::string_view text);
+enum class Underscores : bool { no, yes };
+bool is_host(std::string_view text, Underscores underscores = Underscores::no);
 
-// By its form: an address in any spelling, a mailbox, else a host. `malformed` says what is wrong.
+// `URI:spiffe://corp.example/api`, `UPN:alice@corp.example`; the others by their form: an address in
+// any spelling, a mailbox, else a host, which may have underscores. `malformed` says what is wrong.
 [[nodiscard]] Result<Name> parse_name(std::string_view text);
 // `corp.example`, `@corp.example` for its mailboxes, `10.0.0.0/8`, one address. `malformed`.
 [[nodiscard]] Result<Base> parse_base(std::string_view text);
@@ -55,6 +58,8 @@ std::string text(const Scope& scope);
 [[nodiscard]] Status check_form(const Scope& scope);
 
 // Whether one of the bases holds all of it: never, where there are none. For well-formed values.
+// A URI counts as its host, and without one no base holds it. A UPN counts as its domain, be that a
+// base of hosts or of mailboxes. Name constraints of those types bind neither, so only nodes do.
 bool covers(const std::vector<Base>& bases, const Name& name);
 bool covers(const std::vector<Base>& bases, const Base& inner);
 

@@ -9,6 +9,7 @@
 #include "proto/ssh/ssh_buffer.h"
 #include "proto/x509/decoded.h"
 #include "proto/x509/key.h"
+#include "proto/x509/read_fields.h"
 
 namespace quorate::x509 {
 
@@ -26,20 +27,6 @@ Result<std::uint64_t> unix_seconds(const ASN1_TIME* time) {
     return fail(Code::malformed, "a time of the certificate is no date");
   if (days < 0 || seconds < 0) return std::uint64_t{0};
   return static_cast<std::uint64_t>(days) * day_s + static_cast<std::uint64_t>(seconds);
-}
-
-std::vector<Name> names_in(const X509* certificate) {
-  const Owned<GENERAL_NAMES, GENERAL_NAMES_free> all(static_cast<GENERAL_NAMES*>(
-      X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)));
-  std::vector<Name> names;
-  for (int i = 0; i < sk_GENERAL_NAME_num(all.get()); ++i) {
-    int tag = 0;
-    const void* value = GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(all.get(), i), &tag);
-    if (tag != GEN_EMAIL && tag != GEN_DNS && tag != GEN_IPADD) continue;
-    names.push_back(
-        {static_cast<NameType>(tag), content_of(static_cast<const ASN1_STRING*>(value))});
-  }
-  return names;
 }
 
 Result<ByteView> signature_in(ByteView document) {
@@ -94,6 +81,10 @@ Status verify_document(ByteView der, ByteView to_be_signed, const ssh::PublicKey
   QUORATE_TRY(const ByteView signature, signature_in(der));
   if (text_of(assemble(to_be_signed, root, signature)) != text_of(der))
     return fail(Code::field_not_allowed, "it is not what the root's terms give");
+  return verify_signature(root, to_be_signed, signature);
+}
+
+Status verify_signature(const ssh::PublicKey& root, ByteView to_be_signed, ByteView signature) {
   const Bytes blob =
       root.kind() == ssh::KeyKind::rsa
           ? ssh::rsa_signature_blob(signature)
@@ -122,7 +113,7 @@ Result<Certificate> read_certificate(ByteView der) {
   out.validity.valid_before = not_after + 1;
   if (auto key = key_of(encoded<i2d_X509_PUBKEY>(X509_get_X509_PUBKEY(read.get()))))
     out.key = *std::move(key);
-  out.names = names_in(read.get());
+  if (Result<SaidFields> said = read_fields(der)) out.names = std::move(said->names);
   return out;
 }
 

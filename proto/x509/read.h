@@ -23,6 +23,9 @@ inline constexpr std::size_t certificate_limit = std::size_t{64} * 1024;
 // Whether this key signed the certificate or CRL, by whatever algorithm it names.
 bool is_signed_by(ByteView der, const ssh::PublicKey& key);
 
+// `signature_invalid`. `signature` is as for assemble().
+[[nodiscard]] Status verify_signature(const ssh::PublicKey& root, ByteView to_be_signed,
+                                      ByteView signature);
 // That it is exactly assemble() of these bytes (`field_not_allowed`, `malformed`), with a signature of the root (`signature_invalid`).
 [[nodiscard]] Status verify_document(ByteView der, ByteView to_be_signed,
                                      const ssh::PublicKey& root);
@@ -33,7 +36,7 @@ struct Certificate {
   Bytes subject;
   Validity validity;
   std::optional<ssh::PublicKey> key;  // none: one that no quorum would certify
-  std::vector<Name> names;  // of our three types, as they stand there: perhaps not well formed
+  std::vector<Name> names;  // as read_fields() gives them: perhaps not well formed
 };
 // Verifies nothing. `malformed`, also for a serial that RFC 5280 forbids; `too_large`.
 [[nodiscard]] Result<Certificate> read_certificate(ByteView der);

@@ -3,6 +3,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "proto/ssh/der.h"
+#include "proto/x509/attribute.h"
 #include "proto/x509/decoded.h"
 
 namespace quorate::x509 {
@@ -41,12 +42,6 @@ Status check_name_layout(ByteView subject) {
   return Done{};
 }
 
-// `type`: the last arc of 2.5.4.
-Bytes rdn(std::uint8_t type, const std::string& value) {
-  return der::value(Tag::set, {der::sequence({der::oid({0x55, 0x04, type}),
-                                              der::value(Tag::utf8_string, {bytes_of(value)})})});
-}
-
 }  // namespace
 
 Status check_subject(ByteView subject) {
@@ -58,13 +53,7 @@ Status check_subject(ByteView subject) {
 }
 
 Bytes subject_of(const std::vector<std::string>& organizations, const std::string& common_name) {
-  constexpr std::uint8_t organization_type = 10;
-  constexpr std::uint8_t common_name_type = 3;
-  Bytes sets;
-  for (const std::string& organization : organizations)
-    append(sets, rdn(organization_type, organization));
-  if (!common_name.empty()) append(sets, rdn(common_name_type, common_name));
-  return der::sequence({sets});
+  return der_of(attributes_of(organizations, common_name));
 }
 
 std::string subject_text(ByteView subject) {

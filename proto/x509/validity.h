@@ -20,7 +20,9 @@ struct Validity {
 };
 
 inline constexpr std::uint64_t day_s = 86'400;
-inline constexpr std::uint64_t longest_validity_s = 366 * day_s;  // of leaves and issuing CAs
+inline constexpr std::uint64_t longest_validity_s = 366 * day_s;  // of issuing CAs and most leaves
+// Of a leaf of kind 32: ten years, which is as long as an entry stays on a revocation list.
+inline constexpr std::uint64_t longest_leaf_validity_s = 3'653 * day_s;
 inline constexpr std::uint64_t longest_root_validity_s = 9'132 * day_s;  // 25 years
 
 // `validity_not_allowed`: it has no length, is longer than that, or ends after the year 9999.

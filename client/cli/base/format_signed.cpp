@@ -24,8 +24,8 @@ void add_x509(Json& json, const statement::Statement& statement,
   const x509::Holder& holder = *holder_of(statement);
   const x509::Validity validity = validity_of(statement).value_or(x509::Validity());
   json.update({{"serial", to_hex(x509::derived_serial(statement.root_id, request_id))},
-               {"common_name", holder.common_name},
-               {"organizations", holder.organizations},
+               {"common_name", holder.common_name()},
+               {"organizations", holder.organizations()},
                {"valid_after", validity.valid_after},
                {"valid_before", validity.valid_before}});
   const auto list = [&](const char* key, const auto& all) {
@@ -43,8 +43,9 @@ void add_x509(Json& json, const statement::Statement& statement,
 std::string format_holder(const statement::Statement& statement) {
   const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
   if (leaf == nullptr) return text(std::get<x509::IssuingCa>(statement.body).scope);
+  const std::string common_name = leaf->holder.common_name();
   return std::string(text(leaf->usages)) + " " +
-         (has_server(leaf->usages) ? text(leaf->names) : leaf->holder.common_name);
+         (has_server(leaf->usages) || common_name.empty() ? text(leaf->names) : common_name);
 }
 
 void add_file(Json& json, const statement::File& file) {

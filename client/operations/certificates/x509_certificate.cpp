@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/operations/base/validity.h"
+#include "client/operations/certificates/x509_chain.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/x509/new_key.h"
 #include "platform/text/joined.h"
@@ -39,19 +40,9 @@ x509::Validity as_long_as(const x509::Validity& old, std::uint64_t now) {
   return {after, after + life_s};
 }
 
-void warn_if_root_ends_first(Client& client, const ceremony::EpochRecord& record,
-                             std::uint64_t end_s) {
-  const auto root = fetch_x509_root(
-      client, record, std::min(client.options().timeout(), driver::Milliseconds(2000)));
-  if (!root || root->validity.valid_before >= end_s) return;
-  client.observer().warn("warning: the root's own certificate ends first, on " +
-                         statement::utc(root->validity.valid_before) + ": `quorate root certify " +
-                         record.root + " -V +10y` renews it");
-}
-
 CommandError forbidden_by_terms(const Error& error, const statement::Statement& asked) {
   CommandError why{Exit::usage, std::string(name(error.code)), error.message, ""};
-  if (error.code == Code::name_not_allowed && asked.kind == statement::Kind::x509)
+  if (error.code == Code::name_not_allowed && plain_kind(asked.kind) == statement::Kind::x509)
     why.next =
         "give a server's full name; for a person use --common-name, without a dot or as a mail "
         "address, because verifiers take alice.smith for a host name";
@@ -70,11 +61,15 @@ CommandResult<statement::Statement> x509_statement(Client& client,
   QUORATE_TRY(const x509::Validity validity, params.validity.empty()
                                                  ? as_long_as(like, now)
                                                  : x509_validity(params.validity, now));
-  auto kind = statement::Kind::issuing_ca;
-  statement::Body body = x509::IssuingCa{applicant.holder, applicant.scope, validity};
+  const x509::IssuingCa ca{
+      {applicant.holder.key, applicant.holder.organizations, applicant.holder.common_name},
+      applicant.scope,
+      validity};
+  statement::Kind kind = statement::kind_for(ca);
+  statement::Body body = ca;
   if (applicant.scope.empty()) {
-    kind = statement::Kind::x509;
     QUORATE_TRY(body, x509::make_leaf(applicant, validity));
+    kind = statement::kind_for(std::get<x509::Leaf>(body));
   }
   QUORATE_TRY(statement::Statement asked,
               statement_for(record, params.request, kind, std::move(body), now));
@@ -84,8 +79,7 @@ CommandResult<statement::Statement> x509_statement(Client& client,
   if (!checked) return tl::unexpected(forbidden_by_terms(checked.error(), asked));
   const std::string left_out = joined(applicant.left_out);
   if (!left_out.empty()) client.observer().warn("not taken over: " + left_out);
-  if (!params.request.save && validity.valid_before > issuer.terms.validity.valid_before)
-    warn_if_root_ends_first(client, record, validity.valid_before);
+  if (!params.request.save) QUORATE_CHECK(check_against_chain(client, record, asked));
   return asked;
 }
 
@@ -108,8 +102,12 @@ CommandResult<SigningResult> issue_x509(Client& client, const X509Params& params
     QUORATE_CHECK(home::write_file(key_file, text_of(key->pem.expose()).substr(0, key->size), 0600,
                                    home::Existing::refuse));
   }
-  CommandResult<SigningResult> result =
-      sign_or_save(client, record, request, {asked, target, request.overwrite()});
+  SigningJob job{asked, target, request.overwrite()};
+  job.finish = [&](const CommandResult<Signature>& signature) -> CommandResult<Signed> {
+    QUORATE_CHECK(signature);
+    return write_with_chain(client, {record, asked, *signature, target}, request.overwrite());
+  };
+  CommandResult<SigningResult> result = sign_or_save(client, record, request, job);
   const bool is_pending = !result && result.error().code == "pending";
   if (is_pending) result.error().next += " with -o " + target.string();
   if (!key) return result;

@@ -20,12 +20,13 @@ Terms vector_terms() {
 
 TEST(Names, HaveOneForm) {
   for (const char* name : {"db", "xn--mnchen-3ya.example", "*.a.example", "3com.example",
-                           "A.b+c@a.example", "10.0.0.1", "2001:db8::1"})
+                           "A.b+c@a.example", "a_b.c", "URI:spiffe://a.example/b", "URI:urn:a:b",
+                           "UPN:PC1$@CORP.EXAMPLE", "10.0.0.1", "2001:db8::1"})
     EXPECT_EQ(text(parse_name(name).value()), name);
   EXPECT_EQ(text(parse_name("2001:0DB8:0:0:0:0:0:1").value()), "2001:db8::1");
   for (const char* name :
-       {"", ".a", "a..b", "-a.b", "a-.b", "a_b.c", "*", "*.*.a.b", "a.0x7f", "10.1", "10.0.0.0/8",
-        "@a.b", "a@", ".a@b.c", "a..b@c.d", "a@b@c.d", "::ffff:10.0.0.1"})
+       {"", ".a", "a..b", "-a.b", "a-.b", "*", "*.*.a.b", "a.0x7f", "10.1", "10.0.0.0/8", "@a.b",
+        "a@", ".a@b.c", "a..b@c.d", "a@b@c.d", "::ffff:10.0.0.1"})
     EXPECT_THAT(parse_name(name), FailsWith(Code::malformed)) << name;
   EXPECT_THAT(parse_name(std::string(63, 'a')), IsOk());
   EXPECT_THAT(parse_name(std::string(64, 'a')), FailsWith(Code::malformed));

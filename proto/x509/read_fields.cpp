@@ -1,0 +1,176 @@
+#include "proto/x509/read_fields.h"
+
+#include <openssl/x509v3.h>
+
+#include <algorithm>
+#include <array>
+
+#include "crypto/base/printable.h"
+#include "platform/text/lower_case.h"
+#include "proto/x509/decoded.h"
+#include "proto/x509/read.h"
+
+namespace quorate::x509 {
+
+namespace {
+
+using ExtensionStack = STACK_OF(X509_EXTENSION);
+void free_extension_stack(ExtensionStack* all) {
+  sk_X509_EXTENSION_pop_free(all, X509_EXTENSION_free);
+}
+
+std::string short_name_of(const ASN1_OBJECT* object) {
+  if (const int nid = OBJ_obj2nid(object); nid != NID_undef) return OBJ_nid2sn(nid);
+  std::array<char, 80> numbers{};
+  OBJ_obj2txt(numbers.data(), numbers.size(), object, 1);
+  return numbers.data();
+}
+
+// Null if there is none.
+template <typename T, auto release>
+Result<Owned<T, release>> only_extension(const ExtensionStack* all, int nid) {
+  constexpr int absent = -1;
+  int found = absent;
+  Owned<T, release> value(static_cast<T*>(X509V3_get_d2i(all, nid, &found, nullptr)));
+  if (value || found == absent) return value;
+  return fail(Code::malformed,
+              "its " + std::string(OBJ_nid2sn(nid)) + " is damaged, or appears twice");
+}
+
+Status take_said_subject(const X509_NAME* subject, SaidFields& out) {
+  int last_set = -1;
+  for (int i = 0; i < X509_NAME_entry_count(subject); ++i) {
+    const X509_NAME_ENTRY* const entry = X509_NAME_get_entry(subject, i);
+    unsigned char* bytes = nullptr;
+    const int size = ASN1_STRING_to_UTF8(&bytes, X509_NAME_ENTRY_get_data(entry));
+    if (size < 0) return fail(Code::malformed, "its subject is no text");
+    std::string value(bytes, bytes + size);
+    OPENSSL_free(bytes);
+    const ASN1_OBJECT* const object = X509_NAME_ENTRY_get_object(entry);
+    const std::string called = short_name_of(object);
+    const std::string whole = called + "=" + printable(value);
+    // OpenSSL's `uid` is uniqueIdentifier, and no UID.
+    const auto type =
+        OBJ_obj2nid(object) == NID_uniqueIdentifier ? std::nullopt : attribute_type_called(called);
+    if (X509_NAME_ENTRY_set(entry) == last_set)
+      out.lost.push_back("the `+` that joins " + whole + " to the attribute before it");
+    last_set = X509_NAME_ENTRY_set(entry);
+    if (type) {
+      out.subject.push_back({*type, std::move(value)});
+    } else {
+      out.lost.push_back(whole);
+    }
+  }
+  return Done{};
+}
+
+Name with_lower_case_host(NameType type, const ASN1_STRING* string) {
+  const Bytes content = content_of(string);
+  const std::string_view value = text_of(content);
+  const std::size_t host = type == NameType::mailbox ? value.rfind('@') + 1 : 0;
+  const std::string plain = std::string(value.substr(0, host)) + in_lower_case(value.substr(host));
+  return {type, Bytes(plain.begin(), plain.end())};
+}
+
+std::optional<Name> said_name(const GENERAL_NAME& name) {
+  if (name.type == GEN_DNS) return with_lower_case_host(NameType::host, name.d.dNSName);
+  if (name.type == GEN_EMAIL) return with_lower_case_host(NameType::mailbox, name.d.rfc822Name);
+  if (name.type == GEN_IPADD) return Name{NameType::address, content_of(name.d.iPAddress)};
+  if (name.type == GEN_URI)
+    return Name{NameType::uri, content_of(name.d.uniformResourceIdentifier)};
+  if (name.type != GEN_OTHERNAME || OBJ_obj2nid(name.d.otherName->type_id) != NID_ms_upn ||
+      name.d.otherName->value->type != V_ASN1_UTF8STRING)
+    return std::nullopt;
+  return Name{NameType::upn, content_of(name.d.otherName->value->value.utf8string)};
+}
+
+std::string type_of_name(const GENERAL_NAME& name) {
+  if (name.type == GEN_OTHERNAME) return "otherName " + short_name_of(name.d.otherName->type_id);
+  if (name.type == GEN_DIRNAME) return "directoryName";
+  if (name.type == GEN_RID) return "registeredID";
+  return name.type == GEN_X400 ? "x400Address" : "ediPartyName";
+}
+
+Status take_said_names(const ExtensionStack* extensions, SaidFields& out) {
+  QUORATE_TRY(const auto all, (only_extension<GENERAL_NAMES, GENERAL_NAMES_free>(
+                                  extensions, NID_subject_alt_name)));
+  for (int i = 0; i < sk_GENERAL_NAME_num(all.get()); ++i) {
+    const GENERAL_NAME& one = *sk_GENERAL_NAME_value(all.get(), i);
+    std::optional<Name> name = said_name(one);
+    if (!name) {
+      out.lost.push_back("a name of the type " + type_of_name(one));
+    } else if (std::ranges::count(out.names, *name) == 0) {
+      out.names.push_back(*std::move(name));
+    }
+  }
+  return Done{};
+}
+
+Status take_said_usages(const ExtensionStack* extensions, SaidFields& out) {
+  QUORATE_TRY(const auto all, (only_extension<EXTENDED_KEY_USAGE, EXTENDED_KEY_USAGE_free>(
+                                  extensions, NID_ext_key_usage)));
+  bool is_server = false;
+  bool is_client = false;
+  for (int i = 0; i < sk_ASN1_OBJECT_num(all.get()); ++i) {
+    const ASN1_OBJECT* const usage = sk_ASN1_OBJECT_value(all.get(), i);
+    const int nid = OBJ_obj2nid(usage);
+    is_server |= nid == NID_server_auth;
+    is_client |= nid == NID_client_auth;
+    if (nid != NID_server_auth && nid != NID_client_auth)
+      out.lost.push_back("the usage " + short_name_of(usage));
+  }
+  if (is_server) out.usages = is_client ? Usages::both : Usages::server;
+  if (!is_server && is_client) out.usages = Usages::client;
+  return Done{};
+}
+
+Result<SaidFields> said_in(const X509_NAME* subject, const ExtensionStack* extensions) {
+  SaidFields out;
+  QUORATE_CHECK(take_said_subject(subject, out));
+  QUORATE_CHECK(take_said_names(extensions, out));
+  QUORATE_CHECK(take_said_usages(extensions, out));
+  QUORATE_TRY(const auto constraints, (only_extension<BASIC_CONSTRAINTS, BASIC_CONSTRAINTS_free>(
+                                          extensions, NID_basic_constraints)));
+  out.is_ca = constraints && constraints->ca != 0;
+  constexpr std::array ours = {NID_authority_key_identifier,
+                               NID_subject_key_identifier,
+                               NID_basic_constraints,
+                               NID_key_usage,
+                               NID_ext_key_usage,
+                               NID_subject_alt_name,
+                               NID_crl_distribution_points};
+  for (int i = 0; i < sk_X509_EXTENSION_num(extensions); ++i) {
+    const ASN1_OBJECT* const type =
+        X509_EXTENSION_get_object(sk_X509_EXTENSION_value(extensions, i));
+    if (std::ranges::count(ours, OBJ_obj2nid(type)) == 0)
+      out.other_extensions.push_back(short_name_of(type));
+  }
+  return out;
+}
+
+}  // namespace
+
+Result<SaidFields> read_fields(ByteView der) {
+  if (der.size() > certificate_limit)
+    return fail(Code::too_large, "a certificate or CSR has at most 64 KiB");
+  const ErrorQueueEmptied errors;
+  if (const auto certificate = decoded<X509, d2i_X509, X509_free>(der)) {
+    return said_in(X509_get_subject_name(certificate.get()),
+                   X509_get0_extensions(certificate.get()));
+  }
+  const auto csr = decoded<X509_REQ, d2i_X509_REQ, X509_REQ_free>(der);
+  if (!csr) return fail(Code::malformed, "it is no X.509 certificate or CSR, or a damaged one");
+  int requests = 0;
+  for (int i = 0; i < X509_REQ_get_attr_count(csr.get()); ++i) {
+    X509_ATTRIBUTE* const attribute = X509_REQ_get_attr(csr.get(), i);
+    if (X509_REQ_extension_nid(OBJ_obj2nid(X509_ATTRIBUTE_get0_object(attribute))) == 1)
+      requests += X509_ATTRIBUTE_count(attribute);
+  }
+  const Owned<ExtensionStack, free_extension_stack> extensions(
+      requests == 1 ? X509_REQ_get_extensions(csr.get()) : nullptr);
+  if (requests > 0 && !extensions)
+    return fail(Code::malformed, "its extensionRequest is damaged, or appears twice");
+  return said_in(X509_REQ_get_subject_name(csr.get()), extensions.get());
+}
+
+}  // namespace quorate::x509
