@@ -1,11 +1,11 @@
-// [profile.x509]: the rules for X.509 certificates and issuing CAs.
+#include "node/policy/x509_rules.h"
 
 #include <algorithm>
 
 #include <nlohmann/json.hpp>
 
-#include "node/policy/certificate_rules.h"
 #include "node/policy/sections.h"
+#include "platform/text/utf8.h"
 #include "proto/ssh/network.h"
 #include "proto/statement/x509.h"
 
@@ -15,57 +15,129 @@ using nlohmann::json;
 
 namespace {
 
-// Of `x509` and `issuing-ca`. In the second, `dns` and `ip` are the widest scope.
-struct X509Rules final : Rules {
-  x509::Usages usages = x509::Usages::server;
-  std::vector<Template> dns;
-  bool allows_wildcards = false;
-  std::vector<x509::Base> ip;
-  std::vector<Template> email;
-  std::optional<Template> common_name;  // none: empty, or of a server alone one of its hosts
-  std::vector<Template> organizations;
-  std::uint64_t max_validity_s = 0;
-  std::vector<SubjectKey> subject_keys;
-
-  bool allows(x509::Usages asked) const { return usages == x509::Usages::both || usages == asked; }
-
-  json to_json() const override;
-  std::string describe(const Profile& profile) const override;
-  std::optional<std::string> warning(const Profile& profile) const override;
-  Status check_templates(const TemplateCheck& check) const override;
-  Check check_before_limits(const Case& asked) const override;
-  Check check_last(const Case& asked) const override;
-};
+// With room below x509::longest_leaf_validity_s for a start that is backdated.
+constexpr Longest longest_for_leaves{3'650 * x509::day_s, "3650d"};
 
 bool is_name_of_type(std::string_view text, x509::NameType type) {
   const Result<x509::Name> name = x509::parse_name(text);
   return name && name->type == type;
 }
 
+bool is_host_entry(std::string_view text) {
+  return text == "*" || x509::is_host(below_stars(text), x509::Underscores::yes);
+}
+
+bool is_uri_entry(std::string_view text) {
+  std::string example(text);
+  std::ranges::replace(example, '*', 'a');
+  return is_name_of_type("URI:" + example, x509::NameType::uri);
+}
+
+// Stars and places stand in the path alone: a star in the host would reach into other domains.
+bool has_fixed_authority(std::string_view entry) {
+  const std::size_t open = entry.find_first_of("*{");
+  if (open == std::string_view::npos) return true;
+  const std::size_t colon = entry.find(':');
+  if (colon > open) return false;
+  return (entry[colon + 1] == '/' ? entry.find('/', colon + 3) : entry.find(':', colon + 1)) < open;
+}
+
+bool is_value(std::string_view text) {
+  return check_form(x509::Attribute{x509::AttributeType::common_name, std::string(text)})
+      .has_value();
+}
+
 struct NameForm {
   bool (*fits)(std::string_view text);
   std::string_view words;
 };
-constexpr NameForm host_form{
-    [](std::string_view text) { return is_name_of_type(text, x509::NameType::host); },
-    "hosts in lower case and punycode, as in db.corp.example or *.corp.example"};
+constexpr NameForm host_form{is_host_entry,
+                             "hosts in lower case and punycode, as in db.corp.example, "
+                             "*.corp.example for one label, or **.corp.example for any depth"};
 constexpr NameForm domain_form{
-    x509::is_host, "hosts in lower case and without `*.`: each includes its subdomains"};
+    [](std::string_view text) { return x509::is_host(text); },
+    "hosts in lower case and without `*.`: each includes its subdomains"};
 constexpr NameForm mailbox_form{
     [](std::string_view text) { return is_name_of_type(text, x509::NameType::mailbox); },
     "exact mailboxes, as in {person}@corp.example"};
-constexpr NameForm attribute_form{x509::is_attribute,
-                                  "1 to 64 letters, digits, single blanks and ._@:*-"};
+constexpr NameForm uri_form{is_uri_entry,
+                            "URIs with stars and placeholders in the path alone, as in "
+                            "spiffe://corp.example/ns/*/sa/{person}"};
+constexpr NameForm upn_form{[](std::string_view text) {
+                              return is_name_of_type("UPN:" + std::string(text),
+                                                     x509::NameType::upn);
+                            },
+                            "exact UPNs, as in {person}@corp.example"};
+constexpr NameForm attribute_form{is_value,
+                                  "1 to 64 visible characters, with single blanks between words, "
+                                  "and without `=` and `\\`"};
 
 // What does not fit with the plainest evidence fits nobody.
-Result<Template> parse_name_rule(Section& section, std::string_view key, const Item& item,
-                                 const NameForm& form) {
-  QUORATE_TRY(Template rule, parse_template(section, key, item));
+std::string filled_plainly(const Template& rule) {
   Identity plainest;
   plainest.person = plainest.subject.text = plainest.email_local.text = std::string(1, 'a');
   plainest.email.text = "a@example.com";
-  if (form.fits(rule.fill(plainest).value_or(""))) return rule;
-  return section.expected(key, item, std::string(form.words) + ", not `" + item.text + "`");
+  return rule.fill(plainest).value_or("");
+}
+
+// Unlike other templates, these may have UTF-8, and a star alone in `dns`. Their forms judge that.
+Result<Template> parse_x509_template(Section& section, std::string_view key, const Item& item) {
+  const bool is_special = !is_printable(item.text) || (key == "dns" && item.text == "*");
+  if (std::optional<Template> rule = Template::parse(item.text); rule && is_special)
+    return *std::move(rule);
+  return parse_template(section, key, item);
+}
+
+Result<Template> parse_name_rule(Section& section, std::string_view key, const Item& item,
+                                 const NameForm& form) {
+  QUORATE_TRY(Template rule, parse_x509_template(section, key, item));
+  if (form.fits(filled_plainly(rule)) && (key != "uri" || has_fixed_authority(item.text)))
+    return rule;
+  return section.expected(key, item,
+                          std::string(form.words) + ", not `" + utf8::printable(item.text) + "`");
+}
+
+Result<std::vector<Template>> read_subject(Section& section) {
+  QUORATE_TRY(const std::vector<Item> items, section.items("subject"));
+  std::vector<Template> rules;
+  for (const Item& item : items) {
+    const std::size_t equals = item.text.find('=');
+    const auto type = x509::attribute_type_called(item.text.substr(0, equals));
+    if (!type || equals == std::string::npos || type == x509::AttributeType::common_name ||
+        type == x509::AttributeType::organization) {
+      return section.expected("subject", item,
+                              "attributes such as C=DE, of the types " + x509::attribute_names() +
+                                  "; but CN and O stand in `common_name` and `organizations`");
+    }
+    const std::string front = x509::text(x509::Attribute{*type, ""});
+    QUORATE_TRY(
+        rules.emplace_back(),
+        parse_x509_template(section, "subject", {front + item.text.substr(equals + 1), item.line}));
+    const std::string value = filled_plainly(rules.back()).substr(front.size());
+    if (value == "*")
+      return section.expected("subject", item, "an exact text; `*` is not a wildcard here");
+    if (const Status form = check_form(x509::Attribute{*type, value}); !form)
+      return section.expected("subject", item, "attributes; " + form.error().message);
+  }
+  return rules;
+}
+
+Result<std::vector<std::string>> read_common_names(Section& section) {
+  QUORATE_TRY(const std::vector<Item> items, section.items("common_names"));
+  std::vector<std::string> patterns;
+  for (const Item& item : items) {
+    if (!is_value(item.text) || item.text.find_first_of("{}") != std::string::npos)
+      return section.expected(
+          "common_names", item,
+          "patterns without placeholders, of " + std::string(attribute_form.words));
+    patterns.push_back(item.text);
+  }
+  return patterns;
+}
+
+Result<bool> is_turned_on(Section& section, std::string_view key) {
+  QUORATE_TRY(const std::optional<bool> truth, section.truth_if_present(key));
+  return truth.value_or(false);
 }
 
 Result<std::vector<Template>> read_name_rules(Section& section, std::string_view key,
@@ -103,20 +175,26 @@ Result<x509::Usages> read_usages(Section& section) {
 Status read_leaf_rules(Section& section, X509Rules& rules) {
   QUORATE_TRY(rules.usages, read_usages(section));
   QUORATE_TRY(rules.dns, read_name_rules(section, "dns", host_form));
-  QUORATE_TRY(const std::optional<bool> wildcards, section.truth_if_present("wildcards"));
-  rules.allows_wildcards = wildcards.value_or(false);
+  QUORATE_TRY(rules.allows_wildcards, is_turned_on(section, "wildcards"));
+  QUORATE_TRY(rules.allows_underscores, is_turned_on(section, "underscores"));
   QUORATE_TRY(rules.email, read_name_rules(section, "email", mailbox_form));
+  QUORATE_TRY(rules.uri, read_name_rules(section, "uri", uri_form));
+  QUORATE_TRY(rules.upn, read_name_rules(section, "upn", upn_form));
+  QUORATE_TRY(rules.common_names, read_common_names(section));
   QUORATE_CHECK(section.finish());
-  if (has_server(rules.usages) && rules.dns.empty() && rules.ip.empty())
-    return section.wrong("a profile for servers needs `dns` or `ip`");
-  if (has_server(rules.usages) || rules.common_name) return Done{};
+  if (has_server(rules.usages) && rules.dns.empty() && rules.ip.empty() && rules.uri.empty())
+    return section.wrong("a profile for servers needs `dns` or `ip`, or `uri`");
+  if (has_server(rules.usages) || rules.common_name || !rules.common_names.empty() ||
+      !rules.uri.empty() || !rules.upn.empty())
+    return Done{};
   return section.wrong(
       "a profile for clients needs `common_name`, as in \"{person}\": servers identify the client "
-      "by it");
+      "by it. `common_names`, `uri` or `upn` will do, too");
 }
 
 Status read_issuing_rules(Section& section, X509Rules& rules) {
-  for (const std::string_view key : {"usages", "wildcards", "email"}) {
+  for (const std::string_view key :
+       {"usages", "wildcards", "underscores", "email", "uri", "upn", "common_names"}) {
     if (section.has(key))
       return section.expected(key,
                               "no such key: an issuing CA may certify any server within its scope");
@@ -127,23 +205,6 @@ Status read_issuing_rules(Section& section, X509Rules& rules) {
   return section.wrong(
       "a profile for issuing CAs needs `common_name`, and `dns` with the domains that they may "
       "certify");
-}
-
-json X509Rules::to_json() const {
-  json words = json::array();
-  if (has_server(usages)) words.push_back("server");
-  if (has_client(usages)) words.push_back("client");
-  json networks = json::array();
-  for (const x509::Base& network : ip) networks.push_back(x509::text(network));
-  return {{"common_name", common_name ? json(common_name->text()) : json(nullptr)},
-          {"dns", texts_of(dns)},
-          {"email", texts_of(email)},
-          {"ip", networks},
-          {"max_validity", max_validity_s},
-          {"organizations", texts_of(organizations)},
-          {"subject_keys", texts_of(subject_keys)},
-          {"usages", words},
-          {"wildcards", allows_wildcards}};
 }
 
 // How many X.509 certificates one requester can have at a time. None: the profile sets no rate.
@@ -158,18 +219,52 @@ std::optional<std::uint64_t> most_at_once(const Profile& profile, const X509Rule
   return most;
 }
 
+}  // namespace
+
+json X509Rules::to_json() const {
+  json words = json::array();
+  if (has_server(usages)) words.push_back("server");
+  if (has_client(usages)) words.push_back("client");
+  json networks = json::array();
+  for (const x509::Base& network : ip) networks.push_back(x509::text(network));
+  json out = {{"common_name", common_name ? json(common_name->text()) : json(nullptr)},
+              {"dns", texts_of(dns)},
+              {"email", texts_of(email)},
+              {"ip", networks},
+              {"max_validity", max_validity_s},
+              {"organizations", texts_of(organizations)},
+              {"subject_keys", texts_of(subject_keys)},
+              {"usages", words},
+              {"wildcards", allows_wildcards}};
+  // Only where they are used, so that other profiles keep their hashes.
+  if (allows_underscores) out["underscores"] = true;
+  if (has_free_placeholders) out["free_placeholders"] = true;
+  if (!uri.empty()) out["uri"] = texts_of(uri);
+  if (!upn.empty()) out["upn"] = texts_of(upn);
+  if (!subject.empty()) out["subject"] = texts_of(subject);
+  if (!common_names.empty()) out["common_names"] = common_names;
+  return out;
+}
+
 std::string X509Rules::describe(const Profile& profile) const {
   std::string out = entry("usages", std::string(x509::text(usages)));
   std::string hosts = allows_wildcards ? "; also as wildcards" : "; no wildcards";
   if (profile.kind == statement::Kind::issuing_ca)
     hosts = " and all below, for which the CA issues alone";
+  if (allows_underscores) hosts += "; with underscores";
   if (!dns.empty()) out += entry("hosts", listed(texts_of(dns)) + hosts);
   if (!ip.empty()) out += entry("addresses", x509::text(ip));
   if (!email.empty()) out += entry("mailboxes", listed(texts_of(email)));
+  if (!uri.empty()) out += entry("URIs", listed(texts_of(uri)));
+  if (!upn.empty()) out += entry("UPNs", listed(texts_of(upn)));
+  if (!subject.empty()) out += entry("subject", listed(texts_of(subject)));
+  if (has_free_placeholders)
+    out += entry("placeholders", "may bring any script, punctuation and dots into the subject");
+  std::string called =
+      common_name ? common_name->text() : "none, or of a server alone one of its hosts";
+  if (!common_names.empty()) called += "; or, for whoever asks, " + listed(common_names);
   const std::optional<std::uint64_t> most = most_at_once(profile, *this);
-  return out +
-         entry("common name",
-               common_name ? common_name->text() : "none, or of a server alone one of its hosts") +
+  return out + entry("common name", called) +
          entry("organizations", listed(texts_of(organizations))) +
          entry("validity", "at most " + format_duration(max_validity_s)) +
          entry("subject keys", listed(texts_of(subject_keys))) +
@@ -179,6 +274,14 @@ std::string X509Rules::describe(const Profile& profile) const {
 }
 
 std::optional<std::string> X509Rules::warning(const Profile& profile) const {
+  const auto is_any = [](const std::string& pattern) {
+    return pattern.find_first_not_of('*') == std::string::npos;
+  };
+  if (has_client(usages) && std::ranges::any_of(common_names, is_any)) {
+    return "profile " + profile.name +
+           " lets every requester be any client, by the stars in `common_names`: servers identify "
+           "a client by its common name";
+  }
   // Without batches a list has room for some 4,500, and SSH's certificates need it, too.
   constexpr std::uint64_t most_revocable = 2000;
   const std::optional<std::uint64_t> limited = most_at_once(profile, *this);
@@ -198,149 +301,12 @@ Status X509Rules::check_templates(const TemplateCheck& check) const {
   if (common_name) QUORATE_CHECK(check(*common_name, "x509.common_name"));
   for (const Template& text : dns) QUORATE_CHECK(check(text, "x509.dns"));
   for (const Template& text : email) QUORATE_CHECK(check(text, "x509.email"));
+  for (const Template& text : uri) QUORATE_CHECK(check(text, "x509.uri"));
+  for (const Template& text : upn) QUORATE_CHECK(check(text, "x509.upn"));
+  for (const Template& text : subject) QUORATE_CHECK(check(text, "x509.subject"));
   for (const Template& text : organizations) QUORATE_CHECK(check(text, "x509.organizations"));
   return Done{};
 }
-
-// A key of the profile, filled in for this requester.
-struct Filled {
-  std::string key;
-  std::vector<std::string> texts = {};
-  std::string unfilled = {};  // what no evidence fills: the others are allowed all the same
-
-  bool has(std::string_view text) const { return std::ranges::find(texts, text) != texts.end(); }
-};
-
-// Whoever may choose his name at a provider must not get a wildcard by it, or a host in somebody else's domain.
-bool keeps_its_labels(const Template& rule, std::string_view host) {
-  const std::string literal = rule.literal();
-  return std::ranges::count(literal, '.') == std::ranges::count(host, '.') &&
-         x509::is_host(host.substr(rule.text().starts_with("*.") ? 2 : 0));
-}
-
-Filled fill_in(const Case& asked, const std::string& key, const std::vector<Template>& rules) {
-  const Identity identity = identity_of(asked.facts.judgement, asked.contents);
-  Filled out{key};
-  for (const Template& rule : rules) {
-    const Result<std::string> text = rule.fill(identity);
-    if (!text) {
-      out.unfilled += "; " + text.error().message;
-    } else if (key == "dns" && !keeps_its_labels(rule, *text)) {
-      out.unfilled +=
-          "; `" + rule.text() + "` gives " + *text + ", and a place fills one label of a host";
-    } else {
-      out.texts.push_back(*text);
-    }
-  }
-  return out;
-}
-
-Filled networks_of(const X509Rules& rules) {
-  Filled out{"ip"};
-  if (!rules.ip.empty()) out.texts.push_back(x509::text(rules.ip));
-  return out;
-}
-
-Breach not_among(const Case& asked, const Filled& allowed, const std::string& what) {
-  return breach(asked, "x509." + allowed.key, Code::name_not_allowed,
-                "`" + what + "` is not in `" + allowed.key + "` of profile " + asked.profile.name +
-                    "; allowed: " + printable(listed(allowed.texts) + allowed.unfilled));
-}
-
-Check check_host(const Case& asked, const X509Rules& rules, const Filled& hosts,
-                 const std::string& host) {
-  const std::size_t dot = host.find('.');
-  const bool fits_star = dot != std::string::npos && hosts.has(std::string("*").append(host, dot));
-  if (!fits_star && !hosts.has(host)) return not_among(asked, hosts, host);
-  if (!host.starts_with('*') || rules.allows_wildcards) return std::nullopt;
-  return breach(asked, "x509.wildcards", Code::name_not_allowed,
-                "profile " + asked.profile.name + " allows each host of `" + host +
-                    "` by name, and no wildcard: that takes `wildcards = true`");
-}
-
-Check check_usages(const Case& asked, const X509Rules& rules, const x509::Leaf& leaf) {
-  if (rules.allows(leaf.usages)) return std::nullopt;
-  return breach(asked, "x509.usages", Code::option_not_allowed,
-                "profile " + asked.profile.name + " allows the usage " +
-                    std::string(x509::text(rules.usages)) + "; this asks for " +
-                    std::string(x509::text(leaf.usages)));
-}
-
-Check check_names(const Case& asked, const X509Rules& rules, const x509::Leaf& leaf) {
-  const Filled hosts = fill_in(asked, "dns", rules.dns);
-  const Filled mailboxes = fill_in(asked, "email", rules.email);
-  for (const x509::Name& name : leaf.names) {
-    const std::string written = x509::text(name);
-    switch (name.type) {
-      case x509::NameType::host:
-        if (Check wrong = check_host(asked, rules, hosts, written)) return wrong;
-        break;
-      case x509::NameType::mailbox:
-        if (!mailboxes.has(written)) return not_among(asked, mailboxes, written);
-        break;
-      case x509::NameType::address:
-        if (!covers(rules.ip, name)) return not_among(asked, networks_of(rules), written);
-        break;
-    }
-  }
-  return std::nullopt;
-}
-
-Check check_ca_scope(const Case& asked, const X509Rules& rules, const x509::IssuingCa& ca) {
-  const Filled hosts = fill_in(asked, "dns", rules.dns);
-  std::vector<x509::Base> widest = rules.ip;
-  for (const std::string& host : hosts.texts)
-    widest.push_back({x509::NameType::host, Bytes(host.begin(), host.end())});
-  for (const x509::Base& base : ca.scope) {
-    if (covers(widest, base)) continue;
-    return not_among(asked, base.type == x509::NameType::address ? networks_of(rules) : hosts,
-                     x509::text(base));
-  }
-  return std::nullopt;
-}
-
-Check check_x509_subject(const Case& asked, const X509Rules& rules, const x509::Holder& holder) {
-  const Filled organizations = fill_in(asked, "organizations", rules.organizations);
-  for (const std::string& organization : holder.organizations) {
-    if (!organizations.has(organization)) return not_among(asked, organizations, organization);
-  }
-  const auto refused = [&](const std::string& why) {
-    return breach(asked, "x509.common_name", Code::name_not_allowed,
-                  "profile " + asked.profile.name + printable(why));
-  };
-  if (rules.common_name) {
-    const Filled wanted = fill_in(asked, "common_name", {*rules.common_name});
-    if (wanted.has(holder.common_name)) return std::nullopt;
-    if (wanted.texts.empty()) return refused(" demands a common name" + wanted.unfilled);
-    return refused(" demands the common name `" + wanted.texts.front() + "`, not `" +
-                   holder.common_name + "`");
-  }
-  // A client is who its common name says: the host `postgres` would be PostgreSQL's superuser.
-  if (holder.common_name.empty() ||
-      !has_client(std::get<x509::Leaf>(asked.facts.statement.body).usages))
-    return std::nullopt;
-  return refused(" has no `common_name`, so what serves as a client's certificate has none");
-}
-
-Check X509Rules::check_before_limits(const Case& asked) const {
-  const statement::Statement& statement = asked.facts.statement;
-  const std::uint64_t end = validity_of(statement)->valid_before;
-  if (Check wrong = check_max_validity(asked, end, max_validity_s)) return wrong;
-  if (Check wrong = check_subject_key(asked, holder_of(statement)->key, subject_keys)) return wrong;
-  const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
-  return leaf != nullptr ? check_usages(asked, *this, *leaf) : std::nullopt;
-}
-
-Check X509Rules::check_last(const Case& asked) const {
-  const statement::Statement& statement = asked.facts.statement;
-  const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
-  Check wrong = leaf != nullptr
-                    ? check_names(asked, *this, *leaf)
-                    : check_ca_scope(asked, *this, std::get<x509::IssuingCa>(statement.body));
-  return wrong ? wrong : check_x509_subject(asked, *this, *holder_of(statement));
-}
-
-}  // namespace
 
 bool allows_usages(const Profile& profile, x509::Usages usages) {
   const auto* rules = dynamic_cast<const X509Rules*>(profile.rules.get());
@@ -358,7 +324,12 @@ Result<RulesPointer> read_x509(Section& section, const Profile& profile) {
                                 {*common_name, section.line_of("common_name")}, attribute_form));
   }
   QUORATE_TRY(rules.organizations, read_name_rules(section, "organizations", attribute_form));
-  QUORATE_TRY(rules.max_validity_s, read_duration(section, "max_validity", longest_validity));
+  QUORATE_TRY(rules.subject, read_subject(section));
+  QUORATE_TRY(rules.has_free_placeholders, is_turned_on(section, "free_placeholders"));
+  const bool is_issuing = profile.kind == statement::Kind::issuing_ca;
+  QUORATE_TRY(
+      rules.max_validity_s,
+      read_duration(section, "max_validity", is_issuing ? longest_validity : longest_for_leaves));
   const std::vector<SubjectKey> all = {{KeyKind::ed25519},
                                        {KeyKind::ecdsa},
                                        {KeyKind::ecdsa_p384},
@@ -367,8 +338,7 @@ Result<RulesPointer> read_x509(Section& section, const Profile& profile) {
   QUORATE_TRY(rules.subject_keys, read_subject_keys(section, all));
   if (std::ranges::any_of(rules.subject_keys, ssh::is_fido, &SubjectKey::kind))
     return section.expected("subject_keys", "no FIDO keys: they can't sign a TLS handshake");
-  QUORATE_CHECK(profile.kind == statement::Kind::issuing_ca ? read_issuing_rules(section, rules)
-                                                            : read_leaf_rules(section, rules));
+  QUORATE_CHECK(is_issuing ? read_issuing_rules(section, rules) : read_leaf_rules(section, rules));
   return std::make_shared<X509Rules>(std::move(rules));
 }
 

@@ -81,13 +81,15 @@ class Input(Case):
 
     def test_a_refusal_names_its_cause_and_leaves_no_file(self) -> None:
         for name, words in ((f"https://{WEB}", "URL"), (f"{WEB}:443", "port"), ("fe80::1%eth0", "zone"),
-                            ("a_b.corp.example", "a_b"), ("010.0.0.1", "010"), ("::ffff:10.0.0.1", "IPv4"), ("a.*.corp.example", "a.*"),
+                            ("010.0.0.1", "010"), ("::ffff:10.0.0.1", "IPv4"), ("a.*.corp.example", "a.*"),
                             ("web.other.example", "scope"), ("Alice@corp.example", "--common-name"),
                             ("xn--a.corp.example", "international")):
             with self.subTest(name):
                 self.refused(f"{ASK} --name '{name}' -o a.pem", words)
         self.refused(f"{ASK} --name a.b.corp.example -o a.pem", "a.b.corp.example", 1)
-        for validity, words in (("+6M", "months"), ("90", "90d"), ("+2y", "366")):
+        self.refused(f"{ASK} --name a_b.corp.example -o a.pem", "underscores = true", 1)
+        self.refused(f"quorate x509-cert --root ed --name {WEB} -V +2y -o a.pem", "at most 90 d", 1)
+        for validity, words in (("+6M", "months"), ("90", "90d"), ("+11y", "3653")):
             self.refused(f"quorate x509-cert --root ed --name {WEB} -V {validity} -o a.pem", words)
         self.assertEqual(list(self.folder.iterdir()), [])
 

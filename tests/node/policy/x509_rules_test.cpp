@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "node/policy/format.h"
+#include "proto/statement/x509.h"
 #include "tests/node/policy/example.h"
 
 namespace quorate::policy {
@@ -30,8 +31,8 @@ x509::Leaf leaf_for(const std::vector<std::string>& names, Usages usages = Usage
 // `signed`, or the code and the key that decided.
 std::string tls_verdict(const Policy& policy, const statement::Body& body,
                         const request::Judgement& who = asked_by_alice()) {
-  const auto kind = std::holds_alternative<x509::Leaf>(body) ? statement::Kind::x509
-                                                             : statement::Kind::issuing_ca;
+  const auto* leaf = std::get_if<x509::Leaf>(&body);
+  const auto kind = leaf != nullptr ? statement::kind_for(*leaf) : statement::Kind::issuing_ca;
   const Decision decision = judge(policy, {kind, {}, "tls", "", {}, noon, noon + 3600, body}, who);
   if (decision.status) return "signed";
   return std::string(name(*code(decision))) + decision.rule.substr(decision.rule.rfind(' '));
@@ -77,9 +78,9 @@ TEST(X509Rules, AClientIsWhoTheEvidenceSays) {
                                          "usages = ['client']\ncommon_name = '{person}'\nemail = "
                                          "['{person}@corp.example']\norganizations = ['staff']"));
   x509::Leaf leaf = leaf_for({"alice@corp.example"}, Usages::client, "alice");
-  leaf.holder.organizations = {"staff"};
+  leaf.holder.subject = x509::attributes_of({"staff"}, "alice");
   EXPECT_EQ(tls_verdict(policy, leaf), "signed");
-  leaf.holder.organizations.emplace_back("system:masters");
+  leaf.holder.subject = x509::attributes_of({"staff", "system:masters"}, "alice");
   EXPECT_EQ(tls_verdict(policy, leaf), "name_not_allowed x509.organizations");
   EXPECT_EQ(tls_verdict(policy, leaf_for({}, Usages::client, "bob")),
             "name_not_allowed x509.common_name");
@@ -87,6 +88,78 @@ TEST(X509Rules, AClientIsWhoTheEvidenceSays) {
             "name_not_allowed x509.email");
   EXPECT_EQ(tls_verdict(policy, leaf_for({"alice"}, Usages::both, "alice")),
             "option_not_allowed x509.usages");
+}
+
+TEST(X509Rules, AProfileAllowsOnlyTheUnusualNamesThatItNames) {
+  const std::string rules = "usages = ['server']\ndns = ['*.corp.example'";
+  const Policy plain = load(tls_profile("x509", rules + "]"));
+  const Policy wide = load(tls_profile(
+      "x509", rules +
+                  ", '**.eu.example', '*.internal', '*']\nunderscores = true\n"
+                  "uri = ['spiffe://corp.example/*/{person}']\nupn = ['{person}@corp.example']"));
+  const auto verdict = [](const Policy& policy, const std::string& name) {
+    return tls_verdict(policy, leaf_for({"db.corp.example", name}));
+  };
+  for (const auto& [name, key] :
+       std::map<std::string, std::string>{{"my_app.corp.example", "underscores"},
+                                          {"a.b.c.eu.example", "dns"},
+                                          {"nas.internal", "dns"},
+                                          {"ilo", "dns"},
+                                          {"URI:spiffe://corp.example/web/alice", "uri"},
+                                          {"UPN:alice@corp.example", "upn"}}) {
+    EXPECT_EQ(verdict(plain, name), "name_not_allowed x509." + key) << name;
+    EXPECT_EQ(verdict(wide, name), "signed") << name;
+  }
+  for (const char* name : {"eu.example", "a.xeu.example", "a.b.internal", "*.a.eu.example",
+                           "URI:spiffe://corp.example/web/bob",
+                           "URI:spiffe://corp.example/a/b/alice", "UPN:bob@corp.example"})
+    EXPECT_THAT(verdict(wide, name), HasSubstr("name_not_allowed")) << name;
+}
+
+TEST(X509Rules, ASubjectHasOnlyWhatTheProfileLists) {
+  const Policy policy = load(tls_profile("x509",
+                                         "usages = ['server']\ndns = ['db']\norganizations = "
+                                         "['Müller, Inc.']\nsubject = ['c=DE', 'OU={person}']"));
+  x509::Leaf leaf = leaf_for({"db"});
+  leaf.holder.subject = {{x509::AttributeType::country, "DE"},
+                         {x509::AttributeType::organization, "Müller, Inc."},
+                         {x509::AttributeType::unit, "alice"}};
+  EXPECT_EQ(tls_verdict(policy, leaf), "signed");
+  leaf.holder.subject.back().value = "DE";
+  EXPECT_EQ(tls_verdict(policy, leaf), "name_not_allowed x509.subject");
+}
+
+TEST(X509Rules, AServersCommonNameBringsNoOtherHostAlong) {
+  const std::string rules = "usages = ['server']\ndns = ['*.corp.example']\nip = ['10.0.0.0/8']\n";
+  const Policy plain = load(tls_profile("x509", rules));
+  const Policy any = load(tls_profile("x509", rules + "common_names = ['**']"));
+  const auto called = [](const char* common_name, const char* name = "db.corp.example") {
+    return leaf_for({name}, Usages::server, common_name);
+  };
+  EXPECT_EQ(tls_verdict(plain, called("DB.Corp.Example")), "signed");
+  EXPECT_EQ(tls_verdict(plain, called("server")), "name_not_allowed x509.common_names");
+  EXPECT_EQ(tls_verdict(any, called("server")), "signed");
+  EXPECT_EQ(tls_verdict(any, called("bank.example")), "name_not_allowed x509.dns");
+  EXPECT_EQ(tls_verdict(any, called("intranet", "10.0.0.1")), "name_not_allowed x509.dns");
+}
+
+TEST(X509Rules, ATokenBringsUnusualNamesOnlyWhereTheProfileSaysSo) {
+  const auto verdict = [](const std::string& rules, const std::string& subject,
+                          const x509::Leaf& leaf) {
+    return tls_verdict(load(tls_profile("x509", "usages = ['client']\n" + rules, "oidc")), leaf,
+                       asked_by(by_token("corp:" + subject, subject, {{"groups", {"eng"}}})));
+  };
+  const std::string rules = "common_name = '{oidc.sub}'\n";
+  for (const char* subject : {"alice.smith", "Jürgen"}) {
+    const x509::Leaf leaf = leaf_for({}, Usages::client, subject);
+    EXPECT_EQ(verdict(rules, subject, leaf), "name_not_allowed x509.common_name");
+    EXPECT_EQ(verdict(rules + "free_placeholders = true", subject, leaf), "signed");
+  }
+  for (const char* subject : {"**", "a/b"}) {
+    EXPECT_EQ(verdict("uri = ['spiffe://corp.example/{oidc.sub}']", subject,
+                      leaf_for({"URI:spiffe://corp.example/a/b"}, Usages::client)),
+              "name_not_allowed x509.uri");
+  }
 }
 
 TEST(X509Rules, AHostDoesNotBecomeTheUserOfItsName) {
@@ -154,6 +227,15 @@ TEST(X509Rules, WhatCouldNotMeanWhatItSaysDoesNotLoad) {
       {"x509", "usages = ['server']\nip = ['10.0.0.1/8']", "write 10.0.0.0/8"},
       {"x509", "usages = ['client']\nemail = ['*@corp.example']", "exact mailboxes"},
       {"x509", "usages = ['client']\ncommon_name = '{oidc.email}'", "includes no ID token"},
+      {"x509", "usages = ['server']\ndns = ['**']", "not `**`"},
+      {"x509", "usages = ['client']\nuri = ['spiffe://*.example/a']", "in the path alone"},
+      {"x509", "usages = ['client']\nuri = ['spiffe://corp.example*']", "in the path alone"},
+      {"x509", "usages = ['client']\nupn = ['*@corp.example']", "exact UPNs"},
+      {"x509", "subject = ['CN=admin']", "`common_name`"},
+      {"x509", "subject = ['C=Germany']", "two capitals"},
+      {"x509", "subject = ['OU=*']", "not a wildcard"},
+      {"x509", "organizations = [\"a\\u202eb\"]", "visible characters"},
+      {"issuing-ca", "uri = ['spiffe://a/b']", "no such key"},
       {"x509", "subject_keys = ['sk-ed25519']", "FIDO"},
       {"issuing-ca", "usages = ['server']", "no such key"},
       {"issuing-ca", "dns = ['*.corp.example']", "without `*.`"},
@@ -171,7 +253,9 @@ TEST(X509Rules, EveryKeyIsInTheHashAndInWords) {
   const Policy plain = load(tls_profile("x509", rules));
   for (const char* more :
        {"wildcards = true", "ip = ['::1']", "email = ['a@b.example']",
-        "common_name = 'a.corp.example'", "organizations = ['a']", "subject_keys = ['ed25519']"}) {
+        "common_name = 'a.corp.example'", "organizations = ['a']", "underscores = true",
+        "uri = ['urn:a:*']", "upn = ['a@b.example']", "subject = ['C=DE']", "common_names = ['a']",
+        "free_placeholders = true", "subject_keys = ['ed25519']"}) {
     const Policy other = load(tls_profile("x509", rules + more));
     EXPECT_NE(other.policies(), plain.policies()) << more;
     const auto before_hash = [](const std::string& words) {
