@@ -93,6 +93,7 @@ class Certificates {
     std::optional<std::uint64_t> serial = {};
     bool is_serial_chosen = false;  // as any ledger says, until the statement is known
     bool is_x509 = false;
+    bool is_long = false;       // of the kind that may last more than 366 days
     bool is_roots_own = false;  // never entered: servers would refuse everybody
     bool is_issued = false;     // a revoked key signed its request
 

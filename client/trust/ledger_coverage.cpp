@@ -54,6 +54,11 @@ LedgerCoverage::LedgerCoverage(std::vector<RootPast> pasts, NodeNames names, std
 void LedgerCoverage::see(const Ledger& ledger, const record::Record& record) {
   names_.try_emplace(ledger.identity, ledger.node);
   if (ledger.is_fresh) fresh_.insert(ledger.identity);
+  if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
+    if (verdict->decision == record::Decision::approve &&
+        statement::Kind{verdict->kind} == statement::Kind::x509_long)
+      with_long_certificates_.insert(verdict->root_id);
+  }
   const auto* step = std::get_if<record::Ceremony>(&record.body);
   if (step == nullptr) return;
   const bool is_activation = step->event == record::CeremonyEvent::activated;
@@ -63,27 +68,29 @@ void LedgerCoverage::see(const Ledger& ledger, const record::Record& record) {
   if (found == places_.end()) return;
   Root& root = roots_[found->second.first];
   const std::size_t place = found->second.second;
-  std::size_t& since = root.kept_since.try_emplace(ledger.identity, place).first->second;
-  since = is_recent_time(record.time_ms / 1000) ? std::min(since, place) : 0;
+  const Root::Since seen{place, record.time_ms / 1000};
+  Root::Since& since = root.kept_since.try_emplace(ledger.identity, seen).first->second;
+  since = {std::min(since.place, seen.place), std::min(since.time_s, seen.time_s)};
   if (is_confirm) return;
   root.reached[ledger.identity] = std::max(root.reached[ledger.identity], place);
   if (is_activation && root.past.epochs[place].members.find(ledger.identity) != nullptr)
     root.activated[place][ledger.identity] = record.time_ms / 1000;
 }
 
-bool LedgerCoverage::is_recent_time(std::uint64_t time_s) const {
-  return time_s >= now_s_ || now_s_ - time_s < longest_certificate_s;
+bool LedgerCoverage::is_recent_time(const Root& root, std::uint64_t time_s) const {
+  const bool is_long = with_long_certificates_.contains(root.past.epochs.front().root_id());
+  return time_s >= now_s_ || now_s_ - time_s < longest_life_of(is_long);
 }
 
 // The number of a reshare's epoch is the time of its proposal. Its leader may have put the activation
 // off, which a threshold of the new members must say, so that none of them can cause a gap alone.
 bool LedgerCoverage::began_recently(const Root& root, std::size_t place) const {
   const ceremony::Side& side = root.past.epochs[place].members;
-  if (is_recent_time(side.epoch)) return true;
+  if (is_recent_time(root, side.epoch)) return true;
   const auto times = root.activated.find(place);
   return times != root.activated.end() &&
          std::ranges::count_if(times->second, [&](const auto& one) {
-           return is_recent_time(one.second);
+           return is_recent_time(root, one.second);
          }) >= side.threshold;
 }
 
@@ -100,7 +107,9 @@ std::vector<std::string> LedgerCoverage::unread(const Root& root, std::size_t pl
     const bool has_left = reached != root.reached.end() && reached->second > place;
     const bool has_stopped = holders == counted.end() || holders->second.contains(node);
     const auto since = root.kept_since.find(node);
-    const bool reaches_back = since != root.kept_since.end() && since->second <= first;
+    const bool reaches_back =
+        since != root.kept_since.end() &&
+        (since->second.place <= first || !is_recent_time(root, since->second.time_s));
     if (reaches_back && (has_left || (has_stopped && fresh_.contains(node)))) continue;
     const auto name = names_.find(node);
     missing.push_back(name != names_.end() ? name->second : to_hex(node.bytes()).substr(0, 16));

@@ -4,7 +4,8 @@
 // A copy is complete for an epoch if it has the record of leaving that epoch, or if it was pulled
 // after its node was seen to hold the revocation list. It must also reach back to the making of
 // that epoch: a node that lost its database and was repaired has begun a new ledger. Epochs that
-// have been over for longer than a certificate lives need no ledgers.
+// have been over for longer than a certificate lives need no ledgers. That is ten years for a root of
+// which some ledger shows a certificate of more than 366 days.
 
 #pragma once
 
@@ -18,11 +19,16 @@
 #include "client/revocation/found.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/record/record.h"
+#include "proto/x509/validity.h"
 
 namespace quorate::trust {
 
 // The longest that any policy lets a certificate live, from its request on.
 inline constexpr std::uint64_t longest_certificate_s = std::uint64_t{366} * 24 * 60 * 60;
+// But for X.509 leaves of the kind `x509_long`.
+constexpr std::uint64_t longest_life_of(bool is_long) {
+  return is_long ? x509::longest_leaf_validity_s : longest_certificate_s;
+}
 
 // The text behind a veil, the statement of a request id, the profile of a hash. Null if it was erased.
 using FindText = std::function<const Bytes*(const record::Hash&)>;
@@ -76,12 +82,16 @@ class LedgerCoverage {
     RootPast past;  // oldest first
     // By node: the place of the newest epoch that it has entered or was left out of.
     std::map<ed25519::Point, std::size_t> reached = {};
-    // By node: the place of the oldest epoch of which it has a record; 0 if that is long ago.
-    std::map<ed25519::Point, std::size_t> kept_since = {};
+    // By node: the place of the oldest epoch of which it has a record, and its oldest record's time.
+    struct Since {
+      std::size_t place;
+      std::uint64_t time_s;
+    };
+    std::map<ed25519::Point, Since> kept_since = {};
     // By place and member: when it began to sign.
     std::map<std::size_t, std::map<ed25519::Point, std::uint64_t>> activated = {};
   };
-  bool is_recent_time(std::uint64_t time_s) const;
+  bool is_recent_time(const Root& root, std::uint64_t time_s) const;
   bool began_recently(const Root& root, std::size_t place) const;
   std::vector<std::string> unread(const Root& root, std::size_t place,
                                   const revocation::Counted& counted) const;
@@ -92,6 +102,7 @@ class LedgerCoverage {
   std::map<record::Hash, std::pair<std::size_t, std::size_t>> places_;  // by transcript
   NodeNames names_;
   std::set<ed25519::Point> fresh_;
+  std::set<statement::RootId> with_long_certificates_;
   std::uint64_t now_s_;
 };
 

@@ -16,6 +16,17 @@ using ::testing::UnorderedElementsAre;
 
 class Entered : public ::testing::Test, protected Quorum {};
 
+TEST_F(Entered, IsALeafOfManyYearsUntilItsEndAlsoLongAfterItWasSigned) {
+  const std::uint64_t end = today + 3000 * one_day;
+  statement::Statement fields = ask_tls(end).fields;
+  fields.kind = Kind::x509_long;
+  sign({fields}, {"alice"});
+  now_s += 400 * one_day;
+  const std::vector<RevocationEntry> list = entries();
+  ASSERT_EQ(list.size(), 1U);
+  EXPECT_EQ(list.front().until, end - 1 + 8 * one_day);
+}
+
 TEST_F(Entered, IsEachLivingX509CertificateWithItsOwnEndAndNoKeyInTheirPlace) {
   for (std::size_t i = 0; i <= certificates_of_a_key; ++i) {
     for (const std::uint64_t end : {today - 2 * hour, today + hour}) sign(ask_tls(end), {"alice"});

@@ -133,6 +133,16 @@ TEST_F(Gaps, OfFormerMembersAreClosedByOldCopiesThatShowThemLeave) {
   EXPECT_THAT(gaps(), IsEmpty());
 }
 
+TEST_F(Gaps, LastLongerForARootThatSignsLeavesOfManyYears) {
+  for (Node* node : {&alpha, &bravo, &charlie}) node->is_read = false;
+  reshare(today - 2 * longest_certificate_s, {&delta, &echo});
+  EXPECT_THAT(gaps(), IsEmpty());
+  statement::Statement fields = ask_tls(today + 825 * one_day).fields;
+  fields.kind = Kind::x509_long;
+  delta.approve({fields}, {"bob"});
+  EXPECT_THAT(gaps(), ::testing::Contains("1 alpha bravo charlie"));
+}
+
 TEST_F(Gaps, EndWhenNoCertificateOfThatEpochCanBeValid) {
   for (Node* node : {&alpha, &bravo, &charlie}) node->is_read = false;
   const auto next = reshare(today - longest_certificate_s + 1, {&delta, &echo});
