@@ -53,6 +53,25 @@ def old_client_issues(quorum, old, root):
                f" && openssl verify -CAfile {root}.pem -purpose sslserver old-{root}.pem")
 
 
+def change_dns_of_new_nodes(quorum, before, after):
+    quorum.kill("alpha", "bravo")
+    quorum.edit("policy.toml", lambda text: text.replace(before, after), ["alpha", "bravo"])
+    quorum.start("alpha", "bravo")
+
+
+def new_names_take_new_nodes(quorum):
+    """charlie runs the old release."""
+    usual = 'dns = ["*.corp.example"]'
+    wide = usual + "\nunderscores = true"
+    change_dns_of_new_nodes(quorum, usual, wide)
+    for root in ("rsa", "ed"):
+        ask = f"quorate x509-cert --root {root} --name my_app.corp.example -V +1d -o wide-{root}.pem"
+        assert "charlie must be upgraded" in quorum.run(f"{ask} --nodes bravo,charlie", exit=None).stderr
+        quorum.run(f"{ask} && openssl verify -CAfile {root}.pem -purpose sslserver -verify_hostname my_app.corp.example wide-{root}.pem")
+        quorum.run(f"quorate audit pull && quorate audit trace wide-{root}.pem")
+    change_dns_of_new_nodes(quorum, wide, usual)
+
+
 def play(quorum, old):
     quorum.run("cp -a q/client old")
     old_knows_x509 = not speaks_only_first_protocol(COMMIT)
@@ -68,6 +87,8 @@ def play(quorum, old):
         quorum.run("quorate revoke leaf.pem --stolen")
         if old_knows_x509:
             old_client_issues(quorum, old, root)
+    if old_knows_x509:
+        new_names_take_new_nodes(quorum)
     quorum.run("quorate trust draft >trust.toml && quorate trust propose trust.toml")
 
     for home in ("old", "q/client"):  # the second has pinned the new roots

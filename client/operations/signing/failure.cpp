@@ -5,6 +5,7 @@
 
 #include "client/driver/node_connections.h"
 #include "crypto/base/hex.h"
+#include "platform/text/joined.h"
 
 namespace quorate::operations {
 namespace {
@@ -15,6 +16,16 @@ bool is_out_of_order(const coordinator::NodeReport& node) {
                                  Code::share_missing, Code::rolled_back, Code::clock_behind};
   return node.conduct == coordinator::Conduct::refused &&
          std::ranges::any_of(faults, [&](Code fault) { return node.code == number(fault); });
+}
+
+// Its release does not know the statement's kind. `unknown_kind` also stands for a root of another
+// purpose, so the words decide. Of a kind that it does not know, a node takes only a small statement.
+bool must_be_upgraded(const coordinator::NodeReport& node) {
+  if (node.conduct != coordinator::Conduct::refused) return false;
+  if (node.code == number(Code::unknown_kind)) return node.reason.starts_with("there is no kind ");
+  return node.code == number(Code::too_large) &&
+         (node.reason.starts_with("a statement of this kind has at most ") ||
+          node.reason.starts_with("this request has at most "));
 }
 
 // Empty unless mending those nodes could be enough.
@@ -38,7 +49,9 @@ std::string advice_on_refusals(const coordinator::Report& report) {
   if (std::string advice = advice_on_faults(report); !advice.empty()) return advice;
   std::uint32_t code = 0;
   for (const coordinator::NodeReport& node : report.nodes) {
-    if (node.conduct == coordinator::Conduct::refused && !is_out_of_order(node)) code = node.code;
+    if (node.conduct == coordinator::Conduct::refused && !is_out_of_order(node) &&
+        !must_be_upgraded(node))
+      code = node.code;
   }
   if (code == number(Code::expired) || code == number(Code::not_yet)) {
     return "make the request again; if that does not help, compare this machine's clock with those "
@@ -102,6 +115,23 @@ CommandError error_of(const coordinator::Report& report) {
           "start the nodes that are missing, or ask their operators; `quorate status` shows them"};
 }
 
+// In the place of other advice if nothing else stands in the way, else in front of it.
+void advise_upgrade(const coordinator::Report& report, CommandError& error) {
+  std::vector<std::string> names;
+  bool is_enough = true;
+  for (const coordinator::NodeReport& node : report.nodes) {
+    if (must_be_upgraded(node)) {
+      names.push_back(node.name);
+    } else if (node.conduct != coordinator::Conduct::answered) {
+      is_enough = false;
+    }
+  }
+  if (names.empty()) return;
+  error.next = joined(names) +
+               " must be upgraded: this request is of a kind that only newer nodes sign" +
+               (is_enough ? "" : "; also, " + error.next);
+}
+
 bool is_anybody_not_pinned(const driver::NodeConnections& quorum) {
   return std::ranges::any_of(quorum.links(), [](const auto& link) {
     return link->problem() && link->problem()->code == Code::not_pinned;
@@ -116,7 +146,9 @@ NodeOutcome node_outcome(const coordinator::NodeReport& node) {
     const std::optional<Code> known = code_of_number(node.code);
     code = known ? std::string(name(*known)) : "code " + std::to_string(node.code);
   }
-  return {node.name, std::move(code), node.reason, node.verdict};
+  const std::string reason =
+      node.reason + (must_be_upgraded(node) ? "; " + node.name + " must be upgraded for this" : "");
+  return {node.name, std::move(code), reason, node.verdict};
 }
 
 bool is_short_of_approvals(const coordinator::Report& report) {
@@ -132,6 +164,7 @@ CommandError explain_failure(const Client& client, const ceremony::EpochRecord& 
                              const driver::NodeConnections& quorum,
                              const coordinator::Report& report) {
   CommandError out = error_of(report);
+  advise_upgrade(report, out);
   for (const coordinator::NodeReport& node : report.nodes) {
     out.nodes.push_back(node_outcome(node));
     // The coordinator knows the names of only those nodes that it may ask.
