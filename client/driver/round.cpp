@@ -1,11 +1,14 @@
 #include "client/driver/round.h"
 
+#include <algorithm>
+
 namespace quorate::driver {
 
 Round::Round(NodeConnections& quorum, std::vector<Question> questions, Terms terms,
              std::function<void(Answers)> settled)
     : questions_(std::move(questions)),
       patience_(terms.patience),
+      enough_(terms.enough),
       settled_(std::move(settled)),
       deadline_(quorum.loop()) {
   answers_.resize(questions_.size());
@@ -46,6 +49,8 @@ void Round::look() {
 }
 
 bool Round::is_settled() const {
+  const auto is_there = [](const auto& answer) { return answer.has_value(); };
+  if (static_cast<std::size_t>(std::ranges::count_if(answers_, is_there)) >= enough_) return true;
   for (std::size_t i = 0; i < answers_.size(); ++i) {
     const bool is_given_up = patience_ == Patience::first_failure && failures_[i].has_value();
     if (!answers_[i] && !is_given_up) return false;
@@ -69,9 +74,9 @@ void Round::settle() {
 }
 
 Answers ask_all(NodeConnections& quorum, std::vector<Question> questions, Milliseconds timeout,
-                Patience patience) {
+                Patience patience, std::size_t enough) {
   std::optional<Answers> out;
-  const Round round(quorum, std::move(questions), {timeout, patience},
+  const Round round(quorum, std::move(questions), {timeout, patience, enough},
                     [&](Answers answers) { out = std::move(answers); });
   quorum.run_until([&] { return out.has_value(); });
   return *std::move(out);

@@ -30,6 +30,7 @@ class Round {
   struct Terms {
     Milliseconds timeout;
     Patience patience;
+    std::size_t enough = SIZE_MAX;  // with so many answers, the other nodes are not waited for
   };
   Round(NodeConnections& quorum, std::vector<Question> questions, Terms terms,
         std::function<void(Answers)> settled);
@@ -47,6 +48,7 @@ class Round {
 
   std::vector<Question> questions_;
   Patience patience_;
+  std::size_t enough_;
   std::function<void(Answers)> settled_;
   Timer deadline_;
   std::vector<std::optional<wire::v1::Answer>> answers_;
@@ -55,6 +57,6 @@ class Round {
 
 // A round on a quorum's own loop, which it runs until everybody answered.
 Answers ask_all(NodeConnections& quorum, std::vector<Question> questions, Milliseconds timeout,
-                Patience patience);
+                Patience patience, std::size_t enough = SIZE_MAX);
 
 }  // namespace quorate::driver

@@ -6,6 +6,7 @@
 //   batch-HASH                                       each batch that it names
 //   revocation.krl, revocation.krl.sig               what sshd reads, signed from outside
 //   NAME.pem, NAME.crl                               of each X.509 root: its certificate and CRL
+//   NAME.chain, NAME.self-signed.pem                 of one with a chain: that, and its own certificate
 //   NAME.crl.der                                     that CRL in DER, for the address in certificates
 //
 // Each file is replaced as a whole. Nothing that is read here has been verified.
@@ -37,6 +38,8 @@ class TrustFolder {
   Path krl() const { return folder_ / "revocation.krl"; }
   Path krl_signature() const { return folder_ / "revocation.krl.sig"; }
   Path root_certificate(const std::string& root) const { return folder_ / (root + ".pem"); }
+  Path chain(const std::string& root) const { return folder_ / (root + ".chain"); }
+  Path self_signed(const std::string& root) const { return folder_ / (root + ".self-signed.pem"); }
   Path crl(const std::string& root) const { return folder_ / (root + ".crl"); }
   // Not NAME.der.crl: people join `*.crl` into one PEM file for nginx.
   Path der_crl(const std::string& root) const { return folder_ / (root + ".crl.der"); }

@@ -4,6 +4,7 @@
 #include <ctime>
 #include <set>
 
+#include "client/x509/chain_file.h"
 #include "client/x509/openssl_values.h"
 #include "proto/file_type/wrong_file.h"
 #include "proto/x509/read.h"
@@ -13,18 +14,57 @@ namespace quorate::x509 {
 
 namespace {
 
-Result<Bytes> only_document(std::string_view label, ByteView file) {
-  const Result<std::vector<Bytes>> all = documents_in(label, file);
+Result<std::vector<Bytes>> some_documents(std::string_view label, ByteView file) {
+  Result<std::vector<Bytes>> all = documents_in(label, file);
   if (!all) return fail(Code::usage, all.error().message);
-  if (all->size() == 1) return all->front();
   if (all->empty()) {
     using file_type::Wanted;
     const Wanted wanted = label == crl_label ? Wanted::crl : Wanted::certificate;
     return fail(Code::usage, file_type::wrong_file(text_of(file), wanted)
                                  .value_or("it holds no " + std::string(label) + " in PEM or DER"));
   }
-  return fail(Code::usage, "it holds " + std::to_string(all->size()) + " times " +
+  return all;
+}
+
+Result<Bytes> only_document(std::string_view label, ByteView file) {
+  QUORATE_TRY(const std::vector<Bytes> all, some_documents(label, file));
+  if (all.size() == 1) return all.front();
+  return fail(Code::usage, "it holds " + std::to_string(all.size()) + " times " +
                                std::string(label) + ": give a file with this CA's alone");
+}
+
+Scope common_scope(const Scope& one, const Scope& other) {
+  if (one.empty() || other.empty()) return one.empty() ? other : one;
+  Scope common;
+  for (const Base& base : one) {
+    if (covers(other, base)) common.push_back(base);
+  }
+  for (const Base& base : other) {
+    if (covers(one, base) && !covers(common, base)) common.push_back(base);
+  }
+  return common;
+}
+
+// Constraints that no scope can say are left to check_under().
+Status add_parents(ExistingCa& ca, std::uint64_t now_s) {
+  const std::vector<Bytes>& all = ca.chain.certificates;
+  ca.inherited = ca.issuer.terms.scope;
+  if (all.size() == 1) return Done{};
+  if (const Status fits = check_chain(ca.chain, ca.issuer); !fits)
+    return fail(Code::usage, fits.error().message);
+  const Validity common = common_validity(ca.chain);
+  if (now_s < common.valid_after || now_s >= common.valid_before)
+    return fail(
+        Code::usage,
+        "a certificate above the CA's has expired, or is not valid yet: give the present one");
+  for (std::size_t i = 1; i < all.size(); ++i) {
+    const auto parent = decoded<X509, d2i_X509, X509_free>(all[i]);
+    const Result<Constraints> constraints = constraints_of(parent.get());
+    if (!constraints) continue;
+    Scope narrowed = common_scope(ca.inherited, constraints->scope);
+    if (!narrowed.empty() && check_form(narrowed)) ca.inherited = std::move(narrowed);
+  }
+  return Done{};
 }
 
 void shorten_to_limit(ExistingCa& ca, std::uint64_t now_s) {
@@ -71,7 +111,9 @@ Status check_is_current(X509_CRL* crl, std::uint64_t now_s) {
 
 Result<ExistingCa> read_existing_ca(ByteView file, std::uint64_t now_s) {
   const ErrorQueueEmptied emptied;
-  QUORATE_TRY(const Bytes der, only_document(certificate_label, file));
+  QUORATE_TRY(std::vector<Bytes> all, some_documents(certificate_label, file));
+  QUORATE_TRY(const Chain chain, ordered_chain(std::move(all), std::nullopt));
+  const Bytes& der = chain.certificates.front();
   const Result<Certificate> read = read_certificate(der);
   if (!read) return fail(Code::usage, read.error().message);
   const auto owned = decoded<X509, d2i_X509, X509_free>(der);
@@ -94,19 +136,16 @@ Result<ExistingCa> read_existing_ca(ByteView file, std::uint64_t now_s) {
                  {read->subject, key_id == nullptr ? Bytes() : content_of(key_id), read->validity,
                   false, std::move(constraints.scope), ""}},
                 X509_get_pathlen(certificate) != 0,
-                std::move(constraints.notes)};
+                std::move(constraints.notes),
+                chain};
   shorten_to_limit(ca, now_s);
-  if (!is_same_subject(read->subject, read->issuer))
-    ca.notes.push_back("it stands under " + subject_text(read->issuer) +
-                       ": servers go on sending this certificate behind their own");
   if ((X509_get_key_usage(certificate) & KU_CRL_SIGN) == 0)
     ca.notes.emplace_back(
-        "the certificate lacks cRLSign: clients that check CRLs need the quorum's own certificate "
-        "instead");
-  if (X509_get_ext_by_NID(certificate, NID_ext_key_usage, -1) >= 0)
-    ca.notes.emplace_back("the quorum's own certificate will not have this one's extendedKeyUsage");
+        "the certificate lacks cRLSign: clients that check CRLs need what `quorate root show "
+        "--format x509-self-signed` writes instead");
   if (const Status form = check_form(ca.issuer.terms); !form)
     return fail(Code::usage, form.error().message);
+  QUORATE_CHECK(add_parents(ca, now_s));
   return ca;
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "proto/x509/build.h"
+#include "proto/x509/chain.h"
 
 namespace quorate::x509 {
 
@@ -14,10 +15,12 @@ struct ExistingCa {
   Issuer issuer;                // `issuing` and `crl` of its terms are for the importer to choose
   bool allows_issuing = false;  // its path length lets a CA stand below it
   std::vector<std::string> notes;  // where the terms say something else than the certificate
+  Chain chain = {};
+  Scope inherited = {};  // the terms' scope, narrowed by the parents as far as a scope can say it
 };
 
-// One CA certificate with an RSA or Ed25519 key, valid now. Name constraints that a scope can't
-// say are refused: dropping them would widen the CA.
+// A CA certificate with an RSA or Ed25519 key, valid now, and those above it in any order. Name
+// constraints of its own that a scope can't say are refused: dropping them would widen the CA.
 [[nodiscard]] Result<ExistingCa> read_existing_ca(ByteView file, std::uint64_t now_s);
 
 inline constexpr std::size_t old_revocations_limit = 4'000;

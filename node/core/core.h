@@ -271,6 +271,9 @@ class Core {
 
   // x509.cpp
   [[nodiscard]] Result<trust::Taken> take_x509_root(const Publish& ask, std::uint64_t now_s);
+  [[nodiscard]] Result<trust::Taken> take_x509_chain(const Publish& ask, std::uint64_t now_s);
+  [[nodiscard]] Result<std::optional<x509::SignedChain>> stored_chain(const RootId& id);
+  [[nodiscard]] Result<bool> is_known_from_terms(const x509::Chain& chain, const Root& root);
   [[nodiscard]] Status remember_server(const Judged& judged, std::uint64_t now_s);
   [[nodiscard]] Status add_certificates(RootLine& line, const RootId& id, std::uint64_t now_s);
 

@@ -21,6 +21,7 @@
 #include "proto/ceremony/certificate.h"
 #include "proto/ceremony/root_life.h"
 #include "proto/health/health.h"
+#include "proto/x509/chain.h"
 
 namespace quorate::node {
 
@@ -95,7 +96,7 @@ struct RootLine {
       state;  // a HeldRoot::State; or retiring, handover_pending, or why the share does not open
   ceremony::RootLife life{};
   // Of an X.509 root, with Describe::with_certificates.
-  std::uint64_t certificate_until_s = 0;  // of its own; 0: the node holds none
+  x509::Ending ending{};
   // For each name the newest that this node approved, unless it is revoked. What ends first comes first.
   std::vector<CertificateLine> certificates{};
 };

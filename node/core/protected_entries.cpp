@@ -39,6 +39,13 @@ Result<Core::ProtectedEntries> Core::protected_entries() {
       all[{RevocationType::person, statement::entry_value({id, own->serial})}] =
           "the own certificate of the root " + root_name;
     }
+    QUORATE_TRY(const auto held, stored_chain(id));
+    // The serial that a parent gave is on the parent's CRL, and means nothing on this root's.
+    if (!held || held->chain.certificates.size() != 1 || !intermediates(held->chain).empty())
+      continue;
+    QUORATE_TRY(const auto imported, x509::read_certificate(held->chain.certificates.front()));
+    all[{RevocationType::person, statement::entry_value({id, imported.serial})}] =
+        "the imported certificate of the root " + root_name;
   }
   return all;
 }

@@ -21,6 +21,7 @@ Refused too_often(const std::string& what) {
 Result<trust::Taken> Core::take_published(const Point& client, const Publish& ask, const Now& now) {
   if (ask.type == openpgp::certificate_type) return take_certificate(ask);
   if (ask.type == x509::certificate_type) return take_x509_root(ask, time_s(now));
+  if (ask.type == x509::chain_type) return take_x509_chain(ask, time_s(now));
   QUORATE_CHECK(journal_.judging_time_ms(now.wall_ms));
   return held_trust_.take({ask.type, ask.payload, ask.signatures}, client.bytes());
 }
@@ -48,7 +49,8 @@ Answer Core::answer(const Point& client, const Publish& ask, const Now& now) {
 }
 
 Answer Core::answer(const Point& client, const Held& ask, const Now& /*now*/) {
-  if (ask.type == openpgp::certificate_type || ask.type == x509::certificate_type)
+  if (ask.type == openpgp::certificate_type || ask.type == x509::certificate_type ||
+      ask.type == x509::chain_type)
     return or_refused(held_certificate(ask));
   if (ask.type == statement::kept_statement_type) return or_refused(held_statement(client, ask));
   auto held = held_trust_.held({ask.type, ask.root, ask.number, ask.place});
@@ -87,7 +89,9 @@ Answer Core::answer(const Point& client, const Take& ask, const Now& now) {
     return too_often("carries hand-overs");
   Answered<Lacking> lacking =
       handovers_.take(client, ask, time_s(now), [&](const handover::Published& part) -> Status {
-        QUORATE_CHECK(take_published(client, {part.type, part.payload, part.signatures}, now));
+        const auto taken = take_published(client, {part.type, part.payload, part.signatures}, now);
+        // A chain that a wrong clock let in at the giver is no reason to distrust its note.
+        if (taken || taken.error().code != Code::not_yet) QUORATE_CHECK(taken);
         return Done{};
       });
   const Status loaded = load_roots(now);

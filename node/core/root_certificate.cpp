@@ -45,6 +45,9 @@ Status Core::judge_self_signature(Judged& judged, const Root& root, std::uint64_
   if (const auto* self = std::get_if<openpgp::SelfSignature>(&judged.statement->body)) {
     QUORATE_TRY(const openpgp::Certificate held, certificate_of(root, self->created));
     QUORATE_CHECK(check_self_signature(held, *self, root.life.is_imported()));
+  } else if (const auto* chain = std::get_if<x509::Chain>(&judged.statement->body)) {
+    QUORATE_TRY(const bool is_known, is_known_from_terms(*chain, root));
+    if (is_known) needed = 1;
   } else {
     QUORATE_TRY(const x509::Terms terms, x509::decode_terms(root.record.terms));
     // Enough of them signed these times with the proposal.
@@ -98,6 +101,10 @@ Result<Holding> Core::held_certificate(const Held& ask) {
   layout::Reader in(ask.root);
   QUORATE_TRY(const RootId id, in.array<32>("the root id"));
   QUORATE_CHECK(in.finish("the root id"));
+  if (ask.type == x509::chain_type) {
+    QUORATE_TRY(Bytes chain, parts_.store.releases().chain(id));
+    return chain.empty() ? Holding{} : Holding{1, 1, Publish{ask.type, std::move(chain), {}}};
+  }
   QUORATE_TRY(Bytes held, parts_.store.releases().certificate(id));
   // One table has both types; no OpenPGP packet begins as DER does.
   const bool is_x509 = der::Reader(held).is_at(der::Tag::sequence);

@@ -5,6 +5,7 @@
 #include "crypto/base/plant.h"
 #include "node/ceremony/admission.h"
 #include "node/handover/handovers.h"
+#include "proto/x509/chain.h"
 #include "proto/x509/read.h"
 
 namespace quorate::node {
@@ -70,6 +71,11 @@ Result<std::vector<Bytes>> HandOvers::own_parts(const ByteArray<32>& root_id) {
         root->record.terms.empty() ? openpgp::certificate_type : x509::certificate_type;
     parts.push_back(
         handover::encode(handover::Published{std::string(type), std::move(certificate), {}}));
+  }
+  QUORATE_TRY(Bytes chain, store_.releases().chain(root_id));
+  if (!chain.empty()) {
+    parts.push_back(
+        handover::encode(handover::Published{std::string(x509::chain_type), std::move(chain), {}}));
   }
   QUORATE_TRY(auto released, store_.releases().names(root_id));
   handover::Names names;

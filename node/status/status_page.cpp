@@ -71,7 +71,7 @@ status::Root root_of(const RootLine& line, const ceremony::EpochRecord& record,
                        record, line.state, line.life, self.refresh_every_s, self.custody},
                       now_s);
   if (record.terms.empty() || !root.life.is_in_use()) return root;
-  status::add_certificate_end(root.life, record.root, line.certificate_until_s, now_s);
+  status::add_certificate_end(root.life, record.root, line.ending, now_s);
   for (const auto& one : line.certificates)
     root.issued.push_back({one.name, one.validity.valid_after, one.validity.valid_before});
   return root;

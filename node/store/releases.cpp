@@ -1,6 +1,7 @@
 #include "node/store/releases.h"
 
 #include "node/store/read_rows.h"
+#include "proto/layout/labelled.h"
 
 namespace quorate::store {
 
@@ -77,6 +78,15 @@ Result<Bytes> Releases::certificate(const Id& root) {
 Status Releases::put_certificate(const Id& root, ByteView certificate) {
   QUORATE_TRY(Query query, database_.query("REPLACE INTO root_certificate VALUES (?1, ?2)"));
   return query.bind(1, root).bind(2, certificate).run();
+}
+
+// Among the certificates, under an id that no root has: so the tables stay as earlier releases know them.
+Result<Bytes> Releases::chain(const Id& root) {
+  return certificate(layout::hash("x509-chain", root));
+}
+
+Status Releases::put_chain(const Id& root, ByteView chain) {
+  return put_certificate(layout::hash("x509-chain", root), chain);
 }
 
 }  // namespace quorate::store

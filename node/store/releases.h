@@ -47,6 +47,9 @@ class Releases {
   // Empty: there is none.
   [[nodiscard]] Result<Bytes> certificate(const Id& root);
   [[nodiscard]] Status put_certificate(const Id& root, ByteView certificate);
+  // The signed chain of an X.509 root. Empty: there is none.
+  [[nodiscard]] Result<Bytes> chain(const Id& root);
+  [[nodiscard]] Status put_chain(const Id& root, ByteView chain);
 
  private:
   Database& database_;

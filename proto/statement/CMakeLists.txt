@@ -3,7 +3,7 @@
 quorate_module(proto/statement
   SOURCES access_payload.cpp batch.cpp build_krl.cpp bundle.cpp canonical_json.cpp describe.cpp dsse.cpp file.cpp
           json_document.cpp json_fields.cpp release.cpp revocation_list.cpp root_id.cpp rule.cpp ssh_certificate.cpp
-          statement.cpp to_be_signed.cpp trust_root.cpp x509.cpp
+          statement.cpp to_be_signed.cpp trust_root.cpp x509.cpp x509_chain.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_layout quorate::proto_release quorate::proto_ssh
          quorate::platform_text quorate::proto_x509 nlohmann_json::nlohmann_json
   PRIVATE PkgConfig::simdjson sodium)  # whoever includes json_document.h links simdjson itself

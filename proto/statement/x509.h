@@ -17,7 +17,8 @@ constexpr bool is_about_parent(Kind kind) {
 }
 constexpr bool is_x509(Kind kind) {
   kind = plain_kind(kind);
-  return kind == Kind::x509 || is_crl(kind) || kind == Kind::x509_root || kind == Kind::issuing_ca || is_about_parent(kind);
+  return kind == Kind::x509 || is_crl(kind) || kind == Kind::x509_root ||
+         kind == Kind::issuing_ca || is_about_parent(kind);
 }
 
 // What a root says of itself, in X.509 or OpenPGP: administrators decide it, and no profile.

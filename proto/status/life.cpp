@@ -307,22 +307,24 @@ std::vector<Unaccepted> unaccepted_at(const std::string& node,
   return out;
 }
 
-void add_certificate_end(Life& life, const std::string& root, std::uint64_t until_s,
+void add_certificate_end(Life& life, const std::string& root, const x509::Ending& ending,
                          std::uint64_t now_s) {
   constexpr std::uint64_t year_s = std::uint64_t{365} * 86'400;
+  const std::uint64_t until_s = ending.until_s;
   life.certificate_until_s = until_s;
   if (!life.is_in_use() || until_s > now_s + year_s) return;
-  const std::string command = "`quorate root certify " + root;
   if (until_s == 0) {
-    life.notices.push_back({Weight::worn, "uncertified", "",
-                            "its own certificate is missing: " + command + "` makes it"});
+    life.notices.push_back(
+        {Weight::worn, "uncertified", "",
+         "its own certificate is missing: `quorate root certify " + root + "` makes it"});
   } else {
     const bool has_ended = until_s <= now_s;
-    life.notices.push_back(
-        {has_ended ? Weight::broken : Weight::worn, "certificate_ends", "",
-         (has_ended ? "its own certificate ENDED on " : "its own certificate ends on ") +
-             format_minute(until_s) + ": " + command +
-             " -V +10y` renews it, and every client needs the new one"});
+    // Nobody has said whether clients still use a certificate that was not kept.
+    const bool is_broken = has_ended && ending.of != x509::Ending::Of::not_kept;
+    life.notices.push_back({is_broken ? Weight::broken : Weight::worn, "certificate_ends", "",
+                            "its " + std::string(x509::text(ending.of)) +
+                                (has_ended ? " ENDED on " : " ends on ") + format_minute(until_s) +
+                                ": " + x509::how_to_renew(ending.of, root)});
   }
   std::ranges::stable_sort(life.notices, {}, &Notice::weight);
 }

@@ -10,6 +10,7 @@
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/root_life.h"
 #include "proto/status/overview.h"
+#include "proto/x509/chain.h"
 
 namespace quorate::status {
 
@@ -45,8 +46,8 @@ std::optional<std::size_t> reshares_left(const ceremony::EpochRecord& record);
 // What to say where they are few; else empty.
 std::string warning_of_reshares(const std::string& root, std::optional<std::size_t> left);
 
-// For a root with terms: when its own certificate ends, or 0 where there is none. Adds a notice from a year before.
-void add_certificate_end(Life& life, const std::string& root, std::uint64_t until_s,
+// For a root with terms: when what it has signed stops verifying. Adds a notice from a year before.
+void add_certificate_end(Life& life, const std::string& root, const x509::Ending& ending,
                          std::uint64_t now_s);
 
 // Without those whose time is over.

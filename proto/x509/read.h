@@ -36,7 +36,7 @@ struct Certificate {
   Bytes subject;
   Validity validity;
   std::optional<ssh::PublicKey> key;  // none: one that no quorum would certify
-  std::vector<Name> names;  // as read_fields() gives them: perhaps not well formed
+  std::vector<Name> names;            // as read_fields() gives them: perhaps not well formed
 };
 // Verifies nothing. `malformed`, also for a serial that RFC 5280 forbids; `too_large`.
 [[nodiscard]] Result<Certificate> read_certificate(ByteView der);

@@ -3,6 +3,7 @@
 #include "crypto/base/hex.h"
 #include "platform/text/calendar.h"
 #include "platform/text/characters.h"
+#include "proto/x509/key.h"
 #include "proto/x509/subject.h"
 
 namespace quorate::x509 {
@@ -77,6 +78,8 @@ std::vector<std::pair<std::string, std::string>> describe(const Terms& terms) {
   if (!terms.key_id.empty()) out.emplace_back("key id", to_hex(terms.key_id));
   return out;
 }
+
+Bytes Issuer::key_id() const { return terms.key_id.empty() ? key_id_of(key) : terms.key_id; }
 
 Result<Issuer> Issuer::of(const ssh::PublicKey& key, ByteView terms) {
   if (terms.empty())

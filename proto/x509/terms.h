@@ -44,6 +44,9 @@ struct Issuer {
   ssh::PublicKey key;  // Ed25519 or RSA
   Terms terms;
 
+  // What its certificates and CRLs name it by: that of the terms, or the derived one.
+  Bytes key_id() const;
+
   // From an epoch record. `unknown_kind` where `terms` is empty: such a root signs nothing.
   [[nodiscard]] static Result<Issuer> of(const ssh::PublicKey& key, ByteView terms);
 };

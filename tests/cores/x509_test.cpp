@@ -59,6 +59,21 @@ x509 = { usages = ["server"], dns = ["*.corp.example", "bank.example"], max_vali
     return x509::assemble(to_be_signed(asked, root_->public_key(), root_->terms).value(),
                           root_->public_key(), made.signature);
   }
+  statement::Statement about_parent(statement::Kind kind, statement::Body body) {
+    statement::Statement asked = world_.file_statement(*root_);
+    asked.kind = kind;
+    asked.body = std::move(body);
+    return asked;
+  }
+  Bytes signed_chain(const x509::Chain& chain) {
+    const statement::Statement asked = about_parent(statement::Kind::x509_chain, chain);
+    const auto made =
+        std::get<coordinator::Finished>(gather(world_, *root_, asked, &world_.administrator));
+    return encode(x509::SignedChain{asked.root_id, asked.not_before, chain, made.signature});
+  }
+  node::Answer bring_chain(const Bytes& chain) {
+    return world_.ask(0, node::Publish{std::string(x509::chain_type), chain, {}});
+  }
   node::Answer bring(const Bytes& der) {
     return world_.ask(0, node::Publish{std::string(x509::certificate_type), der, {}});
   }
@@ -94,6 +109,9 @@ TEST_F(X509Ca, OneAdministratorIsEnoughForTheTimesOfTheTermsAlone) {
   EXPECT_EQ(refusal_of(own(terms_.validity), world_.administrator), std::nullopt);
   EXPECT_EQ(refusal_of(own(for_days(200)), world_.administrator), Code::approval_missing);
   EXPECT_NE(refusal_of(own(terms_.validity), world_.requester), std::nullopt);
+  for (const auto& asked : {about_parent(statement::Kind::x509_request, x509::ParentRequest{}),
+                            about_parent(statement::Kind::x509_chain, x509::Chain{})})
+    EXPECT_EQ(refusal_of(asked, world_.administrator), Code::approval_missing);
   ++terms_.validity.valid_before;
   EXPECT_EQ(refusal_of(own(terms_.validity), world_.administrator), Code::validity_not_allowed);
 }
@@ -113,7 +131,24 @@ TEST_F(X509Ca, ANodeKeepsTheValidCertificateThatLastsLongest) {
   world_.start(0);
   EXPECT_EQ(held(), renewed);
   EXPECT_EQ(held(openpgp::certificate_type), Bytes());
-  EXPECT_EQ(line().certificate_until_s, for_days(200).valid_before);
+  EXPECT_EQ(line().ending.until_s, for_days(200).valid_before);
+}
+
+TEST_F(X509Ca, ANodeKeepsTheLatestChainThatTheRootSignedHoweverLongItLasts) {
+  const Bytes longer = signed_chain({{certified(for_days(200))}});
+  world_.clock_ms += 1000;
+  const Bytes later = signed_chain({{certified(terms_.validity)}});
+  x509::SignedChain forged = x509::decode_chain(longer).value();
+  forged.issued += 2;
+  EXPECT_EQ(code_of(bring_chain(encode(forged))), Code::signature_invalid);
+  EXPECT_EQ(held(x509::chain_type), Bytes());
+  for (const Bytes& chain : {longer, later, longer})
+    EXPECT_TRUE(std::holds_alternative<node::Published>(bring_chain(chain)));
+  world_.hosts[0]->crash();
+  world_.start(0);
+  EXPECT_EQ(held(x509::chain_type), later);
+  EXPECT_EQ(line().ending.until_s, terms_.validity.valid_before);
+  EXPECT_EQ(x509::verify_chain(later, root_->public_key(), 0).error().code, Code::not_yet);
 }
 
 TEST_F(X509Ca, ANodeTellsWhichServersCertificatesEndNext) {

@@ -10,7 +10,7 @@ set(targets
   access answer armour ask attestation batch blame bundle ceremony checkpoint csr curve handover json krl node_config
   oidc_keys oidc_provider
   oidc_token policy record recording release_file request revocation roster rule settings ssh_certificate ssh_key sshsig spki
-  ssh_agent statement x509_file x509_terms)
+  ssh_agent statement x509_chain x509_file x509_terms)
 
 set(DECLARATIONS "")
 set(ENTRIES "")

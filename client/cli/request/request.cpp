@@ -60,6 +60,7 @@ CommandResult<Exit> run_send(const CompletionParams& params, const Common& commo
   if (const auto* stored = std::get_if<StoredTrust>(&result)) return print_trust(console, *stored);
   if (const auto* certified = std::get_if<CertifyResult>(&result))
     return print(console, *certified);
+  if (const auto* chain = std::get_if<PublishedChain>(&result)) return print(console, *chain);
   return print(console, std::get<Signed>(result));
 }
 

@@ -123,7 +123,9 @@ void add_dealing(CLI::App& command, DealingParams& params, const std::string& pu
 }
 
 void add_old_ca(CLI::App& command, OldCaParams& ca) {
-  add_path(command, {"--certificate", "x509-ca: the CA's own certificate", "FILE"}, ca.certificate);
+  add_path(command,
+           {"--certificate", "x509-ca: the CA's own certificate, and those above it", "FILE"},
+           ca.certificate);
   add_text(command,
            {"--old-crl", "x509-ca: its last CRL, made after it stopped issuing, or `none`", "FILE"},
            Need::optional, ca.crl);

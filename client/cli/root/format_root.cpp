@@ -4,9 +4,11 @@
 #include "client/operations/roots/survey.h"
 #include "crypto/base/base64url.h"
 #include "crypto/base/hex.h"
+#include "proto/layout/sha256.h"
 #include "proto/status/life.h"
 #include "proto/x509/build.h"
 #include "proto/x509/key.h"
+#include "proto/x509/read.h"
 #include "proto/x509/subject.h"
 
 namespace quorate::cli {
@@ -28,6 +30,20 @@ Json terms_json(const x509::Terms& terms) {
 }
 
 }  // namespace
+
+Json chain_json(const x509::Chain& chain) {
+  Json all = Json::array();
+  for (const Bytes& der : chain.certificates) {
+    const Result<x509::Certificate> one = x509::read_certificate(der);
+    if (!one) continue;
+    all.push_back({{"subject", x509::subject_text(one->subject)},
+                   {"issuer", x509::subject_text(one->issuer)},
+                   {"valid_after", one->validity.valid_after},
+                   {"valid_before", one->validity.valid_before},
+                   {"sha256", to_hex(layout::sha256({der}))}});
+  }
+  return all;
+}
 
 std::string ssh_line(const EpochRecord& record) { return record.public_key().line(record.root); }
 

@@ -4,6 +4,7 @@
 
 #include "client/cli/base/console.h"
 #include "client/operations/base/client.h"
+#include "proto/x509/chain.h"
 
 namespace quorate::cli {
 
@@ -11,6 +12,9 @@ std::string format_root(const Client& client, const ceremony::EpochRecord& recor
 Json json_of(const Client& client, const ceremony::EpochRecord& record);
 // Writes one of these two as the command's result.
 Exit print_root(const Console& console, const Client& client, const ceremony::EpochRecord& record);
+
+// Subject, issuer, times and fingerprint of each certificate.
+Json chain_json(const x509::Chain& chain);
 
 // `ssh-ed25519 AAAA... NAME`: a line for authorized_keys or TrustedUserCAKeys.
 std::string ssh_line(const ceremony::EpochRecord& record);

@@ -5,9 +5,11 @@
 #include <algorithm>
 
 #include "client/cli/root/format_root.h"
+#include "client/operations/certificates/x509_chain.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/releases/release_key.h"
 #include "client/operations/roots/status.h"
+#include "client/x509/chain_file.h"
 #include "proto/status/life.h"
 #include "proto/x509/build.h"
 
@@ -19,6 +21,26 @@ struct ShowArguments {
   std::string format = "words";
   std::string key_name;
 };
+
+// `x509` is never a parent's certificate: people make their trust anchor of it.
+CommandResult<std::string> certificates_of(Client& client, const EpochRecord& record,
+                                           const std::string& format) {
+  QUORATE_CHECK(x509_issuer(record));
+  const driver::Milliseconds timeout = client.options().timeout();
+  if (format != "x509-self-signed") {
+    QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, record, timeout));
+    std::vector<Bytes> all = held ? held->chain.certificates : std::vector<Bytes>();
+    if (!all.empty() && format == "x509") all.resize(1);
+    if (!all.empty()) return x509::pem_of(all);
+    if (!held && client.is_imported(record.root))
+      client.observer().warn(
+          "warning: this is the quorum's self-signed certificate, under which the CA's earlier "
+          "certificates may not verify: `quorate root chain " +
+          record.root + " FILE` takes the real one");
+  }
+  QUORATE_TRY(const HeldCertificate own, fetch_x509_root(client, record, timeout));
+  return x509::pem(x509::certificate_label, own.der);
+}
 
 CommandResult<Exit> show_root(const ShowArguments& arguments, const Common& common,
                               const Console& console) {
@@ -37,10 +59,17 @@ CommandResult<Exit> show_root(const ShowArguments& arguments, const Common& comm
   if (format == "pem") text = pem(record);
   if (format == "jwk") text = jwk(record).dump(2) + "\n";
   Json json = json_of(client, record);
+  if (shows_epoch && !record.terms.empty()) {
+    const auto wait = std::min(common.timeout(), driver::Milliseconds(2000));
+    if (const HeldChain held = fetch_x509_chain(client, record, wait).value_or(std::nullopt)) {
+      json["chain"] = chain_json(held->chain);
+      if (format == "words") text += padded("chain", 12) + " " + format_chain(held->chain) + "\n";
+    }
+  }
   if (format == "json") text = json.dump(2) + "\n";
-  if (format == "x509") {
-    QUORATE_TRY(const HeldCertificate held, fetch_x509_root(client, record, common.timeout()));
-    json[format] = text = x509::pem(x509::certificate_label, held.der);
+  if (format.starts_with("x509")) {
+    QUORATE_TRY(text, certificates_of(client, record, format));
+    json[format] = text;
   } else if (text.empty()) {
     QUORATE_TRY(text, release_key_text(client, record, format, arguments.key_name));
     json[format] = text;
@@ -78,9 +107,11 @@ void add_root_show(CLI::App& root, Chosen& chosen) {
   add_text(command,
            {"--format",
             "words: a summary; ssh: a line for authorized_keys; pem or jwk: the public key; x509: "
-            "the certificate; openpgp, minisign, tauri or nix: the key for that tool"},
+            "the certificate; x509-chain: with those above it; x509-self-signed: the quorum's own, "
+            "where there is a chain; openpgp, minisign, tauri or nix: the key for that tool"},
            Need::optional, arguments.format,
-           {"words", "ssh", "pem", "x509", "jwk", "json", "openpgp", "minisign", "tauri", "nix"});
+           {"words", "ssh", "pem", "x509", "x509-chain", "x509-self-signed", "jwk", "json",
+            "openpgp", "minisign", "tauri", "nix"});
   add_text(
       command,
       {"--key-name", "nix: the key's name in trusted-public-keys (default: the root's)", "NAME"},
@@ -117,6 +148,7 @@ void add_root(CLI::App& program, Chosen& chosen) {
   choose(list, chosen, add_common(list, Nodes::asked), print_roots);
   add_root_show(root, chosen);
   add_root_certify(root, chosen);
+  add_root_chain(root, chosen);
   add_root_import(root, chosen);
   add_root_refresh(root, chosen);
   add_root_reshare(root, chosen);

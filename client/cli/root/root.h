@@ -15,6 +15,7 @@ void add_root_create(CLI::App& root, Chosen& chosen);
 void add_root_deal(CLI::App& root, Chosen& chosen);
 void add_root_import(CLI::App& root, Chosen& chosen);
 void add_root_certify(CLI::App& root, Chosen& chosen);
+void add_root_chain(CLI::App& root, Chosen& chosen);  // and `csr`
 void add_root_refresh(CLI::App& root, Chosen& chosen);
 void add_root_reshare(CLI::App& root, Chosen& chosen);
 void add_root_accept(CLI::App& root, Chosen& chosen);

@@ -9,10 +9,13 @@
 
 #include "client/home/trust_folder.h"
 #include "client/operations/base/validity.h"
+#include "client/operations/certificates/x509_chain.h"
 #include "client/revocation/list_exchange.h"
+#include "client/x509/chain_file.h"
 #include "platform/open_file/open_file.h"
 #include "platform/process/spawning.h"
 #include "proto/file_type/wrong_file.h"
+#include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
 #include "proto/x509/read.h"
 #include "proto/x509/subject.h"
@@ -66,7 +69,10 @@ CommandResult<ceremony::EpochRecord> root_that_signed(Client& client, const Inst
       continue;
     if (old.certificate.key != record.public_key()) return record;
     return usage(old.file.string() + " begins with the root's own certificate",
-                 "`quorate root certify " + record.root + " -V +10y` renews that");
+                 x509::how_to_renew(fetch_x509_ending(client, record, client.options().timeout())
+                                        .value_or(x509::Ending())
+                                        .of,
+                                    record.root));
   }
   return usage(old.file.string() + " is signed by " + x509::subject_text(old.certificate.issuer) +
                    ", which is " +
@@ -152,12 +158,20 @@ Result<Path> stage_beside(const Path& original, std::string_view content) {
 }
 
 // Keeps what else the file holds, its owner and its mode.
-Status replace_certificate(const Installed& old, const Bytes& der) {
+CommandResult<Done> replace_certificate(Client& client, const Installed& old, const Signed& made) {
+  const ssh::PublicKey root = made.record.public_key();
+  const Bytes der = x509::assemble(made.signature.to_be_signed, root, made.signature.bytes);
+  QUORATE_TRY(const std::vector<Bytes> behind, chain_behind(client, made.record, made.signature));
   std::string content(text_of(der));
   if (old.end != 0) {
     content = x509::pem(x509::certificate_label, der);
     content.pop_back();
-    content = old.content.substr(0, old.begin) + content + old.content.substr(old.end);
+    content = old.content.substr(0, old.begin) + content +
+              x509::with_chain(std::string_view(old.content).substr(old.end), behind, root);
+  } else if (!behind.empty()) {
+    client.observer().warn(old.file.string() +
+                           " is DER, which has no room for the chain: `quorate root show " +
+                           made.record.root + " --format x509-chain` writes that");
   }
   QUORATE_TRY(const Path staged, stage_beside(old.file, content));
   if (::rename(staged.c_str(), old.file.c_str()) != 0) return cannot("write", old.file);
@@ -195,6 +209,32 @@ CommandResult<std::uint64_t> renewal_time(const Observer& observer, const x509::
     observer.warn("warning: --before " + before +
                   " covers this certificate's whole life, so every run renews it");
   return validity.valid_before - std::min(ahead_s, life_s);
+}
+
+// Whether the chain in the file ends before its leaf, and the root has a longer one by now. The server
+// would otherwise go on sending the old one until the leaf is due.
+bool has_outdated_chain(Client& client, const Installed& old, const std::string& wanted) {
+  const x509::Chain sent{x509::certificates_behind(std::string_view(old.content).substr(old.end))};
+  if (old.end == 0 || sent.certificates.empty()) return false;
+  // A self-signed one is not what peers verify by, and a renewal leaves it where it is.
+  const x509::Chain used{x509::intermediates(sent)};
+  const std::uint64_t end_s =
+      used.certificates.empty() ? UINT64_MAX : common_validity(used).valid_before;
+  if (end_s >= old.certificate.validity.valid_before) return false;
+  const auto record = root_that_signed(client, old, wanted);
+  const CommandResult<HeldChain> held =
+      record ? fetch_x509_chain(client, *record, client.options().timeout())
+             : tl::unexpected(record.error());
+  if (held && *held) {
+    const std::string_view rest = std::string_view(old.content).substr(old.end);
+    const x509::Chain next{x509::certificates_behind(
+        x509::with_chain(rest, x509::intermediates((*held)->chain), record->public_key()))};
+    if (common_validity(x509::Chain{x509::intermediates(next)}).valid_before > end_s) return true;
+  }
+  client.observer().warn("warning: the chain in " + old.file.string() + " ends first, on " +
+                         statement::utc(end_s) + ", and " +
+                         (held ? "the root has no longer one yet" : held.error().what));
+  return false;
 }
 
 // Has the new certificate signed, or its request saved. Does not touch the old one.
@@ -235,16 +275,14 @@ CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params
   const x509::Validity& validity = old.certificate.validity;
   QUORATE_TRY(const std::uint64_t due_s, renewal_time(client.observer(), validity, renewal.before));
   Renewal out{renewal.file, validity.valid_before, due_s};
-  if (now_s() >= due_s) {
+  if (now_s() >= due_s || has_outdated_chain(client, old, params.request.root)) {
     QUORATE_TRY(SigningResult successor, request_successor(client, params, old));
     if (auto* saved = std::get_if<SavedRequest>(&successor)) return std::move(*saved);
     Signed& made = out.renewed.emplace(std::get<Signed>(std::move(successor)));
     made.target = renewal.file;
     if (!renewal.then.empty())
       QUORATE_CHECK(home::write_file(then_marker(file), "", 0644, home::Existing::replace));
-    QUORATE_CHECK(
-        replace_certificate(old, x509::assemble(made.signature.to_be_signed,
-                                                made.record.public_key(), made.signature.bytes)));
+    QUORATE_CHECK(replace_certificate(client, old, made));
     if (::fsync(folder.number()) != 0) return cannot("sync", file.parent_path());
   }
   folder.close_now();  // the command may renew a file beside this one

@@ -5,6 +5,7 @@
 #include "client/driver/holdings.h"
 #include "client/driver/node_connections.h"
 #include "client/operations/base/validity.h"
+#include "client/operations/certificates/x509_chain.h"
 #include "proto/statement/describe.h"
 #include "proto/x509/read.h"
 
@@ -48,6 +49,40 @@ std::vector<NodeOutcome> try_other_shares(const Client& client, const ceremony::
     failed.push_back(own == why.nodes.end() ? NodeOutcome{node, why.code, why.what} : *own);
   }
   return failed;
+}
+
+// Warns if these times are not those of the certificate that clients have.
+x509::Ending compare_with_real_end(Client& client, const ceremony::EpochRecord& record,
+                                   const x509::Validity& validity) {
+  const CommandResult<x509::Issuer> issuer = x509_issuer(record);
+  if (!issuer) return {};
+  const HeldChain held =
+      fetch_x509_chain(client, record, client.options().timeout()).value_or(std::nullopt);
+  const x509::Ending real =
+      x509::ending_of(validity.valid_before, issuer->terms, client.is_imported(record.root), held);
+  if (real.of == x509::Ending::Of::own || validity == issuer->terms.validity) return real;
+  client.observer().warn(
+      "WARNING: this renews only the quorum's self-signed certificate of " + record.root +
+      ". Its " + std::string(x509::text(real.of)) + " still ends on " +
+      statement::utc(real.until_s) + ": " +
+      (real.of == x509::Ending::Of::imported
+           ? "`quorate root chain " + record.root +
+                 " --none` puts the new one in its place. Certificates that name the old one's "
+                 "serial, as easy-rsa's do, verify only under the old one"
+           : x509::how_to_renew(real.of, record.root)));
+  return real;
+}
+
+std::string after_certifying(const CertifiedX509Root& root) {
+  const std::string& root_name = root.record.root;
+  if (root.real.of == x509::Ending::Of::own)
+    return "next: give clients what `quorate root show " + root_name + " --format x509` writes";
+  if (root.real.of == x509::Ending::Of::not_kept)
+    return "next: clients keep the certificate that they trust; give the CA's to the nodes with "
+           "`quorate root chain " +
+           root_name + " FILE`";
+  return "clients keep the certificate that they trust; the root's " +
+         std::string(x509::text(root.real.of)) + " ends on " + statement::utc(root.real.until_s);
 }
 
 }  // namespace
@@ -118,6 +153,7 @@ CommandResult<X509RootResult> certify_x509_root(Client& client, const ceremony::
   const CommandResult<Signature> signature = sign(client, record, asked, request, std::nullopt);
   if (!signature) return tl::unexpected(for_administrators(signature.error(), params.output));
   if (!params.output) return publish_x509_root(client, record, {request, asked}, *signature);
+  compare_with_real_end(client, record, body.validity);
   return write_out(
       client.observer(),
       {record, asked, *signature, *params.output, artifact_of(record, asked, *signature)},
@@ -137,7 +173,9 @@ CommandResult<CertifiedX509Root> publish_x509_root(Client& client,
   const bool is_kept = held && held->validity.valid_before >= newest.validity.valid_before;
   if (is_kept) newest = *held;
   QUORATE_CHECK(publish_certificate(client, record, x509::certificate_type, newest.der));
-  return CertifiedX509Root{record, signature, newest.validity, is_kept, not_signed};
+  return CertifiedX509Root{record,          signature,
+                           newest.validity, is_kept,
+                           not_signed,      compare_with_real_end(client, record, newest.validity)};
 }
 
 CommandResult<Done> check_all_shares_signed(const CertifiedX509Root& root) {
@@ -195,9 +233,7 @@ std::string format_certified(const CertifiedX509Root& root) {
          (root.is_kept ? ": keeps its certificate, valid until " : ": certified until ") +
          statement::utc(root.validity.valid_before) + "; " +
          std::to_string(members - root.shares_not_signed.size()) + " of " +
-         std::to_string(members) +
-         " shares have signed\n  next: give clients what `quorate root show " + root.record.root +
-         " --format x509` writes\n";
+         std::to_string(members) + " shares have signed\n  " + after_certifying(root) + "\n";
 }
 
 }  // namespace quorate::operations

@@ -4,7 +4,7 @@
 
 #include "client/operations/signing/artifact.h"
 #include "client/operations/signing/saved_request.h"
-#include "proto/x509/terms.h"
+#include "proto/x509/chain.h"
 
 namespace quorate::operations {
 
@@ -27,6 +27,7 @@ struct CertifiedX509Root {
   x509::Validity validity;  // of the certificate that was published
   bool is_kept;             // the earlier certificate lasts as long, and stays
   std::vector<NodeOutcome> shares_not_signed;
+  x509::Ending real = {};  // of the certificate that clients have, which may be another
 };
 std::string format_certified(const CertifiedX509Root& root);
 // Fails with `shares_not_signed`: as `too_few` if those members are all out of reach, else as `refused`.

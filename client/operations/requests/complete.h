@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include "client/operations/certificates/x509_chain.h"
 #include "client/operations/releases/release_output.h"
 #include "client/operations/revocation/revoke.h"
 #include "client/operations/roots/certify.h"
@@ -23,7 +24,7 @@ struct StoredTrust {
   Signed made;  // without an artifact
 };
 
-using Completion = std::variant<Signed, CertifyResult, StoredTrust, Revocation>;
+using Completion = std::variant<Signed, CertifyResult, StoredTrust, Revocation, PublishedChain>;
 [[nodiscard]] CommandResult<Completion> complete_request(Client& client,
                                                          const CompletionParams& params,
                                                          LoadedRequest loaded);

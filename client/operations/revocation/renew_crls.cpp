@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/operations/certificates/x509_chain.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/signing/crl_files.h"
 #include "proto/statement/x509.h"
@@ -14,8 +15,10 @@ namespace {
 CommandResult<Done> renew_root_certificate(Client& client, const home::TrustFolder& folder,
                                            const ceremony::EpochRecord& record) {
   const bool has_own = home::is_there(folder.root_certificate(record.root));
-  const auto own =
-      fetch_x509_root(client, record, has_own ? root_certificate_wait : client.options().timeout());
+  const auto wait = has_own ? root_certificate_wait : client.options().timeout();
+  const auto own = fetch_x509_root(client, record, wait);
+  const HeldChain chain = fetch_x509_chain(client, record, wait).value_or(std::nullopt);
+  if (chain) QUORATE_CHECK(write_root_chain(folder, record, *chain));
   if (own) QUORATE_CHECK(write_root_certificate(folder, record, own->der, client.observer()));
   if (own || has_own) return Done{};
   CommandError why = own.error();

@@ -1,6 +1,7 @@
 #include "client/operations/roots/certify.h"
 
 #include "client/operations/base/validity.h"
+#include "client/operations/certificates/x509_chain.h"
 #include "client/operations/releases/release_key.h"
 #include "platform/text/utf8.h"
 #include "proto/statement/describe.h"
@@ -132,6 +133,7 @@ CommandResult<CertifyResult> certify_root(Client& client, const CertifyParams& p
 
 CommandResult<Done> publish_again(Client& client, const EpochRecord& record) {
   if (!record.terms.empty()) {
+    QUORATE_CHECK(publish_x509_chain_again(client, record));
     QUORATE_TRY(const HeldCertificate held,
                 fetch_x509_root(client, record, client.options().timeout()));
     return publish_certificate(client, record, x509::certificate_type, held.der);

@@ -6,6 +6,7 @@
 #include "client/home/proposals.h"
 #include "client/key_file/destroy.h"
 #include "client/operations/base/validity.h"
+#include "client/operations/certificates/x509_chain.h"
 #include "client/operations/releases/release_key.h"
 #include "client/operations/revocation/carried_revocations.h"
 #include "client/operations/roots/certify.h"
@@ -28,6 +29,7 @@ struct OldCa {
   std::uint16_t modulus_bits;  // 0 for an Ed25519 key
   Bytes terms{};
   OldRevocations revoked{};  // without the members
+  x509::Chain chain{};
 };
 
 CommandResult<OldCa> with_root_id(const ssh::PublicKey& key) {
@@ -60,6 +62,7 @@ CommandResult<std::optional<OldCa>> read_old_ca(const Observer& observer, const 
   for (const std::string& note : existing->notes) observer.warn(note);
   QUORATE_TRY(OldCa ca, with_root_id(existing->issuer.key));
   QUORATE_TRY(ca.terms, terms_of(root.terms, *existing));
+  ca.chain = existing->chain;
   if (params.crl == "none") return std::optional(std::move(ca));
 
   QUORATE_TRY(const std::string crl, home::read_file(params.crl, old_file_limit));
@@ -140,7 +143,8 @@ CommandResult<DealingOutcome> lead_import(Client& client, const Import& job, con
   if (job.known && (job.known->root_id() != proposal.root_id() || job.known->terms != root.terms)) {
     return usage("there is a root " + root.name + " already, with another key" +
                      (job.ca ? " or other terms" : ""),
-                 "choose another name");
+                 job.ca ? "choose another name; `quorate root chain` gives a root a new certificate"
+                        : "choose another name");
   }
   QUORATE_TRY(const std::vector<EpochRecord> all, client.known_roots().list());
   for (const EpochRecord& other : all) {
@@ -252,6 +256,32 @@ CommandResult<EpochRecord> settle_import(Client& client, const ceremony_leader::
   return refreshed;
 }
 
+// A repeated import leaves a chain alone that was renewed since.
+CommandResult<Done> keep_chain(Client& client, const EpochRecord& record, const Import& job,
+                               const ImportParams& params) {
+  if (record.terms.empty()) return Done{};
+  x509::Chain chain = job.ca ? job.ca->chain : x509::Chain();
+  if (!job.ca && params.old_ca.certificate) {
+    QUORATE_TRY(chain, read_chain_files(record, {params.old_ca.certificate->string()}));
+  }
+  const std::vector<Bytes>& ours = chain.certificates;
+  QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, record, client.options().timeout()));
+  if (ours.empty() || (held && (held->chain.certificates.empty() ||
+                                held->chain.certificates.front() != ours.front())))
+    return Done{};
+  const std::vector<std::string>& keys = params.signers.administrator_keys;
+  const auto set = set_x509_chain(client, record, chain,
+                                  keys.empty() ? std::nullopt : std::optional<Path>(keys.front()));
+  if (set) return Done{};
+  CommandError why = set.error();
+  why.what = "the root " + record.root +
+             " exists, but the nodes do not hold the CA's certificate: " + why.what;
+  if (ours.size() > 1) return tl::unexpected(std::move(why));
+  // Nodes of an earlier release, or one administrator of several, can still import such a CA.
+  client.observer().explain(why);
+  return Done{};
+}
+
 std::filesystem::file_time_type written_at(const Path& file) {
   std::error_code ignored;  // then the result is the earliest time
   return std::filesystem::last_write_time(file, ignored);
@@ -301,7 +331,9 @@ CommandResult<ImportResult> import_root(Client& client, const ImportParams& para
     if (std::holds_alternative<ceremony::ToDealer>(shared)) return ImportResult{std::move(shared)};
   }
   QUORATE_TRY(EpochRecord record, settle_import(client, job.root, params.skips_refresh));
+  const CommandResult<Done> has_chain = keep_chain(client, record, job, params);
   QUORATE_CHECK(certify_new_root(client, record, params.signers));
+  QUORATE_CHECK(has_chain);
   client.observer().warn("each member signs once its policy.toml has a profile for " + record.root);
   QUORATE_TRY(const bool is_destroyed, end_key_file(client.observer(), params, read_at));
   return ImportResult{std::move(record), is_destroyed};

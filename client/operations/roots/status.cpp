@@ -1,7 +1,7 @@
 #include "client/operations/roots/status.h"
 
 #include "client/driver/updating_roots.h"
-#include "client/operations/certificates/x509_root.h"
+#include "client/operations/certificates/x509_chain.h"
 #include "client/operations/releases/release_key.h"
 #include "client/operations/signing/blame.h"
 #include "proto/statement/describe.h"
@@ -42,10 +42,8 @@ CommandResult<status::StatusReport> check_status(Client& client) {
                     status::see_heads(client.home(), client.roster(), seen.answers), blames);
   for (status::RootStatus& root : report.roots) {
     if (root.record.terms.empty()) continue;
-    const auto held = fetch_x509_root(client, root.record, short_wait(client));
-    if (!held && held.error().code != name(Code::evidence_missing)) continue;
-    status::add_certificate_end(root.life, root.record.root, held ? held->validity.valid_before : 0,
-                                report.now_s);
+    const auto ending = fetch_x509_ending(client, root.record, short_wait(client));
+    if (ending) status::add_certificate_end(root.life, root.record.root, *ending, report.now_s);
   }
   return report;
 }

@@ -43,12 +43,15 @@ CommandResult<Bytes> terms_of(const TermsParams& params, std::string_view purpos
 CommandResult<Bytes> terms_of(const TermsParams& params, const x509::ExistingCa& ca) {
   if (!params.subject.empty() || !params.validity.empty())
     return usage("an imported CA keeps the subject and the times of its certificate",
-                 "leave --subject and -V out; `quorate root certify -V` renews it later");
+                 "leave --subject and -V out");
   if (params.is_issuing && !ca.allows_issuing)
     return usage("the certificate has path length 0, so no client would accept a CA below it",
                  "leave --issuing out");
   x509::Terms terms = ca.issuer.terms;
-  if (params.scope.empty()) return finished_terms(std::move(terms), params);
+  if (params.scope.empty()) {
+    terms.scope = ca.inherited;
+    return finished_terms(std::move(terms), params);
+  }
   QUORATE_TRY(x509::Scope scope, x509::typed_scope(params.scope));
   const auto is_inside = [&](const x509::Base& base) { return x509::covers(terms.scope, base); };
   if (!terms.scope.empty() && (scope.empty() || !std::ranges::all_of(scope, is_inside)))

@@ -20,7 +20,8 @@ struct TermsParams {
 
 // The encoded terms. For any other purpose they are empty, and `params` must be empty too.
 [[nodiscard]] CommandResult<Bytes> terms_of(const TermsParams& params, std::string_view purpose);
-// For an import: the terms of the CA's certificate. `params` may narrow its scope.
+// For an import: the terms of the CA's certificate, with the scope that its parents leave. `params` may
+// choose another within the certificate's own constraints, since parents can change.
 [[nodiscard]] CommandResult<Bytes> terms_of(const TermsParams& params, const x509::ExistingCa& ca);
 
 // Tells the observer the terms, if there are any, and what follows from them.

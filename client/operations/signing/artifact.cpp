@@ -21,7 +21,9 @@ std::string artifact_of(const ceremony::EpochRecord& record, const statement::St
   if (const auto* file = std::get_if<statement::File>(&statement.body))
     return ssh::file_signature(file->name_space, record.group_key(), signature.ed25519()).armour();
   if (is_x509(statement.kind)) {
-    return x509::pem(is_crl(statement.kind) ? x509::crl_label : x509::certificate_label,
+    std::string_view label = is_crl(statement.kind) ? x509::crl_label : x509::certificate_label;
+    if (statement.kind == statement::Kind::x509_request) label = x509::csr_pem_label;
+    return x509::pem(label,
                      x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes));
   }
   const Bytes blob =

@@ -1,5 +1,7 @@
 #include "client/operations/signing/crl_files.h"
 
+#include "client/operations/base/client.h"
+#include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
 #include "proto/x509/read.h"
 
@@ -18,6 +20,33 @@ Bytes only_document_in(const home::Path& file, std::string_view label) {
 Result<x509::Certificate> as_certificate_of(const ceremony::EpochRecord& record, ByteView der) {
   QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(record.public_key(), record.terms));
   return x509::verify_root_certificate(der, issuer);
+}
+
+std::optional<x509::SignedChain> chain_in(const home::TrustFolder& folder,
+                                          const ceremony::EpochRecord& record) {
+  const Result<std::string> file =
+      home::read_file(folder.chain(record.root), 2 * x509::chain_size_limit);
+  if (!file) return std::nullopt;
+  auto chain =
+      x509::verify_chain(bytes_of(*file), record.public_key(), now_s() + statement::clock_skew_s);
+  if (!chain) return std::nullopt;
+  return *std::move(chain);
+}
+
+Status write_certificate_file(const home::Path& file, ByteView der) {
+  if (text_of(only_document_in(file, x509::certificate_label)) == text_of(der)) return Done{};
+  return home::write_file(file, x509::pem(x509::certificate_label, der), 0644,
+                          home::Existing::replace);
+}
+
+// Of the root's self-signed certificate `own` and what the file holds.
+Bytes longer_lasting(const home::Path& file, const ceremony::EpochRecord& record, ByteView own) {
+  Bytes there = only_document_in(file, x509::certificate_label);
+  const auto held = as_certificate_of(record, there);
+  const auto brought = as_certificate_of(record, own);
+  if (held && brought && held->validity.valid_before >= brought->validity.valid_before)
+    return there;
+  return {own.begin(), own.end()};
 }
 
 }  // namespace
@@ -60,28 +89,55 @@ Status write_crl(const home::TrustFolder& folder, const ceremony::EpochRecord& r
   return home::write_file(text, x509::pem(x509::crl_label, der), 0644, home::Existing::replace);
 }
 
+Status write_root_chain(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
+                        const x509::SignedChain& chain) {
+  const std::optional<x509::SignedChain> held = chain_in(folder, record);
+  if (held && !replaces(chain, *held)) return Done{};
+  return home::write_file(folder.chain(record.root), text_of(encode(chain)), 0644,
+                          home::Existing::replace);
+}
+
 Status write_root_certificate(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
                               ByteView der, const Observer& observer) {
-  QUORATE_TRY(const x509::Certificate brought, as_certificate_of(record, der));
-  const home::Path file = folder.root_certificate(record.root);
-  if (home::is_there(file)) {
-    const auto there = as_certificate_of(record, only_document_in(file, x509::certificate_label));
-    if (!there)
-      observer.warn("WARNING: " + file.string() +
-                    " holds something other than the certificate of the root " + record.root +
-                    ", and is left as it is");
-    if (!there || there->validity.valid_before >= brought.validity.valid_before) return Done{};
+  QUORATE_CHECK(as_certificate_of(record, der));
+  const std::optional<x509::SignedChain> held = chain_in(folder, record);
+  if (held) {
+    const home::Path beside = folder.self_signed(record.root);
+    QUORATE_CHECK(write_certificate_file(beside, longer_lasting(beside, record, der)));
   }
-  return home::write_file(file, x509::pem(x509::certificate_label, der), 0644,
-                          home::Existing::replace);
+  const home::Path file = folder.root_certificate(record.root);
+  const Bytes there = only_document_in(file, x509::certificate_label);
+  const auto read = x509::read_certificate(there);
+  const bool is_own = as_certificate_of(record, there).has_value();
+  if (home::is_there(file) && !is_own && !(held && read && read->key == record.public_key())) {
+    observer.warn("WARNING: " + file.string() +
+                  " holds something other than the certificate of the root " + record.root +
+                  ", and is left as it is");
+    return Done{};
+  }
+  const Bytes own = longer_lasting(file, record, der);
+  if (!held || held->chain.certificates.empty()) return write_certificate_file(file, own);
+  const Bytes& real = held->chain.certificates.front();
+  if (!read || !x509::is_self_signed(there) ||
+      x509::can_replace_anchor(real, read->validity.valid_before))
+    return write_certificate_file(file, real);
+  QUORATE_TRY(const x509::Certificate kept, x509::read_certificate(is_own ? own : there));
+  if (there != real)
+    observer.note(file.string() + " stays a self-signed certificate, valid until " +
+                  statement::utc(kept.validity.valid_before) +
+                  ", since servers may trust it; remove it to get the root's real one there");
+  return write_certificate_file(file, is_own ? own : there);
 }
 
 Status copy_crls(const FolderCopy& copy, const std::vector<ceremony::EpochRecord>& roots,
                  const home::HeldTrust& held, const Observer& observer) {
   for (const ceremony::EpochRecord& record : roots) {
     if (record.terms.empty()) continue;
-    const Bytes own =
-        only_document_in(copy.from.root_certificate(record.root), x509::certificate_label);
+    if (const auto chain = chain_in(copy.from, record))
+      QUORATE_CHECK(write_root_chain(copy.to, record, *chain));
+    Bytes own = only_document_in(copy.from.self_signed(record.root), x509::certificate_label);
+    if (own.empty())
+      own = only_document_in(copy.from.root_certificate(record.root), x509::certificate_label);
     if (as_certificate_of(record, own))
       QUORATE_CHECK(write_root_certificate(copy.to, record, own, observer));
     std::optional<Bytes> crl = current_crl(copy.to, record, held);

@@ -8,6 +8,7 @@
 #include "client/home/held_trust.h"
 #include "client/operations/base/observer.h"
 #include "proto/ceremony/epoch_record.h"
+#include "proto/x509/chain.h"
 
 namespace quorate::operations {
 
@@ -24,7 +25,13 @@ std::optional<Bytes> current_crl(const home::TrustFolder& folder,
 // folder that an interrupted run or an earlier release left with one of them.
 [[nodiscard]] Status write_crl(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
                                ByteView der);
-// Keeps an existing certificate that lasts as long. Any other file of that name stays too, with a warning.
+// Keeps a later one. Call write_root_certificate() afterwards.
+[[nodiscard]] Status write_root_chain(const home::TrustFolder& folder,
+                                      const ceremony::EpochRecord& record,
+                                      const x509::SignedChain& chain);
+// `der` is the self-signed one. NAME.pem gets it, or the first of the folder's chain, and never a
+// parent's: servers trust that file. So a self-signed one there gives way only to another that serves as
+// long. Any other file of that name stays too, with a warning.
 [[nodiscard]] Status write_root_certificate(const home::TrustFolder& folder,
                                             const ceremony::EpochRecord& record, ByteView der,
                                             const Observer& observer);

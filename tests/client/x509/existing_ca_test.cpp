@@ -1,8 +1,10 @@
 #include <gmock/gmock.h>
 #include <ctime>
 
+#include "client/x509/chain_file.h"
 #include "client/x509/existing_ca.h"
 #include "crypto/base/hex.h"
+#include "proto/x509/read.h"
 #include "tests/support/shell_test.h"
 
 namespace quorate::x509 {
@@ -52,10 +54,36 @@ TEST_F(CaOfOpenssl, IsRefusedWhereNoQuorumCouldCarryOn) {
               HasSubstr("not a CA certificate"));
   EXPECT_THAT(make("-newkey ec -pkeyopt ec_paramgen_curve:P-256").error().message,
               HasSubstr("neither RSA"));
-  EXPECT_THAT(read_existing_ca(bytes_of(sh("cat ca ca")), now_s()).error().message,
-              HasSubstr("2 times"));
   EXPECT_THAT(read_existing_ca(bytes_of(content("ca")), now_s() + 31 * day_s).error().message,
               HasSubstr("expired"));
+}
+
+TEST_F(CaOfOpenssl, ComesWithItsParentsInAnyOrderAndInheritsTheirConstraints) {
+  const std::string ca = "openssl req -x509 -newkey ed25519 -nodes ";
+  sh(ca + "-keyout top.key -out top -subj /CN=Top -days 10 " +
+     "-addext 'nameConstraints=permitted;DNS:a.example,permitted;IP:10.0.0.0/255.0.0.0'");
+  sh(ca + "-keyout other.key -out other -subj /CN=Other");
+  const ExistingCa alone = make("-CA top -CAkey top.key").value();
+  EXPECT_EQ(text(alone.inherited), "any");
+  const ExistingCa whole = read_existing_ca(bytes_of(sh("cat top ca top")), now_s()).value();
+  EXPECT_EQ(pem_of(whole.chain.certificates), sh("cat ca top"));
+  EXPECT_EQ(text(whole.inherited), "a.example, 10.0.0.0/8");
+  EXPECT_LT(common_validity(whole.chain).valid_before, now_s() + 11 * day_s);
+  EXPECT_THAT(read_existing_ca(bytes_of(sh("cat ca top")), now_s() + 11 * day_s).error().message,
+              HasSubstr("above the CA's has expired"));
+  EXPECT_THAT(read_existing_ca(bytes_of(sh("cat ca other")), now_s()).error().message,
+              HasSubstr("CN=Other is no part"));
+}
+
+TEST_F(CaOfOpenssl, TakesThePlaceOfItsOldCertificateBehindALeafAndNowhereElse) {
+  sh("openssl req -x509 -newkey ed25519 -nodes -keyout top.key -out top -subj /CN=Top");
+  const ssh::PublicKey key = make("-CA top -CAkey top.key").value().issuer.key;
+  sh("openssl req -x509 -key key -subj /CN=Old -CA top -CAkey top.key -out new");
+  const std::vector<Bytes> sent = documents_in(certificate_label, bytes_of(content("new"))).value();
+  const std::string trusted = "</cert><ca>\n" + content("ca");
+  EXPECT_EQ(with_chain("\n", sent, key), "\n" + content("new"));
+  EXPECT_EQ(with_chain("\n" + sh("cat ca top") + trusted, sent, key),
+            "\n" + sh("cat new top") + trusted);
 }
 
 TEST_F(CaOfOpenssl, HasItsConstraintsAsAScopeOrIsRefused) {

@@ -1,0 +1,291 @@
+#include "client/operations/certificates/x509_chain.h"
+
+#include <algorithm>
+
+#include "client/driver/connected_nodes.h"
+#include "client/driver/node_connections.h"
+#include "client/operations/certificates/x509_root.h"
+#include "client/x509/chain_file.h"
+#include "platform/text/joined.h"
+#include "proto/file_type/wrong_file.h"
+#include "proto/statement/describe.h"
+#include "proto/statement/x509.h"
+#include "proto/x509/read.h"
+#include "proto/x509/subject.h"
+
+namespace quorate::operations {
+
+namespace {
+
+constexpr std::size_t parent_file_limit = std::size_t{1024} * 1024;
+
+struct ChainAnswers {
+  HeldChain newest;
+  std::size_t members = 0;  // of the record, that answered
+  std::size_t all = 0;
+};
+
+ChainAnswers ask_for_chain(const Client& client, driver::ConnectedNodes& connected,
+                           const std::vector<nodes::Node>& asked,
+                           const ceremony::EpochRecord& record) {
+  const statement::RootId id = record.root_id();
+  const auto holdings =
+      connected.held(asked, {std::string(x509::chain_type), Bytes(id.begin(), id.end())});
+  ChainAnswers out;
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    const Result<nodes::Holding>& holding = holdings[i];
+    // A release that does not know the type holds none.
+    if (!holding && holding.error().code != Code::unknown_kind) continue;
+    ++out.all;
+    if (record.members.find(asked[i].identity) != nullptr) ++out.members;
+    if (!holding || !holding->envelope) continue;
+    auto held = x509::verify_chain(holding->envelope->payload, record.public_key(),
+                                   now_s() + statement::clock_skew_s);
+    if (!held) {
+      client.observer().warn("what " + asked[i].name + " gives is no chain of " + record.root +
+                             ": " + held.error().message);
+    } else if (!out.newest || replaces(*held, *out.newest)) {
+      out.newest = *std::move(held);
+    }
+  }
+  return out;
+}
+
+driver::Milliseconds chain_wait(const Client& client) {
+  return std::min(client.options().timeout(), driver::Milliseconds(2000));
+}
+
+// Does not wait for more than a threshold of members, so that one that hangs delays no certificate.
+CommandResult<ChainAnswers> glance_at_chain(Client& client, const ceremony::EpochRecord& record) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  driver::ConnectedNodes connected(*quorum, chain_wait(client));
+  connected.be_content_with(record.members.threshold);
+  std::vector<nodes::Node> members = connected.all();
+  std::erase_if(members, [&](const nodes::Node& node) {
+    return record.members.find(node.identity) == nullptr;
+  });
+  return ask_for_chain(client, connected, members, record);
+}
+
+std::uint64_t self_signed_end(const CommandResult<HeldCertificate>& own) {
+  return own ? own->validity.valid_before : 0;
+}
+
+CommandResult<Signature> sign_as_administrator(Client& client, const ceremony::EpochRecord& record,
+                                               const statement::Statement& asked,
+                                               const std::optional<Path>& key) {
+  Credentials credentials;
+  QUORATE_TRY(credentials.key, client.home().administrator_key(key));
+  CommandResult<Signature> signature = sign(client, record, asked, credentials);
+  if (!signature) return tl::unexpected(for_administrators(signature.error(), std::nullopt));
+  return signature;
+}
+
+// A parent often answers a renewal with the new certificate alone, and its own end still counts.
+x509::Chain with_held_parents(x509::Chain chain, const HeldChain& held,
+                              const x509::Issuer& issuer) {
+  if (chain.certificates.size() != 1 || !held || held->chain.certificates.size() < 2) return chain;
+  x509::Chain whole = held->chain;
+  whole.certificates.front() = chain.certificates.front();
+  return x509::check_chain(whole, issuer) ? whole : chain;
+}
+
+CommandResult<Done> check_chain_is_valid(const x509::Chain& chain) {
+  const std::uint64_t now = now_s();
+  for (const Bytes& der : chain.certificates) {
+    QUORATE_TRY(const x509::Certificate one, x509::read_certificate(der));
+    const std::string which = "the certificate of " + x509::subject_text(one.subject);
+    if (now >= one.validity.valid_before)
+      return usage(which + " ended on " + statement::utc(one.validity.valid_before),
+                   "give the one that is valid now");
+    if (one.validity.valid_after > now + statement::clock_skew_s)
+      return usage(which + " is valid only from " + statement::utc(one.validity.valid_after),
+                   "run the command again then: servers get the chain at once");
+  }
+  return Done{};
+}
+
+void warn_of_chain(Client& client, const ceremony::EpochRecord& record, const x509::Chain& chain) {
+  if (x509::intermediates(chain).empty()) return;
+  const auto top = x509::read_certificate(chain.certificates.back());
+  if (top && !x509::is_self_signed(chain.certificates.back()))
+    client.observer().warn("warning: the chain lacks the certificate of " +
+                           x509::subject_text(top->issuer) +
+                           ", so its end and its constraints are not watched: give it too, with "
+                           "`quorate root chain " +
+                           record.root + " FILE...`");
+  const std::uint64_t own_s = self_signed_end(fetch_x509_root(client, record, chain_wait(client)));
+  if (own_s == 0 || own_s >= x509::common_validity(chain).valid_before) return;
+  client.observer().warn("only if a server trusts " + record.root +
+                         " by its self-signed certificate: that one ends on " +
+                         statement::utc(own_s) + ", and `quorate root certify " + record.root +
+                         " -V +10y` renews it");
+}
+
+}  // namespace
+
+CommandResult<HeldChain> fetch_x509_chain(Client& client, const ceremony::EpochRecord& record,
+                                          driver::Milliseconds timeout) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  driver::ConnectedNodes connected(*quorum, timeout);
+  ChainAnswers said = ask_for_chain(client, connected, connected.all(), record);
+  // With --nodes, the word of all that were named is enough.
+  const bool have_all_named = !client.options().nodes.empty() && said.all == connected.all().size();
+  if (said.newest || have_all_named || said.members >= record.members.threshold)
+    return std::move(said.newest);
+  return command_error({Code::too_few_nodes, "too few members of " + record.root + " answer"},
+                       "`quorate status` shows them");
+}
+
+CommandResult<x509::Ending> fetch_x509_ending(Client& client, const ceremony::EpochRecord& record,
+                                              driver::Milliseconds timeout) {
+  QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
+  const auto own = fetch_x509_root(client, record, timeout);
+  if (!own && own.error().code != name(Code::evidence_missing)) return tl::unexpected(own.error());
+  QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, record, timeout));
+  return x509::ending_of(self_signed_end(own), issuer.terms, client.is_imported(record.root), held);
+}
+
+CommandResult<Done> check_against_chain(Client& client, const ceremony::EpochRecord& record,
+                                        const statement::Statement& asked) {
+  QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
+  QUORATE_TRY(const ChainAnswers said, glance_at_chain(client, record));
+  const std::uint64_t end_s = validity_of(asked).value_or(x509::Validity()).valid_before;
+  std::uint64_t own_s = issuer.terms.validity.valid_before;
+  if (said.newest && !said.newest->chain.certificates.empty()) {
+    QUORATE_TRY(const Bytes to_be_signed, statement::certificate_to_be_signed(asked, issuer));
+    if (const Status fits = x509::check_under(said.newest->chain, to_be_signed, issuer); !fits)
+      return tl::unexpected(
+          CommandError{Exit::usage, std::string(name(fits.error().code)),
+                       "verifiers would refuse this certificate: " + fits.error().message,
+                       "ask for less, or for another chain; `quorate root show " + record.root +
+                           " --format x509-chain` writes the present one"});
+  } else if (end_s > own_s) {
+    own_s = self_signed_end(fetch_x509_root(client, record, chain_wait(client)));
+  }
+  const x509::Ending ending =
+      x509::ending_of(own_s, issuer.terms, client.is_imported(record.root), said.newest);
+  if (ending.until_s == 0 || ending.until_s >= end_s) return Done{};
+  const std::string what = "the root's " + std::string(x509::text(ending.of));
+  const std::string advice = x509::how_to_renew(ending.of, record.root);
+  if (ending.of == x509::Ending::Of::chain && ending.until_s <= now_s())
+    return usage(what + " ended on " + statement::utc(ending.until_s), advice);
+  client.observer().warn("warning: " + what + " ends first, on " + statement::utc(ending.until_s) +
+                         ": " + advice);
+  return Done{};
+}
+
+// The signers are a threshold of the newest epoch, and have just answered.
+CommandResult<std::vector<Bytes>> chain_behind(Client& client, const ceremony::EpochRecord& record,
+                                               const Signature& signature) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  driver::ConnectedNodes connected(*quorum, client.options().timeout());
+  std::vector<nodes::Node> signers = connected.all();
+  std::erase_if(signers, [&](const nodes::Node& node) {
+    return std::ranges::count(signature.signers, node.name, &NodeOutcome::node) == 0;
+  });
+  ChainAnswers said = ask_for_chain(client, connected, signers, record);
+  if (said.all < signature.signers.size()) {
+    QUORATE_TRY(said.newest, fetch_x509_chain(client, record, client.options().timeout()));
+  }
+  return said.newest ? x509::intermediates(said.newest->chain) : std::vector<Bytes>();
+}
+
+CommandResult<Signed> write_with_chain(Client& client, Signed made, Overwrite overwrite) {
+  QUORATE_TRY(const std::vector<Bytes> behind, chain_behind(client, made.record, made.signature));
+  made.artifact = artifact_of(made.record, made.statement, made.signature) + x509::pem_of(behind);
+  return write_out(client.observer(), std::move(made), overwrite);
+}
+
+CommandResult<Signed> request_parent(Client& client, const ceremony::EpochRecord& record,
+                                     const ParentRequestParams& params) {
+  QUORATE_CHECK(x509_issuer(record));
+  QUORATE_CHECK(check_target(params.output, params.overwrite));
+  QUORATE_TRY(const statement::Statement asked,
+              new_statement(record, {statement::Kind::x509_request, "", saved_life_s,
+                                     x509::ParentRequest{}}));
+  CommandResult<Signature> signature =
+      sign_as_administrator(client, record, asked, params.administrator_key);
+  if (!signature && signature.error().code == "pending")
+    signature.error().next += " with -o " + shell_word(params.output.string());
+  if (!signature) return tl::unexpected(signature.error());
+  return write_out(
+      client.observer(),
+      {record, asked, *signature, params.output, artifact_of(record, asked, *signature)},
+      params.overwrite);
+}
+
+CommandResult<x509::Chain> read_chain_files(const ceremony::EpochRecord& record,
+                                            const std::vector<std::string>& files) {
+  QUORATE_CHECK(x509_issuer(record));
+  std::vector<Bytes> all;
+  for (const std::string& file : files) {
+    const Result<std::string> content = home::read_file(file, parent_file_limit);
+    if (!content) return usage(content.error().message);
+    const auto found = x509::documents_in(x509::certificate_label, bytes_of(*content));
+    if (!found || found->empty())
+      return usage(file + ": " +
+                   file_type::wrong_file(*content, file_type::Wanted::certificate)
+                       .value_or(found ? "there is no certificate in it" : found.error().message));
+    all.insert(all.end(), found->begin(), found->end());
+  }
+  Result<x509::Chain> chain = x509::ordered_chain(std::move(all), record.public_key());
+  if (!chain) return usage(joined(files) + ": " + chain.error().message);
+  return *std::move(chain);
+}
+
+CommandResult<PublishedChain> set_x509_chain(Client& client, const ceremony::EpochRecord& record,
+                                             x509::Chain chain,
+                                             const std::optional<Path>& administrator_key) {
+  QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
+  if (const Status fits = x509::check_chain(chain, issuer); !fits)
+    return usage(fits.error().message);
+  QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, record, client.options().timeout()));
+  chain = with_held_parents(std::move(chain), held, issuer);
+  QUORATE_CHECK(check_chain_is_valid(chain));
+  // Nobody has to approve again what too few members took the first time.
+  if (held && held->chain == chain) {
+    QUORATE_CHECK(publish_certificate(client, record, x509::chain_type, encode(*held)));
+    return PublishedChain{record, std::move(chain)};
+  }
+  QUORATE_TRY(
+      const statement::Statement asked,
+      new_statement(record, {statement::Kind::x509_chain, "", saved_life_s, std::move(chain),
+                             std::max(now_s(), held ? held->issued + 1 : 0)}));
+  QUORATE_TRY(const Signature signature,
+              sign_as_administrator(client, record, asked, administrator_key));
+  return publish_x509_chain(client, record, asked, signature);
+}
+
+CommandResult<PublishedChain> publish_x509_chain(Client& client,
+                                                 const ceremony::EpochRecord& record,
+                                                 const statement::Statement& asked,
+                                                 const Signature& signature) {
+  note_others(client.observer(), signature);
+  const x509::SignedChain made{asked.root_id, asked.not_before, std::get<x509::Chain>(asked.body),
+                               signature.bytes};
+  QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, record, client.options().timeout()));
+  if (held && replaces(*held, made))
+    return usage("another chain was set for " + record.root + " since this request was made",
+                 "run `quorate root chain` anew, if this one is to replace it");
+  QUORATE_CHECK(publish_certificate(client, record, x509::chain_type, encode(made)));
+  warn_of_chain(client, record, made.chain);
+  return PublishedChain{record, made.chain};
+}
+
+CommandResult<Done> publish_x509_chain_again(Client& client, const ceremony::EpochRecord& record) {
+  QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, record, client.options().timeout()));
+  if (!held) return Done{};
+  return publish_certificate(client, record, x509::chain_type, encode(*held));
+}
+
+std::string format_chain(const x509::Chain& chain) {
+  if (chain.certificates.empty()) return "none, so the quorum's self-signed certificate counts";
+  const auto first = x509::read_certificate(chain.certificates.front());
+  const bool has_parent = first && !x509::intermediates(chain).empty();
+  return (has_parent ? "under " + x509::subject_text(first->issuer)
+                     : std::string("the CA's self-signed certificate")) +
+         ", until " + statement::utc(x509::common_validity(chain).valid_before);
+}
+
+}  // namespace quorate::operations

@@ -1,0 +1,73 @@
+// A root that others know by another certificate than its self-signed one: an imported CA, or one under
+// a parent. The root's nodes keep that chain for clients.
+//
+//   request_parent()  ->  the parent signs the CSR  ->  set_x509_chain()
+//   check_against_chain()  ->  the root signs a certificate  ->  chain_behind()
+
+#pragma once
+
+#include "client/operations/signing/artifact.h"
+#include "proto/x509/chain.h"
+
+namespace quorate::operations {
+
+using HeldChain = std::optional<x509::SignedChain>;
+
+// The newest that verifies, of those that the nodes hold; none if a threshold of members hold none.
+[[nodiscard]] CommandResult<HeldChain> fetch_x509_chain(Client& client,
+                                                        const ceremony::EpochRecord& record,
+                                                        driver::Milliseconds timeout);
+// When what the root has signed stops verifying.
+[[nodiscard]] CommandResult<x509::Ending> fetch_x509_ending(Client& client,
+                                                            const ceremony::EpochRecord& record,
+                                                            driver::Milliseconds timeout);
+
+// For the statement of a certificate. Fails with `usage` if verifiers would refuse it under the root's
+// chain, and warns if it outlasts the chain. Says nothing where too few nodes answer: signing will.
+[[nodiscard]] CommandResult<Done> check_against_chain(Client& client,
+                                                      const ceremony::EpochRecord& record,
+                                                      const statement::Statement& asked);
+// What belongs behind the certificate with this signature, in DER. Empty unless the root has a parent.
+[[nodiscard]] CommandResult<std::vector<Bytes>> chain_behind(Client& client,
+                                                             const ceremony::EpochRecord& record,
+                                                             const Signature& signature);
+// As write_out(), with the certificate and that chain as the artifact.
+[[nodiscard]] CommandResult<Signed> write_with_chain(Client& client, Signed made,
+                                                     Overwrite overwrite);
+
+struct ParentRequestParams {
+  std::optional<Path> administrator_key;
+  Path output;
+  Overwrite overwrite;
+};
+// Has the root sign a CSR for its own key, and writes it.
+[[nodiscard]] CommandResult<Signed> request_parent(Client& client,
+                                                   const ceremony::EpochRecord& record,
+                                                   const ParentRequestParams& params);
+
+// The root's chain from files in PEM or DER, in any order. Fails with `usage`.
+[[nodiscard]] CommandResult<x509::Chain> read_chain_files(const ceremony::EpochRecord& record,
+                                                          const std::vector<std::string>& files);
+
+struct PublishedChain {
+  ceremony::EpochRecord record;
+  x509::Chain chain;
+};
+// Has the root sign the chain, and publishes it. A certificate that comes alone keeps the parents that
+// are held, if they issued it. Fails with `usage` unless the chain fits the root and is valid now.
+[[nodiscard]] CommandResult<PublishedChain> set_x509_chain(
+    Client& client, const ceremony::EpochRecord& record, x509::Chain chain,
+    const std::optional<Path>& administrator_key);
+// The last step of that, for a statement of kind 35 that the root has signed.
+[[nodiscard]] CommandResult<PublishedChain> publish_x509_chain(Client& client,
+                                                               const ceremony::EpochRecord& record,
+                                                               const statement::Statement& asked,
+                                                               const Signature& signature);
+// Publishes the chain that the members hold once more, if there is one.
+[[nodiscard]] CommandResult<Done> publish_x509_chain_again(Client& client,
+                                                           const ceremony::EpochRecord& record);
+
+// `under CN=Parent, until ...`
+std::string format_chain(const x509::Chain& chain);
+
+}  // namespace quorate::operations
