@@ -5,6 +5,7 @@
 #include "platform/http/text.h"
 #include "platform/text/characters.h"
 #include "platform/text/split.h"
+#include "platform/text/utf8.h"
 
 namespace quorate::http {
 namespace {
@@ -18,7 +19,7 @@ Result<std::string> decode_part(std::string_view part) {
   // Line ends are typed into forms; what is shown or sent on is checked where it is.
   std::string without_lines = text;
   std::erase_if(without_lines, [](char c) { return c == '\r' || c == '\n' || c == '\t'; });
-  if (has_control(without_lines) || !is_utf8(text)) {
+  if (has_control(without_lines) || !utf8::is_valid(text)) {
     return fail(Code::malformed, "a form has a value that is not text");
   }
   return text;

@@ -5,6 +5,7 @@
 #include "platform/http/fields.h"
 #include "platform/http/text.h"
 #include "platform/text/characters.h"
+#include "platform/text/utf8.h"
 
 namespace quorate::http {
 namespace {
@@ -71,7 +72,7 @@ Result<Target> parse_target(std::string_view text, EscapedSlash slash) {
       has_escape(path)) {
     return refused("has an escaped slash, semicolon, backslash or escape");
   }
-  if (has_control(path) || !is_utf8(path)) return refused("is not UTF-8 without controls");
+  if (has_control(path) || !utf8::is_valid(path)) return refused("is not UTF-8 without controls");
   QUORATE_CHECK(check_segments(path));  // as whoever decodes the slashes reads it
   if (has_slash) {
     QUORATE_TRY(path, decode_but_slashes(raw));
