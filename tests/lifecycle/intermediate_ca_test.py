@@ -23,7 +23,6 @@ GUIDE = pathlib.Path(__file__).resolve().parents[2] / "docs/how-to/intermediate-
 ROOTS = ("tls", "vpn", "mid", "limited", "renewed", "wrong", "moving", "earlier", "beside")
 P256 = "-newkey ec -pkeyopt ec_paramgen_curve:P-256"
 NGINX = """daemon off;
-master_process off;
 pid nginx.pid;
 error_log stderr;
 events {{}}
@@ -106,7 +105,7 @@ def nginx(certificate, key):
     try:
         yield
     finally:
-        server.kill()
+        server.terminate()
         server.wait()
 
 
@@ -235,6 +234,9 @@ class EarlierRelease(Case):
         self.assertIn("do not hold the CA's certificate", importing("beside", "beside.crt"))
         issue("beside", "b")
         verify("b.pem", "beside.crt")
+        for file, holder in (("server", "--name a.corp.example,b.corp.example"), ("client", "--common-name requester")):
+            sh(f"{old}/quorate x509-cert --root beside {holder} -V +9d -o {file}.pem; cp {file}.pem former\n"
+               f"quorate x509-cert --renew-in {file}.pem --before 10d; ! cmp {file}.pem former")
         sh("! quorate root chain earlier earlier.crt earlier-top.crt")
 
         q.kill("alpha", "bravo")
