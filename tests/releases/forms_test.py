@@ -117,4 +117,5 @@ class Others(Case):
         self.make_rpm("hello-indexed")
         self.sh("mkdir repo; mv a.rpm repo; createrepo_c repo")
         self.sh(f"quorate sign --root packages {TOKEN} repo/repodata/repomd.xml\n{DNF}")
+        self.assertIn("rpm repository index", self.sh("quorate audit trace repo/repodata/repomd.xml.asc"))
         self.assertFalse(self.holds(f"sed -i 's/<revision>/&1/' repo/repodata/repomd.xml\n{DNF}"))

@@ -128,6 +128,7 @@ CommandResult<Traced> attribute_x509(Traced traced,
 CommandResult<Traced> read_traced(const Path& file, const std::optional<Path>& of) {
   Traced released{};
   QUORATE_TRY(released.unattributed, package_signatures(file));
+  released.is_package = released.unattributed.has_value();
   if (released.unattributed) return released;
   QUORATE_TRY(const std::string text, home::read_file(file, traced_file_limit));
   // First: a tag's message may hold anybody's armour.
@@ -153,8 +154,9 @@ CommandResult<Traced> attribute(Traced traced, const std::vector<ceremony::Epoch
   }
   if (!traced.unattributed) return traced;
   for (const ceremony::EpochRecord& root : roots) {
-    const auto kind = statement::release_kind(root.purpose);
+    auto kind = statement::release_kind(root.purpose);
     if (!kind) continue;
+    if (kind == statement::Kind::rpm && !traced.is_package) kind = statement::Kind::repomd;
     for (const auto& [message, signature, file_hash] : *traced.unattributed) {
       if (!openpgp::is_signed_by(root.public_key(), message, signature)) continue;
       Traced found{std::string(title(*kind)), root.root_id(), layout::document(message),

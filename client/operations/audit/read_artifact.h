@@ -25,7 +25,8 @@ struct Traced {
   std::optional<statement::Statement> x509_statement = {};
   std::string names = {};  // that it certifies
   std::optional<statement::Statement> openpgp_statement =
-      {};  // its document depends on the root, too
+      {};                   // its document depends on the root, too
+  bool is_package = false;  // what else a root for rpm has signed is a repomd.xml
 };
 
 // `of` is the signed file for a detached signature; by default it is the signature's name without
