@@ -90,9 +90,8 @@ Result<std::optional<Reading>> read_x509_serial(std::string_view text, const X50
   }
   const x509::Serial& serial = shown->as_hex.empty() ? shown->as_decimal : shown->as_hex;
   if (serial == root->own_serial) return refuse_roots_own();
-  const std::uint64_t longest =
-      root->is_imported ? statement::longest_entry_life_s : x509::longest_validity_s;
-  Reading read = x509_reading(*root, serial, now_s + longest);
+  // A serial does not say when its certificate ends.
+  Reading read = x509_reading(*root, serial, now_s + x509::longest_leaf_validity_s);
   read.source = has_word || is_person ? Reading::Source::insisted : Reading::Source::typed;
   if (is_entry || (!root->is_imported && serial.size() == derived_size)) return read;
   if (shown->as_decimal != serial) read.as_decimal = shown->as_decimal;

@@ -197,6 +197,12 @@ class Typed : public ::testing::Test, protected Quorum {
   }
 };
 
+TEST_F(Typed, AnX509SerialStaysForAsLongAsAnyLeafLives) {
+  const std::string text = roots.x509.front().name + ":" + std::string(32, 'a');
+  const Reading read = read_x509_serial(text, roots.x509, today).value().value();
+  EXPECT_GE(read.valid_before.value(), today + 3650 * x509::day_s);
+}
+
 // By long division, where the product multiplies.
 std::string in_decimal(Bytes number) {
   std::string digits;
