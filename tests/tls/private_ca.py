@@ -23,6 +23,8 @@ P256 = "-newkey ec -pkeyopt ec_paramgen_curve:P-256"
 SERVERS = ('usages = ["server"], dns = ["*.corp.example", "*.corp.localhost"], wildcards = true, ip = ["10.0.0.0/8", "2001:db8::/32"], '
            'max_validity = "90d"')
 PEOPLE = 'usages = ["client"], common_name = "{person}", email = ["Alice@corp.example"], organizations = ["staff"], max_validity = "7d"'
+WIDE = ('usages = ["server", "client"], dns = ["*.corp.example"], common_names = ["alice"], uri = ["spiffe://corp.example/*"], '
+        'upn = ["alice@corp.example"], organizations = ["Zoë, Inc."], subject = ["C=DE", "ST=NRW", "L=Köln", "OU=Ops"], max_validity = "7d"')
 
 
 def guide(heading: str, language: str = "sh") -> str:
@@ -60,6 +62,9 @@ def quorum() -> Quorum:
     policy += policy.replace("infra", "ed-infra").replace("clusters", "ed-clusters")
     for name in ("ed", "rsa", "short", "infra", "ed-infra"):
         policy += profile("servers", name, "x509", SERVERS) + profile("people", name, "x509", PEOPLE) + profile("crl", name, "crl")
+    policy += profile("all", "old", "x509", 'usages = ["server", "client"], dns = ["*.corp.example"], common_names = ["*.corp.example"], '
+                      'uri = ["spiffe://corp.example/api"], subject = ["C=DE", "OU=Ops"], max_validity = "90d"') + profile("crl", "old", "crl")
+    policy += profile("all", "wide", "x509", WIDE)
     q.edit("policy.toml", lambda text: text + policy)
     q.environment["PAGE"] = f"127.0.0.1:{free_port()}"
     q.edit("node.toml", lambda text: text + f'\n[web]\nlisten = "{q.environment["PAGE"]}"\n', ["alpha"])

@@ -1,10 +1,72 @@
 """Certificates and roots that come to their end."""
 
+import functools
 import re
 
-from private_ca import REPOSITORY, THREE, Case, root
+from certificate_authority import make_old_ca
+from private_ca import REPOSITORY, THREE, Case, quorum, root
 
 RENEW = "quorate x509-cert --renew-in a.pem"
+
+
+@functools.cache
+def old_ca() -> str:
+    """Made by OpenSSL, and imported. Its folder."""
+    make_old_ca(quorum(), "old-ca", "ed25519")
+    quorum().run(f"quorate root import old --purpose x509-ca {THREE} --keep-key --old-crl none --from old-ca/ca.key --certificate old-ca/ca.pem")
+    return f"{quorum().folder}/old-ca"
+
+
+class OfAnImportedCa(Case):
+    def leaf(self, extensions: str, subject: str = "/CN=api.corp.example", days: int = 30) -> None:
+        (self.folder / "extensions").write_text(extensions + "\n")
+        self.sh(f"cp {old_ca()}/ca.pem .; openssl req -newkey ed25519 -nodes -keyout a.key -subj {subject} -out a.csr\n"
+                f"openssl x509 -req -in a.csr -CA ca.pem -CAkey {old_ca()}/ca.key -days {days} -extfile extensions -out a.pem; cp a.pem old")
+
+    def test_subject_names_and_both_usages_are_kept(self) -> None:
+        self.leaf("subjectAltName=DNS:api.corp.example,URI:spiffe://corp.example/api", "/OU=Ops/C=DE/CN=api.corp.example")
+        same = "openssl x509 -in a.pem -noout -subject -pubkey -ext subjectAltName"
+        before = self.sh(same)
+        self.assertTrue(self.json("x509-cert --renew-in a.pem --before 31d")["renewed"])
+        self.assertEqual(self.sh(same), before)
+        self.sh("for as in sslserver sslclient; do openssl verify -CAfile ca.pem -purpose $as a.pem; done")
+        self.sh(f"{RENEW} --before 31d --usage server; ! openssl verify -CAfile ca.pem -purpose sslclient a.pem")
+
+    def test_nothing_is_lost_unless_a_flag_asks_for_it(self) -> None:
+        names = "subjectAltName=DNS:api.corp.example"
+        for extensions, subject, what in ((names + ",RID:1.2.3", "", "'a name of the type registeredID'"),
+                                          (names + "\nextendedKeyUsage=serverAuth,codeSigning", "", "'the usage codeSigning'"),
+                                          (names + "\ncertificatePolicies=1.2.3", "", "certificatePolicies"),
+                                          (names, "/businessCategory=Bank", "businessCategory=Bank"),
+                                          (names, "/OU=Sales", "OU=Sales"),
+                                          (names + ",URI:spiffe://corp.example/db", "", "URI:spiffe://corp.example/db")):
+            with self.subTest(what):
+                self.leaf(extensions, subject + "/CN=api.corp.example")
+                self.assertIn("--drop", self.sh(f"! {RENEW} --before 31d"))
+                self.sh(f"cmp a.pem old; {RENEW} --before 31d --drop {what}; ! cmp a.pem old")
+
+    def test_a_life_of_825_days_is_told_the_way_out(self) -> None:
+        self.leaf("subjectAltName=DNS:api.corp.example", days=825)
+        self.refused(f"{RENEW} --before 826d", "-V +90d", 1)
+        self.sh(f"cmp a.pem old; {RENEW} --before 826d -V +90d; ! cmp a.pem old")
+
+    def test_the_leaf_behind_a_ca_is_renewed_in_its_place(self) -> None:
+        self.leaf("subjectAltName=DNS:api.corp.example")
+        self.sh("{ echo '<ca>'; cat ca.pem; printf '</ca>\\n<cert>\\n'; cat a.pem; echo '</cert>'; cat a.key; } >a.ovpn; cat ca.pem a.pem a.pem >two")
+        before = (self.folder / "a.ovpn").read_text()
+        self.sh("quorate x509-cert --renew-in a.ovpn --before 60d; sed -n '/<cert>/,$p' a.ovpn | openssl x509 -out new\n"
+                "openssl verify -CAfile ca.pem new; ! cmp new old")
+        old, new, after = ((self.folder / name).read_text() for name in ("old", "new", "a.ovpn"))
+        self.assertEqual(after, before.replace(old, new))
+        self.refused("quorate x509-cert --renew-in two", "several leaves")
+
+    def test_der_stays_der_and_the_text_of_openssl_ca_is_written_anew(self) -> None:
+        self.sh(f"cp {old_ca()}/ca.pem .; cat {old_ca()}/good.pem >a.pem; openssl x509 -in a.pem -outform der -out a.der; cp a.der old\n"
+                f"{RENEW} --before 91d -V +9d; quorate x509-cert --renew-in a.der --before 91d -V +9d\n"
+                "openssl x509 -inform der -in a.der -outform der | cmp a.der\n"
+                "openssl verify -CAfile ca.pem -verify_hostname good.corp.example a.pem; ! cmp a.der old")
+        end = self.sh("openssl x509 -in a.pem -noout -enddate").strip().removeprefix("notAfter=")
+        self.assertEqual(re.findall("Not After : (.*)", (self.folder / "a.pem").read_text()), [end])
 
 
 class Renewal(Case):

@@ -1,8 +1,11 @@
 #include "client/cli/x509_cert/x509_cert.h"
 
 #include "client/cli/base/signing.h"
+#include "client/key_file/passphrase.h"
+#include "client/operations/certificates/x509_output.h"
 #include "client/operations/certificates/x509_renewal.h"
 #include "client/x509/typed.h"
+#include "crypto/base/printable.h"
 #include "proto/ssh/armour.h"
 #include "proto/statement/describe.h"
 
@@ -15,6 +18,16 @@ struct X509Subject {
   std::vector<std::string> names;
   std::string common_name;
   std::vector<std::string> organizations;
+  std::vector<std::string> units;
+  std::string country;
+  std::string state;
+  std::string locality;
+  std::string whole;
+  bool is_kept = false;
+  std::vector<std::string> uris;
+  std::vector<std::string> upns;
+  std::string key_type;
+  std::optional<Path> passphrase_file;
   std::string usage;
   std::vector<std::string> scope;
   bool is_issuing = false;
@@ -28,29 +41,41 @@ struct X509Arguments : X509Params {
   std::optional<Path> renewed_file;
   std::string before;
   std::string then;
+  std::vector<std::string> dropped;
 };
 
-// The applicant has a key only if there is a CSR.
-CommandResult<x509::Applicant> read_applicant(const X509Subject& subject) {
+// In the order in which OpenSSL asks for them.
+x509::Attributes parts_of(const X509Subject& subject) {
+  using enum x509::AttributeType;
+  x509::Attributes parts{
+      {country, subject.country}, {state, subject.state}, {locality, subject.locality}};
+  std::erase_if(parts, [](const x509::Attribute& one) { return one.value.empty(); });
+  for (const std::string& one : subject.organizations) parts.push_back({organization, one});
+  for (const std::string& one : subject.units) parts.push_back({unit, one});
+  return parts;
+}
+
+CommandResult<x509::Wishes> wishes_of(const X509Subject& subject) {
+  x509::Wishes out;
+  out.names = subject.names;
+  for (const std::string& one : subject.uris) out.more_names.push_back("URI:" + one);
+  for (const std::string& one : subject.upns) out.more_names.push_back("UPN:" + one);
   if (subject.is_issuing == subject.scope.empty())
     return usage("an issuing CA takes both --issuing and --scope");
-  if (subject.is_issuing && (!subject.names.empty() || !subject.usage.empty()))
-    return usage("an issuing CA is for the servers of its --scope", "leave --name and --usage out");
-  x509::Applicant out;
-  if (subject.csr) {
-    QUORATE_TRY(const std::string file,
-                home::read_file(*subject.csr, ssh::armour_limit(x509::csr_limit)));
-    Result<x509::Applicant> read = x509::read_csr(bytes_of(file));
-    if (!read) return usage(subject.csr->string() + ": " + read.error().message);
-    out = *std::move(read);
+  if (subject.is_issuing && !(out.names.empty() && out.more_names.empty() && subject.usage.empty()))
+    return usage("an issuing CA is for the servers of its --scope",
+                 "leave --name, --uri, --upn and --usage out");
+  out.parts = parts_of(subject);
+  out.common_name = subject.common_name;
+  out.keeps_subject = subject.is_kept;
+  const bool has_parts = !out.parts.empty() || !out.common_name.empty();
+  if (subject.whole.empty() ? has_parts && subject.is_kept : has_parts || subject.is_kept)
+    return usage("the subject is given twice",
+                 "use one of --subject, --keep-subject, and flags such as --common-name");
+  if (subject.is_kept && !subject.csr) return usage("--keep-subject is for --csr FILE");
+  if (!subject.whole.empty()) {
+    QUORATE_TRY(out.subject, x509::typed_attributes(subject.whole));
   }
-  if (!subject.names.empty() || subject.is_issuing) {
-    if (!out.names.empty()) out.left_out.emplace_back("its own subjectAltName");
-    out.names = subject.names;
-  }
-  if (!subject.common_name.empty()) out.holder.common_name = subject.common_name;
-  out.holder.organizations = subject.organizations;
-  for (const std::string& one : subject.organizations) std::erase(out.left_out, "O=" + one);
   if (!subject.usage.empty())
     out.usages = subject.usage == "server"   ? x509::Usages::server
                  : subject.usage == "client" ? x509::Usages::client
@@ -59,6 +84,43 @@ CommandResult<x509::Applicant> read_applicant(const X509Subject& subject) {
   if (subject.is_issuing && out.scope.empty())
     return usage("an issuing CA needs a limited --scope, not `any`");
   return out;
+}
+
+// The applicant has a key only if there is a CSR.
+CommandResult<x509::Applicant> read_applicant(const X509Subject& subject) {
+  QUORATE_TRY(const x509::Wishes wishes, wishes_of(subject));
+  std::optional<x509::Csr> csr;
+  if (subject.csr) {
+    if (!subject.key_type.empty())
+      return usage("--key-type is for a new key, and a CSR brings its own", "leave one out");
+    QUORATE_TRY(const std::string file,
+                home::read_file(*subject.csr, ssh::armour_limit(x509::csr_limit)));
+    Result<x509::Csr> read = x509::read_csr(bytes_of(file));
+    if (!read) return usage(subject.csr->string() + ": " + read.error().message);
+    csr = *std::move(read);
+  }
+  QUORATE_TRY(x509::Applicant applicant, x509::applicant_for(csr, wishes));
+  return applicant;
+}
+
+CommandResult<key_file::Wiped> new_passphrase(const std::optional<Path>& file,
+                                              const Console& console) {
+  Result<key_file::Wiped> first = file ? key_file::passphrase_in(*file)
+                                       : key_file::ask_passphrase("Passphrase for the new file: ");
+  if (!first && file) return usage(first.error().message);
+  if (!first)
+    return usage("PKCS#12 needs a passphrase, and none came from a terminal",
+                 "give it with --passphrase-file FILE");
+  if (first->size() == 0)
+    return usage("the passphrase is empty, and programs disagree on what that means in PKCS#12",
+                 "choose one, or write the key without one by -o NAME.pem");
+  if (!file) {
+    QUORATE_TRY(const key_file::Wiped second, key_file::ask_passphrase("The same again: "));
+    if (second.expose_text() != first->expose_text()) return usage("the two passphrases differ");
+  }
+  if (!is_printable(first->expose_text()))
+    console.warn("warning: Java opens PKCS#12 only with a passphrase in printable ASCII");
+  return *std::move(first);
 }
 
 // The file that the command writes: the request, or the certificate.
@@ -75,8 +137,8 @@ CommandResult<Path> x509_target(const X509Arguments& arguments) {
 
 CommandResult<Exit> run_issue(const X509Arguments& arguments, const Common& common,
                               const Console& console) {
-  if (!arguments.before.empty() || !arguments.then.empty())
-    return usage("--before and --then are for --renew-in FILE");
+  if (!arguments.before.empty() || !arguments.then.empty() || !arguments.dropped.empty())
+    return usage("--before, --then and --drop are for --renew-in FILE");
   if (arguments.request.root.empty())
     return usage("--root is required", "`quorate root list` shows the roots");
   if (arguments.validity.empty())
@@ -84,8 +146,21 @@ CommandResult<Exit> run_issue(const X509Arguments& arguments, const Common& comm
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(x509::Applicant applicant, read_applicant(arguments.subject));
   QUORATE_TRY(const Path target, x509_target(arguments));
+  const X509Subject& subject = arguments.subject;
+  QUORATE_CHECK(check_is_no_input(target, {subject.csr, subject.passphrase_file},
+                                  arguments.request.credentials));
+  const CommandResult<X509Format> format = x509_format_of(target);
+  const bool is_pkcs12 = format && *format == X509Format::pkcs12;
+  if (arguments.request.save && format && *format != X509Format::pem)
+    return usage("--save writes a request, and " + target.string() + " is named like a certificate",
+                 "name it NAME.request");
+  if (subject.passphrase_file && format && !is_pkcs12)
+    return usage("--passphrase-file is for PKCS#12, and no other key is written with a passphrase",
+                 "name the file NAME.p12 with -o");
+  const NewKeyParams new_key{subject.key_type,
+                             [&] { return new_passphrase(subject.passphrase_file, console); }};
   QUORATE_TRY(const SigningResult result,
-              issue_x509(client, arguments, std::move(applicant), target));
+              issue_x509(client, arguments, std::move(applicant), target, new_key));
   return print(console, result);
 }
 
@@ -103,39 +178,69 @@ Exit print_renewal(const Console& console, const Renewal& renewal) {
 
 CommandResult<Exit> run_renewal(const X509Arguments& arguments, const Common& common,
                                 const Console& console) {
-  if (arguments.subject != X509Subject())
+  X509Subject usage_alone;
+  const std::string& used_as = usage_alone.usage = arguments.subject.usage;
+  x509::Changes changes{arguments.dropped};
+  if (!used_as.empty())
+    changes.usages = used_as == "server"   ? x509::Usages::server
+                     : used_as == "client" ? x509::Usages::client
+                                           : x509::Usages::both;
+  if (arguments.subject != usage_alone)
     return usage("--renew-in keeps the file's key and names, and writes into it",
                  "for another key or other names, ask for a new certificate without --renew-in");
   if (arguments.request.save && !arguments.then.empty())
     return usage("--save renews nothing yet, so --then would not run");
   QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(
-      const RenewalResult result,
-      renew_x509(client, arguments, {*arguments.renewed_file, arguments.before, arguments.then}));
+  QUORATE_TRY(const RenewalResult result,
+              renew_x509(client, arguments,
+                         {*arguments.renewed_file, arguments.before, arguments.then, changes}));
   if (const auto* saved = std::get_if<SavedRequest>(&result)) return print(console, *saved);
   return print_renewal(console, std::get<Renewal>(result));
 }
 
+void add_x509_attributes(CLI::App& command, X509Subject& subject) {
+  add_text(command, {"--common-name", "the name of a client, or of an issuing CA", "CN"},
+           Need::optional, subject.common_name);
+  add_repeated(command, {"--organization", "an organization; may be repeated", "O"},
+               subject.organizations);
+  add_repeated(command, {"--unit", "a unit of the organization; may be repeated", "OU"},
+               subject.units);
+  add_text(command, {"--country", "a country, in two capitals", "C"}, Need::optional,
+           subject.country);
+  add_text(command, {"--state", "a state or province", "ST"}, Need::optional, subject.state);
+  add_text(command, {"--locality", "a town", "L"}, Need::optional, subject.locality);
+  add_text(command,
+           {"--subject", "the whole subject, in its order: 'C=DE, O=Example, CN=alice'; / is none",
+            "DN"},
+           Need::optional, subject.whole);
+  add_flag(command, {"--keep-subject", "take the CSR's whole subject, not only its common name"},
+           subject.is_kept);
+}
+
 void add_x509_subject(CLI::App& command, X509Subject& subject) {
-  add_path(
-      command,
-      {"--csr", "take the key and the names from this PKCS#10 file (default: make a P-256 key)",
-       "FILE"},
-      subject.csr);
+  add_path(command,
+           {"--csr", "take the key, names and usages from this PKCS#10 file (default: make a key)",
+            "FILE"},
+           subject.csr);
+  add_text(command,
+           {"--key-type",
+            "of a new key: p256 (default), p384, ed25519, rsa-2048, rsa-3072 or rsa-4096", "TYPE"},
+           Need::optional, subject.key_type);
   add_list(
       command,
       {"-n,--name", "host names, IP addresses and mail addresses; they replace those of the CSR",
        "A,B,..."},
       Need::optional, subject.names);
-  add_text(command, {"--common-name", "the name of a client, or of an issuing CA", "CN"},
-           Need::optional, subject.common_name);
-  add_repeated(
-      command,
-      {"--organization", "an organization; may be repeated. Those in a CSR are ignored", "O"},
-      subject.organizations);
+  add_repeated(command, {"--uri", "add a URI, such as a SPIFFE ID; may be repeated", "URI"},
+               subject.uris);
+  add_repeated(command, {"--upn", "add a user principal name of Windows; may be repeated", "UPN"},
+               subject.upns);
+  add_x509_attributes(command, subject);
   add_text(command,
            {"--usage",
-            "server, client or both (default: server if it names a host or an IP address)", "U"},
+            "server, client or both (default: the CSR's, else server if it names a host or an IP "
+            "address)",
+            "U"},
            Need::optional, subject.usage, {"server", "client", "both"});
   add_flag(command,
            {"--issuing",
@@ -147,9 +252,13 @@ void add_x509_subject(CLI::App& command, X509Subject& subject) {
   add_path(command,
            {"-o,--output",
             "where to write it (default: beside the CSR); - is standard output. With NAME.pem, a "
-            "new key goes to NAME.key",
+            "new key goes to NAME.key. NAME.der, NAME.p7b and NAME.p12 get those formats",
             "OUT"},
            subject.output);
+  add_path(command,
+           {"--passphrase-file", "its first line protects NAME.p12 (default: ask on the terminal)",
+            "FILE"},
+           subject.passphrase_file);
 }
 
 }  // namespace
@@ -180,6 +289,10 @@ void add_x509_cert(CLI::App& program, Chosen& chosen) {
            {"--then",
             "run `/bin/sh -c CMD` after a renewal, and in each later run until it succeeds", "CMD"},
            Need::optional, arguments->then);
+  add_repeated(
+      command,
+      {"--drop", "renew without this name, attribute or extension; may be repeated", "WHAT"},
+      arguments->dropped);
   add_flag(command, {"--force", "overwrite the certificate or request, never a key"},
            arguments->request.is_forced);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {

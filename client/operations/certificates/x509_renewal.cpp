@@ -10,11 +10,14 @@
 #include "client/home/trust_folder.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_chain.h"
+#include "client/operations/certificates/x509_root.h"
 #include "client/revocation/list_exchange.h"
 #include "client/x509/chain_file.h"
+#include "client/x509/installed.h"
+#include "crypto/base/printable.h"
 #include "platform/open_file/open_file.h"
 #include "platform/process/spawning.h"
-#include "proto/file_type/wrong_file.h"
+#include "platform/text/joined.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
 #include "proto/x509/read.h"
@@ -26,35 +29,17 @@ namespace {
 
 constexpr std::size_t chain_file_limit = std::size_t{1024} * 1024;
 
-struct Installed {
+struct Installed : x509::Installed {
   Path file;
-  std::string content;
-  Bytes der;
-  x509::Certificate certificate;
-  std::size_t begin = 0;  // of its armour in `content`
-  std::size_t end = 0;    // 0: the file is DER
 };
 
 Path then_marker(const Path& file) { return file.string() + ".then-due"; }
 
 CommandResult<Installed> read_installed(const Path& file) {
-  QUORATE_TRY(std::string content, home::read_file(file, chain_file_limit));
-  const auto all = x509::documents_in(x509::certificate_label, bytes_of(content));
-  if (!all || all->empty())
-    return usage(file.string() + ": " +
-                 file_type::wrong_file(content, file_type::Wanted::certificate)
-                     .value_or(all ? "there is no certificate in it" : all.error().message));
-  Result<x509::Certificate> first = x509::read_certificate(all->front());
-  if (!first) return usage(file.string() + ": " + first.error().message);
-  Installed out{file, std::move(content), all->front(), *std::move(first)};
-  if (text_of(out.der) == out.content) return out;
-  constexpr std::string_view last_line = "-----END CERTIFICATE-----";
-  out.begin = out.content.find("-----BEGIN CERTIFICATE-----");
-  out.end = out.content.find(last_line, out.begin);
-  if (out.end == std::string::npos)
-    return usage(file.string() + " has a text encoding that no server reads", "save it as ASCII");
-  out.end += last_line.size();
-  return out;
+  QUORATE_TRY(const std::string content, home::read_file(file, chain_file_limit));
+  Result<x509::Installed> found = x509::find_installed(content);
+  if (!found) return usage(file.string() + ": " + found.error().message);
+  return Installed{*std::move(found), file};
 }
 
 CommandResult<ceremony::EpochRecord> root_that_signed(Client& client, const Installed& old,
@@ -68,7 +53,7 @@ CommandResult<ceremony::EpochRecord> root_that_signed(Client& client, const Inst
         !x509::is_signed_by(old.der, record.public_key()))
       continue;
     if (old.certificate.key != record.public_key()) return record;
-    return usage(old.file.string() + " begins with the root's own certificate",
+    return usage(old.file.string() + " holds the root's own certificate",
                  x509::how_to_renew(fetch_x509_ending(client, record, client.options().timeout())
                                         .value_or(x509::Ending())
                                         .of,
@@ -123,7 +108,10 @@ CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& 
     });
     const revocation::Ends ends =
         exchange.lists().entries(list_root).find(statement::RevocationType::person, entry);
-    if (ends.until > now_s())
+    const bool has_current_list = std::ranges::any_of(
+        exchange.lists().newest(list_root),
+        [](const revocation::SignedList* list) { return now_s() < list->contents.next_update; });
+    if (ends.until > now_s() || (ends.on_newest > 0 && has_current_list))
       return command_error({Code::revoked, old.file.string() + " is revoked, and is not renewed"},
                            "ask for a new one, with a new key");
     if (answered < issuer.members.threshold)
@@ -131,13 +119,16 @@ CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& 
           {Code::too_few_nodes, "too few nodes say whether " + old.file.string() + " is revoked"},
           "`quorate status` shows them");
   }
-  if (now_s() <
-      old.certificate.validity.valid_before + statement::revoked_certificate_stays_s - x509::day_s)
-    return Done{};
+  // An entry lasts 3,650 days at most, so that of a leaf of ten years may end with the leaf.
+  const x509::Validity& validity = old.certificate.validity;
+  const std::uint64_t listed_s =
+      std::min(validity.valid_before + statement::revoked_certificate_stays_s - x509::day_s,
+               validity.valid_after + 3'650 * x509::day_s);
+  if (now_s() < std::max(validity.valid_before, listed_s)) return Done{};
   return command_error(
       {Code::expired,
        old.file.string() +
-           " ended more than a week ago: the revocation list does not show whether it was revoked"},
+           " ended too long ago: the revocation list does not show whether it was revoked"},
       "ask for a new one, with --name or --csr");
 }
 
@@ -162,13 +153,8 @@ CommandResult<Done> replace_certificate(Client& client, const Installed& old, co
   const ssh::PublicKey root = made.record.public_key();
   const Bytes der = x509::assemble(made.signature.to_be_signed, root, made.signature.bytes);
   QUORATE_TRY(const std::vector<Bytes> behind, chain_behind(client, made.record, made.signature));
-  std::string content(text_of(der));
-  if (old.end != 0) {
-    content = x509::pem(x509::certificate_label, der);
-    content.pop_back();
-    content = old.content.substr(0, old.begin) + content +
-              x509::with_chain(std::string_view(old.content).substr(old.end), behind, root);
-  } else if (!behind.empty()) {
+  QUORATE_TRY(const std::string content, x509::with_successor(old, der, behind, root));
+  if (old.is_der && !behind.empty()) {
     client.observer().warn(old.file.string() +
                            " is DER, which has no room for the chain: `quorate root show " +
                            made.record.root + " --format x509-chain` writes that");
@@ -214,8 +200,8 @@ CommandResult<std::uint64_t> renewal_time(const Observer& observer, const x509::
 // Whether the chain in the file ends before its leaf, and the root has a longer one by now. The server
 // would otherwise go on sending the old one until the leaf is due.
 bool has_outdated_chain(Client& client, const Installed& old, const std::string& wanted) {
-  const x509::Chain sent{x509::certificates_behind(std::string_view(old.content).substr(old.end))};
-  if (old.end == 0 || sent.certificates.empty()) return false;
+  const x509::Chain sent{x509::certificates_behind(old.after)};
+  if (sent.certificates.empty()) return false;
   // A self-signed one is not what peers verify by, and a renewal leaves it where it is.
   const x509::Chain used{x509::intermediates(sent)};
   const std::uint64_t end_s =
@@ -226,9 +212,8 @@ bool has_outdated_chain(Client& client, const Installed& old, const std::string&
       record ? fetch_x509_chain(client, *record, client.options().timeout())
              : tl::unexpected(record.error());
   if (held && *held) {
-    const std::string_view rest = std::string_view(old.content).substr(old.end);
     const x509::Chain next{x509::certificates_behind(
-        x509::with_chain(rest, x509::intermediates((*held)->chain), record->public_key()))};
+        x509::with_chain(old.after, x509::intermediates((*held)->chain), record->public_key()))};
     if (common_validity(x509::Chain{x509::intermediates(next)}).valid_before > end_s) return true;
   }
   client.observer().warn("warning: the chain in " + old.file.string() + " ends first, on " +
@@ -237,9 +222,90 @@ bool has_outdated_chain(Client& client, const Installed& old, const std::string&
   return false;
 }
 
+// Policies count from the request on, so what the old one was backdated by is not added to the end.
+x509::Validity lasting_like(const x509::Validity& old, std::uint64_t now) {
+  const std::uint64_t life_s = old.valid_before - std::min(old.valid_after, old.valid_before);
+  const std::uint64_t odd_s = life_s % 3600;
+  const bool is_backdating = life_s > odd_s && odd_s <= statement::longest_backdating_s;
+  const std::uint64_t after = now - std::max(backdate_s, is_backdating ? odd_s : 0);
+  return {after, after + life_s};
+}
+
+// Nobody reads a timer's notes, so what would be lost is an error.
+CommandResult<x509::Successor> whole_successor(const Observer& observer, const Installed& old,
+                                               const x509::Validity& validity,
+                                               const x509::Changes& changes) {
+  Result<x509::Successor> next = x509::successor_of(old.der, validity, changes);
+  if (!next) return usage(old.file.string() + ": " + next.error().message);
+  if (!next->lost.empty()) {
+    std::string flags;
+    for (const std::string& one : next->lost) flags += " --drop " + shell_word(one);
+    return usage(
+        old.file.string() + " is not renewed, because it would lose: " + joined(next->lost),
+        "if no peer relies on that, add" + flags);
+  }
+  for (const std::string& one : changes.dropped) {
+    if (std::ranges::count(next->left_out, one) == 0)
+      observer.warn("there is no " + shell_word(printable(one)) + " to drop");
+  }
+  if (!next->left_out.empty()) observer.warn("not taken over: " + joined(next->left_out));
+  return *std::move(next);
+}
+
+// A renewal asks for what nobody typed, so a refusal names the flag that asks for less.
+tl::unexpected<CommandError> with_way_out(CommandError error, const statement::Statement& asked) {
+  const auto says = [&](Code code) {
+    return error.code == name(code) ||
+           std::ranges::count(error.nodes, name(code), &NodeOutcome::code) > 0;
+  };
+  const auto add = [&](const std::string& advice) {
+    error.next += (error.next.empty() ? "" : "; ") + advice;
+  };
+  if (says(Code::validity_not_allowed) ||
+      (asked.kind == statement::Kind::x509_long && says(Code::unknown_kind)))
+    add("-V renews it for a shorter time, as in -V +90d");
+  const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
+  if (leaf != nullptr && leaf->usages == x509::Usages::both &&
+      (says(Code::option_not_allowed) || says(Code::malformed)))
+    add("it is for a server and a client, and --usage renews it for one of them");
+  if (says(Code::name_not_allowed) || says(Code::malformed))
+    add("--drop renews it without a name or an attribute that no peer relies on");
+  return tl::unexpected(std::move(error));
+}
+
+CommandResult<statement::Statement> successor_statement(Client& client,
+                                                        const ceremony::EpochRecord& record,
+                                                        const X509Params& params,
+                                                        const Installed& old,
+                                                        const x509::Changes& changes) {
+  QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
+  const std::uint64_t now = now_s();
+  QUORATE_TRY(const x509::Validity validity, params.validity.empty()
+                                                 ? lasting_like(old.certificate.validity, now)
+                                                 : x509_validity(params.validity, now));
+  if (!params.request.save && validity.valid_after > now)
+    return usage("a renewed certificate must be valid from now on",
+                 "give -V only the end, without FROM:");
+  QUORATE_TRY(const x509::Successor next,
+              whole_successor(client.observer(), old, validity, changes));
+  const auto ask_for = [&](const auto& body) {
+    return statement_for(record, params.request, statement::kind_for(body), body, now);
+  };
+  QUORATE_TRY(statement::Statement asked, std::visit(ask_for, next.body));
+  // Saved requests are checked too, so that nobody approves what can't be signed.
+  Result<Bytes> checked = statement::compose(asked);
+  if (checked) checked = statement::certificate_to_be_signed(asked, issuer);
+  if (!checked)
+    return with_way_out({Exit::usage, std::string(name(checked.error().code)),
+                         old.file.string() + " is not renewed: " + checked.error().message, ""},
+                        asked);
+  if (!params.request.save) QUORATE_CHECK(check_against_chain(client, record, asked));
+  return asked;
+}
+
 // Has the new certificate signed, or its request saved. Does not touch the old one.
 CommandResult<SigningResult> request_successor(Client& client, const X509Params& params,
-                                               const Installed& old) {
+                                               const Installed& old, const x509::Changes& changes) {
   const RequestParams& request = params.request;
   // Writing is tried first: what nodes sign counts as renewed in their metrics, and against their limits.
   if (!request.save) {
@@ -248,14 +314,12 @@ CommandResult<SigningResult> request_successor(Client& client, const X509Params&
   }
   QUORATE_TRY(const ceremony::EpochRecord record, root_that_signed(client, old, request.root));
   QUORATE_CHECK(refuse_revoked(client, record, old));
-  QUORATE_TRY(x509::Applicant applicant, x509::applicant_of(old.der));
-  QUORATE_TRY(
-      const statement::Statement asked,
-      x509_statement(client, record, params, std::move(applicant), old.certificate.validity));
-  if (!request.save && validity_of(asked)->valid_after > now_s())
-    return usage("a renewed certificate must be valid from now on",
-                 "give -V only the end, without FROM:");
-  return sign_or_save(client, record, request, {asked, "-", Overwrite::no});
+  QUORATE_TRY(const statement::Statement asked,
+              successor_statement(client, record, params, old, changes));
+  CommandResult<SigningResult> result =
+      sign_or_save(client, record, request, {asked, "-", Overwrite::no});
+  if (!result) return with_way_out(std::move(result.error()), asked);
+  return result;
 }
 
 }  // namespace
@@ -276,7 +340,7 @@ CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params
   QUORATE_TRY(const std::uint64_t due_s, renewal_time(client.observer(), validity, renewal.before));
   Renewal out{renewal.file, validity.valid_before, due_s};
   if (now_s() >= due_s || has_outdated_chain(client, old, params.request.root)) {
-    QUORATE_TRY(SigningResult successor, request_successor(client, params, old));
+    QUORATE_TRY(SigningResult successor, request_successor(client, params, old, renewal.changes));
     if (auto* saved = std::get_if<SavedRequest>(&successor)) return std::move(*saved);
     Signed& made = out.renewed.emplace(std::get<Signed>(std::move(successor)));
     made.target = renewal.file;

@@ -1,4 +1,5 @@
-// Replaces the first certificate in a file by a new one with the same key and names.
+// Replaces the holder's certificate in a file by a new one with the same key, subject, names and usages,
+// or fails and leaves the file.
 //
 // The key stays, so one rename does it: wherever the process dies, key and certificate match.
 // FILE.then-due exists from before that rename until the command `then` has succeeded; while it
@@ -7,6 +8,7 @@
 #pragma once
 
 #include "client/operations/certificates/x509_certificate.h"
+#include "client/x509/successor.h"
 
 namespace quorate::operations {
 
@@ -14,6 +16,7 @@ struct RenewalParams {
   Path file;
   std::string before = {};  // a period before the end; empty: when a third of its life is left
   std::string then = {};    // a shell command; its output goes to standard error
+  x509::Changes changes = {};
 };
 
 struct Renewal {
