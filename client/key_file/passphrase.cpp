@@ -50,7 +50,7 @@ Result<Wiped> ask_passphrase(const std::string& prompt) {
   termios before{};
   if (terminal.number() < 0 || ::tcgetattr(terminal.number(), &before) != 0) {
     return fail(Code::usage,
-                "the key has a passphrase, and there is no terminal to ask on: give it with "
+                "the key needs a passphrase, and there is no terminal to ask on: give it with "
                 "--passphrase-file FILE (an empty file for an empty passphrase)");
   }
   // Ctrl-C ends the line and not the process, which would leave the terminal without its echo.

@@ -13,9 +13,6 @@ namespace quorate::x509 {
 
 namespace {
 
-using Extensions = STACK_OF(X509_EXTENSION);
-void free_extensions(Extensions* all) { sk_X509_EXTENSION_pop_free(all, X509_EXTENSION_free); }
-
 Result<Bytes> csr_in(ByteView file) {
   const bool is_der = file.size() > 1 && file[0] == 0x30 &&
                       (file[1] >= 0x80 || std::size_t{file[1]} + 2 == file.size());
@@ -34,108 +31,108 @@ Result<Bytes> csr_in(ByteView file) {
   return fail(Code::usage, "there is no line -----BEGIN CERTIFICATE REQUEST----- in it");
 }
 
-Status take_subject(const X509_NAME* subject, Applicant& out) {
-  for (int i = 0; i < X509_NAME_entry_count(subject); ++i) {
-    const X509_NAME_ENTRY* const entry = X509_NAME_get_entry(subject, i);
-    unsigned char* utf8 = nullptr;
-    const int size = ASN1_STRING_to_UTF8(&utf8, X509_NAME_ENTRY_get_data(entry));
-    if (size < 0) return fail(Code::usage, "its subject is no text");
-    std::string value(utf8, utf8 + size);
-    OPENSSL_free(utf8);
-    const std::string type = object_name(X509_NAME_ENTRY_get_object(entry));
-    if (type == "CN") {
-      // The last is the most specific: DC=corp, CN=Users, CN=alice.
-      std::swap(value, out.holder.common_name);
-      if (value.empty()) continue;
-    }
-    if (type == "O" && check_form(Attribute{AttributeType::organization, value})) {
-      out.holder.organizations.push_back(value);
-    } else {
-      out.left_out.push_back(type + "=" + printable(value));
-    }
+std::string as_typed(const Name& name) {
+  const bool is_text = name.type == NameType::host || name.type == NameType::mailbox;
+  return is_text ? std::string(text_of(name.value)) : text(name);
+}
+
+// An empty one is none.
+void set_common_name(Attributes& subject, const std::string& value) {
+  std::erase_if(subject,
+                [](const Attribute& one) { return one.type == AttributeType::common_name; });
+  if (!value.empty()) subject.push_back({AttributeType::common_name, value});
+}
+
+// What a CSR asks for in vain must have been replaced by a wish.
+Status check_losses(const SaidFields& said, const Wishes& wishes) {
+  const bool is_issuing = !wishes.scope.empty();
+  if (said.is_ca && !is_issuing && !wishes.usages)
+    return fail(Code::usage,
+                "the CSR is a CA's (CA:TRUE): --issuing --scope DOMAINS certifies a CA, and "
+                "--usage server or --usage client gives it a certificate that is none");
+  for (const std::string& lost : said.lost) {
+    const bool is_usage = lost.starts_with("the usage ");
+    const bool is_name = lost.starts_with("a name of ");
+    const std::string what = "the CSR asks for " + lost + ", which the quorum does not certify: ";
+    if (is_usage && !is_issuing && !wishes.usages)
+      return fail(Code::usage,
+                  what + "--usage server, client or both gives a certificate for TLS alone");
+    if (is_name && !is_issuing && wishes.names.empty())
+      return fail(Code::usage, what + "--name lists the names that it is to get instead");
+    if (!is_usage && !is_name && wishes.keeps_subject)
+      return fail(Code::usage, what + "--subject gives another subject than --keep-subject");
   }
   return Done{};
 }
 
-Status take_names(const Extensions* extensions, Applicant& out) {
-  if (X509v3_get_ext_by_NID(extensions, NID_subject_alt_name, -1) < 0) return Done{};
-  const Owned<GENERAL_NAMES, GENERAL_NAMES_free> names(static_cast<GENERAL_NAMES*>(
-      X509V3_get_d2i(extensions, NID_subject_alt_name, nullptr, nullptr)));
-  if (!names) return fail(Code::usage, "its subjectAltName is damaged, or appears twice");
-  for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
-    const GENERAL_NAME& one = *sk_GENERAL_NAME_value(names.get(), i);
-    if (const std::optional<Name> name = name_in(one)) {
-      if (name->type == NameType::address && name->value.size() != 4 && name->value.size() != 16)
-        return fail(Code::usage, "an address in its subjectAltName is damaged");
-      out.names.push_back(name->type == NameType::address ? text(*name)
-                                                          : std::string(text_of(name->value)));
-    } else if (one.type == GEN_URI) {
-      out.left_out.push_back("URI:" +
-                             printable(text_of(content_of(one.d.uniformResourceIdentifier))));
-    } else {
-      out.left_out.emplace_back("a name that is no host, address or mailbox");
+Status take_csr(const Csr& csr, const Wishes& wishes, Applicant& out) {
+  const SaidFields& said = csr.said;
+  QUORATE_CHECK(check_losses(said, wishes));
+  out.holder.key = csr.key;
+  if (wishes.keeps_subject) {
+    out.holder.subject = said.subject;
+    if (const Status form = check_form(said.subject); !form)
+      return fail(Code::usage, "the CSR's subject can't be kept (" + form.error().message +
+                                   "): --subject gives another");
+  } else if (!out.has_exact_subject) {
+    // The last is the most specific: DC=corp, CN=Users, CN=alice.
+    for (const Attribute& one : said.subject) {
+      if (one.type == AttributeType::common_name) set_common_name(out.holder.subject, one.value);
     }
+    out.may_omit_common_name = true;
   }
+  for (const Attribute& one : said.subject) {
+    const bool is_replaced = one.type == AttributeType::common_name && !wishes.common_name.empty();
+    if (!is_replaced && std::ranges::count(out.holder.subject, one) == 0)
+      out.left_out.push_back(text(one));
+  }
+  const bool has_own_names = wishes.names.empty() && wishes.scope.empty();
+  if (has_own_names) std::ranges::transform(said.names, std::back_inserter(out.names), as_typed);
+  if (!has_own_names && !said.names.empty()) out.left_out.emplace_back("its own subjectAltName");
+  if (!wishes.usages) out.usages = said.usages;
+  if (wishes.usages && said.usages && wishes.usages != said.usages && wishes.usages != Usages::both)
+    out.left_out.emplace_back("its own extendedKeyUsage");
+  if (said.is_ca && wishes.scope.empty()) out.left_out.emplace_back("basicConstraints CA:TRUE");
+  for (const auto* more : {&said.lost, &said.other_extensions, &csr.attributes})
+    out.left_out.insert(out.left_out.end(), more->begin(), more->end());
   return Done{};
-}
-
-Status take_attributes(X509_REQ* csr, Applicant& out) {
-  int extension_requests = 0;
-  for (int i = 0; i < X509_REQ_get_attr_count(csr); ++i) {
-    X509_ATTRIBUTE* const attribute = X509_REQ_get_attr(csr, i);
-    const ASN1_OBJECT* const type = X509_ATTRIBUTE_get0_object(attribute);
-    if (X509_REQ_extension_nid(OBJ_obj2nid(type)) == 1) {
-      extension_requests += X509_ATTRIBUTE_count(attribute);
-    } else {
-      out.left_out.push_back(object_name(type));
-    }
-  }
-  if (extension_requests == 0) return Done{};
-  const Owned<Extensions, free_extensions> extensions(X509_REQ_get_extensions(csr));
-  if (!extensions || extension_requests > 1)
-    return fail(Code::usage, "its extensionRequest is damaged, or appears twice");
-  for (int i = 0; i < sk_X509_EXTENSION_num(extensions.get()); ++i) {
-    const ASN1_OBJECT* const type =
-        X509_EXTENSION_get_object(sk_X509_EXTENSION_value(extensions.get(), i));
-    if (OBJ_obj2nid(type) != NID_subject_alt_name) out.left_out.push_back(object_name(type));
-  }
-  return take_names(extensions.get(), out);
-}
-
-bool names_a_server(const std::vector<Name>& names) {
-  return std::ranges::any_of(names,
-                             [](const Name& name) { return name.type != NameType::mailbox; });
 }
 
 // `Web.Corp.Example.`, `10.0.0.1` and `::1` do; `alice`, `J. Doe` and `alice@corp.example` don't.
 bool seems_a_server(std::string_view common_name) {
-  return common_name.find_first_of(" @") == std::string_view::npos &&
+  return common_name.find_first_of(" @/") == std::string_view::npos &&
          (common_name.find('.') != std::string_view::npos ||
           (common_name.find(':') != std::string_view::npos && typed_name(common_name)));
 }
 
-void fit_common_name(std::string& common_name, const Leaf& leaf,
-                     std::vector<std::string>& left_out) {
+bool is_typed_client(const Applicant& applicant, const Scope& scope) {
+  const Result<Name> host = typed_name(applicant.holder.common_name());
+  return !applicant.may_omit_common_name && !scope.empty() && host &&
+         host->type == NameType::host && !covers(scope, *host);
+}
+
+std::string fitted_common_name(Applicant& applicant, const Leaf& leaf) {
+  std::string common_name = applicant.holder.common_name();
   const Result<Name> own = typed_name(common_name);
   const bool is_named = own && std::ranges::count(leaf.names, *own) > 0;
   const auto fits = [](const Name& name) {
     return name.type == NameType::host &&
            check_form(Attribute{AttributeType::common_name, text(name)}).has_value();
   };
-  if (is_named && fits(*own)) {
-    common_name = text(*own);
-    return;
+  if (is_named && fits(*own)) return text(*own);
+  if (!has_server(leaf.usages)) return common_name;
+  if (!is_named && !common_name.empty()) {
+    if (!applicant.may_omit_common_name) return common_name;
+    applicant.left_out.push_back("CN=" + printable(common_name));
   }
-  if (!has_server(leaf.usages)) return;
-  if (!is_named && !common_name.empty()) left_out.push_back("CN=" + printable(common_name));
   // To whoever lets a client in, the common name is who it is: none is made up for one.
   const auto host = std::ranges::find_if(leaf.names, fits);
-  common_name = host == leaf.names.end() || has_client(leaf.usages) ? "" : text(*host);
+  return host == leaf.names.end() || has_client(leaf.usages) ? "" : text(*host);
 }
 
 }  // namespace
 
-Result<Applicant> read_csr(ByteView file) {
+Result<Csr> read_csr(ByteView file) {
   const ErrorQueueEmptied emptied;
   if (auto other = file_type::wrong_file(text_of(file), file_type::Wanted::csr))
     return fail(Code::usage, *std::move(other));
@@ -151,67 +148,61 @@ Result<Applicant> read_csr(ByteView file) {
   if (X509_REQ_verify(csr.get(), X509_REQ_get0_pubkey(csr.get())) != 1)
     return fail(Code::usage,
                 "its own signature does not verify: it was changed on the way; have it made again");
-  Applicant out;
-  out.holder.key = key.blob();
-  QUORATE_CHECK(take_subject(X509_REQ_get_subject_name(csr.get()), out));
-  // Tools fill in an organization unasked, and Kubernetes takes it for a group.
-  for (const std::string& one : out.holder.organizations) out.left_out.push_back("O=" + one);
-  out.holder.organizations.clear();
-  QUORATE_CHECK(take_attributes(csr.get(), out));
-  return out;
-}
-
-Result<Applicant> applicant_of(ByteView certificate) {
-  const ErrorQueueEmptied emptied;
-  const auto read = decoded<X509, d2i_X509, X509_free>(certificate);
-  if (!read) return fail(Code::usage, "the certificate is damaged");
-  QUORATE_TRY(const ssh::PublicKey key, key_in(X509_get_X509_PUBKEY(read.get())));
-  Applicant out;
-  out.holder.key = key.blob();
-  QUORATE_CHECK(take_subject(X509_get_subject_name(read.get()), out));
-  QUORATE_CHECK(take_names(X509_get0_extensions(read.get()), out));
-  const std::uint32_t flags = X509_get_extension_flags(read.get());
-  if ((flags & EXFLAG_CA) != 0) {
-    QUORATE_TRY(const Constraints constraints, constraints_of(read.get()));
-    if (constraints.scope.empty())
-      return fail(Code::usage,
-                  "it is a CA without name constraints: ask anew, with --issuing and --scope");
-    out.scope = constraints.scope;
-  } else if ((flags & EXFLAG_XKUSAGE) != 0) {
-    const std::uint32_t usages = X509_get_extended_key_usage(read.get());
-    constexpr std::uint32_t tls = XKU_SSL_SERVER | XKU_SSL_CLIENT;
-    if ((usages & tls) == 0)
-      return fail(Code::usage, "it is for neither a TLS server nor a client");
-    if ((usages & ~tls) != 0) out.left_out.emplace_back("usages beside TLS");
-    static_assert(int{XKU_SSL_SERVER} == static_cast<int>(Usages::server) &&
-                  int{XKU_SSL_CLIENT} == static_cast<int>(Usages::client));
-    out.usages = static_cast<Usages>(usages & tls);
+  Result<SaidFields> said = read_fields(*der);
+  if (!said) return fail(Code::usage, said.error().message);
+  for (const Name& name : said->names) {
+    if (name.type == NameType::address && name.value.size() != 4 && name.value.size() != 16)
+      return fail(Code::usage, "an address in its subjectAltName is damaged");
+  }
+  Csr out{key.blob(), *std::move(said), {}};
+  for (int i = 0; i < X509_REQ_get_attr_count(csr.get()); ++i) {
+    const ASN1_OBJECT* const type = X509_ATTRIBUTE_get0_object(X509_REQ_get_attr(csr.get(), i));
+    if (X509_REQ_extension_nid(OBJ_obj2nid(type)) != 1) out.attributes.push_back(object_name(type));
   }
   return out;
 }
 
-Result<Leaf> make_leaf(Applicant& applicant, const Validity& validity) {
-  QUORATE_TRY(std::vector<Name> names, typed_names(applicant.names));
-  const std::string& common_name = applicant.holder.common_name;
-  const bool is_server = applicant.usages ? has_server(*applicant.usages)
-                                          : names_a_server(names) || seems_a_server(common_name);
-  if (is_server && !names_a_server(names)) {
+Result<Applicant> applicant_for(const std::optional<Csr>& csr, const Wishes& wishes) {
+  Applicant out;
+  out.holder.subject = wishes.subject.value_or(wishes.parts);
+  out.has_exact_subject = wishes.subject || wishes.keeps_subject;
+  out.names = wishes.names;
+  out.usages = wishes.usages;
+  out.scope = wishes.scope;
+  if (csr) QUORATE_CHECK(take_csr(*csr, wishes, out));
+  if (!wishes.common_name.empty()) {
+    set_common_name(out.holder.subject, wishes.common_name);
+    out.may_omit_common_name = false;
+  }
+  out.names.insert(out.names.end(), wishes.more_names.begin(), wishes.more_names.end());
+  return out;
+}
+
+Result<Leaf> make_leaf(Applicant& applicant, const Validity& validity, const Scope& scope) {
+  Leaf leaf{applicant.holder, {}, validity, Usages::client};
+  QUORATE_TRY(leaf.names, typed_names(applicant.names));
+  const std::string common_name = applicant.holder.common_name();
+  const auto has = [&](NameType type) { return has_name_of(leaf, type); };
+  const bool has_host = has(NameType::host) || has(NameType::address);
+  const bool is_host = seems_a_server(common_name) && !is_typed_client(applicant, scope);
+  const bool is_server = has_host || (is_host && !has(NameType::upn));
+  leaf.usages = applicant.usages.value_or(is_server ? Usages::server : Usages::client);
+  if (has_server(leaf.usages) && !has_host && (is_host || !has(NameType::uri))) {
     if (common_name.empty())
       return fail(Code::usage, "a server needs a host or an address: --name gives one");
-    QUORATE_TRY(Name host, typed_name(common_name));
-    names.push_back(std::move(host));
+    Result<Name> host = typed_name(common_name);
+    if (!host)
+      return fail(Code::usage, host.error().message +
+                                   "; that is the common name, taken for a server's host: --name "
+                                   "gives a host, and --usage client asks for a client");
+    leaf.names.push_back(*std::move(host));
   }
-  if (!is_server && common_name.empty())
-    return fail(
-        Code::usage,
-        "it names nobody: --common-name says who a client is, --name gives a server's host");
-  Leaf leaf{{},
-            std::move(names),
-            validity,
-            applicant.usages.value_or(is_server ? Usages::server : Usages::client)};
-  std::string fitting = common_name;
-  fit_common_name(fitting, leaf, applicant.left_out);
-  leaf.holder = {applicant.holder.key, applicant.holder.organizations, fitting};
+  if (!has_server(leaf.usages) && common_name.empty() && !has(NameType::uri) && !has(NameType::upn))
+    return fail(Code::usage,
+                "it names nobody: --common-name, --uri or --upn says who a client is, and --name "
+                "without --usage client gives a server's host");
+  if (!applicant.has_exact_subject)
+    set_common_name(leaf.holder.subject, fitted_common_name(applicant, leaf));
   return leaf;
 }
 

@@ -1,19 +1,21 @@
-// The key of a server or a person who brings none: ECDSA over P-256, which every TLS library takes.
+// The key of a server or a person who brings none.
 
 #pragma once
 
-#include "crypto/base/secret_bytes.h"
+#include "client/key_file/wiped.h"
 #include "proto/ssh/ssh_key.h"
 
 namespace quorate::x509 {
 
 struct NewKey {
   ssh::PublicKey public_key;
-  SecretBytes<512> pem;  // PKCS#8, in the first `size` bytes
-  std::size_t size;
+  key_file::Wiped pem;  // PKCS#8
 };
 
-// From OpenSSL's generator: no protocol rests on it, and nothing replays it. `tool_failed`.
-[[nodiscard]] Result<NewKey> make_key();
+// The first is the default, which every TLS library takes.
+std::vector<std::string> key_types();
+// Also in the spellings of other tools: `P-256`, `rsa:4096`, `rsa`. Empty: the default. From OpenSSL's
+// generator: no protocol rests on it, and nothing replays it. `usage`, `tool_failed`.
+[[nodiscard]] Result<NewKey> make_key(std::string_view type);
 
 }  // namespace quorate::x509

@@ -46,7 +46,8 @@ Result<std::string> plain_form(std::string_view typed) {
   QUORATE_TRY(const std::string tidied, saved::tidied(typed));
   std::string_view text = without_blanks(tidied);
   if (text.find("://") != std::string_view::npos)
-    return mistyped(typed, "is a URL: write its host alone");
+    return mistyped(typed,
+                    "is a URL: write its host alone, or URI: in front of a name that is a URI");
   for (const std::string_view prefix : {"dns:", "ip:", "ip address:", "email:"}) {
     if (in_lower_case(text).starts_with(prefix)) text = without_blanks(text.substr(prefix.size()));
   }
@@ -95,6 +96,25 @@ Result<std::string> take_value(std::string_view& rest, char separator) {
   return std::string(without_blanks(value));
 }
 
+using TypedParts = std::vector<std::pair<std::string, std::string>>;  // each type and its value
+
+Result<TypedParts> typed_parts(std::string_view typed, const std::string& example) {
+  QUORATE_TRY(const std::string tidied, saved::tidied(typed));
+  std::string_view rest = without_blanks(tidied);
+  const char separator = rest.starts_with('/') ? '/' : ',';
+  if (separator == '/') rest.remove_prefix(1);
+  if (!begins_attribute(rest))
+    return mistyped(typed, "is not a subject: write \"" + example + "\"");
+  TypedParts parts;
+  while (!rest.empty()) {
+    const std::string_view type = without_blanks(rest.substr(0, rest.find('=')));
+    rest.remove_prefix(rest.find('=') + 1);
+    QUORATE_TRY(std::string value, take_value(rest, separator));
+    parts.emplace_back(type, std::move(value));
+  }
+  return parts;
+}
+
 Result<int> attribute_type(std::string_view typed) {
   const std::string type = in_lower_case(without_blanks(typed));
   if (type == "s") return NID_stateOrProvinceName;  // as Windows has it
@@ -110,7 +130,14 @@ Result<int> attribute_type(std::string_view typed) {
 }  // namespace
 
 Result<Name> typed_name(std::string_view typed) {
-  QUORATE_TRY(const std::string plain, plain_form(typed));
+  const std::string_view whole = without_blanks(typed);
+  const std::string prefix = in_lower_case(whole.substr(0, 4));
+  // Peers compare these two as they stand, so they are not tidied.
+  std::string plain =
+      (prefix == "uri:" ? "URI:" : "UPN:") + std::string(whole.substr(prefix.size()));
+  if (prefix != "uri:" && prefix != "upn:") {
+    QUORATE_TRY(plain, plain_form(typed));
+  }
   Result<Name> name = parse_name(plain);
   if (!name) return fail(Code::usage, name.error().message);
   return name;
@@ -141,19 +168,26 @@ Result<Scope> typed_scope(const std::vector<std::string>& typed) {
   return scope;
 }
 
+Result<Attributes> typed_attributes(std::string_view typed) {
+  Attributes out;
+  if (without_blanks(typed) == "/") return out;
+  QUORATE_TRY(const TypedParts parts, typed_parts(typed, "C=DE, O=Example, CN=alice"));
+  for (const auto& [called, value] : parts) {
+    const Result<int> long_name = attribute_type(called);
+    const auto type = attribute_type_called(long_name ? OBJ_nid2sn(*long_name) : called);
+    if (!type) return mistyped(called, "is none of " + attribute_names());
+    out.push_back({*type, value});
+  }
+  if (const Status form = check_form(out); !form) return fail(Code::usage, form.error().message);
+  return out;
+}
+
 Result<Bytes> typed_subject(std::string_view typed) {
   const ErrorQueueEmptied emptied;
-  QUORATE_TRY(const std::string tidied, saved::tidied(typed));
-  std::string_view rest = without_blanks(tidied);
-  const char separator = rest.starts_with('/') ? '/' : ',';
-  if (separator == '/') rest.remove_prefix(1);
-  if (!begins_attribute(rest))
-    return mistyped(typed, "is not a subject: write \"O=Example, CN=Example TLS Root 1\"");
+  QUORATE_TRY(const TypedParts parts, typed_parts(typed, "O=Example, CN=Example TLS Root 1"));
   const Owned<X509_NAME, X509_NAME_free> name(X509_NAME_new());
-  while (!rest.empty()) {
-    QUORATE_TRY(const int type, attribute_type(rest.substr(0, rest.find('='))));
-    rest.remove_prefix(rest.find('=') + 1);
-    QUORATE_TRY(const std::string value, take_value(rest, separator));
+  for (const auto& [called, value] : parts) {
+    QUORATE_TRY(const int type, attribute_type(called));
     if (type == NID_countryName &&
         (value.size() != 2 ||
          value.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ") != std::string::npos))

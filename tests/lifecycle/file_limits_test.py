@@ -96,6 +96,7 @@ REFUSED = [
     option("quorate verify --cnf", f"{POLICY} note", DER),
     Row("quorate verify FILE", f"quorate verify {POLICY} bad", JSON),
     option("quorate x509-cert --csr", "--root web -V +1d -o leaf.pem", DER),
+    option("quorate x509-cert --passphrase-file", "--root web -V +1d --name a.corp.example -o leaf.p12"),
     option("quorate x509-cert --renew-in", "", DER),
 
     option("quorate-node accept --key", f"{ALPHA} 00000000 --yes"),

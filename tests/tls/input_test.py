@@ -50,11 +50,34 @@ class Input(Case):
         self.sh(f"cat a.pem {root('ed')} | {tool} -importcert -noprompt")
 
     def test_what_is_not_taken_is_named(self) -> None:
-        self.csr(f"{P256} -addext subjectAltName=DNS:{WEB},URI:spiffe://a/b -addext basicConstraints=CA:true", "/O=staff/CN=My Server")
+        self.csr(f"{P256} -addext subjectAltName=DNS:{WEB} -addext nsComment=hello", "/C=AU/ST=Some-State/O=staff/CN=My Server")
         said = self.gives(f"DNS:{WEB}")
-        for words in ("O=staff", "CN=My Server", "URI:spiffe://a/b", "basicConstraints"):
+        for words in ("C=AU", "O=staff", "CN=My Server", "nsComment", "--keep-subject"):
             self.assertIn(words, said)
-        self.assertIn("CA:FALSE", self.sh("openssl x509 -in a.pem -text"))
+
+    def test_what_a_csr_is_for_is_given_or_refused_with_the_way_out(self) -> None:
+        for extension, way_out, exit in (("basicConstraints=critical,CA:TRUE", "--usage server", 2),
+                                         ("extendedKeyUsage=codeSigning", "--usage server", 2),
+                                         ("extendedKeyUsage=serverAuth,emailProtection", "--usage server", 2),
+                                         (f"subjectAltName=DNS:{WEB},DNS:web", f"--name {WEB}", 2),
+                                         (f"subjectAltName=DNS:{WEB},URI:spiffe://corp.example/a", f"--name {WEB}", 1)):
+            with self.subTest(extension):
+                self.csr(f"{P256} -addext {extension}")
+                self.refused(f"{ASK} --csr a.csr --force", way_out, exit)
+                self.assertIn("CA:FALSE", self.sh(f"{ASK} --csr a.csr --force {way_out}; openssl x509 -in a.pem -text"))
+        self.csr(subject="/CN=nas")
+        self.refused(f"{ASK} --csr a.csr --force", "--name", 1)
+
+    def test_the_default_csrs_of_other_tools(self) -> None:
+        for line in (f"cfssl print-defaults csr | sed s/example.net/{WEB}/g | sed /www/s/www.{WEB}/www.corp.example/"
+                     " | cfssl genkey - | cfssljson -bare a",
+                     f"certtool --generate-privkey --outfile k; echo 'cn = {WEB}' >template\n"
+                     "certtool --generate-request --load-privkey k --template template --outfile a.csr",
+                     f"easy='/usr/share/easy-rsa/easyrsa --batch'; $easy init-pki; $easy --req-cn={WEB} gen-req a nopass\n"
+                     "cp pki/reqs/a.req a.csr"):
+            with self.subTest(line):
+                self.sh(line)
+                self.gives(f"DNS:{WEB}, DNS:www.corp.example" if "cfssl" in line else f"DNS:{WEB}")
 
     def test_a_common_name_alone_is_read_by_its_form(self) -> None:
         for typed, names, subject in (("10.0.0.1", "IP Address:10.0.0.1", ""),

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include "client/key_file/wiped.h"
 #include "client/operations/signing/job.h"
 #include "client/x509/applicant.h"
 
@@ -12,16 +13,17 @@ struct X509Params {
   std::string validity;  // as x509_validity() reads it
 };
 
-// Writes the certificate to `target`; with `request.save` that is the request's file. An applicant with a scope is an
-// issuing CA. For one without a key, a P-256 key is made and written beside the target, as NAME.key.
-[[nodiscard]] CommandResult<SigningResult> issue_x509(Client& client, const X509Params& params,
-                                                      x509::Applicant applicant,
-                                                      const Path& target);
+struct NewKeyParams {
+  std::string type = {};  // as x509::make_key() reads it
+  // Called once, for PKCS#12 alone, before anything is signed.
+  std::function<CommandResult<key_file::Wiped>()> passphrase = {};
+};
 
-// The statement for such a certificate. Fails with `usage` if the root's terms forbid it. Without
-// `params.validity`, the certificate lasts as long as `like` did.
-[[nodiscard]] CommandResult<statement::Statement> x509_statement(
-    Client& client, const ceremony::EpochRecord& record, const X509Params& params,
-    x509::Applicant applicant, const x509::Validity& like = {});
+// Writes the certificate to `target`, in the format of its ending; with `request.save` that is the
+// request's file. An applicant with a scope is an issuing CA. For one without a key, a key is made. It
+// goes into a PKCS#12 file, and beside any other target as NAME.key.
+[[nodiscard]] CommandResult<SigningResult> issue_x509(Client& client, const X509Params& params,
+                                                      x509::Applicant applicant, const Path& target,
+                                                      const NewKeyParams& new_key = {});
 
 }  // namespace quorate::operations

@@ -1,6 +1,7 @@
 #include "client/operations/requests/complete.h"
 
 #include "client/home/request_file.h"
+#include "client/operations/certificates/x509_output.h"
 #include "client/operations/releases/release_input.h"
 #include "client/operations/releases/release_key.h"
 #include "client/operations/revocation/revocation_root.h"
@@ -114,14 +115,18 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   QUORATE_CHECK(check_release_options(params.written, kind));
   if (params.signed_file && !is_signed_release)
     return usage("--file is for releases", "-o names the output");
+  if (output) QUORATE_CHECK(check_is_no_input(target, {params.file}, params.credentials));
+  const bool has_holder = holder_of(statement) != nullptr;
+  if (has_holder) QUORATE_CHECK(x509_format_without_key(target));
   if (is_own_certificate ? output.has_value() : !is_signed_release)
     QUORATE_CHECK(check_target(target, params.overwrite()));
   QUORATE_TRY(const ceremony::EpochRecord record, root_of_request(client, statement));
   if (is_signed_release) return complete_release(client, record, params, loaded);
 
-  const bool has_holder = holder_of(statement) != nullptr;
   if (has_holder) QUORATE_CHECK(check_against_chain(client, record, statement));
-  QUORATE_TRY(const Signature signature, send_saved(client, record, params, loaded));
+  const CommandResult<Signature> sent = send_saved(client, record, params, loaded);
+  if (!sent) return tl::unexpected(with_x509_advice(sent.error(), statement));
+  const Signature& signature = *sent;
   if (kind == Kind::x509_chain) return publish_x509_chain(client, record, statement, signature);
   if (kind == Kind::x509_root && !output)
     return publish_x509_root(client, record, loaded, signature);
@@ -130,7 +135,7 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   if (kind == Kind::revocation)
     return finish_revocation(client, record, statement, signature, params.credentials);
   Signed made{record, statement, signature, target};
-  if (has_holder) return write_with_chain(client, std::move(made), params.overwrite());
+  if (has_holder) return write_x509(client, std::move(made), params.overwrite());
   if (purpose(kind) == "revocation" || kind == Kind::bundle || (is_crl(kind) && !output))
     return store_trust(client, std::move(made));
   const auto* certificate = std::get_if<statement::SshCertificate>(&statement.body);

@@ -46,6 +46,20 @@ CommandResult<Done> check_target(const Path& path, Overwrite overwrite) {
   return usage(path.string() + " exists", "--force overwrites it, -o names another file");
 }
 
+CommandResult<Done> check_is_no_input(const Path& target, std::vector<std::optional<Path>> inputs,
+                                      const Credentials& credentials) {
+  inputs.insert(inputs.end(), {credentials.key, credentials.token.file});
+  if (credentials.key) inputs.emplace_back(credentials.key->string() + ".pub");
+  for (const std::optional<Path>& input : inputs) {
+    std::error_code missing;
+    if (target != "-" && input &&
+        std::filesystem::equivalent(target, *input == "-" ? "/dev/stdin" : *input, missing))
+      return usage(target.string() + " is an input of this command, and is never overwritten",
+                   "name another file for the result, with -o or --save");
+  }
+  return Done{};
+}
+
 CommandResult<Done> write_public_file(std::string_view text, const Path& path,
                                       Overwrite overwrite) {
   QUORATE_INVARIANT(path != "-");

@@ -16,6 +16,11 @@ enum class Overwrite { no, yes };
 // Fails with `usage` if the file exists and must stay; a private key always must. Call it before
 // signing, so that no signature is made for nothing.
 [[nodiscard]] CommandResult<Done> check_target(const Path& path, Overwrite overwrite);
+// Fails with `usage` if the target is one of the files that the command reads, by whatever name.
+// Among those, "-" is standard input.
+[[nodiscard]] CommandResult<Done> check_is_no_input(const Path& target,
+                                                    std::vector<std::optional<Path>> inputs,
+                                                    const Credentials& credentials);
 // Writes a file that everybody may read. `path` is not "-".
 [[nodiscard]] CommandResult<Done> write_public_file(std::string_view text, const Path& path,
                                                     Overwrite overwrite);

@@ -27,6 +27,23 @@ TEST_F(TypedSubject, IsRefusedWhereItIsUnclear) {
     EXPECT_FALSE(typed_subject(typed)) << typed;
 }
 
+TEST(TypedAttributes, KeepTheirOrder) {
+  using enum AttributeType;
+  EXPECT_EQ(
+      typed_attributes("CN=alice, UID=a, organizationName=Zoë, Inc., S=NRW").value(),
+      (Attributes{
+          {common_name, "alice"}, {user_id, "a"}, {organization, "Zoë, Inc."}, {state, "NRW"}}));
+  EXPECT_TRUE(typed_attributes("/").value().empty());
+  for (const char* typed : {"alice", "CN=a, CN=b", "C=Germany", "X=a"})
+    EXPECT_FALSE(typed_attributes(typed)) << typed;
+}
+
+TEST(TypedName, KeepsTheCaseOfUrisAndUpns) {
+  EXPECT_EQ(text(typed_name("uri:spiffe://corp.example/Api").value()),
+            "URI:spiffe://corp.example/Api");
+  EXPECT_EQ(text(typed_name("UPN:Alice@CORP.example").value()), "UPN:Alice@CORP.example");
+}
+
 TEST(TypedName, DoesNotEndAtANul) {
   EXPECT_FALSE(typed_name(std::string("ü.example") + '\0' + ".other.example"));
 }
