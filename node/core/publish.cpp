@@ -20,9 +20,10 @@ Refused too_often(const std::string& what) {
 
 Result<trust::Taken> Core::take_published(const Point& client, const Publish& ask, const Now& now) {
   if (ask.type == openpgp::certificate_type) return take_certificate(ask);
+  // By a clock that is behind, an older certificate or chain would push aside the one that is held.
+  QUORATE_CHECK(journal_.judging_time_ms(now.wall_ms));
   if (ask.type == x509::certificate_type) return take_x509_root(ask, time_s(now));
   if (ask.type == x509::chain_type) return take_x509_chain(ask, time_s(now));
-  QUORATE_CHECK(journal_.judging_time_ms(now.wall_ms));
   return held_trust_.take({ask.type, ask.payload, ask.signatures}, client.bytes());
 }
 

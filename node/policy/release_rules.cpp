@@ -122,13 +122,23 @@ Check check_listed(const Case& asked, const ReleaseRules& rules, const std::stri
                    const std::string& name) {
   const auto list = rules.lists.find(key);
   if (list == rules.lists.end()) return std::nullopt;
+  // Scripts trust a signed name, and hand it to shells and commands.
+  const bool is_for_scripts = key == "tags" || key == "files";
+  const bool is_option = is_for_scripts && name.starts_with('-');
+  const std::string plain = utf8::with_plain_blanks(name);
   const auto is_allowed = [&](std::string_view stops) {
     return std::ranges::any_of(list->second, [&](const std::string& allowed) {
-      return ReleaseRules::has_patterns(key) ? fits_pattern(name, allowed, stops) : name == allowed;
+      if (!ReleaseRules::has_patterns(key)) return name == allowed;
+      if (is_option && !allowed.starts_with('-') && !allowed.starts_with("**")) return false;
+      return fits_pattern(name, allowed, stops) &&
+             fits_pattern(plain, utf8::with_plain_blanks(allowed), stops);
     });
   };
-  if (is_allowed("/ ")) return std::nullopt;
-  const char* const hint = is_allowed("/") ? "; `*` stops at a blank, and `**` does not" : "";
+  if (is_allowed(is_for_scripts ? "/ $`'\"|&;<>" : "/ ")) return std::nullopt;
+  const char* const hint = is_allowed("/ ")  ? "; `*` stops at $`'\"|&;<>, and `**` does not"
+                           : is_allowed("/") ? "; `*` stops at a blank, and `**` does not"
+                           : is_option       ? "; `*` stands for no `-` at the beginning"
+                                             : "";
   return not_released(asked, key,
                       printable("profile " + asked.profile.name + " does not allow `" + name +
                                 "`, only " + listed(list->second) + hint));

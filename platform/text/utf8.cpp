@@ -73,6 +73,19 @@ std::string printable(std::string_view text) {
   return out;
 }
 
+std::string with_plain_blanks(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    const std::string_view before = text;
+    const char32_t point = take_character(text).value_or(U'?');
+    const bool is_blank = point == 0xa0 || point == 0x1680 ||
+                          (point >= 0x2000 && point <= 0x200a) || point == 0x202f ||
+                          point == 0x205f || point == 0x3000;
+    out += is_blank ? std::string_view(" ") : before.substr(0, before.size() - text.size());
+  }
+  return out;
+}
+
 std::size_t length(std::string_view text) {
   return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), [](char c) {
     return (static_cast<std::uint8_t>(c) & 0xc0) != 0x80;

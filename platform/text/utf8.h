@@ -17,6 +17,9 @@ bool is_printable(std::string_view text);
 // For terminals and pages: the bytes of whatever is not printable in that sense stand there as \x1b.
 std::string printable(std::string_view text);
 
+// With U+0020 in the place of the no-break space, and of Unicode's other spaces.
+std::string with_plain_blanks(std::string_view text);
+
 // How many characters valid text has.
 std::size_t length(std::string_view text);
 

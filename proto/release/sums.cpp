@@ -69,7 +69,8 @@ Result<std::string> listed_name(std::string_view written) {
   if (parts.back().empty() || parts.back() == ".") return wrong("is that of a folder");
   std::erase_if(parts, [](std::string_view part) { return part.empty() || part == "."; });
   for (const std::string_view part : parts) {
-    if (part.starts_with(' ') || part.ends_with(' '))
+    const std::string plain = utf8::with_plain_blanks(part);
+    if (plain.starts_with(' ') || plain.ends_with(' '))
       return wrong("has a blank at its beginning or end");
   }
   std::string name = joined(parts, "/");

@@ -3,7 +3,6 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/split.h"
-#include "platform/text/utf8.h"
 #include "proto/layout/sha256.h"
 #include "proto/release/apt.h"
 #include "proto/release/git_tag.h"
@@ -154,8 +153,7 @@ struct SelfSignatureFormat final : FormatOf<openpgp::SelfSignature> {
     if (self.user_id.empty()) {
       out.emplace_back("certifies", "the key itself, in a direct-key signature");
     } else {
-      out.emplace_back(self.is_primary ? "primary user id" : "user id",
-                       utf8::printable(self.user_id));
+      out.emplace_back(self.is_primary ? "primary user id" : "user id", printable(self.user_id));
     }
     out.emplace_back("key expires", self.expires == 0 ? "never" : utc(self.expires));
   }

@@ -27,9 +27,16 @@ x509::Form form_in(Kind kind) {
 template <typename T>
 Status check_form_in(Kind kind, const T& body) {
   QUORATE_CHECK(x509::check_form(body));
+  // A requester must not choose a kind that older revokers overlook, or that makes revokers search
+  // ten years of ledgers.
+  const Kind fitting = kind_for(body);
+  if (kind != fitting && kind != plain_kind(kind) && fitting != Kind::x509_long) {
+    return fail(Code::malformed, "this certificate takes a statement of kind " +
+                                     std::to_string(static_cast<int>(fitting)));
+  }
   if (form_in(kind) == x509::Form::wide || form_of(body) == x509::Form::plain) return Done{};
   return fail(Code::malformed, "this subject or these names take a statement of kind " +
-                                   std::to_string(static_cast<int>(kind_for(body))));
+                                   std::to_string(static_cast<int>(fitting)));
 }
 
 // What the three kinds of certificate share.

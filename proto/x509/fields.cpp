@@ -137,6 +137,15 @@ Status check_form(const Leaf& leaf) {
   }
   if (!has(NameType::host) && !has(NameType::address) && !has(NameType::uri))
     return fail(Code::malformed, "a server's certificate has a host, an address or a URI");
+  // Java reads such a common name as an international host name, with U+3002 for a dot.
+  const std::string common_name = leaf.holder.common_name();
+  if (!has(NameType::host) && common_name.find(' ') == std::string::npos &&
+      std::ranges::any_of(common_name,
+                          [](char c) { return static_cast<std::uint8_t>(c) > 0x7f; })) {
+    return fail(Code::malformed, "the common name `" + printable(common_name) +
+                                     "` could pass for a server's name: write it in ASCII, or add "
+                                     "a host to the names");
+  }
   if (!passes_for_host(leaf) || name_in_common_name(leaf)) return Done{};
   return fail(Code::malformed, "the common name `" + printable(leaf.holder.common_name()) +
                                    "` would pass for a server's name, and is no host or address");

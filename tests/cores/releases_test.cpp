@@ -3,6 +3,7 @@
 #include "node/ledger/erasure.h"
 #include "proto/record/signed_verdict.h"
 #include "proto/request/approval.h"
+#include "proto/statement/describe.h"
 #include "proto/statement/release.h"
 #include "tests/cores/gather.h"
 #include "tests/support/saved_as.h"
@@ -95,6 +96,46 @@ TEST_F(Releasing, NoOtherSpellingGetsRoundPatternsOrAFinalName) {
     EXPECT_EQ(ask(text(Kind::sums, line + "\n")), "final_after") << line;
   EXPECT_EQ(ask(list('a', "app x")), "files");
   EXPECT_EQ(ask(text(Kind::sums, "SHA256 (app) = x/y) = " + other)), "files");
+}
+
+TEST_F(Releasing, OneStarStandsForNoBlankNoShellCharacterAndNoOption) {
+  ASSERT_TRUE(allow("sums", "files = ['*.tgz', '**.zip']"));
+  EXPECT_EQ(ask(list('a', "bücher-1.tgz")), "signed");
+  for (const std::string name : {"a\u00a0z", "a\u3000z", "$(id)", "a;z", "-o"}) {
+    EXPECT_EQ(ask(list('a', name + ".tgz")), "files") << name;
+    EXPECT_EQ(ask(list('a', name + ".zip")), "signed") << name;
+  }
+}
+
+TEST_F(Releasing, WhatWasReplacedIsNotSignedByItsOtherHash) {
+  ASSERT_TRUE(allow("sums", "files = ['*']\nfinal_after = '1h'"));
+  const std::string longer = std::string(128, 'a') + "  app\n";
+  EXPECT_EQ(ask(list('a')), "signed");
+  EXPECT_EQ(ask(text(Kind::sums, longer)), "signed");
+  EXPECT_EQ(ask(list('b')), "signed");
+  world_.clock_ms += 3'600'000;
+  EXPECT_EQ(ask(text(Kind::sums, longer)), "final_after");
+  EXPECT_EQ(ask(list('b')), "signed");
+}
+
+TEST_F(Releasing, AFileIsReplacedByOneFunctionAfterTheOther) {
+  ASSERT_TRUE(allow("sums", "files = ['*']\nfinal_after = '1h'"));
+  for (const char hash : {'a', 'b'}) {
+    EXPECT_EQ(ask(list(hash)), "signed");
+    EXPECT_EQ(ask(text(Kind::sums, std::string(128, hash) + "  app\n")), "signed");
+  }
+  world_.clock_ms += 3'600'000;
+  EXPECT_EQ(ask(list('b')), "signed");
+  EXPECT_EQ(ask(text(Kind::sums, std::string(128, 'b') + "  app\n")), "signed");
+}
+
+TEST_F(Releasing, ApproversSeeALookalikeLetterOfAUserIdAsEscapes) {
+  ASSERT_TRUE(allow("sums", "files = ['*']"));
+  const openpgp::SelfSignature self{.time = world_.now_s(), .user_id = "m\u0430x"};
+  std::string shown;
+  for (const auto& [field, words] : statement::describe(params(Kind::openpgp_certificate, self)))
+    shown += words;
+  EXPECT_NE(shown.find("m\\xd0\\xb0x"), std::string::npos) << shown;
 }
 
 TEST_F(Releasing, AProfileForPackagesSignsNoIndex) {

@@ -134,6 +134,18 @@ TEST_F(X509Ca, ANodeKeepsTheValidCertificateThatLastsLongest) {
   EXPECT_EQ(line().ending.until_s, for_days(200).valid_before);
 }
 
+TEST_F(X509Ca, ANodeWhoseClockIsBehindTakesNoOlderChain) {
+  const Bytes older = signed_chain({{certified(terms_.validity)}});
+  world_.clock_ms += 86'400'000;
+  const Bytes later = signed_chain({});
+  ASSERT_EQ(refusal_of(server("db.corp.example", 1), world_.requester), std::nullopt);
+  ASSERT_TRUE(std::holds_alternative<node::Published>(bring_chain(later)));
+  world_.clock_ms -= 43'200'000;
+  EXPECT_EQ(code_of(bring_chain(older)), Code::clock_behind);
+  world_.clock_ms += 43'200'000;
+  EXPECT_EQ(held(x509::chain_type), later);
+}
+
 TEST_F(X509Ca, ANodeKeepsTheLatestChainThatTheRootSignedHoweverLongItLasts) {
   const Bytes longer = signed_chain({{certified(for_days(200))}});
   world_.clock_ms += 1000;

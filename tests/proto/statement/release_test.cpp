@@ -183,8 +183,9 @@ TEST(ReleaseVectors, EachRefusalHasItsCode) {
 TEST(ReleaseNames, AFileHasOneSpelling) {
   for (const char* name : {"v1/app", "v1//app", "v1/./app", "././v1/app"})
     EXPECT_EQ(release::listed_name(name).value_or(""), "v1/app") << name;
-  for (const char* name : {"", "v1/app/", "/app", "v1/../app", "v1\\app", "app ", "./ app", "*app",
-                           "-", "a\tb", "app\xe2\x80\x8b", "\xe4"})
+  for (const char* name :
+       {"", "v1/app/", "/app", "v1/../app", "v1\\app", "app ", "./ app", "*app", "-", "a\tb",
+        "app\xe2\x80\x8b", "\xe4", "app\u00a0", "\u3000app", "v1\u2003/app"})
     EXPECT_FALSE(release::listed_name(name)) << name;
 }
 

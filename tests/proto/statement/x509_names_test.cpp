@@ -86,6 +86,24 @@ TEST_F(WideLeaf, LastsMoreThan366DaysOnlyInAKindThatSaysSo) {
   EXPECT_THAT(built(asking(body)), FailsWith(Code::validity_not_allowed));
 }
 
+TEST_F(WideLeaf, ARequesterCannotChooseALaterKind) {
+  Statement usual = asking(leaf("db", {"db"}, Usages::server));
+  for (const Kind kind : {Kind::x509_wide, Kind::x509_long}) {
+    usual.kind = kind;
+    EXPECT_THAT(built(usual), FailsWith(Code::malformed));
+  }
+  Statement brief = asking(leaf("My Server", {"db"}, Usages::server));
+  brief.kind = Kind::x509_long;
+  EXPECT_THAT(built(brief), FailsWith(Code::malformed));
+}
+
+TEST_F(WideLeaf, AServerWithoutAHostHasNoInternationalOneAsItsCommonName) {
+  for (const char* name : {"www。bank。example", "bücher.example"})
+    EXPECT_THAT(built(asking(leaf(name, {"10.0.0.1"}, Usages::server))),
+                FailsWith(Code::malformed));
+  EXPECT_THAT(built(asking(leaf("Drucker Büro", {"10.0.0.1"}, Usages::server))), IsOk());
+}
+
 TEST_F(WideLeaf, HasNothingThatCouldDeceive) {
   for (const std::string& name :
        std::vector<std::string>{std::string("a\0b", 3), "a\nb", "a\xe2\x80\xaez", "a\xe2\x80\x8bz",
