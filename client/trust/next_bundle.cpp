@@ -6,6 +6,7 @@
 
 #include "crypto/base/hex.h"
 #include "platform/settings/settings.h"
+#include "proto/oidc/key_set.h"
 #include "proto/ssh/key_text.h"
 #include "proto/statement/canonical_json.h"
 
@@ -42,6 +43,9 @@ Status take_provider(Section& section, const ReadFile& read, json& root) {
   if (!jwks.starts_with('{')) {
     QUORATE_TRY(jwks, read(jwks));
   }
+  // Else the bundle would be signed, and the gateways could not use it.
+  if (const auto keys = oidc::KeySet::parse(jwks); !keys)
+    return section.expected("jwks", "a JWK set (" + keys.error().message + ")");
   root["issuer"] = issuer;
   root["audience"] = audience;
   root["jwks"] = jwks;

@@ -30,11 +30,12 @@ constexpr std::array spellings = {
 
 // Of a character that has another meaning than itself, what it is written as; else none.
 const Spelling* spelling_at(std::string_view text) {
-  const auto first = static_cast<unsigned char>(text.front());
-  if (first >= 0x20 && first < 0x7f) return nullptr;
-  const auto* const found = std::ranges::find_if(
-      spellings, [&](const Spelling& one) { return text.starts_with(one.written); });
-  return found == spellings.end() ? nullptr : found;
+  const char first = text.front();
+  if (first >= ' ' && first <= '~') return nullptr;
+  for (const Spelling& one : spellings) {
+    if (*one.written.data() == first && text.starts_with(one.written)) return &one;
+  }
+  return nullptr;
 }
 
 // No text of ours holds a NUL; in UTF-16 every second byte of ASCII is one.

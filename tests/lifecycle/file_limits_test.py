@@ -53,8 +53,8 @@ REFUSED = [
     option("quorate approve --key", "note.request"),
     option("quorate attest --policy", "--aud https://gateway.dev --res wiki/home --act read", TOML),
     option("quorate attest --bundle", "--policy of-bundle.toml --aud https://gateway.dev --res wiki/home --act read", JSON),
-    option("quorate attest --cnf", POLICY, DER),
-    option("quorate attest --from", "--policy q/client/gateway-policy.toml", JSON),
+    option("quorate attest --cnf", f"{POLICY} -o -", DER),
+    option("quorate attest --from", "--policy q/client/gateway-policy.toml -o -", JSON),
     option("quorate attest --vouch", POLICY),
     option("quorate audit verify --blame", "", DER),
     Row("quorate audit trace FILE", "quorate audit trace bad", JSON + KEYS),
@@ -156,7 +156,7 @@ HASHED = [
 
 # Their help speaks of a file, which is only written, or of something else.
 NOT_READ = {"--beside", "--comment", "--custody", "--dir", "--follow", "--inline", "--metrics", "--namespace", "--output",
-            "--page", "--record", "--save", "--seeds", "--subkey", "--years"}
+            "--page", "--purpose", "--record", "--save", "--seeds", "--subkey", "--years"}
 
 Ended = collections.namedtuple("Ended", "exit said kib seconds line")
 runs = []

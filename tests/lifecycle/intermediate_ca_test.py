@@ -43,10 +43,17 @@ name = "{0}-leaves"
 root = "{0}"
 statement = "x509"
 requester = {{ groups = ["requesters"] }}
-x509 = {{ usages = ["server", "client"], dns = ["*.corp.example"], common_name = "{{person}}", max_validity = "90d" }}
+x509 = {{ usages = ["server"], dns = ["*.corp.example"], max_validity = "90d" }}
 
 [[profile]]
-name = "{0}-crl"
+name = "{0}-people"
+root = "{0}"
+statement = "x509"
+requester = {{ groups = ["requesters"] }}
+x509 = {{ usages = ["client"], common_name = "{{person}}", max_validity = "90d" }}
+
+[[profile]]
+name = "{0}-crls"
 root = "{0}"
 statement = "crl"
 requester = {{ groups = ["requesters"] }}

@@ -136,7 +136,7 @@ class Case(unittest.TestCase):
         (self.folder / "apt.conf").write_text(f'Dir "{self.folder}/machine"; Dir::State::status "/dev/null"; APT::Sandbox::User "root";\n'
                                               'APT::Architecture "amd64"; APT::Update::Error-Mode "any";\n')
         return f"""{'rm -rf machine' if anew else ''}
-            mkdir -p machine/etc/apt machine/var/lib/apt/lists machine/var/cache/apt; export APT_CONFIG=$PWD/apt.conf
+            mkdir -p machine/etc/apt/apt.conf.d machine/var/lib/apt/lists machine/var/cache/apt; export APT_CONFIG=$PWD/apt.conf
             echo "deb [signed-by=$PWD/{keyring}] copy:$PWD/{repository} stable main" >machine/etc/apt/sources.list
             apt-get update; apt-cache show hello-q | grep -x 'Version: {version}'"""
 

@@ -38,8 +38,10 @@ class RsaRoots(Case):
             {sign} --nodes bravo,delta; quorate root show rsa-apt --format openpgp >new.asc
             sqv --keyring new.asc dists/stable/Release.gpg dists/stable/Release""")
         self.sh(self.apt(keyring="old.asc"))
+        q.kill("delta")  # a running node locks its database
         self.assertEqual(self.sh(f"sqlite3 {q.node('delta')}/node.db \"SELECT count(*) FROM root_certificate"
                                  f" WHERE instr(certificate, CAST('RSA Archive' AS BLOB))\""), "1\n")
+        q.start("delta")
         self.sh("quorate root certify rsa-apt --revoke retired --yes; quorate root show rsa-apt --format openpgp >new.asc")
         self.assertIn("rsa-apt is REVOKED", self.sh(sign))
         self.refused("sqv --keyring new.asc dists/stable/Release.gpg dists/stable/Release", "revoked")
@@ -83,15 +85,16 @@ class RsaRoots(Case):
 class UserIds(Case):
     def test_every_live_user_id_is_renewed_and_the_primary_one_stays(self):
         key = self.make_gpg_key("First of three")
+        # Only the key's copy can date a signature after the end that follows.
+        later = int(time.time()) + 60 * 86400
+        self.sh(f"echo >file; gpg --faked-system-time {later} -u {key} -b file")
         self.sh(f"""{GPG} --quick-add-uid {key} 'Zweite Müller'; {GPG} --quick-add-uid {key} Gone
             gpg --batch --faked-system-time 20250103T000000 --quick-revoke-uid {key} Gone
             gpg --batch --faked-system-time 20250104T000000 --quick-set-primary-uid {key} 'Zweite Müller'
             gpg --batch --quick-set-expire {key} 30d; gpg --export-secret-keys {key} >secret
             quorate root import several-ids --purpose sums {THREE} --from secret --keep-key""")
         self.assertIn("key of several-ids expires", self.sh("quorate status"))
-        # Only the key's copy can date a signature after the old end.
-        later = int(time.time()) + 60 * 86400
-        self.sh(f"echo >file; gpg --faked-system-time {later} -u {key} -b file; gpg --export {key} >old.gpg")
+        self.sh(f"gpg --export {key} >old.gpg")
         # sqv takes no signature from the future, but judges the key first.
         judge = f"sqv --keyring {{}} --not-after {time.strftime('%Y-%m-%d', time.gmtime(later + 2 * 86400))} file.sig file"
         self.refused(judge.format("old.gpg"), "Expired")

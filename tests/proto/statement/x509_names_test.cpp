@@ -109,7 +109,7 @@ TEST_F(WideLeaf, HasNothingThatCouldDeceive) {
        std::vector<std::string>{std::string("a\0b", 3), "a\nb", "a\xe2\x80\xaez", "a\xe2\x80\x8bz",
                                 "\xc3", "alice ", "x/CN=admin", "x, CN=admin", "J\\xc3\\xbcrgen"})
     EXPECT_THAT(built(asking(leaf(name, {}, Usages::client))), FailsWith(Code::malformed))
-        << printable(name);
+        << ::testing::PrintToString(name);
   for (const x509::Attribute& more : {x509::Attribute{AttributeType::common_name, "admin"},
                                       x509::Attribute{AttributeType::country, "Germany"},
                                       x509::Attribute{AttributeType{99}, "a"}}) {
