@@ -143,11 +143,13 @@ class Chains(Case):
         self.assertEqual(status_of("tls")[0], 1825)
         sh("quorate x509-cert --renew-in before.pem --before 30d")
         verify("before.pem", "company.crt")
-        issue("tls", "saved", "-V +9d --save saved.request")
+        sh("openssl req -new -newkey ed25519 -nodes -keyout saved.key -subj /CN=db.corp.example -out saved.csr\n"
+           "quorate x509-cert --root tls --csr saved.csr -V +9d --save saved.request")
         sh("quorate request sign saved.request -o sent.pem")
         verify("sent.pem", "company.crt")
         # What servers trust already stays, and another machine's folder gets the real one without a node.
-        sh("quorate revoke --renew --to anchors; cmp anchor anchors/tls.pem; cmp anchor anchors/tls.self-signed.pem\n"
+        sh("quorate trust draft >trust.toml; quorate trust propose trust.toml; quorate trust update --to anchors\n"
+           "quorate revoke --renew --to anchors; cmp anchor anchors/tls.pem; cmp anchor anchors/tls.self-signed.pem\n"
            "quorate trust update --from anchors --to fresh; cmp tls.crt fresh/tls.pem")
         sh("quorate root chain tls --none; quorate root show tls --format x509 | cmp anchor; quorate audit pull; quorate audit verify")
 
@@ -233,6 +235,8 @@ class EarlierRelease(Case):
     def test_a_root_that_it_imported_gets_its_certificate_and_its_programs_go_on(self):
         q.kill(*q.names())
         q.start(*q.names(), programs=old)
+        # That release's reader of key files is not among its stored programs.
+        sh(f"ln -s {q.programs}/../libexec .")
         make_intermediate("earlier")
         importing("earlier", "earlier.crt", old / "quorate")
         sh(f"{old}/quorate root certify earlier -V +10y")
