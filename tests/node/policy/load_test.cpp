@@ -106,14 +106,14 @@ TEST(PolicyFile, DefaultsAreThoseOfThePage) {
 }
 
 // A kind that was left out of sections.h would be signed whatever it says.
-TEST(PolicyFile, OnlyBundlesAndListsNeedNoSectionOfRules) {
+TEST(PolicyFile, OnlyBundlesListsAndIndexesNeedNoSectionOfRules) {
   std::vector<std::string_view> loaded;
   for (const std::string_view kind : kind_words()) {
     const std::string text = example() + "[[profile]]\nname = 'p'\nroot = 'r'\nstatement = '" +
                              std::string(kind) + "'\nrequester = { groups = ['engineers'] }\n";
     if (Policy::load(text, "policy.toml")) loaded.push_back(kind);
   }
-  EXPECT_THAT(loaded, ::testing::ElementsAre("bundle", "revocation", "krl", "crl"));
+  EXPECT_THAT(loaded, ::testing::ElementsAre("bundle", "revocation", "krl", "repomd", "crl"));
 }
 
 struct Mistake {
