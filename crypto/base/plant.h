@@ -87,6 +87,19 @@ enum class Bug {
   crl_without_batch,
   crl_number_falls,
   short_reshare_coefficients,
+  stamp_unchecked,
+  sighting_unbound,
+  own_sighting_unchecked,
+  witness_twice,
+  jwk_unchecked,
+  finalize_url_unchecked,
+  csr_subset,
+  statement_not_rebuilt,
+  proof_by_prefix,
+  redirect_unchecked,
+  resolved_twice,
+  caa_fails_open,
+  revoker_unchecked,
   canary,  // a property that fails after an hour of virtual time
 };
 
