@@ -28,7 +28,7 @@ struct CustodySettings {
 };
 
 // Who may connect. A client's key is no authority to ask for anything: evidence is.
-enum class ClientRole { operator_, auditor };
+enum class ClientRole { operator_, auditor, acme };
 
 struct Client {
   std::string name;

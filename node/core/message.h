@@ -81,8 +81,20 @@ struct Held {
   std::uint32_t place;   // of several: from 0
 };
 
+// The terms of a new ACME order, for this node's signature. For clients with the role `acme`.
+struct Stamp {
+  Bytes terms;
+};
+
+// Has the node fetch the proof for one name of an order. For clients with the role `acme`.
+struct Look {
+  Bytes order;
+  std::uint32_t place;   // of the name in the terms, from 0
+  std::uint32_t method;  // as it came: the core refuses one that it does not know
+};
+
 using Ask = std::variant<Describe, Commit, SignAsk, CeremonyAsk, History, Publish, Cosign, Held,
-                         Give, Take>;
+                         Give, Take, Stamp, Look>;
 
 // --- answers
 
@@ -176,7 +188,19 @@ struct Holding {
   std::optional<Publish> envelope;  // as somebody published it
 };
 
-using Answer = std::variant<Description, Commitments, PartialAnswer, CeremonyAnswer, Refused,
-                            HistoryAnswer, Published, Cosigned, Holding, Given, Lacking>;
+struct Stamped {
+  ByteArray<64> stamp;
+  std::uint32_t methods;  // that the profile allows: 1 << m for method m
+  std::uint32_t views;    // how many members must have seen each name
+};
+
+// The answer to a Look that found the proof.
+struct Sighted {
+  layout::Signed sighting;  // its body is order id ‖ place ‖ seen
+};
+
+using Answer =
+    std::variant<Description, Commitments, PartialAnswer, CeremonyAnswer, Refused, HistoryAnswer,
+                 Published, Cosigned, Holding, Given, Lacking, Stamped, Sighted>;
 
 }  // namespace quorate::node

@@ -18,5 +18,7 @@ inline constexpr std::string_view revocation_feature = "revocation";
 inline constexpr std::string_view batches_feature = "batches";
 // A node with this can be a member of an RSA root for OpenPGP.
 inline constexpr std::string_view openpgp_rsa_feature = "openpgp-rsa";
+// The asks `stamp` and `look`, and evidence of type 5.
+inline constexpr std::string_view acme_feature = "acme";
 
 }  // namespace quorate::layout
