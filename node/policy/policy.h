@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "crypto/base/result.h"
+#include "node/policy/acme.h"
 #include "node/policy/limits.h"
 #include "node/store/releases.h"
 #include "proto/oidc/issuer.h"
@@ -36,6 +37,13 @@ enum class ListState { fresh, stale };
 // What a revocation list has that is not in force at this node yet.
 enum class ListAdds { nothing, x509, all };
 
+// How the statement came. A profile with [profile.acme] judges the last two, and no other does.
+enum class Way {
+  direct,   // with a requester's key or token
+  order,    // it would follow from an ACME order: its key is not known yet, and is not looked at
+  finalize  // with evidence 5
+};
+
 // What is judged: a statement that check_fields() accepts, and evidence that holds.
 struct Facts {
   const statement::Statement& statement;
@@ -47,6 +55,7 @@ struct Facts {
   // What this node approved under a name of the statement's root. Nothing, where it is empty.
   std::function<Result<std::optional<store::ReleasedName>>(const std::string& name)> released{};
   ListAdds adds = ListAdds::nothing;  // of a revocation list
+  Way way = Way::direct;
 };
 
 struct Decision {
@@ -91,6 +100,11 @@ class Policy final : public request::People {
   std::optional<std::string> person_of(const ssh::PublicKey& key) const override;
   // The person whom the file gives this subject, else `ISSUER:SUBJECT`, which is nobody's name.
   std::string person_of_token(const std::string& issuer, const std::string& subject) const;
+  // The person whom the file gives this ACME account, else `ACME:THUMB`, which is nobody's name.
+  std::string person_of_account(const std::string& thumb) const;
+  // Null unless this root has such a profile, with [profile.acme]: judge() then says what is wrong.
+  // It lives as long as this Policy.
+  const AcmeRules* acme_rules(std::string_view root, std::string_view profile) const;
   const std::vector<oidc::Issuer>& issuers() const;
 
   [[nodiscard]] Decision judge(const Facts& facts, const Limits& limits) const;
