@@ -1,0 +1,106 @@
+// What a node asks of `quorate-prober`, which speaks DNS, HTTP and TLS to strangers in its place.
+// docs/reference/acme-validation.md has the layout.
+//
+// A connection to the prober's Unix socket carries one probe and its answer, each as
+// `u32 length ‖ bytes`. The node keeps the connection open until the answer is there. If it closes
+// the connection sooner, the prober gives the probe up.
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "crypto/base/bytes.h"
+#include "crypto/base/result.h"
+
+namespace quorate::probe {
+
+// Of a probe or an answer, without the length in front.
+inline constexpr std::size_t message_limit = std::size_t{64} * 1024;
+inline constexpr std::uint32_t longest_timeout_ms = 10'000;
+// A connection that takes longer to open has failed.
+inline constexpr std::uint32_t connect_timeout_ms = 2'000;
+
+// Together these keep a query below message_limit.
+inline constexpr std::size_t servers_limit = 8;  // resolvers, and the servers of one zone
+inline constexpr std::size_t zones_limit = 64;
+inline constexpr std::size_t unsigned_limit = 32;
+inline constexpr std::size_t anchors_limit = std::size_t{16} * 1024;  // bytes
+
+struct Endpoint {
+  Bytes address;       // 4 or 16 bytes
+  std::uint16_t port;  // not 0
+
+  friend bool operator==(const Endpoint&, const Endpoint&) = default;
+};
+
+// `10.0.3.7`, `2001:db8::1`. The address has 4 or 16 bytes.
+std::string address_text(ByteView address);
+
+// At most 253 lower-case letters, digits, hyphens, underscores and dots, in labels of 1 to 63.
+bool is_dns_name(std::string_view text);
+
+struct Zone {
+  std::string name;
+  std::vector<Endpoint> servers;  // at least one
+
+  friend bool operator==(const Zone&, const Zone&) = default;
+};
+
+// The prober has no settings, so each query brings them.
+struct DnsSettings {
+  std::vector<Endpoint> resolvers{};
+  std::vector<Zone> zones{};  // asked at their own servers
+  std::string anchors{};      // DS or DNSKEY records, one in a line; without any, no DNSSEC
+  std::vector<std::string> unsigned_zones{};
+
+  friend bool operator==(const DnsSettings&, const DnsSettings&) = default;
+};
+
+enum class RecordType : std::uint16_t { a = 1, txt = 16, aaaa = 28, caa = 257 };
+
+struct Query {
+  std::string name;
+  RecordType type;
+  DnsSettings dns{};
+  std::vector<std::string> closed{};  // ADDRESS/LENGTH: no delegation is followed into these
+
+  friend bool operator==(const Query&, const Query&) = default;
+};
+
+// One GET. No redirect is followed, and no certificate verified.
+struct Get {
+  Endpoint to;
+  bool is_tls;
+  std::string host;  // a DNS name, or an address as a URL has it: `[2001:db8::1]`
+  std::string path;  // begins with `/`; letters, digits and /._-
+
+  friend bool operator==(const Get&, const Get&) = default;
+};
+
+// A TLS handshake that offers `acme-tls/1` (RFC 8737).
+struct Handshake {
+  Endpoint to;
+  std::string server_name;
+
+  friend bool operator==(const Handshake&, const Handshake&) = default;
+};
+
+struct Probe {
+  std::variant<Query, Get, Handshake> what;
+  std::uint32_t timeout_ms;  // 1 to longest_timeout_ms: by then the prober answers
+
+  friend bool operator==(const Probe&, const Probe&) = default;
+};
+
+// Whom the probe connects to. Null for a query.
+const Endpoint* destination(const Probe& probe);
+
+Bytes encode(const Probe& probe);
+// `malformed`, `too_large`.
+[[nodiscard]] Result<Probe> decode_probe(ByteView bytes);
+
+}  // namespace quorate::probe
