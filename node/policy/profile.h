@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "node/policy/hours.h"
+#include "node/policy/hours/hours.h"
 #include "node/policy/limits.h"
 #include "proto/oidc/issuer.h"
 #include "proto/record/veil.h"

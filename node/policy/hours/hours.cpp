@@ -1,4 +1,4 @@
-#include "node/policy/hours.h"
+#include "node/policy/hours/hours.h"
 
 #include <algorithm>
 #include <chrono>
