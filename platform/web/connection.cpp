@@ -1,5 +1,6 @@
 #include "platform/web/connection.h"
 
+#include <openssl/err.h>
 #include <algorithm>
 #include <atomic>
 #include <boost/asio/ip/tcp.hpp>
@@ -75,28 +76,52 @@ bool is_safe(std::string_view value) {
   return std::all_of(value.begin(), value.end(), [](char c) { return c >= 0x20 && c < 0x7f; });
 }
 
+bool is_plain_http(const beast::error_code& failed) {
+  return failed.category() == asio::error::get_ssl_category() &&
+         ERR_GET_REASON(static_cast<unsigned long>(failed.value())) == SSL_R_HTTP_REQUEST;
+}
+
 bool has_body(unsigned status) { return status != 204 && status != 304; }
 
 }  // namespace
 
-Connection::Connection(Stream::socket socket, const Limits& limits, Service& service)
+Connection::Connection(Stream::socket socket, const Settings& settings, Service& service)
     : stream_(std::move(socket)),
-      limits_(limits),
+      transport_(stream_),
+      tls_(settings.tls),
+      limits_(settings.limits),
       service_(service),
       peer_(address_of(stream_.socket())),
-      buffer_(2 * std::max(limits.header_bytes, first_read)) {}
+      buffer_(2 * std::max(limits_.header_bytes, first_read)) {}
 
 void Connection::start(std::function<void()> ended) {
   ended_ = std::move(ended);
-  beast::error_code ignored;
-  stream_.socket().set_option(asio::ip::tcp::no_delay(true), ignored);
-  wait();
+  open([this] { wait(); });
 }
 
 void Connection::dismiss(Answer answer, std::function<void()> ended) {
   ended_ = std::move(ended);
   is_last_ = true;
-  write(std::move(answer));
+  open([this, answer = std::move(answer)] { write(answer); });
+}
+
+void Connection::open(std::function<void()> opened) {
+  beast::error_code ignored;
+  stream_.socket().set_option(asio::ip::tcp::no_delay(true), ignored);
+  if (!tls_) return opened();
+  is_shaking_hands_ = true;
+  idle_since_ = Clock::now();
+  stream_.expires_after(limits_.handshake);
+  transport_.secure(tls_->context())
+      .async_handshake(asio::ssl::stream_base::server,
+                       [self = shared_from_this(), opened = std::move(opened)](ErrorCode failed) {
+                         self->is_shaking_hands_ = false;
+                         self->idle_since_.reset();
+                         if (!failed) return opened();
+                         if (!is_plain_http(failed)) return self->end();
+                         self->transport_.fall_back();
+                         self->refuse(400, "this port speaks TLS: use https://");
+                       });
 }
 
 void Connection::finish() {
@@ -119,13 +144,13 @@ void Connection::wait() {
   if (buffer_.capacity() > kept_buffer) buffer_.shrink_to_fit();
   idle_since_ = Clock::now();
   stream_.expires_after(limits_.idle);
-  stream_.async_read_some(buffer_.prepare(first_read),
-                          [self = shared_from_this()](ErrorCode failed, std::size_t size) {
-                            self->idle_since_.reset();
-                            if (failed) return self->end();
-                            self->buffer_.commit(size);
-                            self->read_header();
-                          });
+  transport_.async_read_some(buffer_.prepare(first_read),
+                             [self = shared_from_this()](ErrorCode failed, std::size_t size) {
+                               self->idle_since_.reset();
+                               if (failed) return self->end();
+                               self->buffer_.commit(size);
+                               self->read_header();
+                             });
 }
 
 void Connection::read_header() {
@@ -139,13 +164,14 @@ void Connection::gather_header() {
   if (gathered.substr(0, limits_.header_bytes).find("\r\n\r\n") != gathered.npos) {
     return parse_header();
   }
-  if (gathered.size() >= limits_.header_bytes) return refuse(431);
-  stream_.async_read_some(buffer_.prepare(first_read),
-                          [self = shared_from_this()](ErrorCode failed, std::size_t size) {
-                            if (failed) return self->end();
-                            self->buffer_.commit(size);
-                            self->gather_header();
-                          });
+  if (gathered.size() >= limits_.header_bytes)
+    return on_unreadable(beast::http::error::header_limit);
+  transport_.async_read_some(buffer_.prepare(first_read),
+                             [self = shared_from_this()](ErrorCode failed, std::size_t size) {
+                               if (failed) return self->end();
+                               self->buffer_.commit(size);
+                               self->gather_header();
+                             });
 }
 
 void Connection::parse_header() {
@@ -153,30 +179,36 @@ void Connection::parse_header() {
   parser_->header_limit(static_cast<std::uint32_t>(limits_.header_bytes));
   parser_->body_limit(limits_.body_bytes);
   beast::http::async_read_header(
-      stream_, buffer_, *parser_,
+      transport_, buffer_, *parser_,
       [self = shared_from_this()](ErrorCode failed, std::size_t) { self->on_header(failed); });
 }
 
-void Connection::on_header(ErrorCode failed) {
+void Connection::on_unreadable(ErrorCode failed) {
   using beast::http::error;
-  if (failed == error::header_limit) return refuse(431);
-  if (failed == error::body_limit) return refuse(413);
-  if (failed == error::end_of_stream || failed == error::partial_message) return end();
-  if (failed)
-    return failed.category() == make_error_code(error::bad_line_ending).category() ? refuse(400)
-                                                                                   : end();
+  if (failed == error::header_limit)
+    return refuse(431,
+                  "the header is larger than " + std::to_string(limits_.header_bytes) + " bytes");
+  if (failed == error::body_limit)
+    return refuse(413, "the body is larger than " + std::to_string(limits_.body_bytes) + " bytes");
+  const bool is_gone = failed == error::end_of_stream || failed == error::partial_message ||
+                       failed.category() != make_error_code(error::bad_line_ending).category();
+  if (is_gone) return end();
+  refuse(400, "this request can't be read: " + failed.message());
+}
 
+void Connection::on_header(ErrorCode failed) {
+  if (failed) return on_unreadable(failed);
   const auto& message = parser_->get();
   // Now, and not when the body is there: trailers would be added to them.
   read_fields(message.base(), request_);
   const bool needs_host = message.version() >= 11;
   if (request_.is_repeated("host") || (needs_host && !request_.headers.contains("host"))) {
-    return refuse(400);
+    return refuse(400, "a request needs exactly one Host");
   }
   // Envoy asks a gateway about a request by its path. No page of ours has an escape in its own.
   const auto target = http::parse_target(
       std::string_view(message.target().data(), message.target().size()), http::EscapedSlash::kept);
-  if (!target) return refuse(400);
+  if (!target) return refuse(400, "the path is too long, or has more than one reading");
   request_.method = std::string(message.method_string());
   request_.path = target->path;
   request_.query = target->query;
@@ -188,7 +220,7 @@ void Connection::on_header(ErrorCode failed) {
 void Connection::go_on() {
   if (parser_->is_done() || request_.header("expect") != "100-continue") return read_body();
   static constexpr std::string_view go = "HTTP/1.1 100 Continue\r\n\r\n";
-  asio::async_write(stream_, asio::buffer(go.data(), go.size()),
+  asio::async_write(transport_, asio::buffer(go.data(), go.size()),
                     [self = shared_from_this()](ErrorCode failed, std::size_t) {
                       if (failed) return self->end();
                       self->read_body();
@@ -197,11 +229,9 @@ void Connection::go_on() {
 
 void Connection::read_body() {
   if (parser_->is_done()) return hand_over();
-  beast::http::async_read(stream_, buffer_, *parser_,
+  beast::http::async_read(transport_, buffer_, *parser_,
                           [self = shared_from_this()](ErrorCode failed, std::size_t) {
-                            if (failed == beast::http::error::body_limit) return self->refuse(413);
-                            if (failed == beast::http::error::bad_chunk) return self->refuse(400);
-                            if (failed) return self->end();
+                            if (failed) return self->on_unreadable(failed);
                             self->hand_over();
                           });
 }
@@ -224,11 +254,11 @@ void Connection::on_answer(Answer answer) {
   write(std::move(answer));
 }
 
-void Connection::refuse(unsigned status) {
+void Connection::refuse(unsigned status, const std::string& why) {
   is_last_ = true;
   is_head_ = false;
   lingered_bytes_ = 1;
-  write({status, "text/plain; charset=utf-8", "this request can't be read\n", {}});
+  write(service_.refusal(status, why));
 }
 
 void Connection::write(Answer answer) {
@@ -254,9 +284,9 @@ void Connection::write(Answer answer) {
   };
   serializer_.emplace(response_);
   if (is_head_) {
-    beast::http::async_write_header(stream_, *serializer_, written);
+    beast::http::async_write_header(transport_, *serializer_, written);
   } else {
-    beast::http::async_write(stream_, *serializer_, written);
+    beast::http::async_write(transport_, *serializer_, written);
   }
 }
 
@@ -265,6 +295,15 @@ void Connection::on_written(ErrorCode failed) {
   response_ = {};
   if (failed) return end();
   if (!is_last_ && !is_finishing_) return wait();
+  Transport::Secured* const secured = transport_.secured();
+  if (secured == nullptr) return stop_sending();
+  // Sends close_notify, and does not wait for the client's.
+  SSL_set_shutdown(secured->native_handle(), SSL_RECEIVED_SHUTDOWN);
+  stream_.expires_after(linger_for);
+  secured->async_shutdown([self = shared_from_this()](ErrorCode) { self->stop_sending(); });
+}
+
+void Connection::stop_sending() {
   beast::error_code ignored;
   stream_.socket().shutdown(Stream::socket::shutdown_send, ignored);
   stream_.expires_after(linger_for);

@@ -15,6 +15,7 @@
 #include <optional>
 
 #include "platform/web/server.h"
+#include "platform/web/transport.h"
 
 namespace quorate::web {
 
@@ -24,7 +25,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   using Stream = boost::asio::generic::stream_protocol;
 
-  Connection(Stream::socket socket, const Limits& limits, Service& service);
+  Connection(Stream::socket socket, const Settings& settings, Service& service);
 
   // `ended` is called once, when nothing is left of the connection.
   void start(std::function<void()> ended);
@@ -32,6 +33,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void dismiss(Answer answer, std::function<void()> ended);
   // Since when nothing was asked; none while a request is read or answered.
   std::optional<Clock::time_point> idle_since() const { return idle_since_; }
+  bool is_shaking_hands() const { return is_shaking_hands_; }
+  const std::string& peer() const { return peer_; }
   // Closes when what is in flight is answered.
   void finish();
   void close();
@@ -43,6 +46,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   using Response = boost::beast::http::response<boost::beast::http::string_body>;
   using ErrorCode = boost::beast::error_code;
 
+  void open(std::function<void()> opened);
   void wait();
   void read_header();
   void gather_header();
@@ -52,13 +56,17 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void read_body();
   void hand_over();
   void on_answer(Answer answer);
-  void refuse(unsigned status);
+  void on_unreadable(ErrorCode failed);
+  void refuse(unsigned status, const std::string& why);
   void write(Answer answer);
   void on_written(ErrorCode failed);
+  void stop_sending();
   void linger();
   void end();
 
-  boost::beast::basic_stream<Stream> stream_;
+  Transport::Plain stream_;  // its deadlines hold for TLS too
+  Transport transport_;
+  const std::optional<Tls> tls_;
   const Limits limits_;
   Service& service_;
   std::string peer_;
@@ -71,6 +79,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::function<void()> ended_;
   std::optional<Clock::time_point> idle_since_;
   std::size_t lingered_bytes_ = 0;
+  bool is_shaking_hands_ = false;
   bool is_head_ = false;
   bool is_last_ = false;  // the answer in hand closes the connection
   bool is_finishing_ = false;

@@ -1,6 +1,8 @@
 #include "platform/web/server.h"
 
+#include <algorithm>
 #include <boost/asio/post.hpp>
+#include <map>
 #include <utility>
 
 #include "crypto/base/invariant.h"
@@ -61,17 +63,20 @@ void Server::accept() {
 void Server::welcome(Stream::socket socket) {
   const bool has_room = connections_.size() < settings_.limits.connections || make_room();
   if (!has_room && dismissed_.size() >= dismissed_limit) return;
-  const auto connection =
-      std::make_shared<Connection>(std::move(socket), settings_.limits, service_);
+  const auto connection = std::make_shared<Connection>(std::move(socket), settings_, service_);
+  if (settings_.tls) {
+    make_room_for_handshake();
+    shaking_.push_back(connection);
+  }
   if (has_room) return start(connection);
   dismissed_.insert(connection);
-  connection->dismiss(
-      {503, "text/plain; charset=utf-8", "too many connections\n", {{"Retry-After", "1"}}},
-      [this, here = here(), ended = std::weak_ptr(connection)] {
-        if (here.expired()) return;
-        dismissed_.erase(ended.lock());
-        finish_stopping();
-      });
+  Answer full = service_.refusal(503, "too many connections");
+  full.headers.emplace_back("Retry-After", "1");
+  connection->dismiss(std::move(full), [this, here = here(), ended = std::weak_ptr(connection)] {
+    if (here.expired()) return;
+    dismissed_.erase(ended.lock());
+    finish_stopping();
+  });
 }
 
 // Whoever holds connections open without asking must not keep others out.
@@ -85,6 +90,21 @@ bool Server::make_room() {
   longest->close();
   connections_.erase(longest);  // it says that it ended later, which then changes nothing
   return true;
+}
+
+// Whoever begins handshakes and never ends them loses only his own.
+void Server::make_room_for_handshake() {
+  std::erase_if(shaking_, [](const std::weak_ptr<Connection>& weak) {
+    const auto connection = weak.lock();
+    return !connection || !connection->is_shaking_hands();
+  });
+  if (shaking_.empty() || shaking_.size() < settings_.limits.handshakes) return;
+  std::map<std::string, std::size_t> by_peer;
+  for (const auto& weak : shaking_) ++by_peer[weak.lock()->peer()];
+  const auto oldest = std::ranges::max_element(
+      shaking_, {}, [&](const auto& weak) { return by_peer[weak.lock()->peer()]; });
+  oldest->lock()->close();
+  shaking_.erase(oldest);
 }
 
 void Server::start(const std::shared_ptr<Connection>& connection) {

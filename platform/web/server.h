@@ -5,11 +5,11 @@
 //   io.run();                                   // one thread, from which all of this is called
 //   server->stop([&] { io.stop(); });           // requests in flight are answered first
 //
-// It speaks plain HTTP, for a proxy or a browser on the same machine: whoever serves strangers puts
-// a TLS proxy in front, as deploy/ shows.
+// Without Settings::tls it speaks plain HTTP, for a proxy or a browser on the same machine.
 //
 // What a client meets before the Service hears of it, each as an answer that closes the connection:
-//   400  no HTTP; a path with two readings (platform/http/target.h); not exactly one Host
+//   400  no HTTP; a path with two readings (platform/http/target.h); not exactly one Host;
+//        plain HTTP where TLS is spoken
 //   413  a body over the limit: before it is read, where its length was said
 //   431  a header over the limit
 //   503  too many connections, none of them idle
@@ -27,10 +27,14 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <set>
+#include <string>
+#include <vector>
 
 #include "crypto/base/result.h"
 #include "platform/http/message.h"
+#include "platform/web/tls.h"
 
 namespace quorate::web {
 
@@ -46,6 +50,10 @@ class Service {
   // thread, also after the client has gone, as long as the server's io_context lives. One that dies
   // without having been called answers 500, so no client waits for ever.
   virtual void answer(Request request, Reply reply) = 0;
+  // The answer to what the server refuses by itself, as listed above. On the server's thread.
+  virtual Answer refusal(unsigned status, const std::string& why) {
+    return {status, "text/plain; charset=utf-8", why + "\n", {}};
+  }
 };
 
 struct Limits {
@@ -55,6 +63,9 @@ struct Limits {
   // A whole one, from its first byte, not from byte to byte; and as long to take the answer.
   std::chrono::milliseconds request = std::chrono::seconds(10);
   std::chrono::milliseconds idle = std::chrono::seconds(60);  // before the first byte
+  // Under way. Of more, the address that has the most loses its oldest.
+  std::size_t handshakes = 512;
+  std::chrono::milliseconds handshake = std::chrono::seconds(10);
 };
 
 struct Settings {
@@ -64,6 +75,7 @@ struct Settings {
   // Not empty: on a Unix socket in place of this file, and not on `listen`. Only our user and our
   // group may ask there.
   std::filesystem::path socket = {};
+  std::optional<Tls> tls = {};
 };
 
 class Connection;
@@ -82,6 +94,8 @@ class Server {
 
   std::uint16_t port() const { return port_; }
   std::size_t connections() const { return connections_.size(); }
+  // For the connections that come from now on.
+  void replace(Tls tls) { settings_.tls = std::move(tls); }
   // Accepts no more, closes what is idle, answers what is in flight, and then says so. Once.
   void stop(std::function<void()> stopped);
 
@@ -93,13 +107,14 @@ class Server {
   void accept();
   void welcome(Stream::socket socket);
   bool make_room();
+  void make_room_for_handshake();
   void start(const std::shared_ptr<Connection>& connection);
   void finish_stopping();
   // For handlers that may still wait when this server is gone: it may end once it said `stopped`.
   std::weak_ptr<const bool> here() const { return is_here_; }
 
   boost::asio::io_context& io_;
-  const Settings settings_;
+  Settings settings_;
   Service& service_;
   boost::asio::basic_socket_acceptor<Stream> acceptor_;
   boost::asio::steady_timer retry_;
@@ -107,6 +122,7 @@ class Server {
   std::uint16_t port_ = 0;
   std::set<std::shared_ptr<Connection>> connections_;
   std::set<std::shared_ptr<Connection>> dismissed_;  // being told that there is no room
+  std::vector<std::weak_ptr<Connection>> shaking_;   // oldest first; some have finished
   bool is_stopping_ = false;
   std::shared_ptr<const bool> is_here_ = std::make_shared<const bool>(true);
   std::function<void()> stopped_;

@@ -38,6 +38,10 @@ class Echo final : public Service {
     changed_.notify_all();
   }
 
+  Answer refusal(unsigned status, const std::string& why) override {
+    return Service::refusal(status, "Echo: " + why);
+  }
+
   // When so many wait: their replies.
   std::vector<Reply> take(std::size_t count) {
     std::unique_lock lock(mutex_);
@@ -53,9 +57,12 @@ class Echo final : public Service {
 
 class Client {
  public:
-  explicit Client(std::uint16_t port) : socket_(io_) {
+  explicit Client(std::uint16_t port, const char* from = "127.0.0.1")
+      : socket_(io_, {boost::asio::ip::make_address(from), 0}) {
     socket_.connect({boost::asio::ip::address_v4::loopback(), port});
   }
+
+  int descriptor() { return socket_.native_handle(); }
 
   Client& write(const std::string& text) {
     boost::asio::write(socket_, boost::asio::buffer(text), failed_);
@@ -91,9 +98,10 @@ class RunningServer : public ::testing::Test {
     if (server_) stop();
   }
 
-  void start(const Limits& limits = {}) {
+  void start(const Limits& limits = {}, std::optional<Tls> tls = {}) {
     Settings settings{{boost::asio::ip::address_v4::loopback(), 0}, limits};
     settings.stop = std::chrono::milliseconds(200);
+    settings.tls = std::move(tls);
     auto server = Server::open(io_, settings, echo_);
     ASSERT_TRUE(server) << server.error().message;
     server_ = *std::move(server);
