@@ -6,3 +6,6 @@ scrape_configs:
     static_configs: [{targets: ["127.0.0.1:9201"]}]
   - job_name: quorate-gateway
     static_configs: [{targets: ["127.0.0.1:9202"]}]
+  # Leave this job out if you run no ACME front end.
+  - job_name: quorate-acme
+    static_configs: [{targets: ["127.0.0.1:9203"]}]

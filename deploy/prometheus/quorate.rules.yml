@@ -1,5 +1,5 @@
 # The alerts that matter: docs/how-to/operations.md says what to do about each. They expect the scrape jobs
-# `quorate-node` and `quorate-gateway` of prometheus.yml beside this file.
+# `quorate-node`, `quorate-gateway` and `quorate-acme` of prometheus.yml beside this file.
 groups:
   - name: quorate
     rules:
@@ -147,3 +147,38 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "The own certificate of root {{ $labels.root }} ends within a year"
+  # docs/how-to/acme.md says what to do about these.
+  - name: quorate-acme
+    rules:
+      - alert: QuorateViewsDiffer
+        # One event counts. increase() misses it where the counter first appears with 1.
+        expr: >-
+          max by (node, method) (increase(quorate_acme_views_differ_total[1h]) > 0
+          or (quorate_acme_views_differ_total > 0 unless last_over_time(quorate_acme_views_differ_total[1d] offset 1h)))
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.node }} did not find a proof by {{ $labels.method }} that other nodes saw: a hijack, or DNS that differs"
+      - alert: QuorateAcmeRootDown
+        expr: min by (instance, root) (quorate_acme_root_ready) == 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Too few nodes of root {{ $labels.root }} answer the ACME front end at {{ $labels.instance }}"
+      - alert: QuorateRevocationWaits
+        expr: time() - min by (instance) (quorate_acme_oldest_revocation_timestamp_seconds > 0) > 3600
+        labels: {severity: page}
+        annotations:
+          summary: "A revocation has waited at {{ $labels.instance }} for over an hour: the timer lacks --acme, or the list is half full"
+      - alert: QuorateAcmeNotRenewed
+        expr: max by (instance, profile) (quorate_acme_unrenewed) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Certificates of the profile {{ $labels.profile }} at {{ $labels.instance }} were not renewed in time"
+      - alert: QuorateAcmeNotRenewed
+        # It lasts 30 days, and is renewed when 10 are left.
+        expr: min by (instance) (quorate_acme_own_expiry_timestamp_seconds > 0) - time() < 5 * 86400
+        for: 15m
+        labels: {severity: page}
+        annotations:
+          summary: "The own certificate of the ACME front end at {{ $labels.instance }} ends within five days"

@@ -251,3 +251,59 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, root: rsa}
             exp_annotations: {summary: "RSA root rsa has few reshares or repairs left: make its successor"}
+  - name: nodes see a name differently
+    interval: 1m
+    input_series:
+      - {series: 'quorate_acme_views_differ_total{node="alpha", method="http-01", instance="acme"}', values: '0x200'}
+      - {series: 'quorate_acme_views_differ_total{node="bravo", method="dns-01", instance="acme"}', values: '_x10 1x140 2x50'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: QuorateViewsDiffer}
+      - eval_time: 11m  # the counter is new
+        alertname: QuorateViewsDiffer
+        exp_alerts: &views_differ
+          - exp_labels: {severity: page, node: bravo, method: dns-01}
+            exp_annotations: {summary: "bravo did not find a proof by dns-01 that other nodes saw: a hijack, or DNS that differs"}
+      - {eval_time: 140m, alertname: QuorateViewsDiffer}
+      - {eval_time: 160m, alertname: QuorateViewsDiffer, exp_alerts: *views_differ}
+  - name: the ACME front end loses one of two roots
+    interval: 1m
+    input_series:
+      - {series: 'quorate_acme_root_ready{root="tls", instance="acme"}', values: '1x9 0x20'}
+      - {series: 'quorate_acme_root_ready{root="spare", instance="acme"}', values: '1x30'}
+    alert_rule_test:
+      - {eval_time: 12m, alertname: QuorateAcmeRootDown}
+      - eval_time: 16m
+        alertname: QuorateAcmeRootDown
+        exp_alerts:
+          - exp_labels: {severity: ticket, root: tls, instance: acme}
+            exp_annotations: {summary: "Too few nodes of root tls answer the ACME front end at acme"}
+  - name: nobody fetches a subscriber's revocation
+    interval: 1m
+    input_series:
+      - {series: 'quorate_acme_oldest_revocation_timestamp_seconds{instance="acme"}', values: '0x69 4200x70'}
+    alert_rule_test:
+      - {eval_time: 65m, alertname: QuorateRevocationWaits}
+      - {eval_time: 129m, alertname: QuorateRevocationWaits}
+      - eval_time: 131m
+        alertname: QuorateRevocationWaits
+        exp_alerts:
+          - exp_labels: {severity: page, instance: acme}
+            exp_annotations: {summary: "A revocation has waited at acme for over an hour: the timer lacks --acme, or the list is half full"}
+  - name: a subscriber does not renew, and then the front end itself
+    interval: 1m
+    input_series:
+      - {series: 'quorate_acme_unrenewed{profile="servers", instance="acme"}', values: '0x19 2x19 0x60'}
+      - {series: 'quorate_acme_own_expiry_timestamp_seconds{instance="acme"}', values: '435600x100'}  # five days and an hour
+    alert_rule_test:
+      - {eval_time: 30m, alertname: QuorateAcmeNotRenewed}
+      - eval_time: 36m
+        alertname: QuorateAcmeNotRenewed
+        exp_alerts:
+          - exp_labels: {severity: ticket, profile: servers, instance: acme}
+            exp_annotations: {summary: "Certificates of the profile servers at acme were not renewed in time"}
+      - {eval_time: 70m, alertname: QuorateAcmeNotRenewed}
+      - eval_time: 80m
+        alertname: QuorateAcmeNotRenewed
+        exp_alerts:
+          - exp_labels: {severity: page, instance: acme}
+            exp_annotations: {summary: "The own certificate of the ACME front end at acme ends within five days"}
