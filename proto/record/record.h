@@ -30,12 +30,20 @@ enum class Decision : std::uint8_t { approve = 1, refuse = 2, pending = 3 };
 
 // One piece of evidence that the node verified, veiled.
 struct SeenEvidence {
-  std::uint8_t type;  // of the evidence, as in proto/request
+  std::uint8_t type;  // type_in_verdict() of the evidence's
   Hash data;          // veil(data)
   Hash person;        // veil(the person's name in the node's own policy)
 
   friend bool operator==(const SeenEvidence&, const SeenEvidence&) = default;
 };
+
+// Older auditors refuse types above 3. So ACME's evidence, type 5 of proto/request, stands as a token
+// does. Its data is veiled as it is, and begins with 00, which no token does.
+constexpr std::uint8_t type_in_verdict(std::uint8_t type) { return type == 5 ? 3 : type; }
+// The type that the evidence had in the request. `data` is what stood behind the veil.
+constexpr std::uint8_t type_in_request(std::uint8_t type, ByteView data) {
+  return type == 3 && !data.empty() && data.front() == 0 ? 5 : type;
+}
 
 // What the node decided about one request. What the decision implies is checked on decoding and
 // must hold on encoding:

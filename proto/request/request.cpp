@@ -48,6 +48,7 @@ std::size_t data_limit(std::uint8_t type) {
     case requester: return sshsig_limit;
     case approval: return approval_size + sshsig_limit;
     case oidc: return token_limit;
+    case acme: return acme_limit;
     default: return other_limit;
   }
 }
@@ -110,6 +111,10 @@ Status add(Request& request, Evidence evidence) {
   if (encoded_size(request) + 1 + 4 + evidence.data.size() > limit) return too_large(limit);
   request.evidence.insert(place, std::move(evidence));
   return Done{};
+}
+
+bool has_acme(const Request& request) {
+  return std::ranges::count(request.evidence, acme, &Evidence::type) > 0;
 }
 
 std::string armour(const Request& request) { return ssh::armour(armour_label, encode(request)); }

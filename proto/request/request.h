@@ -31,6 +31,8 @@ namespace quorate::request {
 inline constexpr std::uint8_t requester = 1;  // SSHSIG over the statement, quorate-request
 inline constexpr std::uint8_t approval = 2;   // approval ‖ SSHSIG over it, quorate-approval
 inline constexpr std::uint8_t oidc = 3;       // a token in the compact form
+// An ACME order with its sightings, which stands alone. proto/acme judges it, not judge_evidence().
+inline constexpr std::uint8_t acme = 5;
 
 inline constexpr std::string_view requester_namespace = "quorate-request";
 inline constexpr std::string_view approval_namespace = "quorate-approval";
@@ -41,6 +43,7 @@ inline constexpr std::size_t size_beyond_statement =
 std::size_t data_limit(std::uint8_t type);  // bytes of one
 // Of a token: one that lists 200 groups by their ids has 13,000 characters.
 inline constexpr std::size_t token_limit = std::size_t{16} * 1024;
+inline constexpr std::size_t acme_limit = std::size_t{96} * 1024;
 
 struct Evidence {
   std::uint8_t type;
@@ -68,6 +71,9 @@ Bytes encode(const Request& request);
 // Puts the evidence in its place; one that is there already is not added again. `too_large` beyond
 // evidence_limit, data_limit or the request's size.
 [[nodiscard]] Status add(Request& request, Evidence evidence);
+
+// Whether any of its evidence is of type 5.
+bool has_acme(const Request& request);
 
 // `-----BEGIN QUORATE REQUEST-----`, base64 in lines of 70: a request file.
 std::string armour(const Request& request);

@@ -1,4 +1,4 @@
-#include "proto/oidc/strict_json.h"
+#include "proto/jose/strict_json.h"
 
 #include <set>
 #include <vector>
@@ -7,7 +7,7 @@
 
 #include "crypto/base/base64url.h"
 
-namespace quorate::oidc {
+namespace quorate::jose {
 namespace {
 
 using nlohmann::json;
@@ -87,4 +87,4 @@ Result<Bytes> from_base64url(std::string_view text, std::string_view what) {
   return bytes;
 }
 
-}  // namespace quorate::oidc
+}  // namespace quorate::jose

@@ -1,4 +1,4 @@
-#include "proto/oidc/public_key.h"
+#include "proto/jose/public_key.h"
 
 #include <algorithm>
 #include <array>
@@ -9,10 +9,10 @@
 
 #include "crypto/base/owned.h"
 #include "crypto/ed25519/signing_key.h"
-#include "proto/oidc/strict_json.h"
+#include "proto/jose/strict_json.h"
 #include "proto/ssh/openssl_errors.h"
 
-namespace quorate::oidc {
+namespace quorate::jose {
 namespace {
 
 using nlohmann::json;
@@ -206,4 +206,4 @@ Status PublicKey::verify(const Token& token) const {
   return Done{};
 }
 
-}  // namespace quorate::oidc
+}  // namespace quorate::jose

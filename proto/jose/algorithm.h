@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-namespace quorate::oidc {
+namespace quorate::jose {
 
 // RFC 7518 and RFC 8037. What is missing here can't be configured: `none`, HS256 and its kin.
 enum class Algorithm { rs256, rs384, rs512, ps256, ps384, ps512, es256, es384, es512, eddsa };
@@ -15,4 +15,4 @@ enum class Algorithm { rs256, rs384, rs512, ps256, ps384, ps512, es256, es384, e
 std::string_view name(Algorithm algorithm);
 std::optional<Algorithm> algorithm_of(std::string_view name);
 
-}  // namespace quorate::oidc
+}  // namespace quorate::jose

@@ -10,7 +10,7 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 
-namespace quorate::oidc {
+namespace quorate::jose {
 
 inline constexpr std::size_t json_depth_limit = 8;     // objects and arrays within each other
 inline constexpr std::size_t json_value_limit = 4096;  // members and elements, all together
@@ -22,4 +22,4 @@ inline constexpr std::size_t json_value_limit = 4096;  // members and elements, 
 // form. `malformed`.
 [[nodiscard]] Result<Bytes> from_base64url(std::string_view text, std::string_view what);
 
-}  // namespace quorate::oidc
+}  // namespace quorate::jose

@@ -1,8 +1,8 @@
-#include "proto/oidc/algorithm.h"
+#include "proto/jose/algorithm.h"
 
 #include <array>
 
-namespace quorate::oidc {
+namespace quorate::jose {
 namespace {
 
 struct Named {
@@ -34,4 +34,4 @@ std::optional<Algorithm> algorithm_of(std::string_view name) {
   return std::nullopt;
 }
 
-}  // namespace quorate::oidc
+}  // namespace quorate::jose
