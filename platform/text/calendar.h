@@ -3,7 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
 
 namespace quorate::calendar {
 
@@ -11,5 +13,10 @@ inline constexpr std::uint64_t last_second = 253'402'300'799;  // of the year 99
 
 // `2026-01-01 00:00:00 UTC`, for seconds up to last_second; the bare number beyond.
 std::string utc(std::uint64_t seconds);
+
+// `2026-01-01T00:00:00Z`. What is after last_second stands as that.
+std::string rfc3339(std::uint64_t seconds);
+// With any offset; parts of a second are dropped. None for other texts, and for times before 1970.
+std::optional<std::uint64_t> from_rfc3339(std::string_view text);
 
 }  // namespace quorate::calendar
