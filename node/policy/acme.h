@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "node/policy/limits.h"
+#include "proto/acme/method.h"
 
 namespace quorate::policy {
 
@@ -28,15 +29,14 @@ struct AcmeRules {
 
   Accounts accounts = Accounts::any;
   std::string identity;  // the CA's name in CAA and dns-persist-01 records; empty: CAA is not read
-  std::vector<std::uint8_t> methods;   // by their numbers, 1 to 4, in the file's order
+  std::vector<acme::Method> methods;   // in the file's order
   std::optional<std::uint32_t> views;  // as written: views_needed() says what it means
   Rate per_name{20, 86'400};
 
   bool caa_must_pin_account() const { return accounts == Accounts::caa; }
-  // 1 << m for each method m, as in the answer to a stamp.
-  std::uint32_t method_bits() const {
-    std::uint32_t bits = 0;
-    for (const std::uint8_t method : methods) bits |= std::uint32_t{1} << method;
+  acme::Methods method_bits() const {
+    acme::Methods bits = 0;
+    for (const acme::Method method : methods) bits |= acme::bit(method);
     return bits;
   }
   // How many members must have seen each name.

@@ -32,12 +32,6 @@ bool is_known_to_all(const Person& person, const std::vector<std::string>& issue
                      [&](const std::string& issuer) { return person.is_known_to(issuer); });
 }
 
-bool is_member(const std::string& person, const ApprovalRule& rule, const Contents& contents) {
-  return std::any_of(rule.groups.begin(), rule.groups.end(), [&](const std::string& name) {
-    return contents.group(name)->has_member(person);
-  });
-}
-
 bool is_good_enough(const Approver& approver, Evidence evidence) {
   if (evidence == Evidence::key) return true;
   if (!approver.fido || !approver.fido->touched()) return false;
@@ -52,7 +46,7 @@ bool is_recent(const Approver& approver, const ApprovalRule& rule, std::uint64_t
 enum class Verdict { counts, too_old, does_not_fit };
 
 Verdict judge(const Approver& approver, const ApprovalRule& rule, const Case& asked) {
-  if (!is_member(approver.person, rule, asked.contents) ||
+  if (!is_member(approver.person, rule.groups, asked.contents) ||
       !is_good_enough(approver, rule.evidence)) {
     return Verdict::does_not_fit;
   }
@@ -133,7 +127,7 @@ std::string still_needed(const Case& asked, const std::vector<Candidate>& candid
       const bool is_excluded = std::ranges::find(excluded, person.name) != excluded.end();
       const bool has_key =
           rule.evidence == Evidence::key ? !person.keys.empty() : person.has_fido_key();
-      if (!is_excluded && has_key && is_member(person.name, rule, asked.contents) &&
+      if (!is_excluded && has_key && is_member(person.name, rule.groups, asked.contents) &&
           is_known_to_all(person, issuers)) {
         people.push_back(person.name);
       }

@@ -1,6 +1,7 @@
 #include "node/policy/explain.h"
 
 #include "crypto/base/hex.h"
+#include "proto/acme/finalize.h"
 #include "proto/oidc/token.h"
 #include "proto/oidc/verifier.h"
 #include "proto/statement/release.h"
@@ -44,6 +45,22 @@ class BelievingTokens final : public request::Tokens {
   mutable std::string believed_;
 };
 
+Status explain_order(Explanation& out, const Policy& policy, const request::Request& request,
+                     const statement::Statement& asked, std::uint64_t now_s) {
+  out.not_looked_at.emplace_back(
+      "whether this node stamped the order and saw its proofs, and which witnesses count");
+  QUORATE_TRY(const acme::Evidence evidence, acme::evidence_in(request));
+  QUORATE_CHECK(acme::verify_sightings(evidence));
+  QUORATE_CHECK(acme::check_request(evidence, request.statement));
+  out.requester = policy.person_of_account(acme::thumb(evidence.order.terms.account));
+  QUORATE_CHECK(statement::decode(request.statement));
+  const request::Judgement judgement{out.requester, {}, {}};
+  Facts facts{asked, judgement, now_s};
+  facts.way = Way::finalize;
+  out.decision = policy.judge(facts, NoLimits());
+  return Done{};
+}
+
 Status explain_into(Explanation& out, const Policy& policy,
                     const std::map<std::string, std::string>& pinned,
                     const request::Request& request, std::uint64_t now_s) {
@@ -61,6 +78,7 @@ Status explain_into(Explanation& out, const Policy& policy,
   if (holder_of(asked) != nullptr)
     out.not_looked_at.emplace_back(
         "the root's terms: its scope, its subject, whether it has issuing CAs");
+  if (request::has_acme(request)) return explain_order(out, policy, request, asked, now_s);
   oidc::Providers providers;
   QUORATE_CHECK(providers.configure(policy.issuers(), pinned));
   const BelievingTokens tokens(policy, providers, now_s);

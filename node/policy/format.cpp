@@ -1,8 +1,10 @@
 #include "node/policy/format.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "crypto/base/hex.h"
+#include "node/policy/acme_rules.h"
 #include "node/policy/rules.h"
 #include "node/policy/selection.h"
 
@@ -53,17 +55,24 @@ std::string requester_evidence(Evidence evidence) {
   return {};
 }
 
+std::string subscribers(const Profile& profile, const Contents& contents) {
+  std::vector<std::string> people;
+  for (const Person& person : contents.persons) {
+    if (!person.accounts.empty() && is_member(person.name, profile.groups, contents))
+      people.push_back(person.name);
+  }
+  return (profile.groups.empty() ? "any ACME account" : "an ACME account of " + either(people)) +
+         " that proves control of each name";
+}
+
 std::string takes(const Profile& profile, const Contents& contents) {
+  if (profile.acme) return subscribers(profile, contents);
   std::string out =
       either(people_of(profile.groups, contents)) + requester_evidence(profile.evidence);
   for (const ApprovalRule& rule : profile.approvals) {
     std::vector<std::string> people;
     for (const Person& person : contents.persons) {
-      if (std::any_of(rule.groups.begin(), rule.groups.end(), [&](const std::string& name) {
-            return contents.group(name)->has_member(person.name);
-          })) {
-        people.push_back(person.name);
-      }
+      if (is_member(person.name, rule.groups, contents)) people.push_back(person.name);
     }
     out += "; plus " + std::to_string(rule.count) +
            (rule.count == 1 ? " approval by " : " approvals by ") + either(people) +
@@ -77,6 +86,7 @@ std::string format_limits(const Profile& profile) {
     return std::to_string(one.count) + " in " + format_duration(one.seconds);
   };
   std::string out;
+  if (profile.acme) out += entry("each name", rate(profile.acme->per_name));
   if (profile.per_requester) out += entry("each person", rate(*profile.per_requester));
   if (profile.per_profile) out += entry("in all", rate(*profile.per_profile));
   if (!profile.hours.empty()) out += entry("hours", listed(texts_of(profile.hours)));
@@ -87,7 +97,8 @@ std::string format_profile(const Profile& profile, const Contents& contents) {
   std::string out = profile.name + ": " + std::string(word(profile.kind)) + " under the root " +
                     profile.root + "\n" + entry("takes", takes(profile, contents));
   if (profile.rules) out += profile.rules->describe(profile);
-  out += entry("requests", "live at most " + format_duration(profile.life_s));
+  out += profile.acme ? describe_acme(*profile.acme)
+                      : entry("requests", "live at most " + format_duration(profile.life_s));
   if (profile.needs_fresh_list)
     out += entry("revocation", "needs a list that is not past its time");
   return out + format_limits(profile) + entry("hash", to_hex(profile.hash));
@@ -135,6 +146,8 @@ std::string formatted(const Policy& policy) {
 std::vector<std::string> warnings(const Policy& policy) {
   std::vector<std::string> out = must_be_named(policy.contents());
   for (const Profile& profile : policy.contents().profiles) {
+    if (profile.acme)
+      std::ranges::move(acme_warnings(profile, policy.contents()), std::back_inserter(out));
     if (!profile.rules) continue;
     if (auto warning = profile.rules->warning(profile)) out.push_back(std::move(*warning));
   }

@@ -14,8 +14,8 @@ namespace quorate::policy {
 std::string formatted(const Policy& policy);
 
 // What the file allows, and its author may not have meant: a sentence each. So far: who can never
-// leave the name of the profile out, because several could take him; and who could get more certificates
-// than can be revoked.
+// leave the name of the profile out, because several could take him; who could get more certificates
+// than can be revoked; and what a profile for ACME risks.
 std::vector<std::string> warnings(const Policy& policy);
 
 // What must change in `before` so that it means what `after` means: a line each, empty where they

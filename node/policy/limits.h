@@ -14,7 +14,7 @@ namespace quorate::policy {
 using store::Rate;
 
 struct Charge {
-  std::string bucket;  // `PROFILE` or `PROFILE/PERSON`
+  std::string bucket;  // `PROFILE`, `PROFILE/PERSON`, or of a host or address `PROFILE NAME`
   Rate rate;
 
   friend bool operator==(const Charge&, const Charge&) = default;

@@ -21,6 +21,10 @@ using settings::Section;
 [[nodiscard]] Result<Template> parse_template(Section& section, std::string_view key,
                                               const Item& item);
 [[nodiscard]] Result<std::optional<Template>> read_template(Section& section, std::string_view key);
+[[nodiscard]] Result<std::optional<Rate>> read_rate(Section& section, std::string_view key);
+// Keeps the lines of those keys that the section has, for Profile::line_of().
+void note_lines(const Section& section, const std::string& prefix, const settings::Words& keys,
+                Profile& profile);
 
 // soundness.cpp: what the profile's groups, evidence and templates ask for, somebody can give.
 [[nodiscard]] Status check_sound(const Section& section, const Profile& profile,

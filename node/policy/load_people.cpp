@@ -4,6 +4,7 @@
 
 #include "node/policy/load.h"
 #include "platform/text/lower_case.h"
+#include "proto/acme/account.h"
 #include "proto/layout/reader.h"
 #include "proto/ssh/key_text.h"
 #include "proto/statement/to_be_signed.h"
@@ -65,6 +66,23 @@ Status read_subjects(Section& section, Person& person, Contents& contents) {
                                            contents.subjects.at(subject) + " already");
     }
     person.subjects.push_back(std::move(subject));
+  }
+  return Done{};
+}
+
+Status read_accounts(Section& section, Person& person, Contents& contents) {
+  QUORATE_TRY(const std::vector<Item> thumbs, section.items("acme"));
+  for (const Item& thumb : thumbs) {
+    if (!acme::account_of_thumb(thumb.text)) {
+      return section.expected("acme", thumb,
+                              "thumbprints of account keys, as `quorate acme account` prints them");
+    }
+    if (!contents.accounts.emplace(thumb.text, person.name).second) {
+      return section.expected("acme", thumb,
+                              "each account only once in this file: this one belongs to " +
+                                  contents.accounts.at(thumb.text) + " already");
+    }
+    person.accounts.push_back(thumb.text);
   }
   return Done{};
 }
@@ -232,8 +250,10 @@ Status read_person(Section& section, Contents& contents) {
   }
   QUORATE_CHECK(read_keys(section, person, contents));
   QUORATE_CHECK(read_subjects(section, person, contents));
-  if (person.keys.empty() && person.subjects.empty()) {
-    return section.expected("keys", "at least one key, or `oidc` with at least one subject");
+  QUORATE_CHECK(read_accounts(section, person, contents));
+  if (person.keys.empty() && person.subjects.empty() && person.accounts.empty()) {
+    return section.expected(
+        "keys", "at least one key, or `oidc` with at least one subject, or `acme` with an account");
   }
   QUORATE_CHECK(section.finish());
   contents.person_places.emplace(person.name, contents.persons.size());

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <array>
 
+#include "node/policy/acme_rules.h"
 #include "node/policy/sections.h"
 #include "proto/request/request.h"
 #include "proto/statement/kinds.h"
@@ -16,6 +17,7 @@ constexpr Longest longest_life{statement::longest_life_s, "7d"};
 constexpr Longest longest_approval{request::longest_approval_s, "7d"};
 // A node keeps each, or builds a CRL of each, and one may have 768 KiB.
 constexpr Rate usual_rate_of_texts{100, 86'400};
+constexpr Rate usual_rate_of_orders{5000, 86'400};
 // One place of a request's evidence is the requester's.
 constexpr std::int64_t most_approvals = request::evidence_limit - 1;
 
@@ -46,11 +48,17 @@ Result<std::vector<std::string>> read_groups(Section& section, const Contents& c
 }
 
 Status read_requester(Section& file, Profile& profile, const Contents& contents) {
+  if (profile.acme && profile.acme->accounts != AcmeRules::Accounts::listed) {
+    if (!file.has("requester")) return Done{};
+    return file.expected("requester", "none, or `accounts = \"listed\"` in [profile.acme]");
+  }
   if (!file.has("requester")) {
     return file.expected("requester", "who may ask, as in { groups = [\"engineers\"] }");
   }
   QUORATE_TRY(Section section, file.section("requester"));
   QUORATE_TRY(profile.groups, read_groups(section, contents));
+  if (profile.acme && section.has("evidence"))
+    return section.expected("evidence", "none beside [profile.acme]: the account's key signs");
   QUORATE_TRY(profile.evidence, read_evidence(section));
   return section.finish();
 }
@@ -72,13 +80,6 @@ Status read_approval(Section& section, Profile& profile, const Contents& content
   }
   profile.approvals.push_back(std::move(rule));
   return section.finish();
-}
-
-void note_lines(const Section& section, const std::string& prefix,
-                const std::vector<std::string_view>& keys, Profile& profile) {
-  for (const std::string_view key : keys) {
-    if (section.has(key)) profile.lines.emplace(prefix + std::string(key), section.line_of(key));
-  }
 }
 
 Status read_rules(Section& file, Profile& profile) {
@@ -144,15 +145,6 @@ Status read_head(Section& section, Profile& profile, const Contents& contents) {
   return Done{};
 }
 
-Result<std::optional<Rate>> read_rate(Section& section, std::string_view key) {
-  if (!section.has(key)) return std::optional<Rate>();
-  QUORATE_TRY(const settings::Rate rate, section.rate(key));
-  if (rate.count > Rate::most_count || rate.seconds > Rate::longest_s) {
-    return section.expected(key, "at most 1000000 in at most 31d");
-  }
-  return std::optional<Rate>(Rate{rate.count, rate.seconds});
-}
-
 Status read_limits(Section& section, Profile& profile) {
   QUORATE_TRY(profile.per_requester, read_rate(section, "per_requester"));
   QUORATE_TRY(profile.per_profile, read_rate(section, "per_profile"));
@@ -168,6 +160,22 @@ Status read_limits(Section& section, Profile& profile) {
 }
 
 }  // namespace
+
+void note_lines(const Section& section, const std::string& prefix, const settings::Words& keys,
+                Profile& profile) {
+  for (const std::string_view key : keys) {
+    if (section.has(key)) profile.lines.emplace(prefix + std::string(key), section.line_of(key));
+  }
+}
+
+Result<std::optional<Rate>> read_rate(Section& section, std::string_view key) {
+  if (!section.has(key)) return std::optional<Rate>();
+  QUORATE_TRY(const settings::Rate rate, section.rate(key));
+  if (rate.count > Rate::most_count || rate.seconds > Rate::longest_s) {
+    return section.expected(key, "at most 1000000 in at most 31d");
+  }
+  return std::optional<Rate>(Rate{rate.count, rate.seconds});
+}
 
 Result<Template> parse_template(Section& section, std::string_view key, const Item& item) {
   if (item.text == "*") {
@@ -195,6 +203,7 @@ Status read_profile(Section& section, Contents& contents) {
   Profile profile{};
   profile.line = section.line();
   QUORATE_CHECK(read_head(section, profile, contents));
+  QUORATE_CHECK(read_acme(section, profile));
   QUORATE_CHECK(read_requester(section, profile, contents));
   note_lines(section, "", {"name", "root", "statement", "life", "needs_fresh_list", "requester"},
              profile);
@@ -209,6 +218,8 @@ Status read_profile(Section& section, Contents& contents) {
   const bool is_bulky = has_lines(profile.kind) || profile.kind == Kind::crl;
   if (is_bulky && !profile.per_requester) profile.per_requester = usual_rate_of_texts;
   if (profile.rules && !profile.per_requester) profile.per_requester = profile.rules->usual_rate();
+  if (profile.acme && !profile.per_profile) profile.per_profile = usual_rate_of_orders;
+  if (profile.acme) QUORATE_CHECK(check_fits_acme(section, profile));
   QUORATE_CHECK(section.finish());
   if (profile.kind == Kind::issuing_ca && profile.approvals.empty()) {
     return section.wrong(

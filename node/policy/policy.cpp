@@ -1,8 +1,10 @@
 #include "node/policy/policy.h"
 
+#include "node/policy/acme_rules.h"
 #include "node/policy/load.h"
 #include "node/policy/rules.h"
 #include "node/policy/selection.h"
+#include "proto/acme/account.h"
 #include "proto/layout/sha256.h"
 #include "proto/statement/kinds.h"
 
@@ -33,6 +35,7 @@ Check first_breach(const Case& asked) {
   if (!wrong && rules != nullptr) wrong = rules->check_after_limits(asked);
   if (!wrong) wrong = check_fresh_list(asked);
   if (!wrong && rules != nullptr) wrong = rules->check_last(asked);
+  if (!wrong) wrong = check_acme_names(asked);
   return wrong;
 }
 
@@ -73,6 +76,17 @@ std::optional<std::string> Policy::person_of(const ssh::PublicKey& key) const {
 std::string Policy::person_of_token(const std::string& issuer, const std::string& subject) const {
   const auto found = contents_->subjects.find(Subject{issuer, subject});
   return found == contents_->subjects.end() ? issuer + ":" + subject : found->second;
+}
+
+std::string Policy::person_of_account(const std::string& thumb) const {
+  const auto found = contents_->accounts.find(thumb);
+  return found == contents_->accounts.end() ? std::string(acme::requester_prefix) + thumb
+                                            : found->second;
+}
+
+const AcmeRules* Policy::acme_rules(std::string_view root, std::string_view profile) const {
+  const Profile* found = contents_->profile(root, profile);
+  return found != nullptr && found->acme ? &*found->acme : nullptr;
 }
 
 const std::vector<oidc::Issuer>& Policy::issuers() const { return contents_->issuers; }

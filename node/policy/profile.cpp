@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "node/policy/acme_rules.h"
 #include "node/policy/rules.h"
 #include "proto/statement/canonical_json.h"
 #include "proto/statement/kinds.h"
@@ -88,6 +89,10 @@ const oidc::Issuer* Contents::issuer(const std::string& wanted) const {
   const auto found = std::ranges::find(issuers, wanted, &oidc::Issuer::name);
   return found == issuers.end() ? nullptr : &*found;
 }
+const Profile* Contents::profile(std::string_view root, std::string_view wanted) const {
+  const auto found = std::ranges::find(profiles, wanted, &Profile::name);
+  return found == profiles.end() || found->root != root ? nullptr : &*found;
+}
 
 bool Contents::names_people(const std::string& issuer_name) const {
   const oidc::Issuer* known = issuer(issuer_name);
@@ -110,6 +115,11 @@ std::string canonical_json(const Profile& profile) {
               {"requester", {{"evidence", name(profile.evidence)}, {"groups", profile.groups}}},
               {"statement", word(profile.kind)}};
   if (profile.rules) out[profile.section] = profile.rules->to_json();
+  if (profile.acme) {
+    out["acme"] = acme_json(*profile.acme);
+    out["requester"].erase("evidence");
+    if (profile.groups.empty()) out["requester"] = nullptr;
+  }
   return statement::canonical(out);
 }
 
@@ -123,6 +133,8 @@ std::string canonical_people(const Contents& contents) {
       subjects.push_back({{"issuer", one.issuer}, {"subject", one.subject}});
     }
     persons.push_back({{"keys", keys}, {"name", person.name}, {"oidc", subjects}});
+    // Only where there are any, so that other people keep their text.
+    if (!person.accounts.empty()) persons.back()["acme"] = person.accounts;
   }
   json groups = json::array();
   for (const Group& group : contents.groups) {

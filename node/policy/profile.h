@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/policy/acme.h"
 #include "node/policy/hours/hours.h"
 #include "node/policy/limits.h"
 #include "proto/oidc/issuer.h"
@@ -37,6 +38,7 @@ struct Person {
   std::string name;
   std::vector<ssh::PublicKey> keys;
   std::vector<Subject> subjects;
+  std::vector<std::string> accounts{};  // of ACME, by their keys' thumbprints
 
   bool is_known_to(const std::string& issuer) const;
   bool has_fido_key() const;
@@ -96,10 +98,11 @@ struct Profile {
   statement::Kind kind;
   std::uint64_t life_s;
   bool needs_fresh_list;
-  std::vector<std::string> groups;  // of requesters
+  std::vector<std::string> groups;  // of requesters; none where any ACME account may ask
   Evidence evidence;
   std::string section;  // the name of the section that its kind has: "ssh"; empty for none
   std::shared_ptr<const Rules> rules;  // what that section says; null for none
+  std::optional<AcmeRules> acme;
   std::vector<ApprovalRule> approvals;
   std::optional<Rate> per_requester;
   std::optional<Rate> per_profile;
@@ -121,6 +124,7 @@ struct Contents {
   std::vector<Profile> profiles;
   std::map<ssh::PublicKey, std::string> keys;                      // to their persons
   std::map<Subject, std::string> subjects;                         // to their persons
+  std::map<std::string, std::string> accounts;                     // to their persons
   std::map<std::string, std::size_t> person_places, group_places;  // by name
   std::string people_json;
   record::Hash file_hash{};
@@ -128,6 +132,7 @@ struct Contents {
   const Person* person(const std::string& name) const;
   const Group* group(const std::string& name) const;
   const oidc::Issuer* issuer(const std::string& name) const;
+  const Profile* profile(std::string_view root, std::string_view name) const;
   // Whether the issuer's tokens name people. Those that are bound by their audience name jobs, and
   // no job is one of the people who approve.
   bool names_people(const std::string& issuer_name) const;

@@ -86,6 +86,12 @@ std::string format_duration(std::uint64_t seconds) {
   return std::to_string(seconds) + " s";
 }
 
+bool is_member(const std::string& person, const std::vector<std::string>& groups,
+               const Contents& contents) {
+  return std::ranges::any_of(
+      groups, [&](const std::string& name) { return contents.group(name)->has_member(person); });
+}
+
 bool is_in(const std::vector<std::string>& groups, const request::Judgement& judgement,
            const Contents& contents) {
   return std::any_of(groups.begin(), groups.end(), [&](const std::string& name) {
@@ -136,6 +142,7 @@ Check check_life(const Case& asked) {
 }
 
 Check check_evidence(const Case& asked) {
+  if (asked.profile.acme) return std::nullopt;  // select() saw that it came by ACME
   const Evidence evidence = asked.profile.evidence;
   const auto& requesters = asked.facts.judgement.requesters;
   const auto any = [&](auto&& is) { return std::any_of(requesters.begin(), requesters.end(), is); };
@@ -165,23 +172,36 @@ std::vector<Charge> charges(const Case& asked) {
     out.push_back({profile.name + "/" + asked.facts.judgement.person, *profile.per_requester});
   }
   if (profile.per_profile) out.push_back({profile.name, *profile.per_profile});
+  if (!profile.acme) return out;
+  for (const x509::Name& name : std::get<x509::Leaf>(asked.facts.statement.body).names)
+    out.push_back({profile.name + " " + x509::text(name), profile.acme->per_name});
   return out;
 }
 
 Check check_limits(const Case& asked) {
+  const Profile& profile = asked.profile;
+  Check wrong;
+  std::uint64_t longest_ms = 0;
   for (const Charge& charge : charges(asked)) {
-    const bool is_person = charge.bucket.find('/') != std::string::npos;
-    const std::string key = is_person ? "limits.per_requester" : "limits.per_profile";
+    const std::string_view part = std::string_view(charge.bucket).substr(profile.name.size());
+    std::string key = part.empty() ? "limits.per_profile" : "limits.per_requester";
+    std::string whose = part.empty() ? " in all" : " to each requester";
+    if (part.starts_with(' ')) {
+      key = "acme.per_name";
+      whose = " for the name" + std::string(part);
+    }
     const Result<std::uint64_t> wait_ms = asked.limits.wait_ms(charge);
-    if (!wait_ms) return Breach{wait_ms.error(), key, asked.profile.line_of(key)};
-    if (*wait_ms == 0) continue;
-    return breach(asked, key, Code::rate_limited,
-                  "profile " + asked.profile.name + " allows " + std::to_string(charge.rate.count) +
-                      " in " + format_duration(charge.rate.seconds) +
-                      (is_person ? " to each requester" : " in all") + "; ask again in " +
-                      format_wait(*wait_ms));
+    if (!wait_ms) return Breach{wait_ms.error(), key, profile.line_of(key)};
+    if (*wait_ms <= longest_ms) continue;
+    longest_ms = *wait_ms;
+    wrong = breach(asked, key, Code::rate_limited,
+                   "profile " + profile.name + " allows " + std::to_string(charge.rate.count) +
+                       " in " + format_duration(charge.rate.seconds) + whose + "; ask again in " +
+                       format_wait(*wait_ms));
+    // ACME clients come back by themselves when they are told to, so they get the longest wait.
+    if (!profile.acme) break;
   }
-  return std::nullopt;
+  return wrong;
 }
 
 Check check_hours(const Case& asked) {

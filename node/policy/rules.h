@@ -72,6 +72,9 @@ std::string entry(const std::string& what, const std::string& text);
 // "8 h", "90 s": as a person says it.
 std::string format_duration(std::uint64_t seconds);
 
+// Whether one of the groups has the person by name.
+bool is_member(const std::string& person, const std::vector<std::string>& groups,
+               const Contents& contents);
 // Whether the requester belongs to one of the groups, by name or by what his token says.
 bool is_in(const std::vector<std::string>& groups, const request::Judgement& judgement,
            const Contents& contents);

@@ -56,6 +56,23 @@ Selection select_named(const Facts& facts, const std::string& what, const Profil
   return none_of(Code::profile_unknown, "this node has no profile " + name + " for the " + what, 0);
 }
 
+// The profile of an order is the one that its terms name.
+Selection select_for_acme(const Facts& facts, const Profile* named, const std::string& what,
+                          const Contents& contents) {
+  const std::string& name = facts.statement.profile;
+  const std::string& person = facts.judgement.person;
+  if (named == nullptr)
+    return none_of(Code::profile_unknown, "this node has no profile " + name + " for the " + what,
+                   0);
+  if (!named->acme || facts.statement.kind != statement::Kind::x509)
+    return none_of(Code::requester_not_allowed, "profile " + name + " takes no orders by ACME",
+                   named->line);
+  if (named->groups.empty() || is_member(person, named->groups, contents)) return {named};
+  return none_of(Code::requester_not_allowed,
+                 person + " is in no group of profile " + name + ": " + listed(named->groups),
+                 named->line_of("requester"));
+}
+
 Profiles with_usages(Profiles profiles, x509::Usages asked) {
   std::erase_if(profiles, [&](const Profile* profile) { return !allows_usages(*profile, asked); });
   return profiles;
@@ -75,6 +92,7 @@ std::vector<std::pair<std::string, std::string>> everybody(const Contents& conte
 }  // namespace
 
 bool could_take(const Profile& profile, const std::string& person, const Contents& contents) {
+  if (profile.acme) return false;
   return std::any_of(profile.groups.begin(), profile.groups.end(), [&](const std::string& name) {
     const Group& group = *contents.group(name);
     return group.has_member(person) ||
@@ -88,11 +106,18 @@ Selection select(const Contents& contents, const Facts& facts) {
   const statement::Statement& asked = facts.statement;
   const std::string& person = facts.judgement.person;
   const std::string what = std::string(statement::title(asked.kind)) + " of root " + asked.root;
+  const Profile* named = contents.profile(asked.root, asked.profile);
+  if (facts.way != Way::direct) return select_for_acme(facts, named, what, contents);
+  if (named != nullptr && named->acme) {
+    return none_of(Code::requester_not_allowed,
+                   "profile " + named->name + " takes only orders by ACME", named->line_of("acme"));
+  }
   Profiles profiles;
   Profiles candidates;
   Profiles fitting;  // all of them candidates
   for (const Profile& profile : contents.profiles) {
-    if (profile.root != asked.root || profile.kind != plain_kind(asked.kind)) continue;
+    if (profile.root != asked.root || profile.kind != plain_kind(asked.kind) || profile.acme)
+      continue;
     profiles.push_back(&profile);
     const bool fits = is_in(profile.groups, facts.judgement, contents);
     if (fits || could_take(profile, person, contents)) candidates.push_back(&profile);

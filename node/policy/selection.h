@@ -22,6 +22,8 @@ struct Selection {
 // Whoever carries a request can leave evidence out, and what he leaves out must never select
 // another profile. So what is counted here depends on the file and on the person alone, who is the
 // same whatever is left out; evidence can make a request fit the selected profile, and choose none.
+//
+// A profile with [profile.acme] is selected only by its name, and only for what came by ACME.
 Selection select(const Contents& contents, const Facts& facts);
 
 // Whether evidence of this person might put him in one of the profile's groups: he is a member by

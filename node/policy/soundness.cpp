@@ -77,10 +77,8 @@ bool can_be_met(const Profile& profile, const Contents& contents, const Person* 
     std::vector<std::size_t> rules;
     for (std::size_t rule = 0; rule < profile.approvals.size(); ++rule) {
       const ApprovalRule& approval = profile.approvals[rule];
-      const bool is_member = std::any_of(
-          approval.groups.begin(), approval.groups.end(),
-          [&](const std::string& name) { return contents.group(name)->has_member(person.name); });
-      if (is_member && can_sign(person, approval.evidence)) rules.push_back(rule);
+      if (is_member(person.name, approval.groups, contents) && can_sign(person, approval.evidence))
+        rules.push_back(rule);
     }
     fits.push_back(std::move(rules));
   }
@@ -96,10 +94,8 @@ Status check_approvers_exist(const Section& section, const Profile& profile,
   for (const ApprovalRule& rule : profile.approvals) {
     std::uint64_t people = 0;
     for (const Person& person : contents.persons) {
-      const bool is_member = std::any_of(
-          rule.groups.begin(), rule.groups.end(),
-          [&](const std::string& name) { return contents.group(name)->has_member(person.name); });
-      people += is_member && can_sign(person, rule.evidence) ? 1 : 0;
+      if (is_member(person.name, rule.groups, contents) && can_sign(person, rule.evidence))
+        ++people;
     }
     if (people == 0) {
       return section.expected("groups", Item{"", rule.line},
@@ -142,6 +138,13 @@ Status check_approvers_exist(const Section& section, const Profile& profile,
 Status TemplateCheck::operator()(const Template& text, const std::string& key) const {
   const Item place{text.text(), profile.line_of(key)};
   const std::string name = key.substr(key.find('.') + 1);
+  if (profile.acme &&
+      (text.needs_token() || (profile.groups.empty() && text.has(Template::Place::person)))) {
+    return section.expected(
+        name, place,
+        "no such placeholder in `" + text.text() +
+            "`: ACME fills only {person}, and only with `accounts = \"listed\"`");
+  }
   if (text.needs_token() && !takes_token(profile.evidence)) {
     return section.expected(name, place,
                             "no ID token placeholder in `" + text.text() + "`: the evidence `" +
@@ -158,6 +161,14 @@ Status TemplateCheck::operator()(const Template& text, const std::string& key) c
 }
 
 Status check_sound(const Section& section, const Profile& profile, const Contents& contents) {
+  if (profile.acme) {
+    const auto can_order = [&](const auto& account) {
+      return is_member(account.second, profile.groups, contents);
+    };
+    if (!profile.groups.empty() && std::ranges::none_of(contents.accounts, can_order))
+      return section.expected("requester", "groups with a member who has an `acme` account");
+    return profile.rules->check_templates({section, profile, false});
+  }
   const Requesters requesters = requesters_of(profile, contents);
   if (requesters.persons.empty() && requesters.open_issuers.empty()) {
     return section.expected("requester",

@@ -81,16 +81,6 @@ Breach not_among(const Case& asked, const Filled& allowed, const std::string& wh
                     "; allowed: " + printable(listed(allowed.texts) + allowed.unfilled));
 }
 
-// What the stars of an entry of `dns` stand for in this host. None: they can't.
-std::optional<std::string_view> starred_part(std::string_view entry, std::string_view host) {
-  if (!entry.starts_with('*')) return std::nullopt;
-  const std::string_view rest = entry.substr(entry.starts_with("**") ? 2 : 1);
-  if (!host.ends_with(rest)) return std::nullopt;
-  host.remove_suffix(rest.size());
-  if (!entry.starts_with("**") && host.find('.') != std::string_view::npos) return std::nullopt;
-  return host;
-}
-
 Check check_host(const Case& asked, const X509Rules& rules, const std::string& host) {
   const Filled hosts = fill_in(asked, rules, "dns", rules.dns);
   bool fits = hosts.has(host);
@@ -222,11 +212,23 @@ Check check_common_name(const Case& asked, const X509Rules& rules, const x509::L
 
 }  // namespace
 
+std::optional<std::string_view> starred_part(std::string_view entry, std::string_view host) {
+  if (!entry.starts_with('*')) return std::nullopt;
+  const std::string_view rest = entry.substr(entry.starts_with("**") ? 2 : 1);
+  if (!host.ends_with(rest)) return std::nullopt;
+  host.remove_suffix(rest.size());
+  if (!entry.starts_with("**") && host.find('.') != std::string_view::npos) return std::nullopt;
+  return host;
+}
+
 Check X509Rules::check_before_limits(const Case& asked) const {
   const statement::Statement& statement = asked.facts.statement;
   const std::uint64_t end = validity_of(statement)->valid_before;
   if (Check wrong = check_max_validity(asked, end, max_validity_s)) return wrong;
-  if (Check wrong = check_subject_key(asked, holder_of(statement)->key, subject_keys)) return wrong;
+  if (asked.facts.way != Way::order) {
+    if (Check wrong = check_subject_key(asked, holder_of(statement)->key, subject_keys))
+      return wrong;
+  }
   const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
   return leaf != nullptr ? check_usages(asked, *this, *leaf) : std::nullopt;
 }

@@ -172,8 +172,10 @@ Result<x509::Usages> read_usages(Section& section) {
   return items.front().text == "server" ? x509::Usages::server : x509::Usages::client;
 }
 
-Status read_leaf_rules(Section& section, X509Rules& rules) {
+Status read_leaf_rules(Section& section, const Profile& profile, X509Rules& rules) {
   QUORATE_TRY(rules.usages, read_usages(section));
+  if (profile.acme && !has_server(rules.usages))
+    return section.expected("usages", "`server` among them: ACME proves control of servers' names");
   QUORATE_TRY(rules.dns, read_name_rules(section, "dns", host_form));
   QUORATE_TRY(rules.allows_wildcards, is_turned_on(section, "wildcards"));
   QUORATE_TRY(rules.allows_underscores, is_turned_on(section, "underscores"));
@@ -210,7 +212,9 @@ Status read_issuing_rules(Section& section, X509Rules& rules) {
 // How many X.509 certificates one requester can have at a time. None: the profile sets no rate.
 std::optional<std::uint64_t> most_at_once(const Profile& profile, const X509Rules& rules) {
   std::optional<std::uint64_t> most;
-  for (const std::optional<Rate>& rate : {profile.per_requester, profile.per_profile}) {
+  // Where no group is asked for, whoever wants more makes another ACME account.
+  const std::optional<Rate> own = profile.groups.empty() ? std::nullopt : profile.per_requester;
+  for (const std::optional<Rate>& rate : {own, profile.per_profile}) {
     if (!rate) continue;
     const std::uint64_t count =
         rate->count * std::max(rules.max_validity_s, rate->seconds) / rate->seconds;
@@ -274,6 +278,7 @@ std::string X509Rules::describe(const Profile& profile) const {
 }
 
 std::optional<std::string> X509Rules::warning(const Profile& profile) const {
+  if (profile.acme) return std::nullopt;  // acme_warnings()
   const auto is_any = [](const std::string& pattern) {
     return pattern.find_first_not_of('*') == std::string::npos;
   };
@@ -338,7 +343,8 @@ Result<RulesPointer> read_x509(Section& section, const Profile& profile) {
   QUORATE_TRY(rules.subject_keys, read_subject_keys(section, all));
   if (std::ranges::any_of(rules.subject_keys, ssh::is_fido, &SubjectKey::kind))
     return section.expected("subject_keys", "no FIDO keys: they can't sign a TLS handshake");
-  QUORATE_CHECK(is_issuing ? read_issuing_rules(section, rules) : read_leaf_rules(section, rules));
+  QUORATE_CHECK(is_issuing ? read_issuing_rules(section, rules)
+                           : read_leaf_rules(section, profile, rules));
   return std::make_shared<X509Rules>(std::move(rules));
 }
 

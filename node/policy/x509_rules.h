@@ -42,4 +42,7 @@ inline std::string_view below_stars(std::string_view entry) {
   return entry.substr(entry.starts_with("*.") ? 2 : entry.starts_with("**.") ? 3 : 0);
 }
 
+// What the stars of an entry of `dns` stand for in this host. None: they can't.
+std::optional<std::string_view> starred_part(std::string_view entry, std::string_view host);
+
 }  // namespace quorate::policy

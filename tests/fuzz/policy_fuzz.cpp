@@ -16,6 +16,7 @@ void policy(ByteView input) {
   QUORATE_INVARIANT(again && again->policies() == policy->policies());
   QUORATE_INVARIANT(policy::differences(*policy, *again).empty());
   QUORATE_INVARIANT(policy::formatted(*policy) == policy::formatted(*again));
+  QUORATE_INVARIANT(policy::warnings(*policy) == policy::warnings(*again));
   const auto people = statement::parse_canonical(bytes_of(policy->people_json()));
   QUORATE_INVARIANT(people.has_value());
 }

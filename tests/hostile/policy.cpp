@@ -63,7 +63,21 @@ std::string good() {
          "requester = { groups = [\"managers\"] }\n"
          "[profile.file]\n"
          "namespaces = [\"git\"]\n"
-         "max_size = \"4GiB\"\n";
+         "max_size = \"4GiB\"\n"
+         "[[person]]\n"
+         "name = 'web'\n"
+         "acme = ['NzbLsXh8uDCcd-6MNwXF4W_7noWXFZAfHkxZsRGC9Xs']\n"
+         "[[profile]]\n"
+         "name = 'orders'\n"
+         "root = 'tls'\n"
+         "statement = 'x509'\n"
+         "x509 = { usages = ['server'], dns = ['**.lan'], max_validity = '90d' }\n"
+         "[profile.acme]\n"
+         "accounts = 'caa'\n"
+         "identity = 'ca.lan'\n"
+         "methods = ['dns-01']\n"
+         "views = 3\n"
+         "per_name = '5/1d'\n";
 }
 
 }  // namespace
@@ -117,6 +131,24 @@ Table policies() {
   row("the namespace of KRLs", "\"git\"", "\"krl\"");
   row("a size without a unit", "\"4GiB\"", "\"4\"");
   row("a profile twice", "\"release-files\"", "\"engineer-ssh\"");
+  row("a thumbprint that is too short", "C9Xs'", "C9X'");
+  row("a thumbprint with padding", "C9Xs'", "C9Xs='");
+  row("a second spelling of a thumbprint", "C9Xs'", "C9Xt'");
+  row("a thumbprint twice", "C9Xs'", "C9Xs', 'NzbLsXh8uDCcd-6MNwXF4W_7noWXFZAfHkxZsRGC9Xs'");
+  row("no word on accounts", "accounts = 'caa'", "");
+  row("an unknown word on accounts", "'caa'", "'all'");
+  row("listed accounts without a list", "'caa'", "'listed'");
+  row("CAA without an identity", "identity = 'ca.lan'", "");
+  row("an empty identity", "'ca.lan'", "''");
+  row("an identity with a parameter", "'ca.lan'", "'ca.lan; a=b'");
+  row("no method", "['dns-01']", "[]");
+  row("an unknown method", "dns-01", "tls-sni-01");
+  row("0 views", "views = 3", "views = 0");
+  row("views beyond 32 bits", "views = 3", "views = 4294967298");
+  row("a misspelt key for ACME", "views = 3", "view = 3");
+  row("a rate for names that no bucket holds", "5/1d", "5/32d");
+  row("ACME for clients alone", "['server']", "['client'], common_name = 'web'");
+  row("a person where any account may ask", "**.lan", "{person}.lan");
   return table;
 }
 

@@ -1,0 +1,204 @@
+#include "node/policy/acme_rules.h"
+
+#include <array>
+
+#include <nlohmann/json.hpp>
+
+#include "node/policy/format.h"
+#include "node/policy/x509_rules.h"
+
+namespace quorate::policy {
+
+namespace {
+
+using Accounts = AcmeRules::Accounts;
+
+constexpr std::array<std::string_view, 3> account_words = {"any", "caa", "listed"};
+constexpr std::uint32_t least_threshold = 2;
+
+std::vector<std::string> method_words(const AcmeRules& rules) {
+  std::vector<std::string> words;
+  for (const acme::Method method : rules.methods) words.emplace_back(acme::name(method));
+  return words;
+}
+
+Status read_methods(Section& section, AcmeRules& rules) {
+  if (!section.has("methods")) {
+    rules.methods = {acme::Method::http_01, acme::Method::dns_01, acme::Method::tls_alpn_01};
+    return Done{};
+  }
+  settings::Words words;
+  for (const acme::Method method : acme::all_methods) words.push_back(acme::name(method));
+  QUORATE_TRY(const std::vector<Item> items, read_list(section, "methods", "one method"));
+  for (const Item& item : items) {
+    const std::optional<acme::Method> method = acme::method_named(item.text);
+    if (!method) return section.expected_word("methods", item, words);
+    if (method == acme::Method::dns_persist_01 && rules.identity.empty())
+      return section.expected("methods", item, "`identity` beside " + item.text);
+    rules.methods.push_back(*method);
+  }
+  return Done{};
+}
+
+Result<std::optional<std::uint32_t>> read_views(Section& section) {
+  if (!section.has("views")) return std::optional<std::uint32_t>();
+  if (section.text("views").value_or("") == "all") return std::optional(AcmeRules::all_views);
+  const Result<std::int64_t> count = section.integer("views", 1, UINT16_MAX);
+  if (!count) return section.expected("views", "\"all\", or a number of members, without quotes");
+  return std::optional(static_cast<std::uint32_t>(*count));
+}
+
+const X509Rules& x509_rules_of(const Profile& profile) {
+  return static_cast<const X509Rules&>(*profile.rules);
+}
+
+// The entries of `dns`, with `{person}` as each member who can order.
+std::vector<std::string> host_entries(const Profile& profile, const Contents& contents) {
+  std::vector<std::string> out;
+  for (const Template& rule : x509_rules_of(profile).dns) {
+    if (!rule.has(Template::Place::person)) {
+      out.push_back(rule.text());
+      continue;
+    }
+    for (const Person& person : contents.persons) {
+      if (person.accounts.empty() || !is_member(person.name, profile.groups, contents)) continue;
+      out.push_back(rule.fill(subject::identity_of(person.name, nullptr, {})).value_or(""));
+    }
+  }
+  return out;
+}
+
+// An entry of `pinning` that allows a name which `open` allows, too. Empty where there is none.
+std::string shared_entry(const Profile& open, const Profile& pinning, const Contents& contents) {
+  for (const std::string& pinned : host_entries(pinning, contents)) {
+    for (const Template& rule : x509_rules_of(open).dns) {
+      const std::string& free = rule.text();
+      if (free == pinned || starred_part(free, pinned) || starred_part(pinned, free)) return pinned;
+    }
+  }
+  if (pinning.acme->caa_must_pin_account()) return {};  // it allows no address
+  for (const x509::Base& pinned : x509_rules_of(pinning).ip) {
+    for (const x509::Base& free : x509_rules_of(open).ip) {
+      if (covers({free}, pinned) || covers({pinned}, free)) return x509::text(pinned);
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+Status read_acme(Section& file, Profile& profile) {
+  if (!file.has("acme")) return Done{};
+  if (profile.kind != statement::Kind::x509)
+    return file.expected("acme", "this section only in a profile of the statement `x509`");
+  QUORATE_TRY(Section section, file.section("acme"));
+  profile.lines.emplace("acme", section.line());
+  note_lines(section, "acme.", {"accounts", "per_name"}, profile);
+  AcmeRules& rules = profile.acme.emplace();
+  if (!section.has("accounts")) return section.expected("accounts", "any, caa or listed");
+  QUORATE_TRY(const std::string accounts, section.text("accounts"));
+  const auto* found = std::ranges::find(account_words, accounts);
+  if (found == account_words.end())
+    return section.expected_word("accounts", accounts, {"any", "caa", "listed"});
+  rules.accounts = static_cast<Accounts>(found - account_words.begin());
+  QUORATE_TRY(rules.identity, section.text_or("identity", ""));
+  if (section.has("identity") && !x509::is_host(rules.identity))
+    return section.expected("identity", "a domain in lower case, as in ca.corp.example");
+  QUORATE_CHECK(read_methods(section, rules));
+  QUORATE_TRY(rules.views, read_views(section));
+  QUORATE_TRY(const std::optional<Rate> per_name, read_rate(section, "per_name"));
+  rules.per_name = per_name.value_or(rules.per_name);
+  QUORATE_CHECK(section.finish());
+  if (rules.caa_must_pin_account() && rules.identity.empty())
+    return section.expected("accounts", "`identity` beside \"caa\": the CA's name in CAA records");
+  return Done{};
+}
+
+Status check_fits_acme(Section& file, const Profile& profile) {
+  if (file.has("life"))
+    return file.expected("life", "no such key beside [profile.acme]: an order lives up to 8h");
+  if (!profile.approvals.empty())
+    return file.expected("approval", "none beside [profile.acme]: an order carries no approvals");
+  QUORATE_TRY(const Section section, file.section("x509"));
+  for (const std::string_view key : {"email", "uri", "upn", "organizations", "subject",
+                                     "common_name", "common_names", "underscores"}) {
+    if (!section.has(key)) continue;
+    return section.expected(key,
+                            "no such key beside [profile.acme]: an order has only addresses, and "
+                            "hosts without underscores");
+  }
+  return Done{};
+}
+
+nlohmann::json acme_json(const AcmeRules& rules) {
+  nlohmann::json out = {
+      {"accounts", account_words.at(static_cast<std::size_t>(rules.accounts))},
+      {"identity", nullptr},
+      {"methods", method_words(rules)},
+      {"per_name", {{"count", rules.per_name.count}, {"seconds", rules.per_name.seconds}}},
+      {"views", nullptr}};
+  if (!rules.identity.empty()) out["identity"] = rules.identity;
+  if (rules.views) out["views"] = *rules.views;
+  if (rules.views == AcmeRules::all_views) out["views"] = "all";
+  return out;
+}
+
+std::string describe_acme(const AcmeRules& rules) {
+  std::string views = "as many members as the threshold";
+  if (rules.views) {
+    views = *rules.views == AcmeRules::all_views
+                ? "all members"
+                : std::to_string(*rules.views) + " members: at least the threshold, at most all";
+  }
+  std::string caa = "must not forbid " + rules.identity;
+  if (rules.caa_must_pin_account())
+    caa = "must name " + rules.identity + " and the account, so no address is allowed";
+  return entry("proof", either(method_words(rules))) + entry("seen by", views) +
+         entry("CAA", rules.identity.empty() ? "is not read" : caa);
+}
+
+std::vector<std::string> acme_warnings(const Profile& profile, const Contents& contents) {
+  std::vector<std::string> out;
+  const std::string it = "profile " + profile.name;
+  // The file does not say what the root's threshold is.
+  if (const std::uint32_t views = profile.acme->views.value_or(0); views > least_threshold) {
+    out.push_back(it + " needs the views of " +
+                  (views == AcmeRules::all_views ? "all" : std::to_string(views)) +
+                  " members: where that is above the threshold of root " + profile.root +
+                  ", orders can fail for a node that is down, while the root still signs");
+  }
+  if (profile.acme->accounts != Accounts::any) return out;
+  out.push_back(it +
+                " takes any ACME account: whoever controls a name's DNS or its port 80 or 443 gets "
+                "its certificate, and clients must make proofs from their own key alone. Pin "
+                "accounts by `accounts = \"caa\"` or \"listed\" where that is not enough");
+  std::vector<std::string> for_clients;
+  for (const Profile& other : contents.profiles) {
+    if (other.root == profile.root && other.kind == statement::Kind::x509 &&
+        allows_usages(other, x509::Usages::client))
+      for_clients.push_back(other.name);
+    if (!other.acme || other.acme->accounts == Accounts::any) continue;
+    const std::string shared = shared_entry(profile, other, contents);
+    if (shared.empty()) continue;
+    out.push_back(it + " gives any account names of " + shared + ", for which profile " +
+                  other.name + " pins accounts: the front end chooses the profile");
+  }
+  if (for_clients.empty()) return out;
+  out.push_back(it + " takes any ACME account, and root " + profile.root +
+                " also signs for clients (" + listed(for_clients) +
+                "): some servers take a server's certificate for a client's, so use two roots");
+  return out;
+}
+
+Check check_acme_names(const Case& asked) {
+  if (!asked.profile.acme || !asked.profile.acme->caa_must_pin_account()) return std::nullopt;
+  for (const x509::Name& name : std::get<x509::Leaf>(asked.facts.statement.body).names) {
+    if (name.type == x509::NameType::host) continue;
+    return breach(asked, "acme.accounts", Code::name_not_allowed,
+                  "profile " + asked.profile.name + " needs a CAA record that names the account, " +
+                      "and the address " + x509::text(name) + " can't have one");
+  }
+  return std::nullopt;
+}
+
+}  // namespace quorate::policy
