@@ -95,7 +95,7 @@ Table policies() {
   table.rows.push_back({"the file cut in the middle of a text",
                         text(good().substr(0, good().find("Europe"))), Code::configuration});
   row("version 2", "version = 1", "version = 2");
-  row("a misspelt key", "max_validity", "max_validty");
+  row("a misspelt key", "max_validity = \"8h", "max_validty = \"8h");
   row("a key twice", "count = 1", "count = 1\ncount = 1");
   row("a person twice", "\"carol\"\nkeys", "\"alice\"\nkeys");
   row("one key under two persons", line_of(3), line_of(2));

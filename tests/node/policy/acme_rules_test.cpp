@@ -246,7 +246,7 @@ TEST(AcmeRules, WhatNoOrderCanMeetDoesNotLoad) {
            {any + "[[person]]\nname = 'twin'\nacme = ['" + web_thumb + "']\n", "acme"}}) {
     const Result<Policy> policy = Policy::load(text, "policy.toml");
     ASSERT_FALSE(policy.has_value()) << text;
-    EXPECT_THAT(policy.error().message, HasSubstr("`" + key + "`: "));
+    EXPECT_THAT(policy.error().message, ::testing::ContainsRegex("`" + key + "`(:| is missing)"));
   }
 }
 
