@@ -158,6 +158,10 @@ Result<Ask> decode(const v1::Ask& message) {
                       message.held().number(), message.held().place()});
     case v1::Ask::kGive: return decode_give(message.give());
     case v1::Ask::kTake: return decode_take(message.take());
+    case v1::Ask::kStamp: return Ask(Stamp{wire::copied(message.stamp().terms())});
+    case v1::Ask::kLook:
+      return Ask(Look{wire::copied(message.look().order()), message.look().place(),
+                      message.look().method()});
     case v1::Ask::BODY_NOT_SET: break;
   }
   return fail(Code::malformed, "an ask without a body");

@@ -66,6 +66,7 @@ void put(v1::Answer& answer, const Description& description) {
   message.set_refresh_every_s(description.refresh_every_s);
   for (const auto& waiting : description.waiting)
     *message.add_waiting() = wire::message_of(waiting);
+  message.add_features(std::string(layout::acme_feature));
   message.add_features(std::string(layout::batches_feature));
   message.add_features(std::string(layout::openpgp_rsa_feature));
   message.add_features(std::string(layout::revocation_feature));
@@ -146,6 +147,17 @@ void put(v1::Answer& answer, const Lacking& lacking) {
   v1::Lacking& message = *answer.mutable_lacking();
   for (const ByteArray<32>& hash : lacking.parts) message.add_parts(wire::field(hash));
   message.set_done(lacking.is_done ? 1 : 0);
+}
+
+void put(v1::Answer& answer, const Stamped& stamped) {
+  v1::Stamped& message = *answer.mutable_stamped();
+  message.set_stamp(wire::field(stamped.stamp));
+  message.set_methods(stamped.methods);
+  message.set_views(stamped.views);
+}
+
+void put(v1::Answer& answer, const Sighted& sighted) {
+  *answer.mutable_sighting() = wire::message_of(sighted.sighting);
 }
 
 void put(v1::Answer& answer, const Refused& refused) {

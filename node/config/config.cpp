@@ -2,6 +2,7 @@
 #include "node/config/web.h"
 
 #include "crypto/base/hex.h"
+#include "node/config/validation.h"
 #include "platform/settings/address.h"
 #include "platform/settings/settings.h"
 #include "platform/text/whole_number.h"
@@ -104,8 +105,10 @@ Status read_client(Section& section, NodeConfig& config) {
       client.roles.insert(ClientRole::operator_);
     } else if (role == "auditor") {
       client.roles.insert(ClientRole::auditor);
+    } else if (role == "acme") {
+      client.roles.insert(ClientRole::acme);
     } else {
-      return section.expected("roles", "any of \"operator\", \"auditor\"");
+      return section.expected("roles", "any of \"operator\", \"auditor\", \"acme\"");
     }
   }
   config.client_places.emplace(client.identity, config.clients.size());
@@ -180,6 +183,7 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file) {
   }
   QUORATE_CHECK(read_custody(section, config.custody));
   QUORATE_CHECK(read_memory(section, config));
+  QUORATE_CHECK(read_validation(section, config));
   QUORATE_CHECK(read_web(section));  // the program asks parse_web(); the core needs none of it
   QUORATE_CHECK(read_each(section, "client", read_client, config));
   QUORATE_CHECK(read_each(section, "person", read_person, config));

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -12,6 +13,7 @@
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
 #include "node/config/people.h"
+#include "node/validation/settings.h"
 
 namespace quorate::config {
 
@@ -51,6 +53,10 @@ struct NodeConfig {
   std::vector<Client> clients;
   std::map<ed25519::Point, std::size_t> client_places;  // in `clients`
   People people;                                        // administrators and operators
+  // Without it the node takes no ACME orders. parse() reads no file: whoever runs the node fills in
+  // the anchors from `anchors_file`. That and the prober's path may be relative to its directory.
+  std::optional<validation::Settings> validation;
+  std::string anchors_file;
 
   const Client* find_client(const ed25519::Point& identity) const;
 };

@@ -33,7 +33,11 @@ Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::He
       certificates_(limits::minute_ms, limits::remembered),
       unapproved_(limits::minute_ms, limits::remembered),
       all_refusals_(limits::minute_ms, 1),
-      approvals_(limits::minute_ms, limits::remembered) {}
+      approvals_(limits::minute_ms, limits::remembered),
+      stamps_(limits::minute_ms, limits::remembered),
+      asked_looks_(limits::minute_ms, limits::remembered),
+      sightings_(limits::minute_ms, limits::remembered),
+      looks_(parts.identity) {}
 
 Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy, const Now& now,
                                           ClockWord word) {
@@ -119,7 +123,10 @@ std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, con
     const Point& client = asks[place].client;
     std::visit(
         [&](const auto& ask) {
-          if constexpr (std::is_same_v<std::decay_t<decltype(ask)>, SignAsk>) {
+          using What = std::decay_t<decltype(ask)>;
+          if constexpr (std::is_same_v<What, Stamp> || std::is_same_v<What, Look>) {
+            slots[place] = answer_acme(asks[place], now);  // writes nothing, so the batch goes on
+          } else if constexpr (std::is_same_v<What, SignAsk>) {
             begin_signing(batch, place, client, ask, now, slots);
             if (QUORATE_SOMETIMES("core: batch of one")) commit_batch(batch, now, slots);
           } else {

@@ -5,6 +5,7 @@
 //   QUORATE_TRY(auto core, Core::start(parts, now, word));
 //   std::vector<std::optional<Answer>> answers = core->handle(asks, now);
 //   for (const oidc::Fetch& fetch : core->take_fetches()) ...   // get providers' keys
+//   LookActions actions = core->take_look_actions();            // probe, and answer looks
 //
 // One call at a time. What is handed over together shares one sync of the disk. When handle()
 // returns a partial signature, its verdict is durable, and stands in the ledger that its receipt
@@ -24,9 +25,10 @@
 #include "crypto/base/entropy.h"
 #include "crypto/base/plant.h"
 #include "crypto/ed25519/signing_key.h"
+#include "node/acme/looks.h"
+#include "node/attempts/attempts.h"
 #include "node/ceremony/ceremonies.h"
 #include "node/config/config.h"
-#include "node/core/attempts.h"
 #include "node/core/message.h"
 #include "node/custody/custody.h"
 #include "node/journal/journal.h"
@@ -78,7 +80,10 @@ struct Asked {
   ed25519::Point client;
   Ask ask;
   layout::Protocol protocol = layout::Protocol::v3;  // of its channel
+  std::uint64_t tag = 0;  // of a Look: the caller's own number, which its EndedLook has
 };
+
+Answer answer_of(const EndedLook& ended);
 
 // An RSA partial whose verdict is durable. compute() takes milliseconds, may run on any thread, and
 // needs only the custody and the identity of the core's Parts.
@@ -107,10 +112,20 @@ class Core {
   // being fetched; ask again once fetched() was told what came of it. Without any ask it does what
   // time alone brings: ceremonies expire, roots retire.
   //
+  // Nothing in the place of a Look: it is under way, and ends in take_look_actions(). Do not ask again.
+  //
   // With `deferred`, RSA partials are left to the caller, and a PartialAnswer with the verdict alone
   // stands in the place of each.
   std::vector<std::optional<Answer>> handle(std::span<const Asked> asks, const Now& now,
                                             std::vector<RsaWork>* deferred = nullptr);
+
+  // As handle(), for one Stamp or Look. It leaves out what time alone brings, which may write.
+  std::optional<Answer> handle_acme(const Asked& asked, const Now& now);
+  // What looks need done, after any Look and after each probed(): node/acme/looks.h.
+  LookActions take_look_actions() { return looks_.take_actions(); }
+  void probed(std::uint64_t ticket, const Result<Bytes>& answer, const Now& now);
+  // Whether the prober's socket takes connections. Until it is told otherwise, the core assumes so.
+  void prober_checked(Status reached) { prober_ = std::move(reached); }
 
   // Of the roots that are active here, for Custody::rsa_check().
   std::vector<custody::RsaShareRef> rsa_shares() const;
@@ -170,6 +185,22 @@ class Core {
   Answer answer(const ed25519::Point& client, const Take& ask, const Now& now);
   [[nodiscard]] Result<trust::Taken> take_published(const ed25519::Point& client,
                                                     const Publish& ask, const Now& now);
+
+  // acme.cpp
+  struct Time;
+  std::optional<Answer> answer_acme(const Asked& asked, const Now& now);
+  bool is_front_end(const ed25519::Point& client) const;
+  [[nodiscard]] Answered<Stamped> stamp(const ed25519::Point& client, const Stamp& ask,
+                                        const Now& now);
+  [[nodiscard]] Answered<Done> begin_look(const Asked& asked, const Now& now);
+  // `trial` is the statement that would follow from the order.
+  [[nodiscard]] Answered<const Root*> root_for_order(const statement::Statement& trial,
+                                                     const Now& now);
+  [[nodiscard]] Answered<const policy::AcmeRules*> judge_order(const acme::Terms& terms,
+                                                               const statement::Statement& trial,
+                                                               const Now& now);
+  [[nodiscard]] Status identify_subscriber(Judged& judged, const Root& root, const Time& time);
+  std::optional<health::Fault> fault_of_prober() const;
 
   // health.cpp
   struct ProviderFetch {  // an issuer's last
@@ -231,17 +262,21 @@ class Core {
     std::uint64_t wall_ms;       // to judge by: never behind what was recorded
     std::uint64_t monotonic_ms;  // of the providers' keys
   };
-  [[nodiscard]] Judged judge(const Root& root, const SignAsk& ask, const Time& time);
+  [[nodiscard]] Judged judge(const Root& root, const ed25519::Point& client, const SignAsk& ask,
+ const Time& time);
   [[nodiscard]] Status judge_into(Judged& judged, const Root& root, const SignAsk& ask,
                                   const Time& time);
   [[nodiscard]] Status judge_form(Judged& judged, const Root& root, const SignAsk& ask,
                                   std::uint64_t time_ms);
+  [[nodiscard]] Status identify_requester(Judged& judged, const Time& time);
   [[nodiscard]] Status judge_requester(Judged& judged, const Root& root, const Time& time);
   [[nodiscard]] Status find_stored_approval(Judged& judged, std::uint64_t time_ms);
   [[nodiscard]] Status judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdds adds);
   [[nodiscard]] Status judge_list(Judged& judged, std::uint64_t time_ms);
   [[nodiscard]] Result<bool> is_revoked(const std::string& person,
                                         const std::optional<ssh::PublicKey>& key);
+  [[nodiscard]] Status check_not_revoked(const std::string& person,
+                                         const std::optional<ssh::PublicKey>& key = std::nullopt);
   [[nodiscard]] Result<Bytes> to_be_signed(const Judged& judged);
   [[nodiscard]] Result<bool> was_charged(const Judged& judged);
 
@@ -322,6 +357,11 @@ class Core {
   Attempts unapproved_;         // refusals and pendings, per person
   Attempts all_refusals_;
   Attempts approvals_;  // per person: what would grow the disk without end
+  Attempts stamps_;       // per client
+  Attempts asked_looks_;  // per client
+  Attempts sightings_;    // to verify, per client
+  Looks looks_;
+  Status prober_ = Done{};
   std::uint64_t uncounted_refusals_ =
       0;  // since `uncounted_since_ms_`, without a record of their own
   std::uint64_t ceremonies_expired_ms_ = 0;  // when that was last looked at

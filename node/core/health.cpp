@@ -62,6 +62,7 @@ health::Health Core::report_health(const Now& now) {
                           "it could not fetch an identity provider's keys (" + fetch.failure +
                               "): check that its machine reaches the [[issuer]] of policy.toml"});
   }
+  if (auto fault = fault_of_prober()) out.faults.push_back(*std::move(fault));
   for (const std::string& issuer : stale_issuers_)
     out.faults.push_back(fault_of_pinned_keys(issuer, parts_.config.name));
   return out;

@@ -72,8 +72,20 @@ class Buckets final : public policy::Limits {
 
 }  // namespace
 
-Core::Judged Core::judge(const Root& root, const SignAsk& ask, const Time& time) {
+Status check_fits_root(const Statement& asked, const ceremony::EpochRecord& root) {
+  if (!fits_purpose(asked.kind, root.purpose)) {
+    return fail(Code::unknown_kind, "root " + root.root + " has the purpose " + root.purpose +
+                                        ", which signs no " +
+                                        std::string(statement::title(asked.kind)));
+  }
+  if (asked.root == root.root) return Done{};
+  return fail(Code::unknown_root, "this root is called " + root.root + " here, not " + asked.root);
+}
+
+Core::Judged Core::judge(const Root& root, const ed25519::Point& client, const SignAsk& ask,
+                         const Time& time) {
   Judged judged{};
+  judged.client = client.bytes();
   judged.status = judge_into(judged, root, ask, time);
   note_crl(judged, root, time.monotonic_ms);
   note_pinned_keys(judged, time.monotonic_ms);
@@ -83,6 +95,7 @@ Core::Judged Core::judge(const Root& root, const SignAsk& ask, const Time& time)
 Status Core::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
                         std::uint64_t time_ms) {
   QUORATE_TRY(judged.request, request::decode(ask.request));
+  if (request::has_acme(judged.request)) judged.way = policy::Way::finalize;
   QUORATE_TRY(Statement parsed, statement::parse(judged.request.statement));
   judged.statement_id = statement::request_id(judged.request.statement);
   judged.request_id = judged.statement_id;
@@ -91,15 +104,7 @@ Status Core::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
   if (asked.root_id != ask.root) {
     return fail(Code::malformed, "the statement is for another root than the ask");
   }
-  if (!fits_purpose(asked.kind, root.record.purpose)) {
-    return fail(Code::unknown_kind, "root " + root.record.root + " has the purpose " +
-                                        root.record.purpose + ", which signs no " +
-                                        std::string(statement::title(asked.kind)));
-  }
-  if (asked.root != root.record.root) {
-    return fail(Code::unknown_root,
-                "this root is called " + root.record.root + " here, not " + asked.root);
-  }
+  QUORATE_CHECK(check_fits_root(asked, root.record));
   QUORATE_CHECK(statement::check_time(asked, time_ms / 1000));
   QUORATE_CHECK(statement::check_life(asked));
   if (!ask.first.empty()) return judge_first_signature(judged, root, ask.first);
@@ -116,7 +121,7 @@ Status Core::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
 
 // 2xx, with the tokens that an earlier verdict of this request lists: those are not judged for
 // their own expiry any more.
-Status Core::judge_requester(Judged& judged, const Root& root, const Time& time) {
+Status Core::identify_requester(Judged& judged, const Time& time) {
   const Statement& asked = *judged.statement;
   QUORATE_TRY(const auto listed, parts_.store.verdicts().listed(judged.statement_id));
   const oidc::Verifier tokens(
@@ -137,15 +142,18 @@ Status Core::judge_requester(Judged& judged, const Root& root, const Time& time)
                   ? request::judge_evidence(judged.request, asked, parts_.config.people,
                                             request::NoTokens())
                   : request::judge_evidence(judged.request, asked, people, tokens));
+  return Done{};
+}
+
+Status Core::judge_requester(Judged& judged, const Root& root, const Time& time) {
+  QUORATE_CHECK(judged.way == policy::Way::finalize ? identify_subscriber(judged, root, time)
+                                                    : identify_requester(judged, time));
+  const Statement& asked = *judged.statement;
   QUORATE_CHECK(statement::check_fields(asked, root.record.public_key()));
   // The root's terms, too, are nothing that a policy could change.
   if (holder_of(asked) != nullptr) QUORATE_CHECK(to_be_signed(judged));
-  for (const request::Requester& item : judged.requester->requesters) {
-    QUORATE_TRY(const bool revoked, is_revoked(item.person, item.key));
-    if (revoked) {
-      return fail(Code::revoked, item.person + " is on the revocation list, by name or by key");
-    }
-  }
+  for (const request::Requester& item : judged.requester->requesters)
+    QUORATE_CHECK(check_not_revoked(item.person, item.key));
   return held_trust_.check_revoked(asked, judged.statement_id);
 }
 
@@ -219,7 +227,8 @@ Status Core::judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdd
                               return parts_.store.releases().find_name(judged.statement->root_id,
                                                                        name);
                             },
-                            adds};
+                            adds,
+                            judged.way};
   const Buckets buckets(parts_.store.buckets(), time_ms);
   const policy::NoLimits no_limits;
   const policy::Limits& limits = judged.was_approved ? static_cast<const policy::Limits&>(no_limits)
@@ -237,6 +246,13 @@ Result<bool> Core::is_revoked(const std::string& person, const std::optional<ssh
               held_trust_.is_revoked(statement::RevocationType::person, person));
   if (by_name || !key) return by_name;
   return held_trust_.is_revoked(statement::RevocationType::key, key->fingerprint());
+}
+
+Status Core::check_not_revoked(const std::string& person,
+                               const std::optional<ssh::PublicKey>& key) {
+  QUORATE_TRY(const bool revoked, is_revoked(person, key));
+  if (!revoked) return Done{};
+  return fail(Code::revoked, person + " is on the revocation list, by name or by key");
 }
 
 // minisign's two signatures count as one.

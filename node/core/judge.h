@@ -14,14 +14,23 @@
 
 namespace quorate::node {
 
+// A reason is text for a person and stands under a veil: printable, and not longer than its limit.
+std::string as_reason(std::string message);
+
+// `unknown_kind` unless the root's purpose has the statement's kind; `unknown_root` for another name.
+[[nodiscard]] Status check_fits_root(const statement::Statement& asked,
+                                     const ceremony::EpochRecord& root);
+
 struct Core::Judged {
+  ByteArray<32> client{};
+  policy::Way way = policy::Way::direct;
   request::Request request;
   layout::Hash statement_id{};  // what evidence is bound to
   layout::Hash request_id{};    // of the verdict: the same, but for minisign's second signature
   Bytes first;                  // of that
   std::optional<statement::Statement> statement;
   std::optional<std::uint64_t> serial;          // of SSH certificates
-  std::optional<request::Judgement> requester;  // once evidence of type 1 or 3 has held
+  std::optional<request::Judgement> requester;  // once evidence of type 1, 3 or 5 has held
   policy::Decision decision{};
   bool was_approved = false;  // before, under whatever policy: it was charged then
   // The approval that was written for this request before, and stands.
@@ -38,7 +47,7 @@ struct Core::Judged {
   bool waits_for_provider() const {
     return !status && status.error().code == Code::provider_pending;
   }
-  std::uint32_t wait_s = 0;  // of `rate_limited`
+  std::uint32_t wait_s = 0;  // of `rate_limited` and `busy`
 
   layout::Hash lists{};  // the revocation lists that it was judged by
   // Of what held, once the requester is known.

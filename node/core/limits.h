@@ -27,6 +27,10 @@ inline constexpr std::size_t fetches_a_minute = 3000;
 inline constexpr std::size_t refused_certificates_a_minute = 30;
 inline constexpr std::size_t strangers_a_minute = 120;  // evidence that is nobody's
 inline constexpr std::uint32_t minute_wait_s = 60;      // beyond any of those
+// For ACME. node/acme/looks.h has the limits on looks under way.
+inline constexpr std::size_t stamps_a_minute = 6000;
+inline constexpr std::size_t looks_a_minute = 6000;
+inline constexpr std::size_t sightings_a_minute = 60'000;  // to verify
 
 // Of a person. Far above what people and build farms ask, and far below what would fill a disk
 // overnight.

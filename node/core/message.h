@@ -96,6 +96,10 @@ struct Look {
 using Ask = std::variant<Describe, Commit, SignAsk, CeremonyAsk, History, Publish, Cosign, Held,
                          Give, Take, Stamp, Look>;
 
+inline bool is_for_acme(const Ask& ask) {
+  return std::holds_alternative<Stamp>(ask) || std::holds_alternative<Look>(ask);
+}
+
 // --- answers
 
 struct CertificateLine {

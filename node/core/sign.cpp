@@ -14,17 +14,12 @@ namespace quorate::node {
 
 using ed25519::Point;
 
-namespace {
-
-// A reason is text for a person and stands under a veil: printable, and not longer than its limit.
 std::string as_reason(std::string message) {
   if (message.size() > record::reason_limit) message.resize(record::reason_limit);
   std::replace_if(
       message.begin(), message.end(), [](char c) { return c < 0x20 || c > 0x7e; }, '?');
   return message;
 }
-
-}  // namespace
 
 const frost::Commitment& Core::Entry::own() const {
   for (const frost::Commitment& commitment : *ask.commitments) {
@@ -86,7 +81,7 @@ void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, c
     slots[place] = refused(std::move(busy));
     return;
   }
-  Entry entry{place, client, ask, root, judge(root, ask, {*time_ms, ticks(now)})};
+  Entry entry{place, client, ask, root, judge(root, client, ask, {*time_ms, ticks(now)})};
   Judged& judged = entry.judged;
   if (judged.waits_for_provider()) {
     QUORATE_REACHED("core: parked until a provider's keys are there");
@@ -103,7 +98,9 @@ void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, c
   } else {
     const bool is_stranger = !judged.requester && number(judged.status.error().code) >= 200 &&
                              number(judged.status.error().code) < 300;
-    if (is_stranger) {
+    // A front end speaks for many, of whom none may shut the others out. Its sightings have a limit.
+    const bool is_subscriber = judged.way == policy::Way::finalize && is_front_end(client);
+    if (is_stranger && !is_subscriber) {
       (void)strangers_.count(client.bytes(), limits::strangers_a_minute, ticks(now));
     }
     Error error = refusal(judged.status.error()).error;

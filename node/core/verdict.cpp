@@ -32,7 +32,7 @@ std::vector<record::SeenEvidence> seen(const request::Request& request,
   for (const auto& [place, person] : persons_of(judgement)) {
     const request::Evidence& evidence = request.evidence[place];
     const record::Hash data = veiler.veil(evidence.data);
-    out.push_back({evidence.type, data, veiler.veil(bytes_of(person))});
+    out.push_back({record::type_in_verdict(evidence.type), data, veiler.veil(bytes_of(person))});
   }
   return out;
 }
@@ -59,6 +59,8 @@ std::vector<const request::Evidence*> Core::Judged::evidence_that_held() const {
 
 bool Core::may_record(const Judged& judged, const Now& now) {
   if (judged.outcome() == Decision::approve) return true;
+  // Anybody can have an ACME account, and would use up the records of everybody else's refusals.
+  if (judged.way != policy::Way::direct) return false;
   // Before a requester is known, whoever reaches the node could fill its disk.
   if (!judged.requester || number(judged.status.error().code) >= 400) return false;
   if (!unapproved_.count(bytes_of(judged.requester->person),

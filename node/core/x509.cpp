@@ -70,7 +70,8 @@ Result<bool> Core::is_known_from_terms(const x509::Chain& chain, const Root& roo
 Status Core::remember_server(const Judged& judged, std::uint64_t now_s) {
   const statement::Statement& asked = *judged.statement;
   const x509::Holder* holder = holder_of(asked);
-  if (holder == nullptr) return Done{};
+  // The front end watches what ACME has issued: subscribers could fill this table.
+  if (holder == nullptr || judged.way != policy::Way::direct) return Done{};
   std::string called = printable(holder->common_name());
   if (const auto* leaf = std::get_if<x509::Leaf>(&asked.body)) {
     if (!has_server(leaf->usages)) return Done{};

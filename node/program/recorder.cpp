@@ -49,6 +49,12 @@ void Recorder::fetched(std::uint64_t ticket, const Result<oidc::Documents>& answ
          recording::encode(recording::FetchedDocuments{now, ticket, answer}));
 }
 
+void Recorder::looked(const Answer& answer, const Now& now) {
+  if (!is_on()) return;
+  const std::vector<recording::AnswerLine> lines = {recording::line_of(answer)};
+  append(NodeEntry::looked, now, recording::encode(lines));
+}
+
 void Recorder::roots(std::vector<Bytes> records, const Now& now) {
   if (!is_on() || records == roots_) return;
   roots_ = std::move(records);

@@ -29,6 +29,7 @@ class Recorder {
   void asks(std::span<const server::Worker::Asked* const> asks, const Now& now);
   void answers(std::span<const std::optional<Answer>> answers, const Now& now);
   void fetched(std::uint64_t ticket, const Result<oidc::Documents>& answer, const Now& now);
+  void looked(const Answer& answer, const Now& now);
   // Where they differ from those before.
   void roots(std::vector<Bytes> records, const Now& now);
 

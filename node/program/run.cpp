@@ -13,6 +13,7 @@
 #include "node/core/core.h"
 #include "node/custody/memory.h"
 #include "node/custody/pkcs11/softhsm.h"
+#include "node/program/acme_driver.h"
 #include "node/program/clocks.h"
 #include "node/program/health_watch.h"
 #include "node/program/keys.h"
@@ -93,6 +94,8 @@ class Node {
   std::unique_ptr<Core> core_;
   Recorder recorder_;
   HealthWatch health_{io_};
+  StatusPage status_page_;  // on the worker's thread, as the core is
+  AcmeDriver acme_{io_, recorder_, status_page_};
   std::optional<server::RsaQueue> rsa_;  // outlives the worker, whose replies come through it
   std::unique_ptr<server::Worker> worker_;
   std::unique_ptr<oidc::Fetcher> fetcher_;
@@ -101,7 +104,6 @@ class Node {
   std::unique_ptr<server::StandIn> stand_in_;
   std::unique_ptr<server::RudeService> rude_;  // almost always none
   std::unique_ptr<server::Server> server_;
-  StatusPage status_page_;  // on the worker's thread, as the core is
   std::optional<PageServer> page_server_;
   Status page_outcome_ = Done{};
   bool is_stopping_ = false;
@@ -112,6 +114,7 @@ Status Node::run() {
   QUORATE_TRY(const std::string text, read_text(directory / "node.toml"));
   const std::string file = (directory / "node.toml").string();
   QUORATE_TRY(config_, config::parse(text, file));
+  QUORATE_CHECK(complete_validation(config_, directory));
   QUORATE_TRY(web_, config::parse_web(text, file));
   if (config_.requires_memory_lock) QUORATE_CHECK(custody::check_memory_lock());
   QUORATE_CHECK(begin_test_modes(options_, config_.listen_host));
@@ -231,7 +234,7 @@ Status Node::start_worker() {
         worker_->post([this, ticket, answer] { on_fetched(ticket, answer); });
       },
       [](const std::string& line) { spdlog::info("{}", line); });
-  return Done{};
+  return acme_.start(config_, *core_, *worker_);
 }
 
 // Their public records. A database that fails here fails the core as well, which says so.
@@ -257,6 +260,7 @@ std::vector<std::optional<wire::v1::Answer>> Node::answer(
   });
   for (std::size_t i = 0; i < asks.size(); ++i) {
     Result<Ask>& ask = all[i];
+    if (ask && acme_.takes(asks[i], *ask, i)) continue;
     if (ask) {
       has_ceremony = has_ceremony || std::holds_alternative<CeremonyAsk>(*ask);
       decoded.push_back({asks[i].client, *std::move(ask), asks[i].protocol});
@@ -266,6 +270,7 @@ std::vector<std::optional<wire::v1::Answer>> Node::answer(
       answers[i] = server::refusal(ask.error());
     }
   }
+  if (decoded.empty()) return answers;
   const Now now = read_clocks();
   health_.before(asks, store_->database(), now);
   recorder_.asks(formatted, now);

@@ -23,6 +23,8 @@ AnswerLine line_of(const node::Cosigned& /*answer*/) { return {Kind::cosigned}; 
 AnswerLine line_of(const node::Holding& /*answer*/) { return {Kind::holding}; }
 AnswerLine line_of(const node::Given& /*answer*/) { return {Kind::handover}; }
 AnswerLine line_of(const node::Lacking& /*answer*/) { return {Kind::handover}; }
+AnswerLine line_of(const node::Stamped& /*answer*/) { return {Kind::stamped}; }
+AnswerLine line_of(const node::Sighted& /*answer*/) { return {Kind::sighting}; }
 
 AnswerLine line_of(const node::Commitments& answer) {
   AnswerLine line{Kind::commitments};
@@ -62,7 +64,7 @@ Result<std::vector<frost::Commitment>> read_pairs(layout::Reader& in) {
 Result<AnswerLine> read_line(layout::Reader& in) {
   AnswerLine line;
   QUORATE_TRY(const std::uint8_t kind, in.u8("kind"));
-  if (kind > static_cast<std::uint8_t>(Kind::handover)) {
+  if (kind > static_cast<std::uint8_t>(Kind::sighting)) {
     return fail(Code::malformed, "an answer of a kind that this release does not know");
   }
   line.kind = static_cast<Kind>(kind);
@@ -93,6 +95,8 @@ std::string_view name(AnswerLine::Kind kind) {
     case Kind::cosigned: return "cosigned";
     case Kind::holding: return "holding";
     case Kind::handover: return "hand-over";
+    case Kind::stamped: return "stamp";
+    case Kind::sighting: return "sighting";
   }
   return {};
 }

@@ -1,9 +1,9 @@
 // A node's core, recorded: what it was started with, each batch of asks with the time, what
 // providers answered; and of its own answers what the world may know.
 //
-// Never in it: entropy, nonces, shares, sealed blobs, PINs, keys, or anything that custody
-// answered. In it, and personal data: requests with their evidence, also ID tokens, which are bound
-// to one statement and expire; policies with their people.
+// Never in it: entropy, nonces, shares, sealed blobs, PINs, keys, or anything that custody or the
+// prober answered. In it, and personal data: requests with their evidence, also ID tokens, which are
+// bound to one statement and expire; policies with their people.
 
 #pragma once
 
@@ -23,6 +23,7 @@ enum class NodeEntry : std::uint8_t {
   asks = 4,     // and behind it
   answers = 5,  // in the order of the asks
   fetched = 6,
+  looked = 7,  // as `answers`: of a look that was under way
 };
 
 // policy.toml as it was read, and the files of keys that it pins, by the issuers' names.
@@ -77,6 +78,8 @@ struct AnswerLine {
     cosigned = 8,
     holding = 9,
     handover = 10,
+    stamped = 11,
+    sighting = 12,
   };
   Kind kind = Kind::parked;
   std::uint32_t code = 0;                  // of a refusal

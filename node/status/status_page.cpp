@@ -148,12 +148,19 @@ void StatusPage::count(const Answer& answer, std::uint64_t now_ms, std::uint64_t
   tally_.count(std::move(decision), took_us);
 }
 
+void StatusPage::count_look(std::optional<acme::Method> method, const Answer& answer) {
+  const auto* const refused = std::get_if<Refused>(&answer);
+  ++looks_[{std::string(method ? acme::name(*method) : "unknown"),
+            std::string(refused != nullptr ? name(refused->refusal.error.code) : "seen")}];
+}
+
 status::Overview StatusPage::overview(const Answer& answer, const std::string& quorum,
                                       std::uint64_t started_ms, std::uint64_t now_ms) {
   status::Overview overview;
   overview.now_ms = now_ms;
   overview.started_ms = started_ms;
   overview.tally = tally_;
+  overview.looks = looks_;
   if (const auto* const self = std::get_if<Description>(&answer)) {
     overview.name = self->name;
     overview.about = "signer of quorum " + quorum + ", run by " + self->operator_name;

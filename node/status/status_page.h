@@ -5,9 +5,11 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include "node/core/message.h"
+#include "proto/acme/method.h"
 #include "proto/record/record.h"
 #include "proto/status/overview.h"
 
@@ -24,6 +26,8 @@ class StatusPage {
   // An answer to somebody who asked for a signature. `took_us` is how long it waited for the disk
   // and the token.
   void count(const Answer& answer, std::uint64_t now_ms, std::uint64_t took_us);
+  // The answer to a Look. No method: it asked for one that this release does not know.
+  void count_look(std::optional<acme::Method> method, const Answer& answer);
 
   // `answer` is what the core says of itself now; anything else: why it can't.
   status::Overview overview(const Answer& answer, const std::string& quorum,
@@ -38,6 +42,7 @@ class StatusPage {
   void settle(const record::Verdict& verdict, std::uint64_t now_ms);
 
   status::Tally tally_;
+  status::LookCounts looks_;
   std::map<record::Hash, Held> waiting_;  // by the request's id
   std::map<record::Hash, std::string> roots_;
 };

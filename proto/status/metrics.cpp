@@ -250,6 +250,10 @@ std::string metrics(const Overview& overview) {
   families.begin("quorate_requests_waiting", MetricType::Gauge,
                  "Requests that only approvals are missing for");
   families.gauge({}, static_cast<double>(overview.waiting.size()));
+  families.begin("quorate_acme_looks_total", MetricType::Counter,
+                 "Looks for ACME proofs since the start, by method and stable code");
+  for (const auto& [key, count] : overview.looks)
+    families.count({{"method", key.first}, {"code", key.second}}, count);
   add_roots(families, overview.roots);
   add_lives(families, overview.roots);
   add_issued(families, overview.roots);

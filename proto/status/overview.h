@@ -7,8 +7,10 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "proto/health/health.h"
@@ -134,6 +136,9 @@ struct Document {
   std::uint64_t until_s;  // unix time
 };
 
+// A node's looks for ACME, by method and by `seen` or the refusal's code.
+using LookCounts = std::map<std::pair<std::string, std::string>, std::uint64_t>;
+
 struct Overview {
   std::string name;   // of the node, or the gateway
   std::string about;  // one line: what it is, and whose
@@ -147,6 +152,7 @@ struct Overview {
   std::vector<Document> documents;
   std::vector<Waiting> waiting;
   Tally tally;
+  LookCounts looks{};
 };
 
 // What somebody should do something about, in words, the worst first.

@@ -26,6 +26,11 @@ std::string text(const NodeToml& file) {
     toml += "[[client]]\nname = \"" + name + "\"\nidentity = \"" + to_hex(identity.bytes()) +
             "\"\nroles = [\"operator\", \"auditor\"]\n";
   }
+  for (const auto& [name, identity] : file.front_ends) {
+    toml += "[[client]]\nname = \"" + name + "\"\nidentity = \"" + to_hex(identity.bytes()) +
+            "\"\nroles = [\"acme\"]\n";
+  }
+  if (!file.validation.empty()) toml += "[validation]\n" + file.validation + "\n";
   return toml + person(file.administrator) + "roles = [\"administrator\", \"operator\"]\n";
 }
 

@@ -21,6 +21,8 @@ struct NodeToml {
   std::string quorum;
   std::vector<std::pair<std::string, ed25519::Point>> clients;  // each is operator and auditor
   Listed administrator;
+  std::vector<std::pair<std::string, ed25519::Point>> front_ends{};  // clients with the role `acme`
+  std::string validation{};  // the lines under [validation]; empty: there is no such section
 };
 std::string text(const NodeToml& file);
 

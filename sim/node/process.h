@@ -43,7 +43,7 @@ class NodeProcess {
   void kill();
 
   bool is_up() const { return core_ != nullptr; }
-  // Nothing: it waits for a provider's keys.
+  // Nothing: it waits for a provider's keys, or is a look that ends in core().take_look_actions().
   std::optional<node::Answer> ask(const ed25519::Point& client, node::Ask what,
                                   const node::Now& now);
 

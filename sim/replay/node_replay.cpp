@@ -68,7 +68,7 @@ std::string formatted(const AnswerLine& line) {
 // What depends on the token, the disk or this very process, and not on what was asked.
 bool is_of_the_machine(const AnswerLine& line) {
   static constexpr std::array codes = {Code::custody_unavailable, Code::ledger_unavailable,
-                                       Code::share_missing, Code::rolled_back, Code::busy};
+                                       Code::share_missing, Code::rolled_back, Code::busy, Code::prober_unavailable};
   return line.kind == AnswerLine::Kind::refused &&
          std::ranges::any_of(codes, [&](Code code) { return number(code) == line.code; });
 }
@@ -119,6 +119,7 @@ class NodeReplay {
   Status check_time(const node::Now& now);
   Status reload(const Entry& entry);
   Status fetched(const Entry& entry);
+  Status looked(const Entry& entry);
   Status roots(const Entry& entry);
   Status asks(const Entry& entry, recording::Reader& reader);
   Result<std::optional<node::Ask>> playable(ByteView bytes);
@@ -190,6 +191,7 @@ Status NodeReplay::run(const Entry& entry, recording::Reader& reader) {
     case NodeEntry::roots: return roots(entry);
     case NodeEntry::asks: return asks(entry, reader);
     case NodeEntry::fetched: return fetched(entry);
+    case NodeEntry::looked: return looked(entry);
     case NodeEntry::begin:
     case NodeEntry::answers: break;
   }
@@ -214,6 +216,12 @@ Status NodeReplay::fetched(const Entry& entry) {
   const Status taken = process_.core().fetched(fetched.ticket, fetched.answer, fetched.now);
   say("a provider answered: " +
       (taken ? std::string("its keys") : printable(taken.error().message)));
+  return Done{};
+}
+
+Status NodeReplay::looked(const Entry& entry) {
+  QUORATE_TRY(const std::vector<AnswerLine> lines, recording::decode_answers(entry.body));
+  for (const AnswerLine& line : lines) say("a look ended: " + formatted(line));
   return Done{};
 }
 
@@ -306,6 +314,8 @@ std::string_view NodeReplay::why_not_judged(const node::Ask& ask, const AnswerLi
     return "the epoch changed within this batch";
   }
   const auto* sign = std::get_if<node::SignAsk>(&ask);
+  if (now.code == number(Code::order_invalid))
+    return "the order has the stamp of the node's own key, which the replay lacks";
   if (sign != nullptr && sign->commitments &&
       std::ranges::any_of(*sign->commitments,
                           [this](const auto& pair) { return unmatched_.contains(pair.hiding); })) {

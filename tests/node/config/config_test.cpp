@@ -118,7 +118,7 @@ TEST(NodeConfig, WrongValuesSayWhatWasExpected) {
   EXPECT_EQ(complaint(with("\"file\"", "\"usb\"")),
             "node.toml:8: `kind`: expected \"pkcs11\" or \"file\"");
   EXPECT_EQ(complaint(with("[\"operator\"]", "[\"boss\"]")),
-            "node.toml:13: `roles`: expected any of \"operator\", \"auditor\"");
+            "node.toml:13: `roles`: expected any of \"operator\", \"auditor\", \"acme\"");
   EXPECT_EQ(complaint(with(client_key, std::string(64, '0'))),
             "node.toml:12: `identity`: expected 64 hex digits: the client's Ed25519 identity key");
 }

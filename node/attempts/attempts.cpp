@@ -1,4 +1,4 @@
-#include "node/core/attempts.h"
+#include "node/attempts/attempts.h"
 
 namespace quorate::node {
 

@@ -1,0 +1,24 @@
+// Whether this node itself stamped an order and saw its names, and enough other members saw them too.
+// Other members' word alone is not enough: t stolen identity keys, which no refresh heals, could give it.
+
+#pragma once
+
+#include "proto/acme/evidence.h"
+#include "proto/ceremony/proposal.h"
+
+namespace quorate::node {
+
+// `order_invalid`. The stamps of others are not verified.
+[[nodiscard]] Status check_own_stamp(const acme::Order& order, const ed25519::Point& self);
+
+// What this node's profile asks of witnesses.
+struct Demand {
+  acme::Methods methods;
+  std::uint32_t views;
+};
+
+// `signature_invalid` for any wrong sighting; then `control_unproven`.
+[[nodiscard]] Status check_witnesses(const acme::Evidence& evidence, const ed25519::Point& self,
+                                     const ceremony::Side& members, const Demand& demand);
+
+}  // namespace quorate::node
