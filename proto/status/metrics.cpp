@@ -226,6 +226,21 @@ void add_documents(Families& families, const std::vector<Document>& documents) {
   }
 }
 
+void add_figure(Families& families, const Figure& figure) {
+  const bool is_counter = figure.kind == Figure::Kind::counter;
+  families.begin(figure.name.c_str(), is_counter ? MetricType::Counter : MetricType::Gauge,
+                 figure.help.c_str());
+  for (const Figure::Value& value : figure.values) {
+    Labels labels;
+    for (const auto& [label, text] : value.labels) labels.push_back({label, text});
+    if (is_counter) {
+      families.count(std::move(labels), value.number);
+    } else {
+      families.gauge(std::move(labels), static_cast<double>(value.number));
+    }
+  }
+}
+
 }  // namespace
 
 std::string metrics(const Overview& overview) {
@@ -261,6 +276,7 @@ std::string metrics(const Overview& overview) {
   add_faults(families, overview.nodes);
   add_own_health(families, overview.name, overview.own);
   add_documents(families, overview.documents);
+  for (const Figure& figure : overview.extras.figures) add_figure(families, figure);
   return families.text();
 }
 

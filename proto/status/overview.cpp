@@ -155,7 +155,10 @@ std::vector<Problem> problems_of(const std::vector<Node>& nodes) {
 std::vector<Problem> problems_of(const Overview& overview) {
   std::vector<Problem> found = problems_of(overview.nodes);  // causes before what follows from them
   if (!overview.disk_problem.empty()) found.push_back({Weight::broken, overview.disk_problem});
+  const Extras& extras = overview.extras;
+  found.insert(found.end(), extras.causes.begin(), extras.causes.end());
   for (const Root& root : overview.roots) judge(root, overview.nodes, found);
+  found.insert(found.end(), extras.problems.begin(), extras.problems.end());
   for (const Document& document : overview.documents) {
     judge(document, overview.now_ms / 1000, found);
   }

@@ -139,6 +139,35 @@ struct Document {
 // A node's looks for ACME, by method and by `seen` or the refusal's code.
 using LookCounts = std::map<std::pair<std::string, std::string>, std::uint64_t>;
 
+// What somebody should do something about, in words.
+struct Problem {
+  Weight weight;
+  std::string words;
+};
+
+// A metric that only one program has.
+struct Figure {
+  enum class Kind : std::uint8_t { gauge, counter };
+  struct Value {
+    std::vector<std::pair<std::string, std::string>> labels;
+    std::uint64_t number;
+  };
+  std::string name;
+  Kind kind;
+  std::string help;
+  std::vector<Value> values = {};
+};
+
+// What only one program has to show.
+struct Extras {
+  std::vector<Problem>
+      causes;  // they stand before what follows from them, such as a root that is down
+  std::vector<Problem> problems;
+  std::string title;  // of the facts, on the page
+  std::vector<std::pair<std::string, std::string>> facts;
+  std::vector<Figure> figures;
+};
+
 struct Overview {
   std::string name;   // of the node, or the gateway
   std::string about;  // one line: what it is, and whose
@@ -152,14 +181,11 @@ struct Overview {
   std::vector<Document> documents;
   std::vector<Waiting> waiting;
   Tally tally;
+  Extras extras;
   LookCounts looks{};
 };
 
-// What somebody should do something about, in words, the worst first.
-struct Problem {
-  Weight weight;
-  std::string words;
-};
+// The worst first.
 std::vector<Problem> problems_of(const Overview& overview);
 // The faults of these nodes alone. What several have alike is one line: `alpha, bravo: ...`.
 std::vector<Problem> problems_of(const std::vector<Node>& nodes);

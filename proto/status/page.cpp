@@ -192,6 +192,15 @@ Html documents_of(const Overview& overview) {
   return out.add("</dl>");
 }
 
+Html extras_of(const Extras& extras) {
+  Html out;
+  if (extras.facts.empty()) return out;
+  out.add("<h2>").say(extras.title).add("</h2><dl class=\"panel facts\">");
+  for (const auto& [what, words] : extras.facts)
+    out.add("<dt>").say(what).add("</dt><dd>").say(words).add("</dd>");
+  return out.add("</dl>");
+}
+
 // A bar for each minute of the last hour: yes at the bottom, no on top of it.
 Html chart_of(const Overview& overview) {
   constexpr std::uint64_t height = 100;
@@ -290,6 +299,7 @@ std::string page(const Overview& overview) {
   }
   out.add(", as of ");
   out.say(clock_of(overview.now_ms)).add(" UTC</p>").add(state_of(problems));
+  out.add(extras_of(overview.extras));
   out.add(roots_of(overview)).add(waiting_of(overview)).add(nodes_of(overview));
   out.add(documents_of(overview)).add(decisions_of(overview));
   return out.add("</main><script>").add(script).add("</script></body></html>\n").text();
