@@ -1,11 +1,11 @@
 # The client's side of sockets and time: connections to nodes, and the cores' actions performed on
 # them. Decides nothing; the cores do.
 quorate_module(client/driver
-  SOURCES access_terms.cpp answer.cpp catching_up.cpp certificates.cpp connected_nodes.cpp connection.cpp description.cpp holdings.cpp leading.cpp
+  SOURCES access_terms.cpp acme_asks.cpp answer.cpp catching_up.cpp certificates.cpp connected_nodes.cpp connection.cpp description.cpp holdings.cpp leading.cpp
     link.cpp node_connections.cpp
     round.cpp showing.cpp signing.cpp updating_roots.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost quorate::proto_attestation quorate::proto_wire
          quorate::proto_channel quorate::proto_ceremony quorate::client_home quorate::client_nodes
-         quorate::proto_record quorate::client_audit quorate::client_coordinator quorate::client_recording
+         quorate::proto_layout quorate::proto_record quorate::client_audit quorate::client_coordinator quorate::client_recording
          quorate::client_ceremony_leader quorate::client_epochs Boost::headers Threads::Threads
-  PRIVATE quorate::proto_layout quorate::proto_statement nlohmann_json::nlohmann_json sodium)
+  PRIVATE quorate::proto_statement nlohmann_json::nlohmann_json sodium)

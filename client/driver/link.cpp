@@ -48,6 +48,10 @@ void Link::connect() {
       while_alive([](Link& link, const Status& opened) { link.on_opened(opened); }));
 }
 
+void Link::hurry() {
+  if (state_ == State::idle && pause_timer_.cancel() > 0) connect();
+}
+
 void Link::ask(wire::v1::Ask ask, Answered answered, std::size_t lane) {
   if (problem_) return;
   open_.insert_or_assign(lane, Question{std::move(ask), std::move(answered), ++questions_});

@@ -48,6 +48,9 @@ class Link {
 
   // Connects, and from then on whenever the connection is lost.
   void connect();
+  // After `lost`: makes the next attempt now, unless one is under way.
+  void hurry();
+  bool is_connecting() const { return state_ == State::connecting; }
   // Several may use a link at once. Each has a number, and the lanes from that number times `lanes` on.
   static constexpr std::size_t lanes = 1 << 16;
   void listen(Listener listener, std::size_t user = 0) { listeners_[user] = std::move(listener); }

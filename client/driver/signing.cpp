@@ -13,14 +13,17 @@ constexpr std::size_t catching_up_lane = Link::lanes - 1;
 
 }  // namespace
 
-Signing::Signing(NodeConnections& quorum, const ceremony::EpochRecord& record)
+Signing::Signing(NodeConnections& quorum, const ceremony::EpochRecord& record,
+                 std::set<ed25519::Point> only)
     : quorum_(quorum),
       user_(quorum.new_user()),
+      only_(std::move(only)),
       record_(quorum.newest(record)),
       wake_(quorum.loop()),
       deadline_(quorum.loop()),
       each_second_(quorum.loop()) {
   for (const auto& link : quorum_.links()) {
+    if (!may_ask(*link)) continue;
     const home::RosterNode& node = link->node();
     if (const auto* given = record.members.find(node.identity)) {
       names_.emplace(given->index, node.name);
@@ -92,7 +95,9 @@ Status Signing::begin(coordinator::Task task, Bytes request, Milliseconds timeou
   request_ = std::move(request);
   first_ = task.first;
   epochs::Names all;
-  for (const auto& link : quorum_.links()) all.emplace(link->node().identity, link->node().name);
+  for (const auto& link : quorum_.links()) {
+    if (may_ask(*link)) all.emplace(link->node().identity, link->node().name);
+  }
   for (const home::RosterNode& node : others_) all.emplace(node.identity, node.name);
   if (task.record != record_) task = epochs::in_epoch(std::move(task), record_, all);
   QUORATE_TRY(follower_, epochs::Follower::make(std::move(task), std::move(all),
@@ -106,7 +111,8 @@ Status Signing::begin(coordinator::Task task, Bytes request, Milliseconds timeou
   for (const auto& [who, pair] : early_) pairs.insert_or_assign(who, pair);
   std::vector<epochs::Lost> lost;
   for (const auto& link : quorum_.links()) {
-    if (link->problem()) lost.push_back({link->node().identity, link->problem()->message});
+    if (link->problem() && may_ask(*link))
+      lost.push_back({link->node().identity, link->problem()->message});
   }
   tell(coordinator::Start{std::move(pairs)});
   for (const epochs::Lost& one : lost) tell(one);

@@ -13,6 +13,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <variant>
 
 #include "client/driver/node_connections.h"
@@ -27,8 +28,10 @@ using SigningEnd = std::variant<coordinator::Finished, coordinator::Failed>;
 
 class Signing {
  public:
-  // Of the record's members, those that the quorum has links to are asked.
-  Signing(NodeConnections& quorum, const ceremony::EpochRecord& record);
+  // Of the record's members, those that the quorum has links to are asked. Unless `only` is empty,
+  // nobody else is asked anything, in whatever epoch.
+  Signing(NodeConnections& quorum, const ceremony::EpochRecord& record,
+          std::set<ed25519::Point> only = {});
   ~Signing();
   Signing(const Signing&) = delete;
   Signing& operator=(const Signing&) = delete;
@@ -61,6 +64,9 @@ class Signing {
   using Identifier = frost::Identifier;
 
   std::size_t lane(std::size_t number) const { return user_ * Link::lanes + number; }
+  bool may_ask(const Link& link) const {
+    return only_.empty() || only_.contains(link.node().identity);
+  }
   void listen_to(Link& link);
   Link& link_to(const ed25519::Point& node);
   epochs::Observer observer();
@@ -77,6 +83,7 @@ class Signing {
 
   NodeConnections& quorum_;
   std::size_t user_;  // of its links
+  std::set<ed25519::Point> only_;
   std::map<Identifier, std::string> names_;
   ceremony::EpochRecord record_;  // to begin with
   std::vector<home::RosterNode> others_;
