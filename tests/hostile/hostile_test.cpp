@@ -35,13 +35,37 @@ Bytes with_byte(Bytes whole, std::size_t at, std::uint8_t value) {
 namespace {
 
 std::vector<Table> all() {
-  return {ssh_keys(),       ssh_key_lines(),   ssh_certificates(), sshsigs(),
-          sshsig_armours(), tokens(),          key_sets(),         canonical_json(),
-          bundles(),        access_payloads(), revocation_lists(), node_files(),
-          rosters(),        policies(),        frames(),           asks(),
-          answers(),        statements(),      requests(),         approvals(),
-          notes(),          cosignatures(),    blames(),           batches(),
-          handover_notes(), handover_parts()};
+  return {ssh_keys(),
+          ssh_key_lines(),
+          ssh_certificates(),
+          sshsigs(),
+          sshsig_armours(),
+          tokens(),
+          key_sets(),
+          canonical_json(),
+          bundles(),
+          access_payloads(),
+          revocation_lists(),
+          node_files(),
+          rosters(),
+          policies(),
+          frames(),
+          asks(),
+          answers(),
+          statements(),
+          requests(),
+          approvals(),
+          notes(),
+          cosignatures(),
+          blames(),
+          batches(),
+          handover_notes(),
+          handover_parts(), waiting_revocations(),
+          flattened_signatures(),
+          acme_terms(),
+          acme_evidence(),
+          acme_finalize_requests(),
+          acme_revocations()};
 }
 
 // What is refused is refused for what the row says, and not for a mistake in making it.

@@ -57,6 +57,14 @@ Table requests();
 Table approvals();
 Table notes();
 Table cosignatures();
+// acme_evidence.cpp
+Table flattened_signatures();
+Table acme_terms();
+Table acme_evidence();
+Table acme_finalize_requests();
+Table acme_revocations();
+// waiting_revocations.cpp
+Table waiting_revocations();
 // blames.cpp
 Table blames();
 // handovers.cpp
