@@ -139,6 +139,10 @@ class Certificate:
     def extension(self, kind):
         return self.leaf.extensions.get_extension_for_class(kind).value
 
+    def is_for(self, key):
+        form = DER, serialization.PublicFormat.SubjectPublicKeyInfo
+        return self.leaf.public_key().public_bytes(*form) == key.private.public_key().public_bytes(*form)
+
     def names(self):
         return sorted(str(name.value) for name in self.extension(x509.SubjectAlternativeName))
 

@@ -81,7 +81,7 @@ class AcmeQuorum(Quorum):
         for name in names:
             prober, socket = f"{name}-prober", self.folder / f"{name}.sock"
             if prober not in self.running:
-                self.spawn(prober, "quorate-prober", socket)
+                self.spawn(prober, "quorate-prober", "--socket", socket)
         before = {name: self.log(name).count("listening on") for name in names}
         for name in names:
             self.spawn(name, "quorate-node", "run", self.node(name))

@@ -46,9 +46,9 @@ class Certbot(StockClient):
     def key(self):
         return self.read(f"live/{self.name}/privkey.pem")
 
-    def get(self, options=""):
+    def get(self):
         self.certbot(f"certonly --standalone --http-01-address {self.address} --http-01-port {HTTP_PORT} -d {self.name}"
-                     f" --agree-tos --register-unsafely-without-email {options}")
+                     " --agree-tos --register-unsafely-without-email")
         return self.chain()
 
     def renew(self):

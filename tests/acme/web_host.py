@@ -49,7 +49,8 @@ class Handshakes(socketserver.BaseRequestHandler):
         first.sni_callback = choose
         try:
             with first.wrap_socket(self.request, server_side=True) as connection:
-                connection.recv(1)
+                if connection.recv(4096):
+                    connection.sendall(answer(b"hello"))
         except OSError:
             pass
 
@@ -69,7 +70,10 @@ def server_context(chain_and_key):
 
 
 class WebHost:
-    """`pages` has for each path the whole answer, or a function of the Host that makes it. `asked` has each Host and path."""
+    """`pages` has for each path the whole answer, or a function of the Host that makes it. `asked` has each Host and path.
+
+    `contexts` has the TLS context for each server name.
+    """
 
     def __init__(self, address, zone):
         self.address, self.zone, self.pages, self.contexts, self.asked = address, zone, {}, {}, []

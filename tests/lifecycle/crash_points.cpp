@@ -5,6 +5,7 @@
 //
 // With $QUORATE_TEST_CRASH_WIDELY there are more: around a node's transaction that takes a revocation
 // list or ends a hand-over, and before all that the leader sends, since it writes nothing of either.
+// In an ACME front end there is one before and one after each transaction that stores something.
 // The file $QUORATE_TEST_CRASH_LOG gets a byte for each point that is passed.
 
 #include <dlfcn.h>
@@ -46,7 +47,10 @@ bool crashes_widely() { return std::getenv("QUORATE_TEST_CRASH_WIDELY") != nullp
 
 bool is_leader() { return std::string_view(program_invocation_short_name) == "quorate"; }
 
+bool is_front_end() { return std::string_view(program_invocation_short_name) == "quorate-acme"; }
+
 bool is_counted_write(std::string_view sql) {
+  if (is_front_end()) return sql.starts_with("INSERT");
   if (sql.starts_with("INSERT INTO ceremony")) return true;
   return crashes_widely() &&
          (sql.starts_with("INSERT INTO holding_list ") || sql.starts_with("UPDATE handover"));

@@ -1,0 +1,23 @@
+# ACME with real processes. Each test has a network of its own with loopback alone, and is skipped where that can't be made.
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+
+function(quorate_acme_test name file labels)
+  add_test(NAME acme_${name}_test
+    COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${file}_test.py ${PROJECT_BINARY_DIR}/bin ${ARGN})
+  set_tests_properties(acme_${name}_test PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77 LABELS "${labels}"
+    ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/lifecycle)
+endfunction()
+
+foreach(test orders stolen failures)
+  quorate_acme_test(${test} ${test} end_to_end)
+endforeach()
+foreach(test stock_clients dev hijack)  # other people's clients, and promtool
+  quorate_acme_test(${test} ${test} "end_to_end;heavy")
+endforeach()
+foreach(commit ea80cfe 607dda6)
+  quorate_acme_test(upgrade_${commit} upgrade "end_to_end;heavy" ${commit})
+endforeach()
+
+# ctest hides what a test that passes has left out. Debian has no Traefik.
+add_test(NAME acme_stock_clients_test_has_traefik COMMAND sh -c "command -v traefik || exit 77")
+set_tests_properties(acme_stock_clients_test_has_traefik PROPERTIES SKIP_RETURN_CODE 77 LABELS heavy)
