@@ -82,11 +82,11 @@ class AcmeQuorum(Quorum):
             prober, socket = f"{name}-prober", self.folder / f"{name}.sock"
             if prober not in self.running:
                 self.spawn(prober, "quorate-prober", "--socket", socket)
+            self.wait_until(prober, lambda: is_listening(socket))
         before = {name: self.log(name).count("listening on") for name in names}
         for name in names:
             self.spawn(name, "quorate-node", "run", self.node(name))
         for name in names:
-            self.wait_until(f"{name}-prober", lambda: is_listening(self.folder / f"{name}.sock"))
             self.wait_until(name, lambda: self.log(name).count("listening on") > before[name])
 
     def write(self, file, content):

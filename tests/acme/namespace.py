@@ -41,11 +41,12 @@ def enter(hosts=HOSTS):
 
 
 def wait_for(what, condition):
-    """Returns the first true value of the condition."""
-    end = time.monotonic() + PATIENCE_S
+    """Returns the first true value of the condition. The pauses grow, so that many who wait take no processor."""
+    start = time.monotonic()
     while not (value := condition()):
-        assert time.monotonic() < end, f"waited in vain for {what}"
-        time.sleep(0.02)
+        waited_s = time.monotonic() - start
+        assert waited_s < PATIENCE_S, f"waited in vain for {what}"
+        time.sleep(0.01 + min(waited_s / 8, 1))
     return value
 
 
