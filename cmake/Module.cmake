@@ -6,7 +6,7 @@ set(QUORATE_TOGETHER 20 CACHE STRING "How many files of a target are compiled as
 # These are compiled by themselves all the same.
 set(QUORATE_BY_THEMSELVES
   # a class of theirs holds one of the anonymous namespace, which g++ takes from the main file only
-  proto/oidc/fetch/page.cpp proto/oidc/public_key.cpp
+  proto/oidc/fetch/page.cpp proto/jose/public_key.cpp
   # the simulator links others in place of these, symbol by symbol
   crypto/dkg/envelope.cpp crypto/rsa/primes.cpp node/custody/guarded.cpp
   # no program of a release needs it, and so none is linked with the names of the planted bugs

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "client/x509/openssl_values.h"
 #include "client/x509/typed.h"
 #include "crypto/base/printable.h"
 #include "platform/text/saved.h"
@@ -133,33 +132,13 @@ std::string fitted_common_name(Applicant& applicant, const Leaf& leaf) {
 }  // namespace
 
 Result<Csr> read_csr(ByteView file) {
-  const ErrorQueueEmptied emptied;
   if (auto other = file_type::wrong_file(text_of(file), file_type::Wanted::csr))
     return fail(Code::usage, *std::move(other));
   const Result<Bytes> der = csr_in(file);
   if (!der) return fail(Code::usage, der.error().message);
-  if (der->size() > csr_limit)
-    return fail(Code::usage, "it has more than 16 KiB, which no CSR needs");
-  const auto csr = decoded<X509_REQ, d2i_X509_REQ, X509_REQ_free>(*der);
-  if (!csr || X509_REQ_get_version(csr.get()) != X509_REQ_VERSION_1)
-    return fail(Code::usage,
-                "it is damaged, or no PKCS#10 of version 1 (certreq: RequestType = PKCS10)");
-  QUORATE_TRY(const ssh::PublicKey key, key_in(X509_REQ_get_X509_PUBKEY(csr.get())));
-  if (X509_REQ_verify(csr.get(), X509_REQ_get0_pubkey(csr.get())) != 1)
-    return fail(Code::usage,
-                "its own signature does not verify: it was changed on the way; have it made again");
-  Result<SaidFields> said = read_fields(*der);
-  if (!said) return fail(Code::usage, said.error().message);
-  for (const Name& name : said->names) {
-    if (name.type == NameType::address && name.value.size() != 4 && name.value.size() != 16)
-      return fail(Code::usage, "an address in its subjectAltName is damaged");
-  }
-  Csr out{key.blob(), *std::move(said), {}};
-  for (int i = 0; i < X509_REQ_get_attr_count(csr.get()); ++i) {
-    const ASN1_OBJECT* const type = X509_ATTRIBUTE_get0_object(X509_REQ_get_attr(csr.get(), i));
-    if (X509_REQ_extension_nid(OBJ_obj2nid(type)) != 1) out.attributes.push_back(object_name(type));
-  }
-  return out;
+  Result<Csr> csr = decode_csr(*der);
+  if (!csr) return fail(Code::usage, csr.error().message);
+  return csr;
 }
 
 Result<Applicant> applicant_for(const std::optional<Csr>& csr, const Wishes& wishes) {

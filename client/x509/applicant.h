@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "proto/x509/read_fields.h"
+#include "proto/x509/csr.h"
 
 namespace quorate::x509 {
 
@@ -20,12 +20,6 @@ struct Applicant {
   std::vector<std::string> left_out;  // printable: what it says, and the certificate will not
 };
 
-struct Csr {
-  Bytes key;
-  SaidFields said;
-  std::vector<std::string> attributes;  // such as challengePassword
-};
-
 // What the flags of `quorate x509-cert` say. Each takes the place of what a CSR says of the same.
 struct Wishes {
   std::vector<std::string> names;
@@ -37,8 +31,6 @@ struct Wishes {
   std::optional<Usages> usages;
   Scope scope;
 };
-
-inline constexpr std::size_t csr_limit = std::size_t{16} * 1024;  // in DER
 
 // PEM however it was saved, bare base64, or DER. Verifies its signature.
 [[nodiscard]] Result<Csr> read_csr(ByteView file);

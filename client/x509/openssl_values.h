@@ -4,18 +4,13 @@
 
 #include <openssl/x509v3.h>
 
-#include "proto/ssh/ssh_key.h"
 #include "proto/x509/decoded.h"
 #include "proto/x509/name.h"
 
 namespace quorate::x509 {
 
-// `CN`, `keyUsage`, or its numbers.
-std::string object_name(const ASN1_OBJECT* object);
 // None for other types than our three. The value is as it stands there.
 std::optional<Name> name_in(const GENERAL_NAME& name);
-// `usage`, with the key's type and size, where no quorum would certify it.
-[[nodiscard]] Result<ssh::PublicKey> key_in(const X509_PUBKEY* key);
 
 struct Constraints {
   Scope scope;

@@ -61,7 +61,8 @@ Result<Successor> successor_of(ByteView certificate, const Validity& validity,
   if (!said) return fail(Code::usage, said.error().message);
   const auto old = decoded<X509, d2i_X509, X509_free>(certificate);
   if (!old) return fail(Code::usage, "it is no certificate");
-  QUORATE_TRY(const ssh::PublicKey key, key_in(X509_get_X509_PUBKEY(old.get())));
+  const Result<ssh::PublicKey> key = key_in(X509_get_X509_PUBKEY(old.get()));
+  if (!key) return fail(Code::usage, key.error().message);
 
   Successor out;
   const auto drops = [&](const std::string& words) {
@@ -71,7 +72,7 @@ Result<Successor> successor_of(ByteView certificate, const Validity& validity,
   };
   std::erase_if(said->subject, [&](const Attribute& one) { return drops(text(one)); });
   std::erase_if(said->names, [&](const Name& one) { return drops(text(one)); });
-  Holder holder{key.blob(), said->subject};
+  Holder holder{key->blob(), said->subject};
   if (said->is_ca) {
     QUORATE_TRY(out.body, succeeding_ca(std::move(holder), old.get(), *said, validity, changes));
   } else {

@@ -30,7 +30,7 @@ struct Terms {
   std::uint64_t opened = 0;  // unix seconds
   std::uint64_t valid_before = 0;
   x509::Usages usages = x509::Usages::server;  // or both
-  std::vector<x509::Name> names;               // 1 to 100 hosts and addresses, as in_order() gives them
+  std::vector<x509::Name> names;  // 1 to 100 hosts and addresses, as in_order() gives them
 
   friend bool operator==(const Terms&, const Terms&) = default;
 };

@@ -24,12 +24,12 @@ Result<std::string> ProviderKeys::judge(const Question& question) const {
     return fail(Code::token_issuer, "the token's `iss` is " + oidc::shown(said) + ", and must be " +
                                         oidc::shown(issuer) + oidc::slash_between(said, issuer));
   }
-  const oidc::PublicKey* key = set->second.find(token.key_id, token.algorithm);
+  const jose::PublicKey* key = set->second.find(token.key_id, token.algorithm);
   if (key == nullptr) {
     return fail(Code::token_key_unknown,
                 "of the keys pinned here: " + set->second.why_not(token.key_id));
   }
-  QUORATE_CHECK(key->verify(token));
+  QUORATE_CHECK(token.verify(*key));
   QUORATE_CHECK(oidc::check_audience(token, question.root.audience));
   QUORATE_CHECK(oidc::check_times(token, question.now_s));
   QUORATE_CHECK(oidc::check_nonce(token, question.nonce));

@@ -1,5 +1,4 @@
-// What tokens may be signed with. An issuer in the policy has some of them (issuer.h), and a key one
-// or a few (public_key.h).
+// What a JWS may be signed with. A key has one of them, or a few (public_key.h).
 
 #pragma once
 

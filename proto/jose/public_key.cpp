@@ -7,10 +7,15 @@
 #include <cjose/cjose.h>
 #include <nlohmann/json.hpp>
 
+#include "crypto/base/base64url.h"
+#include "crypto/base/invariant.h"
 #include "crypto/base/owned.h"
 #include "crypto/ed25519/signing_key.h"
 #include "proto/jose/strict_json.h"
+#include "proto/layout/sha256.h"
+#include "proto/ssh/key_fields.h"
 #include "proto/ssh/openssl_errors.h"
+#include "proto/ssh/ssh_buffer.h"
 
 namespace quorate::jose {
 namespace {
@@ -23,17 +28,19 @@ constexpr std::uint64_t smallest_exponent = 65537;
 constexpr std::size_t longest_id = 255;
 
 using Jwk = Owned<cjose_jwk_t, cjose_jwk_release>;
-using Jws = Owned<cjose_jws_t, cjose_jws_release>;
+using ImportedJws = Owned<cjose_jws_t, cjose_jws_release>;
 
 struct Curve {
   std::string_view name;
   cjose_jwk_ec_curve id;
   std::size_t coordinate_size;
   Algorithm algorithm;
+  ssh::KeyKind kind;
 };
-constexpr std::array<Curve, 3> curves = {{{"P-256", CJOSE_JWK_EC_P_256, 32, Algorithm::es256},
-                                          {"P-384", CJOSE_JWK_EC_P_384, 48, Algorithm::es384},
-                                          {"P-521", CJOSE_JWK_EC_P_521, 66, Algorithm::es512}}};
+constexpr std::array<Curve, 3> curves = {
+    {{"P-256", CJOSE_JWK_EC_P_256, 32, Algorithm::es256, ssh::KeyKind::ecdsa},
+     {"P-384", CJOSE_JWK_EC_P_384, 48, Algorithm::es384, ssh::KeyKind::ecdsa_p384},
+     {"P-521", CJOSE_JWK_EC_P_521, 66, Algorithm::es512, ssh::KeyKind::ecdsa_p521}}};
 
 tl::unexpected<Error> wrong(const std::string& why) {
   return fail(Code::malformed, "the key " + why);
@@ -52,12 +59,14 @@ Result<Bytes> number(const json& jwk, const char* name) {
   return from_base64url(*text, "a key's `" + std::string(name) + "`");
 }
 
-struct Rsa {
+// A key of cjose.
+struct Numbers {
   Jwk key;
-  std::size_t size;  // of the modulus and of every signature
+  std::size_t signature_size;
+  Bytes ssh_blob;
 };
 
-Result<Rsa> parse_rsa(const json& jwk) {
+Result<Numbers> parse_rsa(const json& jwk) {
   QUORATE_TRY(Bytes modulus, number(jwk, "n"));
   QUORATE_TRY(Bytes exponent, number(jwk, "e"));
   if (modulus.empty() || modulus.front() == 0 || exponent.empty() || exponent.front() == 0) {
@@ -83,10 +92,11 @@ Result<Rsa> parse_rsa(const json& jwk) {
   cjose_err error{};
   Jwk key(cjose_jwk_create_RSA_spec(&spec, &error));
   if (!key) return wrong("is not an RSA key");
-  return Rsa{std::move(key), modulus.size()};
+  return Numbers{std::move(key), modulus.size(),
+                 ssh::Writer().text("ssh-rsa").mpint(exponent).mpint(modulus).bytes()};
 }
 
-Result<Jwk> parse_point(const json& jwk, const Curve& curve) {
+Result<Numbers> parse_point(const json& jwk, const Curve& curve) {
   QUORATE_TRY(Bytes x, number(jwk, "x"));
   QUORATE_TRY(Bytes y, number(jwk, "y"));
   if (x.size() != curve.coordinate_size || y.size() != curve.coordinate_size) {
@@ -102,7 +112,12 @@ Result<Jwk> parse_point(const json& jwk, const Curve& curve) {
   cjose_err error{};
   Jwk key(cjose_jwk_create_EC_spec(&spec, &error));
   if (!key) return wrong("is a point that is not on " + std::string(curve.name));
-  return key;
+  Bytes point{0x04};
+  append(point, x);
+  append(point, y);
+  ssh::Writer blob;
+  blob.text(ssh::type_name(curve.kind)).text(ssh::curve_of(curve.kind).name).string(point);
+  return Numbers{std::move(key), 2 * curve.coordinate_size, std::move(blob).bytes()};
 }
 
 Result<ed25519::Point> parse_ed25519(const json& jwk) {
@@ -112,7 +127,7 @@ Result<ed25519::Point> parse_ed25519(const json& jwk) {
   return *point;
 }
 
-// RFC 7517 sections 4.2 and 4.3: does the provider mean this key to verify signatures?
+// RFC 7517 sections 4.2 and 4.3: does its owner mean this key to verify signatures?
 Result<bool> is_for_signatures(const json& jwk) {
   QUORATE_TRY(const auto use, text_if_present(jwk, "use"));
   if (use && *use != "sig") return false;
@@ -125,6 +140,22 @@ Result<bool> is_for_signatures(const json& jwk) {
 std::set<Algorithm> algorithms_of_rsa() {
   return {Algorithm::rs256, Algorithm::rs384, Algorithm::rs512,
           Algorithm::ps256, Algorithm::ps384, Algorithm::ps512};
+}
+
+// RFC 7638 section 3.2: the required members in their order, without blanks.
+std::string jwk_of_blob(ByteView blob) {
+  const Result<ssh::KeyFields> fields = ssh::read_key_fields(blob);
+  QUORATE_INVARIANT(fields && !ssh::is_fido(fields->kind));
+  if (fields->kind == ssh::KeyKind::rsa) {
+    return R"({"e":")" + to_base64url(fields->exponent) + R"(","kty":"RSA","n":")" +
+           to_base64url(fields->modulus) + "\"}";
+  }
+  if (fields->kind == ssh::KeyKind::ed25519)
+    return R"({"crv":"Ed25519","kty":"OKP","x":")" + to_base64url(fields->point) + "\"}";
+  const Curve& curve = *std::ranges::find(curves, fields->kind, &Curve::kind);
+  return R"({"crv":")" + std::string(curve.name) + R"(","kty":"EC","x":")" +
+         to_base64url(fields->point.subspan(1, curve.coordinate_size)) + R"(","y":")" +
+         to_base64url(fields->point.last(curve.coordinate_size)) + "\"}";
 }
 
 }  // namespace
@@ -157,19 +188,18 @@ Result<std::optional<PublicKey>> PublicKey::parse(const json& jwk) {
     return wrong("has a `kid` that is empty or longer than 255 characters");
   }
   auto material = std::make_shared<Material>();
-  if (is_rsa) {
-    QUORATE_TRY(Rsa rsa, parse_rsa(jwk));
-    key.algorithms_ = algorithms_of_rsa();
-    material->jose = std::move(rsa.key);
-    material->signature_size = rsa.size;
-  } else if (is_ec) {
-    QUORATE_TRY(material->jose, parse_point(jwk, *curve));
-    key.algorithms_ = {curve->algorithm};
-    material->signature_size = 2 * curve->coordinate_size;
-  } else {
+  if (is_ed25519) {
     QUORATE_TRY(material->ed25519, parse_ed25519(jwk));
     key.algorithms_ = {Algorithm::eddsa};
+    key.ssh_blob_ = ssh::ed25519_blob(material->ed25519->bytes());
+  } else {
+    QUORATE_TRY(Numbers numbers, is_rsa ? parse_rsa(jwk) : parse_point(jwk, *curve));
+    key.algorithms_ = is_rsa ? algorithms_of_rsa() : std::set{curve->algorithm};
+    key.ssh_blob_ = std::move(numbers.ssh_blob);
+    material->jose = std::move(numbers.key);
+    material->signature_size = numbers.signature_size;
   }
+  key.text_ = jwk_of_blob(key.ssh_blob_);
   QUORATE_TRY(const auto named, text_if_present(jwk, "alg"));
   if (named) {
     const auto algorithm = algorithm_of(*named);
@@ -182,28 +212,36 @@ Result<std::optional<PublicKey>> PublicKey::parse(const json& jwk) {
   return std::optional(std::move(key));
 }
 
-Status PublicKey::verify(const Token& token) const {
-  const auto invalid = [](const char* why) { return fail(Code::token_invalid, why); };
-  if (!algorithms_.contains(token.algorithm)) {
-    return invalid("the token's `alg` is not its key's");
+Status PublicKey::verify(const Compact& jws, Algorithm algorithm) const {
+  const auto invalid = [](const char* why) { return fail(Code::signature_invalid, why); };
+  if (!algorithms_.contains(algorithm)) {
+    return invalid("`alg` is not its key's");
   }
-  if (token.signature.size() != material_->signature_size) {
-    return invalid("the token's signature has not its key's size");
+  if (jws.signature.size() != material_->signature_size) {
+    return invalid("signature has not its key's size");
   }
   if (material_->ed25519) {
-    if (!ed25519::verifies(*material_->ed25519, bytes_of(token.signed_text()), token.signature)) {
-      return invalid("the token's signature does not verify");
+    if (!ed25519::verifies(*material_->ed25519, bytes_of(jws.signed_text()), jws.signature)) {
+      return invalid("signature does not verify");
     }
     return Done{};
   }
   const ErrorQueueEmptied emptied;
   cjose_err error{};
-  const Jws jws(cjose_jws_import(token.text.data(), token.text.size(), &error));
-  // It is no answer where a key or a token is at fault that passed our own checks.
-  if (!jws || !cjose_jws_verify(jws.get(), material_->jose.get(), &error)) {
-    return invalid("the token's signature does not verify");
+  const ImportedJws imported(cjose_jws_import(jws.text.data(), jws.text.size(), &error));
+  // It is no answer where a key or a JWS is at fault that passed our own checks.
+  if (!imported || !cjose_jws_verify(imported.get(), material_->jose.get(), &error)) {
+    return invalid("signature does not verify");
   }
   return Done{};
+}
+
+std::string PublicKey::thumbprint() const { return thumbprint_of(text_); }
+
+std::string jwk_of(const ssh::PublicKey& key) { return jwk_of_blob(key.blob()); }
+
+std::string thumbprint_of(std::string_view jwk) {
+  return to_base64url(layout::sha256({bytes_of(jwk)}));
 }
 
 }  // namespace quorate::jose

@@ -32,11 +32,11 @@ class PublicKey {
   // nothing. A key has one such text.
   const std::string& text() const { return text_; }
   std::string thumbprint() const;
-  // The same key as statements hold it. `key_not_allowed` for an RSA exponent of more than 32 bits.
-  [[nodiscard]] Result<ssh::PublicKey> ssh_key() const;
+  // The same key as SSH writes it. ssh::PublicKey::parse() may refuse its RSA exponent as too large.
+  const Bytes& ssh_blob() const { return ssh_blob_; }
 
   // `signature_invalid` if the algorithm is not the key's, or the signature does not verify.
-  // `algorithm` is what the header says.
+  // `algorithm` is what the header says. The caller puts whose it is in front of the message.
   [[nodiscard]] Status verify(const Compact& jws, Algorithm algorithm) const;
 
  private:

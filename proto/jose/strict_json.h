@@ -1,4 +1,4 @@
-// JSON as providers and tokens carry it, read so that no two readers could see two things in it:
+// JSON as keys and signed messages carry it, read so that no two readers could see two things in it:
 // an object, UTF-8, every member once at any depth, nothing before or after.
 
 #pragma once

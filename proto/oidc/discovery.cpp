@@ -4,9 +4,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "proto/jose/strict_json.h"
 #include "proto/oidc/claim_checks.h"
 #include "proto/oidc/key_set.h"
-#include "proto/oidc/strict_json.h"
 #include "proto/oidc/url.h"
 
 namespace quorate::oidc {
@@ -20,7 +20,7 @@ Result<json> document_of(std::string_view issuer, std::string_view document) {
   if (document.size() > largest_document) {
     return fail(Code::malformed, std::string(called) + " is longer than 256 KiB");
   }
-  QUORATE_TRY(json parsed, parse_object(document, called));
+  QUORATE_TRY(json parsed, jose::parse_object(document, called));
   const auto found = parsed.find("issuer");
   const std::string said =
       found != parsed.end() && found->is_string() ? found->get<std::string>() : "";

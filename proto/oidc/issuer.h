@@ -9,9 +9,11 @@
 #include <string_view>
 
 #include "crypto/base/result.h"
-#include "proto/oidc/algorithm.h"
+#include "proto/jose/algorithm.h"
 
 namespace quorate::oidc {
+
+using jose::Algorithm;
 
 // Debian's file of all public CAs has some 220 KiB.
 inline constexpr std::size_t ca_file_limit = std::size_t{4} * 1024 * 1024;

@@ -4,9 +4,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "proto/jose/strict_json.h"
 #include "proto/layout/sha256.h"
 #include "proto/oidc/claim_checks.h"
-#include "proto/oidc/strict_json.h"
 
 namespace quorate::oidc {
 
@@ -25,7 +25,7 @@ Result<KeySet> KeySet::parse(std::string_view text) {
   if (text.size() > largest_document) {
     return fail(Code::malformed, "the provider's key set is longer than 256 KiB");
   }
-  QUORATE_TRY(const json document, parse_object(text, "the provider's key set"));
+  QUORATE_TRY(const json document, jose::parse_object(text, "the provider's key set"));
   const auto list = document.find("keys");
   if (list == document.end() || !list->is_array()) {
     return fail(Code::malformed, "the provider's key set has no list `keys`");
@@ -36,7 +36,7 @@ Result<KeySet> KeySet::parse(std::string_view text) {
   KeySet set;
   for (auto entry = list->begin(); entry != list->end(); ++entry) {
     if (std::find(list->begin(), entry, *entry) != entry) continue;  // the same key once more
-    auto key = PublicKey::parse(*entry);
+    auto key = jose::PublicKey::parse(*entry);
     if (!key) {
       set.broken_.push_back({id_of(*entry), key.error().message});
     } else if (*key) {
@@ -51,10 +51,11 @@ Result<KeySet> KeySet::parse(std::string_view text) {
   return set;
 }
 
-const PublicKey* KeySet::find(const std::optional<std::string>& id, Algorithm algorithm) const {
-  std::vector<const PublicKey*> named;
-  std::vector<const PublicKey*> fitting;
-  for (const PublicKey& key : keys_) {
+const jose::PublicKey* KeySet::find(const std::optional<std::string>& id,
+                                    Algorithm algorithm) const {
+  std::vector<const jose::PublicKey*> named;
+  std::vector<const jose::PublicKey*> fitting;
+  for (const jose::PublicKey& key : keys_) {
     if (id && key.id() != id) continue;
     named.push_back(&key);
     if (key.algorithms().contains(algorithm)) fitting.push_back(&key);
@@ -70,7 +71,7 @@ std::string KeySet::why_not(const std::optional<std::string>& id) const {
     if (one.id == *id) return "the key " + shown(*id) + " can't be used: " + one.why;
   }
   std::vector<std::string> ids;
-  for (const PublicKey& key : keys_) {
+  for (const jose::PublicKey& key : keys_) {
     if (key.id()) ids.push_back(*key.id());
   }
   if (std::find(ids.begin(), ids.end(), *id) != ids.end()) {

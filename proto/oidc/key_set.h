@@ -9,7 +9,8 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "proto/oidc/public_key.h"
+#include "proto/jose/public_key.h"
+#include "proto/oidc/token.h"
 
 namespace quorate::oidc {
 
@@ -30,7 +31,7 @@ class KeySet {
 
   // The key of exactly this `kid`; of several the one that may sign with the algorithm. Without a
   // `kid`, the one key that may sign with it. Nothing where that does not leave just one.
-  const PublicKey* find(const std::optional<std::string>& id, Algorithm algorithm) const;
+  const jose::PublicKey* find(const std::optional<std::string>& id, Algorithm algorithm) const;
 
   // Why find() gives nothing: which keys there are, or what is wrong with the one of this name.
   std::string why_not(const std::optional<std::string>& id) const;
@@ -41,7 +42,7 @@ class KeySet {
     std::string why;
   };
 
-  std::vector<PublicKey> keys_;
+  std::vector<jose::PublicKey> keys_;
   std::vector<PassedOver> broken_;
   ByteArray<32> sha256_{};
 };

@@ -73,8 +73,9 @@ std::string Providers::why_unknown(const Issuer& issuer,
   return provider.keys ? provider.keys->why_not(key_id) : "none was fetched yet";
 }
 
-const PublicKey* Providers::find(const Issuer& issuer, const std::optional<std::string>& key_id,
-                                 Algorithm algorithm, std::uint64_t now_ms) const {
+const jose::PublicKey* Providers::find(const Issuer& issuer,
+                                       const std::optional<std::string>& key_id,
+                                       Algorithm algorithm, std::uint64_t now_ms) const {
   const Provider& provider = providers_[place_of(issuer)];
   const bool is_believed = provider.keys && (provider.expires_ms == never ||
                                              now_ms < provider.expires_ms + limits_.grace_ms);

@@ -87,8 +87,8 @@ class Providers {
   std::string why_unknown(const Issuer& issuer, const std::optional<std::string>& key_id) const;
 
   // The key, if it is at hand. Valid until the next call that is not const.
-  const PublicKey* find(const Issuer& issuer, const std::optional<std::string>& key_id,
-                        Algorithm algorithm, std::uint64_t now_ms) const;
+  const jose::PublicKey* find(const Issuer& issuer, const std::optional<std::string>& key_id,
+                              Algorithm algorithm, std::uint64_t now_ms) const;
 
   // What to make of find()'s answer; asks for a fetch where one is due.
   KeyLookup look_up(const Issuer& issuer, const std::optional<std::string>& key_id,

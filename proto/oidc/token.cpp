@@ -6,8 +6,8 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/printable.h"
+#include "proto/jose/strict_json.h"
 #include "proto/oidc/claim_checks.h"
-#include "proto/oidc/strict_json.h"
 
 namespace quorate::oidc {
 namespace {
@@ -109,7 +109,7 @@ Status read_header(const json& header, Token& token) {
     return invalid("its `typ` is " + shown(*type) + ", and must be `JWT`");
   }
   QUORATE_TRY(const auto algorithm, text_of_member(header, "alg"));
-  const auto known = algorithm ? algorithm_of(*algorithm) : std::nullopt;
+  const auto known = algorithm ? jose::algorithm_of(*algorithm) : std::nullopt;
   if (!known) {
     return invalid("its `alg` is " + (algorithm ? shown(*algorithm) : "missing") +
                    ", which no issuer here can have");
@@ -143,30 +143,24 @@ Status read_claims(const json& claims, Token& token) {
 
 }  // namespace
 
-Result<Token> Token::parse(std::string_view text) {
-  if (text.size() > longest_token) {
-    return invalid("it has " + std::to_string(text.size()) + " characters, and at most " +
+Result<Token> Token::parse(std::string_view compact) {
+  if (compact.size() > longest_token) {
+    return invalid("it has " + std::to_string(compact.size()) + " characters, and at most " +
                    std::to_string(longest_token) + " are read: have the provider put less into it");
   }
-  const std::size_t first = text.find('.');
-  const std::size_t second = first == text.npos ? text.npos : text.find('.', first + 1);
-  if (second == text.npos || text.find('.', second + 1) != text.npos) {
-    return invalid("it does not have three parts");
-  }
   Token token;
-  token.text = text;
-  token.signed_size = second;
-  QUORATE_TRY(const Bytes header_bytes,
-              as_invalid(from_base64url(text.substr(0, first), "its header")));
-  QUORATE_TRY(const Bytes claims_bytes,
-              as_invalid(from_base64url(text.substr(first + 1, second - first - 1), "its claims")));
-  QUORATE_TRY(token.signature,
-              as_invalid(from_base64url(text.substr(second + 1), "its signature")));
-  QUORATE_TRY(const json header, as_invalid(parse_object(text_of(header_bytes), "its header")));
-  QUORATE_TRY(const json claims, as_invalid(parse_object(text_of(claims_bytes), "its claims")));
-  QUORATE_CHECK(read_header(header, token));
-  QUORATE_CHECK(read_claims(claims, token));
+  QUORATE_TRY(static_cast<Compact&>(token), as_invalid(split(compact)));
+  QUORATE_TRY(const json members, as_invalid(jose::parse_object(token.header, "its header")));
+  QUORATE_TRY(const json said, as_invalid(jose::parse_object(token.payload, "its claims")));
+  QUORATE_CHECK(read_header(members, token));
+  QUORATE_CHECK(read_claims(said, token));
   return token;
+}
+
+Status Token::verify(const jose::PublicKey& key) const {
+  const Status verified = key.verify(*this, algorithm);
+  if (!verified) return fail(Code::token_invalid, "the token's " + verified.error().message);
+  return Done{};
 }
 
 }  // namespace quorate::oidc

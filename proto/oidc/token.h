@@ -13,6 +13,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "proto/jose/public_key.h"
 #include "proto/oidc/issuer.h"
 #include "proto/request/request.h"
 
@@ -20,10 +21,7 @@ namespace quorate::oidc {
 
 inline constexpr std::size_t longest_token = request::token_limit;
 
-struct Token {
-  std::string text;  // all of it
-  std::size_t signed_size;
-  Bytes signature;
+struct Token : jose::Compact {
   Algorithm algorithm;  // says the header
   std::optional<std::string> key_id;
 
@@ -39,14 +37,14 @@ struct Token {
   // Entra's `groups`, where they are too many.
   std::set<std::string> left_out;
 
-  // What the signature is over.
-  std::string_view signed_text() const { return std::string_view(text).substr(0, signed_size); }
-
   // `token_invalid`: too long; not three parts of strict base64url; header or claims no JSON object
   // with each member once; an algorithm that can't be configured; a header that brings a key along
   // or changes what is signed; a claim of the wrong type; no subject. Times may have fractions, as
   // RFC 7519 has it, which are cut off.
-  [[nodiscard]] static Result<Token> parse(std::string_view text);
+  [[nodiscard]] static Result<Token> parse(std::string_view compact);
+
+  // `token_invalid` if the algorithm is not the key's, or the signature does not verify.
+  [[nodiscard]] Status verify(const jose::PublicKey& key) const;
 };
 
 }  // namespace quorate::oidc

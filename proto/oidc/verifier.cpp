@@ -85,8 +85,9 @@ Status Verifier::check_signature(const Token& token, const Issuer& issuer) const
                 "the token's `alg` is " + shown(std::string(name(token.algorithm))) +
                     ", and the `algorithms` of issuer " + issuer.name + " are " + shown(allowed));
   }
-  const PublicKey* key = providers_.find(issuer, token.key_id, token.algorithm, moment_.steady_ms);
-  return key == nullptr ? Done{} : key->verify(token);
+  const jose::PublicKey* key =
+      providers_.find(issuer, token.key_id, token.algorithm, moment_.steady_ms);
+  return key == nullptr ? Done{} : token.verify(*key);
 }
 
 Status Verifier::check_age(const Token& token, const Issuer& issuer) const {

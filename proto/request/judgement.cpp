@@ -40,6 +40,10 @@ bool names_requester(const Evidence& evidence) {
 
 // 200, and the forms: 201.
 Result<Gathered> gather(const Request& request) {
+  if (has_acme(request)) {
+    return fail(Code::evidence_malformed,
+                "ACME evidence stands alone, and only under a certificate that was ordered");
+  }
   if (std::none_of(request.evidence.begin(), request.evidence.end(), names_requester)) {
     return fail(Code::evidence_missing, "the request carries no evidence of who asks");
   }

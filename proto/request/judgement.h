@@ -6,7 +6,7 @@
 // refused with 202 before all evidence has passed 201.
 //
 //   evidence_missing        none of type 1 or 3
-//   evidence_malformed      an unknown type, a broken SSHSIG or approval
+//   evidence_malformed      an unknown type or type 5, a broken SSHSIG or approval
 //   signature_invalid
 //   key_unknown             nobody's key, as People says
 //   namespace_wrong

@@ -7,6 +7,8 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/owned.h"
 #include "proto/ssh/openssl_errors.h"
+#include "proto/ssh/ssh_key.h"
+#include "proto/x509/read_fields.h"
 
 namespace quorate::x509 {
 
@@ -35,5 +37,12 @@ inline Bytes content_of(const ASN1_STRING* string) {
   const std::uint8_t* const data = ASN1_STRING_get0_data(string);
   return {data, data + ASN1_STRING_length(string)};
 }
+
+// `CN`, `keyUsage`, or its numbers.
+std::string object_name(const ASN1_OBJECT* object);
+// `key_not_allowed`, with the key's type and size, where no quorum would certify it.
+[[nodiscard]] Result<ssh::PublicKey> key_in(const X509_PUBKEY* key);
+// As read_fields(), of a CSR that is decoded already.
+[[nodiscard]] Result<SaidFields> fields_of(X509_REQ* csr);
 
 }  // namespace quorate::x509

@@ -19,13 +19,6 @@ void free_extension_stack(ExtensionStack* all) {
   sk_X509_EXTENSION_pop_free(all, X509_EXTENSION_free);
 }
 
-std::string short_name_of(const ASN1_OBJECT* object) {
-  if (const int nid = OBJ_obj2nid(object); nid != NID_undef) return OBJ_nid2sn(nid);
-  std::array<char, 80> numbers{};
-  OBJ_obj2txt(numbers.data(), numbers.size(), object, 1);
-  return numbers.data();
-}
-
 // Null if there is none.
 template <typename T, auto release>
 Result<Owned<T, release>> only_extension(const ExtensionStack* all, int nid) {
@@ -47,7 +40,7 @@ Status take_said_subject(const X509_NAME* subject, SaidFields& out) {
     std::string value(bytes, bytes + size);
     OPENSSL_free(bytes);
     const ASN1_OBJECT* const object = X509_NAME_ENTRY_get_object(entry);
-    const std::string called = short_name_of(object);
+    const std::string called = object_name(object);
     const std::string whole = called + "=" + printable(value);
     // OpenSSL's `uid` is uniqueIdentifier, and no UID.
     const auto type =
@@ -85,7 +78,7 @@ std::optional<Name> said_name(const GENERAL_NAME& name) {
 }
 
 std::string type_of_name(const GENERAL_NAME& name) {
-  if (name.type == GEN_OTHERNAME) return "otherName " + short_name_of(name.d.otherName->type_id);
+  if (name.type == GEN_OTHERNAME) return "otherName " + object_name(name.d.otherName->type_id);
   if (name.type == GEN_DIRNAME) return "directoryName";
   if (name.type == GEN_RID) return "registeredID";
   return name.type == GEN_X400 ? "x400Address" : "ediPartyName";
@@ -117,7 +110,7 @@ Status take_said_usages(const ExtensionStack* extensions, SaidFields& out) {
     is_server |= nid == NID_server_auth;
     is_client |= nid == NID_client_auth;
     if (nid != NID_server_auth && nid != NID_client_auth)
-      out.lost.push_back("the usage " + short_name_of(usage));
+      out.lost.push_back("the usage " + object_name(usage));
   }
   if (is_server) out.usages = is_client ? Usages::both : Usages::server;
   if (!is_server && is_client) out.usages = Usages::client;
@@ -143,7 +136,7 @@ Result<SaidFields> said_in(const X509_NAME* subject, const ExtensionStack* exten
     const ASN1_OBJECT* const type =
         X509_EXTENSION_get_object(sk_X509_EXTENSION_value(extensions, i));
     if (std::ranges::count(ours, OBJ_obj2nid(type)) == 0)
-      out.other_extensions.push_back(short_name_of(type));
+      out.other_extensions.push_back(object_name(type));
   }
   return out;
 }
@@ -160,17 +153,21 @@ Result<SaidFields> read_fields(ByteView der) {
   }
   const auto csr = decoded<X509_REQ, d2i_X509_REQ, X509_REQ_free>(der);
   if (!csr) return fail(Code::malformed, "it is no X.509 certificate or CSR, or a damaged one");
+  return fields_of(csr.get());
+}
+
+Result<SaidFields> fields_of(X509_REQ* csr) {
   int requests = 0;
-  for (int i = 0; i < X509_REQ_get_attr_count(csr.get()); ++i) {
-    X509_ATTRIBUTE* const attribute = X509_REQ_get_attr(csr.get(), i);
+  for (int i = 0; i < X509_REQ_get_attr_count(csr); ++i) {
+    X509_ATTRIBUTE* const attribute = X509_REQ_get_attr(csr, i);
     if (X509_REQ_extension_nid(OBJ_obj2nid(X509_ATTRIBUTE_get0_object(attribute))) == 1)
       requests += X509_ATTRIBUTE_count(attribute);
   }
   const Owned<ExtensionStack, free_extension_stack> extensions(
-      requests == 1 ? X509_REQ_get_extensions(csr.get()) : nullptr);
+      requests == 1 ? X509_REQ_get_extensions(csr) : nullptr);
   if (requests > 0 && !extensions)
     return fail(Code::malformed, "its extensionRequest is damaged, or appears twice");
-  return said_in(X509_REQ_get_subject_name(csr.get()), extensions.get());
+  return said_in(X509_REQ_get_subject_name(csr), extensions.get());
 }
 
 }  // namespace quorate::x509

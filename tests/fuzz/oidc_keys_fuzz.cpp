@@ -16,10 +16,10 @@ void oidc_keys(ByteView input) {
 
   const auto token = oidc::Token::parse(text.substr(end + 1));
   if (!token) return;
-  const oidc::PublicKey* key = keys->find(token->key_id, token->algorithm);
+  const jose::PublicKey* key = keys->find(token->key_id, token->algorithm);
   if (key == nullptr) return;
   if (token->key_id) QUORATE_INVARIANT(key->id() == token->key_id);
-  const Status verified = key->verify(*token);
+  const Status verified = token->verify(*key);
   if (!verified) return refused(verified.error(), {Code::token_invalid});
   QUORATE_INVARIANT(key->algorithms().contains(token->algorithm));  // the key says, not the token
 }

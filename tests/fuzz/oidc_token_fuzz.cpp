@@ -1,6 +1,6 @@
 // ID tokens by their form: nothing in one is trusted, and nothing in one is ambiguous.
 
-#include "proto/oidc/strict_json.h"
+#include "proto/jose/strict_json.h"
 #include "proto/oidc/token.h"
 #include "tests/fuzz/promise.h"
 
@@ -11,11 +11,11 @@ void oidc_token(ByteView input) {
   if (!token) return refused(token.error(), {Code::token_invalid});
   same(token->text, input);
   QUORATE_INVARIANT(input.size() <= oidc::longest_token);
-  const std::string_view rest = std::string_view(token->text).substr(token->signed_size);
+  const std::string_view rest = std::string_view(token->text).substr(token->signed_text().size());
   QUORATE_INVARIANT(rest.starts_with('.'));
-  const auto signature = oidc::from_base64url(rest.substr(1), "the signature");
+  const auto signature = jose::from_base64url(rest.substr(1), "the signature");
   QUORATE_INVARIANT(signature && *signature == token->signature);
-  QUORATE_INVARIANT(oidc::algorithm_of(oidc::name(token->algorithm)) == token->algorithm);
+  QUORATE_INVARIANT(jose::algorithm_of(jose::name(token->algorithm)) == token->algorithm);
 }
 
 }  // namespace quorate::fuzz

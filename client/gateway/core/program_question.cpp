@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "platform/text/lower_case.h"
-#include "proto/oidc/strict_json.h"
+#include "proto/jose/strict_json.h"
 #include "proto/ssh/armour.h"
 
 namespace quorate::gateway {
@@ -144,13 +144,13 @@ Result<json> read_json(const http::Request& request, Endpoint endpoint) {
   if (endpoint == Endpoint::authzen && !is_called_json(request)) {
     return fail(Code::malformed, "the question is not of the type application/json");
   }
-  return oidc::parse_object(request.body, "the question");
+  return jose::parse_object(request.body, "the question");
 }
 
 Status read_shown(const FindText& find, Shown& shown) {
   QUORATE_TRY(const std::string base64url, find("attestation"));
   if (!base64url.empty()) {
-    QUORATE_TRY(const Bytes envelope, oidc::from_base64url(base64url, "the attestation"));
+    QUORATE_TRY(const Bytes envelope, jose::from_base64url(base64url, "the attestation"));
     shown.attestation = text_of(envelope);
   }
   QUORATE_TRY(shown.session, find("session"));

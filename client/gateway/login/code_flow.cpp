@@ -9,7 +9,7 @@
 
 #include "crypto/base/base64url.h"
 #include "platform/http/fields.h"
-#include "proto/oidc/strict_json.h"
+#include "proto/jose/strict_json.h"
 
 namespace quorate::login {
 namespace {
@@ -118,7 +118,7 @@ std::string exchange_form(const Client& client, const std::string& code,
 }
 
 Result<std::string> id_token_of(unsigned status, std::string_view body) {
-  const auto answer = oidc::parse_object(body, "the provider's answer");
+  const auto answer = jose::parse_object(body, "the provider's answer");
   if (!answer) return fail(Code::provider_unavailable, answer.error().message);
   const auto text = [&](const char* name) {
     const auto found = answer->find(name);

@@ -2,7 +2,7 @@
 
 #include "crypto/base/base64url.h"
 #include "platform/http/fields.h"
-#include "proto/oidc/strict_json.h"
+#include "proto/jose/strict_json.h"
 
 namespace quorate::login {
 namespace {
@@ -29,7 +29,7 @@ std::optional<CookieSecret> read_cookie(const http::Request& request, Cookie coo
                                         Transport transport) {
   const auto text = http::cookie(request, cookie_name(cookie, transport));
   if (!text) return std::nullopt;
-  Result<Bytes> bytes = oidc::from_base64url(*text, "the cookie");
+  Result<Bytes> bytes = jose::from_base64url(*text, "the cookie");
   if (!bytes || bytes->size() != 32) return std::nullopt;
   return CookieSecret(std::span<std::uint8_t, 32>(*bytes));
 }

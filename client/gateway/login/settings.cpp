@@ -130,7 +130,7 @@ Result<oidc::Issuer> read_provider(Section& section, std::vector<std::string>& n
   QUORATE_TRY(out.ca_file, section.text_or("ca_file", ""));
   QUORATE_TRY(const std::vector<Item> algorithms, section.items("algorithms"));
   for (const Item& item : algorithms) {
-    const std::optional<oidc::Algorithm> algorithm = oidc::algorithm_of(item.text);
+    const std::optional<oidc::Algorithm> algorithm = jose::algorithm_of(item.text);
     if (!algorithm)
       return section.expected("algorithms", item,
                               "a signature algorithm such as ES256, EdDSA or RS256");

@@ -9,8 +9,8 @@
 #include "platform/text/characters.h"
 #include "platform/text/lower_case.h"
 #include "proto/attestation/possession/thumbprint.h"
-#include "proto/oidc/public_key.h"
-#include "proto/oidc/strict_json.h"
+#include "proto/jose/public_key.h"
+#include "proto/jose/strict_json.h"
 
 namespace quorate::attestation {
 namespace {
@@ -32,36 +32,29 @@ Result<std::string> text_of_member(const json& object, const char* name) {
 }
 
 struct Proof {
-  oidc::Token token;  // only what a signature is checked over; a proof has other claims
+  jose::Compact jws;
   json header;
   json claims;
 };
 
 Result<Proof> split(std::string_view text) {
   if (text.size() > dpop_limit) return no_proof("is too long");
-  const std::size_t first = text.find('.');
-  const std::size_t second = first == text.npos ? text.npos : text.find('.', first + 1);
-  if (second == text.npos) return no_proof("does not have three parts");
-  const std::string_view claims = text.substr(first + 1, second - first - 1);
-  QUORATE_TRY(const Bytes header_bytes, oidc::from_base64url(text.substr(0, first), "its header"));
-  QUORATE_TRY(const Bytes claims_bytes, oidc::from_base64url(claims, "its claims"));
+  Result<jose::Compact> jws = jose::Compact::split(text);
+  if (!jws) return no_proof("is damaged: " + jws.error().message);
   Proof out{};
-  out.token.text = text;
-  out.token.signed_size = second;
-  QUORATE_TRY(out.token.signature, oidc::from_base64url(text.substr(second + 1), "its signature"));
-  QUORATE_TRY(out.header, oidc::parse_object(text_of(header_bytes), "the DPoP proof's header"));
-  QUORATE_TRY(out.claims, oidc::parse_object(text_of(claims_bytes), "the DPoP proof's claims"));
+  out.jws = *std::move(jws);
+  QUORATE_TRY(out.header, jose::parse_object(out.jws.header, "the DPoP proof's header"));
+  QUORATE_TRY(out.claims, jose::parse_object(out.jws.payload, "the DPoP proof's claims"));
   return out;
 }
 
 // The key comes with the proof, and that is right here: what it is worth says `cnf`.
-Result<std::string> check_signature(Proof& proof) {
+Result<std::string> check_signature(const Proof& proof) {
   QUORATE_TRY(const std::string type, text_of_member(proof.header, "typ"));
   if (type != "dpop+jwt") return no_proof("has another `typ` than dpop+jwt");
   QUORATE_TRY(const std::string named, text_of_member(proof.header, "alg"));
-  const auto algorithm = oidc::algorithm_of(named);
+  const auto algorithm = jose::algorithm_of(named);
   if (!algorithm) return no_proof("has an `alg` that is not for signatures by a public key");
-  proof.token.algorithm = *algorithm;
   if (proof.header.contains("crit")) return no_proof("has `crit`");
   const auto jwk = proof.header.find("jwk");
   if (jwk == proof.header.end()) return no_proof("brings no `jwk`");
@@ -73,8 +66,8 @@ Result<std::string> check_signature(Proof& proof) {
     return no_proof("brings an RSA key of more than 4096 bits");
   }
   QUORATE_TRY(std::string thumbprint, jwk_thumbprint(*jwk));
-  QUORATE_TRY(const auto key, oidc::PublicKey::parse(*jwk));
-  if (const Status status = key->verify(proof.token); !status) {
+  QUORATE_TRY(const auto key, jose::PublicKey::parse(*jwk));
+  if (const Status status = key->verify(proof.jws, *algorithm); !status) {
     return fail(Code::signature_invalid, "the DPoP proof is not signed with the key that it names");
   }
   return thumbprint;
@@ -175,7 +168,7 @@ Status check_binding(const json& claims, const DpopRequest& request) {
 }  // namespace
 
 Result<DpopProof> verify_dpop(std::string_view text, const DpopRequest& request) {
-  QUORATE_TRY(Proof proof, split(text));
+  QUORATE_TRY(const Proof proof, split(text));
   QUORATE_TRY(std::string jkt, check_signature(proof));
   QUORATE_TRY(std::string jti, text_of_member(proof.claims, "jti"));
   if (jti.empty() || jti.size() > dpop_jti_limit) return no_proof("has a `jti` of another length");

@@ -124,15 +124,35 @@ Result<unsigned> Connection::perform(const std::string& url, std::string& body, 
   return static_cast<unsigned>(status);
 }
 
+void Connection::trust_also(const std::string& certificates) {
+  if (certificates.empty()) return;
+  CURL* curl = handle_->curl.get();
+  // What is given here takes the place of the system's file, so it must hold that too.
+  std::string all = certificates;
+  char* system_file = nullptr;
+  if (curl_easy_getinfo(curl, CURLINFO_CAINFO, &system_file) == CURLE_OK && system_file != nullptr)
+    all += read_path(system_file, ca_file_limit, Pipes::refused).value_or("");
+  curl_blob blob{all.data(), all.size(), CURL_BLOB_COPY};
+  set(curl, CURLOPT_CAINFO_BLOB, &blob);
+}
+
+void Connection::allow_http() { set(handle_->curl.get(), CURLOPT_PROTOCOLS_STR, "http,https"); }
+
+Result<Reply> Connection::get_reply(const std::string& url, std::size_t most) {
+  Reply reply{0, {}};
+  set(handle_->curl.get(), CURLOPT_HTTPGET, 1L);
+  QUORATE_TRY(reply.status, perform(url, reply.body, most));
+  return reply;
+}
+
 Result<Page> Connection::get(const std::string& url, std::size_t most) {
   CURL* curl = handle_->curl.get();
-  Page page;
-  set(curl, CURLOPT_HTTPGET, 1L);
-  QUORATE_TRY(const unsigned status, perform(url, page.body, most));
-  if (status != 200) {
-    return unavailable(url, "it answers with status " + std::to_string(status) +
+  QUORATE_TRY(Reply reply, get_reply(url, most));
+  if (reply.status != 200) {
+    return unavailable(url, "it answers with status " + std::to_string(reply.status) +
                                 " (and redirects are not followed)");
   }
+  Page page{std::move(reply.body), std::nullopt};
   curl_header* header = nullptr;
   if (curl_easy_header(curl, "Cache-Control", 0, CURLH_HEADER, -1, &header) == CURLHE_OK) {
     page.max_age_s = max_age_of(header->value);

@@ -19,7 +19,7 @@ struct Page {
   std::optional<std::uint64_t> max_age_s;  // of Cache-Control
 };
 
-// What a form that was sent is answered with, whatever the status says.
+// An answer, whatever its status says.
 struct Reply {
   unsigned status;
   std::string body;
@@ -43,6 +43,13 @@ class Connection {
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
+  // For a connection without a `ca_file`: these certificates, in PEM, count beside the system's.
+  void trust_also(const std::string& certificates);
+  // For pages whose content is verified by other means.
+  void allow_http();
+
+  // Fails, as below, only where no whole answer came.
+  [[nodiscard]] Result<Reply> get_reply(const std::string& url, std::size_t most);
   // `provider_unavailable` says why not: also for a page of more than `most` bytes.
   [[nodiscard]] Result<Page> get(const std::string& url, std::size_t most = largest_document);
   // `form` is application/x-www-form-urlencoded. Without a secret no credentials are sent. Fails,

@@ -3,20 +3,20 @@
 #include <string>
 #include <vector>
 
+#include "proto/jose/strict_json.h"
 #include "proto/oidc/cache_control.h"
 #include "proto/oidc/discovery.h"
 #include "proto/oidc/issuer.h"
-#include "proto/oidc/strict_json.h"
 #include "proto/oidc/url.h"
 
 namespace quorate::oidc {
 namespace {
 
 TEST(Base64Url, HasOneTextForTheSameBytes) {
-  EXPECT_EQ(from_base64url("__8", "x").value(), (Bytes{0xff, 0xff}));
+  EXPECT_EQ(jose::from_base64url("__8", "x").value(), (Bytes{0xff, 0xff}));
   // libsodium alone would read a byte above 7f as `_`.
   for (const char* text : {"_\3778", "\x80_8", "__9", "__8=", "//8", "__8\n"}) {
-    EXPECT_EQ(from_base64url(text, "x").error().code, Code::malformed) << text;
+    EXPECT_EQ(jose::from_base64url(text, "x").error().code, Code::malformed) << text;
   }
 }
 
@@ -66,12 +66,12 @@ TEST(IssuerUrls, LeadToTheDiscoveryDocumentBelowThem) {
 TEST(Algorithms, CanBeNamedIfTheyAreSignaturesOfSomebodyElses) {
   for (const char* known :
        {"RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA"}) {
-    const auto algorithm = algorithm_of(known);
+    const auto algorithm = jose::algorithm_of(known);
     ASSERT_TRUE(algorithm.has_value()) << known;
     EXPECT_EQ(name(*algorithm), known);
   }
   for (const char* unknown : {"none", "HS256", "HS384", "HS512", "es256", "ES256K", "RS1", ""}) {
-    EXPECT_EQ(algorithm_of(unknown), std::nullopt) << unknown;
+    EXPECT_EQ(jose::algorithm_of(unknown), std::nullopt) << unknown;
   }
 }
 

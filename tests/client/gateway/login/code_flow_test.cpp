@@ -4,14 +4,14 @@
 
 #include "client/gateway/login/session_key.h"
 #include "platform/http/fields.h"
-#include "proto/oidc/strict_json.h"
+#include "proto/jose/strict_json.h"
 #include "tests/support/seeded_entropy.h"
 
 namespace quorate::login {
 namespace {
 
 SecretBytes<32> secret_of(const std::string& base64url) {
-  Bytes bytes = oidc::from_base64url(base64url, "the test's own text").value();
+  Bytes bytes = jose::from_base64url(base64url, "the test's own text").value();
   return SecretBytes<32>(std::span<std::uint8_t, 32>(bytes));
 }
 

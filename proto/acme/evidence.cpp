@@ -1,0 +1,127 @@
+#include "proto/acme/evidence.h"
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+#include "crypto/base/plant.h"
+#include "proto/record/record.h"
+
+namespace quorate::acme {
+namespace {
+
+static_assert(record::type_in_verdict(request::acme) == request::oidc);
+// The evidence begins with the order's length in four bytes, and so with the 00 that auditors go by.
+static_assert(order_limit < std::size_t{1} << 24);
+
+Result<Witness> read_witness(layout::Reader& in, const Terms& terms) {
+  Witness out{};
+  QUORATE_TRY(out.node, in.array<32>("a witness"));
+  for (const x509::Name& one : terms.names) {
+    QUORATE_TRY(Sighting sighting, read_sighting(in));
+    if (!has(methods_for(one), sighting.seen.method)) {
+      return fail(Code::malformed, std::string(name(sighting.seen.method)) + " can't prove `" +
+                                       x509::text(one) + "`");
+    }
+    out.sightings.push_back(std::move(sighting));
+  }
+  return out;
+}
+
+Result<Evidence> read_evidence(ByteView bytes) {
+  if (bytes.size() > request::acme_limit) return fail(Code::too_large, "it has more than 96 KiB");
+  layout::Reader in(bytes);
+  Evidence out;
+  QUORATE_TRY(const ByteView order, in.blob(order_limit, "the order"));
+  QUORATE_TRY(out.order, decode_order(order));
+  QUORATE_TRY(const ByteView jwk, in.blob(jwk_limit, "the JWK"));
+  QUORATE_TRY(const ByteView jws, in.blob(jws_limit, "the JWS"));
+  out.jwk = text_of(jwk);
+  out.jws = text_of(jws);
+  QUORATE_TRY(const std::uint16_t count, in.count(stamps_limit, "the witnesses"));
+  if (count * out.order.terms.names.size() > sightings_limit)
+    return fail(Code::too_large, "it has more than 400 sightings");
+  for (std::uint16_t i = 0; i < count; ++i) {
+    QUORATE_TRY(Witness witness, read_witness(in, out.order.terms));
+    if (i > 0 && witness.node <= out.witnesses.back().node && !QUORATE_PLANTED(witness_twice))
+      return fail(Code::malformed, "the witnesses ascend by their keys, each once");
+    out.witnesses.push_back(std::move(witness));
+  }
+  QUORATE_CHECK(in.finish("the evidence"));
+  return out;
+}
+
+}  // namespace
+
+Bytes encode(const Evidence& evidence) {
+  layout::Writer out;
+  out.blob(encode(evidence.order)).blob(bytes_of(evidence.jwk)).blob(bytes_of(evidence.jws));
+  out.count(evidence.witnesses.size());
+  for (const Witness& witness : evidence.witnesses) {
+    out.raw(witness.node);
+    for (const Sighting& sighting : witness.sightings) write(out, sighting);
+  }
+  return std::move(out).bytes();
+}
+
+Result<Evidence> decode_evidence(ByteView bytes) {
+  Result<Evidence> read = read_evidence(bytes);
+  if (!read) return fail(Code::evidence_malformed, "the ACME evidence: " + read.error().message);
+  return read;
+}
+
+Result<request::Request> request_for(const statement::Statement& statement, Evidence evidence) {
+  std::stable_sort(evidence.witnesses.begin(), evidence.witnesses.end(),
+                   [](const Witness& a, const Witness& b) { return a.node < b.node; });
+  request::Request out{statement::encode(statement), {{request::acme, encode(evidence)}}};
+  QUORATE_CHECK(evidence_in(out));
+  return out;
+}
+
+Result<Evidence> evidence_in(const request::Request& request) {
+  const bool is_leaf = request.statement.size() > 1 &&
+                       statement::Kind{request.statement[1]} == statement::Kind::x509;
+  if (!is_leaf || request.evidence.size() != 1 || !has_acme(request)) {
+    return fail(Code::evidence_malformed,
+                "ACME evidence stands alone, and under a statement of kind 8");
+  }
+  return decode_evidence(request.evidence.front().data);
+}
+
+std::optional<Evidence> evidence_behind(std::uint8_t type, ByteView text) {
+  if (record::type_in_request(type, text) != request::acme) return std::nullopt;
+  Result<Evidence> read = decode_evidence(text);
+  if (!read) return std::nullopt;
+  return *std::move(read);
+}
+
+std::size_t count_sightings(const Evidence& evidence) {
+  return evidence.witnesses.size() * evidence.order.terms.names.size();
+}
+
+Status verify_sightings(const Evidence& evidence) {
+  const OrderId id = order_id(evidence.order);
+  for (const Witness& witness : evidence.witnesses) {
+    const Result<ed25519::Point> node = ed25519::Point::parse(witness.node);
+    for (std::size_t place = 0; place < witness.sightings.size(); ++place) {
+      if (node && is_sighting(*node, id, place, witness.sightings[place])) continue;
+      return fail(Code::signature_invalid, "the witness " + to_hex(witness.node) +
+                                               " did not sign its sighting of the name at place " +
+                                               std::to_string(place) + " of this order");
+    }
+  }
+  return Done{};
+}
+
+std::vector<Identity> counted_witnesses(const Evidence& evidence,
+                                        const std::function<bool(const Identity&)>& is_member,
+                                        Methods allowed) {
+  const auto is_allowed = [&](const Sighting& one) { return has(allowed, one.seen.method); };
+  std::vector<Identity> out;
+  for (const Witness& witness : evidence.witnesses) {
+    if (is_member(witness.node) && std::ranges::all_of(witness.sightings, is_allowed))
+      out.push_back(witness.node);
+  }
+  return out;
+}
+
+}  // namespace quorate::acme

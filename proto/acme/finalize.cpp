@@ -1,0 +1,102 @@
+#include "proto/acme/finalize.h"
+
+#include <algorithm>
+
+#include <nlohmann/json.hpp>
+
+#include "crypto/base/plant.h"
+#include "platform/text/lower_case.h"
+#include "proto/jose/strict_json.h"
+#include "proto/x509/csr.h"
+
+namespace quorate::acme {
+namespace {
+
+constexpr std::size_t longest_shown_name = 100;
+
+tl::unexpected<Error> misfit(std::string why) { return fail(Code::order_invalid, std::move(why)); }
+
+template <typename T>
+Result<T> as_misfit(Result<T> result, const std::string& before = "") {
+  if (!result) return misfit(before + result.error().message);
+  return result;
+}
+
+// No other member, so that nothing which the account signed for another purpose passes for this.
+Result<Bytes> csr_in_payload(std::string_view payload) {
+  QUORATE_TRY(const nlohmann::json members, jose::parse_object(payload, "the payload"));
+  const auto csr = members.find("csr");
+  if (members.size() != 1 || csr == members.end() || !csr->is_string())
+    return misfit("the payload of a finalize request has the text `csr`, and no other member");
+  return jose::from_base64url(csr->get_ref<const std::string&>(), "the CSR");
+}
+
+// In lower case; empty if there is none.
+Result<std::string> common_name_in(const x509::SaidFields& said) {
+  constexpr auto type = x509::AttributeType::common_name;
+  if (std::ranges::count(said.subject, type, &x509::Attribute::type) > 1)
+    return misfit("the CSR has more than one common name");
+  const auto found = std::ranges::find(said.subject, type, &x509::Attribute::type);
+  return found == said.subject.end() ? std::string() : in_lower_case(found->value);
+}
+
+Status check_csr_names(const x509::SaidFields& said, const std::string& common_name,
+                       const std::vector<x509::Name>& ordered) {
+  const auto is_extra = [](const std::string& what) {
+    return misfit("the CSR has " + what + ", which the order does not have");
+  };
+  for (const std::string& lost : said.lost) {
+    if (lost.starts_with("a name of ")) return is_extra(lost);
+  }
+  std::vector<x509::Name> asked = said.names;
+  if (!common_name.empty())
+    asked.push_back({x509::NameType::host, Bytes(common_name.begin(), common_name.end())});
+  for (x509::Name& one : asked) {
+    if (one.type == x509::NameType::host) {
+      const Result<x509::Name> read = x509::parse_name(text_of(one.value));
+      if (read && read->type == x509::NameType::address) one = *read;
+    }
+    if (std::ranges::count(ordered, one) == 0)
+      return is_extra("the name `" + x509::text(one).substr(0, longest_shown_name) + "`");
+  }
+  if (QUORATE_PLANTED(csr_subset)) return Done{};
+  for (const x509::Name& one : ordered) {
+    if (std::ranges::count(asked, one) == 0)
+      return misfit("the CSR lacks the name `" + x509::text(one) + "`, which the order has");
+  }
+  return Done{};
+}
+
+}  // namespace
+
+Result<statement::Statement> check_finalize(const Order& order, std::string_view jwk,
+                                            std::string_view jws) {
+  QUORATE_TRY(const AccountKey key, as_misfit(AccountKey::decode(jwk)));
+  if (key.account() != order.terms.account && !QUORATE_PLANTED(jwk_unchecked))
+    return misfit("the key that finalizes is not that of the account that ordered");
+  if (jws.size() > jws_limit) return misfit("the finalize request has more than 36 KiB");
+  QUORATE_TRY(const jose::Jws request, key.open(jws));
+
+  const bool is_for_order =
+      request.url && request.url->ends_with("/finalize/" + id_text(order_id(order)));
+  if (!is_for_order && !QUORATE_PLANTED(finalize_url_unchecked))
+    return misfit("the JWS's `url` is not the finalize URL of this order");
+  QUORATE_TRY(const Bytes der, as_misfit(csr_in_payload(request.payload)));
+
+  QUORATE_TRY(x509::Csr csr, as_misfit(x509::decode_csr(der), "the CSR can't be used: "));
+  if (csr.key == key.ssh_key().blob())
+    return misfit("the CSR has the account's key: make another key for the certificate");
+  QUORATE_TRY(const std::string common_name, common_name_in(csr.said));
+  QUORATE_CHECK(check_csr_names(csr.said, common_name, order.terms.names));
+  return statement_of(order.terms, std::move(csr.key), common_name);
+}
+
+Status check_request(const Evidence& evidence, ByteView statement) {
+  QUORATE_TRY(const auto follows, check_finalize(evidence.order, evidence.jwk, evidence.jws));
+  if (QUORATE_PLANTED(statement_not_rebuilt)) return Done{};
+  if (!std::ranges::equal(statement::encode(follows), statement))
+    return misfit("the statement is not the one that follows from the order and the CSR");
+  return Done{};
+}
+
+}  // namespace quorate::acme

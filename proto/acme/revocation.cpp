@@ -1,0 +1,133 @@
+#include "proto/acme/revocation.h"
+
+#include <algorithm>
+#include <array>
+
+#include <nlohmann/json.hpp>
+
+#include "crypto/base/plant.h"
+#include "proto/jose/strict_json.h"
+#include "proto/statement/root_id.h"
+#include "proto/x509/read_fields.h"
+#include "proto/x509/subject.h"
+
+namespace quorate::acme {
+namespace {
+
+// Those of RFC 5280 that a holder can know of, and that are for good.
+constexpr std::array<std::uint8_t, 6> holders_reasons = {0, 1, 3, 4, 5, 9};
+
+Result<std::uint8_t> reason_in(const nlohmann::json& payload) {
+  const auto reason = payload.find("reason");
+  if (reason == payload.end() || reason->is_null()) return std::uint8_t{0};
+  if (!reason->is_number_integer()) return fail(Code::malformed, "`reason` is no whole number");
+  for (const std::uint8_t one : holders_reasons) {
+    if (*reason == one) return one;
+  }
+  return fail(Code::field_not_allowed, "the reason for a revocation is 0, 1, 3, 4, 5 or 9");
+}
+
+// An imported CA may have signed with another hash than a quorum does.
+bool was_issued_by(const Revocation& asked, const x509::Issuer& issuer) {
+  if (!x509::is_same_subject(asked.certificate.issuer, issuer.terms.subject)) return false;
+  const Result<Bytes> signed_bytes = x509::signed_part(asked.der);
+  if (!signed_bytes) return false;
+  return x509::verify_document(asked.der, *signed_bytes, issuer.key).has_value() ||
+         (issuer.key.kind() == ssh::KeyKind::rsa && x509::is_signed_by(asked.der, issuer.key));
+}
+
+// Without an extendedKeyUsage a certificate serves for TLS, too.
+bool is_for_tls(const x509::SaidFields& said) {
+  const auto is_usage = [](const std::string& lost) { return lost.starts_with("the usage "); };
+  return !said.is_ca && (said.usages || std::ranges::none_of(said.lost, is_usage));
+}
+
+// `terms` has root, profile and account. The certificate says the rest of what the statement holds.
+bool was_ordered_under(Terms terms, const x509::Certificate& certificate,
+                       const x509::SaidFields& said) {
+  if (!certificate.key || !said.usages) return false;
+  terms.opened = certificate.validity.valid_after + backdating_s;
+  terms.valid_before = certificate.validity.valid_before;
+  terms.usages = *said.usages;
+  terms.names = said.names;
+  if (!check_form(terms)) return false;
+  const x509::Holder holder(certificate.key->blob(), said.subject);
+  const Bytes asked = statement::encode(statement_of(terms, holder.key, holder.common_name()));
+  return x509::derived_serial(terms.root_id, statement::request_id(asked)) == certificate.serial;
+}
+
+}  // namespace
+
+Bytes encode(const RevocationRequest& request) {
+  layout::Writer out;
+  out.u8(1).blob(bytes_of(request.jwk)).blob(bytes_of(request.jws)).str(request.profile);
+  return std::move(out).bytes();
+}
+
+Result<RevocationRequest> decode_revocation(ByteView bytes) {
+  layout::Reader in(bytes);
+  QUORATE_TRY(const std::uint8_t version, in.u8("the revocation request's version"));
+  if (version != 1) {
+    return fail(Code::malformed,
+                "there is no revocation request of version " + std::to_string(version));
+  }
+  QUORATE_TRY(const ByteView jwk, in.blob(jwk_limit, "the JWK"));
+  QUORATE_TRY(const ByteView jws, in.blob(jws_limit, "the JWS"));
+  QUORATE_TRY(std::string profile, in.name_or_empty("the profile"));
+  QUORATE_CHECK(in.finish("the revocation request"));
+  return RevocationRequest{std::string(text_of(jwk)), std::string(text_of(jws)),
+                           std::move(profile)};
+}
+
+Result<Revocation> read_revocation(std::string_view payload) {
+  QUORATE_TRY(const nlohmann::json members, jose::parse_object(payload, "the payload"));
+  const auto certificate = members.find("certificate");
+  if (certificate == members.end() || !certificate->is_string() ||
+      members.size() != 1 + members.count("reason")) {
+    return fail(Code::malformed,
+                "the payload of a revocation has the text `certificate`, perhaps `reason`, and no "
+                "other member");
+  }
+  Revocation out;
+  QUORATE_TRY(out.der,
+              jose::from_base64url(certificate->get_ref<const std::string&>(), "`certificate`"));
+  Result<x509::Certificate> read = x509::read_certificate(out.der);
+  if (!read) return fail(Code::malformed, "`certificate`: " + read.error().message);
+  out.certificate = *std::move(read);
+  QUORATE_TRY(out.reason, reason_in(members));
+  return out;
+}
+
+Result<Revocation> check_revocation(const RevocationRequest& request, const std::string& root,
+                                    const x509::Issuer& issuer, std::uint64_t now_s) {
+  if (!request.profile.empty() && !layout::is_name(request.profile))
+    return fail(Code::malformed, "the profile of the revocation request is no name");
+  const Result<AccountKey> key = AccountKey::decode(request.jwk);
+  if (!key) return fail(Code::malformed, key.error().message);
+  QUORATE_TRY(const jose::Jws jws, key->open(request.jws));
+  if (!jws.url || !jws.url->ends_with("/revoke"))
+    return fail(Code::malformed, "the JWS's `url` does not end in /revoke");
+  QUORATE_TRY(Revocation asked, read_revocation(jws.payload));
+
+  const x509::Certificate& certificate = asked.certificate;
+  const std::optional<statement::RootId> root_id = statement::root_id_of(issuer.key);
+  if (!root_id || !was_issued_by(asked, issuer))
+    return fail(Code::unknown_root, "the root " + root + " did not sign this certificate");
+  const Result<x509::SaidFields> said = x509::read_fields(asked.der);
+  if (!said || !is_for_tls(*said) || certificate.key == issuer.key)
+    return fail(Code::requester_not_allowed, "the certificate is no server's or client's");
+  if (now_s >= certificate.validity.valid_before)
+    return fail(Code::expired, "the certificate has expired");
+
+  if (certificate.key == key->ssh_key() || QUORATE_PLANTED(revoker_unchecked)) return asked;
+  Terms terms;
+  terms.root_id = *root_id;
+  terms.root = root;
+  terms.profile = request.profile;
+  terms.account = key->account();
+  if (was_ordered_under(std::move(terms), certificate, *said)) return asked;
+  return fail(Code::requester_not_allowed,
+              "only the certificate's own key, or the account key that ordered it, can revoke it");
+}
+
+}  // namespace quorate::acme

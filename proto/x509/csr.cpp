@@ -1,0 +1,46 @@
+#include "proto/x509/csr.h"
+
+#include "proto/x509/decoded.h"
+#include "proto/x509/read.h"
+
+namespace quorate::x509 {
+
+namespace {
+
+// Ed25519 has one verifier in all our programs, so that no two judge a signature differently.
+bool is_signed_by_own_key(X509_REQ* csr, ByteView der, const ssh::PublicKey& key) {
+  if (key.kind() != ssh::KeyKind::ed25519)
+    return X509_REQ_verify(csr, X509_REQ_get0_pubkey(csr)) == 1;
+  const Result<Bytes> info = signed_part(der);
+  return info && verify_document(der, *info, key);
+}
+
+}  // namespace
+
+Result<Csr> decode_csr(ByteView der) {
+  if (der.size() > csr_limit)
+    return fail(Code::too_large, "it has more than 16 KiB, which no CSR needs");
+  const ErrorQueueEmptied emptied;
+  const auto csr = decoded<X509_REQ, d2i_X509_REQ, X509_REQ_free>(der);
+  if (!csr || X509_REQ_get_version(csr.get()) != X509_REQ_VERSION_1)
+    return fail(Code::malformed,
+                "it is damaged, or no PKCS#10 of version 1 (certreq: RequestType = PKCS10)");
+  // The key first: its limits bound what the signature costs to verify.
+  QUORATE_TRY(const ssh::PublicKey key, key_in(X509_REQ_get_X509_PUBKEY(csr.get())));
+  if (!is_signed_by_own_key(csr.get(), der, key))
+    return fail(Code::signature_invalid,
+                "its own signature does not verify: it was changed on the way; have it made again");
+  QUORATE_TRY(SaidFields said, fields_of(csr.get()));
+  for (const Name& name : said.names) {
+    if (name.type == NameType::address && name.value.size() != 4 && name.value.size() != 16)
+      return fail(Code::malformed, "an address in its subjectAltName is damaged");
+  }
+  Csr out{key.blob(), std::move(said), {}};
+  for (int i = 0; i < X509_REQ_get_attr_count(csr.get()); ++i) {
+    const ASN1_OBJECT* const type = X509_ATTRIBUTE_get0_object(X509_REQ_get_attr(csr.get(), i));
+    if (X509_REQ_extension_nid(OBJ_obj2nid(type)) != 1) out.attributes.push_back(object_name(type));
+  }
+  return out;
+}
+
+}  // namespace quorate::x509
