@@ -98,6 +98,7 @@ Result<record::SignedVerdict> Panel::check_approval(const Node& node, ByteView b
 }
 
 void Panel::keep_verdict(Node& node, const Refused& event) const {
+  node.wait_s = event.wait_s;
   if (event.verdict.empty()) return;
   node.verdict = read_verdict(event.verdict, asked_of(node),
                               SaidRefusal{event.code, event.reason, event.salt});
@@ -170,6 +171,7 @@ std::vector<NodeReport> Panel::node_reports(Conduct of_the_silent) const {
                       "",           node.evidence, node.verdict};
     if (node.place == Place::excluded) {
       report.conduct = node.conduct;
+      report.wait_s = node.wait_s;
       report.code = node.code;
       report.reason = node.reason;
     } else if (node.lost) {

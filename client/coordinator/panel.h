@@ -39,6 +39,7 @@ class Panel {
     std::string reason = {};
     std::optional<WrongPartial> evidence = {};
     std::optional<ReportedVerdict> verdict = {};
+    std::uint32_t wait_s = 0;  // of its last refusal
   };
 
   Panel(Task task, Latencies& latencies);

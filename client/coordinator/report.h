@@ -75,6 +75,7 @@ struct NodeReport {
   std::string reason;  // printable ASCII: what the node said, or what broke; may be empty
   std::optional<WrongPartial> evidence;         // where it lied
   std::optional<ReportedVerdict> verdict = {};  // what it decided, where it said so
+  std::uint32_t wait_s = 0;                     // of a refusal: when it may be asked again
 };
 
 // `bravo refused: requester_not_allowed: …`
