@@ -1,0 +1,340 @@
+#include "client/acme/server/front_end.h"
+
+#include <algorithm>
+#include <boost/asio/post.hpp>
+#include <chrono>
+#include <nlohmann/json.hpp>
+
+#include "client/acme/server/core_thread.h"
+#include "client/acme/server/quorum_links.h"
+#include "client/acme/status/extras.h"
+#include "crypto/base/printable.h"
+#include "platform/listener/place.h"
+#include "proto/statement/describe.h"
+#include "proto/status/http/endpoint.h"
+#include "version.h"
+
+namespace quorate::front_end {
+namespace {
+
+namespace asio = boost::asio;
+namespace fs = std::filesystem;
+
+std::uint64_t unix_ms() {
+  const auto since = std::chrono::system_clock::now().time_since_epoch();
+  return static_cast<std::uint64_t>(
+      std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
+}
+
+bool is_same(const Root& one, const Root& other) {
+  const auto is_same_member = [](const Member& a, const Member& b) {
+    return a.name == b.name && a.key == b.key && a.answers == b.answers;
+  };
+  return one.id == other.id && one.threshold == other.threshold && one.chain == other.chain &&
+         std::ranges::equal(one.members, other.members, is_same_member);
+}
+
+// `[::]` means every address, also on a machine without IPv6.
+Result<listener::Place> place_for(asio::io_context& io, const settings::Address& address) {
+  boost::system::error_code no_ipv6;
+  if (address.host == "::") asio::ip::tcp::socket(io).open(asio::ip::tcp::v6(), no_ipv6);
+  return listener::resolve(no_ipv6 ? "0.0.0.0" : address.host, address.port);
+}
+
+}  // namespace
+
+// One client home, with the roots that name it.
+struct KeptHome {
+  HomeKeeper::Duties duties;
+  std::optional<HomeNews> news = {};  // the last
+  std::unique_ptr<QuorumLinks> links = {};
+  std::unique_ptr<HomeKeeper> keeper = {};
+};
+
+class FrontEnd::Parts final : public web::Service {
+ public:
+  Parts(asio::io_context& io, Config config, fs::path folder, Listener listener)
+      : io_(io),
+        config_(std::move(config)),
+        folder_(std::move(folder)),
+        listener_(std::move(listener)) {}
+
+  Status open();
+  void refresh();
+  void stop(std::function<void()> stopped);
+
+  void answer(web::Request request, Reply reply) override {
+    replies_.emplace(++calls_, std::move(reply));
+    core_->tell(Requested{calls_, std::move(request)});
+  }
+  web::Answer refusal(unsigned status, const std::string& why) override {
+    const std::string type = status < 500 ? "malformed" : "serverInternal";
+    const nlohmann::json problem = {{"type", "urn:ietf:params:acme:error:" + type},
+                                    {"detail", printable(why)},
+                                    {"status", status}};
+    return {status, "application/problem+json", problem.dump(), {}};
+  }
+
+ private:
+  void find_homes();
+  Status find_certificate();
+  Status open_links(KeptHome& home);
+  void start_keeper(KeptHome& home);
+  Status open_page();
+  void listen_when_ready();
+  void on_news(KeptHome& home, HomeNews news);
+  void on_certificate(Result<OwnCertificate> own);
+  void on_event(Event event);
+  status::Overview overview(const Snapshot& snapshot) const;
+
+  void perform(Respond& action) {
+    if (auto reply = replies_.extract(action.call)) reply.mapped()(std::move(action.answer));
+  }
+  void perform(const AskStamp& action) { home_of(action.root).links->perform(action); }
+  void perform(const AskLook& action) { home_of(action.root).links->perform(action); }
+  void perform(AskSignature& action) {
+    QuorumLinks& links = *home_of(action.root).links;
+    links.perform(std::move(action));
+  }
+  void perform(const FetchLists& action) {
+    home_of(action.root).keeper->hurry(HomeKeeper::Wanted::all);
+  }
+  void perform(const WakeAt& /*action*/) {}
+  void perform(const Log& action) { listener_.log(action); }
+
+  // A stored order may name a root that acme.toml has lost. Any home then says that it knows nothing.
+  KeptHome& home_of(const std::string& root) {
+    const auto found = std::ranges::find_if(homes_, [&](const KeptHome& home) {
+      return std::ranges::count(home.duties.roots, root) > 0;
+    });
+    return found == homes_.end() ? homes_.front() : *found;
+  }
+
+  asio::io_context& io_;
+  const Config config_;
+  const fs::path folder_;
+  const Listener listener_;
+  const std::uint64_t started_ms_ = unix_ms();
+  listener::Place place_;
+  std::optional<web::Tls> tls_;
+  ShownCertificate shown_;
+  status::Tally tally_;  // of signatures
+  std::map<std::string, Root> told_;
+  CallId calls_ = 0;
+  std::map<CallId, Reply> replies_;
+  bool is_started_ = false;
+  bool may_listen_ = true;
+  std::unique_ptr<status::Endpoint> page_;
+  std::unique_ptr<web::Server> page_server_;
+  std::unique_ptr<web::Server> server_;
+  // Last, so that their threads end first.
+  std::unique_ptr<CoreThread> core_;
+  std::deque<KeptHome> homes_;
+};
+
+Status FrontEnd::Parts::open() {
+  QUORATE_TRY(place_, place_for(io_, config_.listen));
+  find_homes();
+  QUORATE_CHECK(find_certificate());
+  QUORATE_TRY(std::unique_ptr<Store> store, Store::open(folder_));
+  core_ = std::make_unique<CoreThread>(config_, std::move(store), [this](std::vector<Action> all) {
+    asio::post(io_, [this, actions = std::move(all)]() mutable {
+      for (Action& action : actions)
+        std::visit([this](auto& what) { this->perform(what); }, action);
+    });
+  });
+  for (KeptHome& home : homes_) QUORATE_CHECK(open_links(home));
+  QUORATE_CHECK(open_page());
+  for (KeptHome& home : homes_) start_keeper(home);
+  return Done{};
+}
+
+// Roots of one home share its connections: a node grants a client only eight.
+void FrontEnd::Parts::find_homes() {
+  for (const RootSettings& root : config_.roots) {
+    const fs::path path = (folder_ / root.home / "").lexically_normal();
+    const auto found = std::ranges::find_if(
+        homes_, [&](const KeptHome& home) { return home.duties.home == path; });
+    KeptHome& home = found != homes_.end() ? *found : homes_.emplace_back(KeptHome{{path, {}}});
+    home.duties.roots.push_back(root.name);
+  }
+}
+
+Status FrontEnd::Parts::find_certificate() {
+  if (const auto* files = std::get_if<TlsFiles>(&config_.tls)) {
+    QUORATE_TRY(OwnCertificate own,
+                read_own_certificate({folder_ / files->certificate, folder_ / files->key}));
+    on_certificate(std::move(own));
+  } else if (const auto* source = std::get_if<Source>(&config_.tls)) {
+    HomeKeeper::Certifying duty{*source, config_.host, folder_ / own_certificate_file, {}};
+    const Result<OwnCertificate> own = read_own_certificate({duty.file, duty.file});
+    if (own && own->serves(config_.host, operations::now_s())) {
+      duty.held = *own;
+      on_certificate(own);
+    }
+    home_of(source->root).duties.certifying = std::move(duty);
+  }
+  return Done{};
+}
+
+Status FrontEnd::Parts::open_links(KeptHome& home) {
+  QuorumLinks::Listener heard{[this](Event event) { on_event(std::move(event)); },
+                              [&home] { home.keeper->hurry(HomeKeeper::Wanted::roots); },
+                              [&home](Lie lie) { home.keeper->keep(std::move(lie)); }};
+  QUORATE_TRY(home.links, QuorumLinks::open(io_, home.duties.home, std::move(heard)));
+  return Done{};
+}
+
+void FrontEnd::Parts::start_keeper(KeptHome& home) {
+  HomeKeeper::Listener heard;
+  heard.seen = [this, &home](HomeNews found) {
+    asio::post(
+        io_, [this, &home, news = std::move(found)]() mutable { on_news(home, std::move(news)); });
+  };
+  heard.lists = [this](ListsFetched fetched) {
+    // By way of the loop, so that it comes after the root.
+    asio::post(io_, [this, lists = std::move(fetched)] { core_->tell(lists); });
+  };
+  heard.certified = [this](Result<OwnCertificate> made) {
+    asio::post(io_, [this, own = std::move(made)] { on_certificate(own); });
+  };
+  heard.log = listener_.log;
+  home.keeper = std::make_unique<HomeKeeper>(home.duties, std::move(heard));
+}
+
+Status FrontEnd::Parts::open_page() {
+  if (!config_.web) return Done{};
+  using For = status::Endpoint::For;
+  QUORATE_TRY(const listener::Place place, place_for(io_, config_.web->listen));
+  const bool is_loopback = place.address.address().is_loopback();
+  if (!is_loopback && !config_.web->is_public) {
+    return fail(Code::configuration, "[web] needs `public = true` to listen on " + place.text() +
+                                         ", which is no loopback address");
+  }
+  page_ = std::make_unique<status::Endpoint>(
+      [this](const status::Endpoint::Tell& tell) {
+        core_->look([this, tell](Snapshot taken) {
+          asio::post(io_, [this, tell, snapshot = std::move(taken)] { tell(overview(snapshot)); });
+        });
+      },
+      is_loopback ? For::loopback : For::anybody);
+  QUORATE_TRY(page_server_, web::Server::open(io_, {place.address}, *page_));
+  listener_.log(
+      {Log::Level::info, "status page on http://" + place.text() + "/, metrics on /metrics"});
+  return Done{};
+}
+
+void FrontEnd::Parts::listen_when_ready() {
+  if (!is_started_ || !may_listen_) return;
+  if (!tls_ && !std::holds_alternative<NoTls>(config_.tls)) return;
+  may_listen_ = false;
+  web::Settings where;
+  where.listen = place_.address;
+  where.tls = tls_;
+  where.limits.connections = 2'048;  // each has some 100 KiB of buffers for TLS
+  where.limits.header_bytes = std::size_t{16} * 1024;
+  where.limits.body_bytes = body_limit;
+  Result<std::unique_ptr<web::Server>> server = web::Server::open(io_, where, *this);
+  if (!server) return listener_.listening(tl::unexpected(server.error()));
+  server_ = *std::move(server);
+  listener_.listening(place_.text());
+}
+
+void FrontEnd::Parts::on_news(KeptHome& home, HomeNews news) {
+  home.links->learn(news);
+  for (const KeptRoot& kept : news.roots) {
+    const auto told = told_.find(kept.root.name);
+    if (told != told_.end() && is_same(told->second, kept.root)) continue;
+    told_.insert_or_assign(kept.root.name, kept.root);
+    core_->tell(RootKnown{kept.root});
+  }
+  home.news = std::move(news);
+  const auto is_heard = [](const KeptHome& one) { return one.news.has_value(); };
+  if (is_started_ || !std::ranges::all_of(homes_, is_heard)) return;
+  is_started_ = true;
+  core_->start();
+  listen_when_ready();
+}
+
+void FrontEnd::Parts::on_certificate(Result<OwnCertificate> own) {
+  if (!own) {
+    shown_.problem = own.error().message;
+    return;
+  }
+  shown_ = {own->fields.validity, ""};
+  tls_ = own->tls;
+  listener_.log({Log::Level::info, "its own certificate is valid until " +
+                                       statement::utc(own->fields.validity.valid_before)});
+  if (server_) server_->replace(own->tls);
+  listen_when_ready();
+}
+
+void FrontEnd::Parts::on_event(Event event) {
+  if (std::holds_alternative<SignatureMade>(event)) {
+    tally_.count({unix_ms(), status::Outcome::allowed, "", "an order's signature"}, std::nullopt);
+  } else if (const auto* failed = std::get_if<SigningFailed>(&event)) {
+    const auto code = failed->nodes.empty() ? std::nullopt : code_of_number(failed->nodes[0].code);
+    tally_.count({unix_ms(), status::Outcome::refused,
+                  std::string(name(code.value_or(Code::too_few_nodes))), "an order's signature"},
+                 std::nullopt);
+  }
+  core_->tell(std::move(event));
+}
+
+status::Overview FrontEnd::Parts::overview(const Snapshot& snapshot) const {
+  status::Overview all;
+  all.name = config_.host;
+  all.about = "ACME front end, " + config_.url + "/directory";
+  all.version = std::string(version);
+  all.now_ms = unix_ms();
+  all.started_ms = started_ms_;
+  all.tally = tally_;
+  for (const KeptHome& home : homes_) {
+    if (!home.news) continue;
+    const status::Overview& seen = home.news->seen;
+    all.roots.insert(all.roots.end(), seen.roots.begin(), seen.roots.end());
+    all.extras.causes.insert(all.extras.causes.end(), seen.extras.causes.begin(),
+                             seen.extras.causes.end());
+    for (status::Node node : seen.nodes) {
+      // Two quorums may each have an alpha.
+      if (homes_.size() > 1) node.name = home.duties.roots.front() + "/" + node.name;
+      all.nodes.push_back(std::move(node));
+    }
+  }
+  show(snapshot, shown_, all);
+  return all;
+}
+
+void FrontEnd::Parts::refresh() {
+  for (const KeptHome& home : homes_) home.keeper->hurry(HomeKeeper::Wanted::all);
+  const auto* files = std::get_if<TlsFiles>(&config_.tls);
+  if (files == nullptr) return;
+  Result<OwnCertificate> own =
+      read_own_certificate({folder_ / files->certificate, folder_ / files->key});
+  if (!own) {
+    own.error().message = "it keeps the certificate that it has: " + printable(own.error().message);
+    listener_.log({Log::Level::error, own.error().message});
+  }
+  on_certificate(std::move(own));
+}
+
+void FrontEnd::Parts::stop(std::function<void()> stopped) {
+  may_listen_ = false;
+  if (server_) return server_->stop(std::move(stopped));
+  stopped();
+}
+
+Result<std::unique_ptr<FrontEnd>> FrontEnd::open(asio::io_context& io, const Config& config,
+                                                 const fs::path& folder, Listener listener) {
+  auto parts = std::make_unique<Parts>(io, config, folder, std::move(listener));
+  QUORATE_CHECK(parts->open());
+  return std::unique_ptr<FrontEnd>(new FrontEnd(std::move(parts)));
+}
+
+FrontEnd::FrontEnd(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
+FrontEnd::~FrontEnd() = default;
+
+void FrontEnd::refresh() { parts_->refresh(); }
+void FrontEnd::stop(std::function<void()> stopped) { parts_->stop(std::move(stopped)); }
+
+}  // namespace quorate::front_end

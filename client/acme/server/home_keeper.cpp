@@ -1,0 +1,275 @@
+#include "client/acme/server/home_keeper.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "client/driver/updating_roots.h"
+#include "client/handover/carry.h"
+#include "client/operations/certificates/x509_chain.h"
+#include "client/operations/certificates/x509_root.h"
+#include "client/operations/signing/blame.h"
+#include "client/operations/trust/home_lists.h"
+#include "client/status/shown.h"
+#include "crypto/base/printable.h"
+
+namespace quorate::front_end {
+namespace {
+
+using operations::CommandError;
+using operations::CommandResult;
+using namespace std::chrono_literals;
+
+constexpr driver::Milliseconds keeper_patience = 2s;  // with a node that hangs
+constexpr double keeper_timeout_s = 5;                // for a list, or a signature
+constexpr auto pause_when_well = 5s;
+constexpr auto pause_when_unwell = 2s;
+constexpr auto shortest_pause = 250ms;  // strangers' orders can make it hurry
+constexpr std::uint64_t repeat_after_ms = 600'000;
+constexpr std::size_t lines_remembered = 256;
+constexpr std::size_t lies_limit = 8;
+
+std::string in_one_line(const CommandError& error) {
+  std::string line = error.what;
+  for (const operations::NodeOutcome& node : error.nodes)
+    line += "; " + node.node + ": " + node.code + ": " + node.reason;
+  return printable(error.next.empty() ? line : line + "; " + error.next);
+}
+
+// To the front end a node without the feature is down.
+void demand_acme(const std::vector<driver::NodeDescription>& answers,
+                 status::StatusReport& report) {
+  for (const auto& [node, description] : answers) {
+    if (!description || description->features.contains(layout::acme_feature)) continue;
+    const std::string problem = "its release knows no ACME";
+    std::ranges::find(report.nodes, node.name, &status::NodeStatus::name)->problem = problem;
+    for (status::RootStatus& root : report.roots) {
+      for (status::MemberStatus& member : root.members) {
+        if (member.name == node.name) member = {node.name, false, problem};
+      }
+    }
+  }
+}
+
+// Whether somebody waits no more.
+bool carry_handovers(driver::NodeConnections& quorum, const driver::UpdatedRoots& found) {
+  std::vector<ceremony::EpochRecord> records;
+  for (const auto& [name, root] : found.roots) {
+    if (root.is_pinned) records.push_back(root.record);
+  }
+  const nodes::Survey survey = driver::survey_of(records, found.answers);
+  driver::ConnectedNodes connected(quorum, keeper_patience);
+  bool has_helped = false;
+  for (const ceremony::EpochRecord& record : records)
+    has_helped = !handover::carry(connected, survey, record).finished.empty() || has_helped;
+  return has_helped;
+}
+
+driver::UpdatedRoots follow_roots(const operations::Client& client,
+                                  driver::NodeConnections& quorum) {
+  return driver::update_roots(
+      quorum, {client.known_roots(), client.roster(), keeper_patience, driver::NewRoots::pin},
+      driver::describe(quorum, keeper_patience, driver::Patience::first_failure));
+}
+
+}  // namespace
+
+HomeKeeper::HomeKeeper(Duties duties, Listener listener)
+    : duties_(std::move(duties)), listener_(std::move(listener)), thread_([this] { run(); }) {}
+
+HomeKeeper::~HomeKeeper() {
+  {
+    const std::lock_guard lock(mutex_);
+    is_stopping_ = true;
+  }
+  changed_.notify_one();
+  thread_.join();
+}
+
+void HomeKeeper::hurry(Wanted wanted) {
+  const std::lock_guard lock(mutex_);
+  next_.wants_all = next_.wants_all || wanted == Wanted::all;
+  if (!std::exchange(next_.is_hurried, true)) changed_.notify_one();
+}
+
+void HomeKeeper::keep(Lie lie) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (next_.lies.size() < lies_limit) next_.lies.push_back(std::move(lie));
+  }
+  hurry(Wanted::roots);
+}
+
+void HomeKeeper::run() {
+  std::unique_lock lock(mutex_);
+  while (!is_stopping_) {
+    const Pass pass = std::exchange(next_, {});
+    lock.unlock();
+    const bool is_well = make_pass(pass);
+    lock.lock();
+    changed_.wait_for(lock, shortest_pause, [this] { return is_stopping_.load(); });
+    changed_.wait_for(lock, (is_well ? pause_when_well : pause_when_unwell) - shortest_pause,
+                      [this] { return is_stopping_ || next_.is_hurried; });
+  }
+}
+
+// Each pass connects anew, as a command does. Its loop does not run between passes, so it would take
+// a node that has restarted meanwhile for one that is down.
+bool HomeKeeper::make_pass(const Pass& pass) {
+  CommandResult<Client> client = Client::open({duties_.home, keeper_timeout_s, {}, {}}, *this);
+  CommandResult<driver::NodeConnections*> quorum = nullptr;
+  if (client) quorum = client->quorum();
+  if (!client || !quorum) {
+    const std::string why = in_one_line(client ? quorum.error() : client.error());
+    warn(why);
+    HomeNews nothing;
+    nothing.seen.extras.causes.push_back({status::Weight::broken, why});
+    listener_.seen(std::move(nothing));
+    return false;
+  }
+  for (const Lie& lie : pass.lies) {
+    std::set<frost::Identifier> honest;
+    for (const coordinator::NodeReport& node : lie.nodes) {
+      if (node.conduct == coordinator::Conduct::answered) honest.insert(node.node);
+    }
+    for (const auto& [node, file] :
+         operations::keep_evidence(*client, lie.record, lie.nodes, honest, {}))
+      say(Log::Level::error, node + " lied; the proof is in " + file.string());
+  }
+  HomeNews news = look(*client, **quorum, pass.wants_all);
+  const std::vector<status::Problem> problems = status::problems_of(news.seen);
+  const bool is_well = problems.empty() || problems.front().weight > status::Weight::broken;
+  listener_.seen(std::move(news));
+  if (!is_stopping_) certify(*client, pass.wants_all);
+  if (pass.wants_all && !is_stopping_) {
+    if (const auto fetched = fetch_lists(*client); !fetched) explain(fetched.error());
+  }
+  return is_well && !refused_since_ms_;
+}
+
+HomeNews HomeKeeper::look(Client& client, driver::NodeConnections& quorum, bool wants_chains) {
+  driver::UpdatedRoots found = follow_roots(client, quorum);
+  if (carry_handovers(quorum, found)) found = follow_roots(client, quorum);
+  std::erase_if(found.roots,
+                [&](const auto& one) { return std::ranges::count(duties_.roots, one.first) == 0; });
+  status::StatusReport report = status::judge(
+      quorum.identity(), client.roster(), found, operations::now_s(),
+      status::see_heads(client.home(), client.roster(), found.answers),
+      status::blames_of(client.home(), client.roster()).value_or(status::BlameFiles{}));
+  demand_acme(found.answers, report);
+
+  HomeNews news{client.roster(), {}, {}};
+  status::show(report, client.home(), client.roster(), news.seen);
+  for (const std::string& name : duties_.roots) {
+    const auto complain = [&](const CommandError& error) {
+      const std::string why = "root " + name + ": " + in_one_line(error);
+      news.seen.extras.causes.push_back({status::Weight::broken, why});
+      warn(why);
+    };
+    // It asks nobody by now, and says best why a root is missing.
+    const auto record = client.newest_root(name, found.answers);
+    if (!record) complain(record.error());
+    const auto root = std::ranges::find_if(report.roots, [&](const status::RootStatus& one) {
+      return one.record.root == name && one.is_pinned;
+    });
+    if (root == report.roots.end()) continue;
+    const auto lacks_chain = [&] { return !chains_.contains(root->record.root_id()); };
+    if ((wants_chains || lacks_chain()) && !is_stopping_) {
+      const CommandResult<Done> fetched = fetch_chain(client, root->record);
+      if (!fetched && lacks_chain()) complain(fetched.error());
+    }
+    if (auto kept = kept_root(client, *root)) news.roots.push_back(*std::move(kept));
+  }
+  return news;
+}
+
+CommandResult<KeptRoot> HomeKeeper::kept_root(Client& client, const status::RootStatus& root) {
+  const ceremony::EpochRecord& record = root.record;
+  QUORATE_TRY(x509::Issuer issuer, operations::x509_issuer(record));
+  std::vector<Member> members;
+  for (std::size_t i = 0; i < root.members.size(); ++i) {
+    members.push_back({root.members[i].name, record.members.members[i].identity.bytes(),
+                       root.members[i].is_usable && root.life.is_in_use()});
+  }
+  const auto chain = chains_.find(record.root_id());
+  return KeptRoot{
+      record,
+      operations::blamed_members(client, record),
+      {record.root, record.root_id(), std::move(issuer), record.members.threshold,
+       std::move(members), chain == chains_.end() ? std::vector<Bytes>() : chain->second}};
+}
+
+CommandResult<Done> HomeKeeper::fetch_chain(Client& client, const ceremony::EpochRecord& record) {
+  QUORATE_CHECK(operations::x509_issuer(record));
+  QUORATE_TRY(const operations::HeldChain held,
+              operations::fetch_x509_chain(client, record, keeper_patience));
+  std::vector<Bytes> chain;
+  if (held && !held->chain.certificates.empty()) {
+    chain = x509::intermediates(held->chain);
+    if (chain.empty()) chain = held->chain.certificates;  // an imported CA's own
+  } else {
+    QUORATE_TRY(const auto own, operations::fetch_x509_root(client, record, keeper_patience));
+    chain = {own.der};
+  }
+  chains_.insert_or_assign(record.root_id(), std::move(chain));
+  return Done{};
+}
+
+CommandResult<Done> HomeKeeper::fetch_lists(Client& client) {
+  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(const revocation::ListRoots roots, operations::known_list_roots(client, held));
+  QUORATE_TRY(const auto home_lists, operations::HomeLists::open(client, held, roots));
+  QUORATE_CHECK(home_lists->exchange().fetch());
+  const revocation::KnownLists& lists = home_lists->lists();
+  const auto entries = std::make_shared<revocation::Entries>();
+  for (const auto& [root_id, key] : roots) {
+    for (const revocation::SignedList* list : lists.newest(root_id))
+      entries->add(list->contents.entries, lists.batches(), revocation::Entries::Age::newest);
+  }
+  for (const auto& [root_id, key] : roots) {
+    for (const revocation::SignedList* list : lists.binding_older(root_id, operations::now_s()))
+      entries->add(list->contents.entries, lists.batches(), revocation::Entries::Age::older);
+  }
+  for (const std::string& root : duties_.roots) listener_.lists({root, entries});
+  return Done{};
+}
+
+void HomeKeeper::certify(Client& client, bool is_urgent) {
+  if (!duties_.certifying) return;
+  Certifying& duty = *duties_.certifying;
+  const std::uint64_t now_ms = driver::NodeConnections::now_ms();
+  if (duty.held && operations::now_s() < duty.held->due_s()) {
+    const auto record = client.known_roots().find(duty.source.root);
+    if (!record || x509::is_signed_by(duty.held->der, record->public_key())) return;
+  }
+  if (now_ms < certify_at_ms_ && !is_urgent) return;
+  auto made = request_own_certificate(client, duty.source, duty.host, duty.file);
+  if (made) {
+    duty.held = *made;
+    refused_since_ms_.reset();
+    certify_at_ms_ = 0;
+    return listener_.certified(*std::move(made));
+  }
+  // Nodes write refusals down, so the pauses grow.
+  if (!refused_since_ms_) refused_since_ms_ = now_ms;
+  certify_at_ms_ = now_ms + (now_ms - *refused_since_ms_) / 8;
+  const std::string why =
+      "the front end gets no certificate for " + duty.host + ": " + in_one_line(made.error());
+  warn(why);
+  listener_.certified(fail(Code::configuration, why));
+}
+
+void HomeKeeper::say(Log::Level level, std::string_view line) const {
+  const std::uint64_t now_ms = driver::NodeConnections::now_ms();
+  std::erase_if(said_at_ms_,
+                [&](const auto& one) { return one.second + repeat_after_ms < now_ms; });
+  if (said_at_ms_.size() < lines_remembered && said_at_ms_.emplace(line, now_ms).second)
+    listener_.log({level, printable(line)});
+}
+
+void HomeKeeper::explain(const CommandError& error) const { warn(in_one_line(error)); }
+
+CommandResult<Done> HomeKeeper::confirm(const operations::Question& /*question*/) const {
+  return operations::usage("a service can ask nobody");
+}
+
+}  // namespace quorate::front_end

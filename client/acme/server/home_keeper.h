@@ -1,0 +1,110 @@
+// Keeps one client home up to date, on a thread of its own, with the operations that commands use: it
+// pins and follows roots, carries hand-overs, fetches chains and revocation lists, stores proofs against
+// liars, and renews the front end's certificate. No order waits for any of it.
+
+#pragma once
+
+#include <atomic>
+#include <condition_variable>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <set>
+#include <thread>
+
+#include "client/acme/core/events.h"
+#include "client/acme/server/own_certificate.h"
+#include "client/status/report.h"
+
+namespace quorate::front_end {
+
+struct KeptRoot {
+  ceremony::EpochRecord record;
+  std::set<frost::Identifier> blamed;
+  Root root;
+};
+
+// What one pass found.
+struct HomeNews {
+  home::Roster roster;
+  std::vector<KeptRoot> roots;  // those that are pinned
+  status::Overview seen;        // roots, nodes and causes
+};
+
+// A signature during which a node lied.
+struct Lie {
+  ceremony::EpochRecord record;
+  std::vector<coordinator::NodeReport> nodes;
+};
+
+class HomeKeeper final : operations::Observer {
+ public:
+  struct Certifying {
+    Source source;
+    std::string host;
+    std::filesystem::path file;
+    std::optional<OwnCertificate> held;  // which serves
+  };
+  struct Duties {
+    std::filesystem::path home;
+    std::vector<std::string> roots;
+    std::optional<Certifying> certifying = {};
+  };
+  // Called on its thread.
+  struct Listener {
+    std::function<void(HomeNews)> seen;  // after each pass, also one that found nothing
+    std::function<void(ListsFetched)> lists;
+    std::function<void(Result<OwnCertificate>)> certified;
+    std::function<void(const Log&)> log;
+  };
+
+  HomeKeeper(Duties duties, Listener listener);
+  ~HomeKeeper() override;  // waits for the question that is under way
+  HomeKeeper(const HomeKeeper&) = delete;
+  HomeKeeper& operator=(const HomeKeeper&) = delete;
+
+  // From any thread. `roots`: something hints at a change. `all`: chains and lists, too.
+  enum class Wanted { roots, all };
+  void hurry(Wanted wanted);
+  void keep(Lie lie);
+
+ private:
+  struct Pass {
+    bool is_hurried = false;
+    bool wants_all = false;
+    std::vector<Lie> lies = {};
+  };
+  using Client = operations::Client;
+  template <typename T>
+  using CommandResult = operations::CommandResult<T>;
+
+  void run();
+  bool make_pass(const Pass& pass);  // whether all was well
+  HomeNews look(Client& client, driver::NodeConnections& quorum, bool wants_chains);
+  CommandResult<KeptRoot> kept_root(Client& client, const status::RootStatus& root);
+  CommandResult<Done> fetch_chain(Client& client, const ceremony::EpochRecord& record);
+  CommandResult<Done> fetch_lists(Client& client);
+  void certify(Client& client, bool is_urgent);
+  void say(Log::Level level, std::string_view line) const;
+
+  void progress(std::string_view /*line*/) const override {}
+  void note(std::string_view line) const override { say(Log::Level::info, line); }
+  void warn(std::string_view line) const override { say(Log::Level::warning, line); }
+  void explain(const operations::CommandError& error) const override;
+  CommandResult<Done> confirm(const operations::Question& question) const override;
+
+  Duties duties_;
+  const Listener listener_;
+  std::map<ByteArray<32>, std::vector<Bytes>> chains_;  // by root id
+  std::optional<std::uint64_t> refused_since_ms_;       // its certificate
+  std::uint64_t certify_at_ms_ = 0;
+  mutable std::map<std::string, std::uint64_t> said_at_ms_;  // so that a lasting fault fills no log
+
+  std::atomic<bool> is_stopping_{false};
+  std::mutex mutex_;  // guards what follows
+  std::condition_variable changed_;
+  Pass next_;
+  std::thread thread_;
+};
+
+}  // namespace quorate::front_end

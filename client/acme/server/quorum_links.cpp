@@ -1,0 +1,160 @@
+#include "client/acme/server/quorum_links.h"
+
+#include <algorithm>
+
+#include "client/home/identity.h"
+#include "crypto/base/system_entropy.h"
+
+namespace quorate::front_end {
+namespace {
+
+// A node reads 64 open asks of a connection, and may keep no more nonce pairs for one client. The rest
+// is left for stamps.
+constexpr std::size_t signings_at_once = 48;
+
+driver::Link* link_to(const driver::NodeConnections& quorum, const NodeKey& node) {
+  for (const auto& link : quorum.links()) {
+    if (link->node().identity.bytes() == node) return link.get();
+  }
+  return nullptr;
+}
+
+Silent not_in_roster(AskId ask) { return {ask, "it is not in the front end's roster"}; }
+
+std::vector<NodeSaid> complaints_in(const coordinator::Report& report) {
+  using coordinator::Conduct;
+  std::vector<NodeSaid> said;
+  for (const coordinator::NodeReport& node : report.nodes) {
+    if (node.conduct == Conduct::answered || node.conduct == Conduct::not_asked) continue;
+    said.push_back({node.name, node.code,
+                    node.reason.empty() ? std::string(name(node.conduct)) : node.reason,
+                    node.wait_s});
+  }
+  return said;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<QuorumLinks>> QuorumLinks::open(boost::asio::io_context& io,
+                                                       const std::filesystem::path& folder,
+                                                       Listener listener) {
+  const home::Home client(folder);
+  QUORATE_TRY(const home::Roster roster, home::load_roster(client.roster()));
+  SystemEntropy entropy;
+  QUORATE_TRY(const ed25519::SigningKey identity,
+              home::load_or_create_identity(client.identity(), entropy));
+  QUORATE_TRY(Connections quick, driver::NodeConnections::make(io, identity, roster.nodes));
+  QUORATE_TRY(Connections slow, driver::NodeConnections::make(io, identity, roster.nodes));
+  return std::unique_ptr<QuorumLinks>(
+      new QuorumLinks(std::move(quick), std::move(slow), roster.quorum, std::move(listener)));
+}
+
+QuorumLinks::QuorumLinks(Connections quick, Connections slow, std::string quorum, Listener listener)
+    : quick_(std::move(quick)),
+      slow_(std::move(slow)),
+      quorum_(std::move(quorum)),
+      listener_(std::move(listener)),
+      stamps_(*quick_),
+      looks_(*slow_) {}
+
+void QuorumLinks::learn(const HomeNews& news) {
+  for (const home::RosterNode& node : news.roster.nodes) {
+    if (quick_->find(node.identity) != nullptr) continue;
+    quick_->add(node);
+    slow_->add(node);
+  }
+  for (const KeptRoot& root : news.roots) roots_.insert_or_assign(root.root.name, root);
+}
+
+void QuorumLinks::perform(const AskStamp& ask) {
+  driver::Link* const link = link_to(*quick_, ask.node);
+  if (link == nullptr) return listener_.tell(not_in_roster(ask.ask));
+  stamps_.stamp(*link, ask.terms, driver::Milliseconds(ask.timeout_ms),
+                [this, id = ask.ask, node = ask.node](driver::AcmeAnswer answer) {
+                  on_answer(id, node, std::move(answer));
+                });
+}
+
+void QuorumLinks::perform(const AskLook& ask) {
+  driver::Link* const link = link_to(*slow_, ask.node);
+  if (link == nullptr) return listener_.tell(not_in_roster(ask.ask));
+  looks_.look(*link, {ask.order, ask.place, ask.method}, driver::Milliseconds(ask.timeout_ms),
+              [this, id = ask.ask, node = ask.node](driver::AcmeAnswer answer) {
+                on_answer(id, node, std::move(answer));
+              });
+}
+
+void QuorumLinks::on_answer(AskId ask, const NodeKey& node, driver::AcmeAnswer answer) {
+  const bool is_silent = std::holds_alternative<Error>(answer);
+  if (std::exchange(is_silent_[node], is_silent) != is_silent) listener_.changed();
+  if (auto* given = std::get_if<driver::StampGiven>(&answer)) {
+    listener_.tell(Stamped{ask, std::move(given->stamp), given->methods, given->views});
+  } else if (auto* sighting = std::get_if<layout::Signed>(&answer)) {
+    listener_.tell(Sighted{ask, std::move(*sighting)});
+  } else if (auto* refused = std::get_if<driver::AcmeRefusal>(&answer)) {
+    if (epochs::hints_at_another_epoch(refused->code) ||
+        refused->code == number(Code::handover_pending))
+      listener_.changed();
+    listener_.tell(Refused{ask, refused->code, std::move(refused->reason), refused->wait_s});
+  } else {
+    listener_.tell(Silent{ask, std::get<Error>(answer).message});
+  }
+}
+
+void QuorumLinks::perform(AskSignature ask) {
+  const std::uint64_t until_ms = driver::NodeConnections::now_ms() + ask.timeout_ms;
+  waiting_.push_back({std::move(ask), until_ms});
+  begin_waiting();
+}
+
+void QuorumLinks::begin_waiting() {
+  while (!waiting_.empty() && signings_.size() < signings_at_once) {
+    Waiting next = std::move(waiting_.front());
+    waiting_.pop_front();
+    const AskId ask = next.ask.ask;
+    const Status begun = begin(std::move(next));
+    if (!begun) listener_.tell(SigningFailed{ask, {{"the front end", 0, begun.error().message}}});
+  }
+}
+
+Status QuorumLinks::begin(Waiting waiting) {
+  AskSignature& ask = waiting.ask;
+  const std::uint64_t now_ms = driver::NodeConnections::now_ms();
+  if (now_ms >= waiting.until_ms) return fail(Code::busy, "too many orders wait to be signed");
+  const auto root = roots_.find(ask.root);
+  std::set<ed25519::Point> witnesses;
+  for (const NodeKey& node : ask.witnesses) {
+    if (const driver::Link* link = link_to(*quick_, node)) witnesses.insert(link->node().identity);
+  }
+  if (root == roots_.end() || witnesses.empty())
+    return fail(Code::unknown_root, "it knows the root or the witnesses no more");
+  const ceremony::EpochRecord& record = root->second.record;
+  auto signing = std::make_unique<driver::Signing>(*quick_, record, std::move(witnesses));
+  coordinator::Task task{record, quorum_, signing->names(), ask.request_id,
+                         std::move(ask.to_be_signed)};
+  task.blamed = root->second.blamed;
+  QUORATE_CHECK(signing->begin(
+      std::move(task), std::move(ask.request), driver::Milliseconds(waiting.until_ms - now_ms),
+      [this, id = ask.ask](driver::SigningEnd end) { on_end(id, std::move(end)); }));
+  signings_.emplace(ask.ask, std::move(signing));
+  return Done{};
+}
+
+void QuorumLinks::on_end(AskId ask, driver::SigningEnd end) {
+  const auto ended = signings_.extract(ask);
+  const epochs::Follower& followed = ended.mapped()->followed();
+  if (followed.proven() != nullptr) listener_.changed();
+  auto* const finished = std::get_if<coordinator::Finished>(&end);
+  const auto* const failed = std::get_if<coordinator::Failed>(&end);
+  const auto& nodes = finished != nullptr ? finished->nodes : failed->report.nodes;
+  if (std::ranges::any_of(nodes, [](const auto& node) { return node.evidence.has_value(); }))
+    listener_.lied({followed.task().record, nodes});
+  if (finished != nullptr) {
+    listener_.tell(SignatureMade{ask, std::move(finished->signature)});
+  } else {
+    listener_.tell(SigningFailed{ask, complaints_in(failed->report)});
+  }
+  begin_waiting();
+}
+
+}  // namespace quorate::front_end

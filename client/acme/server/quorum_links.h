@@ -1,0 +1,60 @@
+// Performs the core's asks at the nodes of one client home, on the server's loop. There are two lasting
+// connections to each node: one for stamps and signatures, and one for looks, which are slow.
+
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+
+#include "client/acme/server/home_keeper.h"
+#include "client/driver/acme_asks.h"
+#include "client/driver/signing.h"
+
+namespace quorate::front_end {
+
+class QuorumLinks {
+ public:
+  struct Listener {
+    std::function<void(Event)> tell;
+    std::function<void()> changed;  // an answer hints that a root or a node is not as it was
+    std::function<void(Lie)> lied;
+  };
+
+  // Fails with `configuration` or `io` where the home has no roster or identity that reads.
+  [[nodiscard]] static Result<std::unique_ptr<QuorumLinks>> open(boost::asio::io_context& io,
+                                                                 const std::filesystem::path& home,
+                                                                 Listener listener);
+
+  void learn(const HomeNews& news);
+  void perform(const AskStamp& ask);
+  void perform(const AskLook& ask);
+  void perform(AskSignature ask);
+
+ private:
+  using Connections = std::unique_ptr<driver::NodeConnections>;
+  struct Waiting {
+    AskSignature ask;
+    std::uint64_t until_ms;
+  };
+
+  QuorumLinks(Connections quick, Connections slow, std::string quorum, Listener listener);
+  void on_answer(AskId ask, const NodeKey& node, driver::AcmeAnswer answer);
+  void begin_waiting();
+  Status begin(Waiting waiting);
+  void on_end(AskId ask, driver::SigningEnd end);
+
+  const Connections quick_;
+  const Connections slow_;
+  const std::string quorum_;
+  const Listener listener_;
+  driver::AcmeAsks stamps_;
+  driver::AcmeAsks looks_;
+  std::map<std::string, KeptRoot> roots_;
+  std::map<NodeKey, bool> is_silent_;  // at its last ask
+  std::deque<Waiting> waiting_;
+  std::map<AskId, std::unique_ptr<driver::Signing>> signings_;
+};
+
+}  // namespace quorate::front_end
