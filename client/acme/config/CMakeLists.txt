@@ -2,4 +2,4 @@
 quorate_module(client/acme/config
   SOURCES config.cpp
   PUBLIC quorate::crypto_base quorate::platform_settings
-  PRIVATE quorate::platform_text quorate::proto_x509)
+  PRIVATE quorate::platform_text quorate::proto_layout quorate::proto_x509)

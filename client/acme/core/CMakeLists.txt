@@ -1,8 +1,8 @@
 # All that the ACME front end decides. Pure: events in, actions out.
 quorate_module(client/acme/core
-  SOURCES accounts.cpp answers.cpp authorizations.cpp core.cpp documents.cpp finalize.cpp
-    look_queue.cpp new_order.cpp nonces.cpp order.cpp problem.cpp rates.cpp requests.cpp
-    revocations.cpp subscriber.cpp validation.cpp
+  SOURCES accounts.cpp authorizations.cpp core.cpp engine.cpp issuance.cpp look_queue.cpp
+    nonces.cpp opening.cpp order.cpp problem.cpp requests.cpp revocations.cpp subscriber.cpp
+    validation.cpp
   PUBLIC quorate::crypto_base quorate::client_acme_config quorate::client_acme_store
     quorate::platform_http quorate::proto_layout quorate::proto_revocation quorate::proto_statement
     quorate::proto_x509

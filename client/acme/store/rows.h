@@ -34,17 +34,17 @@ struct OrderRow {
   Id account{};
   Bytes order;              // terms and stamps
   std::string profile;      // the front end's
-  std::string identifiers;  // a JSON list: the names as they were sent, by their places
+  std::string identifiers;  // a JSON list: the names as they were sent
   std::string echo;         // a JSON object: what is only repeated to the client
   std::string subscriber;   // the address that ordered, as limits count it
   Bytes views;              // one byte for each stamp: how many witnesses its node demands
-  std::uint32_t enough = 0;
   std::uint32_t methods = 0;  // 1 << m for each that is offered
   std::uint64_t ends_s = 0;
   State state = State::pending;
   std::string problem = {};  // invalid: its document
-  std::string jws = {};      // processing: the client's request to finalize
-  Bytes serial = {};         // valid
+  std::string jwk = {};      // processing: the account's key,
+  std::string jws = {};      // and its request to finalize
+  Bytes serial = {};         // processing or valid
 };
 
 // An authorization has a row once its challenge was answered, or it was deactivated.
@@ -55,7 +55,7 @@ struct AuthorizationRow {
   State state = State::pending;
   std::uint64_t validated_s = 0;
   std::string problem = {};
-  Bytes sightings = {};  // list(raw32 identity key ‖ blob sighting)
+  Bytes sightings = {};  // for each witness: raw32 identity key ‖ sighting
 };
 
 struct CertificateRow {

@@ -51,7 +51,7 @@ class Store {
   void put(const OrderRow& order);
   // The newest first, without the invalid ones.
   std::vector<Id> orders_of(const Id& account, std::size_t most, std::uint64_t now_s);
-  // Makes those that are pending or processing invalid.
+  // Makes those that are pending invalid. One that is being signed goes on.
   void end_orders_of(const Id& account, const std::string& problem);
   std::vector<Id> processing_orders();
 
