@@ -90,7 +90,7 @@ Status read_accounts(Section& section, Person& person, Contents& contents) {
 Status read_algorithms(Section& section, oidc::Issuer& issuer) {
   QUORATE_TRY(const std::vector<Item> names, read_list(section, "algorithms", "an algorithm"));
   for (const Item& item : names) {
-    const auto algorithm = oidc::algorithm_of(item.text);
+    const auto algorithm = jose::algorithm_of(item.text);
     if (!algorithm) {
       return section.expected("algorithms", item,
                               "RS256, RS384, RS512, PS256, PS384, PS512, ES256, ES384, ES512 or "

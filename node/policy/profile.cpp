@@ -146,7 +146,7 @@ std::string canonical_people(const Contents& contents) {
   for (const oidc::Issuer& issuer : contents.issuers) {
     json algorithms = json::array();
     for (const oidc::Algorithm algorithm : issuer.algorithms) {
-      algorithms.push_back(oidc::name(algorithm));
+      algorithms.push_back(jose::name(algorithm));
     }
     issuers.push_back({{"algorithms", algorithms},
                        {"audience", issuer.audience},
