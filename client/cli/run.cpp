@@ -8,6 +8,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "client/cli/acme/acme.h"
 #include "client/cli/agent/agent.h"
 #include "client/cli/attest/attest.h"
 #include "client/cli/audit/audit.h"
@@ -43,6 +44,7 @@ void add_commands(CLI::App& program, Chosen& chosen) {
   add_sign(program, chosen);
   add_ssh_cert(program, chosen);
   add_x509_cert(program, chosen);
+  add_acme(program, chosen);
   add_agent(program, chosen);
   add_request(program, chosen);
   add_approve(program, chosen);

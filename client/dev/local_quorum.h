@@ -31,9 +31,19 @@ using Progress = std::function<void(const std::string&)>;
 
 enum class Custody { pkcs11, file };
 
+// How the nodes of a quorum with ACME (acme.h) look for proofs.
+struct AcmeParams {
+  std::uint16_t http_port = 5002;
+  std::uint16_t tls_port = 5001;
+  std::string resolver = {};  // ADDRESS or ADDRESS@PORT; none if it is empty
+
+  friend bool operator==(const AcmeParams&, const AcmeParams&) = default;
+};
+
 struct Params {
   std::size_t nodes = 3;
   Custody custody = Custody::pkcs11;
+  std::optional<AcmeParams> acme = {};
 };
 
 // Nodes that are late, refuse, and stay away for a while, within the rules (docs/how-to/rude-quorum.md):

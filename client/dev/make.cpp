@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "client/dev/acme.h"
 #include "client/dev/local_quorum.h"
 #include "client/dev/node_file.h"
 #include "client/dev/port.h"
@@ -20,16 +21,6 @@ constexpr std::string_view first_lines =
     "retire_wait = \"1s\"  # by `quorate dev up`; else 7 days\n\n";
 
 std::string word(Custody custody) { return custody == Custody::pkcs11 ? "pkcs11" : "file"; }
-
-// The line of NAME.pub, as it goes into TOML: printable, without quotes.
-Result<std::string> make_key(const Path& folder, const std::string& name) {
-  const Path key = folder / name;
-  QUORATE_CHECK(
-      run("ssh-keygen", {"-q", "-t", "ed25519", "-N", "", "-C", name, "-f", key.string()}));
-  QUORATE_TRY(std::string line, home::read_file(key.string() + ".pub", key_file_limit));
-  while (!line.empty() && line.back() == '\n') line.pop_back();
-  return line;
-}
 
 Result<ed25519::Point> point_of(const nlohmann::json& answer, const char* field) {
   const auto found = answer.find(field);
@@ -65,9 +56,13 @@ Result<home::RosterNode> make_node(const Place& place, const std::string& name, 
   return home::RosterNode{name, operator_name, address, identity, cosigner};
 }
 
-Status refuse_leftovers(const Place& place) {
+Status refuse_leftovers(const Place& place, const Params& params) {
+  std::vector<Path> folders{place.nodes(), place.client()};
+  if (params.acme)
+    folders.insert(folders.end(),
+                   {place.prober(), place.front_end(), place.renewer(), place.trust()});
   std::error_code failed;
-  for (const Path& folder : {place.nodes(), place.client()}) {
+  for (const Path& folder : folders) {
     if (std::filesystem::exists(folder, failed)) {
       return fail(Code::usage,
                   folder.string() +
@@ -80,7 +75,8 @@ Status refuse_leftovers(const Place& place) {
 }  // namespace
 
 Status make(const Place& place, const Params& params, Entropy& entropy, const Progress& progress) {
-  QUORATE_CHECK(refuse_leftovers(place));
+  QUORATE_CHECK(refuse_leftovers(place, params));
+  if (params.acme) QUORATE_CHECK(check_acme(place, *params.acme));
   std::error_code failed;
   std::filesystem::create_directories(place.nodes(), failed);
   if (!failed) std::filesystem::create_directories(place.client(), failed);
@@ -95,19 +91,24 @@ Status make(const Place& place, const Params& params, Entropy& entropy, const Pr
   progress("making the client's home: " + client.folder().string());
   QUORATE_TRY(const ed25519::SigningKey identity,
               home::load_or_create_identity(client.identity(), entropy));
-  QUORATE_TRY(std::string administrator, make_key(client.folder(), "admin"));
-  QUORATE_TRY(std::string requester, make_key(client.folder(), "requester"));
-  QUORATE_TRY(std::string approver, make_key(client.folder(), "approver"));
+  QUORATE_TRY(std::string administrator, make_ssh_key(client.folder(), "admin"));
+  QUORATE_TRY(std::string requester, make_ssh_key(client.folder(), "requester"));
+  QUORATE_TRY(std::string approver, make_ssh_key(client.folder(), "approver"));
   const People people{identity.public_key(), std::move(administrator), std::move(requester),
                       std::move(approver)};
 
-  QUORATE_TRY(const std::vector<std::uint16_t> ports, free_ports(params.nodes));
+  // The last one is for an ACME front end.
+  QUORATE_TRY(const std::vector<std::uint16_t> ports, free_ports(params.nodes + 1));
   home::Roster roster{"dev", {}};
   for (std::size_t i = 0; i < params.nodes; ++i) {
     const std::string name = node_name(i);
     progress("making node " + name + ": its token, its PIN, its keys");
     QUORATE_TRY(home::RosterNode node, make_node(place, name, ports[i], params.custody, people));
     roster.nodes.push_back(std::move(node));
+  }
+  if (params.acme) {
+    progress("making the ACME front end");
+    QUORATE_CHECK(make_acme(place, {*params.acme, ports.back()}, roster, entropy));
   }
   return home::write_file(client.roster(), home::format(roster), 0644, home::Existing::refuse);
 }

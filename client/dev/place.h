@@ -4,6 +4,13 @@
 //                               passphrase
 //   D/client/                   a client home: roster.toml, identity.key, admin, requester,
 //                               approver, roots/
+//
+// With ACME, each of the first three with `pid` and `log`:
+//
+//   D/prober/                   socket
+//   D/acme/                     the front end's DIR, and dev.json with the options of `dev up`
+//   D/renewer/                  a client home
+//   D/trust/                    the renewer's trust folder: acme.pem, acme.crl
 
 #pragma once
 
@@ -31,6 +38,11 @@ class Place {
   Path nodes() const { return folder_ / "nodes"; }
   Path node(const std::string& name) const { return nodes() / name; }
   Path client() const { return folder_ / "client"; }
+  Path prober() const { return folder_ / "prober"; }
+  Path prober_socket() const { return prober() / "socket"; }
+  Path front_end() const { return folder_ / "acme"; }
+  Path renewer() const { return folder_ / "renewer"; }
+  Path trust() const { return folder_ / "trust"; }
   // Held while `up` or `down` is at work.
   Path lock() const { return folder_ / "lock"; }
 

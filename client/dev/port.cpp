@@ -1,7 +1,11 @@
 #include "client/dev/port.h"
 
+#include <arpa/inet.h>
+#include <sys/un.h>
+
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/local/stream_protocol.hpp>
 
 namespace quorate::dev {
 namespace {
@@ -16,6 +20,15 @@ boost::system::error_code bind(tcp::acceptor& acceptor, std::uint16_t port) {
   if (!failed) acceptor.bind({boost::asio::ip::address_v4::loopback(), port}, failed);
   if (!failed) acceptor.listen(1, failed);
   return failed;
+}
+
+template <typename Endpoint>
+bool connects_to(const Endpoint& endpoint) {
+  boost::asio::io_context loop;
+  typename Endpoint::protocol_type::socket connection(loop);
+  boost::system::error_code failed;
+  connection.connect(endpoint, failed);
+  return !failed;
 }
 
 }  // namespace
@@ -38,6 +51,21 @@ bool is_free(std::uint16_t port) {
   boost::asio::io_context loop;
   tcp::acceptor acceptor(loop);
   return !bind(acceptor, port);
+}
+
+bool is_listening(std::uint16_t port) {
+  return connects_to(tcp::endpoint(boost::asio::ip::address_v4::loopback(), port));
+}
+
+bool is_listening(const std::filesystem::path& socket) {
+  return socket.native().size() < sizeof(sockaddr_un::sun_path) &&  // else Asio throws
+         connects_to(boost::asio::local::stream_protocol::endpoint(socket.native()));
+}
+
+bool is_ip_address(const std::string& text) {
+  in6_addr address{};
+  return inet_pton(AF_INET, text.c_str(), &address) == 1 ||
+         inet_pton(AF_INET6, text.c_str(), &address) == 1;
 }
 
 }  // namespace quorate::dev

@@ -196,6 +196,15 @@ Result<pid_t> start_in_background(const Path& program, const std::vector<std::st
   return spawn.start(program, arguments, environment_without("SOFTHSM2_CONF"));
 }
 
+Result<std::string> make_ssh_key(const Path& folder, const std::string& name) {
+  const Path key = folder / name;
+  QUORATE_CHECK(
+      run("ssh-keygen", {"-q", "-t", "ed25519", "-N", "", "-C", name, "-f", key.string()}));
+  QUORATE_TRY(std::string line,
+              read_path(key.string() + ".pub", std::size_t{64} * 1024, Pipes::refused));
+  return without_line_feeds_at_end(std::move(line));
+}
+
 // It is left as it is, so that nobody else gets its number while we may still name it.
 bool has_ended(pid_t child) {
   siginfo_t ended{};
@@ -236,6 +245,20 @@ std::optional<pid_t> running_node(const Path& dir) {
   const bool is_relative = !Path(line.back()).is_absolute();
   if (is_hidden && is_relative && has_written(process, dir / "pid")) return process;
   return std::nullopt;
+}
+
+std::optional<pid_t> running_service(const Path& dir, const std::string& program) {
+  pid_t process = 0;
+  if (!(std::istringstream(small_text(dir / "pid")) >> process) || process <= 0)
+    return std::nullopt;
+  const std::vector<std::string> line = command_line(process);
+  if (line.empty() || Path(line[0]).filename() != program) return std::nullopt;
+  const bool names_dir = std::ranges::any_of(line, [&](const Path& word) {
+    std::error_code ignored;
+    return word.is_absolute() && (std::filesystem::equivalent(word, dir, ignored) ||
+                                  std::filesystem::equivalent(word.parent_path(), dir, ignored));
+  });
+  return names_dir ? std::optional(process) : std::nullopt;
 }
 
 Result<Stopping> Stopping::of(pid_t process) {

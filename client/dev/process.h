@@ -33,6 +33,10 @@ using Path = std::filesystem::path;
                                                 const std::vector<std::string>& arguments,
                                                 const Path& log);
 
+// Has ssh-keygen make the key NAME in the folder. Returns the line of NAME.pub as it goes into TOML:
+// printable, and without quotes.
+[[nodiscard]] Result<std::string> make_ssh_key(const Path& folder, const std::string& name);
+
 // Whether a child of ours has ended.
 [[nodiscard]] bool has_ended(pid_t child);
 
@@ -42,6 +46,9 @@ std::string tail(const Path& file, std::size_t lines);
 // The process that runs `quorate-node run DIR`, by DIR/pid; none where there is no such file, or
 // the number now belongs to something else.
 std::optional<pid_t> running_node(const Path& dir);
+
+// The same for a program that was given DIR, or a file in it, by an absolute path.
+std::optional<pid_t> running_service(const Path& dir, const std::string& program);
 
 enum class Stopped { on_request, by_force };
 

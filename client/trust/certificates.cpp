@@ -10,6 +10,7 @@
 #include "crypto/base/printable.h"
 #include "platform/text/joined.h"
 #include "platform/text/json_depth.h"
+#include "proto/acme/evidence.h"
 #include "proto/request/request.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"
@@ -129,11 +130,20 @@ Claim Certificates::claim_of(const record::Verdict& verdict, const Witness& by,
       if (const Bytes* signature = text(evidence.data)) claim.signatures.push_back(*signature);
     }
     const Bytes* const name = text(evidence.person);
-    if (name == nullptr || claim.names == Claim::Names::revoked) continue;
-    const std::string person(text_of(*name));
-    claim.names = people_.contains(person) ? Claim::Names::revoked : Claim::Names::other;
-    constexpr std::size_t longest_name = 320;
-    claim.person = printable(person.substr(0, longest_name));
+    if (name != nullptr && claim.names != Claim::Names::revoked) {
+      const std::string person(text_of(*name));
+      claim.names = people_.contains(person) ? Claim::Names::revoked : Claim::Names::other;
+      constexpr std::size_t longest_name = 320;
+      claim.person = printable(person.substr(0, longest_name));
+    }
+    const Bytes* const data = people_.empty() ? nullptr : text(evidence.data);
+    if (data == nullptr) continue;
+    const std::optional<acme::Evidence> ordered = acme::evidence_behind(evidence.type, *data);
+    if (!ordered) continue;
+    // The ledger has a person's name for an account that a policy lists.
+    if (people_.contains(acme::requester_name(ordered->order.terms.account)))
+      claim.names = Claim::Names::revoked;
+    if (claim.names == Claim::Names::revoked) claim.signatures.push_back(*data);
   }
   return claim;
 }

@@ -7,6 +7,7 @@
 
 #include "crypto/base/printable.h"
 #include "platform/text/json_depth.h"
+#include "proto/acme/account.h"
 
 namespace quorate::trust {
 namespace {
@@ -77,6 +78,14 @@ void KnownPeople::see_policy(ByteView people_json, Age age) {
       owners_[key.get<std::string>()].insert(name);
       last_owners_[key.get<std::string>()] = name;
     }
+    for (const json& thumb : list_in(person, "acme")) {
+      if (!thumb.is_string()) continue;
+      // Nodes look this name up on the list too.
+      const std::string account = std::string(acme::requester_prefix) + thumb.get<std::string>();
+      see_name(account);
+      owners_[account].insert(name);
+      last_owners_[account] = name;
+    }
   }
 }
 
@@ -110,6 +119,7 @@ bool KnownPeople::is_among(std::string_view name, const Names& names, const Name
 bool KnownPeople::knows(std::string_view name) const { return is_among(name, names_, issuers_); }
 
 bool KnownPeople::is_of_the_past(std::string_view name) const {
+  if (name.starts_with(acme::requester_prefix)) return false;  // an account needs no policy
   const bool can_tell_newest = !newest_names_.empty() || !newest_issuers_.empty();
   return can_tell_newest && knows(name) && !is_among(name, newest_names_, newest_issuers_);
 }

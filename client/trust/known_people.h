@@ -41,6 +41,7 @@ class KnownPeople {
   // Where people are known by what a provider says of them, nobody has a list of all.
   bool could_be(std::string_view name) const;
   const std::set<std::string, std::less<>>& names() const { return names_; }
+  // In these three, `ACME:THUMB` stands for the fingerprint of an ACME account's key.
   // Whether a policy gives this key to somebody who is not among these.
   bool is_key_of_others(const std::string& fingerprint, const std::set<std::string>& people) const;
   // Whether a policy gave it to one of these.

@@ -4,14 +4,22 @@
 #include <optional>
 
 #include "crypto/base/plant.h"
+#include "proto/acme/finalize.h"
 #include "proto/request/request.h"
 #include "proto/ssh/sshsig.h"
 
 namespace quorate::trust {
 namespace {
 
-// The fingerprint of the key that signed the statement. None if it does not verify.
+bool is_acme_account(std::string_view name) { return name.starts_with(acme::requester_prefix); }
+
+// The fingerprint of the key that signed the statement, or `ACME:THUMB` of the account that ordered it.
+// None if it does not verify.
 std::optional<std::string> requesters_key(ByteView signature, ByteView statement) {
+  if (const Result<acme::Evidence> ordered = acme::decode_evidence(signature)) {
+    if (!acme::check_request(*ordered, statement)) return {};
+    return acme::requester_name(ordered->order.terms.account);
+  }
   const Result<ssh::Sshsig> sshsig = ssh::Sshsig::parse_blob(signature);
   if (!sshsig || !ssh::verify(*sshsig, request::requester_namespace, statement)) return {};
   return sshsig->key.fingerprint();
@@ -69,6 +77,7 @@ class OwnershipJudge {
     if (certificate_.statement.empty()) return false;
     return std::ranges::any_of(claim.signatures, [&](const Bytes& signature) {
       const std::optional<std::string>& key = key_of(signature);
+      if (key && is_acme_account(*key) && revoked_.contains(*key)) return true;
       return key && do_enough_say(claim, [&](const Witness& witness) {
                return witness.people.has_given(*key, revoked_);
              });
@@ -80,6 +89,7 @@ class OwnershipJudge {
     if (certificate_.statement.empty() || claim.signatures.empty()) return false;
     return std::ranges::all_of(claim.signatures, [&](const Bytes& signature) {
       const std::optional<std::string>& key = key_of(signature);
+      if (key && is_acme_account(claim.person)) return *key != claim.person;
       return !key || do_enough_say(claim, [&](const Witness& witness) {
         const std::string owner = witness.people.last_owner(*key);
         return !owner.empty() && !revoked_.contains(owner);

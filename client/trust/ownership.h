@@ -29,7 +29,8 @@ struct Claim {
   std::uint64_t epoch;
   Names names;
   std::string person = {};
-  std::vector<Bytes> signatures = {};  // the requester's, as far as they were kept
+  // The requester's, as far as they were kept: SSHSIGs, or the evidence of an ACME order.
+  std::vector<Bytes> signatures = {};
 };
 
 struct ClaimedCertificate {

@@ -8,6 +8,7 @@
 #include "crypto/base/printable.h"
 #include "platform/text/lower_case.h"
 #include "platform/text/whole_number.h"
+#include "proto/acme/account.h"
 #include "proto/layout/reader.h"
 #include "proto/ssh/key_text.h"
 
@@ -172,6 +173,15 @@ Result<Reading> read_person(std::string_view text) {
   return Reading{{RevocationType::person, std::string(text)}};
 }
 
+Result<Reading> read_acme_account(std::string_view text) {
+  if (!acme::account_of_thumb(text.substr(acme::requester_prefix.size()))) {
+    return misread(text,
+                   "is no ACME account: 43 characters follow ACME:, as `quorate audit trace` and "
+                   "`quorate acme account` show them");
+  }
+  return Reading{.what = {RevocationType::person, std::string(text)}, .form = Form::name};
+}
+
 bool is_address(std::string_view text) {
   const std::size_t at = text.find('@');
   return at != std::string_view::npos && at > 0 && at + 1 < text.size() &&
@@ -277,6 +287,7 @@ Result<Reading> read_revocable(std::string_view typed, const RootIds& roots) {
   const std::string_view text = trimmed(typed);
   if (text.empty()) return misread(typed, "names nobody and nothing");
   if (text.starts_with("person:")) return read_person(text.substr(text.find(':') + 1));
+  if (text.starts_with(acme::requester_prefix)) return read_acme_account(text);
   if (text.starts_with("request:")) {
     const std::string_view id = text.substr(text.find(':') + 1);
     if (!is_hash(id)) return misread(text, "is not a request id: those have 64 hex digits");

@@ -1,6 +1,7 @@
 // What people type to say whom or what to revoke:
 //
 //   alice, alice@example.com       a person, by the nodes' name and by `sub.id` of attestations
+//   ACME:THUMB                     an ACME account, which lists have as a person
 //   SHA256:…                       a key, by its fingerprint; or the line of `ssh-keygen -l`
 //   ssh-ed25519 AAAA… alice@pc     a key or certificate, as its .pub file has it
 //   64 hex digits                  a request

@@ -57,6 +57,8 @@ std::vector<Table> all() {
           approvals(),
           notes(),
           cosignatures(),
+          probes(),
+          probe_answers(),
           blames(),
           batches(),
           handover_notes(),

@@ -49,6 +49,7 @@ def option(words, rest="", deep=(), at="bad"):
 
 
 REFUSED = [
+    Row("quorate acme account KEYFILE", "quorate acme account bad", JSON + DER),
     option("quorate agent --hosts", "--sign files --socket agent.socket --upstream none"),
     option("quorate approve --key", "note.request"),
     option("quorate attest --policy", "--aud https://gateway.dev --res wiki/home --act read", TOML),

@@ -26,6 +26,37 @@ std::string format_decided(const TracedVerdict& one, std::size_t width) {
   return out + "\n";
 }
 
+// Empty for a proof in DNS.
+std::string address_of(const acme::Seen& seen) {
+  return seen.address.empty() ? "" : x509::text(x509::Name{x509::NameType::address, seen.address});
+}
+
+std::string format_order(const TracedOrder& order) {
+  std::size_t width = 0;
+  for (const TracedSighting& one : order.sightings) width = std::max(width, one.node.size());
+  std::string out = "ordered by   " + acme::requester_name(order.account) + "\n";
+  for (const TracedSighting& one : order.sightings) {
+    const std::string address = address_of(one.seen);
+    out += "  " + statement::utc(one.seen.time_s) + "  " + padded(one.node, width) + "  saw " +
+           one.name + " by " + std::string(name(one.seen.method)) +
+           (address.empty() ? "" : " at " + address) + "\n";
+  }
+  return out;
+}
+
+Json json_of_order(const TracedOrder& order) {
+  Json sightings = Json::array();
+  for (const TracedSighting& one : order.sightings) {
+    const std::string address = address_of(one.seen);
+    sightings.push_back({{"node", one.node},
+                         {"name", one.name},
+                         {"method", name(one.seen.method)},
+                         {"time", one.seen.time_s},
+                         {"address", address.empty() ? Json(nullptr) : Json(address)}});
+  }
+  return {{"account", acme::thumb(order.account)}, {"sightings", sightings}};
+}
+
 }  // namespace
 
 std::string formatted(const PullReport& report) {
@@ -137,6 +168,7 @@ std::string formatted(const Trace& trace) {
   if (!traced.names.empty()) out += "for          " + traced.names + "\n";
   for (const record::Hash& request : history.requests)
     out += "request      " + to_hex(request) + "\n";
+  if (history.order) out += format_order(*history.order);
   out += "asked by     " + join_or(history.asked, "nobody") + "\n";
   out += "approved by  " + join_or(history.approved, "nobody; no approval was needed, or given") +
          "\n";
@@ -169,6 +201,7 @@ Json json_of(const Trace& trace) {
                {"signers", history.signers},
                {"verdicts", verdicts}};
   if (!traced.names.empty()) json["names"] = traced.names;
+  if (history.order) json["acme"] = json_of_order(*history.order);
   json["imported"] = trace.is_imported;
   json["conclusion"] = trace.conclusion.text;
   json["findings"] = json_of(trace.findings);

@@ -1,5 +1,5 @@
 # `quorate dev`: a quorum on this machine.
 quorate_module(client/cli/dev
-  SOURCES dev.cpp
-  PUBLIC quorate::client_cli_base
-  PRIVATE quorate::client_dev quorate::client_operations_roots)
+  SOURCES dev.cpp dev_acme.cpp
+  PUBLIC quorate::client_cli_base quorate::client_dev
+  PRIVATE quorate::client_operations_roots)

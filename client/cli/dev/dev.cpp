@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/cli/dev/dev_acme.h"
 #include "client/dev/gateway_policy.h"
 #include "client/dev/local_quorum.h"
 #include "client/operations/roots/create.h"
@@ -23,6 +24,7 @@ struct UpArguments {
   std::string custody = "pkcs11";
   bool is_rude = false;
   std::optional<std::uint16_t> seed;
+  AcmeArguments acme;
 };
 
 struct Purpose {
@@ -43,6 +45,7 @@ CommandResult<Done> make_if_needed(const UpArguments& arguments, const dev::Plac
                  "leave --nodes out, or choose another --dir");
   }
   dev::Params params;
+  if (arguments.acme.is_wanted) params.acme = arguments.acme.over({});
   params.nodes = arguments.nodes.value_or(usual_nodes);
   if (arguments.custody == "file") params.custody = dev::Custody::file;
   const std::size_t threshold = arguments.threshold.value_or(usual_threshold);
@@ -117,7 +120,7 @@ std::string format_up(const dev::Place& place, const std::vector<dev::LocalNode>
            std::to_string(record.members.threshold) + " of " +
            std::to_string(record.members.members.size()) + "\n";
   }
-  return out + what_next(place);
+  return out;
 }
 
 // At most as many nodes fail at once as every root can do without.
@@ -151,11 +154,25 @@ CommandResult<Exit> up(const UpArguments& arguments, const Common& /*common*/,
                        const Console& console) {
   const dev::Place place(arguments.folder);
   const dev::Progress progress = [&console](const std::string& line) { console.progress(line); };
+  QUORATE_CHECK(check_acme_options(arguments.acme));
   QUORATE_TRY(const dev::Lock lock, dev::Lock::take(place));
   QUORATE_CHECK(make_if_needed(arguments, place, progress));
+  QUORATE_TRY(const std::optional<dev::AcmeSetup> acme, acme_of(arguments.acme, place));
   QUORATE_TRY(const std::optional<dev::Rude> rude, rudeness(arguments, place, console));
+  std::vector<dev::LocalService> services;
+  if (acme) {
+    QUORATE_TRY(dev::LocalService prober, dev::start_prober(place, progress));
+    services.push_back(std::move(prober));
+  }
   QUORATE_TRY(const std::vector<dev::LocalNode> nodes, dev::start(place, rude, progress));
-  QUORATE_TRY(const std::vector<EpochRecord> roots, create_roots(arguments, place, console));
+  QUORATE_TRY(std::vector<EpochRecord> roots, create_roots(arguments, place, console));
+  if (acme) {
+    QUORATE_TRY(Client client, open_client(place, console));
+    QUORATE_TRY(EpochRecord root, deal_acme_root(client, place, roots.front().members.threshold));
+    roots.push_back(std::move(root));
+    QUORATE_TRY(const auto started, dev::start_front_end(place, *acme, progress));
+    services.insert(services.end(), started.begin(), started.end());
+  }
 
   const auto access = std::ranges::find(roots, "access", &EpochRecord::root);
   if (access != roots.end()) QUORATE_CHECK(dev::write_gateway_policy(place, *access));
@@ -169,12 +186,16 @@ CommandResult<Exit> up(const UpArguments& arguments, const Common& /*common*/,
   }
   Json names = Json::array();
   for (const EpochRecord& record : roots) names.push_back(record.root);
-  const std::string manners = rude ? format_rude(*rude) : "";
-  console.result(format_up(place, nodes, roots) + manners, {{"dir", place.folder().string()},
-                                                            {"home", place.client().string()},
-                                                            {"nodes", list},
-                                                            {"rude", rude.has_value()},
-                                                            {"roots", names}});
+  Json json = {{"dir", place.folder().string()},
+               {"home", place.client().string()},
+               {"nodes", list},
+               {"rude", rude.has_value()},
+               {"roots", names}};
+  if (acme) json.update(json_of_acme(place, *acme, services));
+  console.result(format_up(place, nodes, roots) +
+                     (acme ? format_acme(place, *acme, services) : what_next(place)) +
+                     (rude ? format_rude(*rude) : ""),
+                 json);
   return Exit::done;
 }
 
@@ -196,24 +217,32 @@ CommandResult<Exit> down(const Path& folder, const Common& /*common*/, const Con
                  "--dir names the folder that `quorate dev up` was given");
   }
   QUORATE_TRY(const dev::Lock lock, dev::Lock::take(place));
-  QUORATE_TRY(const std::vector<dev::StoppedNode> stopped, dev::stop(place));
+  QUORATE_TRY(const std::vector<dev::StoppedNode> services, dev::stop_services(place));
+  QUORATE_TRY(const std::vector<dev::StoppedNode> nodes, dev::stop(place));
   std::string words;
-  Json nodes = Json::array();
-  for (const dev::StoppedNode& node : stopped) {
-    const auto [state, text] = format_how(node.how);
-    words += "  node " + padded(node.name, 8) + "  " + text + "\n";
-    nodes.push_back({{"name", node.name}, {"state", state}});
-  }
+  const auto report = [&](const std::string& prefix, const std::vector<dev::StoppedNode>& all) {
+    Json list = Json::array();
+    for (const dev::StoppedNode& one : all) {
+      const auto [state, text] = format_how(one.how);
+      words += "  " + padded(prefix + one.name, 13) + "  " + text + "\n";
+      list.push_back({{"name", one.name}, {"state", state}});
+    }
+    return list;
+  };
+  Json json = {{"dir", place.folder().string()}};
+  json["nodes"] = report("node ", nodes);
+  if (!services.empty()) json["services"] = report("", services);
   words += "`quorate dev up --dir " + shell_word(place.folder()) +
            "` starts them again; to forget the quorum, remove that folder\n";
-  console.result(words, {{"dir", place.folder().string()}, {"nodes", nodes}});
+  console.result(words, json);
   return Exit::done;
 }
 
 void add_up(CLI::App& dev, Chosen& chosen) {
   CLI::App& command =
       add_command(dev, "up", "Create and start a local quorum, or restart its stopped nodes",
-                  "  quorate dev up --dir /tmp/quorum --nodes 3 --threshold 2");
+                  "  quorate dev up --dir /tmp/quorum --nodes 3 --threshold 2\n"
+                  "  quorate dev up --acme");
   auto& arguments = bind_command(command, chosen, up, Nodes::not_asked);
   const Range range{2, dev::most_nodes};
   add_path(command, {"--dir", "the folder for the quorum's files", "D"}, Need::optional,
@@ -229,6 +258,7 @@ void add_up(CLI::App& dev, Chosen& chosen) {
   add_number(command,
              {"--seed", "with --rude: chooses which node misbehaves when (default: 1)", "N"},
              arguments.seed, Range{0, 65535});
+  add_acme_options(command, arguments.acme);
 }
 
 void add_down(CLI::App& dev, Chosen& chosen) {

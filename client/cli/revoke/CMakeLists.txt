@@ -1,5 +1,5 @@
 # `quorate revoke` and `quorate krl`.
 quorate_module(client/cli/revoke
-  SOURCES krl.cpp revoke.cpp
+  SOURCES krl.cpp repeat.cpp revoke.cpp
   PUBLIC quorate::client_cli_base quorate::client_operations_revocation
-  PRIVATE quorate::client_cli_trust)
+  PRIVATE quorate::client_acme_config quorate::client_cli_trust)

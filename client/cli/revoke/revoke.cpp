@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "client/acme/config/config.h"
 #include "client/cli/base/signing.h"
+#include "client/cli/revoke/repeat.h"
 #include "client/cli/trust/trust.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/revocation/revoke.h"
@@ -18,6 +20,8 @@ using statement::RevocationEntry;
 struct RevokeArguments {
   RevokeParams params;
   std::string valid = "7d";
+  std::string gap;
+  std::string every;
   bool is_to_renew = false;
   bool is_to_list = false;
 };
@@ -109,6 +113,12 @@ Json json_of_outcome(const Revocation& done) {
   Json json = {
       {"complete", done.is_complete}, {"roots", roots}, {"gaps", gaps}, {"in_doubt", in_doubt}};
   if (done.signature || done.failure) json["added"] = json_of_list(done.outcome.entered);
+  if (const std::optional<LeftRequests>& left = done.subscribers) {
+    json["acme"] = {{"postponed", left->postponed},
+                    {"without_room", left->without_room},
+                    {"invalid", left->invalid},
+                    {"failed", left->failed_front_ends}};
+  }
   return json;
 }
 
@@ -128,11 +138,38 @@ std::string format_revocation(const Revocation& done) {
     words += ": nothing to do yet";
   }
   words += "\n";
+  if (done.subscribers && done.subscribers->postponed > 0) {
+    words += "subscribers' revocations that wait for the next list (--gap): " +
+             std::to_string(done.subscribers->postponed) + "\n";
+  }
   for (const WrittenCrl& crl : done.crls) {
     words += crl.file.string() + (crl.is_new ? ": new CRL, " : ": CRL, ") +
              std::to_string(crl.entries) + " revoked\n";
   }
   return words;
+}
+
+CommandResult<Done> read_acme_options(const RevokeArguments& arguments, RevokeParams& params) {
+  if (!arguments.is_to_renew && (!params.front_ends.empty() || !arguments.every.empty()))
+    return usage("--acme and --every need --renew");
+  for (std::string& url : params.front_ends) {
+    constexpr std::string_view directory = "/directory";  // as ACME clients are given it
+    if (url.ends_with(directory)) url.resize(url.size() - directory.size());
+    const Result<front_end::Origin> origin = front_end::parse_origin(url);
+    if (!origin) return usage("--acme: " + origin.error().message);
+    url = origin->url;
+  }
+  if (arguments.gap.empty()) return Done{};
+  if (params.front_ends.empty()) return usage("--gap needs --acme");
+  QUORATE_TRY(params.gap_s, parse_period(arguments.gap));
+  return Done{};
+}
+
+CommandResult<std::chrono::seconds> read_pause(const std::string& every, const Console& console) {
+  if (console.style() == Style::json) return usage("--every never ends, so it takes no --json");
+  QUORATE_TRY(const std::uint64_t pause_s, parse_period(every));
+  if (pause_s == 0 || pause_s > x509::day_s) return usage("--every takes from 1s to 1d");
+  return std::chrono::seconds(pause_s);
 }
 
 CommandResult<Exit> run_revoke(const RevokeArguments& arguments, const Common& common,
@@ -152,6 +189,11 @@ CommandResult<Exit> run_revoke(const RevokeArguments& arguments, const Common& c
   }
   // Scripts are not asked.
   if (console.style() == Style::json || !has_terminal()) params.is_confirmed = true;
+  QUORATE_CHECK(read_acme_options(arguments, params));
+  if (!arguments.every.empty()) {
+    QUORATE_TRY(const std::chrono::seconds pause, read_pause(arguments.every, console));
+    return repeat_renewal(params, pause, common, console);
+  }
   QUORATE_TRY(Client client, Client::open(common, console));
   if (arguments.is_to_list) {
     QUORATE_TRY(const ListRoot root, fetch_lists(client, params.signing.root));
@@ -190,6 +232,22 @@ void add_what_options(CLI::App& command, RevokeParams& params) {
            params.signing.admin_key);
 }
 
+void add_renewal_options(CLI::App& command, RevokeArguments& arguments) {
+  add_repeated(
+      command,
+      {"--acme", "with --renew: also revoke what this ACME front end's subscribers ask for", "URL"},
+      arguments.params.front_ends);
+  add_text(
+      command,
+      {"--gap",
+       "with --acme: sign a list for subscribers only when the newest is this old (default: 20m)",
+       "P"},
+      Need::optional, arguments.gap);
+  add_text(command,
+           {"--every", "with --renew: repeat it after this pause, until it is stopped", "P"},
+           Need::optional, arguments.every);
+}
+
 }  // namespace
 
 Exit print_revocation(const Console& console, const Revocation& done, Json json) {
@@ -215,7 +273,8 @@ Exit print_revocation(const Console& console, const Revocation& done, Json json)
                             {"written", crl.file.string()},
                             {"written_der", crl.der_file.string()}});
   }
-  console.result(format_revocation(done) + what_follows(done.outcome.entered), json);
+  const std::string advice = done.subscribers ? "" : what_follows(done.outcome.entered);
+  console.result(format_revocation(done) + advice, json);
   return Exit::done;
 }
 
@@ -235,7 +294,8 @@ void add_revoke(CLI::App& program, Chosen& chosen) {
   RevokeParams& params = arguments.params;
   add_places(command,
              {"WHAT",
-              "a person, a key's fingerprint, a request's id, ROOT:SERIAL, or a .pub or .pem file. "
+              "a person, ACME:THUMB, a key's fingerprint, a request's id, ROOT:SERIAL, or a .pub "
+              "or .pem file. "
               "Put person:, key:, request: or serial: in front if it is ambiguous, or if no node "
               "knows the person",
               "WHAT"},
@@ -250,6 +310,7 @@ void add_revoke(CLI::App& program, Chosen& chosen) {
   add_flag(command,
            {"--renew", "sign the list again if half of its time has passed, and make missing CRLs"},
            arguments.is_to_renew);
+  add_renewal_options(command, arguments);
   add_text(command, {"--valid", "how long the new list is valid; at most 7d", "P"}, Need::optional,
            arguments.valid);
   add_text(command, {"--root", "the revocation root, if there are several", "NAME"}, Need::optional,

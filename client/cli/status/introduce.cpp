@@ -72,10 +72,12 @@ CommandResult<Exit> introduce(const IntroduceArguments& arguments, const Common&
   }
   if (arguments.requester_key) return introduce_requester(arguments, console);
   const auto is_role = [](const std::string& role) {
-    return role == "operator" || role == "auditor";
+    return role == "operator" || role == "auditor" || role == "acme";
   };
   if (!std::ranges::all_of(arguments.roles, is_role)) {
-    return usage("--roles takes operator (may lead ceremonies), auditor (may read the ledgers)");
+    return usage(
+        "--roles takes operator (may lead ceremonies), auditor (may read the ledgers), acme (is an "
+        "ACME front end)");
   }
   QUORATE_TRY(const home::Home home,
               home::Home::locate(common.home, home::Environment::of_process()));
@@ -107,9 +109,12 @@ void add_introduce(CLI::App& program, Chosen& chosen) {
       "  quorate introduce alice --requester-key ~/.ssh/id_ed25519.pub");
   auto& arguments = bind_command(command, chosen, introduce, Nodes::home);
   add_text(command, {"NAME", "this client's name at the nodes"}, Need::required, arguments.name);
-  add_list(command,
-           {"--roles", "operator: may lead ceremonies; auditor: may read the ledgers", "R,..."},
-           Need::optional, arguments.roles);
+  add_list(
+      command,
+      {"--roles",
+       "operator: may lead ceremonies; auditor: may read the ledgers; acme: is an ACME front end",
+       "R,..."},
+      Need::optional, arguments.roles);
   add_path(command,
            {"--admin-key", "also make the owner of this public key an administrator", "KEY.pub"},
            arguments.administrator_key);

@@ -4,6 +4,9 @@
 
 #include "client/audit/approvals.h"
 #include "client/operations/audit/root_history.h"
+#include "crypto/base/printable.h"
+#include "proto/acme/finalize.h"
+#include "proto/statement/to_be_signed.h"
 
 namespace quorate::operations {
 namespace {
@@ -32,7 +35,45 @@ CommandResult<std::set<Hash>> requests_of(const std::vector<audit::Replica>& rep
   return requests;
 }
 
-CommandResult<ArtifactHistory> look_up(const std::vector<audit::Replica>& replicas,
+Status check_is_statement_of(const Client& client, const Traced& traced, ByteView asked) {
+  QUORATE_TRY(const statement::Statement parsed, statement::parse(asked));
+  for (const auto& root : client.roots().value_or(std::vector<ceremony::EpochRecord>())) {
+    if (root.root_id() != traced.root_id) continue;
+    const auto bytes = statement::to_be_signed(parsed, root.public_key(), root.terms);
+    if (bytes && layout::document(*bytes) == traced.document) return Done{};
+  }
+  return fail(Code::order_invalid, "it is for another certificate");
+}
+
+// A node can write any evidence into its ledger. So that counts only if the traced certificate follows
+// from it, and all its signatures verify.
+Status add_order(const Client& client, const Traced& traced, const record::Verdict& verdict,
+                 const audit::Texts& texts, std::optional<TracedOrder>& order) {
+  if (verdict.evidence.size() != 1) return Done{};
+  const Bytes* const text = texts.find(verdict.evidence.front().data);
+  const Bytes* const asked = texts.find(verdict.request_id);
+  if (text == nullptr || asked == nullptr) return Done{};
+  const auto evidence = acme::evidence_behind(verdict.evidence.front().type, *text);
+  if (!evidence) return Done{};
+  QUORATE_CHECK(check_is_statement_of(client, traced, *asked));
+  QUORATE_CHECK(acme::check_request(*evidence, *asked));
+  QUORATE_CHECK(acme::verify_sightings(*evidence));
+  const acme::Terms& terms = evidence->order.terms;
+  if (!order) order = TracedOrder{terms.account};
+  for (const acme::Witness& witness : evidence->witnesses) {
+    QUORATE_TRY(const ed25519::Point identity, ed25519::Point::parse(witness.node));
+    for (std::size_t place = 0; place < terms.names.size(); ++place) {
+      TracedSighting one{node_name(client.roster(), identity), x509::text(terms.names[place]),
+                         witness.sightings[place].seen};
+      if (std::ranges::count(order->sightings, one) == 0)
+        order->sightings.push_back(std::move(one));
+    }
+  }
+  return Done{};
+}
+
+CommandResult<ArtifactHistory> look_up(const Client& client,
+                                       const std::vector<audit::Replica>& replicas,
                                        const Traced& traced) {
   ArtifactHistory history;
   QUORATE_TRY(history.requests, requests_of(replicas, traced));
@@ -43,6 +84,10 @@ CommandResult<ArtifactHistory> look_up(const std::vector<audit::Replica>& replic
       const auto* verdict = std::get_if<record::Verdict>(&read.record.body);
       if (verdict == nullptr || !history.requests.contains(verdict->request_id)) return;
       history.decided.push_back({read, persons_of(*verdict, texts), reason_of(*verdict, texts)});
+      if (const Status added = add_order(client, traced, *verdict, texts, history.order); !added) {
+        client.observer().warn("WARNING: the ACME evidence in the ledger of " + read.node +
+                               " does not hold: " + printable(added.error().message));
+      }
     }));
   }
   std::ranges::stable_sort(history.decided, {},
@@ -119,7 +164,7 @@ CommandResult<Trace> trace_artifact(Client& client, Traced artifact, bool is_off
   QUORATE_TRY(const auto pinned, client.roots());
   QUORATE_TRY(trace.traced, attribute(std::move(artifact), pinned));
   const Traced& traced = trace.traced;
-  QUORATE_TRY(trace.history, look_up(replicas, traced));
+  QUORATE_TRY(trace.history, look_up(client, replicas, traced));
   QUORATE_TRY(trace.roots, root_names(client));
   QUORATE_TRY(trace.conclusion, conclude(client, traced, trace.history));
   if (trace.conclusion.is_good && traced.first_document) {

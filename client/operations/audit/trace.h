@@ -4,6 +4,7 @@
 
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/audit/read_artifact.h"
+#include "proto/acme/sighting.h"
 
 namespace quorate::operations {
 
@@ -15,12 +16,28 @@ struct TracedVerdict {
   const record::Verdict& verdict() const { return std::get<record::Verdict>(read.record.body); }
 };
 
+// A node's signed word that it saw the proof for one name of an ACME order.
+struct TracedSighting {
+  std::string node;
+  std::string name;
+  acme::Seen seen;
+
+  friend bool operator==(const TracedSighting&, const TracedSighting&) = default;
+};
+
+// Of a certificate that was ordered by ACME. It has only what verifies.
+struct TracedOrder {
+  acme::Account account;
+  std::vector<TracedSighting> sightings = {};  // of all ledgers, each once
+};
+
 struct ArtifactHistory {
   std::set<record::Hash> requests;
   std::vector<TracedVerdict> decided;  // oldest first
   std::vector<std::string> asked;
   std::vector<std::string> approved;
   std::set<std::string> signers;
+  std::optional<TracedOrder> order;
 };
 
 struct TraceConclusion {

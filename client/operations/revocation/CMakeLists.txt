@@ -2,5 +2,7 @@
 quorate_module(client/operations/revocation
   SOURCES carried_revocations.cpp krl.cpp list_keeper.cpp renew_crls.cpp revocation_entries.cpp
     revocation_order.cpp revocation_root.cpp revocation_targets.cpp revoke.cpp revoked_in_ledgers.cpp
+    subscriber_requests.cpp
   PUBLIC quorate::client_operations_audit quorate::client_operations_trust
-  PRIVATE quorate::proto_file_type quorate::client_dev quorate::client_operations_certificates quorate::platform_text quorate::proto_ssh_keygen)
+  PRIVATE quorate::proto_file_type quorate::client_dev quorate::client_operations_certificates quorate::platform_text quorate::proto_ssh_keygen
+          quorate::proto_oidc_fetch)

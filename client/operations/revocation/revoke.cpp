@@ -4,6 +4,7 @@
 
 #include "client/operations/revocation/list_keeper.h"
 #include "client/operations/revocation/revocation_order.h"
+#include "client/operations/revocation/subscriber_requests.h"
 #include "client/operations/trust/trust_sync.h"
 #include "platform/text/joined.h"
 #include "proto/statement/describe.h"
@@ -158,6 +159,48 @@ CommandResult<Revocation> run_revocation(Client& client, ListRoot& root,
   return out;
 }
 
+// If nodes refuse the list with the subscribers' entries, it is still renewed without them.
+CommandResult<Revocation> renew_with(Client& client, ListRoot& root, const RevokeParams& params,
+                                     const trust::Admitted& admitted) {
+  RevocationOrder order{params, admitted.entries};
+  order.params.wants_batches = params.wants_batches || admitted.wants_batches;
+  CommandResult<Revocation> out =
+      run_revocation(client, root, order, {{}, admitted.entries, Goal::Signing::when_due}, {});
+  if (admitted.entries.empty() || (out && !out->outcome.failure)) return out;
+  CommandError why = out ? *out->failure : out.error();
+  if (why.exit != Exit::refused) return out;
+  QUORATE_TRY(Revocation plain,
+              run_revocation(client, root, {params}, {{}, {}, Goal::Signing::when_due}, {}));
+  why.what = "the certificates that subscribers asked to revoke are NOT revoked: " + why.what;
+  if (std::ranges::count(why.nodes, name(Code::field_not_allowed), &NodeOutcome::code) > 0)
+    why.next = "this requester's profile needs `adds = \"x509\"`: docs/how-to/acme.md";
+  add_failure(plain, std::move(why), client.observer());
+  plain.is_complete = false;
+  return plain;
+}
+
+CommandResult<Revocation> renew_for_subscribers(Client& client, ListRoot& root,
+                                                const RevokeParams& params) {
+  const SubscriberRequests asked =
+      fetch_subscriber_requests(client, root.held->folder(), params.front_ends);
+  const trust::Admitted admitted = trust::admit_subscribers(
+      root.lists->lists(), asked.entries, {root.record.root_id(), now_s(), params.gap_s});
+  if (admitted.without_room > 0) {
+    client.observer().warn(
+        "WARNING: " + std::to_string(admitted.without_room) +
+        " certificates that subscribers asked to revoke are NOT revoked, because half of the room "
+        "is "
+        "taken. `quorate revoke --renew --batch` makes room for 100,000 of each root, and `quorate "
+        "revoke FILE` can use the other half");
+  }
+  QUORATE_TRY(Revocation out, renew_with(client, root, params, admitted));
+  out.subscribers =
+      LeftRequests{admitted.postponed, admitted.without_room, asked.invalid, asked.failed};
+  out.is_complete = out.is_complete && admitted.postponed == 0 && admitted.without_room == 0 &&
+                    asked.failed.empty();
+  return out;
+}
+
 }  // namespace
 
 std::string format_entry(const RevocationEntry& entry) {
@@ -168,6 +211,8 @@ std::string format_entry(const RevocationEntry& entry) {
 
 CommandResult<Revocation> revoke(Client& client, const RevokeParams& params) {
   QUORATE_TRY(ListRoot root, fetch_lists(client, params.signing.root));
+  if (params.what.targets.empty() && !params.front_ends.empty())
+    return renew_for_subscribers(client, root, params);
   QUORATE_TRY(NamedEntries named, entries_of(client, *root.held, params.what, root.answers));
   if (!named.entries.empty() && !params.is_confirmed)
     QUORATE_CHECK(confirm_entries(named, client.observer()));

@@ -6,6 +6,7 @@
 #include "client/operations/revocation/renew_crls.h"
 #include "client/operations/revocation/revocation_entries.h"
 #include "client/revocation/revoking.h"
+#include "client/trust/subscribers.h"
 
 namespace quorate::operations {
 
@@ -27,6 +28,18 @@ struct RevokeParams {
   bool wants_batches = false;
   bool allows_gaps =
       false;  // ledgers that were not read, and certificates in doubt, are only warnings
+  // For a renewal: the URLs of ACME front ends, without a path. What their subscribers ask to revoke is
+  // entered once the newest list is `gap_s` old.
+  std::vector<std::string> front_ends = {};
+  std::uint64_t gap_s = trust::usual_gap_s;
+};
+
+// The subscribers' requests that a renewal did not enter.
+struct LeftRequests {
+  std::size_t postponed = 0;
+  std::size_t without_room = 0;
+  std::size_t invalid = 0;
+  std::vector<std::string> failed_front_ends = {};
 };
 
 struct Revocation {
@@ -39,7 +52,8 @@ struct Revocation {
   std::vector<WrittenCrl> crls = {};
   // A list is in force, and yet the revocation can't be relied on: the caller must report this.
   std::optional<CommandError> failure = {};
-  bool is_complete = false;  // nothing failed, and nothing was waived
+  bool is_complete = false;                      // nothing failed, and nothing was waived
+  std::optional<LeftRequests> subscribers = {};  // where front ends were named
 };
 
 // An entry can't be taken back. It fails outright only if nothing has changed; after that it does

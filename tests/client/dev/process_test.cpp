@@ -107,6 +107,22 @@ TEST_F(Process, TakesNobodyForANodeThatIsNone) {
   EXPECT_FALSE(running_node(folder).has_value());
 }
 
+TEST_F(Process, AServiceIsKnownByItsProgramAndItsFolder) {
+  const Path ready = folder / "ready";
+  ASSERT_EQ(mkfifo(ready.c_str(), 0600), 0);
+  const pid_t child = start_in_background("cat", {ready.string()}, folder / "log").value();
+  std::ofstream input(ready);  // opens when cat runs, which ends when it is closed
+  const Path other = folder / "other";
+  std::filesystem::create_directory(other);
+  for (const Path& dir : {folder, other}) std::ofstream(dir / "pid") << child << "\n";
+  EXPECT_EQ(running_service(folder, "cat"), child);
+  EXPECT_FALSE(running_service(folder, "quorate").has_value());
+  EXPECT_FALSE(running_service(other, "cat").has_value());
+  input.close();
+  EXPECT_EQ(reap(child), 0);
+  EXPECT_FALSE(running_service(folder, "cat").has_value());
+}
+
 TEST_F(Process, TailGivesTheLastLines) {
   std::ofstream(folder / "log") << "one\ntwo\nthree\n";
   EXPECT_EQ(tail(folder / "log", 2), "two\nthree");

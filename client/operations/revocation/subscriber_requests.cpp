@@ -1,0 +1,107 @@
+#include "client/operations/revocation/subscriber_requests.h"
+
+#include "client/operations/certificates/x509_root.h"
+#include "client/operations/revocation/renew_crls.h"
+#include "client/trust/subscribers.h"
+#include "crypto/base/printable.h"
+#include "proto/oidc/fetch/page.h"
+#include "proto/x509/read.h"
+
+namespace quorate::operations {
+namespace {
+
+constexpr std::chrono::seconds front_end_answers_within(10);
+
+struct SubscribedRoot {
+  std::string name;
+  x509::Issuer issuer;
+};
+
+// In PEM; empty if neither the home nor a node has it.
+std::string anchor_of(Client& client, const home::TrustFolder& folder,
+                      const ceremony::EpochRecord& record) {
+  const std::string file =
+      home::read_file(folder.root_certificate(record.root), 2 * x509::certificate_limit)
+          .value_or("");
+  const auto kept = x509::documents_in(x509::certificate_label, bytes_of(file));
+  if (kept && !kept->empty()) return x509::pem(x509::certificate_label, kept->front());
+  const auto held = fetch_x509_root(client, record, root_certificate_wait);
+  return held ? x509::pem(x509::certificate_label, held->der) : std::string();
+}
+
+void check_requests(const std::vector<Bytes>& requests, const SubscribedRoot& root,
+                    const std::string& url, const Observer& observer, SubscriberRequests& out) {
+  std::size_t invalid = 0;
+  std::string first;
+  for (const Bytes& request : requests) {
+    auto entry = trust::entry_for_subscriber(request, root.name, root.issuer, now_s());
+    if (entry) {
+      out.entries.push_back(*std::move(entry));
+    } else if (entry.error().code != Code::expired && invalid++ == 0) {
+      first = entry.error().message;
+    }
+  }
+  if (invalid == 0) return;
+  out.invalid += invalid;
+  observer.warn(
+      "WARNING: " + url + " has " + std::to_string(invalid) +
+      " revocation requests that do not hold, and are passed over; the first: " + printable(first));
+}
+
+// One root's failure does not keep it from asking about the others.
+Status ask_front_end(const std::string& url, const std::vector<SubscribedRoot>& roots,
+                     const std::string& anchors, const Observer& observer,
+                     SubscriberRequests& out) {
+  constexpr unsigned found = 200;
+  constexpr unsigned not_found = 404;
+  const std::atomic<bool> is_stopping{false};
+  oidc::Connection connection("", oidc::Connection::Clock::now() + front_end_answers_within,
+                              is_stopping);
+  connection.trust_also(anchors);
+  connection.allow_http();  // each request is checked here
+  std::optional<Error> failure;
+  bool serves_one = false;
+  for (const SubscribedRoot& root : roots) {
+    const std::string page = url + "/revocations/" + root.name;
+    QUORATE_TRY(const oidc::Reply reply, connection.get_reply(page, trust::waiting_answer_limit));
+    if (reply.status == not_found) continue;  // that root is not behind this front end
+    serves_one = true;
+    const Result<std::vector<Bytes>> requests =
+        reply.status == found
+            ? trust::decode_waiting(reply.body)
+            : fail(Code::malformed, "it answers with status " + std::to_string(reply.status));
+    if (requests) {
+      check_requests(*requests, root, page, observer, out);
+    } else if (!failure) {
+      failure = Error{requests.error().code, page + ": " + requests.error().message};
+    }
+  }
+  if (failure) return tl::unexpected(*std::move(failure));
+  if (serves_one) return Done{};
+  return fail(Code::unknown_root, url + " serves none of the X.509 roots that this home knows");
+}
+
+}  // namespace
+
+SubscriberRequests fetch_subscriber_requests(Client& client, const home::TrustFolder& folder,
+                                             const std::vector<std::string>& urls) {
+  std::vector<SubscribedRoot> roots;
+  std::string anchors;
+  for (const auto& record : client.roots().value_or(std::vector<ceremony::EpochRecord>())) {
+    CommandResult<x509::Issuer> issuer = x509_issuer(record);
+    if (!issuer) continue;
+    roots.push_back({record.root, *std::move(issuer)});
+    anchors += anchor_of(client, folder, record);
+  }
+  SubscriberRequests out;
+  for (const std::string& url : urls) {
+    const Status asked = ask_front_end(url, roots, anchors, client.observer(), out);
+    if (asked) continue;
+    out.failed.push_back(url);
+    client.observer().warn("WARNING: subscribers' revocations may be missing: " +
+                           printable(asked.error().message));
+  }
+  return out;
+}
+
+}  // namespace quorate::operations
