@@ -27,17 +27,21 @@ endfunction()
 quorate_install(quorate
   UNITS quorate-krl.service quorate-krl.timer quorate-refresh.service quorate-refresh.timer quorate-renew.service quorate-renew.timer
         quorate-tls@.service quorate-tls@.timer user/quorate-agent.service
-  EXAMPLES prometheus)
+  EXAMPLES prometheus systemd/quorate-renew.service.d)
 quorate_install(quorate-node
   UNITS quorate-node@.service
   EXAMPLES polkit systemd/drop-in)
 quorate_install(quorate-gateway
   UNITS quorate-gateway.service
   EXAMPLES caddy envoy ingress-nginx nginx sshd traefik)
+quorate_install(quorate-acme
+  UNITS quorate-acme.service)
+quorate_install(quorate-prober
+  UNITS quorate-prober@.service quorate-prober@.socket)
 install(TARGETS quorate-read-key DESTINATION libexec/quorate COMPONENT quorate)
 install(DIRECTORY ${PROJECT_BINARY_DIR}/lib/quorate DESTINATION lib COMPONENT quorate)
 install(FILES README.md SECURITY.md DESTINATION share/doc/quorate COMPONENT quorate)
 install(DIRECTORY docs DESTINATION share/doc/quorate COMPONENT quorate)
 
 # What `script/build` makes for those who want to use it.
-add_custom_target(programs DEPENDS quorate quorate-read-key quorate-node quorate-gateway)
+add_custom_target(programs DEPENDS quorate quorate-read-key quorate-node quorate-gateway quorate-acme quorate-prober)

@@ -1,5 +1,5 @@
 """deploy/prometheus and the page about it, judged by promtool: the rules load, each alert fires for what it is
-for, and docs/how-to/operations.md names the same, and no metric that there is not."""
+for, and docs/how-to/operations.md and acme.md name the same, and no metric that there is not."""
 
 import os
 import re
@@ -20,14 +20,17 @@ def main():
     for command in (["check", "rules", "quorate.rules.yml"], ["check", "config", "prometheus.yml"],
                     ["test", "rules", os.path.join(HERE, "rules_test.yml")]):
         subprocess.run(["promtool", *command], cwd=RULES, check=True)
-    rules, page = read("deploy", "prometheus", "quorate.rules.yml"), read("docs", "how-to", "operations.md")
+    rules = read("deploy", "prometheus", "quorate.rules.yml")
+    page = read("docs", "how-to", "operations.md") + read("docs", "how-to", "acme.md")
     alerts = set(re.findall(r"alert: (\w+)", rules))
     told = set(re.findall(r"`(Quorate\w+)`", page))
     metrics = set(re.findall(r'families.begin\("(\w+)"', read("proto", "status", "metrics.cpp")))
+    of_front_end = re.findall(r'begin_figure\(\s*extras,\s*"(\w+)"', read("client", "acme", "status", "extras.cpp"))
+    metrics |= {f"quorate_acme_{name}" for name in of_front_end}
     named = set(re.findall(r"\bquorate_\w+", rules)) | set(re.findall(r"`(quorate_\w+)", page))
     wrong = [f"the page and the rules differ in {alert}" for alert in alerts ^ told]
     wrong += [f"there is no metric {name}" for name in named - metrics]
-    wrong += [f"docs/how-to/operations.md does not have {name}" for name in metrics - named]
+    wrong += [f"no page has {name}" for name in metrics - named]
     print("\n".join(wrong))
     return 1 if wrong or not alerts else 0
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Tries Quorate as a stranger would, on a Debian 12 that has nothing else, in folders of this machine:
 
-  - the packages: `apt install`, the lines of the README and of docs/tutorials/private-ca.md,
+  - the packages: `apt install`, the lines of the README and of docs/tutorials/private-ca.md, certbot,
     removal that leaves no program behind and keeps data
   - a fresh clone of this commit: `script/build`, `cmake --install`, and the same lines without the clone
 
@@ -27,6 +27,7 @@ from readme import REPOSITORY, lines_to_try
 ENTER = """
 mount -t proc proc "$0/proc" && mount --rbind /dev "$0/dev" && mount -t tmpfs tmpfs "$0/run" && exec chroot "$0" "$@"
 """
+PACKAGES = "quorate quorate-node quorate-gateway quorate-acme quorate-prober"
 ENVIRONMENT = {"PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root",
                "LANG": "C.UTF-8", "DEBIAN_FRONTEND": "noninteractive"}
 
@@ -75,22 +76,34 @@ def try_private_ca(debian: Debian) -> None:
     print(f"bare_debian.py: private CA: {installed - began:.0f} s of apt, {time.monotonic() - installed:.0f} s for its lines", flush=True)
 
 
+def try_acme(debian: Debian) -> None:
+    """The lines that `dev up --acme` prints, and the front end's folder as its own user makes it."""
+    debian.run("apt-get install -qq -y certbot >/dev/null")
+    debian.run("set -e; quorate dev up --acme --dir acme >said; sed -n '/^To get/,$s/^  //p' said >lines; "
+               "grep -q 'certbot certonly --server https://localhost:' lines; bash -ex lines", user="alice")
+    debian.run("install -m 644 /home/alice/acme/client/roster.toml /tmp && cd / && runuser -u quorate-acme -- quorate-acme init "
+               "/var/lib/quorate-acme --url https://acme.corp.example --roster /tmp/roster.toml --root tls && id quorate-prober")
+
+
 def try_packages(root: str, packages: str) -> None:
     debian = Debian(root)
     for package in glob.glob(f"{packages}/*.deb"):
         shutil.copy(package, debian.path("/root"))
     debian.run("cd /root && apt-get install -qq -y ./quorate*.deb")
-    debian.run("for unit in quorate-gateway.service quorate-renew.timer quorate-krl.timer quorate-refresh.timer; do "
+    debian.run("for unit in quorate-gateway.service quorate-acme.service quorate-prober@alpha.socket "
+               "quorate-renew.timer quorate-krl.timer quorate-refresh.timer; do "
                '[ "$(systemctl is-enabled $unit)" = disabled ]; done')
     debian.run(lines_to_try(), user="alice")
     try_private_ca(debian)
+    try_acme(debian)
     debian.run("runuser -u quorate-node -- quorate-node init /var/lib/quorate/alpha --name alpha --quorum acme "
                "--operator ops --listen 127.0.0.1:7201 --custody pkcs11 && echo mine >/etc/quorate/gateway.toml")
     for way in ("install --reinstall", "remove", "purge"):
-        names = "/root/quorate*.deb" if way.startswith("install") else "quorate quorate-node quorate-gateway"
+        names = "/root/quorate*.deb" if way.startswith("install") else PACKAGES
         debian.run(f"apt-get {way} -qq -y {names}")
         assert os.path.exists(debian.path("/var/lib/quorate/alpha/node.db")), way
         assert os.path.exists(debian.path("/etc/quorate/gateway.toml")), way
+        assert os.path.exists(debian.path("/var/lib/quorate-acme/acme.toml")), way
         assert way.startswith("install") or not debian.left_of_quorate(), debian.left_of_quorate()
 
 

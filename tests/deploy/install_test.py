@@ -14,7 +14,7 @@ import tempfile
 from readme import REPOSITORY, lines_to_try
 from shells import completed
 
-PROGRAMS = ("quorate", "quorate-node", "quorate-gateway")
+PROGRAMS = ("quorate", "quorate-node", "quorate-gateway", "quorate-acme", "quorate-prober")
 # A leak checker can't look into a node, which forbids others to.
 ENVIRONMENT = {**os.environ, "ASAN_OPTIONS": "detect_leaks=0"}
 
@@ -36,7 +36,7 @@ def judge_man_pages(prefix: str) -> None:
 def judge_units(prefix: str) -> None:
     """Each starts a program of this prefix."""
     units = glob.glob(f"{prefix}/lib/systemd/system/*.service")
-    assert len(units) == 6, units
+    assert len(units) == 8, units
     for unit in units:
         with open(unit, encoding="utf-8") as file:
             ours = re.findall(r"^Exec\w+=-?(\S*quorate\S*)", file.read(), re.MULTILINE)
