@@ -46,6 +46,10 @@ quorate_pkg_config(tomlplusplus tomlplusplus libtomlplusplus-dev)
 find_library(QUORATE_CJOSE cjose)
 quorate_need(QUORATE_CJOSE cjose libcjose-dev)
 
+# Its pkg-config file asks for those of libevent and Nettle, which nothing here includes.
+find_library(QUORATE_UNBOUND unbound)
+quorate_need(QUORATE_UNBOUND libunbound libunbound-dev)
+
 # From version 22 on protobuf needs Abseil, which only its own description says. Debian ships none.
 find_package(Protobuf CONFIG QUIET)
 if(NOT Protobuf_FOUND)

@@ -2,4 +2,4 @@
 quorate_module(node/validation
   SOURCES caa.cpp look.cpp proofs.cpp reach.cpp redirect.cpp settings.cpp
   PUBLIC quorate::crypto_base quorate::proto_acme quorate::proto_probe quorate::proto_ssh quorate::proto_x509
-  PRIVATE quorate::platform_text quorate::proto_layout)
+  PRIVATE quorate::platform_text)

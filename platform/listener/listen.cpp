@@ -54,7 +54,7 @@ Result<std::uint16_t> listen(boost::asio::ip::tcp::acceptor& acceptor,
   return fail(Code::io, "cannot listen on " + name.str() + ": " + failed.message());
 }
 
-Status listen(Local::acceptor& acceptor, const fs::path& file) {
+Status listen(Local::acceptor& acceptor, const fs::path& file, unsigned mode) {
   if (file.native().size() >= sizeof(sockaddr_un::sun_path)) {
     return fail(Code::configuration, "the path of a socket is shorter than " + file.string());
   }
@@ -72,7 +72,7 @@ Status listen(Local::acceptor& acceptor, const fs::path& file) {
   step([&] { acceptor.bind(file.string(), failed); });
   // Before it listens nobody gets through, whatever the mode.
   step([&] {
-    if (chmod(file.c_str(), 0660) != 0) failed.assign(errno, boost::system::system_category());
+    if (chmod(file.c_str(), mode) != 0) failed.assign(errno, boost::system::system_category());
   });
   step([&] { acceptor.listen(Local::acceptor::max_listen_connections, failed); });
   if (!failed) return Done{};

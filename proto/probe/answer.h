@@ -11,6 +11,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "proto/probe/probe.h"
 
 namespace quorate::probe {
 
@@ -94,6 +95,9 @@ struct Presented {
 };
 
 using Answer = std::variant<Failure, Addresses, Texts, CaaSet, Page, Presented>;
+
+// From the RDATA of each record that a query found. Failure::malformed where one breaks its format.
+Answer answer_of_records(RecordType type, const std::vector<ByteView>& records);
 
 // What decode_answer() would refuse for its size is written as Failure::too_large.
 Bytes encode(const Answer& answer);

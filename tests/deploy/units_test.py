@@ -44,6 +44,8 @@ def judge(unit, most, programs, drop_in=None):
     name = os.path.basename(unit)
     with tempfile.TemporaryDirectory() as folder:
         copy = copy_of(unit, folder, programs)
+        if os.path.exists(socket := unit.removesuffix(".service") + ".socket"):
+            copy_of(socket, folder, programs)
         if drop_in:
             os.mkdir(copy + ".d")
             shutil.copy(drop_in, copy + ".d")

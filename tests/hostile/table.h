@@ -65,6 +65,9 @@ Table acme_finalize_requests();
 Table acme_revocations();
 // waiting_revocations.cpp
 Table waiting_revocations();
+// probes.cpp
+Table probes();
+Table probe_answers();
 // blames.cpp
 Table blames();
 // handovers.cpp

@@ -1,0 +1,146 @@
+#include <array>
+#include <mutex>
+#include <optional>
+
+#include <poll.h>
+#include <unbound.h>
+
+#include "crypto/base/owned.h"
+#include "node/prober/probes.h"
+#include "platform/text/split.h"
+
+namespace quorate::prober {
+namespace {
+
+constexpr int class_in = 1;
+constexpr int no_error = 0;
+constexpr int no_such_name = 3;
+
+// libunbound writes to global variables while it makes, completes or deletes a context.
+std::mutex contexts_mutex;
+
+void delete_context(ub_ctx* context) {
+  const std::lock_guard lock(contexts_mutex);
+  ub_ctx_delete(context);
+}
+
+using DnsContext = Owned<ub_ctx, delete_context>;
+
+Status accepted(int error, const char* what) {
+  if (error == 0) return Done{};
+  return fail(Code::io, std::string("libunbound refuses ") + what + ": " + ub_strerror(error));
+}
+
+Status set_dns_option(ub_ctx* context, const char* option, const std::string& value) {
+  return accepted(ub_ctx_set_option(context, option, value.c_str()), option);
+}
+
+std::string server_text(const probe::Endpoint& server) {
+  return probe::address_text(server.address) + "@" + std::to_string(server.port);
+}
+
+Status set_servers(ub_ctx* context, const probe::Query& query) {
+  for (const probe::Endpoint& resolver : query.dns.resolvers)
+    QUORATE_CHECK(accepted(ub_ctx_set_fwd(context, server_text(resolver).c_str()), "a resolver"));
+  if (query.dns.resolvers.empty()) {
+    // Without a forwarder it would ask the root servers, for instance where a CNAME leads out of
+    // the zones. So it gets one that it may not ask.
+    const char* const nobody = "255.255.255.255";
+    QUORATE_CHECK(accepted(ub_ctx_set_fwd(context, nobody), "a resolver"));
+    QUORATE_CHECK(set_dns_option(context, "do-not-query-address:", nobody));
+  }
+  for (const probe::Zone& zone : query.dns.zones) {
+    for (const probe::Endpoint& server : zone.servers) {
+      QUORATE_CHECK(accepted(
+          ub_ctx_set_stub(context, zone.name.c_str(), server_text(server).c_str(), 0), "a zone"));
+    }
+  }
+  for (const std::string& network : query.closed)
+    QUORATE_CHECK(set_dns_option(context, "do-not-query-address:", network));
+  return Done{};
+}
+
+Status set_anchors(ub_ctx* context, const probe::DnsSettings& dns) {
+  if (dns.anchors.empty()) return set_dns_option(context, "module-config:", "iterator");
+  for (const std::string_view line : split(dns.anchors, '\n')) {
+    if (line.empty()) continue;
+    QUORATE_CHECK(accepted(ub_ctx_add_ta(context, std::string(line).c_str()), "an anchor"));
+  }
+  for (const std::string& zone : dns.unsigned_zones)
+    QUORATE_CHECK(set_dns_option(context, "domain-insecure:", zone));
+  return Done{};
+}
+
+// Built-in zones deny all names below `test`, `home.arpa` and others. The first removal also
+// completes the context, which is where a wrong anchor shows.
+Status remove_built_in_zones(ub_ctx* context, std::string_view name) {
+  QUORATE_CHECK(accepted(ub_ctx_zone_remove(context, "test"), "the anchors or servers"));
+  for (; !name.empty() && name != "localhost"; take_until(name, '.'))
+    QUORATE_CHECK(accepted(ub_ctx_zone_remove(context, std::string(name).c_str()), "the name"));
+  return Done{};
+}
+
+Status make_context(const probe::Query& query, DnsContext& made) {
+  static constexpr std::array<std::pair<const char*, const char*>, 10> options{{
+      {"do-not-query-localhost:", "no"},  // the probe says what is closed
+      {"qname-minimisation:", "no"},
+      {"trust-anchor-signaling:", "no"},
+      {"root-key-sentinel:", "no"},
+      {"unblock-lan-zones:", "yes"},  // a hundred built-in reverse zones: a fifth of the time
+      {"msg-cache-size:", "256k"},
+      {"rrset-cache-size:", "256k"},
+      {"key-cache-size:", "256k"},
+      {"neg-cache-size:", "64k"},
+      {"infra-cache-numhosts:", "256"},
+  }};
+  const std::lock_guard lock(contexts_mutex);
+  made.reset(ub_ctx_create());
+  ub_ctx* const context = made.get();
+  if (context == nullptr) return fail(Code::io, "libunbound can't make a context");
+  QUORATE_CHECK(accepted(ub_ctx_debugout(context, nullptr), "to be silent"));
+  // Only a query on a thread of its own can be given up.
+  QUORATE_CHECK(accepted(ub_ctx_async(context, 1), "a thread"));
+  for (const auto& [option, value] : options) QUORATE_CHECK(set_dns_option(context, option, value));
+  QUORATE_CHECK(set_servers(context, query));
+  QUORATE_CHECK(set_anchors(context, query.dns));
+  return remove_built_in_zones(context, query.name);
+}
+
+struct Resolving {
+  probe::RecordType type;
+  std::optional<probe::Answer> answer{};
+};
+
+void take_result(void* argument, int error, ub_result* given) {
+  Resolving& resolving = *static_cast<Resolving*>(argument);
+  const Owned<ub_result, ub_resolve_free> result(given);
+  if (error == 0 && result->bogus != 0) {
+    resolving.answer = probe::Failure::bogus;
+  } else if (error != 0 || (result->rcode != no_error && result->rcode != no_such_name)) {
+    resolving.answer = probe::Failure::dns;
+  } else {
+    std::vector<ByteView> records;
+    for (std::size_t i = 0; result->data != nullptr && result->data[i] != nullptr; ++i)
+      records.push_back(bytes_of({result->data[i], static_cast<std::size_t>(result->len[i])}));
+    resolving.answer = probe::answer_of_records(resolving.type, records);
+  }
+}
+
+}  // namespace
+
+Result<probe::Answer> perform(const probe::Query& query, const Deadline& deadline) {
+  Resolving resolving{query.type};
+  DnsContext context;
+  QUORATE_CHECK(make_context(query, context));
+  QUORATE_CHECK(
+      accepted(ub_resolve_async(context.get(), query.name.c_str(), static_cast<int>(query.type),
+                                class_in, &resolving, take_result, nullptr),
+               "the query"));
+  while (!resolving.answer) {
+    if (!deadline.wait(ub_fd(context.get()), POLLIN)) return probe::Answer(probe::Failure::timeout);
+    QUORATE_CHECK(accepted(ub_process(context.get()), "to give its answer"));
+  }
+  return *std::move(resolving.answer);
+}
+
+}  // namespace quorate::prober

@@ -1,0 +1,87 @@
+// The command line of quorate-prober, and its life from the start to a signal.
+
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <exception>
+#include <string>
+
+#include <unistd.h>
+#include <CLI/CLI.hpp>
+
+#include "node/prober/server.h"
+#include "node/prober/socket.h"
+#include "platform/command_line/parse.h"
+#include "platform/text/whole_number.h"
+#include "version.h"
+
+namespace {
+
+constexpr int exit_configuration = 2;
+constexpr int exit_internal = 70;
+
+int report(const std::string& what, int exit) {
+  static_cast<void>(std::fprintf(stderr, "quorate-prober: %s\n", what.c_str()));
+  return exit;
+}
+
+int run(const std::string& path, unsigned mode) {
+  // Every thread inherits the mask, so only sigwait() sees these.
+  sigset_t stopping;
+  sigemptyset(&stopping);
+  sigaddset(&stopping, SIGTERM);
+  sigaddset(&stopping, SIGINT);
+  pthread_sigmask(SIG_BLOCK, &stopping, nullptr);
+  static_cast<void>(std::signal(SIGPIPE, SIG_IGN));
+
+  const auto socket =
+      path.empty() ? quorate::prober::inherited_socket() : quorate::prober::listen_at(path, mode);
+  if (!socket) return report(socket.error().message, exit_configuration);
+  if (const auto serving = quorate::prober::serve(socket->number()); !serving)
+    return report(serving.error().message, exit_internal);
+  std::printf("quorate-prober is ready on %s\n", path.empty() ? "systemd's socket" : path.c_str());
+  static_cast<void>(std::fflush(stdout));
+  quorate::prober::notify_ready();
+
+  int signal = 0;
+  sigwait(&stopping, &signal);
+  if (!path.empty()) unlink(path.c_str());
+  // There is nothing to save, and exit() would take the libraries away from under running probes.
+  std::_Exit(0);
+}
+
+int quorate_prober(int argc, char** argv) {
+  CLI::App app(
+      "Speaks DNS, HTTP and TLS to the hosts that a Quorate node validates for ACME, so that the "
+      "process with the shares does not.",
+      "quorate-prober");
+  app.set_version_flag("--version", std::string(quorate::version));
+  std::string path;
+  std::string mode = "0600";
+  CLI::Option* const socket =
+      app.add_option("--socket", path,
+                     "The Unix socket to listen on; by default the one that systemd hands over")
+          ->type_name("PATH");
+  app.add_option("--mode", mode,
+                 "Who may connect to that socket: this user (0600), or its group too (0660)")
+      ->type_name("MODE")
+      ->capture_default_str()
+      ->check(CLI::IsMember({"0600", "0660"}))
+      ->needs(socket);
+  app.footer(
+      "It has no settings and no files: each probe brings what it needs. Whoever can open the\n"
+      "socket can make it connect anywhere, so keep that to the node. SIGTERM stops it.\n"
+      "Example:\n  quorate-prober --socket /run/quorate-prober/alpha.sock");
+  if (const auto exit = quorate::command_line::parse_or_explain(app, argc, argv)) return *exit;
+  return run(path, quorate::whole_number<unsigned>(mode, 8).value_or(0600));
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  try {
+    return quorate_prober(argc, argv);
+  } catch (const std::exception& error) {
+    return report(std::string("internal error: ") + error.what(), exit_internal);
+  }
+}

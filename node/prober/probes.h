@@ -1,0 +1,22 @@
+// The three kinds of probe. Each blocks its thread until it has the answer or the deadline is over,
+// and any number may run at once. An Error is the prober's own fault; what a stranger did wrong is
+// an Answer.
+
+#pragma once
+
+#include "crypto/base/result.h"
+#include "node/prober/deadline.h"
+#include "proto/probe/answer.h"
+#include "proto/probe/probe.h"
+
+namespace quorate::prober {
+
+// With a new context of libunbound, so without a cache. It never asks the system's resolvers or the
+// root servers.
+[[nodiscard]] Result<probe::Answer> perform(const probe::Query& query, const Deadline& deadline);
+// Without a proxy, and without looking any name up.
+[[nodiscard]] Result<probe::Answer> perform(const probe::Get& get, const Deadline& deadline);
+[[nodiscard]] Result<probe::Answer> perform(const probe::Handshake& handshake,
+                                            const Deadline& deadline);
+
+}  // namespace quorate::prober

@@ -1,0 +1,69 @@
+#include "node/prober/socket.h"
+
+#include <cstddef>
+#include <cstdlib>
+
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+#include <boost/asio/io_context.hpp>
+
+#include "platform/listener/listen.h"
+
+namespace quorate::prober {
+namespace {
+
+std::string from_environment(const char* name) {
+  const char* const value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nothing sets any
+  return value != nullptr ? value : "";
+}
+
+bool has_socket_option(int socket, int option, int expected) {
+  int value = 0;
+  socklen_t size = sizeof value;
+  return getsockopt(socket, SOL_SOCKET, option, &value, &size) == 0 && value == expected;
+}
+
+}  // namespace
+
+Result<OpenFile> listen_at(const std::string& path, unsigned mode) {
+  boost::asio::io_context io;
+  boost::asio::local::stream_protocol::acceptor acceptor(io);
+  QUORATE_CHECK(listener::listen(acceptor, path, mode));
+  boost::system::error_code failed;
+  OpenFile socket(acceptor.release(failed));
+  if (failed) return fail(Code::io, "can't listen on " + path + ": " + failed.message());
+  return socket;
+}
+
+Result<OpenFile> inherited_socket() {
+  constexpr int first = 3;
+  if (from_environment("LISTEN_PID") != std::to_string(getpid())) {
+    return fail(Code::configuration,
+                "has no socket: give --socket PATH, or start quorate-prober@NODE.socket");
+  }
+  if (from_environment("LISTEN_FDS") != "1" || !has_socket_option(first, SO_DOMAIN, AF_UNIX) ||
+      !has_socket_option(first, SO_TYPE, SOCK_STREAM) ||
+      !has_socket_option(first, SO_ACCEPTCONN, 1)) {
+    return fail(Code::configuration,
+                "expected one Unix socket from systemd: ListenStream=PATH, with Accept=no");
+  }
+  return OpenFile(first);
+}
+
+void notify_ready() {
+  const std::string path = from_environment("NOTIFY_SOCKET");
+  sockaddr_un address{};
+  if (path.empty() || path.size() >= sizeof address.sun_path) return;
+  address.sun_family = AF_UNIX;
+  path.copy(address.sun_path, path.size());
+  if (path.front() == '@') address.sun_path[0] = '\0';
+  const OpenFile socket(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  const std::string_view ready = "READY=1";
+  // If this is lost, systemd says that the start timed out.
+  sendto(socket.number(), ready.data(), ready.size(), MSG_NOSIGNAL,
+         reinterpret_cast<const sockaddr*>(&address),
+         static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + path.size()));
+}
+
+}  // namespace quorate::prober

@@ -1,0 +1,63 @@
+// Probes, their answers, and DNS records: what is accepted has one form. And whatever a prober
+// answers, a look gives a reason that can be printed, and makes only probes within the rules.
+
+#include "node/validation/look.h"
+#include "proto/probe/answer.h"
+#include "tests/fuzz/promise.h"
+
+namespace quorate::fuzz {
+namespace {
+
+// The input answers every probe. Where it is about something else, the name has an address.
+void look_with(ByteView input, acme::Method method, const char* identity, bool has_address) {
+  const validation::Settings settings{.dns = {.resolvers = {{{10, 0, 0, 53}, 53}}},
+                                      .reach = {*ssh::Network::parse("10.0.0.0/8")}};
+  validation::Look look(settings, {*x509::parse_name("a.example"), method, "t", "k", {}, identity});
+  const Bytes address = probe::encode(probe::Addresses{{Bytes{10, 0, 0, 1}}});
+  const Bytes none = probe::encode(probe::Addresses{});
+  const Bytes no_caa = probe::encode(probe::CaaSet{});
+  validation::Step step = look.start(0);
+  while (!step.outcome) {
+    QUORATE_INVARIANT(!step.probes.empty());
+    for (const validation::Request& request : std::vector(step.probes)) {
+      QUORATE_INVARIANT(probe::decode_probe(probe::encode(request.probe)).has_value());
+      const probe::Endpoint* to = probe::destination(request.probe);
+      QUORATE_INVARIANT(to == nullptr || (to->address.size() == 4 && to->address[0] == 10));
+      const auto* query = std::get_if<probe::Query>(&request.probe.what);
+      ByteView answer = input;
+      if (query != nullptr && has_address && query->type != probe::RecordType::txt) {
+        answer = query->type == probe::RecordType::a ? address : none;
+        if (query->type == probe::RecordType::caa) answer = no_caa;
+      }
+      step = look.answered(request.id, answer, 1);
+      if (step.outcome) break;
+    }
+  }
+  if (*step.outcome) return;
+  refused(step.outcome->error(),
+          {Code::caa_forbids, Code::address_not_allowed, Code::proof_absent, Code::dns_failed,
+           Code::connection_failed, Code::prober_unavailable});
+  printable(step.outcome->error().message);
+}
+
+}  // namespace
+
+void probes(ByteView input) {
+  if (const auto asked = probe::decode_probe(input)) {
+    same(probe::encode(*asked), input);
+  } else {
+    refused(asked.error(), {Code::malformed, Code::too_large});
+  }
+  for (const auto type : {probe::RecordType::a, probe::RecordType::txt, probe::RecordType::caa}) {
+    const Bytes of_record = probe::encode(probe::answer_of_records(type, {input}));
+    QUORATE_INVARIANT(probe::decode_answer(of_record).has_value());
+  }
+  const auto answer = probe::decode_answer(input);
+  if (!answer) return refused(answer.error(), {Code::malformed, Code::too_large});
+  same(probe::encode(*answer), input);
+  for (const acme::Method method : acme::all_methods) look_with(input, method, "ca", true);
+  look_with(input, acme::Method::http_01, "ca", false);
+  look_with(input, acme::Method::http_01, "", false);
+}
+
+}  // namespace quorate::fuzz
