@@ -48,37 +48,35 @@ void check_requests(const std::vector<Bytes>& requests, const SubscribedRoot& ro
       " revocation requests that do not hold, and are passed over; the first: " + printable(first));
 }
 
+Result<std::vector<Bytes>> fetch_waiting(oidc::Connection& connection, const std::string& url) {
+  QUORATE_TRY(const oidc::Page page, connection.get(url, trust::waiting_answer_limit));
+  Result<std::vector<Bytes>> requests = trust::decode_waiting(page.body);
+  if (!requests) return fail(requests.error().code, url + ": " + requests.error().message);
+  return requests;
+}
+
 // One root's failure does not keep it from asking about the others.
 Status ask_front_end(const std::string& url, const std::vector<SubscribedRoot>& roots,
                      const std::string& anchors, const Observer& observer,
                      SubscriberRequests& out) {
-  constexpr unsigned found = 200;
-  constexpr unsigned not_found = 404;
+  if (roots.empty()) return fail(Code::unknown_root, "this home knows no X.509 root");
   const std::atomic<bool> is_stopping{false};
   oidc::Connection connection("", oidc::Connection::Clock::now() + front_end_answers_within,
                               is_stopping);
   connection.trust_also(anchors);
   connection.allow_http();  // each request is checked here
   std::optional<Error> failure;
-  bool serves_one = false;
   for (const SubscribedRoot& root : roots) {
     const std::string page = url + "/revocations/" + root.name;
-    QUORATE_TRY(const oidc::Reply reply, connection.get_reply(page, trust::waiting_answer_limit));
-    if (reply.status == not_found) continue;  // that root is not behind this front end
-    serves_one = true;
-    const Result<std::vector<Bytes>> requests =
-        reply.status == found
-            ? trust::decode_waiting(reply.body)
-            : fail(Code::malformed, "it answers with status " + std::to_string(reply.status));
+    const Result<std::vector<Bytes>> requests = fetch_waiting(connection, page);
     if (requests) {
       check_requests(*requests, root, page, observer, out);
     } else if (!failure) {
-      failure = Error{requests.error().code, page + ": " + requests.error().message};
+      failure = requests.error();
     }
   }
   if (failure) return tl::unexpected(*std::move(failure));
-  if (serves_one) return Done{};
-  return fail(Code::unknown_root, url + " serves none of the X.509 roots that this home knows");
+  return Done{};
 }
 
 }  // namespace

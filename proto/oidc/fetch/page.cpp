@@ -138,21 +138,15 @@ void Connection::trust_also(const std::string& certificates) {
 
 void Connection::allow_http() { set(handle_->curl.get(), CURLOPT_PROTOCOLS_STR, "http,https"); }
 
-Result<Reply> Connection::get_reply(const std::string& url, std::size_t most) {
-  Reply reply{0, {}};
-  set(handle_->curl.get(), CURLOPT_HTTPGET, 1L);
-  QUORATE_TRY(reply.status, perform(url, reply.body, most));
-  return reply;
-}
-
 Result<Page> Connection::get(const std::string& url, std::size_t most) {
   CURL* curl = handle_->curl.get();
-  QUORATE_TRY(Reply reply, get_reply(url, most));
-  if (reply.status != 200) {
-    return unavailable(url, "it answers with status " + std::to_string(reply.status) +
+  Page page;
+  set(curl, CURLOPT_HTTPGET, 1L);
+  QUORATE_TRY(const unsigned status, perform(url, page.body, most));
+  if (status != 200) {
+    return unavailable(url, "it answers with status " + std::to_string(status) +
                                 " (and redirects are not followed)");
   }
-  Page page{std::move(reply.body), std::nullopt};
   curl_header* header = nullptr;
   if (curl_easy_header(curl, "Cache-Control", 0, CURLH_HEADER, -1, &header) == CURLHE_OK) {
     page.max_age_s = max_age_of(header->value);

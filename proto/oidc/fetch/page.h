@@ -19,7 +19,7 @@ struct Page {
   std::optional<std::uint64_t> max_age_s;  // of Cache-Control
 };
 
-// An answer, whatever its status says.
+// What a form that was sent is answered with, whatever the status says.
 struct Reply {
   unsigned status;
   std::string body;
@@ -48,8 +48,6 @@ class Connection {
   // For pages whose content is verified by other means.
   void allow_http();
 
-  // Fails, as below, only where no whole answer came.
-  [[nodiscard]] Result<Reply> get_reply(const std::string& url, std::size_t most);
   // `provider_unavailable` says why not: also for a page of more than `most` bytes.
   [[nodiscard]] Result<Page> get(const std::string& url, std::size_t most = largest_document);
   // `form` is application/x-www-form-urlencoded. Without a secret no credentials are sent. Fails,
