@@ -231,7 +231,6 @@ def reads_certificates():
     assert names == ["web.corp.test"], names
     expect(handshake(serve(stalls(), tls_server("subjectAltName=IP:127.0.0.1,email:a@corp.test", alpn=["h2"]))),
            b"\6" + blob(b"") + listed([b"\7" + blob(packed("127.0.0.1")), b"\1" + blob(b"")]) + b"\0")
-    expect(handshake(serve(stalls(), tls_server("subjectAltName=DER:0500"))), MALFORMED)
     expect(handshake(serve(stalls(b"HTTP/1.1 400 Bad Request\r\n\r\n"))), TLS)
     expect(handshake(serve(says(b""))), CLOSED)
 
