@@ -34,7 +34,7 @@ CommandResult<std::string> issue_value(const AccountArguments& arguments,
   if (arguments.url.empty() || arguments.identity.empty())
     return usage("the DNS records need both --url and --identity");
   const Result<front_end::Origin> origin = front_end::parse_origin(arguments.url);
-  if (!origin) return usage("--url: " + origin.error().message);
+  if (!origin) return usage("--url takes " + origin.error().message);
   const Result<x509::Name> identity = acme::name_of_identifier("dns", arguments.identity);
   if (!identity || acme::is_wildcard(*identity)) {
     return usage("--identity is " + printable(arguments.identity) +

@@ -156,7 +156,7 @@ CommandResult<Done> read_acme_options(const RevokeArguments& arguments, RevokePa
     constexpr std::string_view directory = "/directory";  // as ACME clients are given it
     if (url.ends_with(directory)) url.resize(url.size() - directory.size());
     const Result<front_end::Origin> origin = front_end::parse_origin(url);
-    if (!origin) return usage("--acme: " + origin.error().message);
+    if (!origin) return usage("--acme takes " + origin.error().message);
     url = origin->url;
   }
   if (arguments.gap.empty()) return Done{};
