@@ -35,13 +35,18 @@ std::string in_one_line(const CommandError& error) {
   return printable(error.next.empty() ? line : line + "; " + error.next);
 }
 
-// To the front end a node without the feature is down.
+// To the front end a node without the feature, or without its prober, is down.
 void demand_acme(const std::vector<driver::NodeDescription>& answers,
                  status::StatusReport& report) {
   for (const auto& [node, description] : answers) {
-    if (!description || description->features.contains(layout::acme_feature)) continue;
-    const std::string problem = "its release knows no ACME";
-    std::ranges::find(report.nodes, node.name, &status::NodeStatus::name)->problem = problem;
+    if (!description) continue;
+    std::string problem(name(Code::prober_unavailable));
+    if (!description->features.contains(layout::acme_feature)) {
+      problem = "its release knows no ACME";
+      std::ranges::find(report.nodes, node.name, &status::NodeStatus::name)->problem = problem;
+    } else if (std::ranges::count(description->health.faults, problem, &health::Fault::code) == 0) {
+      continue;
+    }
     for (status::RootStatus& root : report.roots) {
       for (status::MemberStatus& member : root.members) {
         if (member.name == node.name) member = {node.name, false, problem};
@@ -156,6 +161,11 @@ HomeNews HomeKeeper::look(Client& client, driver::NodeConnections& quorum, bool 
       status::see_heads(client.home(), client.roster(), found.answers),
       status::blames_of(client.home(), client.roster()).value_or(status::BlameFiles{}));
   demand_acme(found.answers, report);
+
+  // Subscribers are not told why a node is silent, since that may name its address.
+  for (const status::NodeStatus& node : report.nodes) {
+    if (!node.problem.empty()) warn(node.name + ": " + node.problem);
+  }
 
   HomeNews news{client.roster(), {}, {}};
   status::show(report, client.home(), client.roster(), news.seen);
