@@ -65,8 +65,9 @@ void Looks::take_step(std::uint64_t key, validation::Step step, const Time& time
     const std::uint64_t ticket = ++last_number_;
     open_.emplace(ticket, Open{key, request.id});
     running.tickets.push_back(ticket);
-    actions_.probes.push_back({ticket, std::move(request.probe),
-                               static_cast<std::uint32_t>(running.deadline_ms - time.monotonic_ms)});
+    actions_.probes.push_back(
+        {ticket, std::move(request.probe),
+         static_cast<std::uint32_t>(running.deadline_ms - time.monotonic_ms)});
   }
   QUORATE_INVARIANT(!running.tickets.empty());  // or nothing would ever end this look
 }

@@ -11,14 +11,15 @@ constexpr std::size_t networks_limit = 1024;
 template <typename T>
 Result<std::vector<T>> read_parsed(settings::Section& section, std::string_view key,
                                    std::string_view what, std::size_t most,
-Result<T> (*parse_one)(std::string_view)) {
+                                   Result<T> (*parse_one)(std::string_view)) {
   QUORATE_TRY(const std::vector<settings::Item> items, section.items(key));
   if (items.size() > most)
     return section.expected(key, "at most " + std::to_string(most) + " entries");
   std::vector<T> out;
   for (const settings::Item& item : items) {
     Result<T> one = parse_one(item.text);
-    if (!one) return section.expected(key, item, std::string(what) + " (" + one.error().message + ")");
+    if (!one)
+      return section.expected(key, item, std::string(what) + " (" + one.error().message + ")");
     out.push_back(*std::move(one));
   }
   return out;
@@ -36,8 +37,9 @@ Result<std::vector<probe::Zone>> read_zones(settings::Section& parent) {
     if (!zone) return section.expected(key, "a zone (" + zone.error().message + ")");
     if (std::ranges::count(zones, *zone, &probe::Zone::name) > 0)
       return section.expected(key, "each zone once");
-    QUORATE_TRY(std::vector<probe::Endpoint> servers,
-                read_parsed(section, key, "addresses", probe::servers_limit, validation::parse_server));
+    QUORATE_TRY(
+        std::vector<probe::Endpoint> servers,
+        read_parsed(section, key, "addresses", probe::servers_limit, validation::parse_server));
     if (servers.empty()) return section.expected(key, "the address of at least one server");
     zones.push_back({*std::move(zone), std::move(servers)});
   }
@@ -66,13 +68,14 @@ Status read_validation(settings::Section& file, NodeConfig& config) {
   if (!file.has("validation")) return Done{};
   QUORATE_TRY(settings::Section section, file.section("validation"));
   validation::Settings read;
-  QUORATE_TRY(read.dns.resolvers,
-              read_parsed(section, "resolvers", "addresses", probe::servers_limit, validation::parse_server));
+  QUORATE_TRY(read.dns.resolvers, read_parsed(section, "resolvers", "addresses",
+                                              probe::servers_limit, validation::parse_server));
   QUORATE_TRY(read.dns.zones, read_zones(section));
   QUORATE_TRY(config.anchors_file, read_path_or(section, "anchors", ""));
-  QUORATE_TRY(read.dns.unsigned_zones,
-              read_parsed(section, "unsigned", "zones", probe::unsigned_limit, validation::parse_zone));
-  QUORATE_TRY(read.reach, read_parsed(section, "reach", "networks", networks_limit, validation::parse_network));
+  QUORATE_TRY(read.dns.unsigned_zones, read_parsed(section, "unsigned", "zones",
+                                                   probe::unsigned_limit, validation::parse_zone));
+  QUORATE_TRY(read.reach,
+              read_parsed(section, "reach", "networks", networks_limit, validation::parse_network));
   QUORATE_TRY(read.prober,
               read_path_or(section, "prober", validation::default_prober(config.name)));
   QUORATE_TRY(read.http_port, read_port(section, "http_port", read.http_port));

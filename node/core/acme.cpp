@@ -20,8 +20,9 @@ request::Judgement subscriber_called(const std::string& person) {
 }
 
 Demand demand_of(const policy::AcmeRules& rules, const ceremony::Side& members) {
-  return {rules.method_bits(), rules.views_needed(members.threshold, static_cast<std::uint32_t>(
-                                                                         members.members.size()))};
+  return {
+      rules.method_bits(),
+      rules.views_needed(members.threshold, static_cast<std::uint32_t>(members.members.size()))};
 }
 
 Status check_opened(const acme::Terms& terms, std::uint64_t now_s) {
@@ -182,9 +183,9 @@ Status Core::identify_subscriber(Judged& judged, const Root& root, const Time& t
   // Where the profile has gone since the stamp, the policy refuses afterwards, and says why.
   const ceremony::Side& members = root.record.members;
   const policy::AcmeRules* const rules = policy_.acme_rules(terms.root, terms.profile);
-  QUORATE_CHECK(check_witnesses(
-      evidence, self, members,
-      rules != nullptr ? demand_of(*rules, members) : Demand{~acme::Methods{0}, members.threshold}));
+  QUORATE_CHECK(check_witnesses(evidence, self, members,
+                                rules != nullptr ? demand_of(*rules, members)
+                                                 : Demand{~acme::Methods{0}, members.threshold}));
   QUORATE_CHECK(acme::check_request(evidence, judged.request.statement));
   judged.requester = subscriber_called(policy_.person_of_account(acme::thumb(terms.account)));
   // The caller looks up the person. An account stays revoked when a policy gives it to somebody.

@@ -263,7 +263,7 @@ class Core {
     std::uint64_t monotonic_ms;  // of the providers' keys
   };
   [[nodiscard]] Judged judge(const Root& root, const ed25519::Point& client, const SignAsk& ask,
- const Time& time);
+                             const Time& time);
   [[nodiscard]] Status judge_into(Judged& judged, const Root& root, const SignAsk& ask,
                                   const Time& time);
   [[nodiscard]] Status judge_form(Judged& judged, const Root& root, const SignAsk& ask,
@@ -356,7 +356,7 @@ class Core {
   Attempts certificates_;       // that were refused, per client
   Attempts unapproved_;         // refusals and pendings, per person
   Attempts all_refusals_;
-  Attempts approvals_;  // per person: what would grow the disk without end
+  Attempts approvals_;    // per person: what would grow the disk without end
   Attempts stamps_;       // per client
   Attempts asked_looks_;  // per client
   Attempts sightings_;    // to verify, per client

@@ -48,8 +48,8 @@ class AcmeDriver {
   boost::asio::steady_timer timer_;
   Core* core_ = nullptr;
   server::Worker* worker_ = nullptr;
-  std::unique_ptr<server::Prober> prober_;   // none without [validation]
-  std::optional<std::uint64_t> reached_ms_;  // of the last check, if it succeeded
+  std::unique_ptr<server::Prober> prober_;                  // none without [validation]
+  std::optional<std::uint64_t> reached_ms_;                 // of the last check, if it succeeded
   std::map<std::uint64_t, server::Service::Reply> parked_;  // by the look's tag
   std::uint64_t last_tag_ = 0;
 };

@@ -67,8 +67,12 @@ std::string formatted(const AnswerLine& line) {
 
 // What depends on the token, the disk or this very process, and not on what was asked.
 bool is_of_the_machine(const AnswerLine& line) {
-  static constexpr std::array codes = {Code::custody_unavailable, Code::ledger_unavailable,
-                                       Code::share_missing, Code::rolled_back, Code::busy, Code::prober_unavailable};
+  static constexpr std::array codes = {Code::custody_unavailable,
+                                       Code::ledger_unavailable,
+                                       Code::share_missing,
+                                       Code::rolled_back,
+                                       Code::busy,
+                                       Code::prober_unavailable};
   return line.kind == AnswerLine::Kind::refused &&
          std::ranges::any_of(codes, [&](Code code) { return number(code) == line.code; });
 }

@@ -119,6 +119,7 @@ REFUSED = [
 
     # Settings, and files that are found by their place.
     Row(None, "quorate-node run stopped", TOML, "stopped/node.toml"),
+    Row(None, "quorate-node run anchored", (), "anchored/dnssec.keys"),
     Row(None, "quorate-node policy check stopped", TOML, "stopped/policy.toml"),
     Row(None, "quorate-node policy check pinned", JSON, "pinned/keys.json"),
     Row(None, "quorate-node policy check fetching", (), "fetching/ca.pem"),
@@ -231,6 +232,7 @@ def setUpModule():
     q = unittest.enterModuleContext(Quorum(PROGRAMS))
     q.make(3)
     q.run(f"cp -a {ALPHA} stopped")
+    write("anchored/node.toml", (q.folder / "stopped/node.toml").read_text() + '[validation]\nanchors = "dnssec.keys"\n')
     q.start(*q.names())
     q.run(f"""set -e
         quorate trust draft >trust.toml; quorate trust propose trust.toml

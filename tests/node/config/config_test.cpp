@@ -183,6 +183,46 @@ TEST(NodeConfig, MoreAdministratorsThanThereAreCannotBeNeeded) {
             std::string::npos);
 }
 
+TEST(NodeConfig, ReadsEveryKeyOfValidation) {
+  EXPECT_FALSE(parse(valid(), "node.toml").value().validation);
+  const auto least = parse(valid() + "[validation]\n", "node.toml").value().validation.value();
+  EXPECT_TRUE(least.reach.empty());
+  EXPECT_EQ(least.prober, "/run/quorate-prober/alpha.sock");
+  const NodeConfig config = parse(with("[\"operator\"]", "['acme']") + R"([validation]
+resolvers = ["10.0.0.53", "2001:db8::53@5353"]
+reach = ["10.0.0.0/8"]
+zones = { "Corp.Example." = ["10.0.0.2"] }
+anchors = "dnssec.keys"
+unsigned = ["corp.example"]
+prober = "prober.sock"
+http_port = 5002
+tls_port = 5001
+)",
+                                  "node.toml")
+                                .value();
+  EXPECT_TRUE(config.clients[0].roles.contains(ClientRole::acme));
+  const validation::Settings read = config.validation.value();
+  EXPECT_EQ(read.dns.resolvers.at(1).port, 5353);
+  EXPECT_EQ(read.reach.size(), 1U);
+  EXPECT_EQ(read.dns.zones.at(0), (probe::Zone{"corp.example", {{{10, 0, 0, 2}, 53}}}));
+  EXPECT_EQ(config.anchors_file, "dnssec.keys");
+  EXPECT_EQ(read.dns.unsigned_zones.at(0), "corp.example");
+  EXPECT_EQ(read.prober, "prober.sock");
+  EXPECT_EQ(read.http_port, 5002);
+  EXPECT_EQ(read.tls_port, 5001);
+}
+
+TEST(NodeConfig, AMistakeUnderValidationIsNamedWithItsLine) {
+  for (const char* line :
+       {"resolvers = ['dns.corp.example']", "resolver = ['10.0.0.53']", "reach = ['10.0.0.0/33']",
+        "zones = { lan = [] }", "zones = { lan = ['10.0.0.2'], 'LAN.' = ['10.0.0.3'] }",
+        "zones = { 'a b' = ['10.0.0.2'] }", "unsigned = ['*']", "anchors = ''", "prober = ''",
+        "http_port = 0", "tls_port = 65536"}) {
+    const std::string said = complaint(valid() + "[validation]\n" + line + "\n");
+    EXPECT_TRUE(said.starts_with("node.toml:19: ")) << line << ": " << said;
+  }
+}
+
 TEST(NodeConfig, BrokenTomlNamesItsLine) {
   EXPECT_EQ(complaint("version = 1\nname = \n").rfind("node.toml:2: not TOML:", 0), 0u);
 }

@@ -50,6 +50,16 @@ status::Overview look(StatusPage& page, std::uint64_t now_ms = noon_ms) {
   return page.overview(Answer(self), "demo", noon_ms, now_ms);
 }
 
+TEST(StatusPage, CountsLooksByMethodAndCode) {
+  StatusPage page;
+  page.count_look(acme::Method::http_01, Sighted{});
+  page.count_look(acme::Method::http_01, Sighted{});
+  page.count_look(std::nullopt, Refused{{{Code::field_not_allowed, ""}}});
+  const status::LookCounts counted = look(page).looks;
+  EXPECT_EQ(counted.at({"http-01", "seen"}), 2U);
+  EXPECT_EQ(counted.at({"unknown", "field_not_allowed"}), 1U);
+}
+
 TEST(StatusPage, ARequestWaitsUntilItIsApprovedOrExpires) {
   StatusPage page;
   page.count(refused(Code::approval_missing, pending_until(1, noon_s + 60)), noon_ms, 0);

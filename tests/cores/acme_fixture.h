@@ -1,0 +1,153 @@
+// Three node cores with the root `tls`, 2 of 3. The client `desk` is their ACME front end, and the test
+// plays their probers.
+
+#pragma once
+
+#include <functional>
+
+#include "proto/acme/finalize.h"
+#include "proto/probe/answer.h"
+#include "proto/x509/subject.h"
+#include "tests/cores/quorum_fixture.h"
+#include "tests/support/acme_subscriber.h"
+#include "tests/support/saved_as.h"
+
+namespace quorate::testing {
+
+class AcmeNodes : public QuorumFixture, public ::testing::Test {
+ public:
+  using Prober = std::function<probe::Answer(const probe::Probe&)>;
+  static constexpr std::string_view validation_section =
+      "[validation]\nresolvers = ['10.0.0.53']\nreach = ['10.0.0.0/8']\n";
+
+  AcmeNodes() : owner(entropy), thief(entropy), server_key(ed25519::SigningKey::draw(entropy)) {
+    x509::Terms of_root;
+    of_root.subject = x509::subject_of({}, "Root");
+    of_root.validity = {now_s(), now_s() + 400 * x509::day_s};
+    of_root.scope = {x509::parse_base("corp.example").value()};
+    terms = x509::encode(of_root);
+    root = create_root("tls", "x509-ca").value();
+    terms.clear();
+    for (std::size_t host = 0; host < hosts.size(); ++host) {
+      configure(host, each(hosts[host]->toml(), "\"auditor\"", "\"auditor\", \"acme\"") +
+                          std::string(validation_section));
+    }
+    allow("accounts = 'any'");
+  }
+
+  void configure(std::size_t host, std::string text) {
+    hosts[host]->crash();
+    hosts[host]->set_toml(std::move(text));
+    start(host);
+  }
+  // The keys of [profile.acme], and what follows the profile.
+  void allow(const std::string& keys, const std::string& more = "") {
+    const std::string text = policy() + R"(
+[[profile]]
+name = "acme"
+root = "tls"
+statement = "x509"
+x509 = { usages = ["server"], dns = ["**.corp.example", "bank.example"], max_validity = "90d" }
+acme = { )" + keys + " }\n" + more;
+    for (const auto& host : hosts) {
+      const Status loaded = host->reload(text, now());
+      ASSERT_TRUE(loaded) << loaded.error().message;
+    }
+  }
+
+  acme::Terms terms_for(std::string_view host = "web.corp.example") {
+    acme::Terms asked{root.root_id(),
+                      "tls",
+                      "acme",
+                      owner.account(),
+                      {},
+                      now_s(),
+                      now_s() + 30 * x509::day_s,
+                      x509::Usages::server,
+                      {x509::parse_name(host).value()}};
+    entropy.fill(asked.random);
+    return asked;
+  }
+  node::Answer stamp(const acme::Terms& asked, std::size_t host = 0) {
+    return ask(host, node::Stamp{acme::encode(asked)});
+  }
+  acme::Order order_of(const acme::Terms& asked,
+                       const std::vector<std::size_t>& stampers = {0, 1, 2}) {
+    std::vector<acme::Stamp> stamps;
+    stamps.reserve(stampers.size());
+    for (const std::size_t host : stampers) {
+      stamps.push_back(
+          {hosts[host]->identity().bytes(), std::get<node::Stamped>(stamp(asked, host)).stamp});
+    }
+    return acme::make_order(asked, stamps);
+  }
+
+  // Every name has the address 10.0.3.7, which serves this page.
+  static Prober serving(const probe::Page& page) {
+    return [page](const probe::Probe& asked) -> probe::Answer {
+      const auto* query = std::get_if<probe::Query>(&asked.what);
+      if (query == nullptr) return page;
+      if (query->type == probe::RecordType::caa) return probe::CaaSet{};
+      if (query->type == probe::RecordType::aaaa) return probe::Addresses{};
+      return probe::Addresses{{Bytes{10, 0, 3, 7}}};
+    };
+  }
+  static Prober proving(const acme::Order& order) {
+    return serving({200, "", acme::proof(acme::order_id(order), 0, order.terms.account)});
+  }
+  // Nothing: it is under way.
+  std::optional<node::Answer> begin_look(const acme::Order& order, std::uint32_t method = 1,
+                                         std::size_t host = 0) {
+    return hosts[host]->handle(desk.public_key(), node::Look{acme::encode(order), 0, method},
+                               now());
+  }
+  node::Answer look(const acme::Order& order, const Prober& prober, std::size_t host = 0) {
+    if (auto refused = begin_look(order, 1, host)) return *refused;
+    node::Core& core = hosts[host]->core();
+    for (;;) {
+      const node::LookActions actions = core.take_look_actions();
+      if (actions.probes.empty()) return node::answer_of(actions.ended.at(0));
+      for (const node::ProbeToSend& one : actions.probes)
+        core.probed(one.ticket, probe::encode(prober(one.probe)), now());
+    }
+  }
+
+  // What an honest front end has after the owner's finalize request.
+  acme::Evidence evidence_for(const acme::Order& order,
+                              const std::vector<std::size_t>& witnesses = {0, 1}) {
+    acme::Evidence evidence{
+        order, owner.jwk(), owner.finalize(order, csr_for(server_key, order.terms.names)), {}};
+    for (const std::size_t host : witnesses) {
+      const node::Answer answer = look(order, proving(order), host);
+      const ed25519::Point& witness = hosts[host]->identity();
+      evidence.witnesses.push_back({witness.bytes(),
+                                    {acme::verify_sighting(std::get<node::Sighted>(answer).sighting,
+                                                           witness, acme::order_id(order), 0)
+                                         .value()}});
+    }
+    return evidence;
+  }
+  statement::Statement statement_for(const acme::Order& order) const {
+    return acme::statement_of(order.terms, ssh::PublicKey::of(server_key.public_key()).blob(), "");
+  }
+  // At the first node.
+  node::Answer finalize(const statement::Statement& asked, const acme::Evidence& evidence) {
+    return sign_with(0, root, request::encode(acme::request_for(asked, evidence).value()));
+  }
+  node::Answer finalize(const acme::Evidence& evidence) {
+    return finalize(statement_for(evidence.order), evidence);
+  }
+
+  // `done`, or the name of the refusal's code.
+  static std::string outcome(const node::Answer& answer) {
+    const auto* refused = std::get_if<node::Refused>(&answer);
+    return refused == nullptr ? "done" : std::string(name(refused->refusal.error.code));
+  }
+
+  Subscriber owner;
+  Subscriber thief;
+  ed25519::SigningKey server_key;
+  ceremony::EpochRecord root;
+};
+
+}  // namespace quorate::testing
