@@ -191,7 +191,8 @@ INSTANTIATE_TEST_SUITE_P(
         Mistake{"statement", "statement = \"file\"", "statement = \"files\"",
                 "statement = \"files\"",
                 "`statement`: expected ssh-user, ssh-host, file, access, bundle, revocation, krl, "
-                "apt, git, sums, rpm, repomd, minisign, nix, x509, crl or issuing-ca, not `files`; did you "
+                "apt, git, sums, rpm, repomd, minisign, nix, x509, crl or issuing-ca, not `files`; "
+                "did you "
                 "mean `file`?"},
         Mistake{"kind_kept_free", "statement = \"file\"", "statement = \"jws\"",
                 "statement = \"jws\"",
