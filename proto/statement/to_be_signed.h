@@ -1,10 +1,17 @@
 // The exact bytes that a root's key signs for a statement. Every node builds them by itself, and
 // all must get the same: nothing here looks at anything but its arguments.
 //
-//   1, 2  SSH certificate up to its signature      3  SSHSIG over the file's hash
-//   4..6  DSSE PAE of the payload                  7  SSHSIG, namespace `krl`, over the KRL
-//   11..15  openpgp::Draft::message                      16  the file's BLAKE2b: minisign's first
-//   17    Nix's fingerprint of the store path       8, 20, 21  TBSCertificate; 9  TBSCertList
+//   1, 2, 18, 19         SSH certificate up to its signature
+//   3                    SSHSIG over the file's hash
+//   4 to 6               DSSE PAE of the payload
+//   7                    SSHSIG, namespace `krl`, over the KRL
+//   8, 20, 21, 30 to 32  TBSCertificate
+//   9, 22                TBSCertList
+//   11 to 15, 44         OpenPGP's message: openpgp::Draft::message
+//   16                   BLAKE2b of the file, for the first signature of minisign
+//   17                   Nix's fingerprint of the store path
+//   34                   CertificationRequestInfo
+//   35                   the chain, behind a label
 
 #pragma once
 
