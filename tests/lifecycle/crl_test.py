@@ -136,6 +136,9 @@ class Revoking(unittest.TestCase):
         self.assertEqual(crl.stat().st_mtime_ns, before)
         self.issue("late")
         self.q.run("cp served/web.crl old.crl; quorate revoke --root revocations late.pem; cp old.crl q/client/trust/web.crl")
+        self.assertFalse(self.revoke("--renew")["crls"][0]["renewed"])  # the one in DER is current
+        self.assertTrue(self.is_revoked("late"))
+        self.q.run("for ending in crl crl.der; do cp old.crl q/client/trust/web.$ending; done; cp old.crl served/web.crl")
         self.assertTrue(self.revoke("--renew")["crls"][0]["renewed"])
         self.assertTrue(self.is_revoked("late"))
         self.q.run("mkdir mine; cp late.pem mine/web.pem; quorate revoke --root revocations --renew --to mine; cmp late.pem mine/web.pem")
