@@ -6,6 +6,7 @@ With COMMIT, the programs of that release make the quorum and import the CA: ear
 """
 
 import contextlib
+import os
 import pathlib
 import re
 import shutil
@@ -20,7 +21,8 @@ from earlier_release import unpack_release
 from local_quorum import Quorum
 
 GUIDE = pathlib.Path(__file__).resolve().parents[2] / "docs/how-to/intermediate-ca.md"
-ROOTS = ("tls", "vpn", "mid", "limited", "renewed", "wrong", "moving", "earlier", "beside")
+STEP = shutil.which("step", path=f"{GUIDE.parents[2]}/build/judges/bin:{os.environ['PATH']}")
+ROOTS = ("tls", "stepped", "vpn", "mid", "limited", "renewed", "wrong", "moving", "earlier", "beside")
 P256 = "-newkey ec -pkeyopt ec_paramgen_curve:P-256"
 NGINX = """daemon off;
 pid nginx.pid;
@@ -147,11 +149,27 @@ class Chains(Case):
            "quorate x509-cert --root tls --csr saved.csr -V +9d --save saved.request")
         sh("quorate request sign saved.request -o sent.pem")
         verify("sent.pem", "company.crt")
+        sh("echo secret >words; quorate x509-cert --root tls --name db.corp.example -V +9d -o db.p12 --passphrase-file words\n"
+           "openssl pkcs12 -in db.p12 -passin file:words -nodes -out unpacked.pem")
+        verify("unpacked.pem", "company.crt")
         # What servers trust already stays, and another machine's folder gets the real one without a node.
         sh("quorate trust draft >trust.toml; quorate trust propose trust.toml; quorate trust update --to anchors\n"
            "quorate revoke --renew --to anchors; cmp anchor anchors/tls.pem; cmp anchor anchors/tls.self-signed.pem\n"
            "quorate trust update --from anchors --to fresh; cmp tls.crt fresh/tls.pem")
         sh("quorate root chain tls --none; quorate root show tls --format x509 | cmp anchor; quorate audit pull; quorate audit verify")
+
+    @unittest.skipUnless(STEP, "step is not installed: script/tls-judges builds it")
+    def test_the_guide_puts_a_new_root_under_step_ca(self):
+        section = GUIDE.read_text().partition("### With step-ca")[2]
+        template, commands = re.findall(r"^```\n(.*?)^```", section, re.DOTALL | re.MULTILINE)[:2]
+        (q.folder / "quorum.tpl").write_text(template)
+        step = f"export PATH={pathlib.Path(STEP).parent}:$PATH STEPPATH=$PWD/step\n"
+        sh(step + "echo secret >step.words; step ca init --deployment-type standalone --name Company --dns localhost"
+           " --address 127.0.0.1:9000 --provisioner admin --password-file step.words")
+        sh(f"quorate root create stepped {MEMBERS} {TERMS}; quorate root csr stepped")
+        sh(step + commands.replace("tls", "stepped").replace("--template", "--password-file step.words --template"))
+        issue("stepped", "s")
+        self.serves("s.pem", "s.key", "step/certs/root_ca.crt")
 
     def test_a_ca_of_easy_rsa_keeps_the_certificate_whose_serial_its_leaves_name(self):
         sh("export EASYRSA_BATCH=1 PATH=$PATH:/usr/share/easy-rsa; easyrsa init-pki; easyrsa build-ca nopass\n"
