@@ -93,7 +93,8 @@ OrProblem<Invitation> Engine::invitation_for(const Post& post) {
   const Result<jose::Jws> jws = jose::Jws::parse_flattened(binding->dump());
   if (!jws) return malformed("`externalAccountBinding`: " + jws.error().message);
   if (!jws->key_id || jws->nonce || jws->url != post.jws.url) {
-    return malformed("`externalAccountBinding` must have `kid`, the request's `url`, and no `nonce`");
+    return malformed(
+        "`externalAccountBinding` must have `kid`, the request's `url`, and no `nonce`");
   }
   if (jws->algorithm != "HS256" && jws->algorithm != "HS384" && jws->algorithm != "HS512") {
     return malformed("the `alg` of `externalAccountBinding` must be HS256, HS384 or HS512");
@@ -148,7 +149,8 @@ Reply Engine::change_key(const Post& post) {
   }
   if (const std::optional<Account> other = store_.account_by_key(key.account())) {
     if (other->jwk != key.jwk()) {
-      return refuse("badPublicKey", 400, "the new key was replaced once, and gets no account again");
+      return refuse("badPublicKey", 400,
+                    "the new key was replaced once, and gets no account again");
     }
     Refusal conflict = refuse("malformed", 409, "the new key has an account already");
     conflict.value().headers = {{"Location", account_url(other->id)}};

@@ -42,7 +42,8 @@ Reply Engine::answer_challenge(const Post& post, StoredOrder& order, std::size_t
   if (own != validations_by_subscriber_.end() && own->second >= most_validations_of_subscriber) {
     return rate_limited("too many challenges from " + order.row.subscriber + " are waiting", 60);
   }
-  if (validations_.size() >= most_validations) return unavailable("too many challenges are waiting");
+  if (validations_.size() >= most_validations)
+    return unavailable("too many challenges are waiting");
   AuthorizationRow& row = order.authorizations[place];
   row.method = static_cast<std::uint8_t>(method);
   row.state = State::processing;

@@ -85,21 +85,15 @@ void Engine::wake(TimerKey key) {
     case Subject::ask:
       if (const auto asker = take_asker(key.second)) on_no(*asker, {"", 0, "no answer"});
       return;
-    case Subject::opening:
-      return advance_opening(key.second);
-    case Subject::validation:
-      return advance_validation(key.second);
-    case Subject::issuance:
-      return advance_issuance(key.second);
-    case Subject::looks:
-      return;  // every batch ends with send_looks()
-    case Subject::resuming:
-      return resume();
+    case Subject::opening: return advance_opening(key.second);
+    case Subject::validation: return advance_validation(key.second);
+    case Subject::issuance: return advance_issuance(key.second);
+    case Subject::looks: return;  // every batch ends with send_looks()
+    case Subject::resuming: return resume();
     case Subject::sweep:
       if (store_.sweep(now_.unix_s)) timers_.set(key, now_.steady_ms + between_sweeps_ms);
       return;
-    case Subject::minute:
-      return each_minute();
+    case Subject::minute: return each_minute();
   }
 }
 
@@ -204,7 +198,8 @@ void Engine::on(SigningFailed& event) {
   if (!asker) return;
   if (asker->subject != Subject::issuance) return on_no(*asker, {"", 0, "a wrong answer"});
   for (NodeSaid& said : event.nodes) {
-    if (said.code == 0) said.reason.clear();
+    if (said.code != 0) continue;
+    log(Log::Level::warning, "no signature: " + said.node + ": " + std::exchange(said.reason, {}));
   }
   on_no_signature(asker->number, std::move(event.nodes));
 }

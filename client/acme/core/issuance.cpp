@@ -23,7 +23,8 @@ std::vector<acme::Witness> chosen_witnesses(const StoredOrder& order, const Root
   std::map<NodeKey, bool> is_silent;
   for (const Member& member : root.members) is_silent[member.key] = !member.answers;
   std::vector<OrderWitness> all = order.witnesses();
-  std::erase_if(all, [&](const OrderWitness& one) { return !is_silent.contains(one.witness.node); });
+  std::erase_if(all,
+                [&](const OrderWitness& one) { return !is_silent.contains(one.witness.node); });
   std::stable_sort(all.begin(), all.end(), [&](const OrderWitness& a, const OrderWitness& b) {
     return std::pair(a.views, is_silent.at(a.witness.node)) <
            std::pair(b.views, is_silent.at(b.witness.node));
@@ -63,9 +64,9 @@ Reply Engine::finalize(const Post& post, StoredOrder order) {
   if (state == "processing" || state == "valid") {
     // A client whose connection broke sends the same CSR again.
     const auto again = acme::check_finalize(order.order, post.key.jwk(), post.jws.text);
-    if (again && order.row.serial == x509::derived_serial(
-                                         order.order.terms.root_id,
-                                         statement::request_id(statement::encode(*again)))) {
+    if (again && order.row.serial ==
+                     x509::derived_serial(order.order.terms.root_id,
+                                          statement::request_id(statement::encode(*again)))) {
       return documents().order(order);
     }
   }
@@ -188,8 +189,7 @@ void Engine::on_no_signature(std::uint64_t number, std::vector<NodeSaid> nodes) 
 }
 
 void Engine::fail_issuance(std::uint64_t number, const Problem& problem) {
-  std::optional<StoredOrder> order =
-      load_order(store_, issuances_.at(number).certificate.order);
+  std::optional<StoredOrder> order = load_order(store_, issuances_.at(number).certificate.order);
   if (order && problem.type == "badCSR") {
     order->row.state = State::pending;
     order->row.jwk.clear();

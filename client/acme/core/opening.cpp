@@ -24,8 +24,9 @@ struct Identifiers {
 
 Json subproblem_for(const std::string& type, const std::string& value, const Error& why) {
   const std::string shown = shown_detail(value.substr(0, longest_shown_identifier));
-  Json out = document({why.code == Code::unknown_kind ? "unsupportedIdentifier" : "rejectedIdentifier",
-                       400, why.message.substr(0, 2 * longest_shown_identifier)});
+  Json out =
+      document({why.code == Code::unknown_kind ? "unsupportedIdentifier" : "rejectedIdentifier",
+                400, why.message.substr(0, 2 * longest_shown_identifier)});
   out["identifier"] = {{"type", shown_detail(type.substr(0, 64))}, {"value", shown}};
   return out;
 }

@@ -21,14 +21,10 @@ Result<Sightings> decode_sightings(ByteView bytes) {
 std::string_view authorization_status(State state, bool has_ended) {
   switch (state) {
     case State::pending:
-    case State::processing:
-      return has_ended ? "expired" : "pending";
-    case State::valid:
-      return has_ended ? "expired" : "valid";
-    case State::invalid:
-      return "invalid";
-    case State::deactivated:
-      return "deactivated";
+    case State::processing: return has_ended ? "expired" : "pending";
+    case State::valid: return has_ended ? "expired" : "valid";
+    case State::invalid: return "invalid";
+    case State::deactivated: return "deactivated";
   }
   return "invalid";
 }
@@ -42,7 +38,8 @@ std::string_view challenge_status(const AuthorizationRow& row, acme::Method meth
 http::Answer answer_to_poll(const Json& body) {
   http::Answer answer = json_answer(200, body);
   const Json& status = body["status"];
-  if (status == "pending" || status == "processing") answer.headers.emplace_back("Retry-After", "1");
+  if (status == "pending" || status == "processing")
+    answer.headers.emplace_back("Retry-After", "1");
   return answer;
 }
 

@@ -131,7 +131,8 @@ Problem problem_of(const std::vector<NodeSaid>& nodes, Phase phase,
   if (chosen.status != 429) return {std::string(chosen.type), chosen.status, std::move(detail)};
   std::uint64_t wait_s = 0;
   for (const NodeSaid& said : nodes) {
-    if (said.code == number(Code::rate_limited)) wait_s = std::max<std::uint64_t>(wait_s, said.wait_s);
+    if (said.code == number(Code::rate_limited))
+      wait_s = std::max<std::uint64_t>(wait_s, said.wait_s);
   }
   return rate_limited(std::move(detail), wait_s == 0 ? 60 : std::min(wait_s, longest_node_wait_s))
       .value();

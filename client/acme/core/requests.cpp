@@ -30,9 +30,9 @@ bool is_open_path(const PathParts& path) {
 }
 
 bool is_signed_path(const PathParts& path) {
-  return is_any_path(path, {"new-account", "key-change", "new-order", "p/*/new-order", "revoke",
-                            "acct/*", "acct/*/orders", "order/*", "finalize/*", "cert/*",
-                            "authz/*/*", "chall/*/*/*"});
+  return is_any_path(
+      path, {"new-account", "key-change", "new-order", "p/*/new-order", "revoke", "acct/*",
+             "acct/*/orders", "order/*", "finalize/*", "cert/*", "authz/*/*", "chall/*/*/*"});
 }
 
 Refusal wrong_method(const char* allowed) {
@@ -168,8 +168,12 @@ OrProblem<Post> Engine::authenticate(CallId call, const http::Request& request) 
     payload = *std::move(object);
   }
   const Proxy proxy = std::holds_alternative<NoTls>(config_.tls) ? Proxy::trusted : Proxy::none;
-  return Post{call,           subscriber_of(request, proxy), std::move(jws),
-              std::move(key), std::move(account),            std::move(payload)};
+  return Post{call,
+              subscriber_of(request, proxy),
+              std::move(jws),
+              std::move(key),
+              std::move(account),
+              std::move(payload)};
 }
 
 OrProblem<Account> Engine::account_of_url(std::string_view url) {
@@ -199,7 +203,8 @@ OrProblem<StoredOrder> Engine::own_order(const Post& post, std::string_view id) 
   const std::optional<Id> known = acme::id_of_text(id);
   std::optional<StoredOrder> order = known ? load_order(store_, *known) : std::nullopt;
   if (!order) return not_found("order");
-  if (order->row.account != post.account->id) return unauthorized("that is another account's order");
+  if (order->row.account != post.account->id)
+    return unauthorized("that is another account's order");
   return *std::move(order);
 }
 

@@ -50,25 +50,25 @@ Reply Engine::revoke(const Post& post) {
   const Result<acme::Revocation> asked = acme::read_revocation(post.jws.payload);
   if (!asked) return refusal_to_revoke(asked.error());
   const x509::Certificate& certificate = asked->certificate;
+  acme::RevocationRequest request{post.key.jwk(), post.jws.text, ""};
+  Result<acme::Revocation> checked = fail(Code::unknown_root, "");
   const auto signer = std::find_if(roots_.begin(), roots_.end(), [&](const auto& one) {
-    return x509::is_signed_by(asked->der, one.second.issuer.key);
+    checked = acme::check_revocation(request, one.first, one.second.issuer, now_.unix_s);
+    return checked || checked.error().code != Code::unknown_root;
   });
   if (signer == roots_.end()) {
     if (roots_.size() < config_.roots.size()) return unavailable("a root can't be asked now");
     return unauthorized("no root of this server signed the certificate");
   }
   const Root& root = signer->second;
-
-  acme::RevocationRequest request{post.key.jwk(), post.jws.text, ""};
-  Result<acme::Revocation> checked =
-      acme::check_revocation(request, root.name, root.issuer, now_.unix_s);
   for (const std::string& profile : profiles_to_try(root, certificate.serial)) {
     if (checked) break;
     request.profile = profile;
     checked = acme::check_revocation(request, root.name, root.issuer, now_.unix_s);
   }
   if (!checked) return refusal_to_revoke(checked.error());
-  if (store_.has_revocation(root.id, certificate.serial) || is_listed(root.id, certificate.serial)) {
+  if (store_.has_revocation(root.id, certificate.serial) ||
+      is_listed(root.id, certificate.serial)) {
     return refuse("alreadyRevoked", 400, "the certificate is revoked already");
   }
   QUORATE_CHECK(charge(revocations_, post, "revocations"));

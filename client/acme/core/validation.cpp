@@ -57,12 +57,9 @@ std::uint64_t Engine::begin_validation(const StoredOrder& order, std::size_t pla
                                        const Root& root) {
   const AuthorizationRow& row = order.authorizations[place];
   const std::uint64_t number = ++last_number_;
-  Validation validation{row.order,
-                        row.place,
-                        acme::method_of_number(row.method).value_or(acme::Method::http_01),
-                        root.name,
-                        root.threshold,
-                        order.row.subscriber};
+  Validation validation{
+      row.order, row.place,      acme::method_of_number(row.method).value_or(acme::Method::http_01),
+      root.name, root.threshold, order.row.subscriber};
   const std::vector<OrderWitness> witnesses = order.witnesses();
   for (const Member& member : root.members) {
     for (const OrderWitness& one : witnesses) {
@@ -114,7 +111,8 @@ void Engine::on_look(const Asker& asker, const std::variant<layout::Signed, Node
   NodeSaid said{"", 0, "its sighting is wrong"};
   if (const auto* refusal = std::get_if<NodeSaid>(&answer)) {
     said = *refusal;
-  } else if (auto sighting = sighting_in(std::get<layout::Signed>(answer), validation, asker.node)) {
+  } else if (auto sighting =
+                 sighting_in(std::get<layout::Signed>(answer), validation, asker.node)) {
     looker->step = Step::saw;
     looker->sighting = *std::move(sighting);
     return advance_validation(asker.number);

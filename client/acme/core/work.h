@@ -28,7 +28,7 @@ struct Opening {
   std::size_t threshold = 0;
   std::vector<Stamper> stampers;
   std::uint64_t deadline_ms = 0;
-  bool is_settled = false;  // the rest can't change the outcome, and get a little longer
+  bool is_settled = false;            // the rest can't change the outcome, and get a little longer
   std::vector<NodeSaid> said_before;  // at the roots that were given up
 };
 

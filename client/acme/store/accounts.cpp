@@ -40,9 +40,8 @@ std::optional<Invitation> Store::invitation(std::string_view id, std::uint64_t n
 }
 
 void Store::use(const Invitation& invitation) {
-  write(
-      "INSERT INTO invitation_uses VALUES (?1, 1) ON CONFLICT (id) DO UPDATE SET uses = uses + 1",
-      invitation.id);
+  write("INSERT INTO invitation_uses VALUES (?1, 1) ON CONFLICT (id) DO UPDATE SET uses = uses + 1",
+        invitation.id);
   if (uses_of(invitation.id) >= invitation.terms.uses) used_up_.push_back(invitation.id);
 }
 

@@ -43,7 +43,8 @@ void Store::put(const OrderRow& order) {
   write(
       "INSERT INTO orders VALUES"
       " (NULL, ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15)"
-      " ON CONFLICT (id) DO UPDATE SET state = ?4, jwk = ?11, problem = ?13, jws = ?14, serial = ?15",
+      " ON CONFLICT (id) DO UPDATE SET state = ?4, jwk = ?11, problem = ?13, jws = ?14, serial = "
+      "?15",
       order.id, order.account, order.ends_s, order.state, order.order, order.profile,
       order.identifiers, order.echo, order.subscriber, order.views, order.jwk, order.methods,
       order.problem, order.jws, order.serial);

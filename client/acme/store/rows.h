@@ -32,12 +32,12 @@ enum class State : std::uint8_t {
 struct OrderRow {
   Id id{};
   Id account{};
-  Bytes order;              // terms and stamps
-  std::string profile;      // the front end's
-  std::string identifiers;  // a JSON list: the names as they were sent
-  std::string echo;         // a JSON object: what is only repeated to the client
-  std::string subscriber;   // the address that ordered, as limits count it
-  Bytes views;              // one byte for each stamp: how many witnesses its node demands
+  Bytes order;                // terms and stamps
+  std::string profile;        // the front end's
+  std::string identifiers;    // a JSON list: the names as they were sent
+  std::string echo;           // a JSON object: what is only repeated to the client
+  std::string subscriber;     // the address that ordered, as limits count it
+  Bytes views;                // one byte for each stamp: how many witnesses its node demands
   std::uint32_t methods = 0;  // 1 << m for each that is offered
   std::uint64_t ends_s = 0;
   State state = State::pending;
