@@ -53,15 +53,16 @@ def jws(header, payload, sign):
     return {"protected": parts[0], "payload": parts[1], "signature": b64(sign(".".join(parts).encode()))}
 
 
+def is_address(name):
+    return name[-1].isdigit()
+
+
 def general_name(name):
-    try:
-        return x509.IPAddress(ipaddress.ip_address(name))
-    except ValueError:
-        return x509.DNSName(name)
+    return x509.IPAddress(ipaddress.ip_address(name)) if is_address(name) else x509.DNSName(name)
 
 
 def identifiers(names):
-    return [{"type": "ip" if isinstance(general_name(name), x509.IPAddress) else "dns", "value": name} for name in names]
+    return [{"type": "ip" if is_address(name) else "dns", "value": name} for name in names]
 
 
 class Key:

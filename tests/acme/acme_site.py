@@ -21,7 +21,7 @@ import sys
 import unittest
 import urllib.request
 
-from acme_client import Client, Problem
+from acme_client import Client, Problem, is_address
 from local_quorum import Quorum
 from name_server import Resolver, Zone
 from namespace import is_listening, wait_for
@@ -214,7 +214,7 @@ class Site(contextlib.ExitStack):
     def verify(self, chain, name, root="tls"):
         """OpenSSL takes the chain, which is in leaf.pem afterwards, for a server of that name."""
         self.q.write("leaf.pem", chain)
-        identity = f"-verify_ip {name}" if name[-1].isdigit() else f"-verify_hostname {shlex.quote(name.replace('*', 'any'))}"
+        identity = f"-verify_ip {name}" if is_address(name) else f"-verify_hostname {shlex.quote(name.replace('*', 'any'))}"
         self.q.run(f"openssl verify -x509_strict -CAfile {root}.pem -purpose sslserver {identity} leaf.pem")
 
     def renew_lists(self, url=URL):

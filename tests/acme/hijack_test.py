@@ -33,7 +33,7 @@ class Hijack(Case):
 
     def assert_alert_names(self, nodes, *scrapes):
         """The scrapes are a minute apart."""
-        found = [dict(re.findall(r"^(quorate_\S+) (\S+)$", scrape, re.M)) for scrape in scrapes]
+        found = [dict(re.findall(r"^(quorate_acme_\S+) (\S+)$", scrape, re.M)) for scrape in scrapes]
         series = [{"series": name, "values": " ".join(scrape.get(name, "_") for scrape in found)} for name in found[-1]]
         question = {"expr": 'max by (node, method) (ALERTS{alertname="QuorateViewsDiffer",alertstate="firing"})', "eval_time": "1m",
                     "exp_samples": [{"labels": f'{{node="{node}",method="http-01"}}', "value": 1} for node in nodes]}
@@ -57,12 +57,9 @@ class Hijack(Case):
         self.fool(name, "charlie")
         self.site.verify(self.site.client().obtain([name], self.host.http_01).chain, name)
         self.assertEqual(sorted(self.q.json("audit trace leaf.pem")["signers"]), ["alpha", "bravo"])
-        namespace.wait_for("charlie's view to be counted", lambda: self.site.metric("views_differ_total", node="charlie"))
         self.assert_alert_names(["charlie"], calm, self.site.metrics())
 
-        self.assertRegex(self.thief_gets_nothing(name), f"charlie: saw it|{self.host.address} answered 404")
-        namespace.wait_for("the other views to be counted", lambda: all(self.site.metric("views_differ_total", node=node) for node in
-                                                                        self.q.names()))
+        self.assertRegex(self.thief_gets_nothing(name), f"^charlie: saw it; .*: {self.host.address} answered 404")
         self.assert_alert_names(self.q.names(), calm, self.site.metrics())
 
     def test_with_two_nodes_fooled_and_all_views_demanded_the_thief_gets_nothing(self):
@@ -70,7 +67,7 @@ class Hijack(Case):
         self.restart_with(ANY, strict)
         self.addCleanup(self.restart_with, strict, ANY)
         self.fool(name, "bravo", "charlie")
-        self.assertIn("bravo, charlie: saw it", self.thief_gets_nothing(name))
+        self.assertRegex(self.thief_gets_nothing(name), "^(bravo, charlie|charlie, bravo): saw it; alpha: ")
 
         with NodeWire(self.q, self.q.folder / "front/client") as wire:  # it is the nodes that refuse, whatever the front end does
             order, key = wire.open(Key(), [name]), Key()

@@ -28,7 +28,7 @@ def enter(hosts=HOSTS):
     os.environ["PATH"] += ":/usr/sbin:/sbin"
     if not os.environ.pop(MARK, None):
         for way in WAYS:
-            if subprocess.run([*way, "ip", "link", "set", "lo", "up"], capture_output=True, check=False).returncode == 0:
+            if subprocess.run(["env", *way, "ip", "link", "set", "lo", "up"], capture_output=True, check=False).returncode == 0:
                 os.execvpe("unshare", [*way, sys.executable, "-B", *sys.argv], os.environ | {MARK: "1"})
         skip("this user can't make a network namespace (`unshare --map-root-user --mount --net` fails)")
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)

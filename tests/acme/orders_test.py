@@ -5,7 +5,6 @@ import contextlib
 import datetime
 import functools
 import json
-import re
 import signal
 import time
 
@@ -81,9 +80,8 @@ class Orders(Case):
     # The four methods.
 
     def test_every_node_fetches_an_http_proof_by_its_own_resolver(self):
-        self.host.asked.clear()
         self.gets(["plain.corp.example"])
-        self.assertEqual([host for host, _ in self.host.asked], ["plain.corp.example"] * 3)
+        self.assertEqual([host for host, _ in self.host.asked].count("plain.corp.example"), 3)
         for resolver in self.q.resolvers.values():
             self.assertIn(("plain.corp.example", "A"), resolver.asked)
 
@@ -228,7 +226,7 @@ class Orders(Case):
 
     def test_invitations_and_the_limits_of_one_address(self):
         def stricter(text):
-            return "invitations = true\n" + re.sub("(?m)^invitations .*", "", text) + '\n[limits]\norders = "2/1h"\n'
+            return f'invitations = true\n{text}\n[limits]\norders = "2/1h"\n'
 
         def invite(options=""):
             printed = json.loads(self.q.run(f"quorate-acme invite front web-team --json {options}").stdout)

@@ -11,7 +11,7 @@ import threading
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes
 
-from acme_client import PEM, Key, b64, general_name, sha256
+from acme_client import PEM, Key, b64, general_name, is_address, sha256
 
 HTTP_PORT, TLS_PORT = 5002, 5001
 CHALLENGES = "/.well-known/acme-challenge/"
@@ -112,5 +112,4 @@ class WebHost:
                        .add_extension(names, False).add_extension(digest, is_critical).sign(key.private, hashes.SHA256()))
         context = server_context(certificate.public_bytes(PEM) + key.pem())
         context.set_alpn_protocols(["acme-tls/1"])
-        is_address = isinstance(general_name(name), x509.IPAddress)
-        self.contexts[ipaddress.ip_address(name).reverse_pointer if is_address else name] = context
+        self.contexts[ipaddress.ip_address(name).reverse_pointer if is_address(name) else name] = context
