@@ -1,5 +1,5 @@
 // Whether this node itself stamped an order and saw its names, and enough other members saw them too.
-// Other members' word alone is not enough: t stolen identity keys, which no refresh heals, could give it.
+// Other members' word alone is not enough: whoever has stolen their identity keys can give it.
 
 #pragma once
 

@@ -47,6 +47,11 @@ constexpr std::array properties = {
     Property{"P12", "verifier: a second evaluator lets in exactly those whom the gateway lets in"},
     Property{"P13", "bounded: batches, pairs, refusals and frames stay within their limits"},
     Property{"P14", "deterministic: one seed, one trace"},
+    Property{
+        "P15",
+        "control is seen: through ACME a node signs only what the account asked for, for names "
+        "whose proofs it saw itself; one order has one serial, and nobody revokes for another"},
+    Property{"P16", "looks keep the rules: no probe outside them, and no content in a reason"},
     Property{"P17", "what is revoked, released or retired stays so, and the numbers of CRLs rise"},
     Property{"P18",
              "nothing invented: only what a key may add is revoked, and nobody's certificate for "
@@ -91,7 +96,14 @@ std::string lines_of_changes(const std::map<std::string, std::uint64_t>& changes
   return text;
 }
 
+std::string lines_of_counts(const std::map<std::string, std::uint64_t>& counts) {
+  std::string text;
+  for (const auto& [what, count] : counts) text += line(what, number(static_cast<double>(count)));
+  return text;
+}
+
 std::string shape_of(const RunPlan& plan) {
+  if (plan.is_of_acme) return "orders by ACME, and a hostile front end";
   if (plan.is_of_revocation) return "revocations and hand-overs";
   std::ostringstream out;
   out << plan.threshold << " of " << plan.nodes << " nodes, " << plan.liars
@@ -145,7 +157,8 @@ std::string text_of(const RunPlan& plan, const RunResult& result) {
       << line("with a second session", number(static_cast<double>(result.second_sessions)))
       << line("crashes", number(static_cast<double>(result.crashes)))
       << line("liars convicted", number(static_cast<double>(result.convictions)))
-      << lines_of_changes(result.changes) << line("trace", to_hex(result.hash));
+      << lines_of_changes(result.changes) << lines_of_counts(result.counts)
+      << line("trace", to_hex(result.hash));
   for (const Violation& violation : result.violations) {
     out << "BROKEN " << violation.property << " at " << duration(violation.time) << ": "
         << violation.what << '\n';
@@ -165,6 +178,7 @@ std::string json_of(const RunResult& result, Layout layout) {
                         {"ceremonies", result.changes},
                         {"probes", result.probes},
                         {"violations", nlohmann::json::array()}};
+  if (!result.counts.empty()) out["counts"] = result.counts;
   for (const Violation& violation : result.violations) {
     out["violations"].push_back({{"property", violation.property},
                                  {"seconds", static_cast<double>(violation.time) / 1e9},
@@ -211,7 +225,7 @@ std::string text_of(const SwarmReport& report) {
       << line("crashes", number(static_cast<double>(report.crashes)))
       << line("roots made", number(static_cast<double>(report.roots)))
       << line("liars convicted", number(static_cast<double>(report.convictions)))
-      << lines_of_changes(report.changes)
+      << lines_of_changes(report.changes) << lines_of_counts(report.counts)
       << line("CPU time", number(report.cpu_seconds / 60, 1) + " min");
   std::vector<std::string_view> never;
   for (const std::string_view probe : reached_probes) {
@@ -240,6 +254,7 @@ std::string json_of(const SwarmReport& report) {
                         {"ceremonies", report.changes},
                         {"probes", report.probes},
                         {"failures", nlohmann::json::array()}};
+  if (!report.counts.empty()) out["counts"] = report.counts;
   for (const SwarmFailure& failure : report.failures) {
     out["failures"].push_back(
         {{"seed", failure.seed}, {"property", failure.property}, {"what", failure.what}});

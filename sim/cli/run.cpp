@@ -94,6 +94,7 @@ struct SwarmCommand {
       words += *epochs ? " --epochs" : " --no-epochs";
     if (options.overrides.rsa) words += " --rsa";
     if (options.overrides.revocation) words += " --revocation";
+    if (options.overrides.acme) words += " --acme";
     if (!bug.empty()) words += " --plant " + bug;
     return "what happened there: " + words + "\n";
   }
@@ -162,6 +163,7 @@ void add_run(CLI::App& app, Action& action) {
   command->add_flag_callback(
       "--rsa", [arguments] { arguments->overrides.rsa = true; }, "as for swarm");
   command->add_flag("--revocation", arguments->overrides.revocation, "as for swarm");
+  command->add_flag("--acme", arguments->overrides.acme, "as for swarm")->excludes("--revocation");
   command->add_flag("--twice", arguments->twice,
                     "run it twice, and name the first event that differs");
   command->add_option("--plant", arguments->bug, "with this planted bug");
@@ -193,6 +195,10 @@ void add_swarm(CLI::App& app, Action& action) {
       ->add_flag("--revocation", arguments->options.overrides.revocation,
                  "revoke, release, retire and hand over, in runs of their own kind (P17 to P19)")
       ->excludes("--requests", "--epochs", "--rsa");
+  command
+      ->add_flag("--acme", arguments->options.overrides.acme,
+                 "order by ACME beside a hostile front end, in runs of their own kind (P15, P16)")
+      ->excludes("--requests", "--epochs", "--rsa", "--revocation");
   command->add_flag("--stop", arguments->options.stops_at_first, "stop at the first failure");
   command->add_option("--plant", arguments->bug, "with this planted bug");
   arguments->progress.add_to(*command);

@@ -96,6 +96,7 @@ std::string line_of(const RunResult& result) {
                         {"crashes", result.crashes},
                         {"roots", result.roots},
                         {"changes", result.changes},
+                        {"counts", result.counts},
                         {"probes", result.probes},
                         {"hash", to_hex(result.hash)},
                         {"violations", nlohmann::json::array()}};
@@ -122,6 +123,7 @@ RunResult result_of(const std::string& line) {
   out.crashes = from["crashes"].get<std::uint64_t>();
   out.roots = from["roots"].get<std::uint64_t>();
   out.changes = from["changes"].get<std::map<std::string, std::uint64_t>>();
+  out.counts = from["counts"].get<std::map<std::string, std::uint64_t>>();
   out.probes = from["probes"].get<std::set<std::string>>();
   out.hash = *from_hex_exactly<32>(from["hash"].get<std::string>());
   for (const auto& violation : from["violations"]) {

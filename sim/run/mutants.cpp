@@ -70,6 +70,19 @@ const std::vector<Mutant>& mutants() {
       {Bug::clock_blocks_lists, {"P19"}, ""},
       {Bug::crl_without_batch, {"P17"}, ""},
       {Bug::crl_number_falls, {"P17"}, ""},
+      {Bug::stamp_unchecked, {"P15"}, ""},
+      {Bug::sighting_unbound, {"P15"}, ""},
+      {Bug::own_sighting_unchecked, {"P15"}, ""},
+      {Bug::witness_twice, {"P15"}, ""},
+      {Bug::jwk_unchecked, {"P15"}, ""},
+      {Bug::finalize_url_unchecked, {"P15"}, ""},
+      {Bug::csr_subset, {"P15"}, ""},
+      {Bug::statement_not_rebuilt, {"P15"}, ""},
+      {Bug::proof_by_prefix, {"P15"}, ""},
+      {Bug::redirect_unchecked, {"P16"}, ""},
+      {Bug::resolved_twice, {"P16"}, ""},
+      {Bug::caa_fails_open, {"P16"}, ""},
+      {Bug::revoker_unchecked, {"P15"}, ""},
   };
   return all;
 }
@@ -85,6 +98,7 @@ std::vector<MutantResult> try_mutants(const std::vector<Mutant>& which, const Mu
       options.jobs = wanted.jobs;
       options.overrides.without_kinds = wanted.without_kinds;
       options.overrides.revocation = mutant.is_of_revocation();
+      options.overrides.acme = mutant.is_of_acme();
       options.bug = mutant.bug;
       options.stops_at = mutant.properties;
       options.runs_twice = mutant.properties.contains("P14");

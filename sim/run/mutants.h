@@ -22,6 +22,8 @@ struct Mutant {
   bool is_of_revocation() const {
     return properties.contains("P17") || properties.contains("P18") || properties.contains("P19");
   }
+  // And only those of sim/acme these.
+  bool is_of_acme() const { return properties.contains("P15") || properties.contains("P16"); }
 };
 
 const std::vector<Mutant>& mutants();

@@ -129,14 +129,15 @@ Time draw_length(Seed seed, Time usual) {
 bool Overrides::is_empty() const {
   return !nodes && !threshold && !clients && !liars && !requests && !length && !keep_faults &&
          !keep_asks && without_kinds.empty() && !strategies && !keep_attacks && !ceremonies &&
-         !interior_chaos && !epochs && !keep_changes && !rsa && !revocation;
+         !interior_chaos && !epochs && !keep_changes && !rsa && !revocation && !acme;
 }
 
 RunPlan draw_plan(Seed seed, const Overrides& overrides) {
   RunPlan plan;
   plan.seed = seed;
   plan.is_of_revocation = overrides.revocation;
-  if (plan.is_of_revocation) return plan;
+  plan.is_of_acme = overrides.acme && !overrides.revocation;
+  if (plan.is_of_revocation || plan.is_of_acme) return plan;
   Stream shape(seed, "plan/shape");
   // Mostly five: what most people run. All are drawn whether or not they are overruled.
   const std::uint64_t any = shape.between(2, 9);

@@ -5,6 +5,7 @@
 #include "crypto/base/plant.h"
 #include "sim/actors/setting.h"
 #include "sim/operators/operators.h"
+#include "sim/run/acme_runs.h"
 #include "sim/run/attackers.h"
 #include "sim/run/chaos.h"
 #include "sim/run/doorstep.h"
@@ -466,6 +467,7 @@ class Run {
 RunResult simulate(const RunPlan& plan, const RunOptions& options) {
   begin_run(plan.seed);
   if (plan.is_of_revocation) return simulate_revocations(plan.seed, options);
+  if (plan.is_of_acme) return simulate_acme(plan.seed, options);
   return Run(plan, options).go();
 }
 

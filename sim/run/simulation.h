@@ -42,6 +42,7 @@ struct RunResult {
   std::uint64_t crashes = 0;
   std::uint64_t roots = 0;
   std::map<std::string, std::uint64_t> changes;  // that were finished, by kind
+  std::map<std::string, std::uint64_t> counts;   // what only its kind of run does
   std::set<std::string> probes;                  // rare states that were reached
   std::vector<Violation> violations;
   ByteArray<32> hash{};

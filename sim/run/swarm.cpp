@@ -195,6 +195,7 @@ class Swarm {
     report_.crashes += result.crashes;
     report_.roots += result.roots;
     for (const auto& [kind, count] : result.changes) report_.changes[kind] += count;
+    for (const auto& [what, count] : result.counts) report_.counts[what] += count;
     for (const std::string& probe : result.probes) ++report_.probes[probe];
     if (!result.violations.empty()) {
       const Violation& first = result.violations.front();

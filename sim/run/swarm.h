@@ -47,6 +47,7 @@ struct SwarmReport {
   std::uint64_t crashes = 0;
   std::uint64_t roots = 0;
   std::map<std::string, std::uint64_t> changes;  // that were finished, by kind
+  std::map<std::string, std::uint64_t> counts;   // what only this kind of run does
   double cpu_seconds = 0;
   double wall_seconds = 0;
   std::map<std::string, std::uint64_t> probes;  // seeds that reached it
