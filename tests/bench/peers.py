@@ -12,12 +12,10 @@ import sys
 import tempfile
 import time
 
+from go_programs import BUILT, SOURCES, build, step_ca
 from loaded_quorum import LoadedQuorum
 
-SOURCES = pathlib.Path(__file__).resolve().parent / "peers"
 PROGRAMS = pathlib.Path(sys.argv[1]).resolve()
-BUILT = PROGRAMS.parent.parent / "peers"
-STEP_CA = "github.com/smallstep/certificates/cmd/step-ca@v0.30.2"
 
 
 def output(*words: object) -> str:
@@ -54,7 +52,7 @@ def step_ca_rate() -> float:
             "root": "root.pem", "crt": "ca.pem", "key": "ca.key", "address": f"127.0.0.1:{port}", "dnsNames": ["127.0.0.1"],
             "ssh": {"userKey": "ssh.key"}, "logger": {"format": "text"}, "db": {"type": "badgerv2", "dataSource": "db"},
             "authority": {"provisioners": [{"type": "JWK", "name": "load", "key": key, "claims": {"enableSSHCA": True}}]}}))
-        with subprocess.Popen([BUILT / "step-ca", "ca.json"], cwd=folder, stdout=log, stderr=log,
+        with subprocess.Popen([step_ca(), "ca.json"], cwd=folder, stdout=log, stderr=log,
                               env=os.environ | {"STEPPATH": folder}) as ca:
             try:
                 while "Serving HTTPS" not in (said := pathlib.Path(log.name).read_text()):
@@ -72,8 +70,7 @@ def our_rate() -> float:
 
 
 def compare_step_ca() -> None:
-    subprocess.run(["go", "install", STEP_CA], check=True, env=os.environ | {"GOBIN": str(BUILT), "CGO_ENABLED": "0"})
-    output("go", "build", "-o", BUILT / "step_load", SOURCES / "step_load.go")
+    build("step_load")
     theirs, ours = map(statistics.median, zip(*[(step_ca_rate(), our_rate()) for _ in range(3)]))
     print(f"SSH certificates a second: 2 of 3 {ours:.0f}, step-ca {theirs:.0f}: {ours / theirs:.2f} times its rate")
 
