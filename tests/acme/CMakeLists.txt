@@ -5,13 +5,13 @@ function(quorate_acme_test name file labels)
   add_test(NAME acme_${name}_test
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${file}_test.py ${PROJECT_BINARY_DIR}/bin ${ARGN})
   set_tests_properties(acme_${name}_test PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77 LABELS "${labels}"
-    ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/lifecycle)
+    ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/lifecycle:${PROJECT_SOURCE_DIR}/tests/tls)
 endfunction()
 
 foreach(test orders stolen failures)
   quorate_acme_test(${test} ${test} end_to_end)
 endforeach()
-foreach(test stock_clients dev hijack)  # other people's clients, and promtool
+foreach(test stock_clients dev hijack tutorial how_to)  # other people's clients, and promtool
   quorate_acme_test(${test} ${test} "end_to_end;heavy")
 endforeach()
 foreach(commit ea80cfe 607dda6)
