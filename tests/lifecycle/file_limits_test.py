@@ -38,6 +38,9 @@ POLICY = "--policy q/client/gateway-policy.toml --aud https://gateway.dev --res 
 IMPORT = f"quorate root import new {THREE} --keep-key"
 CA = f"{IMPORT} --purpose x509-ca --from ca/ca.key"
 ALPHA = "q/nodes/alpha"
+FRONT = "--url https://127.0.0.1 --root web"
+# `init` only writes the names of these files down.
+TLS_FILES = f"rm -rf fresh; quorate-acme init fresh {FRONT} --roster q/client/roster.toml >/dev/null"
 
 # The line runs while the bad file stands `at` this place, and must name it. `option` is as the man page has it.
 Row = collections.namedtuple("Row", "option line deep at name", defaults=((), "bad", None))
@@ -110,6 +113,9 @@ REFUSED = [
     Row("quorate-gateway check CONFIG", "quorate-gateway check bad", TOML),
     Row("quorate-gateway run CONFIG", "quorate-gateway run bad", TOML),
     option("quorate-gateway check -f", "--sshd"),
+    option("quorate-acme init --roster", f"never {FRONT}", TOML),
+    Row("quorate-acme init --certificate", f"{TLS_FILES} --certificate bad --key ca/ca.key && quorate-acme run fresh", DER),
+    Row("quorate-acme init --key", f"{TLS_FILES} --certificate ca/ca.pem --key bad && quorate-acme run fresh", DER),
     Row("quorate-sim availability FILE", "quorate-sim availability bad", TOML),
     option("quorate-sim hashes --golden", "", JSON),
     Row("quorate-sim replay FILE", "quorate-sim replay bad", TOML),
@@ -126,6 +132,10 @@ REFUSED = [
     Row(None, "quorate-gateway check gateway.toml", TOML, "q/client/gateway-policy.toml"),
     Row(None, "quorate-gateway run login.toml", (), "login.secret"),
     Row(None, "quorate-gateway run login.toml", (), "login-ca.pem"),
+    Row(None, "quorate-acme run front", TOML, "front/acme.toml"),
+    Row(None, "quorate-acme check front web.corp.example", TOML, "front/acme.toml"),
+    Row(None, "quorate-acme invite front team", TOML, "front/acme.toml"),
+    Row(None, "quorate-acme run front", TOML, "front/client/roster.toml"),
     Row(None, "quorate policy lint with-provider.toml", JSON, "provider.json"),
     Row(None, "quorate trust propose with-provider-draft.toml", JSON, "provider.json"),
     Row(None, "quorate status", TOML, "q/client/roster.toml"),
@@ -158,7 +168,7 @@ HASHED = [
 
 # Their help speaks of a file, which is only written, or of something else.
 NOT_READ = {"--beside", "--comment", "--custody", "--dir", "--follow", "--inline", "--metrics", "--namespace", "--output",
-            "--page", "--purpose", "--record", "--save", "--seeds", "--subkey", "--years"}
+            "--page", "--purpose", "--record", "--save", "--seeds", "--subkey", "--tls", "--years"}
 
 Ended = collections.namedtuple("Ended", "exit said kib seconds line")
 runs = []
@@ -240,6 +250,7 @@ def setUpModule():
         quorate root create archive --purpose apt {THREE}; quorate root certify archive Archive
         quorate root create downloads --purpose sums {THREE}
         quorate root show files --format ssh >files.pub
+        quorate-acme init front {FRONT} --roster q/client/roster.toml --tls none
         ssh-keygen -q -t ed25519 -a 1 -N secret -f locked
         mkdir stick wrapped; ln -s {q.programs}/quorate wrapped/gpg; ln -s gpg wrapped/ssh-keygen
         date >note; {SIGN} --save note.request note; quorate sign --root downloads --save release.request note""")
@@ -354,7 +365,7 @@ class Commands(unittest.TestCase):
     def test_the_tables_have_every_option_that_names_a_file(self):
         tried = {row[0] for row in REFUSED + HASHED} - {None}
         options = {}
-        for program in ("quorate", "quorate-node", "quorate-gateway", "quorate-sim"):
+        for program in ("quorate", "quorate-node", "quorate-gateway", "quorate-acme", "quorate-sim"):
             options |= options_of(program)
         self.assertEqual(tried - set(options), set())
 
