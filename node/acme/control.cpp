@@ -13,6 +13,11 @@ Status check_own_stamp(const acme::Order& order, const ed25519::Point& self) {
 
 Status check_witnesses(const acme::Evidence& evidence, const ed25519::Point& self,
                        const ceremony::Side& members, const Demand& demand) {
+  // Those that are no members count for nothing, but would be stored with the approval.
+  if (evidence.witnesses.size() > 2 * members.members.size()) {
+    return fail(Code::evidence_malformed,
+                "the ACME evidence has more than twice as many witnesses as the root has members");
+  }
   QUORATE_CHECK(acme::verify_sightings(evidence));
   const auto is_member = [&](const acme::Identity& witness) {
     return std::ranges::any_of(members.members, [&](const ceremony::Member& member) {

@@ -174,12 +174,14 @@ Status Core::identify_subscriber(Judged& judged, const Root& root, const Time& t
   QUORATE_TRY(const acme::Evidence evidence, acme::evidence_in(judged.request));
   const acme::Terms& terms = evidence.order.terms;
   const ed25519::Point& self = parts_.identity.public_key();
-  QUORATE_CHECK(check_own_stamp(evidence.order, self));
   if (!sightings_.count(judged.client, limits::sightings_a_minute, time.monotonic_ms,
-                        acme::count_sightings(evidence))) {
+                        std::max(acme::count_sightings(evidence), limits::least_sightings))) {
     judged.wait_s = busy_wait_s;
     return fail(Code::busy, "this client brings too many sightings to verify");
   }
+  QUORATE_CHECK(check_own_stamp(evidence.order, self));
+  // The statement's time was checked, but whether it is this order's statement comes out last.
+  if (time.wall_ms / 1000 >= acme::end_of(terms)) return fail(Code::expired, "the order has ended");
   // Where the profile has gone since the stamp, the policy refuses afterwards, and says why.
   const ceremony::Side& members = root.record.members;
   const policy::AcmeRules* const rules = policy_.acme_rules(terms.root, terms.profile);

@@ -31,6 +31,8 @@ inline constexpr std::uint32_t minute_wait_s = 60;      // beyond any of those
 inline constexpr std::size_t stamps_a_minute = 6000;
 inline constexpr std::size_t looks_a_minute = 6000;
 inline constexpr std::size_t sightings_a_minute = 60'000;  // to verify
+// Evidence counts as at least so many, for its JWS and its CSR. Each stamp leaves room for two tries.
+inline constexpr std::size_t least_sightings = sightings_a_minute / (2 * stamps_a_minute);
 
 // Of a person. Far above what people and build farms ask, and far below what would fill a disk
 // overnight.

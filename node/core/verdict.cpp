@@ -74,6 +74,9 @@ bool Core::may_record(const Judged& judged, const Now& now) {
 Result<std::optional<store::VerdictRow>> Core::written_before(const Judged& judged,
                                                               const store::VerdictRow& row) {
   if (judged.stored_approval) return judged.stored_approval;
+  // A front end can cause new lists, and would have all its evidence stored again after each one.
+  if (judged.status && judged.way == policy::Way::finalize)
+    return parts_.store.verdicts().same_approval(row);
   if (!judged.is_pending()) return parts_.store.verdicts().same(row);
   // Another approval has come since: that is written, so that it need not be brought again fresh.
   QUORATE_TRY(const auto listed, parts_.store.verdicts().listed(row.request_id));

@@ -52,6 +52,16 @@ Result<std::optional<VerdictRow>> Verdicts::same(const VerdictRow& row) {
   return read_one(query);
 }
 
+Result<std::optional<VerdictRow>> Verdicts::same_approval(const VerdictRow& row) {
+  QUORATE_TRY(Query query, database_.query((std::string(verdict_columns) +
+                                            "WHERE request_id = ?1 AND person = ?2 AND"
+                                            " profile = ?3 AND decision = 1"
+                                            " ORDER BY number DESC LIMIT 1")
+                                               .c_str()));
+  query.bind(1, row.request_id).bind(2, row.person).bind(3, row.profile);
+  return read_one(query);
+}
+
 Result<std::optional<VerdictRow>> Verdicts::stored_approval(const Hash& request_id,
                                                             const std::string& person,
                                                             const Hash& policy_file,

@@ -61,6 +61,8 @@ class Verdicts {
   // The newest verdict of this very outcome: each is written once, but for pending ones, which are
   // written again when they list evidence that none before them listed.
   [[nodiscard]] Result<std::optional<VerdictRow>> same(const VerdictRow& row);
+  // The newest approval of this request, person and profile, under any revocation list.
+  [[nodiscard]] Result<std::optional<VerdictRow>> same_approval(const VerdictRow& row);
   // The newest approval that this person's request has under this very policy file and these lists.
   [[nodiscard]] Result<std::optional<VerdictRow>> stored_approval(const Hash& request_id,
                                                                   const std::string& person,

@@ -21,6 +21,8 @@ using probe::RecordType;
 
 // Shorter than a look, so that a server that is silent about AAAA leaves time to connect by A.
 constexpr std::uint32_t query_limit_ms = 4'000;
+// Of each family. Each is compared with all of `reach`, on the thread that signs.
+constexpr std::ptrdiff_t addresses_limit = 32;
 
 // RFC 8738 section 6.
 std::string reverse_name(const Bytes& address) {
@@ -255,7 +257,7 @@ class Look::State {
       if (found == nullptr || !std::ranges::all_of(found->records, is_of_family))
         return refuse(misfit());
       found_.insert(size == 16 ? found_.begin() : found_.end(), found->records.begin(),
-                    found->records.end());
+                    found->records.begin() + std::min(std::ssize(found->records), addresses_limit));
     }
     if (!under_way_.empty()) return {};
     if (!found_.empty()) return choose_addresses();

@@ -10,21 +10,28 @@ constexpr std::size_t tries_limit = 4;
 const std::vector<ssh::Network>& special_networks() {
   static const std::vector<ssh::Network> networks = *ssh::Network::parse_list(
       "0.0.0.0/8,127.0.0.0/8,169.254.0.0/16,224.0.0.0/4,240.0.0.0/4,"
+      "100.100.100.200/32,168.63.129.16/32,192.0.0.0/24,"
+      "64:ff9b:1::/48,2002::/16,fd20:ce::254/128,"
       "::/96,::1/128,::ffff:0:0/96,64:ff9b::/96,fd00:ec2::/32,fe80::/10,ff00::/8");
   return networks;
 }
 
-bool has_address(const ssh::Network& network, ByteView address) {
+std::optional<ssh::Network> network_of_one(ByteView address) {
   Bytes masked(address.begin(), address.end());
   masked.resize(2 * address.size(), 0xff);
-  const std::optional<ssh::Network> alone = ssh::Network::from_masked(masked);
+  return ssh::Network::from_masked(masked);
+}
+
+bool has_address(const ssh::Network& network, ByteView address) {
+  const std::optional<ssh::Network> alone = network_of_one(address);
   return alone && network.contains(*alone);
 }
 
 }  // namespace
 
 bool is_in_reach(const std::vector<ssh::Network>& reach, ByteView address) {
-  const auto has_it = [address](const ssh::Network& wide) { return has_address(wide, address); };
+  const std::optional<ssh::Network> alone = network_of_one(address);
+  const auto has_it = [&alone](const ssh::Network& wide) { return alone && wide.contains(*alone); };
   const bool is_special = std::ranges::any_of(special_networks(), has_it);
   return std::ranges::any_of(reach, [&](const ssh::Network& entry) {
     const auto has_entry = [&entry](const ssh::Network& wide) { return wide.contains(entry); };

@@ -22,6 +22,14 @@ Result<T> as_misfit(Result<T> result, const std::string& before = "") {
   return result;
 }
 
+// Nodes store the JWS, so it has little room for padding. With two RSA keys of 8,192 bits it takes
+// some 7 KiB without names. A name has up to 4 bytes of DER before it, and base64url twice makes 16 of 9.
+std::size_t room_for_jws(const Terms& terms) {
+  std::size_t room = std::size_t{10} * 1024;
+  for (const x509::Name& one : terms.names) room += 2 * (one.value.size() + 4);
+  return room;
+}
+
 // No other member, so that nothing which the account signed for another purpose passes for this.
 Result<Bytes> csr_in_payload(std::string_view payload) {
   QUORATE_TRY(const nlohmann::json members, jose::parse_object(payload, "the payload"));
@@ -74,7 +82,10 @@ Result<statement::Statement> check_finalize(const Order& order, std::string_view
   QUORATE_TRY(const AccountKey key, as_misfit(AccountKey::decode(jwk)));
   if (key.account() != order.terms.account && !QUORATE_PLANTED(jwk_unchecked))
     return misfit("the key that finalizes is not that of the account that ordered");
-  if (jws.size() > jws_limit) return misfit("the finalize request has more than 36 KiB");
+  if (const std::size_t room = room_for_jws(order.terms); jws.size() > room) {
+    return misfit("the finalize request has more than the " + std::to_string(room) +
+                  " bytes that this order allows: leave out what the CSR has beside key and names");
+  }
   QUORATE_TRY(const jose::Jws request, key.open(jws));
 
   const bool is_for_order =

@@ -19,7 +19,7 @@ namespace {
 constexpr std::uint8_t probe_version = 1;
 constexpr std::size_t name_limit = 253;
 constexpr std::size_t path_limit = 255;
-constexpr std::size_t closed_limit = 16;
+constexpr std::size_t closed_limit = 32;
 constexpr std::size_t network_limit = 49;
 
 enum class ProbeKind : std::uint8_t { query = 1, get, handshake };

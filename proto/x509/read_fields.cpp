@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "crypto/base/printable.h"
 #include "platform/text/lower_case.h"
@@ -87,12 +88,13 @@ std::string type_of_name(const GENERAL_NAME& name) {
 Status take_said_names(const ExtensionStack* extensions, SaidFields& out) {
   QUORATE_TRY(const auto all, (only_extension<GENERAL_NAMES, GENERAL_NAMES_free>(
                                   extensions, NID_subject_alt_name)));
+  std::set<std::pair<NameType, std::string>> taken;  // a stranger's CSR may have thousands
   for (int i = 0; i < sk_GENERAL_NAME_num(all.get()); ++i) {
     const GENERAL_NAME& one = *sk_GENERAL_NAME_value(all.get(), i);
     std::optional<Name> name = said_name(one);
     if (!name) {
       out.lost.push_back("a name of the type " + type_of_name(one));
-    } else if (std::ranges::count(out.names, *name) == 0) {
+    } else if (taken.emplace(name->type, std::string(text_of(name->value))).second) {
       out.names.push_back(*std::move(name));
     }
   }

@@ -108,23 +108,44 @@ TEST_F(AcmeNodes, RatesAreChargedAtApprovalAlone) {
   EXPECT_EQ(outcome(stamp(terms_for("db.corp.example"))), "done");
 }
 
-TEST_F(AcmeNodes, ARevokedAccountStaysRevokedUnderAPersonsName) {
+class AcmeNodesWithLists : public AcmeNodes {
+ public:
+  // The first node gets the first list.
+  void revoke(const Subscriber& account) {
+    const ceremony::EpochRecord lists = create_root("revocations", "revocation").value();
+    const std::string list = R"({"entries":[{"type":"person","until":)" +
+                             std::to_string(now_s() + 30 * x509::day_s) + R"(,"value":"ACME:)" +
+                             account.thumb() + R"("}],"issued":)" + std::to_string(now_s()) +
+                             R"(,"list":"all","next_update":)" +
+                             std::to_string(now_s() + x509::day_s) + R"(,"number":1,"v":1})";
+    const Bytes payload(list.begin(), list.end());
+    statement::Statement asked = file_statement(lists);
+    asked.kind = statement::Kind::revocation;
+    asked.not_before = now_s();
+    asked.body = statement::RevocationList{payload};
+    const Bytes signature = std::get<coordinator::Finished>(gather(*this, lists, asked)).signature;
+    ASSERT_EQ(outcome(ask(
+                  0, node::Publish{std::string(statement::revocation_type), payload, {signature}})),
+              "done");
+  }
+};
+
+TEST_F(AcmeNodesWithLists, AnOrderThatComesAgainAfterANewListIsSignedButNotWrittenAgain) {
+  allow("accounts = 'any', per_name = '1/1d'");
   const acme::Evidence evidence = evidence_for(order_of(terms_for()));
-  const ceremony::EpochRecord lists = create_root("revocations", "revocation").value();
-  const std::string list = R"({"entries":[{"type":"person","until":)" +
-                           std::to_string(now_s() + 30 * x509::day_s) + R"(,"value":"ACME:)" +
-                           owner.thumb() + R"("}],"issued":)" + std::to_string(now_s()) +
-                           R"(,"list":"all","next_update":)" +
-                           std::to_string(now_s() + x509::day_s) + R"(,"number":1,"v":1})";
-  const Bytes payload(list.begin(), list.end());
-  statement::Statement asked = file_statement(lists);
-  asked.kind = statement::Kind::revocation;
-  asked.not_before = now_s();
-  asked.body = statement::RevocationList{payload};
-  const Bytes signature = std::get<coordinator::Finished>(gather(*this, lists, asked)).signature;
-  ASSERT_EQ(
-      outcome(ask(0, node::Publish{std::string(statement::revocation_type), payload, {signature}})),
-      "done");
+  ASSERT_EQ(outcome(finalize(evidence)), "done");
+  ASSERT_NO_FATAL_FAILURE(revoke(thief));
+  const std::uint64_t before = hosts[0]->records();
+  EXPECT_EQ(outcome(finalize(evidence)), "done");
+  EXPECT_EQ(outcome(finalize(evidence)), "done");
+  EXPECT_EQ(hosts[0]->records(), before);
+  configure(0, hosts[0]->toml());
+  EXPECT_EQ(outcome(finalize(evidence)), "done");
+}
+
+TEST_F(AcmeNodesWithLists, ARevokedAccountStaysRevokedUnderAPersonsName) {
+  const acme::Evidence evidence = evidence_for(order_of(terms_for()));
+  ASSERT_NO_FATAL_FAILURE(revoke(owner));
   for (const std::string& people :
        {std::string(), "[[person]]\nname = 'web'\nacme = ['" + owner.thumb() + "']\n"}) {
     allow("accounts = 'any'", people);
@@ -282,6 +303,40 @@ TEST_F(AcmeNodes, AFrontEndPutsNoOtherKeyOrNameIntoAnOrder) {
 
   clock_ms = acme::end_of(order.terms) * 1000;
   EXPECT_EQ(outcome(finalize(honest)), "expired");
+}
+
+TEST_F(AcmeNodes, AnOrderThatHasEndedIsRefusedUnderAnyStatement) {
+  const acme::Evidence old = evidence_for(order_of(terms_for()));
+  clock_ms = acme::end_of(old.order.terms) * 1000;
+  EXPECT_EQ(outcome(finalize(statement_for({terms_for(), {}}), old)), "expired");
+}
+
+TEST_F(AcmeNodes, EvidenceHasAtMostTwiceAsManyWitnessesAsTheRootHasMembers) {
+  acme::Evidence evidence = evidence_for(order_of(terms_for()));
+  const auto with_a_stranger_more = [&] {
+    evidence.witnesses.push_back(witness_of(ed25519::SigningKey::draw(entropy), evidence.order));
+    return outcome(finalize(evidence));
+  };
+  while (evidence.witnesses.size() < 6) EXPECT_EQ(with_a_stranger_more(), "done");
+  EXPECT_EQ(with_a_stranger_more(), "evidence_malformed");
+}
+
+TEST_F(AcmeNodes, EvidenceCountsAsFiveSightingsAtLeastEvenWithoutAStamp) {
+  const acme::Evidence small = evidence_for(order_of(terms_for(), {1, 2}), {});
+  acme::Evidence large = small;
+  large.order.terms.names.clear();
+  for (int i = 100; i < 200; ++i)
+    large.order.terms.names.push_back(x509::parse_name("h" + std::to_string(i)).value());
+  for (const Person* who : {&requester, &carol, &dave})
+    large.witnesses.push_back(witness_of(who->key, large.order));
+  const auto brought = [&](const acme::Evidence& evidence) {
+    clock_ms += 20;
+    return outcome(finalize(statement_for(small.order), evidence));
+  };
+  // 300 of the minute's 60,000 are left.
+  for (int i = 0; i < 199; ++i) ASSERT_EQ(brought(large), "order_invalid");
+  for (int i = 0; i < 60; ++i) ASSERT_EQ(brought(small), "order_invalid");
+  EXPECT_EQ(brought(small), "busy");
 }
 
 TEST_F(AcmeNodes, RefusedSubscribersAreCountedAndCostOthersNothing) {

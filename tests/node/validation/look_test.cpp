@@ -76,6 +76,18 @@ TEST(Look, TriesFourAddressesWithinReachAndGoesOnOnlyIfItCannotConnect) {
   EXPECT_EQ(world.asked.size(), 3U);
 }
 
+TEST(Look, ReadsTheFirst32AddressesOfAFamily) {
+  World world;
+  const auto after = [&world](std::size_t out_of_reach) {
+    std::vector<Bytes> records(out_of_reach, ip("192.0.2.1"));
+    records.push_back(ip("10.0.3.7"));
+    world.answers["A web.corp.example"] = probe::Addresses{records};
+    return world.look();
+  };
+  EXPECT_THAT(after(31), IsOk());
+  EXPECT_THAT(after(32), FailsWith(Code::address_not_allowed));
+}
+
 TEST(Look, SendsNothingWhereNoResolverOrNoReachCoversTheName) {
   World world;
   world.settings.reach.clear();

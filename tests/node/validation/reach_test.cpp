@@ -7,9 +7,11 @@ namespace {
 
 TEST(Reach, OnlyAnEntryInsideASpecialNetworkOpensIt) {
   const auto everywhere = networks({"0.0.0.0/0", "::/0", "126.0.0.0/7", "fd00::/8"});
-  for (const char* address : {"127.0.0.1", "127.255.0.9", "0.0.0.0", "169.254.7.7", "224.0.0.1",
-                              "255.255.255.255", "::", "::1", "::10.0.0.1", "::ffff:10.0.0.1",
-                              "64:ff9b::a00:1", "fd00:ec2::7", "febf::1", "ff02::1"}) {
+  for (const char* address :
+       {"127.0.0.1",       "127.255.0.9", "0.0.0.0",      "169.254.7.7",      "224.0.0.1",
+        "255.255.255.255", "::",          "::1",          "::10.0.0.1",       "::ffff:10.0.0.1",
+        "64:ff9b::a00:1",  "fd00:ec2::7", "febf::1",      "ff02::1",          "168.63.129.16",
+        "100.100.100.200", "192.0.0.192", "fd20:ce::254", "64:ff9b:1::a00:1", "2002:a00:1::1"}) {
     EXPECT_FALSE(is_in_reach(everywhere, ip(address))) << address;
     EXPECT_TRUE(is_in_reach(networks({address}), ip(address))) << address;
   }

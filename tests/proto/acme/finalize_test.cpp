@@ -72,6 +72,27 @@ TEST(AcmeFinalize, TakesEachTypeOfAccountKeyWithItsOneAlgorithm) {
               FailsWith(Code::key_not_allowed));
 }
 
+TEST(AcmeFinalize, HasRoomForTheLargestKeysAndNamesButNotForPadding) {
+  const auto padded = [](const Ordered& it, std::size_t bytes) {
+    const nlohmann::json header = {{"alg", "EdDSA"},
+                                   {"url", "/finalize/" + id_text(order_id(it.order))},
+                                   {"x", std::string(bytes, 'x')}};
+    const nlohmann::json payload = {{"csr", to_base64url(it.csr())}};
+    return check_finalize(it.order, it.owner.jwk(), it.owner.sign(header.dump(), payload.dump()));
+  };
+  // Making RSA keys of 8,192 bits takes minutes. This stands in for the CSR's key and signature and
+  // a long subject, which are encoded once more, for the account's signature, and for long URLs.
+  constexpr std::size_t largest_keys = (2 * 1100 + 500) * 4 / 3 + 1024 + 1000;
+  std::vector<x509::Name> names;
+  for (int i = 100; i < 200; ++i) {
+    names.push_back(
+        host(std::to_string(i) + std::string(52, 'a') + "." + std::string(56, 'b') + ".example"));
+  }
+  EXPECT_THAT(padded(Ordered(), largest_keys), IsOk());
+  EXPECT_THAT(padded(Ordered(names), largest_keys), IsOk());
+  EXPECT_THAT(padded(Ordered(), 8'000), FailsWith(Code::order_invalid));
+}
+
 using AcmeCsr = testing::ShellTest;
 
 TEST_F(AcmeCsr, OfOpenSslIsTakenWhateverElseItAsksFor) {
