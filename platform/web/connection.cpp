@@ -44,6 +44,14 @@ std::string address_of(const asio::generic::stream_protocol::socket& socket) {
   return address.to_string();
 }
 
+std::string network_of_peer(const std::string& peer) {
+  beast::error_code is_other;
+  auto bytes = asio::ip::make_address_v6(peer, is_other).to_bytes();
+  if (is_other) return peer;
+  std::fill(bytes.begin() + 8, bytes.end(), std::uint8_t{0});
+  return asio::ip::address_v6(bytes).to_string();
+}
+
 void read_fields(const beast::http::fields& fields, Request& request) {
   for (const auto& field : fields) {
     const std::string name = in_lower_case(std::string(field.name_string()));
@@ -92,6 +100,7 @@ Connection::Connection(Stream::socket socket, const Settings& settings, Service&
       limits_(settings.limits),
       service_(service),
       peer_(address_of(stream_.socket())),
+      network_(network_of_peer(peer_)),
       buffer_(2 * std::max(limits_.header_bytes, first_read)) {}
 
 void Connection::start(std::function<void()> ended) {
@@ -238,6 +247,7 @@ void Connection::read_body() {
 
 void Connection::hand_over() {
   stream_.expires_never();
+  waits_for_service_ = true;
   is_head_ = parser_->get().method() == beast::http::verb::head;
   is_last_ = !parser_->keep_alive();
   request_.body = std::move(parser_->get().body());
@@ -250,6 +260,7 @@ void Connection::hand_over() {
 }
 
 void Connection::on_answer(Answer answer) {
+  waits_for_service_ = false;
   is_last_ = is_last_ || is_finishing_;
   write(std::move(answer));
 }

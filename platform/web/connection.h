@@ -34,7 +34,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // Since when nothing was asked; none while a request is read or answered.
   std::optional<Clock::time_point> idle_since() const { return idle_since_; }
   bool is_shaking_hands() const { return is_shaking_hands_; }
-  const std::string& peer() const { return peer_; }
+  bool waits_for_service() const { return waits_for_service_; }
+  Clock::time_point accepted() const { return accepted_; }
+  // The peer's IPv4 address, or the first 64 bits of its IPv6 address.
+  const std::string& network() const { return network_; }
   // Closes when what is in flight is answered.
   void finish();
   void close();
@@ -70,6 +73,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   const Limits limits_;
   Service& service_;
   std::string peer_;
+  const std::string network_;
+  const Clock::time_point accepted_ = Clock::now();
   boost::beast::flat_buffer buffer_;
   std::optional<Parser> parser_;
   Request request_;
@@ -80,6 +85,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::optional<Clock::time_point> idle_since_;
   std::size_t lingered_bytes_ = 0;
   bool is_shaking_hands_ = false;
+  bool waits_for_service_ = false;
   bool is_head_ = false;
   bool is_last_ = false;  // the answer in hand closes the connection
   bool is_finishing_ = false;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <map>
+#include <tuple>
 #include <utility>
 
 #include "crypto/base/invariant.h"
@@ -61,9 +62,10 @@ void Server::accept() {
 }
 
 void Server::welcome(Stream::socket socket) {
-  const bool has_room = connections_.size() < settings_.limits.connections || make_room();
-  if (!has_room && dismissed_.size() >= dismissed_limit) return;
   const auto connection = std::make_shared<Connection>(std::move(socket), settings_, service_);
+  const bool has_room =
+      connections_.size() < settings_.limits.connections || make_room(connection->network());
+  if (!has_room && dismissed_.size() >= dismissed_limit) return;
   if (settings_.tls) {
     make_room_for_handshake();
     shaking_.push_back(connection);
@@ -79,16 +81,28 @@ void Server::welcome(Stream::socket socket) {
   });
 }
 
-// Whoever holds connections open without asking must not keep others out.
-bool Server::make_room() {
-  std::shared_ptr<Connection> longest;
+// Whoever holds connections open must not keep others out. So nobody loses one to a network that has
+// more, and a request is cut off only for a network that has fewer: never for its own proxy.
+bool Server::make_room(const std::string& network) {
+  std::map<std::string_view, std::size_t> held;
+  for (const auto& connection : connections_) ++held[connection->network()];
+  const std::size_t own = held[network];
+  const Connection::Clock::time_point now = Connection::Clock::now();
+  std::shared_ptr<Connection> chosen;
+  std::tuple<std::size_t, bool, Connection::Clock::duration> highest;
   for (const auto& connection : connections_) {
+    const std::size_t count = held[connection->network()];
     const auto since = connection->idle_since();
-    if (since && (!longest || *since < *longest->idle_since())) longest = connection;
+    if (connection->waits_for_service() || count < own + (since ? 0 : 1)) continue;
+    const auto rank =
+        std::tuple(count, since.has_value(), now - since.value_or(connection->accepted()));
+    if (rank <= highest) continue;
+    highest = rank;
+    chosen = connection;
   }
-  if (!longest) return false;
-  longest->close();
-  connections_.erase(longest);  // it says that it ended later, which then changes nothing
+  if (!chosen) return false;
+  chosen->close();
+  connections_.erase(chosen);  // it says that it ended later, which then changes nothing
   return true;
 }
 
@@ -99,10 +113,10 @@ void Server::make_room_for_handshake() {
     return !connection || !connection->is_shaking_hands();
   });
   if (shaking_.empty() || shaking_.size() < settings_.limits.handshakes) return;
-  std::map<std::string, std::size_t> by_peer;
-  for (const auto& weak : shaking_) ++by_peer[weak.lock()->peer()];
+  std::map<std::string, std::size_t> by_network;
+  for (const auto& weak : shaking_) ++by_network[weak.lock()->network()];
   const auto oldest = std::ranges::max_element(
-      shaking_, {}, [&](const auto& weak) { return by_peer[weak.lock()->peer()]; });
+      shaking_, {}, [&](const auto& weak) { return by_network[weak.lock()->network()]; });
   oldest->lock()->close();
   shaking_.erase(oldest);
 }

@@ -12,7 +12,7 @@
 //        plain HTTP where TLS is spoken
 //   413  a body over the limit: before it is read, where its length was said
 //   431  a header over the limit
-//   503  too many connections, none of them idle
+//   503  too many connections, and none that may be closed for this one
 // Who is slower than the limits is cut off without a word.
 
 #pragma once
@@ -57,13 +57,15 @@ class Service {
 };
 
 struct Limits {
-  std::size_t connections = 4'096;  // of more, the longest idle one goes; or 503
+  // Of more, the network (an IPv4 address, or a /64) that has the most loses the one that has been
+  // idle longest, or else its oldest that does not wait for the Service; or 503.
+  std::size_t connections = 4'096;
   std::size_t header_bytes = std::size_t{64} << 10;
   std::size_t body_bytes = std::size_t{1} << 20;
   // A whole one, from its first byte, not from byte to byte; and as long to take the answer.
   std::chrono::milliseconds request = std::chrono::seconds(10);
   std::chrono::milliseconds idle = std::chrono::seconds(60);  // before the first byte
-  // Under way. Of more, the address that has the most loses its oldest.
+  // Under way. Of more, the network that has the most loses its oldest.
   std::size_t handshakes = 512;
   std::chrono::milliseconds handshake = std::chrono::seconds(10);
 };
@@ -106,7 +108,7 @@ class Server {
   Status listen();
   void accept();
   void welcome(Stream::socket socket);
-  bool make_room();
+  bool make_room(const std::string& network);
   void make_room_for_handshake();
   void start(const std::shared_ptr<Connection>& connection);
   void finish_stopping();

@@ -80,6 +80,25 @@ TEST_F(RunningServer, ServesPeopleBesideAThousandIdleConnections) {
   EXPECT_EQ(connections(), 1000U);
 }
 
+TEST_F(RunningServer, AnAddressWhoseRequestsNeverEndLosesOneToAnotherAndTakesNoneBack) {
+  Limits limits;
+  limits.connections = 3;
+  limits.request = std::chrono::hours(1);
+  start(limits);
+  std::vector<std::unique_ptr<Client>> slow;
+  for (int i = 0; i < 3; ++i) {
+    slow.push_back(std::make_unique<Client>(server_->port(), "127.0.0.2"));
+    slow.back()
+        ->write("POST / HTTP/1.1\r\nHost: gw\r\nContent-Length: 1\r\nExpect: 100-continue\r\n\r\n")
+        .read_until("\r\n\r\n");
+  }
+  Client person(server_->port());
+  ASSERT_THAT(person.write(get("/")).read_until("127.0.0.1 "), EndsWith("127.0.0.1 "));
+  EXPECT_EQ(slow.front()->read_all(), "");
+  EXPECT_THAT(Client(server_->port(), "127.0.0.2").ask(last("/")), StartsWith("HTTP/1.1 503 "));
+  EXPECT_THAT(person.ask(last("/")), StartsWith("HTTP/1.1 200 "));
+}
+
 TEST_F(RunningServer, SaysThatItIsFullWhereNobodyIsIdle) {
   Limits limits;
   limits.connections = 2;
