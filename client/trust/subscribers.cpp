@@ -111,7 +111,11 @@ Admitted admit_subscribers(const revocation::KnownLists& lists,
   std::set<std::string_view> seen;
   for (const statement::RevocationEntry& entry : asked) {
     const auto certificate = certificate_in(entry);
-    if (!certificate || listed.find(entry.type, entry.value).until > terms.now_s ||
+    // An entry that ends sooner is extended. Only so far ahead, because a list shortens an end that
+    // is beyond its reach.
+    const std::uint64_t needed =
+        std::min(entry.until, terms.now_s + statement::longest_entry_life_s / 2);
+    if (!certificate || listed.find(entry.type, entry.value).until >= needed ||
         !seen.insert(entry.value).second) {
       continue;
     }

@@ -208,6 +208,15 @@ TEST_F(SubscribersHalf, EntriesThatHaveEndedGiveTheirRoomBack) {
   EXPECT_THAT(admit_subscribers(lists, later, terms).entries, SizeIs(1));
 }
 
+TEST_F(SubscribersHalf, AnEntryThatEndsBeforeItsCertificateIsExtended) {
+  Entries asked = certificates(1, 1);
+  sign(asked);
+  asked.front().until += one_day;
+  EXPECT_THAT(admit_subscribers(lists, asked, terms).entries, SizeIs(1));
+  sign(asked);
+  EXPECT_THAT(admit_subscribers(lists, asked, terms).entries, IsEmpty());
+}
+
 TEST_F(SubscribersHalf, TheyWaitUntilTheNewestListIsOldEnough) {
   terms.gap_s = usual_gap_s;
   sign({});
