@@ -163,7 +163,7 @@ groups:
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: "Too few nodes of root {{ $labels.root }} answer the ACME front end at {{ $labels.instance }}"
+          summary: "Root {{ $labels.root }} would sign no order of the ACME front end at {{ $labels.instance }}"
       - alert: QuorateRevocationWaits
         expr: time() - min by (instance) (quorate_acme_oldest_revocation_timestamp_seconds > 0) > 3600
         labels: {severity: page}

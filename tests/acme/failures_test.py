@@ -83,6 +83,25 @@ class Failures(Case):
         self.bring_back()
         is_issued_by("tls")
 
+    def test_a_root_is_not_ready_where_nodes_lack_the_role_or_the_profile(self):
+        def becomes(ready):
+            wait_for("the metric", lambda: self.site.metric("root_ready", root="tls") == ready)
+        two = self.q.names()[:2]
+        for file, right, wrong, reason in (("node.toml", 'roles = ["acme"]', 'roles = ["auditor"]  # no front end', 'with the role "acme"'),
+                                           ("policy.toml", 'name = "scarce"', 'name = "gone"', "has no profile scarce")):
+            becomes(1)
+            self.q.kill(*two)
+            self.q.edit(file, lambda text: text.replace(right, wrong), two)
+            try:
+                self.q.start(*two)
+                wait_for("the cause", lambda: reason in self.q.log("front"))
+                becomes(0)
+            finally:
+                self.q.kill(*two)
+                self.q.edit(file, lambda text: text.replace(wrong, right), two)
+                self.q.start(*two)
+        becomes(1)
+
     def test_what_the_first_root_refuses_is_not_asked_of_the_second(self):
         client = self.site.client()
         client.obtain(["scarce.corp.example"], self.host.http_01, profile="scarce")

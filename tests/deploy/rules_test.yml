@@ -276,7 +276,7 @@ tests:
         alertname: QuorateAcmeRootDown
         exp_alerts:
           - exp_labels: {severity: ticket, root: tls, instance: acme}
-            exp_annotations: {summary: "Too few nodes of root tls answer the ACME front end at acme"}
+            exp_annotations: {summary: "Root tls would sign no order of the ACME front end at acme"}
   - name: nobody fetches a subscriber's revocation
     interval: 1m
     input_series:

@@ -87,6 +87,7 @@ TEST(Hostile, APayloadThatTheFrontEndCantUseIsRefused) {
       {"/new-account", "{}", "400 malformed"},
       {alice.kid, R"({"contact":"a"})", "400 invalidContact"},
       {alice.kid, R"({"contact":[")" + std::string(321, 'a') + "\"]}", "400 invalidContact"},
+      {alice.kid, R"({"contact":["\u0001"]})", "400 invalidContact"},
       {"/key-change", "{}", "400 malformed"},
       {"/revoke", R"({"certificate":"MAA"})", "400 malformed"},
       {"/order/x", "", "404 malformed"},

@@ -23,7 +23,8 @@ struct ScriptedNode {
   std::uint32_t views = 2;
   std::uint32_t at_stamp = 0;  // the code of its refusal; 0: it does as it is asked
   std::uint32_t at_look = 0;
-  bool forges = false;                    // it signs with another key
+  bool forges = false;  // it signs with another key
+  bool signs = true;    // false: it fails every signature of which it is a witness
   std::vector<std::uint64_t> looks_ms{};  // when it was asked to look
 };
 
@@ -241,6 +242,11 @@ class ScriptedFrontEnd {
   }
   void perform(const front_end::AskSignature& ask, Events& events) {
     signings.push_back(ask);
+    for (const front_end::NodeKey& key : ask.witnesses) {
+      if (node_of(key).signs) continue;
+      events.emplace_back(front_end::SigningFailed{ask.ask, {{node_of(key).name, 300, "no"}}});
+      return;
+    }
     if (at_sign == 0) {
       const ed25519::Signature signature = root_key(ask.root).sign(ask.to_be_signed);
       events.emplace_back(

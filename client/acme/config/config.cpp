@@ -135,6 +135,9 @@ Result<Limits> read_limits(Section& file) {
     if (!section.has(key)) continue;
     QUORATE_TRY(*rate, section.rate(key));
   }
+  if (section.has("storage")) {
+    QUORATE_TRY(limits.storage_bytes, section.size_bytes("storage"));
+  }
   QUORATE_CHECK(section.finish());
   return limits;
 }

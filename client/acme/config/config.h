@@ -45,12 +45,13 @@ struct Profile {
   std::vector<Source> from;  // in the order in which they are asked; at least one
 };
 
-// For each subscriber's address.
+// The rates are for each subscriber's address.
 struct Limits {
   settings::Rate accounts{100, 3'600};
   settings::Rate orders{1'000, 3'600};
   settings::Rate certificates{1'000, 86'400};
   settings::Rate revocations{100, 86'400};
+  std::uint64_t storage_bytes = std::uint64_t{4} << 30;  // beyond it: no new orders or accounts
 };
 
 // The status page and the metrics.

@@ -14,12 +14,16 @@ OrProblem<std::string> contacts_in(const Json& payload, const std::string& other
   const Json* contacts = member_of(payload, "contact");
   if (contacts == nullptr) return otherwise;
   const auto is_contact = [](const Json& one) {
-    return one.is_string() && one.get_ref<const std::string&>().size() <= longest_contact;
+    if (!one.is_string()) return false;
+    const auto& text = one.get_ref<const std::string&>();
+    return text.size() <= longest_contact &&
+           std::ranges::none_of(text, [](unsigned char c) { return c < 0x20 || c == 0x7f; });
   };
   if (!contacts->is_array() || contacts->size() > most_contacts ||
       !std::all_of(contacts->begin(), contacts->end(), is_contact)) {
     return refuse("invalidContact", 400,
-                  "`contact` must be a list of at most 10 strings of at most 320 bytes");
+                  "`contact` must be a list of at most 10 strings of at most 320 bytes, without "
+                  "control characters");
   }
   return contacts->dump();
 }
@@ -71,6 +75,7 @@ Reply Engine::new_account(const Post& post) {
   if (config_.needs_invitations) {
     QUORATE_TRY(invitation, invitation_for(post));
   }
+  QUORATE_CHECK(check_room());
   QUORATE_CHECK(charge(accounts_, post, "new accounts"));
   Json body;
   if (invitation) {

@@ -75,6 +75,7 @@ void Engine::start_over(const Error& why) {
   look_queues_.clear();
   issuances_.clear();
   being_signed_.clear();
+  handed_out_.clear();
   timers_ = Timers();
   timers_.set({Subject::resuming, 0}, now_.steady_ms + after_disk_failure_ms);
   timers_.set({Subject::minute, 0}, now_.steady_ms + after_disk_failure_ms);
@@ -101,9 +102,11 @@ void Engine::each_minute() {
   timers_.set({Subject::minute, 0}, now_.steady_ms + minute_ms);
   timers_.set({Subject::sweep, 0}, now_.steady_ms);
   for (const RootSettings& root : config_.roots) actions_.emplace_back(FetchLists{root.name});
-  for (Allowance* allowance : {&accounts_, &orders_, &certificates_, &revocations_}) {
+  for (Allowance* allowance :
+       {&accounts_, &orders_, &certificates_, &revocations_, &large_answers_}) {
     allowance->forget_full(now_.steady_ms);
   }
+  handed_out_.clear();  // certificates have ended
   for (auto& [node, queue] : look_queues_) queue.forget_idle(now_.steady_ms);
   if (config_.needs_invitations) store_.erase_old_invitations(now_.unix_s);
   if (!store_.database().is_in_transaction()) store_.database().look_at_disk();
@@ -151,7 +154,7 @@ void Engine::on(RootKnown& event) {
   if (config_.root(name) == nullptr) return;
   for (const Member& member : event.root.members) {
     for (const acme::Method method : acme::all_methods) {
-      differing_views_.try_emplace({member.name, std::string(acme::name(method))}, 0);
+      differing_views_.try_emplace({member.name, std::string(acme::name(method))});
     }
   }
   const auto before = roots_.find(name);
@@ -207,7 +210,8 @@ void Engine::on(SigningFailed& event) {
 void Engine::on(ListsFetched& event) {
   if (config_.root(event.root) == nullptr || !event.entries) return;
   lists_[event.root] = std::move(event.entries);
-  drop_listed_revocations();
+  const auto known = roots_.find(event.root);
+  if (known != roots_.end()) drop_what_is_listed(known->second);
 }
 
 void Engine::on(Tick& /*event*/) { wake_ms_.reset(); }
@@ -249,7 +253,7 @@ void Engine::respond(CallId call, const OrProblem<http::Answer>& answer) {
     out.headers.emplace_back("Replay-Nonce", nonces_.make(now_.steady_ms));
   }
   if (open.mapped().is_head) {
-    out.body.clear();
+    std::string().swap(out.body);             // its memory too
     if (out.status == 204) out.status = 200;  // RFC 8555 section 7.2
   }
   answered_.insert(std::move(open));

@@ -66,12 +66,16 @@ class Engine {
 
   // requests.cpp: from a request to the function that serves it.
   Reply serve(CallId call, const http::Request& request);
-  Reply serve_open(const PathParts& path);
+  Reply serve_open(const PathParts& path, const std::string& subscriber);
   Reply serve_post(const Post& post, const PathParts& path, const Profile& profile);
   OrProblem<Post> authenticate(CallId call, const http::Request& request);
   OrProblem<Account> account_of_url(std::string_view url);
   OrProblem<Done> spend_nonce(const jose::Jws& jws);
-  OrProblem<Done> charge(Allowance& allowance, const Post& post, std::string_view what) const;
+  OrProblem<Done> charge(Allowance& allowance, const Post& post, std::string_view what,
+                         std::uint64_t weight = 1) const;
+  std::string subscriber_in(const http::Request& request) const;
+  // For new orders and accounts. What is under way goes on, and so do revocations.
+  OrProblem<Done> check_room();
   OrProblem<StoredOrder> own_order(const Post& post, std::string_view id);
   http::Answer directory(const std::string& prefix) const;
 
@@ -114,7 +118,8 @@ class Engine {
   // issuance.cpp
   Reply finalize(const Post& post, StoredOrder order);
   OrProblem<Issuance> prepare_issuance(const StoredOrder& order, const std::string& jwk,
-                                       const std::string& jws);
+                                       const std::string& jws, const Failures& failures = {});
+  bool replace_witnesses(Issuance& issuance, const std::vector<NodeSaid>& failed);
   void begin_issuance(Issuance issuance);
   void resume_issuance(StoredOrder& order);
   void advance_issuance(std::uint64_t number);
@@ -127,9 +132,12 @@ class Engine {
   // revocations.cpp
   Reply revoke(const Post& post);
   std::vector<std::string> profiles_to_try(const Root& root, ByteView serial);
-  Reply waiting_revocations(std::string_view root);
-  void drop_listed_revocations();
-  bool is_listed(const Id& root, ByteView serial) const;
+  OrProblem<Done> check_key_in_use(const acme::AccountKey& key);
+  Reply waiting_revocations(std::string_view root, const std::string& subscriber);
+  const std::string& requests_to_hand_out(const Id& root);
+  void drop_what_is_listed(const Root& root);
+  // Whether the newest list of this root's own home has it, at least until then.
+  bool is_listed(const Root& root, ByteView serial, std::uint64_t until_s) const;
   std::optional<CertificateRow> certificate_named(std::string_view certificate_id);
   Reply renewal_information(std::string_view certificate_id);
 
@@ -141,6 +149,7 @@ class Engine {
   Allowance orders_;
   Allowance certificates_;
   Allowance revocations_;
+  Allowance large_answers_{{30, 60}};  // at /revocations/ROOT
 
   Time now_;
   std::vector<Action> actions_;
@@ -149,6 +158,10 @@ class Engine {
 
   std::map<std::string, Root, std::less<>> roots_;
   std::map<std::string, std::shared_ptr<const revocation::Entries>> lists_;
+  // By root: the body of /revocations/ROOT until it changes, and the last late certificate that was
+  // looked for on the list.
+  std::map<Id, std::string> handed_out_;
+  std::map<Id, std::uint64_t> compared_late_;
 
   struct OpenCall {
     bool needs_nonce;
@@ -169,7 +182,11 @@ class Engine {
   // What the last stamps said, by root and the nodes' profile.
   std::map<std::string, std::map<std::string, std::size_t>> enough_;
   std::map<std::tuple<std::string, std::string, std::string>, std::uint64_t> order_counts_;
-  std::map<std::pair<std::string, std::string>, std::uint64_t> differing_views_;
+  struct Differences {
+    std::uint64_t count = 0;
+    std::uint64_t last_s = 0;
+  };
+  std::map<std::pair<std::string, std::string>, Differences> differing_views_;
 };
 
 }  // namespace quorate::front_end

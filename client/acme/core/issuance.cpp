@@ -18,17 +18,22 @@ constexpr std::uint64_t report_time_ms = 500;
 
 Refusal bad_csr(std::string detail) { return refuse("badCSR", 400, std::move(detail)); }
 
-// As many as evidence holds: first those that demand the fewest, then those that answer.
-std::vector<acme::Witness> chosen_witnesses(const StoredOrder& order, const Root& root) {
-  std::map<NodeKey, bool> is_silent;
-  for (const Member& member : root.members) is_silent[member.key] = !member.answers;
+// As many as evidence holds: first those that have failed least, then those that demand the fewest,
+// then those that answer.
+std::vector<acme::Witness> chosen_witnesses(const StoredOrder& order, const Root& root,
+                                            const Failures& failures) {
+  std::map<NodeKey, const Member*> members;
+  for (const Member& member : root.members) members[member.key] = &member;
   std::vector<OrderWitness> all = order.witnesses();
-  std::erase_if(all,
-                [&](const OrderWitness& one) { return !is_silent.contains(one.witness.node); });
-  std::stable_sort(all.begin(), all.end(), [&](const OrderWitness& a, const OrderWitness& b) {
-    return std::pair(a.views, is_silent.at(a.witness.node)) <
-           std::pair(b.views, is_silent.at(b.witness.node));
-  });
+  std::erase_if(all, [&](const OrderWitness& one) { return !members.contains(one.witness.node); });
+  const auto rank = [&](const OrderWitness& one) {
+    const Member& member = *members.at(one.witness.node);
+    const auto failed = failures.find(member.name);
+    return std::tuple(failed == failures.end() ? std::size_t{0} : failed->second, one.views,
+                      !member.answers);
+  };
+  std::stable_sort(all.begin(), all.end(),
+                   [&](const OrderWitness& a, const OrderWitness& b) { return rank(a) < rank(b); });
   std::vector<acme::Witness> chosen;
   for (OrderWitness& one : all) {
     if (chosen.size() == acme::sightings_limit / order.authorizations.size()) break;
@@ -84,7 +89,7 @@ Reply Engine::finalize(const Post& post, StoredOrder order) {
 }
 
 OrProblem<Issuance> Engine::prepare_issuance(const StoredOrder& order, const std::string& jwk,
-                                             const std::string& jws) {
+                                             const std::string& jws, const Failures& failures) {
   const Result<statement::Statement> statement = acme::check_finalize(order.order, jwk, jws);
   if (!statement) return bad_csr(statement.error().message);
   if (store_.is_lost_key(layout::sha256({statement::holder_of(*statement)->key}))) {
@@ -93,7 +98,7 @@ OrProblem<Issuance> Engine::prepare_issuance(const StoredOrder& order, const std
   QUORATE_TRY(const Root* root, root_of(order.order.terms));
   Result<Bytes> to_be_signed = statement::certificate_to_be_signed(*statement, root->issuer);
   if (!to_be_signed) return bad_csr(to_be_signed.error().message);
-  acme::Evidence evidence{order.order, jwk, jws, chosen_witnesses(order, *root)};
+  acme::Evidence evidence{order.order, jwk, jws, chosen_witnesses(order, *root, failures)};
   std::vector<NodeKey> witnesses;
   for (const acme::Witness& witness : evidence.witnesses) witnesses.push_back(witness.node);
   if (witnesses.size() < root->threshold) {
@@ -177,14 +182,31 @@ void Engine::on_signature(std::uint64_t number, ByteView signature) {
   end_issuance(number, documents().order(*order));
 }
 
+// The evidence of a large order has no room for all witnesses, so others take the place of those that
+// failed. The statement stays the same. Whether a node that failed for the first time was replaced.
+bool Engine::replace_witnesses(Issuance& issuance, const std::vector<NodeSaid>& failed) {
+  const std::size_t known = issuance.failures.size();
+  for (const NodeSaid& said : failed) ++issuance.failures[said.node];
+  const std::optional<StoredOrder> order = load_order(store_, issuance.certificate.order);
+  if (!order || order->witnesses().size() <= issuance.ask.witnesses.size()) return false;
+  OrProblem<Issuance> other =
+      prepare_issuance(*order, order->row.jwk, order->row.jws, issuance.failures);
+  if (!other || std::ranges::is_permutation(other->ask.witnesses, issuance.ask.witnesses))
+    return false;
+  issuance.ask.witnesses = std::move(other->ask.witnesses);
+  issuance.ask.request = std::move(other->ask.request);
+  return issuance.failures.size() > known;
+}
+
 void Engine::on_no_signature(std::uint64_t number, std::vector<NodeSaid> nodes) {
   const auto found = issuances_.find(number);
   if (found == issuances_.end()) return;
   Issuance& issuance = found->second;
+  const bool has_others = replace_witnesses(issuance, nodes);
   if (!nodes.empty()) issuance.said = std::move(nodes);
   const Problem problem = problem_of(issuance.said, Phase::finalize);
-  if (problem.status != 503) return fail_issuance(number, problem);
-  issuance.ask_ms = now_.steady_ms + pause_between_signings_ms;
+  if (problem.status != 503 && !has_others) return fail_issuance(number, problem);
+  issuance.ask_ms = now_.steady_ms + (has_others ? 0 : pause_between_signings_ms);
   advance_issuance(number);
 }
 

@@ -12,6 +12,8 @@ constexpr std::uint64_t last_stamps_wait_ms = 1'000;
 // A client that asks for the profile's whole validity has a clock of its own.
 constexpr std::uint64_t not_after_slack_s = 300;
 constexpr std::size_t longest_shown_identifier = 300;
+// An order counts once more for so many bytes of identifiers: about a dozen usual names.
+constexpr std::size_t bytes_of_a_charge = 512;
 
 Refusal rejected_identifier(std::string detail) {
   return refuse("rejectedIdentifier", 400, std::move(detail));
@@ -134,7 +136,10 @@ Reply Engine::new_order(const Post& post, const Profile& usual) {
   acme::Terms& terms = opening.terms;
   QUORATE_TRY(terms.valid_before, valid_before_for(post.payload, *opening.profile, now_.unix_s));
   QUORATE_TRY(const std::string replaces, text_member(post.payload, "replaces"));
-  QUORATE_CHECK(charge(orders_, post, "new orders"));
+  opening.row.identifiers = identifiers.as_sent.dump();
+  QUORATE_CHECK(check_room());
+  QUORATE_CHECK(
+      charge(orders_, post, "new orders", 1 + opening.row.identifiers.size() / bytes_of_a_charge));
   terms.account = post.key.account();
   entropy_.fill(terms.random);
   terms.opened = now_.unix_s;
@@ -149,7 +154,6 @@ Reply Engine::new_order(const Post& post, const Profile& usual) {
   if (replaced && replaced->account == post.account->id) echo["replaces"] = replaces;
   opening.row.account = post.account->id;
   opening.row.profile = opening.profile->name;
-  opening.row.identifiers = identifiers.as_sent.dump();
   opening.row.echo = echo.dump();
   opening.row.subscriber = post.subscriber;
 
@@ -213,7 +217,9 @@ void Engine::on_stamp(const Asker& asker, const Stamped& stamped) {
     if (stamper.member.key != asker.node) continue;
     stamper.stamp = signature;
     stamper.methods = stamped.methods;
-    stamper.views = static_cast<std::uint8_t>(std::min<std::uint32_t>(stamped.views, 255));
+    // A node that claims to need fewer than a threshold must not stand before the others for that.
+    const std::size_t views = std::max<std::size_t>(stamped.views, opening.threshold);
+    stamper.views = static_cast<std::uint8_t>(std::min<std::size_t>(views, 255));
   }
   advance_opening(asker.number);
 }

@@ -107,16 +107,18 @@ Reply Engine::serve(CallId call, const http::Request& request) {
   }
   const Profile* profile = path[0] == "p" ? config_.profile(path[1]) : &config_.profiles.front();
   if (profile == nullptr) return refuse("invalidProfile", 404, "there is no such profile");
-  if (is_open && (request.method == "GET" || request.method == "HEAD")) return serve_open(path);
+  if (is_open && (request.method == "GET" || request.method == "HEAD")) {
+    return serve_open(path, subscriber_in(request));
+  }
   if (request.method != "POST") return wrong_method(is_open ? "GET, HEAD, POST" : "POST");
   QUORATE_TRY(const Post post, authenticate(call, request));
   return serve_post(post, path, *profile);
 }
 
-Reply Engine::serve_open(const PathParts& path) {
+Reply Engine::serve_open(const PathParts& path, const std::string& subscriber) {
   if (path[0] == "nonce") return http::Answer{204, ""};
   if (path[0] == "renewal") return renewal_information(path[1]);
-  if (path[0] == "revocations") return waiting_revocations(path[1]);
+  if (path[0] == "revocations") return waiting_revocations(path[1], subscriber);
   return directory(path[0] == "p" ? "/p/" + std::string(path[1]) : "");
 }
 
@@ -133,7 +135,7 @@ Reply Engine::serve_post(const Post& post, const PathParts& path, const Profile&
   if (first == "revoke") return revoke(post);
   if (first == "new-account") return new_account(post);
   if (!post.account) return malformed("the JWS must name its account by `kid`");
-  if (is_open_path(path)) return serve_open(path);
+  if (is_open_path(path)) return serve_open(path, post.subscriber);
   if (is_order) return new_order(post, profile);
   if (first == "key-change") return change_key(post);
   if (first == "cert") return download(post, path[1]);
@@ -167,13 +169,13 @@ OrProblem<Post> Engine::authenticate(CallId call, const http::Request& request) 
     if (!object) return malformed(object.error().message);
     payload = *std::move(object);
   }
-  const Proxy proxy = std::holds_alternative<NoTls>(config_.tls) ? Proxy::trusted : Proxy::none;
-  return Post{call,
-              subscriber_of(request, proxy),
-              std::move(jws),
-              std::move(key),
-              std::move(account),
-              std::move(payload)};
+  return Post{call,           subscriber_in(request), std::move(jws),
+              std::move(key), std::move(account),     std::move(payload)};
+}
+
+std::string Engine::subscriber_in(const http::Request& request) const {
+  return subscriber_of(request,
+                       std::holds_alternative<NoTls>(config_.tls) ? Proxy::trusted : Proxy::none);
 }
 
 OrProblem<Account> Engine::account_of_url(std::string_view url) {
@@ -192,11 +194,16 @@ OrProblem<Done> Engine::spend_nonce(const jose::Jws& jws) {
   return refuse("badNonce", 400, "JWS has an invalid anti-replay nonce");
 }
 
-OrProblem<Done> Engine::charge(Allowance& allowance, const Post& post,
-                               std::string_view what) const {
-  const std::uint64_t wait_s = allowance.take(post.subscriber, now_.steady_ms);
+OrProblem<Done> Engine::charge(Allowance& allowance, const Post& post, std::string_view what,
+                               std::uint64_t weight) const {
+  const std::uint64_t wait_s = allowance.take(post.subscriber, now_.steady_ms, weight);
   if (wait_s == 0) return Done{};
   return rate_limited("too many " + std::string(what) + " from " + post.subscriber, wait_s);
+}
+
+OrProblem<Done> Engine::check_room() {
+  if (store_.used_bytes() < config_.limits.storage_bytes) return Done{};
+  return unavailable("the server's database is full");
 }
 
 OrProblem<StoredOrder> Engine::own_order(const Post& post, std::string_view id) {

@@ -19,6 +19,7 @@ struct RootFigures {
   std::vector<Member> members = {};
   std::optional<std::uint64_t> leave_by_s = {};
   std::optional<std::uint64_t> oldest_revocation_s = {};  // when the oldest that waits was made
+  std::vector<std::string> stranded = {};  // its profiles of which all roots have `leave_by`
 };
 
 struct OrderCount {
@@ -33,6 +34,7 @@ struct DifferingViews {
   std::string node;
   std::string method;  // `http-01`, ...
   std::uint64_t count = 0;
+  bool is_recent = false;  // the last time was within a day
 };
 
 // Certificates in their last sixth, with no newer one for their names.
@@ -48,7 +50,7 @@ struct Snapshot {
   std::vector<Unrenewed> unrenewed;
   std::size_t validations = 0;  // under way
   std::size_t signings = 0;
-  std::string store_problem;  // why nothing can be written now; else empty
+  std::string store_problem;  // why no order can be stored now; else empty
 };
 
 }  // namespace quorate::front_end

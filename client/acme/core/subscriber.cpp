@@ -50,11 +50,13 @@ Allowance::Allowance(settings::Rate rate, std::size_t most)
       step_us_(rate.count == 0 ? 2 * period_us_ : period_us_ / rate.count),
       most_(most) {}
 
-std::uint64_t Allowance::take(const std::string& subscriber, std::uint64_t now_ms) {
+std::uint64_t Allowance::take(const std::string& subscriber, std::uint64_t now_ms,
+                              std::uint64_t weight) {
   const bool has_place = full_at_us_.size() < most_ || full_at_us_.contains(subscriber);
   std::uint64_t& full_at_us = full_at_us_[has_place ? subscriber : std::string()];
   const std::uint64_t now_us = now_ms * 1000;
-  const std::uint64_t next_us = std::max(full_at_us, now_us) + step_us_;
+  const std::uint64_t cost_us = std::max(step_us_, std::min(weight * step_us_, period_us_));
+  const std::uint64_t next_us = std::max(full_at_us, now_us) + cost_us;
   if (next_us > now_us + period_us_) return (next_us - now_us - period_us_ + 999'999) / 1'000'000;
   full_at_us = next_us;
   return 0;

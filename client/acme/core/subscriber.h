@@ -23,8 +23,10 @@ class Allowance {
   // Beyond `most` subscribers, new ones share one bucket until forget_full() has made room.
   explicit Allowance(settings::Rate rate, std::size_t most = 100'000);
 
-  // 0 if there was one to take; else how many seconds it takes until there is.
-  [[nodiscard]] std::uint64_t take(const std::string& subscriber, std::uint64_t now_ms);
+  // 0 if there was so much to take; else how many seconds it takes until there is. Nothing weighs
+  // more than the full bucket.
+  [[nodiscard]] std::uint64_t take(const std::string& subscriber, std::uint64_t now_ms,
+                                   std::uint64_t weight = 1);
   void forget_full(std::uint64_t now_ms);
 
  private:

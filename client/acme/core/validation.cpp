@@ -2,6 +2,7 @@
 #include <array>
 
 #include "client/acme/core/engine.h"
+#include "platform/text/joined.h"
 
 namespace quorate::front_end {
 namespace {
@@ -217,15 +218,25 @@ void Engine::reject_name(std::uint64_t number) {
 }
 
 void Engine::count_differing_views(const Validation& validation) {
-  const auto has_seen = [](const Looker& looker) { return looker.step == Step::saw; };
-  if (std::none_of(validation.lookers.begin(), validation.lookers.end(), has_seen)) return;
+  std::vector<std::string> saw;
   for (const Looker& looker : validation.lookers) {
-    const std::uint32_t code = has_seen(looker) || !looker.said ? 0 : looker.said->code;
+    if (looker.step == Step::saw) saw.push_back(looker.name);
+  }
+  if (saw.empty()) return;
+  for (const Looker& looker : validation.lookers) {
+    if (looker.step == Step::saw || !looker.said) continue;
+    const std::uint32_t code = looker.said->code;
     if (code != number(Code::caa_forbids) && code != number(Code::proof_absent)) continue;
-    ++differing_views_[{looker.name, std::string(acme::name(validation.method))}];
-    log(Log::Level::warning, "views differ in order " + acme::id_text(validation.order) +
-                                 ": others saw the proof; " + looker.name + ": " +
-                                 looker.said->reason);
+    Differences& differences =
+        differing_views_[{looker.name, std::string(acme::name(validation.method))}];
+    differences = {differences.count + 1, now_.unix_s};
+    const std::optional<StoredOrder> order = load_order(store_, validation.order);
+    if (!order) continue;
+    log(Log::Level::warning,
+        "views differ for " + x509::text(order->order.terms.names[validation.place]) +
+            ", in order " + acme::id_text(validation.order) + " of account " +
+            acme::thumb(order->row.account) + " from " + validation.subscriber + ": " +
+            joined(saw) + ": saw it; " + looker.name + ": " + looker.said->reason);
   }
 }
 

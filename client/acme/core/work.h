@@ -61,6 +61,9 @@ struct Validation {
   std::optional<std::uint64_t> closes_ms = {};  // once enough have seen it
 };
 
+// How often each node, by its name, did not sign an order.
+using Failures = std::map<std::string, std::size_t>;
+
 // An order that is being signed.
 struct Issuance {
   AskSignature ask;  // without its number and timeout
@@ -71,6 +74,7 @@ struct Issuance {
   std::uint64_t deadline_ms = 0;
   std::optional<std::uint64_t> ask_ms = {};  // none while an ask is out
   std::vector<NodeSaid> said = {};
+  Failures failures = {};
 };
 
 // For whom an ask is out.

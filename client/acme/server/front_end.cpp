@@ -157,6 +157,13 @@ void FrontEnd::Parts::find_homes() {
         homes_, [&](const KeptHome& home) { return home.duties.home == path; });
     KeptHome& home = found != homes_.end() ? *found : homes_.emplace_back(KeptHome{{path, {}}});
     home.duties.roots.push_back(root.name);
+    if (root.leave_by_s) continue;
+    for (const Profile& profile : config_.profiles) {
+      for (const Source& source : profile.from) {
+        if (source.root == root.name)
+          home.duties.trials.push_back({source, profile.validity_s, profile.is_for_clients_too});
+      }
+    }
   }
 }
 
@@ -242,11 +249,18 @@ void FrontEnd::Parts::listen_when_ready() {
 
 void FrontEnd::Parts::on_news(KeptHome& home, HomeNews news) {
   home.links->learn(news);
-  for (const KeptRoot& kept : news.roots) {
-    const auto told = told_.find(kept.root.name);
-    if (told != told_.end() && is_same(told->second, kept.root)) continue;
-    told_.insert_or_assign(kept.root.name, kept.root);
-    core_->tell(RootKnown{kept.root});
+  for (const std::string& name : home.duties.roots) {
+    const auto kept = std::ranges::find_if(
+        news.roots, [&](const KeptRoot& one) { return one.root.name == name; });
+    const auto told = told_.find(name);
+    const bool is_found = kept != news.roots.end();
+    if (!is_found && told == told_.end()) continue;
+    Root root = is_found ? kept->root : told->second;
+    // Of a root that this pass did not find, nobody is known to answer.
+    for (Member& member : root.members) member.answers = member.answers && is_found;
+    if (told != told_.end() && is_same(told->second, root)) continue;
+    told_.insert_or_assign(name, root);
+    core_->tell(RootKnown{std::move(root)});
   }
   home.news = std::move(news);
   const auto is_heard = [](const KeptHome& one) { return one.news.has_value(); };

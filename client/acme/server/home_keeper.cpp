@@ -25,6 +25,7 @@ constexpr auto pause_when_well = 5s;
 constexpr auto pause_when_unwell = 2s;
 constexpr auto shortest_pause = 250ms;  // strangers' orders can make it hurry
 constexpr std::uint64_t repeat_after_ms = 600'000;
+constexpr std::uint64_t between_good_trials_ms = 4'000;  // nodes count them among its stamps
 constexpr std::size_t lines_remembered = 256;
 constexpr std::size_t lies_limit = 8;
 
@@ -168,6 +169,10 @@ HomeNews HomeKeeper::look(Client& client, driver::NodeConnections& quorum, bool 
   }
 
   HomeNews news{client.roster(), {}, {}};
+  for (const std::string& line : try_orders(quorum, report)) {
+    news.seen.extras.causes.push_back({status::Weight::worn, line});
+    warn(line);
+  }
   status::show(report, client.home(), client.roster(), news.seen);
   for (const std::string& name : duties_.roots) {
     const auto complain = [&](const CommandError& error) {
@@ -190,6 +195,24 @@ HomeNews HomeKeeper::look(Client& client, driver::NodeConnections& quorum, bool 
     if (auto kept = kept_root(client, *root)) news.roots.push_back(*std::move(kept));
   }
   return news;
+}
+
+std::vector<std::string> HomeKeeper::try_orders(driver::NodeConnections& quorum,
+                                                status::StatusReport& report) {
+  const std::uint64_t now_ms = driver::NodeConnections::now_ms();
+  std::vector<std::string> lines;
+  if (now_ms < try_at_ms_) return lines;
+  for (status::RootStatus& root : report.roots) {
+    const CommandResult<x509::Issuer> issuer = operations::x509_issuer(root.record);
+    if (!root.is_pinned || !issuer) continue;
+    for (const Trial& trial : duties_.trials) {
+      if (trial.source.root != root.record.root || is_stopping_) continue;
+      const std::vector<std::string> more = try_order(quorum, trial, issuer->terms.scope, root);
+      lines.insert(lines.end(), more.begin(), more.end());
+    }
+  }
+  if (lines.empty()) try_at_ms_ = now_ms + between_good_trials_ms;
+  return lines;
 }
 
 CommandResult<KeptRoot> HomeKeeper::kept_root(Client& client, const status::RootStatus& root) {

@@ -14,6 +14,7 @@
 
 #include "client/acme/core/events.h"
 #include "client/acme/server/own_certificate.h"
+#include "client/acme/server/trial.h"
 #include "client/status/report.h"
 
 namespace quorate::front_end {
@@ -49,6 +50,7 @@ class HomeKeeper final : operations::Observer {
     std::filesystem::path home;
     std::vector<std::string> roots;
     std::optional<Certifying> certifying = {};
+    std::vector<Trial> trials = {};
   };
   // Called on its thread.
   struct Listener {
@@ -81,6 +83,8 @@ class HomeKeeper final : operations::Observer {
   void run();
   bool make_pass(const Pass& pass);  // whether all was well
   HomeNews look(Client& client, driver::NodeConnections& quorum, bool wants_chains);
+  std::vector<std::string> try_orders(driver::NodeConnections& quorum,
+                                      status::StatusReport& report);
   CommandResult<KeptRoot> kept_root(Client& client, const status::RootStatus& root);
   CommandResult<Done> fetch_chain(Client& client, const ceremony::EpochRecord& record);
   CommandResult<Done> fetch_lists(Client& client);
@@ -98,6 +102,7 @@ class HomeKeeper final : operations::Observer {
   std::map<ByteArray<32>, std::vector<Bytes>> chains_;  // by root id
   std::optional<std::uint64_t> refused_since_ms_;       // its certificate
   std::uint64_t certify_at_ms_ = 0;
+  std::uint64_t try_at_ms_ = 0;
   mutable std::map<std::string, std::uint64_t> said_at_ms_;  // so that a lasting fault fills no log
 
   std::atomic<bool> is_stopping_{false};

@@ -57,11 +57,20 @@ QuorumLinks::QuorumLinks(Connections quick, Connections slow, std::string quorum
       stamps_(*quick_),
       looks_(*slow_) {}
 
-void QuorumLinks::learn(const HomeNews& news) {
+void QuorumLinks::learn(HomeNews& news) {
   for (const home::RosterNode& node : news.roster.nodes) {
-    if (quick_->find(node.identity) != nullptr) continue;
-    quick_->add(node);
-    slow_->add(node);
+    const driver::Link* const link = quick_->find(node.identity);
+    if (link == nullptr) {
+      quick_->add(node);
+      slow_->add(node);
+    } else if (link->node().address != node.address) {
+      news.seen.extras.causes.push_back(
+          {status::Weight::worn, node.name + " has a new address: restart the front end"});
+      for (KeptRoot& kept : news.roots) {
+        for (Member& member : kept.root.members)
+          member.answers = member.answers && member.key != node.identity.bytes();
+      }
+    }
   }
   for (const KeptRoot& root : news.roots) roots_.insert_or_assign(root.root.name, root);
 }

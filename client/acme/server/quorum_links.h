@@ -27,7 +27,8 @@ class QuorumLinks {
                                                                  const std::filesystem::path& home,
                                                                  Listener listener);
 
-  void learn(const HomeNews& news);
+  // Orders go to the address that a node had first, so it marks one that has moved as not answering.
+  void learn(HomeNews& news);
   void perform(const AskStamp& ask);
   void perform(const AskLook& ask);
   void perform(AskSignature ask);

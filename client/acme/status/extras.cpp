@@ -24,13 +24,15 @@ std::vector<Figure::Value>& begin_figure(Extras& extras, const std::string& name
 void show_readiness(const std::vector<RootFigures>& roots, Extras& extras) {
   auto& ready = begin_figure(extras, "root_ready", "Whether the root would sign an order now");
   for (const RootFigures& root : roots) {
-    if (root.leave_by_s) continue;  // it gets no orders, so it may be down
+    if (root.leave_by_s && root.stranded.empty()) continue;  // others get its orders
     ready.push_back({{{"root", root.name}}, root.is_ready ? 1U : 0U});
     if (root.is_ready) continue;
     const auto answering =
         static_cast<std::size_t>(std::ranges::count_if(root.members, &Member::answers));
     std::string words = "root " + root.name + " takes no orders";
-    if (answering < root.needed) {
+    if (root.leave_by_s) {
+      words += ": it has `leave_by`, and no root is left for the profile " + joined(root.stranded);
+    } else if (answering < root.needed) {
       words += ": " + std::to_string(root.needed) + " members are needed, and " +
                std::to_string(answering) + " can take part";
     }
@@ -76,11 +78,12 @@ void show_views(const std::vector<DifferingViews>& views, Extras& extras) {
                                  "How often some nodes saw a proof, and this one did not");
   for (const DifferingViews& one : views) {
     differing.push_back({{{"node", one.node}, {"method", one.method}}, one.count});
-    if (one.count == 0) continue;
-    extras.problems.push_back(
-        {Weight::worn, one.node + " did not see " + std::to_string(one.count) +
-                           " of the proofs by " + one.method +
-                           " that others saw: a hijack, or DNS that differs"});
+    if (!one.is_recent) continue;
+    extras.problems.push_back({Weight::worn, one.node + " did not see " +
+                                                 std::to_string(one.count) + " of the proofs by " +
+                                                 one.method +
+                                                 " that others saw: a hijack, DNS that differs, or "
+                                                 "a server that answers nodes differently"});
   }
 }
 

@@ -24,7 +24,12 @@ RevocationRow revocation_row(const store::Query& row) {
           .request = row.blob(8),
           .asked_s = number_at(row, 3),
           .valid_before_s = number_at(row, 4),
-          .lost_key = row.is_null(7) ? std::nullopt : std::optional(id_at(row, 7))};
+          .lost_key = row.is_null(7) ? std::nullopt : std::optional(id_at(row, 7)),
+          .subscriber = row.text(9)};
+}
+
+LateCertificate late_certificate(const store::Query& row) {
+  return {number_at(row, 0), row.blob(1), number_at(row, 2)};
 }
 
 }  // namespace
@@ -67,6 +72,20 @@ std::map<std::string, std::uint64_t> Store::unrenewed() {
   return counts;
 }
 
+std::vector<LateCertificate> Store::late_certificates(const Id& root, std::uint64_t after,
+                                                      std::size_t most) {
+  return rows(late_certificate,
+              "SELECT number, serial, valid_before FROM certificates INDEXED BY certificates_late"
+              " WHERE root = ?1 AND stage = 1 AND number > ?2 ORDER BY number LIMIT ?3",
+              root, after, most);
+}
+
+void Store::expect_no_renewal(const Id& root, ByteView serial) {
+  write(
+      "UPDATE certificates SET stage = 2, due = valid_before + ?3 WHERE serial = ?2 AND root = ?1",
+      root, serial, certificate_kept_s);
+}
+
 bool Store::sweep_certificates(std::uint64_t now_s) {
   const std::vector<std::uint64_t> due =
       rows(only_number, "SELECT number FROM certificates WHERE due <= ?1 ORDER BY due LIMIT ?2",
@@ -92,17 +111,36 @@ bool Store::is_lost_key(const Id& key) {
               .empty();
 }
 
+// It gets the turn after its subscriber's last, or else the one that is being served.
 void Store::add(const RevocationRow& revocation) {
-  write("INSERT OR IGNORE INTO revocations VALUES (NULL, ?1, ?2, ?3, ?4, 1, ?4, ?5, ?6)",
+  const auto after_own =
+      first_of(rows(only_number,
+                    "SELECT turn + 1 FROM revocations INDEXED BY revocations_by_subscriber"
+                    " WHERE root = ?1 AND subscriber = ?2 AND waits = 1 ORDER BY turn DESC LIMIT 1",
+                    revocation.root, revocation.subscriber));
+  const auto served = first_of(rows(only_number,
+                                    "SELECT turn FROM revocations INDEXED BY revocations_in_turn"
+                                    " WHERE root = ?1 AND waits = 1 ORDER BY turn LIMIT 1",
+                                    revocation.root));
+  write("INSERT OR IGNORE INTO revocations VALUES (NULL, ?1, ?2, ?3, ?4, 1, ?4, ?5, ?6, ?7, ?8)",
         revocation.root, revocation.serial, revocation.asked_s, revocation.valid_before_s,
-        revocation.lost_key, revocation.request);
+        revocation.lost_key, revocation.request, revocation.subscriber,
+        after_own.value_or(served.value_or(0)));
+  expect_no_renewal(revocation.root, revocation.serial);
 }
 
 std::vector<RevocationRow> Store::waiting_revocations(const Id& root, std::size_t most) {
   return rows(revocation_row,
-              "SELECT * FROM revocations INDEXED BY revocations_waiting"
-              " WHERE root = ?1 AND waits = 1 ORDER BY number LIMIT ?2",
+              "SELECT * FROM revocations INDEXED BY revocations_in_turn"
+              " WHERE root = ?1 AND waits = 1 ORDER BY turn, number LIMIT ?2",
               root, most);
+}
+
+std::optional<std::uint64_t> Store::oldest_revocation_s(const Id& root) {
+  return first_of(rows(only_number,
+                       "SELECT asked FROM revocations INDEXED BY revocations_waiting"
+                       " WHERE root = ?1 AND waits = 1 ORDER BY number LIMIT 1",
+                       root));
 }
 
 void Store::stop_waiting(const Id& root, ByteView serial) {

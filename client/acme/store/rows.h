@@ -72,6 +72,13 @@ struct CertificateRow {
   std::string issuers;  // in PEM: what follows it in its chain
 };
 
+// In its last sixth, with no newer one for its names.
+struct LateCertificate {
+  std::uint64_t number = 0;  // rises with each certificate
+  Bytes serial;
+  std::uint64_t valid_before_s = 0;
+};
+
 struct RevocationRow {
   Id root{};
   Bytes serial;
@@ -79,6 +86,7 @@ struct RevocationRow {
   std::uint64_t asked_s = 0;
   std::uint64_t valid_before_s = 0;
   std::optional<Id> lost_key = {};  // a hash of the certificate's key, where that was the reason
+  std::string subscriber = {};      // the address that asked
 };
 
 }  // namespace quorate::front_end

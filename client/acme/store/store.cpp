@@ -39,6 +39,7 @@ constexpr const char* schema[] = {
     "CREATE INDEX certificates_by_order ON certificates (order_id)",
     "CREATE INDEX certificates_by_due ON certificates (due)",
     "CREATE INDEX certificates_newest ON certificates (names) WHERE stage < 2",
+    "CREATE INDEX certificates_late ON certificates (root) WHERE stage = 1",
     "CREATE TABLE unrenewed (profile TEXT PRIMARY KEY, count INTEGER NOT NULL) WITHOUT ROWID",
     "CREATE TRIGGER becomes_late AFTER UPDATE OF stage ON certificates"
     " WHEN new.stage = 1 AND old.stage != 1 BEGIN INSERT INTO unrenewed VALUES (new.profile, 1)"
@@ -50,7 +51,10 @@ constexpr const char* schema[] = {
     "CREATE TABLE revocations (number INTEGER PRIMARY KEY, root BLOB NOT NULL,"
     " serial BLOB NOT NULL, asked INTEGER NOT NULL, valid_before INTEGER NOT NULL,"
     " waits INTEGER NOT NULL, due INTEGER NOT NULL, lost_key BLOB, request BLOB NOT NULL,"
-    " UNIQUE (root, serial))",
+    " subscriber TEXT NOT NULL DEFAULT '', turn INTEGER NOT NULL DEFAULT 0, UNIQUE (root, serial))",
+    "CREATE INDEX revocations_in_turn ON revocations (root, turn) WHERE waits = 1",
+    "CREATE INDEX revocations_by_subscriber ON revocations (root, subscriber, turn) WHERE waits = "
+    "1",
     "CREATE INDEX revocations_waiting ON revocations (root) WHERE waits = 1",
     "CREATE INDEX revocations_by_due ON revocations (due)",
     "CREATE INDEX revocations_by_key ON revocations (lost_key) WHERE lost_key IS NOT NULL",
@@ -91,6 +95,14 @@ Status Store::commit() {
   if (database_->is_in_transaction()) QUORATE_CHECK(database_->commit());
   for (const std::string& id : used_up) erase_invitation(folder_, id);
   return Done{};
+}
+
+std::uint64_t Store::used_bytes() {
+  const auto pragma = [this](const char* sql) {
+    return first_of(rows(only_number, sql)).value_or(0);
+  };
+  const std::uint64_t pages = pragma("PRAGMA page_count");
+  return (pages - pragma("PRAGMA freelist_count")) * pragma("PRAGMA page_size");
 }
 
 bool Store::sweep(std::uint64_t now_s) {

@@ -33,6 +33,8 @@ class Store {
   // `io`: nothing that was written since the last call stands.
   [[nodiscard]] Status commit();
   store::Database& database() { return *database_; }
+  // Of the file, without the pages that are free again.
+  std::uint64_t used_bytes();
 
   std::optional<Account> account(const Id& id);
   // The account that has this key, or had it once.
@@ -67,12 +69,19 @@ class Store {
   void add(const CertificateRow& certificate);
   // By profile, as of the last sweep(): in their last sixth, with no newer one for their names.
   std::map<std::string, std::uint64_t> unrenewed();
+  // Those that unrenewed() counts, from the number that follows `after`.
+  std::vector<LateCertificate> late_certificates(const Id& root, std::uint64_t after,
+                                                 std::size_t most);
+  // It is revoked, so unrenewed() never counts it. Adding a revocation does this too.
+  void expect_no_renewal(const Id& root, ByteView serial);
 
   bool has_revocation(const Id& root, ByteView serial);
   bool is_lost_key(const Id& key);
   void add(const RevocationRow& revocation);
-  // The oldest first.
+  // Subscribers take turns, so that nobody waits behind all the requests of another.
   std::vector<RevocationRow> waiting_revocations(const Id& root, std::size_t most);
+  // When the oldest that waits was made.
+  std::optional<std::uint64_t> oldest_revocation_s(const Id& root);
   void stop_waiting(const Id& root, ByteView serial);
 
   // Removes some of what is over, and brings unrenewed() forward. Whether there is more to do.

@@ -47,6 +47,36 @@ class AcmeOrders : public ::testing::Test {
     const nlohmann::json payload = {{"certificate", to_base64url(der)}, {"reason", reason}};
     return site.post(caller, "/revoke", payload.dump()).outcome();
   }
+  // Of the root `tls`, on the list in the home of the root `of`.
+  void list(const Bytes& der, std::uint64_t until_s, const std::string& of = "tls") {
+    const auto entries = std::make_shared<revocation::Entries>();
+    const statement::RevokedCertificate listed{site.root("tls").id,
+                                               x509::read_certificate(der)->serial};
+    entries->add(
+        statement::RevocationEntry{statement::RevocationType::person, until_s, entry_value(listed)},
+        {}, revocation::Entries::Age::newest);
+    site.tell({front_end::ListsFetched{of, entries}});
+  }
+  std::vector<Bytes> waiting_certificates() {
+    std::vector<Bytes> all;
+    for (const nlohmann::json& one : site.get("/revocations/tls").json()) {
+      const auto request = acme::decode_revocation(from_base64url(one.get<std::string>()).value());
+      all.push_back(acme::check_revocation(request.value(), "tls", site.root("tls").issuer,
+                                           ScriptedFrontEnd::first_s)
+                        .value()
+                        .der);
+    }
+    return all;
+  }
+  Bytes another_certificate() {
+    site.wait(1'000);
+    return certificate();
+  }
+  static std::vector<std::string> hundred_hosts() {
+    std::vector<std::string> hosts;
+    for (int i = 100; i < 200; ++i) hosts.push_back("h" + std::to_string(i) + ".test");
+    return hosts;
+  }
   std::uint64_t unrenewed() { return site.core->snapshot().unrenewed.at(0).count; }
   void each_of_first_root(std::uint32_t ScriptedNode::*what, std::uint32_t value) {
     for (std::size_t i = 0; i < 3; ++i) site.nodes[i].*what = value;
@@ -135,6 +165,15 @@ TEST_F(AcmeOrders, OneFooledNodeIsCountedAndDoesNotStopTheOwner) {
     if (one.count > 0) differing.push_back(one.node + " " + one.method);
   }
   EXPECT_THAT(differing, ElementsAre("charlie http-01"));
+  EXPECT_THAT(site.log, HasSubstr("views differ for a.test"));
+  EXPECT_THAT(site.log, HasSubstr(alice.subscriber.thumb() + " from 192.0.2.1: alpha, bravo: saw"));
+  const auto is_shown = [&] {
+    return std::ranges::any_of(site.core->snapshot().views_differ,
+                               &front_end::DifferingViews::is_recent);
+  };
+  EXPECT_TRUE(is_shown());
+  site.skip_days(2);
+  EXPECT_FALSE(is_shown());
 }
 
 TEST_F(AcmeOrders, WhereAllMustSeeOneThatDoesNotFailsTheOrderAfterItsRetries) {
@@ -229,14 +268,110 @@ TEST_F(AcmeOrders, ARevocationWaitsUntilItsCertificateIsOnTheList) {
                                      ScriptedFrontEnd::first_s),
               IsOk());
   EXPECT_EQ(site.core->snapshot().roots.at(1).oldest_revocation_s, ScriptedFrontEnd::first_s);
-  const auto entries = std::make_shared<revocation::Entries>();
-  const statement::RevokedCertificate listed{root.id, x509::read_certificate(der)->serial};
-  entries->add(statement::RevocationEntry{statement::RevocationType::person,
-                                          2 * ScriptedFrontEnd::first_s, entry_value(listed)},
-               {}, revocation::Entries::Age::newest);
-  site.tell({front_end::ListsFetched{"tls", entries}});
+  list(der, 2 * ScriptedFrontEnd::first_s);
   EXPECT_EQ(site.get("/revocations/tls").answer.body, "[]");
   EXPECT_EQ(site.core->snapshot().roots.at(1).oldest_revocation_s, std::nullopt);
+}
+
+TEST_F(AcmeOrders, AnEntryThatEndsSoonerOrIsAnotherQuorumsDropsNoRevocation) {
+  const Bytes der = certificate();
+  list(der, ScriptedFrontEnd::first_s + 86'400);
+  EXPECT_EQ(revoke(alice, der), "200");
+  list(der, ScriptedFrontEnd::first_s + 86'400);
+  list(der, 2 * ScriptedFrontEnd::first_s, "second");
+  EXPECT_THAT(waiting_certificates(), ElementsAre(der));
+  list(der, 2 * ScriptedFrontEnd::first_s);
+  EXPECT_THAT(waiting_certificates(), ElementsAre());
+}
+
+TEST_F(AcmeOrders, RevocationsAreNotPaddedAndAddressesTakeTurns) {
+  const std::vector<Bytes> ders = {certificate(), another_certificate(), another_certificate()};
+  const std::string padded =
+      R"({"certificate":")" + to_base64url(ders[0]) + '"' + std::string(8'000, ' ') + "}";
+  EXPECT_EQ(site.post(alice, "/revoke", padded).outcome(), "400 malformed");
+  revoke(alice, ders[0]);
+  revoke(alice, ders[1]);
+  EXPECT_THAT(waiting_certificates(), ElementsAre(ders[0], ders[1]));
+  server.peer = "192.0.2.2";
+  revoke(server, ders[2]);
+  EXPECT_THAT(waiting_certificates(), ElementsAre(ders[0], ders[2], ders[1]));
+}
+
+TEST_F(AcmeOrders, OneAddressGetsALongListOfRevocationsThirtyTimesAMinute) {
+  for (int i = 0; i < 40; ++i) ASSERT_EQ(site.get("/revocations/tls").outcome(), "200");
+  for (int i = 0; i < 20; ++i) revoke(alice, another_certificate());
+  for (int i = 0; i < 30; ++i) ASSERT_EQ(site.get("/revocations/tls").outcome(), "200");
+  http::Request request = ScriptedFrontEnd::request("HEAD", "/revocations/tls");
+  EXPECT_EQ(site.send(request).answer.status, 429u);
+  request.peer = "192.0.2.2";
+  EXPECT_EQ(site.send(request).answer.status, 200u);
+}
+
+TEST_F(AcmeOrders, AnAccountKeyThatWasDeactivatedOrReplacedRevokesNothing) {
+  const Bytes der = certificate();
+  const std::string kid = alice.kid;
+  const front_end::Account account = site.store->account(alice.subscriber.account()).value();
+  site.post(alice, kid, R"({"status":"deactivated"})");
+  alice.kid.clear();
+  EXPECT_EQ(revoke(alice, der), "403 unauthorized");
+  const AcmeCaller next = site.stranger();
+  site.store->put({account.id, next.subscriber.jwk(), "[]"}, next.subscriber.account());
+  EXPECT_EQ(revoke(alice, der), "403 unauthorized");
+  EXPECT_EQ(revoke(server, der), "200");
+}
+
+TEST_F(AcmeOrders, ARevokedCertificateIsNotCountedAsUnrenewed) {
+  const Bytes by_subscriber = certificate();
+  site.skip_days(76);
+  EXPECT_EQ(unrenewed(), 1u);
+  revoke(alice, by_subscriber);
+  EXPECT_EQ(unrenewed(), 0u);
+  const Bytes by_operator = certificate();
+  site.skip_days(76);
+  EXPECT_EQ(unrenewed(), 1u);
+  list(by_operator, 2 * ScriptedFrontEnd::first_s);
+  EXPECT_EQ(unrenewed(), 0u);
+}
+
+TEST_F(AcmeOrders, AWitnessThatDoesNotSignALargeOrderIsReplaced) {
+  front_end::Root root = site.root("tls");
+  for (const front_end::Member& member : site.root("second").members)
+    root.members.push_back(member);
+  root.threshold = 4;
+  site.tell({front_end::RootKnown{root}});
+  ScriptedNode& first = *std::ranges::min_element(
+      site.nodes, {}, [](const ScriptedNode& node) { return node.key.public_key().bytes(); });
+  first.views = 0;
+  first.signs = false;
+  const Answered order = site.order(alice, hundred_hosts());
+  for (std::size_t place = 0; place < 100; ++place) prove(order, place);
+  EXPECT_EQ(site.post(alice, order.at("/finalize"), csr(hundred_hosts())).at("/status"), "valid");
+  ASSERT_EQ(site.signings.size(), 2u);
+  EXPECT_EQ(site.signings[1].request_id, site.signings[0].request_id);
+}
+
+TEST_F(AcmeOrders, ALargeOrderCountsAsSeveral) {
+  site.restart(R"(limits = { orders = "10/1h" })");
+  EXPECT_EQ(site.order(alice, hundred_hosts()).outcome(), "201");
+  EXPECT_EQ(site.order(alice, hundred_hosts()).outcome(), "429 rateLimited");
+  EXPECT_EQ(site.order(alice, {"a.test"}).outcome(), "201");
+}
+
+TEST_F(AcmeOrders, AFullDatabaseTakesRevocationsButNoOrdersOrAccountsAndSaysSo) {
+  const Bytes der = certificate();
+  EXPECT_TRUE(site.core->snapshot().roots.at(1).is_ready);
+  site.restart(R"(limits = { storage = "16KiB" })");
+  EXPECT_EQ(site.order(alice, {"a.test"}).outcome(), "503 serverInternal");
+  EXPECT_EQ(site.post(server, "/new-account", "{}").outcome(), "503 serverInternal");
+  EXPECT_EQ(revoke(alice, der), "200");
+  EXPECT_FALSE(site.core->snapshot().roots.at(1).is_ready);
+}
+
+TEST_F(AcmeOrders, AProfileWhoseOnlyRootLeavesIsShown) {
+  site.restart("", R"(leave_by = "2027-02-10")");
+  const front_end::RootFigures root = site.core->snapshot().roots.at(1);
+  EXPECT_FALSE(root.is_ready);
+  EXPECT_THAT(root.stranded, ElementsAre("short"));
 }
 
 TEST_F(AcmeOrders, RenewalIsAdvisedFromHalfToTwoThirdsOrBeforeTheRootLeaves) {
