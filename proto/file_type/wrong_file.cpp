@@ -97,6 +97,8 @@ std::optional<Type> der_type(ByteView der) {
   if (decodes<d2i_PKCS12, PKCS12_free>(der)) return pkcs12;
   if (decodes<d2i_PKCS7, PKCS7_free>(der)) return pkcs7_der;
   if (decodes<d2i_X509_PUBKEY, X509_PUBKEY_free>(der)) return public_der;
+  // OpenSSL copies the input for each type of key that it knows. RSA of 16,384 bits takes 10 KiB.
+  if (der.size() > std::size_t{16} * 1024) return std::nullopt;
   if (decodes<d2i_X509_SIG, X509_SIG_free>(der) || decodes<d2i_AutoPrivateKey, EVP_PKEY_free>(der))
     return private_der;
   return std::nullopt;
