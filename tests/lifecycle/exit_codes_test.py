@@ -132,7 +132,7 @@ class Trust(Case):
 
     def test_an_update_fails_where_the_crl_is_behind_the_list(self):
         update = self.reader_and_folder("behind")
-        q.run("mv behind/web.crl newest.crl && cp behind-old/web.crl behind/")
+        q.run("mv behind/web.crl newest.crl && cp behind-old/web.crl behind-old/web.crl.der behind/")
         self.fails(update, 1, "web has no CRL of the newest list")
         q.run(f"mv newest.crl behind/web.crl && {update}")
 
