@@ -85,7 +85,8 @@ Actions Agent::list(ConnectionId id, Time now) {
       return out;
     }
     const std::string no_key = "no certificate: your agent is locked, or lacks the key " +
-                               settings_.subject_key().fingerprint();
+                               settings_.subject_key().fingerprint() +
+                               ", or hides it because it was added with `ssh-add -h`";
     if (!has_key) out.emplace_back(Log{no_key});
     if (destination == Destination::ours && (!has_key || login_.certificate(now).empty())) {
       out.emplace_back(Tell{id, has_key ? login_.problem() : no_key});
