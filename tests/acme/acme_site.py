@@ -129,14 +129,15 @@ tls_port = {TLS_PORT}
 class Site(contextlib.ExitStack):
     """The front end has the folder and the name `front`."""
 
-    def __init__(self, programs):
+    def __init__(self, programs, root="tls"):
         super().__init__()
+        self.root = root
         self.q = self.enter_context(AcmeQuorum(programs))
         (self.q.folder / "txt").mkdir()
         self.zone = self.q.zone = Zone(self.q.folder / "txt")
         self.zone["*.corp.example", "A"] = [OWNER]
         self.host = self.add_host(OWNER)
-        self.roots = self.q.folder / "tls.pem"
+        self.roots = self.q.folder / f"{root}.pem"
         self.quorums = [self.q]
         self.sources = (f"127.0.{3 + number // 250}.{1 + number % 250}" for number in itertools.count())
 
@@ -146,10 +147,10 @@ class Site(contextlib.ExitStack):
     def prepare(self, options="", **profile):
         """`options` are for `quorate-acme init`, the rest for the nodes' profile `acme`. The front end calls that one `servers`."""
         self.made = json.loads(self.q.run(f"quorate-acme init front --url {URL} --listen 127.0.0.1:8443 --roster q/client/roster.toml"
-                                          f" --root tls --identity {IDENTITY} --metrics {METRICS} --json {options}").stdout)
-        self.q.admit(self.made, "tls")
+                                          f" --root {self.root} --identity {IDENTITY} --metrics {METRICS} --json {options}").stdout)
+        self.q.admit(self.made, self.root)
         self.q.add_policy(self.made["policy_front"])
-        self.q.allow_orders("acme", **profile)
+        self.q.allow_orders("acme", root=self.root, **profile)
 
     def edit_settings(self, change):
         self.q.write("front/acme.toml", change((self.q.folder / "front/acme.toml").read_text()))
@@ -184,7 +185,7 @@ class Site(contextlib.ExitStack):
 
     def start(self, algorithm="ed25519"):
         self.q.start(*self.q.names())
-        self.q.create_root("tls", algorithm)
+        self.q.create_root(self.root, algorithm)
         self.start_front_end()
 
     def start_front_end(self, environment=None):
@@ -224,7 +225,7 @@ class Site(contextlib.ExitStack):
     def is_revoked(self, chain):
         """By OpenSSL, which must take the CRL itself."""
         self.q.write("leaf.pem", chain)
-        judged = self.q.run("openssl verify -crl_check -CAfile tls.pem -CRLfile trust/tls.crl leaf.pem", None)
+        judged = self.q.run(f"openssl verify -crl_check -CAfile {self.root}.pem -CRLfile trust/{self.root}.crl leaf.pem", None)
         assert judged.returncode == 0 or "certificate revoked" in judged.stderr, judged.stderr
         return judged.returncode != 0
 

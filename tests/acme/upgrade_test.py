@@ -31,7 +31,7 @@ def play(site, q):
     old = unpack_release(q, COMMIT, "pkcs11") / "quorate"
     q.run("cp -a q/client old")
     site.prepare()
-    q.allow_servers("tls")
+    q.allow_servers("web")
     site.start()
     q.run(f"{old} audit pull --home old")
     revoked = issue_and_revoke(site)
@@ -43,7 +43,7 @@ def play(site, q):
         q.signs("files", q.json("root show files")["ssh"], f"--home {home}", old)
     q.run(f"ssh-keygen -q -t ed25519 -N '' -f login && {old} ssh-cert --home old --root ssh-users -I alice -n alice -V +1h login.pub")
     if not speaks_only_first_protocol(COMMIT):
-        q.run(f"{old} x509-cert --home old --root tls --name old.corp.example -V +1d -o old.pem && openssl verify -CAfile tls.pem old.pem")
+        q.run(f"{old} x509-cert --home old --root web --name old.corp.example -V +1d -o old.pem && openssl verify -CAfile web.pem old.pem")
         q.write("by-acme.pem", revoked.chain)
         q.run(f"openssl x509 -in by-acme.pem -out alone.pem && {old} audit trace --home old alone.pem")
     q.run("quorate revoke --renew --to trust && quorate audit pull && quorate audit verify")
@@ -51,5 +51,5 @@ def play(site, q):
 
 
 namespace.enter()
-with Site(PROGRAMS) as upgraded:
+with Site(PROGRAMS, "web") as upgraded:  # a stored quorum has `tls` already, for other names
     play(upgraded, upgraded.q)
