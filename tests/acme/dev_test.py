@@ -13,7 +13,9 @@ LIVE = "q/certbot/live/app.localhost"
 
 
 def play(q):
-    printed = q.run("quorate dev up --acme --dir q").stdout
+    up = q.run("quorate dev up --acme --dir q")
+    printed = up.stdout
+    assert not up.stderr, up.stderr
     [setting], [line] = (re.findall(rf"^ *({start}.*)$", printed, re.M) for start in ("export REQUESTS_CA_BUNDLE=", "certbot "))
     acme = q.json("dev up --acme --dir q")["acme"]
     root = pathlib.Path(acme["root"])

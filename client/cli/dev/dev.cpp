@@ -57,11 +57,28 @@ CommandResult<Done> make_if_needed(const UpArguments& arguments, const dev::Plac
   return Done{};
 }
 
-CommandResult<Client> open_client(const dev::Place& place, const Console& console) {
+// The advice that comes with dealing a real CA's key is of no use to somebody who tries a local quorum.
+class WithoutAdvice final : public Observer {
+ public:
+  explicit WithoutAdvice(const Console& console) : console_(console) {}
+
+  void progress(std::string_view line) const override { console_.progress(line); }
+  void note(std::string_view /*line*/) const override {}
+  void warn(std::string_view /*line*/) const override {}
+  void explain(const CommandError& error) const override { console_.explain(error); }
+  CommandResult<Done> confirm(const Question& question) const override {
+    return console_.confirm(question);
+  }
+
+ private:
+  const Console& console_;
+};
+
+CommandResult<Client> open_client(const dev::Place& place, const Observer& observer) {
   ClientOptions options;
   options.home = place.client();
   options.timeout_s = patience_for_ceremony_s;
-  return Client::open(options, console);
+  return Client::open(options, observer);
 }
 
 CommandResult<std::vector<EpochRecord>> create_roots(const UpArguments& arguments,
@@ -167,7 +184,8 @@ CommandResult<Exit> up(const UpArguments& arguments, const Common& /*common*/,
   QUORATE_TRY(const std::vector<dev::LocalNode> nodes, dev::start(place, rude, progress));
   QUORATE_TRY(std::vector<EpochRecord> roots, create_roots(arguments, place, console));
   if (acme) {
-    QUORATE_TRY(Client client, open_client(place, console));
+    const WithoutAdvice quiet(console);
+    QUORATE_TRY(Client client, open_client(place, quiet));
     QUORATE_TRY(EpochRecord root, deal_acme_root(client, place, roots.front().members.threshold));
     roots.push_back(std::move(root));
     QUORATE_TRY(const auto started, dev::start_front_end(place, *acme, progress));
