@@ -43,7 +43,8 @@ class Apt(Case):
 
     def test_a_release_that_apt_would_read_otherwise_is_refused_with_the_cause(self):
         self.make_release()
-        for change, words in ((r"sed 's/^Suite/\r&/'", "control character"), ("iconv -t utf-16", "UTF-16"), ("sed 1iLabel:\\ \u202e", "line 1"),
+        for change, words in ((r"sed 's/^Suite/\r&/'", "control character"), ("iconv -t utf-16", "UTF-16"),
+                              ("sed 1iLabel:\\ \u202e", "line 1"),
                               ("sed 1iSIGNED-BY:\\ x", "Signed-By"), ("sed 1G", "empty line"), ("head -c0", "empty")):
             self.refused(f"{change} <dists/stable/Release >Release; quorate sign --root archive {TOKEN} Release", words, 2)
         self.sh("test ! -e InRelease")

@@ -24,7 +24,8 @@ class RsaRoots(Case):
         self.assertEqual((root["openpgp_fingerprint"], root["algorithm"], root["imported"]), (key, "rsa-2048", True))
         sign = "quorate sign --root rsa-apt dists/stable/Release"
         self.sh(f"{sign}; gpgv --keyring $PWD/old.gpg dists/stable/InRelease")
-        self.takes_no_changed_bit("gpgv --keyring $PWD/old.gpg dists/stable/Release.gpg dists/stable/Release", "dists/stable/Release", end=-1)
+        self.takes_no_changed_bit("gpgv --keyring $PWD/old.gpg dists/stable/Release.gpg dists/stable/Release",
+                                  "dists/stable/Release", end=-1)
         self.sh(self.apt(keyring="old.asc"))
         self.assertTrue(self.traced("dists/stable/InRelease")["imported"])
         self.refused("quorate audit trace before", "NOT ACCOUNTED FOR")

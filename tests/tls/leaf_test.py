@@ -24,7 +24,8 @@ class Leaf(Case):
         self.refused(f"{ASK} --csr a.csr --profile ed-servers -o b.pem", "--usage server", 1)
         self.sh(f"{ASK} --csr a.csr --usage server -o b.pem")
         self.csr("/CN=requester", "extendedKeyUsage=clientAuth")
-        self.assertNotIn("taken over", self.sh(f"{ASK} --csr a.csr -o c.pem; openssl verify -trusted {root('ed')} -purpose sslclient c.pem"))
+        self.assertNotIn("taken over",
+                         self.sh(f"{ASK} --csr a.csr -o c.pem; openssl verify -trusted {root('ed')} -purpose sslclient c.pem"))
 
     def test_subjects(self) -> None:
         self.csr("/CN=alice/O=Zoë, Inc./C=DE", "extendedKeyUsage=clientAuth")
@@ -34,7 +35,8 @@ class Leaf(Case):
                                ("--keep-subject", "CN=alice; O=Zoë, Inc.; C=DE"), ("", "CN=alice")):
             with self.subTest(flags):
                 self.sh(f"{WIDE} --csr a.csr --force {flags}")
-                self.assertEqual(self.sh("openssl x509 -in a.pem -noout -subject -nameopt utf8,sep_semi_plus_space"), f"subject={subject}\n")
+                self.assertEqual(self.sh("openssl x509 -in a.pem -noout -subject -nameopt utf8,sep_semi_plus_space"),
+                                 f"subject={subject}\n")
         self.refused(f"{WIDE} --csr a.csr --force --country FR", "C=FR", 1)
         self.refused(f"{WIDE} --csr a.csr --force --country DE --keep-subject", "twice")
 

@@ -24,7 +24,8 @@ SERVERS = ('usages = ["server"], dns = ["*.corp.example", "*.corp.localhost"], w
            'max_validity = "90d"')
 PEOPLE = 'usages = ["client"], common_name = "{person}", email = ["Alice@corp.example"], organizations = ["staff"], max_validity = "7d"'
 WIDE = ('usages = ["server", "client"], dns = ["*.corp.example"], common_names = ["alice"], uri = ["spiffe://corp.example/*"], '
-        'upn = ["alice@corp.example"], organizations = ["Zoë, Inc."], subject = ["C=DE", "ST=NRW", "L=Köln", "OU=Ops"], max_validity = "7d"')
+        'upn = ["alice@corp.example"], organizations = ["Zoë, Inc."], subject = ["C=DE", "ST=NRW", "L=Köln", "OU=Ops"], '
+        'max_validity = "7d"')
 
 
 def guide(heading: str, language: str = "sh") -> str:
@@ -63,7 +64,8 @@ def quorum() -> Quorum:
     for name in ("ed", "rsa", "short", "infra", "ed-infra"):
         policy += profile("servers", name, "x509", SERVERS) + profile("people", name, "x509", PEOPLE) + profile("crl", name, "crl")
     policy += profile("all", "old", "x509", 'usages = ["server", "client"], dns = ["*.corp.example"], common_names = ["*.corp.example"], '
-                      'uri = ["spiffe://corp.example/api"], subject = ["C=DE", "OU=Ops"], max_validity = "90d"') + profile("crl", "old", "crl")
+                      'uri = ["spiffe://corp.example/api"], subject = ["C=DE", "OU=Ops"], max_validity = "90d"')
+    policy += profile("crl", "old", "crl")
     policy += profile("all", "wide", "x509", WIDE)
     q.edit("policy.toml", lambda text: text + policy)
     q.environment["PAGE"] = f"127.0.0.1:{free_port()}"

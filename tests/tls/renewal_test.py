@@ -13,7 +13,8 @@ RENEW = "quorate x509-cert --renew-in a.pem"
 def old_ca() -> str:
     """Made by OpenSSL, and imported. Its folder."""
     make_old_ca(quorum(), "old-ca", "ed25519")
-    quorum().run(f"quorate root import old --purpose x509-ca {THREE} --keep-key --old-crl none --from old-ca/ca.key --certificate old-ca/ca.pem")
+    quorum().run(f"quorate root import old --purpose x509-ca {THREE} --keep-key --old-crl none"
+                 " --from old-ca/ca.key --certificate old-ca/ca.pem")
     return f"{quorum().folder}/old-ca"
 
 
@@ -21,7 +22,8 @@ class OfAnImportedCa(Case):
     def leaf(self, extensions: str, subject: str = "/CN=api.corp.example", days: int = 30) -> None:
         (self.folder / "extensions").write_text(extensions + "\n")
         self.sh(f"cp {old_ca()}/ca.pem .; openssl req -newkey ed25519 -nodes -keyout a.key -subj {subject} -out a.csr\n"
-                f"openssl x509 -req -in a.csr -CA ca.pem -CAkey {old_ca()}/ca.key -days {days} -extfile extensions -out a.pem; cp a.pem old")
+                f"openssl x509 -req -in a.csr -CA ca.pem -CAkey {old_ca()}/ca.key -days {days} -extfile extensions -out a.pem\n"
+                "cp a.pem old")
 
     def test_subject_names_and_both_usages_are_kept(self) -> None:
         self.leaf("subjectAltName=DNS:api.corp.example,URI:spiffe://corp.example/api", "/OU=Ops/C=DE/CN=api.corp.example")
@@ -52,7 +54,8 @@ class OfAnImportedCa(Case):
 
     def test_the_leaf_behind_a_ca_is_renewed_in_its_place(self) -> None:
         self.leaf("subjectAltName=DNS:api.corp.example")
-        self.sh("{ echo '<ca>'; cat ca.pem; printf '</ca>\\n<cert>\\n'; cat a.pem; echo '</cert>'; cat a.key; } >a.ovpn; cat ca.pem a.pem a.pem >two")
+        self.sh("{ echo '<ca>'; cat ca.pem; printf '</ca>\\n<cert>\\n'; cat a.pem; echo '</cert>'; cat a.key; } >a.ovpn\n"
+                "cat ca.pem a.pem a.pem >two")
         before = (self.folder / "a.ovpn").read_text()
         self.sh("quorate x509-cert --renew-in a.ovpn --before 60d; sed -n '/<cert>/,$p' a.ovpn | openssl x509 -out new\n"
                 "openssl verify -CAfile ca.pem new; ! cmp new old")
