@@ -75,6 +75,8 @@ class Look {
   Look(const Settings& settings, Task task);
   Look(Look&&) noexcept;
   Look& operator=(Look&&) noexcept;
+  Look(const Look&) = delete;
+  Look& operator=(const Look&) = delete;
   ~Look();
 
   // Once. It may have the outcome already.

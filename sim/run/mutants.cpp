@@ -4,6 +4,7 @@ namespace quorate::sim {
 
 using plant::Bug;
 
+// NOLINTNEXTLINE(readability-function-size): it is a table
 const std::vector<Mutant>& mutants() {
   static const std::vector<Mutant> all = {
       {Bug::nonce_kept_after_use, {"P4", "P1a"}, ""},
