@@ -144,12 +144,12 @@ Status QuorumLinks::begin(Waiting waiting) {
   task.blamed = root->second.blamed;
   QUORATE_CHECK(signing->begin(
       std::move(task), std::move(ask.request), driver::Milliseconds(waiting.until_ms - now_ms),
-      [this, id = ask.ask](driver::SigningEnd end) { on_end(id, std::move(end)); }));
+      [this, id = ask.ask](driver::SigningEnd end) { on_end(id, end); }));
   signings_.emplace(ask.ask, std::move(signing));
   return Done{};
 }
 
-void QuorumLinks::on_end(AskId ask, driver::SigningEnd end) {
+void QuorumLinks::on_end(AskId ask, driver::SigningEnd& end) {
   const auto ended = signings_.extract(ask);
   const epochs::Follower& followed = ended.mapped()->followed();
   if (followed.proven() != nullptr) listener_.changed();

@@ -44,7 +44,7 @@ class QuorumLinks {
   void on_answer(AskId ask, const NodeKey& node, driver::AcmeAnswer answer);
   void begin_waiting();
   Status begin(Waiting waiting);
-  void on_end(AskId ask, driver::SigningEnd end);
+  void on_end(AskId ask, driver::SigningEnd& end);
 
   const Connections quick_;
   const Connections slow_;
