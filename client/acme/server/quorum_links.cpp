@@ -142,9 +142,9 @@ Status QuorumLinks::begin(Waiting waiting) {
   coordinator::Task task{record, quorum_, signing->names(), ask.request_id,
                          std::move(ask.to_be_signed)};
   task.blamed = root->second.blamed;
-  QUORATE_CHECK(signing->begin(
-      std::move(task), std::move(ask.request), driver::Milliseconds(waiting.until_ms - now_ms),
-      [this, id = ask.ask](driver::SigningEnd end) { on_end(id, end); }));
+  QUORATE_CHECK(signing->begin(std::move(task), std::move(ask.request),
+                               driver::Milliseconds(waiting.until_ms - now_ms),
+                               [this, id = ask.ask](driver::SigningEnd end) { on_end(id, end); }));
   signings_.emplace(ask.ask, std::move(signing));
   return Done{};
 }
