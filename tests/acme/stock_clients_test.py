@@ -1,6 +1,7 @@
 """Other people's clients get and renew certificates, and OpenSSL and curl judge them. Takes the folder of the programs."""
 
 import shutil
+import time
 import unittest
 
 import namespace
@@ -30,6 +31,9 @@ class StockClients(Case):
             serials.add(Certificate(chain.encode(), None).leaf.serial_number)
             if not isinstance(client, WebServer):
                 self.curl_accepts(client.name, chain + client.key())
+            # Caddy renews with the same key, and two like orders of one second give one certificate.
+            second = int(time.time())
+            namespace.wait_for("the next second", lambda: int(time.time()) > second)
         self.assertEqual(len(serials), 2)
         return client
 
