@@ -1,4 +1,4 @@
-foreach(module layout file_type ssh ssh_keygen release x509 statement revocation request subject jose oidc oidc/fetch record acme ceremony signing blame recording health probe wire channel attestation attestation/possession status status/http)
+foreach(module layout file_type ssh ssh_keygen release x509 statement revocation request subject jose oidc oidc/fetch record acme ceremony signing blame recording health details inbox card probe wire channel attestation attestation/possession status status/http)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${module}/CMakeLists.txt)
     add_subdirectory(${module})
   endif()

@@ -13,10 +13,15 @@
 #include "client/cli/attest/attest.h"
 #include "client/cli/audit/audit.h"
 #include "client/cli/base/arguments.h"
+#include "client/cli/certs/certs.h"
 #include "client/cli/dev/dev.h"
+#include "client/cli/doctor/doctor.h"
+#include "client/cli/join/join.h"
+#include "client/cli/login/login.h"
 #include "client/cli/request/request.h"
 #include "client/cli/revoke/revoke.h"
 #include "client/cli/root/root.h"
+#include "client/cli/setup/setup.h"
 #include "client/cli/sign/sign.h"
 #include "client/cli/ssh_cert/ssh_cert.h"
 #include "client/cli/status/status.h"
@@ -38,12 +43,19 @@ void add_commands(CLI::App& program, Chosen& chosen) {
       "\n"
       "Exit codes: 0 done; 1 refused, or does not verify; 2 usage or configuration;\n"
       "3 too few nodes; 70 internal error.");
+  add_join(program, chosen);
+  add_login(program, chosen);
+  add_defaults(program, chosen);
+  add_roster(program, chosen);
   add_status(program, chosen);
+  add_doctor(program, chosen);
+  add_setup(program, chosen);
   add_root(program, chosen);
   add_dealer(program, chosen);
   add_sign(program, chosen);
   add_ssh_cert(program, chosen);
   add_x509_cert(program, chosen);
+  add_certs(program, chosen);
   add_acme(program, chosen);
   add_agent(program, chosen);
   add_request(program, chosen);

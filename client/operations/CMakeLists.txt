@@ -8,6 +8,10 @@ foreach(module
     audit
     trust
     revocation
-    attest)
+    attest
+    join
+    login
+    doctor
+    setup)
   add_subdirectory(${module})
 endforeach()

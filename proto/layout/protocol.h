@@ -20,5 +20,13 @@ inline constexpr std::string_view batches_feature = "batches";
 inline constexpr std::string_view openpgp_rsa_feature = "openpgp-rsa";
 // The asks `stamp` and `look`, and evidence of type 5.
 inline constexpr std::string_view acme_feature = "acme";
+// `details` in a description. The node sends them to a client that names this too.
+inline constexpr std::string_view details_feature = "details";
+// The ask `cards`, and `cards` in a description for a client that names this too.
+inline constexpr std::string_view cards_feature = "cards";
+// The ask `inbox`.
+inline constexpr std::string_view inbox_feature = "inbox";
+// The ask `visit`.
+inline constexpr std::string_view guests_feature = "guests";
 
 }  // namespace quorate::layout

@@ -1,0 +1,49 @@
+// A request that waits at a node for approvals, as the node shows it to approvers and to its requester.
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "crypto/base/bytes.h"
+
+namespace quorate::inbox {
+
+inline constexpr std::size_t most_letters = 256;
+inline constexpr std::size_t most_names = 256;  // in each list of a letter
+inline constexpr std::size_t longest_reason = 256;
+
+enum class State { waiting, ready, signed_ };  // ready: enough people have approved
+
+struct Declined {
+  std::string person;
+  std::string reason;
+
+  friend bool operator==(const Declined&, const Declined&) = default;
+};
+
+// A client checks that `request` has this `id`. The rest is one node's word.
+struct Letter {
+  ByteArray<32> id;
+  Bytes request;  // with all approvals that the node has; empty in a list
+  State state;
+  std::string requester;  // as the node's policy calls them
+  std::string profile;
+  std::string root;
+  std::string what;  // the statement in one line
+  std::uint64_t since;
+  std::uint64_t not_after;
+  std::vector<std::string> approved_by{};
+  std::vector<std::string> may_approve{};
+  std::vector<Declined> declined{};
+
+  friend bool operator==(const Letter&, const Letter&) = default;
+};
+
+// An approver declines with an SSHSIG in this namespace, over decline_message().
+inline constexpr std::string_view decline_namespace = "quorate-decline";
+Bytes decline_message(const ByteArray<32>& id, std::string_view reason);
+
+}  // namespace quorate::inbox
