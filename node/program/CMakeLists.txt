@@ -8,9 +8,3 @@ quorate_module(node/program
   PRIVATE quorate::node_custody_file quorate::node_custody_pkcs11
           quorate::node_codec quorate::proto_oidc_fetch quorate::platform_listener quorate::proto_status_http quorate::proto_wire quorate_version spdlog::spdlog nlohmann_json::nlohmann_json
           sodium Boost::headers Threads::Threads quorate::proto_layout)
-
-quorate_program(quorate-node
-  SOURCES accept.cpp custody.cpp trust.cpp ledger.cpp main.cpp policy.cpp
-  LINK quorate::node_program quorate::node_trust quorate::node_ledger quorate::platform_command_line quorate::proto_oidc
-       quorate::node_policy quorate::proto_request quorate::proto_ssh_keygen quorate_version nlohmann_json::nlohmann_json
-       CLI11::CLI11 sodium)

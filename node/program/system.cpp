@@ -3,12 +3,22 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <cerrno>
+#include <cstdio>
+
 namespace quorate::node {
 namespace {
 
 Status write_durably(int descriptor, std::string_view content) {
   if (!write_all(descriptor, bytes_of(content))) return fail(Code::io, "writing failed");
   if (::fsync(descriptor) != 0) return fail(Code::io, "syncing failed");
+  return Done{};
+}
+
+Status sync_folder_of(const std::filesystem::path& file) {
+  const std::filesystem::path folder = file.has_parent_path() ? file.parent_path() : ".";
+  const OpenFile opened(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (opened.number() < 0 || ::fsync(opened.number()) != 0) return cannot("sync", folder.string());
   return Done{};
 }
 
@@ -38,6 +48,26 @@ Status write_new(const std::filesystem::path& file, std::string_view content, un
   if (::close(descriptor) != 0 && written) written = fail(Code::io, "closing failed");
   if (!written) return fail(Code::io, file.string() + ": " + written.error().message);
   return Done{};
+}
+
+Status write_replacing(const std::filesystem::path& file, std::string_view content, unsigned mode) {
+  // Its ending keeps the node from reading it as one of its files.
+  const std::filesystem::path beside = std::filesystem::path(file).concat(".new");
+  ::unlink(beside.c_str());  // what a crash left
+  const OpenFile opened(::open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode));
+  if (opened.number() < 0) return cannot("write", file.string());
+  if (!write_durably(opened.number(), content) || ::rename(beside.c_str(), file.c_str()) != 0) {
+    tl::unexpected<Error> failure = cannot("write", file.string());
+    ::unlink(beside.c_str());
+    return failure;
+  }
+  return sync_folder_of(file);
+}
+
+Status remove_durably(const std::filesystem::path& file) {
+  if (::unlink(file.c_str()) == 0) return sync_folder_of(file);
+  if (errno == ENOENT) return Done{};
+  return cannot("remove", file.string());
 }
 
 }  // namespace quorate::node

@@ -22,5 +22,10 @@ namespace quorate::node {
 // Refuses to write over anything. Durable when it returns. Fails with `io`.
 [[nodiscard]] Status write_new(const std::filesystem::path& file, std::string_view content,
                                unsigned mode);
+// Whole or not at all, and durable when it returns. Fails with `io`.
+[[nodiscard]] Status write_replacing(const std::filesystem::path& file, std::string_view content,
+                                     unsigned mode);
+// Durable when it returns; a file that is absent is no failure. Fails with `io`.
+[[nodiscard]] Status remove_durably(const std::filesystem::path& file);
 
 }  // namespace quorate::node

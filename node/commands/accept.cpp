@@ -5,7 +5,7 @@
 #include <iostream>
 #include <thread>
 
-#include "node/program/commands.h"
+#include "node/commands/commands.h"
 #include "node/program/system.h"
 #include "node/program/waiting_folder.h"
 #include "proto/ssh_keygen/ssh_keygen.h"

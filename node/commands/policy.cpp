@@ -8,7 +8,7 @@
 #include "node/policy/explain.h"
 #include "node/policy/format.h"
 #include "node/program/clocks.h"
-#include "node/program/commands.h"
+#include "node/commands/commands.h"
 #include "node/program/policy_files.h"
 #include "node/program/system.h"
 #include "proto/oidc/providers.h"

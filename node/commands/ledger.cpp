@@ -9,7 +9,7 @@
 #include "node/ledger/erasure.h"
 #include "node/ledger/ledger.h"
 #include "node/program/clocks.h"
-#include "node/program/commands.h"
+#include "node/commands/commands.h"
 #include "node/program/keys.h"
 #include "node/program/system.h"
 

@@ -14,7 +14,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
 #include "node/custody/memory.h"
-#include "node/program/commands.h"
+#include "node/commands/commands.h"
 #include "node/program/init.h"
 #include "node/program/run.h"
 #include "platform/command_line/parse.h"

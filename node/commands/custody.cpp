@@ -9,7 +9,7 @@
 #include "crypto/base/system_entropy.h"
 #include "node/custody/guarded.h"
 #include "node/custody/pkcs11/softhsm.h"
-#include "node/program/commands.h"
+#include "node/commands/commands.h"
 #include "node/program/keys.h"
 #include "node/program/system.h"
 

@@ -1,7 +1,7 @@
 #include <cstdio>
 
 #include "crypto/base/hex.h"
-#include "node/program/commands.h"
+#include "node/commands/commands.h"
 #include "node/program/keys.h"
 #include "node/program/system.h"
 #include "node/store/store.h"
