@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,7 +14,10 @@
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
 #include "node/config/people.h"
+#include "node/config/person_file.h"
+#include "node/config/web.h"
 #include "node/validation/settings.h"
+#include "platform/settings/address.h"
 
 namespace quorate::config {
 
@@ -27,15 +31,18 @@ struct CustodySettings {
   std::uint64_t share_idle_ms = 0;
   static constexpr std::uint64_t while_running = UINT64_MAX;
   bool has_resident_rsa = false;  // `rsa_shares = "resident"`
-};
 
-// Who may connect. A client's key is no authority to ask for anything: evidence is.
-enum class ClientRole { operator_, auditor, acme };
+  friend bool operator==(const CustodySettings&, const CustodySettings&) = default;
+};
 
 struct Client {
   std::string name;
   ed25519::Point identity;
   std::set<ClientRole> roles;
+  // Whose client it is: the person of its file in people.d, or `person` of its [[client]], which
+  // is the client's own name unless it says another. The policy may know no such person.
+  std::string person{};
+  std::string place{};  // "node.toml:12", for messages
 };
 
 struct NodeConfig {
@@ -44,6 +51,11 @@ struct NodeConfig {
   std::string operator_name;
   std::string listen_host;
   std::uint16_t listen_port = 0;
+  std::optional<settings::Address> address;  // where clients reach it, if that is not `listen`
+  std::optional<WebSettings> web;
+  // The program to run when a request waits for approvals, and its arguments. No shell reads them.
+  // Empty: none. The program's path is as the file has it.
+  std::vector<std::string> on_waiting;
   std::size_t administrators_needed = 1;
   std::uint64_t refresh_every_s = 0;  // shares of that age are refreshed without them; 0: never
   std::uint64_t retire_wait_s = 7ULL * 24 * 3600;  // from a retirement to the share's end, at least
@@ -57,12 +69,28 @@ struct NodeConfig {
   // the anchors from `anchors_file`. That and the prober's path may be relative to its directory.
   std::optional<validation::Settings> validation;
   std::string anchors_file;
+  std::string validation_summary;  // [validation] as it was read, for apply_changes() to compare
+  std::map<std::string, std::string> person_places;  // of the [[person]] sections: "node.toml:20"
+  std::vector<std::string> warnings;  // a sentence each, such as that administrators are too few
 
   const Client* find_client(const ed25519::Point& identity) const;
 };
 
-// `file` is what errors call it.
-[[nodiscard]] Result<NodeConfig> parse(std::string_view text, const std::string& file);
+// `file` is what errors call it. `people` are the files of people.d: their clients and roles are
+// added, and a name, key or client identity that two files have is an error that names both.
+[[nodiscard]] Result<NodeConfig> parse(std::string_view text, const std::string& file,
+                                       std::span<const PersonFile> people = {});
+
+// What a running node makes of a changed node.toml.
+struct Applied {
+  // Clients, persons and their roles, `administrators_needed`, `refresh_every`, `retire_wait`,
+  // `address` and `on_waiting` as they are wanted; all else as it is running.
+  NodeConfig config;
+  // What differs besides: "name", "quorum", "operator", "listen", "threads", "custody", "memory",
+  // "validation", "web", in this order.
+  std::vector<std::string> needs_restart;
+};
+Applied apply_changes(const NodeConfig& running, NodeConfig wanted);
 
 // What `quorate-node init` writes: a file that parse() accepts, with comments that tell an operator
 // what to add.

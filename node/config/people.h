@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 
 #include "proto/request/judgement.h"
 #include "proto/ssh/ssh_key.h"
@@ -13,6 +14,14 @@
 namespace quorate::config {
 
 enum class PersonRole { administrator, operator_ };
+// Who may connect. A client's key is no authority to ask for anything: evidence is.
+enum class ClientRole { operator_, auditor, acme };
+
+// As the files spell them.
+std::string_view name(PersonRole role);
+std::string_view name(ClientRole role);
+std::optional<PersonRole> person_role_of(std::string_view word);
+std::optional<ClientRole> client_role_of(std::string_view word);
 
 class People final : public request::People {
  public:
@@ -24,6 +33,7 @@ class People final : public request::People {
   bool has(const std::string& person) const { return names_.contains(person); }
   bool has_role(const std::string& person, PersonRole role) const;
   const std::map<ssh::PublicKey, std::string>& keys() const { return keys_; }
+  const std::set<std::string>& names() const { return names_; }
   std::size_t count(PersonRole role) const;
 
  private:

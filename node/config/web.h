@@ -1,5 +1,4 @@
-// [web] in node.toml: where the node's status page and its metrics are. For the program alone; the
-// core never hears of it.
+// [web] in node.toml: where the node's status page and its metrics are.
 
 #pragma once
 
@@ -17,6 +16,8 @@ struct WebSettings {
   std::uint16_t port = 0;
   // Whoever reaches the address may read them. Without this word it must be a loopback address.
   bool is_public = false;
+
+  friend bool operator==(const WebSettings&, const WebSettings&) = default;
 };
 
 // Of a text that parse() accepts. None: nothing is served.

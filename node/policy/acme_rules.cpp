@@ -4,7 +4,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include "node/policy/format.h"
 #include "node/policy/x509_rules.h"
 
 namespace quorate::policy {

@@ -5,7 +5,6 @@
 #include <map>
 
 #include "node/policy/assignment.h"
-#include "node/policy/format.h"
 #include "node/policy/rules.h"
 
 namespace quorate::policy {

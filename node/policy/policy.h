@@ -14,14 +14,17 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "crypto/base/result.h"
+#include "node/config/person_file.h"
 #include "node/policy/acme.h"
 #include "node/policy/limits.h"
 #include "node/store/releases.h"
+#include "proto/details/details.h"
 #include "proto/oidc/issuer.h"
 #include "proto/record/veil.h"
 #include "proto/request/judgement.h"
@@ -90,10 +93,25 @@ struct AccessProfile {
 inline constexpr std::size_t access_profiles_limit = 64;
 inline constexpr std::size_t access_profiles_size_limit = std::size_t{256} * 1024;
 
+struct Source {
+  std::string file;  // what messages call it
+  std::string_view text;
+};
+
+// What a node's directory adds to policy.toml. node/folder reads it.
+struct DropIns {
+  std::vector<Source> policies{};                // policy.d, ascending by name
+  std::span<const config::PersonFile> people{};  // people.d, ascending by name
+  // Whether people.d exists. People then leave without an edit of policy.toml, so a group's member
+  // whom no file defines is passed over with a warning. Otherwise that is an error.
+  bool has_people_folder = false;
+};
+
 class Policy final : public request::People {
  public:
   // `configuration`, with the file as the caller calls it, the line and what was expected.
-  [[nodiscard]] static Result<Policy> load(std::string_view text, const std::string& file);
+  [[nodiscard]] static Result<Policy> load(std::string_view text, const std::string& file,
+                                           const DropIns& drop_ins = {});
   // Of a node without the file: knows nobody, allows nothing, and says so.
   static Policy none();
 
@@ -107,6 +125,32 @@ class Policy final : public request::People {
   const AcmeRules* acme_rules(std::string_view root, std::string_view profile) const;
   const std::vector<oidc::Issuer>& issuers() const;
 
+  bool has_person(const std::string& person) const;
+  // Those that have the person as a member by name, ascending. Empty for an unknown person.
+  std::vector<std::string> groups_of(const std::string& person) const;
+  // The person's keys as `SHA256:` fingerprints, ascending. Empty for an unknown person.
+  std::vector<std::string> keys_of(const std::string& person) const;
+
+  // For a node's details, in the order and within the limits of proto/details. They are computed at
+  // load. A profile is listed once, with the root that it names.
+  const std::vector<details::ProfileDigest>& profile_digests() const;
+  // With `members`, which not every client may see. The hash covers the members, their keys, subjects
+  // and accounts, and the claims, with issuers by URL. Order and file make no difference to it.
+  const std::vector<details::GroupDigest>& group_digests() const;
+  const std::vector<details::Login>& logins() const;
+  // Without `id`, which only the node's store knows. Of a chain, each step is listed.
+  const std::vector<details::Successor>& successors() const;
+  // Whether any issuer has `guests = true`, and whether the one with this name has.
+  bool admits_guests() const;
+  bool admits_guests_of(const std::string& issuer) const;
+  // The name of the profile that this issuer's `login` offers; empty if it has none.
+  std::string login_profile(const std::string& issuer) const;
+
+  // Who could approve this person's request under that profile: members of its approval groups who
+  // have a fitting key, without the requester. Ascending; empty for an unknown profile.
+  std::vector<std::string> approvers_of(std::string_view profile,
+                                        const std::string& requester) const;
+
   [[nodiscard]] Decision judge(const Facts& facts, const Limits& limits) const;
 
   // hash("policies", ...) over all profiles: records of type 3 and 4.
@@ -116,20 +160,18 @@ class Policy final : public request::People {
   // Those for certificates: whoever has a verdict alone learns from them how long its certificate can
   // last. Canonical JSON.
   std::vector<std::string> certificate_profiles() const;
-  // Canonical JSON of persons, groups and issuers: what a record of type 7 veils.
+  // Canonical JSON of persons, groups, issuers and successors: what a record of type 7 veils.
   const std::string& people_json() const;
-  // SHA-256 of the text: a stored approval stands under this very file only. Zeros for none().
+  // SHA-256 of the text, or a hash of it and the drop-ins if there are any: a stored approval stands
+  // under these very files only. Zeros for none().
   const record::Hash& file_hash() const;
 
-  // What the file says, for format.h.
+  // What the file says, for node/policy/words.
   const Contents& contents() const { return *contents_; }
 
  private:
   explicit Policy(std::shared_ptr<const Contents> contents) : contents_(std::move(contents)) {}
   std::shared_ptr<const Contents> contents_;
 };
-
-// The commented file that `quorate-node init` writes: it loads, and allows nothing.
-std::string initial_text();
 
 }  // namespace quorate::policy

@@ -60,6 +60,10 @@ bool allows_usages(const Profile& profile, x509::Usages usages);
 Breach breach(const Case& asked, const std::string& key, Code code, std::string reason);
 // "alice, deploy"; "none" where there is nothing.
 std::string listed(const std::vector<std::string>& texts);
+// "carol, dave or erin"; "nobody" for none.
+std::string either(const std::vector<std::string>& names);
+// " with a touched key": what is asked beyond a key; empty for none.
+std::string with_evidence(Evidence evidence);
 template <typename T>
 std::vector<std::string> texts_of(const std::vector<T>& all) {
   std::vector<std::string> texts;

@@ -4,7 +4,6 @@
 #include <map>
 #include <utility>
 
-#include "node/policy/format.h"
 #include "node/policy/rules.h"
 
 namespace quorate::policy {

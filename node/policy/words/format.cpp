@@ -1,4 +1,4 @@
-#include "node/policy/format.h"
+#include "node/policy/words/format.h"
 
 #include <algorithm>
 #include <iterator>

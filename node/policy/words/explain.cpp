@@ -1,4 +1,4 @@
-#include "node/policy/explain.h"
+#include "node/policy/words/explain.h"
 
 #include "crypto/base/hex.h"
 #include "proto/acme/finalize.h"

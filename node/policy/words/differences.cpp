@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "node/policy/format.h"
+#include "node/policy/words/format.h"
 
 namespace quorate::policy {
 
