@@ -14,6 +14,7 @@
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/proposal.h"
 #include "proto/ceremony/root_life.h"
+#include "proto/details/details.h"
 #include "proto/health/health.h"
 #include "proto/layout/protocol.h"
 
@@ -52,6 +53,8 @@ struct Description {
   layout::Protocol protocol = layout::Protocol::v3;  // of its channel; descriptions() knows it
   std::set<std::string, std::less<>> features = {};  // proto/layout/protocol.h
   health::Health health = {};                        // empty before `quorate/3`
+  std::optional<details::Details> details = {};      // none without the feature `details`
+  std::vector<layout::Signed> cards = {};  // its own and others'; not verified: client/roster does
 };
 
 struct NodeDescription {

@@ -2,6 +2,8 @@
 // `~/.config/quorate`.
 //
 //   roster.toml                the nodes (roster.h)
+//   roster.learned             what the nodes' cards have added to it (learned.h)
+//   defaults.toml              what commands take where no option says it (defaults.h)
 //   identity.key               who we are to them (identity.h)
 //   roots/NAME                 epoch records that we trust (known_roots.h)
 //   roots/NAME.certificate     of the ceremony that the record came from
@@ -46,6 +48,8 @@ class Home {
 
   const Path& folder() const { return folder_; }
   Path roster() const { return folder_ / "roster.toml"; }
+  Path learned() const { return folder_ / "roster.learned"; }
+  Path defaults() const { return folder_ / "defaults.toml"; }
   Path identity() const { return folder_ / "identity.key"; }
   Path roots() const { return folder_ / "roots"; }
   Path requests() const { return folder_ / "requests"; }
@@ -54,13 +58,14 @@ class Home {
   Path blames() const { return folder_ / "blame"; }
   Path trust() const { return folder_ / "trust"; }
 
-  // The key to ask with: `option` (--key), else `requester` in the home. Fails with `configuration`
-  // where there is no such file; the message says how to make one.
+  // The key to ask with: `option` (--key), else the default `key`, else `requester` in the home.
+  // Fails with `configuration` where there is no such file; the message says how to make one.
   [[nodiscard]] Result<Path> requester_key(const std::optional<Path>& option) const;
-  // The key to approve with: `option` (--key), else `approver` in the home, else `requester`: most
-  // people have one key, and both ask and approve with it.
+  // The key to approve with: `option` (--key), else the default `approver_key`, else `approver` in
+  // the home, else the key to ask with: most people have one key, and both ask and approve with it.
   [[nodiscard]] Result<Path> approver_key(const std::optional<Path>& option) const;
-  // The key to sign proposals with: `option` (--admin-key), else `admin` in the home.
+  // The key to sign proposals with: `option` (--admin-key), else the default `admin_key`, else
+  // `admin` in the home.
   [[nodiscard]] Result<Path> administrator_key(const std::optional<Path>& option) const;
 
  private:

@@ -14,6 +14,8 @@
 
 #pragma once
 
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,21 +39,34 @@ struct RosterNode {
   ed25519::Point identity;
   ed25519::Point cosigner;
 
+  // roster.toml has none of the following: learned.h adds them.
+  std::optional<Address> moved_to{};  // by its newest card; tried where `address` fails
+  bool is_learned = false;            // from its card; roster.toml does not have it
+  // It was a member by a proven record, and is none of any root now. Its absence is no fault.
+  bool is_retired = false;
+  bool has_vote = true;  // see Roster::is_majority()
+
   friend bool operator==(const RosterNode&, const RosterNode&) = default;
 };
 
 struct Roster {
   std::string quorum;
-  std::vector<RosterNode> nodes;  // in the file's order; names, addresses and keys unique
+  std::vector<RosterNode> nodes;  // in the file's order, learned ones last; names and keys unique
 
   const RosterNode* find(std::string_view name) const;
   const RosterNode* find(const ed25519::Point& identity) const;
+
+  std::size_t written() const;  // how many nodes roster.toml has
+  // Whether these are more than half of the nodes of roster.toml, or of the nodes that have a vote.
+  // Only such a majority gives a learned node a vote, or takes that of a retired one.
+  bool is_majority(const std::set<ed25519::Point>& these) const;
 
   friend bool operator==(const Roster&, const Roster&) = default;
 };
 
 // `file` is what messages call it.
 [[nodiscard]] Result<Roster> parse_roster(std::string_view text, std::string_view file);
+// That file alone. A home's roster, with what was learned: load_roster(home) in learned.h.
 [[nodiscard]] Result<Roster> load_roster(const Path& path);
 // parse_roster(format(roster)) = roster.
 std::string format(const Roster& roster);

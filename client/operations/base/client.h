@@ -13,6 +13,7 @@
 
 #include "client/driver/connected_nodes.h"
 #include "client/driver/description.h"
+#include "client/home/defaults.h"
 #include "client/home/home.h"
 #include "client/home/known_roots.h"
 #include "client/home/roster.h"
@@ -35,6 +36,8 @@ struct ClientOptions {
   }
 };
 
+class RosterKeeper;
+
 class Client {
  public:
   Client(Client&&) = default;
@@ -48,7 +51,10 @@ class Client {
                                                   const Observer& observer);
 
   const home::Home& home() const { return home_; }
-  const home::Roster& roster() const { return roster_; }
+  // With what was learned from the nodes' cards, which may be more after any call that asks the
+  // nodes. A reference stays valid, and shows the roster as it was.
+  const home::Roster& roster() const;
+  const home::Defaults& defaults() const { return defaults_; }
   home::KnownRoots known_roots() const { return home::KnownRoots(home_); }
   const ClientOptions& options() const { return options_; }
   const Observer& observer() const { return *observer_; }
@@ -60,13 +66,23 @@ class Client {
   // The pinned root. On first use it pins what a threshold of its members agree on, in one round trip.
   [[nodiscard]] CommandResult<ceremony::EpochRecord> root(const std::string& name);
 
+  // The name of the root to use where the command line names none: the home's default, else the only
+  // root of that purpose (statement::purpose()). An old root and its agreed successor count as one.
+  // Else `usage`, with the roots to choose from. It asks the nodes only if there is no default and not
+  // exactly one such root is pinned. Take the record from root().
+  [[nodiscard]] CommandResult<std::string> default_root(std::string_view purpose);
+
+  // For `quorate login`: that the nodes don't know this client is no cause of a failure.
+  void come_as_guest();
+
   // The root in its newest proven epoch: learns it if it is unknown, brings certificates to nodes
   // that are behind, and updates the pin and `answers`. Fails if the nodes agree on another key
   // under its name.
   [[nodiscard]] CommandResult<ceremony::EpochRecord> newest_root(
       const std::string& name, std::vector<driver::NodeDescription>& answers);
 
-  // The same for every root that is pinned, or that its members agree on.
+  // The same for every root that is pinned, or that its members agree on. This, newest_root() and
+  // survey() also learn from the nodes' cards, and bring each node the cards that it lacks.
   [[nodiscard]] CommandResult<Done> learn_roots(
       const std::vector<driver::NodeDescription>& answers);
 
@@ -84,14 +100,15 @@ class Client {
   bool is_imported(const std::string& name) const;
 
  private:
-  Client(home::Home home, home::Roster roster, std::vector<home::RosterNode> asked,
-         ClientOptions options, const Observer& observer);
+  Client(home::Home home, home::Defaults defaults, std::shared_ptr<RosterKeeper> keeper,
+         std::vector<home::RosterNode> asked, ClientOptions options, const Observer& observer);
   CommandResult<Done> update_roots(
       const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
       std::vector<driver::NodeDescription>& answers);
 
   home::Home home_;
-  home::Roster roster_;
+  home::Defaults defaults_;
+  std::shared_ptr<RosterKeeper> keeper_;
   std::vector<home::RosterNode> asked_;
   ClientOptions options_;
   const Observer* observer_;

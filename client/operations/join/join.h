@@ -1,0 +1,53 @@
+// Makes a home: its identity, a key, the roster and the defaults, and the card that operators admit.
+// All of it may be done again: what is there is kept.
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "client/operations/base/client.h"
+#include "proto/card/person_card.h"
+
+namespace quorate::operations {
+
+struct HomeParams {
+  std::optional<Path> home;    // --home
+  std::vector<Path> roster{};  // one roster, or nodes' cards; none: the home's stays as it is
+};
+
+struct MadeHome {
+  home::Home home;
+  ed25519::Point identity;
+  bool is_new;      // it had no identity before
+  bool has_roster;  // now
+};
+
+// The folder (0700), the identity and the roster. Entries are added to a roster that is there; fails
+// with `usage`, and changes nothing, if it is another quorum's or says something else of a node.
+[[nodiscard]] CommandResult<MadeHome> make_home(const HomeParams& params);
+
+struct JoinParams {
+  HomeParams home;
+  std::string name;
+  // A private key or its .pub. None: the home's, else ~/.ssh/id_ed25519 for a person, else
+  // `requester` in the home. A missing one is made.
+  std::optional<Path> key{};
+  card::Kind kind = card::Kind::person;
+  bool is_administrator = false;  // the card asks for that, and the key also signs proposals
+  // Whether ssh-keygen may ask for a new key's passphrase. Never for a server or a timer.
+  bool may_ask_passphrase = false;
+};
+
+struct Joined {
+  MadeHome home;
+  Path key;  // as the defaults name it
+  bool is_key_new;
+  card::PersonCard card;
+};
+
+// Fails with `usage` if the home belongs to another name.
+[[nodiscard]] CommandResult<Joined> join(const JoinParams& params, const Observer& observer);
+
+}  // namespace quorate::operations
