@@ -29,6 +29,7 @@
 #include "node/attempts/attempts.h"
 #include "node/ceremony/ceremonies.h"
 #include "node/config/config.h"
+#include "node/core/admission.h"
 #include "node/core/message.h"
 #include "node/custody/custody.h"
 #include "node/journal/journal.h"
@@ -38,6 +39,7 @@
 #include "node/store/seen_clients.h"
 #include "node/store/store.h"
 #include "node/trust/held_trust.h"
+#include "proto/card/node_card.h"
 #include "proto/layout/protocol.h"
 #include "proto/oidc/providers.h"
 #include "proto/oidc/verifier.h"
@@ -58,7 +60,7 @@ inline std::uint64_t ticks(const Now& now) {
 
 // What lives as long as the core does, and longer.
 struct Parts {
-  const config::NodeConfig& config;
+  const config::NodeConfig& config;  // as at the start: the core copies it, see Core::config()
   const ed25519::SigningKey& identity;
   const ed25519::SigningKey& cosigner;
   store::Store& store;
@@ -74,6 +76,12 @@ struct PolicyFiles {
   policy::Policy policy = policy::Policy::none();
   std::vector<oidc::Issuer> issuers{};
   std::map<std::string, std::string> pinned_keys{};
+};
+
+// All that a reload reads.
+struct NodeFiles {
+  config::NodeConfig config;
+  PolicyFiles policy;
 };
 
 struct Asked {
@@ -138,6 +146,25 @@ class Core {
   // All or nothing: where it fails, the policy before stays in force, and Description says why.
   // What changes is recorded.
   Status reload(Result<PolicyFiles> files, const Now& now);
+  // The same for the policy and the configuration together. Keys that need a restart keep their
+  // values (config::apply_changes()), and the result names them. A client that is gone is refused
+  // from the next ask on, and its nonces are dropped.
+  Result<std::vector<std::string>> reload_all(Result<NodeFiles> files, const Now& now);
+
+  // The configuration in force. A reload changes it, so only the core's thread may read it.
+  const config::NodeConfig& config() const { return config_; }
+  // Who may connect, as a copy for other threads. Take a new one after each reload.
+  Admission admission() const;
+
+  // The requests that have begun to wait for approvals since the last call, without their bytes.
+  // Each is returned once, after it is durable. All texts are printable ASCII.
+  std::vector<inbox::Letter> take_new_letters();
+
+  // None: the node does not know where it is reached. A reload may change it.
+  const std::optional<layout::Signed>& own_card() const;
+  // Those of other nodes that clients brought. Each node signed its own, so a name in one is that
+  // node's own claim: show the key beside it.
+  std::vector<card::NodeCard> known_cards() const;
 
   // What an operator should hear of, since the last call: lists and bundles that split, a disk that
   // failed.
@@ -327,7 +354,8 @@ class Core {
   [[nodiscard]] bool may_record(const Judged& judged, const Now& now);
   [[nodiscard]] Status flush_refusals(const Now& now);
 
-  Parts parts_;
+  config::NodeConfig config_;
+  Parts parts_;  // with `config_`
   std::unique_ptr<ledger::Ledger> ledger_;
   ledger::Cosigner cosigner_;
   Journal journal_;

@@ -20,7 +20,9 @@
 #include "proto/ceremony/ask.h"
 #include "proto/ceremony/certificate.h"
 #include "proto/ceremony/root_life.h"
+#include "proto/details/details.h"
 #include "proto/health/health.h"
+#include "proto/inbox/letter.h"
 #include "proto/x509/chain.h"
 
 namespace quorate::node {
@@ -31,6 +33,9 @@ using RootId = ByteArray<32>;
 
 struct Describe {
   bool with_certificates = false;  // for the node's own status page: no message has it
+  bool with_letters = false;       // the same
+  bool with_details = false;       // the client named the feature `details`
+  bool with_cards = false;         // the client named the feature `cards`
 };
 
 struct Commit {
@@ -93,8 +98,31 @@ struct Look {
   std::uint32_t method;  // as it came: the core refuses one that it does not know
 };
 
+// An approver's word that they will not approve.
+struct Decline {
+  std::string reason;
+  Bytes signature;  // SSHSIG blob over inbox::decline_message()
+};
+
+// Which requests wait for approvals. What it brings is taken first, and needs the whole id.
+struct InboxAsk {
+  Bytes id{};        // the beginning of a request id; empty: all
+  Bytes approved{};  // that request, with approvals or without; empty: none is brought
+  std::optional<Decline> decline{};
+};
+
+// Nodes' cards, for this node to pass on. None: the client only asks for those that it has.
+struct CardsAsk {
+  std::vector<layout::Signed> cards{};
+};
+
+// A guest shows the request that it came for, with its ID token.
+struct Visit {
+  Bytes request;
+};
+
 using Ask = std::variant<Describe, Commit, SignAsk, CeremonyAsk, History, Publish, Cosign, Held,
-                         Give, Take, Stamp, Look>;
+                         Give, Take, Stamp, Look, InboxAsk, CardsAsk, Visit>;
 
 inline bool is_for_acme(const Ask& ask) {
   return std::holds_alternative<Stamp>(ask) || std::holds_alternative<Look>(ask);
@@ -142,6 +170,11 @@ struct Description {
   std::uint64_t refresh_every_s = 0;
   std::vector<ceremony::Waiting> waiting{};
   health::Health health{};
+  // Each only where Describe asks for it. Details differ from one caller to the next.
+  std::optional<details::Details> details{};
+  std::vector<layout::Signed> cards{};
+  // Without their requests, the oldest first. Only the node's own key gets them.
+  std::vector<inbox::Letter> letters{};
 };
 
 struct Commitments {
@@ -203,8 +236,20 @@ struct Sighted {
   layout::Signed sighting;  // its body is order id ‖ place ‖ seen
 };
 
-using Answer =
-    std::variant<Description, Commitments, PartialAnswer, CeremonyAnswer, Refused, HistoryAnswer,
-                 Published, Cosigned, Holding, Given, Lacking, Stamped, Sighted>;
+struct Letters {
+  std::vector<inbox::Letter> letters;  // that the client may see, the oldest first
+};
+
+struct KnownCards {
+  std::vector<layout::Signed> cards;  // the node's own first, if it has one
+};
+
+struct Pass {
+  std::uint32_t lasts_s;
+};
+
+using Answer = std::variant<Description, Commitments, PartialAnswer, CeremonyAnswer, Refused,
+                            HistoryAnswer, Published, Cosigned, Holding, Given, Lacking, Stamped,
+                            Sighted, Letters, KnownCards, Pass>;
 
 }  // namespace quorate::node

@@ -13,9 +13,11 @@ namespace quorate::inbox {
 
 inline constexpr std::size_t most_letters = 256;
 inline constexpr std::size_t most_names = 256;  // in each list of a letter
-inline constexpr std::size_t longest_reason = 256;
+inline constexpr std::size_t longest_reason = 256;  // as typed; escapes may make it four times as long
 
 enum class State { waiting, ready, signed_ };  // ready: enough people have approved
+// `waiting`, `ready`, `signed`
+std::string_view name(State state);
 
 struct Declined {
   std::string person;
@@ -42,7 +44,8 @@ struct Letter {
   friend bool operator==(const Letter&, const Letter&) = default;
 };
 
-// An approver declines with an SSHSIG in this namespace, over decline_message().
+// An approver declines with an SSHSIG in this namespace, over decline_message():
+//   raw32 request id ‖ blob reason
 inline constexpr std::string_view decline_namespace = "quorate-decline";
 Bytes decline_message(const ByteArray<32>& id, std::string_view reason);
 
