@@ -1,4 +1,4 @@
-foreach(module home roster doctor login certs coordinator epochs ceremony_leader key_file x509 recording nodes handover revocation driver status trust attest audit agent dev operations cli wrapper gateway acme)
+foreach(module home roster doctor login letters certs coordinator epochs ceremony_leader key_file x509 recording nodes handover revocation driver status trust attest audit agent dev operations cli wrapper gateway acme)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${module}/CMakeLists.txt)
     add_subdirectory(${module})
   endif()

@@ -69,6 +69,8 @@ Result<Endpoints> endpoints(std::string_view document, std::string_view issuer) 
   if (parsed.contains("end_session_endpoint")) {
     QUORATE_TRY(out.end_session, url_in(parsed, "end_session_endpoint"));
   }
+  // Gateways do without it, so one that is no https URL counts as none.
+  out.device = url_in(parsed, "device_authorization_endpoint").value_or("");
   const auto names_itself = parsed.find("authorization_response_iss_parameter_supported");
   out.names_itself = names_itself != parsed.end() && *names_itself == true;
   return out;

@@ -22,6 +22,7 @@ struct Endpoints {
   // Whether it says in each answer whose answer it is (RFC 9207), so that one without that is not
   // its own.
   bool names_itself = false;
+  std::string device{};  // where the device flow begins (RFC 8628); empty where it has none
 
   friend bool operator==(const Endpoints&, const Endpoints&) = default;
 };

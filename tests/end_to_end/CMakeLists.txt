@@ -110,3 +110,10 @@ quorate_test(end_to_end_following_test TOGETHER
   LINK quorate_test_end_to_end quorate::crypto_base quorate::proto_ssh
   LABELS end_to_end)
 add_dependencies(end_to_end_following_test quorate quorate-node)
+
+# `quorate login` by somebody whom no node knows, with a real provider and sshd.
+quorate_test(end_to_end_guest_login_test TOGETHER
+  SOURCES guest_login_test.cpp provider.cpp server.cpp
+  LINK quorate_test_end_to_end quorate::crypto_base quorate_test_provider_key
+  LABELS end_to_end heavy)
+add_dependencies(end_to_end_guest_login_test quorate quorate-node)

@@ -31,6 +31,26 @@ json client_named(const std::string& name, const json& redirect_uris) {
           {"enabled", true}};
 }
 
+// Filled from the user's property of that name, if the user has it.
+json claim_named(const std::string& name, const std::string& type) {
+  return {{"name", name},
+          {"user-property", name},
+          {"type", type},
+          {"boolean-value-true", "yes"},
+          {"boolean-value-false", "no"},
+          {"mandatory", true},
+          {"on-demand", false},
+          {"scope", json::array()}};
+}
+
+json user_named(const std::string& name) {
+  return {{"username", name},
+          {"password", Provider::user_password},
+          {"email", name + "@example.com"},
+          {"scope", json::array({"openid", "g_profile"})},
+          {"enabled", true}};
+}
+
 json decoded(const std::string& part) { return json::parse(text_of(from_base64url(part).value())); }
 
 }  // namespace
@@ -49,6 +69,12 @@ Provider::~Provider() {
 void Provider::make_files() {
   const Ended made = shell_(
       "sqlite3 provider.db </usr/share/dbconfig-common/data/glewlwyd/install/sqlite3 && "
+      // Users get two more properties.
+      "sqlite3 provider.db \"UPDATE g_user_module_instance SET gumi_parameters = json_patch("
+      "gumi_parameters, json_object('data-format', json_object("
+      "'groups', json_object('multiple', json('true'), 'read', json('true'), 'write', "
+      "json('true')),"
+      "'email_verified', json_object('read', json('true'), 'write', json('true')))))\" && "
       "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout tls.key "
       "-out tls.pem -days 2 -subj /CN=provider -addext subjectAltName=IP:127.0.0.1 && "
       // The pages where people log in: it follows no link that leads out of their folder.
@@ -149,7 +175,8 @@ json Provider::plugin() const {
             {"auth-type-device-enabled", false},
             {"scope", json::array()},
             {"additional-parameters", json::array()},
-            {"claims", json::array()},
+            {"claims", json::array({claim_named("groups", "string"),
+                                    claim_named("email_verified", "boolean")})},
             {"subject-type", "public"},
             {"email-claim", "mandatory"},
             {"name-claim", "no"},
@@ -162,14 +189,7 @@ json Provider::plugin() const {
 void Provider::introduce() {
   log_in(administrator, administrator_password);
   send("POST", "/api/mod/plugin/", plugin());
-  for (const char* user : {"alice", "bob"}) {
-    send("POST", "/api/user/",
-         {{"username", user},
-          {"password", user_password},
-          {"email", std::string(user) + "@example.com"},
-          {"scope", json::array({"openid", "g_profile"})},
-          {"enabled", true}});
-  }
+  for (const char* user : {"alice", "bob"}) send("POST", "/api/user/", user_named(user));
   for (const char* client : {"quorate", "wiki"}) {
     send("POST", "/api/client/", client_named(client, json::array({redirect})));
   }
@@ -178,6 +198,23 @@ void Provider::introduce() {
 void Provider::send_people_back_to(const std::string& uri) {
   log_in(administrator, administrator_password);
   send("PUT", "/api/client/quorate", client_named("quorate", json::array({redirect, uri})));
+}
+
+void Provider::hire(const std::string& user, const std::vector<std::string>& groups) {
+  log_in(administrator, administrator_password);
+  json entry = user_named(user);
+  entry.update({{"groups", groups}, {"email_verified", "yes"}});
+  send("POST", "/api/user/", entry);
+  allow(user, "quorate");
+}
+
+std::string Provider::browser_of(const std::string& user) const {
+  const std::string curl =
+      "curl -sSf --noproxy '*' --cacert '" + ca_file().string() + "' -b \"$jar\" -c \"$jar\" ";
+  return "#!/bin/sh\nset -e\njar=$(mktemp)\ntrap 'rm \"$jar\"' EXIT\n" + curl +
+         "-H 'Content-Type: application/json' -d '" +
+         json{{"username", user}, {"password", user_password}}.dump() + "' " + url() +
+         "/api/auth/\n" + curl + "-w '%{redirect_url}\\n' -o /dev/null \"$1&g_continue\"\n";
 }
 
 void Provider::rotate(const std::string& key_name) {

@@ -8,6 +8,7 @@
 
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include <nlohmann/json.hpp>
 
@@ -40,6 +41,12 @@ class Provider {
   void send_people_back_to(const std::string& uri);
   // The user lets the client know who he is, as its page would ask him to.
   void allow(const std::string& user, const std::string& client) const;
+
+  // A new user with a verified address at example.com, whose tokens have the claim `groups`.
+  void hire(const std::string& user, const std::vector<std::string>& groups);
+  // A shell script that takes an authorization URL, logs the user in, and prints where the provider
+  // sends the browser next.
+  std::string browser_of(const std::string& user) const;
 
   // An ID token as the user's browser would get it, after logging in.
   std::string token(const TokenRequest& request) const;

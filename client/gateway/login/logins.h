@@ -25,7 +25,7 @@
 #include <variant>
 #include <vector>
 
-#include "client/gateway/login/code_flow.h"
+#include "client/login/code_flow.h"
 #include "client/gateway/login/provider.h"
 #include "client/gateway/login/sessions.h"
 #include "client/gateway/login/settings.h"

@@ -1,4 +1,4 @@
-#include "client/gateway/login/code_flow.h"
+#include "client/login/code_flow.h"
 
 #include <gtest/gtest.h>
 

@@ -1,12 +1,12 @@
-#include "client/gateway/login/code_flow.h"
+#include "client/login/code_flow.h"
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
 #include <sodium.h>
 #include <nlohmann/json.hpp>
 
+#include "client/login/form.h"
 #include "crypto/base/base64url.h"
 #include "platform/http/fields.h"
 #include "proto/jose/strict_json.h"
@@ -20,18 +20,8 @@ constexpr std::size_t longest_value = 4096;
 constexpr std::size_t longest_redirect = 3'000;
 constexpr std::size_t longest_link = 8'000;
 
-using Fields = std::vector<std::pair<std::string, std::string>>;
-
-std::string write_form(const Fields& fields) {
-  std::string out;
-  for (const auto& [name, value] : fields) {
-    out += (out.empty() ? "" : "&") + name + "=" + http::percent_encode(value);
-  }
-  return out;
-}
-
 // The endpoint may have a query of its own, which RFC 6749 section 3.1 has us keep.
-std::string with_query(const std::string& endpoint, const Fields& fields) {
+std::string with_query(const std::string& endpoint, const Form& fields) {
   return endpoint + (endpoint.find('?') == std::string::npos ? "?" : "&") + write_form(fields);
 }
 
@@ -46,13 +36,6 @@ std::string draw_text(Entropy& entropy) {
   return to_base64url(random);
 }
 
-std::string challenge_of(const AuthorizationFlow& flow) {
-  const std::string verifier = to_base64url(flow.verifier.expose());
-  ByteArray<32> hash;
-  crypto_hash_sha256(hash.data(), bytes_of(verifier).data(), verifier.size());
-  return to_base64url(hash);
-}
-
 }  // namespace
 
 AuthorizationFlow AuthorizationFlow::draw(Entropy& entropy) {
@@ -65,16 +48,23 @@ AuthorizationFlow AuthorizationFlow::draw(Entropy& entropy, std::string nonce) {
   return flow;
 }
 
+std::string AuthorizationFlow::challenge() const {
+  const std::string text = to_base64url(verifier.expose());
+  ByteArray<32> hash;
+  crypto_hash_sha256(hash.data(), bytes_of(text).data(), text.size());
+  return to_base64url(hash);
+}
+
 std::string authorization_url(const std::string& endpoint, const Client& client,
                               const AuthorizationFlow& flow, const Wanted& wanted) {
-  Fields fields = {{"response_type", "code"},
-                   {"client_id", client.id},
-                   {"redirect_uri", client.redirect_uri},
-                   {"scope", wanted.scope},
-                   {"state", flow.state},
-                   {"nonce", flow.nonce},
-                   {"code_challenge", challenge_of(flow)},
-                   {"code_challenge_method", "S256"}};
+  Form fields = {{"response_type", "code"},
+                 {"client_id", client.id},
+                 {"redirect_uri", client.redirect_uri},
+                 {"scope", wanted.scope},
+                 {"state", flow.state},
+                 {"nonce", flow.nonce},
+                 {"code_challenge", flow.challenge()},
+                 {"code_challenge_method", "S256"}};
   if (!wanted.prompt.empty()) fields.emplace_back("prompt", wanted.prompt);
   return with_hint(with_query(endpoint, fields), wanted.id_token_hint, longest_redirect);
 }
@@ -101,6 +91,21 @@ Result<Returned> parse_return(std::string_view query) {
   return out;
 }
 
+Result<std::string> code_of(const Returned& returned, const std::string& issuer,
+                            bool names_itself) {
+  if (returned.issuer ? *returned.issuer != issuer : names_itself)
+    return fail(Code::token_issuer, "the browser came back from another provider than " + issuer);
+  if (!returned.error.empty())
+    return fail(Code::token_invalid, "the provider refused: " + format_error(returned.error));
+  return returned.code;
+}
+
+std::string query_of_pasted(std::string_view address) {
+  const std::size_t mark = address.find('?');
+  if (mark != std::string_view::npos) address.remove_prefix(mark + 1);
+  return std::string(address.substr(0, address.find_first_of("# \t\r\n'\">")));
+}
+
 // RFC 6749 section 4.1.2.1 gives the names.
 std::string format_error(const std::string& error) {
   const bool is_plain = std::all_of(error.begin(), error.end(),
@@ -120,13 +125,9 @@ std::string exchange_form(const Client& client, const std::string& code,
 Result<std::string> id_token_of(unsigned status, std::string_view body) {
   const auto answer = jose::parse_object(body, "the provider's answer");
   if (!answer) return fail(Code::provider_unavailable, answer.error().message);
-  const auto text = [&](const char* name) {
-    const auto found = answer->find(name);
-    return found != answer->end() && found->is_string() ? found->get<std::string>() : std::string();
-  };
-  std::string token = text("id_token");
+  std::string token = text_in(*answer, "id_token");
   if (status == 200 && !token.empty()) return token;
-  const std::string error = text("error");
+  const std::string error = text_in(*answer, "error");
   return fail(Code::provider_unavailable,
               "the provider gives no ID token for the code: " +
                   (error.empty() ? "status " + std::to_string(status) : format_error(error)));

@@ -46,6 +46,8 @@ struct AuthorizationFlow {
   // With a nonce of 256 random bits, or the one that a statement demands.
   static AuthorizationFlow draw(Entropy& entropy);
   static AuthorizationFlow draw(Entropy& entropy, std::string nonce);
+
+  std::string challenge() const;  // of the verifier, by the method S256
 };
 
 std::string authorization_url(const std::string& endpoint, const Client& client,
@@ -65,6 +67,14 @@ struct Returned {
 // `malformed`: no `state`, neither a code nor an error, or both; a field twice; more than 4,096
 // characters in one of them.
 [[nodiscard]] Result<Returned> parse_return(std::string_view query);
+
+// The code, once the caller has compared the state. `names_itself` is that of oidc::Endpoints. Fails
+// with `token_issuer` if the answer is another provider's, and with `token_invalid` if it is an error.
+[[nodiscard]] Result<std::string> code_of(const Returned& returned, const std::string& issuer,
+                                          bool names_itself);
+
+// For parse_return(), of an address that a person copied from the browser.
+std::string query_of_pasted(std::string_view address);
 
 // The provider's `error` as it may be shown: others' texts are not repeated.
 std::string format_error(const std::string& error);

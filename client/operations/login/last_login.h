@@ -1,0 +1,25 @@
+// login.toml in the home: what the last login that succeeded has used. It grants nothing, and may be
+// deleted. Inside client/operations/login only.
+
+#pragma once
+
+#include <string>
+
+#include "client/home/home.h"
+#include "client/login/offer.h"
+#include "client/operations/login/provider_trip.h"
+
+namespace quorate::operations {
+
+struct LastLogin {
+  std::string provider{};  // as the person chose it; empty: the nodes' only one
+  login::Names names{};
+  ProviderAccess access{};
+  bool has_useless_device_flow = false;  // its tokens lack the nonce
+};
+
+// Nothing is set where there is no file. Fails with `configuration`.
+[[nodiscard]] Result<LastLogin> load_last_login(const home::Home& home);
+[[nodiscard]] Status store_last_login(const home::Home& home, const LastLogin& last);
+
+}  // namespace quorate::operations

@@ -1,0 +1,227 @@
+#include "client/operations/login/login.h"
+
+#include <pwd.h>
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "client/operations/base/validity.h"
+#include "client/operations/certificates/ssh_certificate.h"
+#include "client/operations/join/join.h"
+#include "client/operations/login/last_login.h"
+#include "crypto/base/printable.h"
+
+namespace quorate::operations {
+namespace {
+
+// The request has to outlast the wait for the person, and nothing more.
+constexpr std::string_view login_request_life = "30m";
+
+struct AgreedLogin {
+  details::Login offer;
+  std::string person;  // the caller's name at the nodes; empty for a guest
+};
+
+// Why nobody offers a login, node by node.
+CommandError no_login(const Error& error, const std::vector<driver::NodeDescription>& answers) {
+  CommandError out{
+      Exit::refused, "no_login", error.message,
+      "each operator turns logins on with `quorate-node allow-login`; until then, send "
+      "them the card that `quorate join NAME` prints"};
+  bool is_anybody_there = false;
+  for (const driver::NodeDescription& answer : answers) {
+    const auto& said = answer.description;
+    if (!said) {
+      out.nodes.push_back(
+          {answer.node.name, std::string(name(said.error().code)), said.error().message});
+    } else if (!said->details || said->details->logins.empty()) {
+      out.nodes.push_back({answer.node.name, "no_login", "it offers no login"});
+    }
+    is_anybody_there = is_anybody_there || said || said.error().code == Code::not_pinned;
+  }
+  if (is_anybody_there) return out;
+  return {Exit::too_few, std::string(name(Code::too_few_nodes)), "no node answers",
+          "check your network, and the addresses in `quorate roster show`", std::move(out.nodes)};
+}
+
+CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& provider) {
+  QUORATE_TRY(driver::NodeConnections * nodes, client.quorum());
+  const std::vector<driver::NodeDescription> answers =
+      driver::describe(*nodes, client.options().timeout(), driver::Patience::first_failure);
+  QUORATE_CHECK(client.learn_roots(answers));
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
+  std::vector<login::Offered> offers;
+  std::string person;
+  for (const driver::NodeDescription& answer : answers) {
+    if (!answer.description || !answer.description->details) continue;
+    const details::Details& said = *answer.description->details;
+    if (person.empty()) person = said.caller.person;
+    for (const details::Login& offer : said.logins) {
+      const auto root = std::ranges::find(roots, offer.root, &ceremony::EpochRecord::root);
+      const bool is_member =
+          root != roots.end() && root->members.find(answer.node.identity) != nullptr;
+      offers.push_back({answer.node.name, offer, is_member ? root->members.threshold : 0U});
+    }
+  }
+  Result<details::Login> offer = login::agreed_offer(offers, provider);
+  if (!offer) return tl::unexpected(no_login(offer.error(), answers));
+  return AgreedLogin{*std::move(offer), std::move(person)};
+}
+
+std::string local_account() {
+  const passwd* entry = getpwuid(getuid());  // NOLINT(concurrency-mt-unsafe): the only caller
+  return entry != nullptr ? printable(entry->pw_name) : "user";
+}
+
+CommandResult<LastLogin> settings_for(const home::Home& home, const LoginParams& params) {
+  QUORATE_TRY(LastLogin last, load_last_login(home));
+  if (!params.provider.empty() && params.provider != last.provider) last = {params.provider};
+  if (!params.user.empty() && params.user != last.names.principal) last.names = {params.user, ""};
+  if (last.names.principal.empty()) last.names.principal = local_account();
+  if (last.names.key_id.empty()) last.names.key_id = last.names.principal;
+  if (params.ca_file) {
+    std::error_code ignored;
+    last.access.ca_file = std::filesystem::absolute(*params.ca_file, ignored).string();
+  }
+  if (!params.client_secret.empty()) last.access.client_secret = params.client_secret;
+  last.access.port = params.port.value_or(last.access.port);
+  return last;
+}
+
+// The private key's file.
+CommandResult<Path> key_for(const Client& client, const LoginParams& params) {
+  std::optional<Path> named = params.key ? params.key : client.defaults().key;
+  if (!named) {
+    QUORATE_TRY(named, usual_ssh_key());
+  }
+  Path key = *std::move(named);
+  if (key.extension() == ".pub") key.replace_extension();
+  QUORATE_TRY(const bool is_new, make_missing_key(key, local_account(), params.may_ask_passphrase));
+  if (is_new) client.observer().note("made a new SSH key, " + key.string());
+  return key;
+}
+
+SshCertificateParams certificate_for(const Client& client, const details::Login& offer,
+                                     const LoginParams& params) {
+  SshCertificateParams wanted;
+  wanted.request = {.root = offer.root,
+                    .profile = offer.profile,
+                    .life = std::string(login_request_life),
+                    .credentials = {.visits = true}};
+  wanted.validity = params.validity.empty() ? client.defaults().ssh_user_validity : params.validity;
+  if (wanted.validity.empty()) wanted.validity = "+" + std::to_string(offer.validity_s) + "s";
+  // Of what the profile allows, only what ssh-keygen gives by default.
+  wanted.options = {"clear"};
+  for (const std::string& extension : offer.extensions) {
+    if (extension.starts_with("permit-")) wanted.options.push_back(extension);
+  }
+  return wanted;
+}
+
+// One login, which may take two tokens.
+class LoginAttempt {
+ public:
+  LoginAttempt(const LoginParams& params, const AgreedLogin& agreed, const ProviderTrip& trip,
+               LastLogin& last, const Observer& observer)
+      : params_(params), agreed_(agreed), trip_(trip), last_(last), observer_(observer) {}
+
+  CommandResult<Signed> certify(SshCertificateParams wanted, const Path& key) {
+    wanted.request.credentials.token.fetch = [this](const std::string& nonce) {
+      return token_for(nonce);
+    };
+    CommandResult<Signed> first = ask(wanted, key);
+    if (first || !are_names_corrected_) return first;
+    observer_.note("Your name on servers is " + printable(last_.names.principal) +
+                   ". The provider must confirm a request in that name; next time once is enough.");
+    return ask(wanted, key);
+  }
+
+ private:
+  // On new connections, since nodes close a guest's after a short time.
+  CommandResult<Signed> ask(SshCertificateParams& wanted, const Path& key) const {
+    wanted.principals = {last_.names.principal};
+    wanted.key_id = last_.names.key_id;
+    QUORATE_TRY(Client client, Client::open(params_.client, observer_));
+    client.come_as_guest();
+    QUORATE_TRY(SigningResult result,
+                certify_ssh_key_files(client, wanted, {key.string() + ".pub"}));
+    return std::move(held_as<Signed>(result));
+  }
+
+  LoginWay way() const {
+    if (params_.way) return *params_.way;
+    if (has_browser()) return LoginWay::browser;
+    return trip_.has_device_flow() && !last_.has_useless_device_flow ? LoginWay::device
+                                                                     : LoginWay::paste;
+  }
+
+  CommandResult<std::string> bound_token(const std::string& nonce) {
+    const LoginWay chosen = way();
+    QUORATE_TRY(std::string token, trip_.token(chosen, nonce, params_.read_line));
+    const std::optional<TokenClaims> claims = claims_of(token);
+    if (chosen != LoginWay::device || !claims || claims->nonce == nonce) return token;
+    const std::string cause =
+        "this provider's device login leaves the nonce out of its ID token, and nodes accept only "
+        "a "
+        "token that is bound to one request";
+    if (params_.way) return rejection("token_nonce", cause, "use `quorate login --paste`");
+    observer_.warn(cause);
+    last_.has_useless_device_flow = true;
+    return trip_.token(LoginWay::paste, nonce, params_.read_line);
+  }
+
+  CommandResult<std::string> token_for(const std::string& nonce) {
+    QUORATE_TRY(std::string token, bound_token(nonce));
+    const Result<login::Names> due = login::names_for(agreed_.offer, token, agreed_.person);
+    if (!due) {
+      return rejection("token_invalid", "your name can't be worked out: " + due.error().message,
+                       "ask who runs " + agreed_.offer.issuer + ", or the nodes' operators");
+    }
+    if (login::are_allowed(agreed_.offer, last_.names, *due)) return token;
+    last_.names = *due;
+    are_names_corrected_ = true;
+    return rejection("principal_not_allowed",
+                     "the provider now names another person: " + printable(due->principal),
+                     "run `quorate login` again, and stay with one account");
+  }
+
+  const LoginParams& params_;
+  const AgreedLogin& agreed_;
+  const ProviderTrip& trip_;
+  LastLogin& last_;
+  const Observer& observer_;
+  bool are_names_corrected_ = false;
+};
+
+}  // namespace
+
+CommandResult<LoggedIn> log_in(const LoginParams& params, const Observer& observer) {
+  QUORATE_TRY(const MadeHome made, make_home({params.client.home, params.roster}));
+  if (!made.has_roster) {
+    return usage("this computer does not know the nodes yet",
+                 "get roster.toml from your administrator, and run `quorate login --roster "
+                 "roster.toml`");
+  }
+  QUORATE_TRY(LastLogin last, settings_for(made.home, params));
+  AgreedLogin agreed;
+  Path key;
+  SshCertificateParams wanted;
+  {
+    QUORATE_TRY(Client client, Client::open(params.client, observer));
+    client.come_as_guest();
+    QUORATE_TRY(agreed, ask_for_login(client, last.provider));
+    QUORATE_TRY(key, key_for(client, params));
+    wanted = certificate_for(client, agreed.offer, params);
+  }
+  QUORATE_TRY(const ProviderTrip trip, ProviderTrip::open(agreed.offer, last.access, observer));
+  QUORATE_TRY(Signed certificate,
+              LoginAttempt(params, agreed, trip, last, observer).certify(std::move(wanted), key));
+  if (const Status stored = store_last_login(made.home, last); !stored)
+    observer.warn("the next login will not remember this one: " + stored.error().message);
+  const std::uint64_t valid_before =
+      held_as<statement::SshCertificate>(certificate.statement.body).valid_before;
+  return LoggedIn{std::move(certificate), agreed.offer.issuer, last.names.principal, key,
+                  valid_before};
+}
+
+}  // namespace quorate::operations
