@@ -27,15 +27,22 @@ std::size_t size_of_answer_to(const wire::v1::Ask& ask) {
 
 }  // namespace
 
-Connection::Connection(std::shared_ptr<channel::Stream> stream, boost::asio::io_context& io,
-                       const Limits& limits, Service& service)
+Connection::Connection(std::shared_ptr<channel::Stream> stream, boost::asio::ip::address address,
+                       boost::asio::io_context& io, Service& service)
     : stream_(std::move(stream)),
       io_(io),
-      limits_(limits),
+      address_(std::move(address)),
       service_(service),
       client_(key_of(*stream_)) {}
 
-void Connection::start(std::function<void()> ended) {
+void Connection::allow(const Allowance& allowance) {
+  allowance_ = allowance;
+  stream_->limit_frames(allowance.frame);
+  if (passed_) read();  // it has started, and may have room now
+}
+
+void Connection::start(std::function<void()> ended, Passed passed) {
+  passed_ = std::move(passed);
   stream_->when_closed(
       [self = shared_from_this(), ended = std::move(ended)](const Error&) { ended(); });
   read();
@@ -47,7 +54,7 @@ void Connection::finish() {
 }
 
 bool Connection::has_room() const {
-  return asks_in_flight_ < limits_.asks_in_flight && bytes_in_flight_ < limits_.bytes_in_flight;
+  return asks_in_flight_ < allowance_.asks_in_flight && bytes_in_flight_ < allowance_.bytes_in_flight;
 }
 
 void Connection::read() {
@@ -88,7 +95,7 @@ void Connection::hand_over(wire::v1::Ask ask, std::size_t size) {
     return;
   }
   service_.ask(
-      {client_, stream_->protocol()}, std::move(ask),
+      {client_, stream_->protocol(), is_guest()}, std::move(ask),
       [weak = weak_from_this(), executor = io_.get_executor(), id](wire::v1::Answer answer) {
         boost::asio::post(executor, [weak, id, answer = std::move(answer)]() mutable {
           if (const auto self = weak.lock()) self->on_answer(id, std::move(answer));
@@ -101,6 +108,7 @@ void Connection::on_answer(std::uint64_t id, wire::v1::Answer answer) {
   if (open == open_.end()) return;  // the reply was called twice: the first counts
   bytes_in_flight_ -= open->second;
   open_.erase(open);
+  if (answer.has_pass() && is_open()) passed_(std::chrono::seconds(answer.pass().lasts_s()));
   answer.set_id(id);
   wire::downgrade(answer, stream_->protocol());
   Status queued = write(answer);

@@ -3,13 +3,14 @@
 
 #pragma once
 
+#include <boost/asio/io_context.hpp>
+#include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
 
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
-#include "node/server/server.h"
 #include "node/server/service.h"
 #include "proto/channel/stream.h"
 
@@ -17,13 +18,27 @@ namespace quorate::server {
 
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
-  Connection(std::shared_ptr<channel::Stream> stream, boost::asio::io_context& io,
-             const Limits& limits, Service& service);
+  struct Allowance {
+    bool is_guest = false;
+    std::size_t asks_in_flight = 0;  // as in Limits
+    std::size_t bytes_in_flight = 0;
+    std::size_t frame = wire::longest_message;
+  };
+  using Passed = std::function<void(std::chrono::seconds lasts)>;
+
+  Connection(std::shared_ptr<channel::Stream> stream, boost::asio::ip::address address,
+             boost::asio::io_context& io, Service& service);
 
   const ed25519::Point& client() const { return client_; }
+  const boost::asio::ip::address& address() const { return address_; }
+  bool is_guest() const { return allowance_.is_guest; }
+  bool is_open() const { return stream_->is_open(); }
 
-  // `ended` is called once, when nothing is left of the connection.
-  void start(std::function<void()> ended);
+  // Before start(), and again whenever it changes.
+  void allow(const Allowance& allowance);
+  // `ended` is called once, when nothing is left of the connection; `passed` before that, whenever
+  // an answer is a pass.
+  void start(std::function<void()> ended, Passed passed);
   // Reads no more, and closes when all that is in flight is answered.
   void finish();
   void close(const Error& why) { stream_->close(why); }
@@ -39,7 +54,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   std::shared_ptr<channel::Stream> stream_;
   boost::asio::io_context& io_;
-  const Limits limits_;
+  const boost::asio::ip::address address_;
+  Allowance allowance_;
+  Passed passed_;
   Service& service_;
   const ed25519::Point client_;
   std::map<std::uint64_t, std::size_t> open_;  // what each ask without an answer counts for, by id

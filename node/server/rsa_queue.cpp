@@ -27,11 +27,11 @@ void give_way() {
 void RsaQueue::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
   if (!ask.has_sign() || ask.sign().commitments_size() > 0) {
     behind_.ask(caller, std::move(ask), std::move(reply));
-  } else if (admit(caller.identity)) {
+  } else if (admit(caller)) {
     behind_.ask(
         caller, std::move(ask),
-        [this, client = caller.identity, reply = std::move(reply)](wire::v1::Answer answer) {
-          release(client);
+        [this, caller, reply = std::move(reply)](wire::v1::Answer answer) {
+          release(caller);
           reply(std::move(answer));
         });
   } else {
@@ -49,17 +49,26 @@ void RsaQueue::post(std::function<void()> work) {
   });
 }
 
-bool RsaQueue::admit(const ed25519::Point& client) {
+bool RsaQueue::admit(const Caller& caller) {
   const std::lock_guard lock(mutex_);
-  if (admitted_.size() >= limits_.asks || admitted_.count(client) >= limits_.per_client)
+  if (caller.is_guest) {
+    if (guests_ >= limits_.guests) return false;
+    ++guests_;
+    return true;
+  }
+  if (admitted_.size() >= limits_.asks || admitted_.count(caller.identity) >= limits_.per_client)
     return false;
-  admitted_.insert(client);
+  admitted_.insert(caller.identity);
   return true;
 }
 
-void RsaQueue::release(const ed25519::Point& client) {
+void RsaQueue::release(const Caller& caller) {
   const std::lock_guard lock(mutex_);
-  admitted_.erase(admitted_.find(client));
+  if (caller.is_guest) {
+    --guests_;
+  } else {
+    admitted_.erase(admitted_.find(caller.identity));
+  }
 }
 
 }  // namespace quorate::server

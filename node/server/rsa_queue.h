@@ -24,6 +24,7 @@ class RsaQueue : public Service {
     std::size_t threads = 1;
     std::size_t asks = 128;  // that have no answer yet, of all clients together
     std::size_t per_client = 32;
+    std::size_t guests = 8;  // beside `asks`, of all guests together
   };
 
   // `behind` gives no answer after this has gone.
@@ -39,13 +40,14 @@ class RsaQueue : public Service {
   void stop() { pool_.reset(); }
 
  private:
-  bool admit(const ed25519::Point& client);
-  void release(const ed25519::Point& client);
+  bool admit(const Caller& caller);
+  void release(const Caller& caller);
 
   Service& behind_;
   const Limits limits_;
   std::mutex mutex_;
   std::multiset<ed25519::Point> admitted_;  // a client once for each of its asks
+  std::size_t guests_ = 0;
   std::optional<boost::asio::thread_pool> pool_;
 };
 

@@ -5,8 +5,8 @@
 //   server->recheck_clients();                  // after the list of clients changed
 //   server->stop([&] { io.stop(); });           // asks in flight are answered first
 //
-// Strangers never take a client's place: who has not shown an allowed key yet is counted apart, and
-// the oldest of them makes room for the newest. Everything that a client can make grow has a limit
+// Strangers never take a client's place: who has not shown a key yet is counted apart
+// (handshakes.h), and so are guests (guests.h). Everything that a client can make grow has a limit
 // (Limits); what exceeds it is not read, or is refused, never stored.
 //
 // Destroy it after io.run() returned, or after `stopped` was called.
@@ -18,7 +18,6 @@
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <functional>
-#include <list>
 #include <map>
 #include <memory>
 #include <set>
@@ -26,6 +25,8 @@
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
 #include "crypto/ed25519/signing_key.h"
+#include "node/server/guests.h"
+#include "node/server/handshakes.h"
 #include "node/server/service.h"
 #include "proto/channel/context.h"
 #include "proto/channel/stream.h"
@@ -35,12 +36,12 @@ namespace quorate::server {
 struct Limits {
   std::size_t connections = 1'024;
   std::size_t connections_per_client = 8;
-  std::size_t handshakes = 256;  // under way, and not counted as connections
-  std::size_t handshakes_per_address = 16;
   std::size_t asks_in_flight = 64;  // per connection; beyond, nothing more is read from it
   // Of asks in flight and of answers that have not left, likewise; a `history` counts as a whole
   // frame until it is answered.
   std::size_t bytes_in_flight = 8 << 20;
+  HandshakeLimits handshakes{};
+  GuestLimits guests{};
 };
 
 struct Settings {
@@ -48,7 +49,12 @@ struct Settings {
   Limits limits;
   channel::Deadlines deadlines;
   std::chrono::milliseconds stop = std::chrono::seconds(3);  // what stop() gives asks in flight
+  // Told of each key that is refused. The peer has not proved that the key is its own.
+  std::function<void(const ed25519::Point& key, const boost::asio::ip::address& from)>
+      turned_away{};
 };
+
+enum class AdmitGuests { no, yes };
 
 class Connection;
 
@@ -69,9 +75,16 @@ class Server {
 
   std::uint16_t port() const { return port_; }
   std::size_t connections() const { return connections_.size(); }
-  std::size_t handshakes() const { return handshakes_.size(); }
+  const Handshakes& handshakes() const { return handshakes_; }
+  const Guests& guests() const { return guests_; }
+  std::uint64_t guests_admitted() const { return guests_admitted_; }  // since the start
+  std::uint64_t turned_away() const { return turned_away_; }
 
-  // Closes the connections of clients that are not allowed any more.
+  // Whether keys that are not allowed may connect as guests; at first they may not. It holds for
+  // open connections from the next recheck_clients().
+  void admit_guests(AdmitGuests admit) { admit_guests_ = admit; }
+  // A guest that is allowed now becomes a client. A client that is not allowed any more becomes a
+  // guest. Without guests, all connections but those of allowed clients are closed.
   void recheck_clients();
 
   // For rude_service.h: closes every connection, and each new one at once, until come_back().
@@ -86,24 +99,22 @@ class Server {
   friend class Connection;
   using Tcp = boost::asio::ip::tcp;
   using ErrorCode = boost::system::error_code;
-  struct Handshake {
-    boost::asio::ip::address address;
-    std::shared_ptr<channel::Stream> stream;
-  };
-  using Handshakes = std::list<Handshake>;  // the oldest first
 
   Server(boost::asio::io_context& io, channel::Context context, Settings settings, Allowed allowed,
          Service& service);
   void accept();
   void on_accept(ErrorCode failed, Tcp::socket socket);
-  void make_room_for(const boost::asio::ip::address& address);
-  void start_handshake(Tcp::socket socket, const boost::asio::ip::address& address);
-  void welcome(const std::shared_ptr<channel::Stream>& stream);
+  Status check(const ed25519::Point& key) const;
+  void on_handshake(const std::shared_ptr<channel::Stream>& stream,
+                    const boost::asio::ip::address& address, const Status& done);
+  void welcome(const std::shared_ptr<channel::Stream>& stream,
+               const boost::asio::ip::address& address);
+  Status place(const std::shared_ptr<Connection>& connection);
+  void unplace(const std::shared_ptr<Connection>& connection);
   void forget(const std::shared_ptr<Connection>& connection);
   void finish_stopping();
 
   boost::asio::io_context& io_;
-  channel::Context context_;
   Settings settings_;
   Allowed allowed_;
   Service& service_;
@@ -112,8 +123,13 @@ class Server {
   boost::asio::steady_timer stopping_;
   std::uint16_t port_ = 0;
   Handshakes handshakes_;
-  std::set<std::shared_ptr<Connection>> connections_;
+  std::set<std::shared_ptr<Connection>> open_;         // all that have not ended, with a place or not
+  std::set<std::shared_ptr<Connection>> connections_;  // of allowed clients
   std::map<ed25519::Point, std::size_t> per_client_;
+  Guests guests_;
+  AdmitGuests admit_guests_ = AdmitGuests::no;
+  std::uint64_t guests_admitted_ = 0;
+  std::uint64_t turned_away_ = 0;
   bool is_stopping_ = false;
   bool is_away_ = false;
   std::function<void()> stopped_;

@@ -14,6 +14,7 @@ namespace quorate::server {
 struct Caller {
   ed25519::Point identity;
   layout::Protocol protocol = layout::Protocol::v3;
+  bool is_guest = false;  // for queues and limits; what a guest may ask, the core decides
 };
 
 class Service {

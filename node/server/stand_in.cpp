@@ -30,7 +30,7 @@ StandIn::StandIn(boost::asio::io_context& io, Service& behind, Look look)
     : io_(io), behind_(behind), look_(std::move(look)), alive_(std::make_shared<StandIn*>(this)) {}
 
 void StandIn::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
-  if (!ask.has_describe()) {
+  if (!ask.has_describe() || caller.is_guest) {
     behind_.ask(caller, std::move(ask), std::move(reply));
     return;
   }
@@ -47,7 +47,11 @@ void StandIn::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
 }
 
 void StandIn::remember(const wire::v1::Answer& answer) {
-  if (answer.has_description()) last_ = answer;
+  if (!answer.has_description()) return;
+  last_ = answer;
+  // They were for the client that asked then, and an older client can't read them.
+  last_->mutable_description()->clear_details();
+  last_->mutable_description()->clear_cards();
 }
 
 void StandIn::wait(const std::shared_ptr<Asked>& asked) {

@@ -6,7 +6,8 @@
 //
 // Every ask goes on to the service behind. Where a `describe` has no answer after half a second, and
 // the keys are not well, it is answered here: with what the node said of itself last, the state of
-// its keys as it is now, and neither checkpoint nor time, since both have moved on.
+// its keys as it is now, and neither checkpoint nor time, since both have moved on. Guests are
+// told less than clients, so they wait for the core.
 
 #pragma once
 

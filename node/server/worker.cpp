@@ -16,10 +16,10 @@ Worker::~Worker() { stop(); }
 void Worker::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
   {
     const std::lock_guard lock(mutex_);
-    if (!is_stopping_ && has_room_for(caller.identity)) {
-      queue_of(caller.identity)
-          .push_back({{caller.identity, std::move(ask), caller.protocol}, std::move(reply)});
-      ++waiting_;
+    if (!is_stopping_ && has_room_for(caller)) {
+      (caller.is_guest ? guests_ : queue_of(caller.identity))
+          .push_back({{caller.identity, std::move(ask), caller.protocol, caller.is_guest}, std::move(reply)});
+      if (!caller.is_guest) ++waiting_;
       changed_.notify_one();
       return;
     }
@@ -40,9 +40,10 @@ void Worker::post(Task task) {
 
 void Worker::retry_parked() {
   const std::lock_guard lock(mutex_);
-  waiting_ += parked_.size();
   for (; !parked_.empty(); parked_.pop_back()) {  // the last first, so that the first ends in front
-    queue_of(parked_.back().asked.client).push_front(std::move(parked_.back()));
+    Waiting& last = parked_.back();
+    if (!last.asked.is_guest) ++waiting_;
+    (last.asked.is_guest ? guests_ : queue_of(last.asked.client)).push_front(std::move(last));
   }
 }
 
@@ -58,7 +59,7 @@ void Worker::stop() {
 void Worker::run() {
   while (true) {
     std::unique_lock lock(mutex_);
-    changed_.wait(lock, [this] { return is_stopping_ || !tasks_.empty() || waiting_ > 0; });
+    changed_.wait(lock, [this] { return is_stopping_ || !tasks_.empty() || waiting_ > 0 || !guests_.empty(); });
     if (is_stopping_) break;
     if (!tasks_.empty()) {
       const Task task = std::move(tasks_.front());
@@ -78,24 +79,31 @@ void Worker::run() {
     }
   };
   for (const auto& [client, asks] : queues_) refuse(asks);
+  refuse(guests_);
   refuse(parked_);
+  guests_.clear();
   queues_.clear();
   turns_.clear();
   waiting_ = 0;
   parked_.clear();
 }
 
-bool Worker::has_room_for(const ed25519::Point& client) const {
-  const auto queue = queues_.find(client);
+bool Worker::has_room_for(const Caller& caller) const {
+  if (caller.is_guest) return guests_.size() < limits_.guest_queue;
+  const auto queue = queues_.find(caller.identity);
   return waiting_ < limits_.queue &&
          (queue == queues_.end() || queue->second.size() < limits_.per_client);
 }
 
-bool Worker::can_park_for(const ed25519::Point& client) const {
-  const auto of_client = std::ranges::count_if(
-      parked_, [&](const Waiting& one) { return one.asked.client == client; });
-  return parked_.size() < limits_.parked &&
-         static_cast<std::size_t>(of_client) < limits_.parked_per_client;
+bool Worker::can_park(const Asked& asked) const {
+  std::size_t alike = 0;
+  std::size_t of_client = 0;
+  for (const Waiting& one : parked_) {
+    if (one.asked.is_guest == asked.is_guest) ++alike;
+    if (one.asked.client == asked.client) ++of_client;
+  }
+  return alike < (asked.is_guest ? limits_.guests_parked : limits_.parked) &&
+         of_client < limits_.parked_per_client;
 }
 
 // For somebody who adds to it at once: a client without asks gets a turn here.
@@ -123,6 +131,10 @@ std::vector<Worker::Waiting> Worker::take_batch() {
       turns_.push_back(queue->first);
     }
   }
+  for (std::size_t i = 0; i < limits_.guests_per_batch && !guests_.empty(); ++i) {
+    batch.push_back(std::move(guests_.front()));
+    guests_.pop_front();
+  }
   return batch;
 }
 
@@ -141,7 +153,7 @@ void Worker::serve(std::vector<Waiting> batch) {
       continue;
     }
     const std::lock_guard lock(mutex_);
-    if (can_park_for(asks[i].client)) {
+    if (can_park(asks[i])) {
       parked_.push_back({std::move(asks[i]), std::move(batch[i].reply)});
     } else {
       batch[i].reply(come_again(Code::provider_unavailable,

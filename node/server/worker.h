@@ -15,6 +15,9 @@
 // A parked ask waits for somebody else, so it takes no place in the queue: invented key ids in
 // tokens must not lock out those who need no provider. Parked asks have places of their own, and
 // beyond them the ask is refused with `provider_unavailable` and the same wait.
+//
+// Guests have one queue together, and places of their own for parked asks. A batch ends with a few
+// of their asks, so a client waits for no more than those, however many guests there are.
 
 #pragma once
 
@@ -42,6 +45,7 @@ class Worker : public Service {
     ed25519::Point client;
     wire::v1::Ask ask;
     layout::Protocol protocol = layout::Protocol::v3;
+    bool is_guest = false;
   };
   // Called on the worker's thread with what waits, the asks of one client in order of arrival;
   // gives one answer each. Nothing in an answer's place: the ask is parked until retry_parked(),
@@ -57,6 +61,9 @@ class Worker : public Service {
     std::size_t batch = 256;    // that are handed over together
     std::size_t histories = 8;  // in one batch: each is answered with up to a megabyte
     std::uint32_t wait_s = node::busy_wait_s;  // what a refused client is told to wait
+    std::size_t guest_queue = 256;
+    std::size_t guests_parked = 32;
+    std::size_t guests_per_batch = 4;  // beside `batch`
   };
 
   Worker(Handle handle, Limits limits);
@@ -89,8 +96,8 @@ class Worker : public Service {
     Reply reply;
   };
   void run();
-  bool has_room_for(const ed25519::Point& client) const;
-  bool can_park_for(const ed25519::Point& client) const;
+  bool has_room_for(const Caller& caller) const;
+  bool can_park(const Asked& asked) const;
   std::deque<Waiting>& queue_of(const ed25519::Point& client);
   std::vector<Waiting> take_batch();
   void serve(std::vector<Waiting> batch);
@@ -105,6 +112,7 @@ class Worker : public Service {
   std::map<ed25519::Point, std::deque<Waiting>> queues_;  // per client, none of them empty
   std::deque<ed25519::Point> turns_;                      // whose queue is next; each client once
   std::size_t waiting_ = 0;                               // in all queues together
+  std::deque<Waiting> guests_;
   std::deque<Waiting> parked_;
   bool is_stopping_ = false;
   std::thread thread_;

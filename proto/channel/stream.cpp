@@ -20,6 +20,8 @@ namespace asio = boost::asio;
 
 namespace {
 
+constexpr std::size_t length_size = 4;  // in front of each message
+
 // Whether the peer can hear nothing more. It must not be read from again: Asio waits for a change
 // of the socket, and after its end there is none.
 bool is_gone(boost::system::error_code failed) {
@@ -105,6 +107,14 @@ void Stream::read_frame(std::function<void(Result<Bytes>)> done) {
 // Whether there was one, or will never be one again.
 bool Stream::deliver_frame() {
   Result<std::optional<Bytes>> next = frames_.next();
+  if (next) {
+    const std::size_t framed = *next ? length_size + (*next)->size() : undelivered_;
+    if (*next) undelivered_ -= framed;
+    if (framed > length_size + longest_message_) {
+      next = fail(Code::too_large,
+                  "a frame of more than " + std::to_string(longest_message_) + " bytes");
+    }
+  }
   if (next && !*next) return false;
   reading_.cancel();
   is_frame_timed_ = false;
@@ -147,6 +157,7 @@ void Stream::on_read(ErrorCode failed, std::size_t size) {
     return;
   }
   frames_.feed(ByteView(chunk_).first(size));
+  undelivered_ += size;
   if (!deliver_frame()) read_some();
 }
 

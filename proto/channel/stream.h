@@ -60,6 +60,8 @@ class Stream : public std::enable_shared_from_this<Stream> {
   // `written` says that the frame has been handed to the operating system; it is dropped uncalled
   // when the connection ends before. Refuses what no frame holds: `malformed`, `too_large`.
   [[nodiscard]] Status write_frame(ByteView message, std::function<void()> written = {});
+  // From now on a longer incoming message is `too_large`, at the latest when that much of it came.
+  void limit_frames(std::size_t longest) { longest_message_ = longest; }
 
   // `closed` is called once, when the connection has been closed by whomever and the socket is
   // gone. Not before the handshake's callback said Done: a failed handshake needs no second word.
@@ -118,6 +120,8 @@ class Stream : public std::enable_shared_from_this<Stream> {
   std::function<void(Status)> handshake_done_;
   std::function<void(Result<Bytes>)> read_done_;
   wire::FrameReader frames_;
+  std::size_t longest_message_ = wire::longest_message;
+  std::size_t undelivered_ = 0;  // bytes in `frames_`
   std::array<std::uint8_t, chunk_size> chunk_{};
   bool is_frame_timed_ = false;
   std::deque<Outgoing> outgoing_;

@@ -1,0 +1,168 @@
+#include "node/server/handshakes.h"
+
+#include <boost/asio/post.hpp>
+#include <set>
+#include <utility>
+
+namespace quorate::server {
+namespace {
+
+// How soon sockets that found no place are looked at again, unless a handshake ends before.
+constexpr auto next_turn_after = std::chrono::milliseconds(10);
+
+}  // namespace
+
+struct Handshakes::Waiting {
+  boost::asio::ip::tcp::socket socket;
+  boost::asio::steady_timer deadline;
+  Address address;
+  Network network;
+  bool has_sent = false;
+  std::list<std::shared_ptr<Waiting>>::iterator place{};
+};
+
+Handshakes::Handshakes(boost::asio::io_context& io, channel::Context context,
+                       HandshakeLimits limits, channel::Deadlines deadlines, Calls calls)
+    : io_(io),
+      context_(std::move(context)),
+      limits_(limits),
+      deadlines_(deadlines),
+      calls_(std::move(calls)),
+      retry_(io) {}
+
+void Handshakes::add(boost::asio::ip::tcp::socket socket, const Address& from) {
+  const Network network = network_of(from);
+  Lane& lane = known_networks_.contains(network) ? known() : others();
+  if (lane.waiting.size() >= limits_.waiting) {
+    const std::size_t most = lane.waiting_counts.most();
+    remove(lane, **std::ranges::find_if(lane.waiting, [&](const auto& one) {
+             return lane.waiting_counts.of(one->network) == most;
+           }));
+  }
+  const auto added = std::make_shared<Waiting>(Waiting{
+      std::move(socket), boost::asio::steady_timer(io_, deadlines_.handshake), from, network});
+  added->place = lane.waiting.insert(lane.waiting.end(), added);
+  lane.waiting_counts.add(network);
+  // The lane is its only owner, so where it is still there, this object is too.
+  const std::weak_ptr<Waiting> weak = added;
+  added->deadline.async_wait([&lane, weak](const boost::system::error_code&) {
+    if (const auto late = weak.lock()) remove(lane, *late);
+  });
+  added->socket.async_wait(boost::asio::socket_base::wait_read,
+                           [this, weak](const boost::system::error_code&) {
+                             const auto ready = weak.lock();
+                             if (!ready) return;
+                             ready->has_sent = true;
+                             schedule();
+                           });
+}
+
+void Handshakes::remove(Lane& lane, Waiting& waiting) {
+  lane.waiting_counts.remove(waiting.network);
+  lane.waiting.erase(waiting.place);
+}
+
+void Handshakes::know(const Address& address) {
+  known_networks_.insert_or_assign(network_of(address), Clock::now());
+  if (known_networks_.size() <= limits_.known_networks) return;
+  known_networks_.erase(
+      std::ranges::min_element(known_networks_, {}, [](const auto& one) { return one.second; }));
+}
+
+void Handshakes::close_all(const Error& why) {
+  for (Lane& lane : lanes_) {
+    while (!lane.waiting.empty()) remove(lane, *lane.waiting.front());
+    for (const Running& one : lane.running) one.stream->close(why);
+  }
+  retry_.cancel();
+}
+
+void Handshakes::schedule() {
+  if (waiting() == 0 || std::exchange(is_scheduled_, true)) return;
+  boost::asio::post(io_, [this, alive = std::weak_ptr(alive_)] {
+    if (!alive.expired()) take_turn();
+  });
+}
+
+void Handshakes::take_turn() {
+  is_scheduled_ = false;
+  if (begin_one(known())) {
+    schedule();
+    return;
+  }
+  const Clock::time_point now = Clock::now();
+  const Clock::duration second = std::chrono::seconds(1);
+  if (others_paid_until_ < now + second && begin_one(others())) {
+    others_paid_until_ =
+        std::max(others_paid_until_, now) + second / static_cast<Clock::rep>(limits_.others_per_s);
+    schedule();
+    return;
+  }
+  const auto has_ready = [](const Lane& lane) {
+    return std::ranges::any_of(lane.waiting, [](const auto& one) { return one->has_sent; });
+  };
+  if (std::ranges::none_of(lanes_, has_ready)) return;
+  retry_.expires_after(next_turn_after);
+  retry_.async_wait([this, alive = std::weak_ptr(alive_)](const boost::system::error_code& stale) {
+    if (!stale && !alive.expired()) schedule();
+  });
+}
+
+bool Handshakes::begin_one(Lane& lane) {
+  std::set<Network> full;
+  for (auto place = lane.waiting.rbegin(); place != lane.waiting.rend(); ++place) {
+    Waiting& next = **place;
+    if (!next.has_sent || full.contains(next.network)) continue;
+    if (lane.running_counts.of(next.network) >= limits_.per_network &&
+        !make_room(lane, &next.network)) {
+      full.insert(next.network);
+      continue;
+    }
+    if (lane.running.size() >= limits_.running && !make_room(lane, nullptr)) return false;
+    begin(lane, next);
+    return true;
+  }
+  return false;
+}
+
+// Among the handshakes of one network, or with null among all.
+bool Handshakes::make_room(Lane& lane, const Network* within) {
+  const auto counts = [&](const Running& one) {
+    return within == nullptr || one.network == *within;
+  };
+  auto leaving = std::ranges::find_if(
+      lane.running, [&](const Running& one) { return counts(one) && *one.is_refused; });
+  if (leaving == lane.running.end()) {
+    leaving = std::ranges::find_if(lane.running, counts);
+    if (leaving == lane.running.end() || Clock::now() - leaving->since < limits_.grace)
+      return false;
+  }
+  leaving->stream->close({Code::busy, "too many handshakes are under way"});
+  lane.running_counts.remove(leaving->network);
+  lane.running.erase(leaving);
+  return true;
+}
+
+void Handshakes::begin(Lane& lane, Waiting& waiting) {
+  const auto is_refused = std::make_shared<bool>(false);
+  const auto stream = channel::Stream::make(std::move(waiting.socket), context_, deadlines_,
+                                            [this, is_refused](const ed25519::Point& key) {
+                                              Status verdict = calls_.check(key);
+                                              *is_refused = !verdict;
+                                              return verdict;
+                                            });
+  lane.running.push_back({waiting.network, Clock::now(), stream, is_refused});
+  lane.running_counts.add(waiting.network);
+  ++unended_;
+  stream->handshake([this, &lane, stream, address = waiting.address](const Status& done) {
+    --unended_;
+    // Gone already, if it had to make room for another.
+    if (lane.running.remove_if([&](const Running& one) { return one.stream == stream; }) > 0)
+      lane.running_counts.remove(network_of(address));
+    schedule();
+    calls_.ended(stream, address, done);
+  });
+  remove(lane, waiting);
+}
+
+}  // namespace quorate::server
