@@ -1,11 +1,14 @@
-// The commands of quorate-node other than `init` and `run`. main.cpp has their help texts.
+// The commands of quorate-node other than `init` and `run`. main.cpp and operator_options.cpp have
+// their help texts.
 
 #pragma once
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "crypto/base/result.h"
+#include "node/setup/drop_ins.h"
 
 namespace quorate::node {
 
@@ -21,6 +24,22 @@ struct Arguments {
   std::string root;                      // list free, list forget
   std::string ceremony, key, signature;  // accept, reject; `key` also of list trust
   bool is_answered = false;              // --yes
+  bool is_dry_run = false;               // of every command that changes the node's files
+  bool takes_all = false;                // accept
+  std::uint32_t wait_s = 0;              // accept
+  std::vector<std::string> node_cards;   // accept
+  std::vector<std::string> words;  // admit: cards and names; dismiss: names; notify: the program
+  std::vector<std::string> groups, roles;  // admit, dismiss
+  bool adds = false, replaces = false;     // admit
+  std::vector<std::string> keys, clients;  // dismiss
+  std::string person;                      // people
+  bool restarts_later = false;             // reload
+  std::string output;                      // card, export
+  bool turns_off = false;                  // allow-login, replace-root, notify
+  setup::LoginSettings login;              // allow-login
+  std::string ca_file;                     // allow-login
+  std::string by, renewals_from;           // replace-root, with `root`
+  std::string address, listen;             // move
 };
 
 // Each returns its exit code: 0, or this one. An error means that it could not do its work at all.
@@ -29,6 +48,18 @@ inline constexpr int exit_refused = 1;
 // accept.cpp: the operator's decision, at the node's own machine and without a client.
 [[nodiscard]] Result<int> accept_ceremony(const Arguments& arguments);
 [[nodiscard]] Result<int> reject_ceremony(const Arguments& arguments);
+// people.cpp, settings.cpp, check.cpp and hand_out.cpp: the node may be running.
+[[nodiscard]] Result<int> admit_people(const Arguments& arguments);
+[[nodiscard]] Result<int> dismiss_people(const Arguments& arguments);
+[[nodiscard]] Result<int> list_people(const Arguments& arguments);
+[[nodiscard]] Result<int> allow_login(const Arguments& arguments);
+[[nodiscard]] Result<int> replace_root(const Arguments& arguments);
+[[nodiscard]] Result<int> set_notification(const Arguments& arguments);
+[[nodiscard]] Result<int> move_node(const Arguments& arguments);
+[[nodiscard]] Result<int> check_node(const Arguments& arguments);
+[[nodiscard]] Result<int> reload_node(const Arguments& arguments);
+[[nodiscard]] Result<int> print_card(const Arguments& arguments);
+[[nodiscard]] Result<int> export_node(const Arguments& arguments);
 // custody.cpp: the node must be stopped.
 [[nodiscard]] Result<int> bench_custody(const Arguments& arguments);
 // ledger.cpp and trust.cpp: the node must be stopped, and the HSM is not needed.

@@ -7,9 +7,9 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/system_entropy.h"
+#include "node/commands/commands.h"
 #include "node/custody/guarded.h"
 #include "node/custody/pkcs11/softhsm.h"
-#include "node/commands/commands.h"
 #include "node/program/keys.h"
 #include "node/program/system.h"
 

@@ -6,10 +6,10 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
+#include "node/commands/commands.h"
 #include "node/ledger/erasure.h"
 #include "node/ledger/ledger.h"
 #include "node/program/clocks.h"
-#include "node/commands/commands.h"
 #include "node/program/keys.h"
 #include "node/program/system.h"
 

@@ -1,21 +1,22 @@
-// The command line of quorate-node, with all of its help texts.
+// The command line of quorate-node, and the help texts of `run` and of the commands for a stopped
+// node and for policies.
 
 #include <algorithm>
 #include <charconv>
 #include <cstdio>
 #include <exception>
-#include <map>
 #include <string>
 
 #include <sodium.h>
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
-#include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
-#include "node/custody/memory.h"
 #include "node/commands/commands.h"
-#include "node/program/init.h"
+#include "node/commands/init_command.h"
+#include "node/commands/operator_options.h"
+#include "node/commands/owner.h"
+#include "node/custody/memory.h"
 #include "node/program/run.h"
 #include "platform/command_line/parse.h"
 #include "version.h"
@@ -24,9 +25,11 @@ namespace {
 
 using quorate::Code;
 using quorate::Error;
-using quorate::node::Arguments;
+using quorate::node::as_owner;
+using quorate::node::become_owner;
+using quorate::node::Commands;
 using quorate::node::exit_refused;
-using quorate::node::InitOptions;
+using quorate::node::InitArguments;
 using quorate::node::RunOptions;
 
 constexpr int exit_configuration = 2;
@@ -41,92 +44,6 @@ int report(const Error& error) {
   complain(error.message.c_str());
   if (error.code == Code::internal) return exit_internal;
   return error.code == Code::clock_behind ? exit_refused : exit_configuration;
-}
-
-int run_init(const InitOptions& options, bool as_json) {
-  const auto done = quorate::node::init(options);
-  if (!done) return report(done.error());
-  const std::string identity = quorate::to_hex(done->keys.identity.bytes());
-  const std::string cosigner = quorate::to_hex(done->keys.cosigner.bytes());
-  if (as_json) {
-    std::puts(nlohmann::json{{"name", options.name},
-                             {"quorum", options.quorum},
-                             {"operator", options.operator_name},
-                             {"listen", done->listen},
-                             {"address", done->address},
-                             {"identity", identity},
-                             {"cosigner", cosigner},
-                             {"custody", done->custody},
-                             {"mode", done->mode},
-                             {"passed_over", done->passed_over},
-                             {"note", done->note}}
-                  .dump()
-                  .c_str());
-    return 0;
-  }
-  std::printf("%s is ready in %s\n", options.name.c_str(), options.directory.c_str());
-  std::printf("  custody   %s\n", done->custody.c_str());
-  if (!done->mode.empty()) {
-    std::printf(
-        "  sealing   %s%s\n", done->mode.c_str(),
-        done->passed_over.empty() ? "" : (", as others failed: " + done->passed_over).c_str());
-  }
-  if (!done->note.empty()) std::printf("  note      %s\n", done->note.c_str());
-  std::printf(
-      "\nFor the roster.toml of its clients:\n\n[[node]]\nname = \"%s\"\noperator = \"%s\"\n",
-      options.name.c_str(), options.operator_name.c_str());
-  if (done->address.empty()) {
-    const std::string port = done->listen.substr(done->listen.rfind(':'));
-    std::printf(
-        "address = \"<this machine>%s\"  # write the name or address by which clients reach it\n",
-        port.c_str());
-  } else {
-    std::printf("address = \"%s\"\n", done->address.c_str());
-  }
-  std::printf("identity = \"%s\"\ncosigner = \"%s\"\n", identity.c_str(), cosigner.c_str());
-  std::printf(
-      "\nNext: name its clients and administrators in %s/node.toml, then\n"
-      "  quorate-node run %s\n",
-      options.directory.c_str(), options.directory.c_str());
-  return 0;
-}
-
-void add_init(CLI::App& app, InitOptions& options, bool& as_json) {
-  CLI::App* init =
-      app.add_subcommand("init", "Create a node's directory, keys and configuration files");
-  init->add_option("DIR", options.directory, "The node's directory; must be empty or absent")
-      ->required();
-  init->add_option("--name", options.name,
-                   "The node's name, as it will appear in the clients' rosters")
-      ->required();
-  init->add_option("--quorum", options.quorum, "The quorum's name, which can't be changed later")
-      ->required();
-  init->add_option("--operator", options.operator_name, "A name for whoever runs the node")
-      ->required();
-  init->add_option("--listen", options.listen, "The address to listen on: HOST:PORT")->required();
-  init->add_option("--address", options.address,
-                   "The HOST:PORT that clients connect to, if it differs from --listen");
-  init->add_option(
-          "--custody", options.custody,
-          "What protects the keys: an HSM (pkcs11), or a passphrase (file, for trying out)")
-      ->required()
-      ->check(CLI::IsMember({"pkcs11", "file"}));
-  init->add_option("--uri", options.uri,
-                   "The RFC 7512 URI of an existing PKCS#11 token, with serial and module-path; by "
-                   "default a SoftHSM token is created in DIR");
-  init->add_option("--pin-file", options.pin_file,
-                   "A file with the HSM's PIN or the passphrase; it must have mode 0600");
-  init->add_option("--mode", options.mode,
-                   "How the HSM encrypts shares: gcm, gcm-device-iv, cbc or rsa-oaep; by default "
-                   "the first that works")
-      ->check(CLI::IsMember({"gcm", "gcm-device-iv", "cbc", "rsa-oaep"}));
-  init->add_option("--existing-key", options.existing_key,
-                   "With --uri: encrypt shares with the AES or RSA key of this label, which you "
-                   "created with the vendor's tool");
-  init->add_flag("--json", as_json, "Print one JSON object");
-  init->footer(
-      "Example:\n  quorate-node init /var/lib/quorate/alpha --name alpha --quorum demo \\\n"
-      "      --operator ops-a --listen 127.0.0.1:7201 --custody pkcs11");
 }
 
 // Not in a release: there `run` knows no such option.
@@ -197,27 +114,9 @@ void add_run(CLI::App& app, RunOptions& options, bool& accept_clock) {
       ->expected(4);
   add_plant(*run, options);
   run->footer(
-      "SIGTERM stops the node cleanly. SIGHUP makes it reload policy.toml and look for its HSM.\n"
+      "SIGTERM stops the node cleanly. SIGHUP makes it reload its files and look for its HSM.\n"
       "Example:\n  quorate-node run /var/lib/quorate/alpha");
 }
-
-// The commands of commands.h.
-struct Commands {
-  using Run = quorate::Result<int> (*)(const Arguments&);
-  Arguments arguments;
-  std::map<const CLI::App*, Run> runs;
-
-  CLI::App* add(CLI::App* parent, const char* name, const char* help, const char* directory,
-                Run run) {
-    CLI::App* command = parent->add_subcommand(name, help);
-    command->add_option("DIR", arguments.directory, directory)->required();
-    runs.emplace(command, run);
-    return command;
-  }
-  void add_json(CLI::App* command) {
-    command->add_flag("--json", arguments.as_json, "Print one JSON object");
-  }
-};
 
 constexpr const char* of_stopped = "The directory of a stopped node";
 
@@ -225,33 +124,10 @@ CLI::App* add_group(CLI::App& app, const char* name, const char* help) {
   return app.add_subcommand(name, help)->require_subcommand(1);
 }
 
-void add_accept(CLI::App& app, Commands& all) {
-  const char* const directory = "The node's directory";
-  for (CLI::App* command :
-       {all.add(&app, "accept",
-                "Accept a reshare, import or retirement that is waiting at this node", directory,
-                quorate::node::accept_ceremony),
-        all.add(&app, "reject", "Reject a waiting ceremony; this can't be undone", directory,
-                quorate::node::reject_ceremony)}) {
-    command->add_option(
-        "CEREMONY", all.arguments.ceremony,
-        "The ceremony's id, or its first 8 digits; leave it out to list those waiting");
-    CLI::Option* key = command->add_option("--key", all.arguments.key, "The operator's SSH key");
-    command
-        ->add_option("--signature", all.arguments.signature,
-                     "A file with the operator's signature, made elsewhere")
-        ->excludes(key)
-        ->check(CLI::ExistingFile);
-    command->add_flag("--yes", all.arguments.is_answered, "Do not ask for confirmation");
-    command->footer("Example:\n  quorate-node " + command->get_name() +
-                    " /var/lib/quorate/alpha 6966e5d1 --key ~/.ssh/id_ed25519");
-  }
-}
-
 void add_custody(CLI::App& app, Commands& all) {
   CLI::App* bench = all.add(add_group(app, "custody", "Measure the HSM of a stopped node"), "bench",
                             "Measure how fast the HSM is, to help you choose share_exposure",
-                            of_stopped, quorate::node::bench_custody);
+                            of_stopped, as_owner<quorate::node::bench_custody>);
   all.add_json(bench);
   bench->footer(
       "Uses the HSM up to 200 times, for 5 seconds at most. Some devices record each use in an "
@@ -264,14 +140,14 @@ void add_ledger(CLI::App& app, Commands& all) {
       add_group(app, "ledger", "Verify a stopped node's ledger, or erase personal data from it");
   CLI::App* verify = all.add(ledger, "verify",
                              "Hash every record again, and compare with the last signed checkpoint",
-                             of_stopped, quorate::node::verify_ledger);
+                             of_stopped, as_owner<quorate::node::verify_ledger>);
   all.add_json(verify);
   verify->footer(
       "If the ledger was rewritten, this says what differs and exits with 1.\n"
       "Example:\n  quorate-node ledger verify /var/lib/quorate/alpha");
   CLI::App* erase = all.add(
       ledger, "erase", "Erase the names, ID tokens and reasons in old records; the records stay",
-      of_stopped, quorate::node::erase_ledger);
+      of_stopped, as_owner<quorate::node::erase_ledger>);
   erase
       ->add_option("--before", all.arguments.before,
                    "Only in records older than this day: YYYY-MM-DD in UTC")
@@ -287,7 +163,7 @@ void add_trust(CLI::App& app, Commands& all) {
       add_group(app, "bundle", "Recover from a failed trust bundle, or choose the first one");
   CLI::App* free = all.add(
       bundle, "free", "Let the node sign a different bundle for a version that it already approved",
-      of_stopped, quorate::node::free_bundle);
+      of_stopped, as_owner<quorate::node::free_bundle>);
   free->add_option("VERSION", all.arguments.version, "The bundle's version")->required();
   free->footer(
       "A node signs only one bundle of each version, because two would stop every verifier. Use\n"
@@ -297,7 +173,7 @@ void add_trust(CLI::App& app, Commands& all) {
       "Example:\n  quorate-node bundle free /var/lib/quorate/alpha 4");
   CLI::App* trust =
       all.add(bundle, "trust", "Name the trust bundle that the node may accept as its first",
-              of_stopped, quorate::node::trust_bundle);
+              of_stopped, as_owner<quorate::node::trust_bundle>);
   trust
       ->add_option("SHA256", all.arguments.sha256,
                    "The hash of the bundle's payload, in lower-case hex")
@@ -322,14 +198,14 @@ void add_list(CLI::App& app, Commands& all) {
       "  quorate-node list trust /var/lib/quorate/delta revocations.pub");
   CLI::App* forget =
       all.add(group, "forget", "Drop the lists of a revocation root, and never heed it again",
-              of_stopped, quorate::node::forget_list);
+              of_stopped, as_owner<quorate::node::forget_list>);
   forget->add_option("ROOT", all.arguments.root, root_help)->required();
   forget->footer(
       "The node signs again for everybody who stands only on that root's lists. You can't undo\n"
       "this. Use it when the root itself was misused, after you have revoked under another one.\n"
       "Example:\n  quorate-node list forget /var/lib/quorate/alpha revocations");
   CLI::App* free = all.add(group, "free", "Drop all of a root's lists but one of the newest",
-                           of_stopped, quorate::node::free_list);
+                           of_stopped, as_owner<quorate::node::free_list>);
   free->add_option("ROOT", all.arguments.root, root_help)->required();
   free->footer(
       "The next list must have the entries of all lists that the node holds. If lists that were\n"
@@ -369,15 +245,15 @@ void add_policy(CLI::App& app, Commands& all) {
       "Example:\n  quorate-node policy diff /var/lib/quorate/alpha new-policy.toml");
 }
 
-// With --json, `ledger` and `policy` print their errors as JSON too.
+// A command with --json prints its errors as JSON too.
 int report_failure(const CLI::App& app, const Error& error, bool as_json) {
   const bool is_ledger = app.got_subcommand("ledger");
   const bool is_rewritten = is_ledger && error.code == Code::ledger_rewritten;
-  if (as_json && (is_ledger || app.got_subcommand("policy"))) {
+  if (as_json && !app.got_subcommand("custody")) {
     const nlohmann::json failure{{"result", is_rewritten ? "rewritten" : "failed"},
                                  {"code", name(error.code)},
                                  {"reason", error.message}};
-    std::puts(failure.dump().c_str());
+    std::puts(failure.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace).c_str());
   } else {
     complain(error.message.c_str());
   }
@@ -391,14 +267,13 @@ int quorate_node(int argc, char** argv) {
       "quorate-node");
   app.set_version_flag("--version", std::string(quorate::version));
   app.require_subcommand(1);
-  InitOptions init;
+  InitArguments init;
   RunOptions run;
-  bool as_json = false;
   bool accept_clock = false;
-  add_init(app, init, as_json);
+  add_init(app, init);
   add_run(app, run, accept_clock);
   Commands all;
-  add_accept(app, all);
+  add_operator_commands(app, all);
   add_custody(app, all);
   add_ledger(app, all);
   add_trust(app, all);
@@ -408,13 +283,17 @@ int quorate_node(int argc, char** argv) {
   const auto printed = [&](int exit) {
     return quorate::command_line::exit_after_output(app.get_name(), exit);
   };
-  if (app.got_subcommand("init")) return printed(run_init(init, as_json));
+  if (app.got_subcommand("init")) {
+    const quorate::Result<int> exit = run_init(init);
+    return printed(exit ? *exit : report(exit.error()));
+  }
   for (const auto& [command, run_command] : all.runs) {
     if (!command->parsed()) continue;
     const quorate::Result<int> exit = run_command(all.arguments);
     return printed(exit ? *exit : report_failure(app, exit.error(), all.arguments.as_json));
   }
   if (accept_clock) run.accept_clock = quorate::node::AcceptClock::yes;
+  if (const auto became = become_owner(run.directory); !became) return report(became.error());
   const auto done = quorate::node::run(run);
   return done ? 0 : report(done.error());
 }

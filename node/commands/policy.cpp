@@ -5,11 +5,11 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
-#include "node/policy/explain.h"
-#include "node/policy/format.h"
-#include "node/program/clocks.h"
 #include "node/commands/commands.h"
-#include "node/program/policy_files.h"
+#include "node/folder/folder.h"
+#include "node/policy/words/explain.h"
+#include "node/policy/words/format.h"
+#include "node/program/clocks.h"
 #include "node/program/system.h"
 #include "proto/oidc/providers.h"
 
@@ -34,7 +34,7 @@ Result<PolicyFiles> read_from(const fs::path& path) {
   }
   PolicyFiles files;
   if (is_directory) {
-    QUORATE_TRY(files, read_policy(path));
+    QUORATE_TRY(files, folder::load_policy(path));
     oidc::Providers providers;
     QUORATE_CHECK(providers.configure(files.issuers, files.pinned_keys));
     return files;

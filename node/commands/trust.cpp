@@ -2,6 +2,7 @@
 
 #include "crypto/base/hex.h"
 #include "node/commands/commands.h"
+#include "node/commands/owner.h"
 #include "node/program/keys.h"
 #include "node/program/system.h"
 #include "node/store/store.h"
@@ -87,6 +88,7 @@ Result<int> trust_list(const Arguments& arguments) {
   QUORATE_TRY(const std::string text, read_text(arguments.key, Pipes::read));
   const Result<ssh::PublicKey> key = ssh::read_key(text);
   if (!key) return fail(Code::usage, arguments.key + ": " + key.error().message);
+  QUORATE_CHECK(become_owner(arguments.directory));
   QUORATE_TRY(const auto store, store_of_stopped(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
   QUORATE_TRY(HeldTrust held_trust, open_with_roots(*store));

@@ -4,7 +4,6 @@
 #include "platform/settings/address.h"
 
 namespace quorate::node {
-namespace {
 
 Result<settings::Address> address_in(const char* option, const std::string& text) {
   auto address = settings::parse_address(text);
@@ -15,7 +14,14 @@ Result<settings::Address> address_in(const char* option, const std::string& text
   return address;
 }
 
-}  // namespace
+Result<settings::Address> reachable_address(const std::string& text) {
+  QUORATE_TRY(settings::Address address, address_in("--address", text));
+  if (!address.is_every_address()) return address;
+  return fail(Code::configuration,
+              "--address " + address.text() +
+                  ": clients can't connect to this address; expected the name or address"
+                  " by which clients know this machine");
+}
 
 Status settle_addresses(InitOptions& options) {
   QUORATE_TRY(const settings::Address listen, address_in("--listen", options.listen));
@@ -24,13 +30,7 @@ Status settle_addresses(InitOptions& options) {
     if (!listen.is_every_address()) options.address = options.listen;
     return Done{};
   }
-  QUORATE_TRY(const settings::Address address, address_in("--address", options.address));
-  if (address.is_every_address()) {
-    return fail(Code::configuration,
-                "--address " + address.text() +
-                    ": clients can't connect to this address; expected the name or address"
-                    " by which clients know this machine");
-  }
+  QUORATE_TRY(const settings::Address address, reachable_address(options.address));
   options.address = address.text();
   return Done{};
 }

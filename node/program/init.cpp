@@ -7,8 +7,9 @@
 #include "node/custody/file/backend.h"
 #include "node/custody/pkcs11/init.h"
 #include "node/custody/pkcs11/softhsm.h"
-#include "node/policy/policy.h"
 #include "node/program/addresses.h"
+#include "node/program/card_file.h"
+#include "node/program/clocks.h"
 #include "node/program/system.h"
 
 namespace quorate::node {
@@ -113,15 +114,35 @@ Result<Made> make_passphrase(const InitOptions& options, Entropy& entropy) {
   return made;
 }
 
+Result<setup::FirstFiles> files_with(const InitOptions& options, const CustodySettings& custody) {
+  setup::Beginning beginning = options.beginning;
+  if (options.address != options.listen) beginning.address = options.address;
+  return setup::first_files(
+      {options.name, options.quorum, options.operator_name, options.listen, custody}, beginning);
+}
+
+// node.toml comes last: without it no command and no service takes the directory for a node.
+Status write_first_files(const fs::path& directory, const setup::FirstFiles& files) {
+  for (const folder::Texts* texts : {&files.issuer_files, &files.folder.texts}) {
+    for (const auto& [path, text] : *texts) {
+      if (path == "node.toml") continue;
+      std::error_code ignored;  // writing into it says what is wrong
+      fs::create_directories((directory / path).parent_path(), ignored);
+      if (path != folder::people_folder) QUORATE_CHECK(write_new(directory / path, text, 0644));
+    }
+  }
+  QUORATE_CHECK(write_replacing(directory / "node.toml", files.folder.texts.at("node.toml"), 0644));
+  // An adopted policy may name files that this machine lacks.
+  QUORATE_CHECK(folder::load(directory));
+  return Done{};
+}
+
 Result<Initialized> init_in(const InitOptions& options, std::optional<SealKey>& seal_key) {
   if (options.custody != "pkcs11" && !(options.mode + options.existing_key).empty()) {
     return fail(Code::configuration, "--mode and --existing-key are for --custody pkcs11");
   }
   SystemEntropy entropy;
-  // The names are judged before anything is made.
-  CustodySettings any{CustodySettings::Kind::file, {}, {}};
-  QUORATE_CHECK(config::initial_text(
-      {options.name, options.quorum, options.operator_name, options.listen, any}));
+  QUORATE_CHECK(files_with(options, {}));  // the names are judged before anything is made
   QUORATE_TRY(const std::unique_ptr<store::Store> store,
               store::Store::open(options.directory / "node.db"));
   QUORATE_TRY(const Made made, options.custody == "pkcs11"
@@ -131,16 +152,22 @@ Result<Initialized> init_in(const InitOptions& options, std::optional<SealKey>& 
               open_backend(options.directory, made.settings, *store, {}));
   custody::Custody custody(*backend, entropy);
   QUORATE_TRY(const PublicKeys keys, make_keys(custody, *store, entropy));
-  QUORATE_TRY(const std::string text,
-              config::initial_text({options.name, options.quorum, options.operator_name,
-                                    options.listen, made.settings}));
-  QUORATE_CHECK(write_new(options.directory / "policy.toml", policy::initial_text(), 0644));
-  QUORATE_CHECK(write_new(options.directory / "node.toml", text, 0644));
-  return Initialized{keys,      custody.description(), made.mode,      made.passed_over,
-                     made.note, options.listen,        options.address};
+  QUORATE_TRY(const setup::FirstFiles files, files_with(options, made.settings));
+  QUORATE_TRY(const Keys secret, open_keys(custody, *store));
+  QUORATE_TRY(const std::string card_text,
+              signed_card_text(files.folder.config, secret, read_clocks().wall_ms / 1000));
+  if (!card_text.empty()) QUORATE_CHECK(write_new(options.directory / card_file, card_text, 0644));
+  QUORATE_CHECK(write_first_files(options.directory, files));
+  return Initialized{keys,      custody.description(), made.mode,       made.passed_over,
+                     made.note, options.listen,        options.address, card_text};
 }
 
 }  // namespace
+
+Result<setup::FirstFiles> preview(InitOptions options) {
+  QUORATE_CHECK(settle_addresses(options));
+  return files_with(options, {});
+}
 
 Result<Initialized> init(const InitOptions& given) {
   InitOptions options = given;

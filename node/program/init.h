@@ -1,5 +1,5 @@
-// `quorate-node init DIR`: a node's directory, its keys in its own custody, and a configuration
-// that serves nobody until an operator says whom.
+// `quorate-node init DIR`: a node's directory, its keys in its own custody, and the files that
+// say whom it serves.
 
 #pragma once
 
@@ -8,6 +8,7 @@
 
 #include "crypto/base/result.h"
 #include "node/program/keys.h"
+#include "node/setup/first_files.h"
 
 namespace quorate::node {
 
@@ -23,6 +24,7 @@ struct InitOptions {
   std::string pin_file;  // with `uri`: of its PIN; with file: of the passphrase; empty: generated
   std::string mode;      // pkcs11: gcm, gcm-device-iv, cbc, rsa-oaep; empty: the first that works
   std::string existing_key;  // with `uri`: the label of a key to be the seal key; empty: a new one
+  setup::Beginning beginning{};  // its `address` follows from the two above
 };
 
 struct Initialized {
@@ -33,7 +35,12 @@ struct Initialized {
   std::string note;         // what the operator should know, or empty
   std::string listen;       // in the one form that all files share
   std::string address;      // for clients' rosters; empty: it listens everywhere, and nobody said
+  std::string card;         // the text of DIR/card; empty where `address` is
 };
+
+// What init() would write beside custody and keys. Touches nothing, and fails where init() would for
+// a name, an address or a card.
+[[nodiscard]] Result<setup::FirstFiles> preview(InitOptions options);
 
 // Leaves nothing behind when it fails, neither in the directory nor in the token.
 [[nodiscard]] Result<Initialized> init(const InitOptions& options);

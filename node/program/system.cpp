@@ -3,8 +3,10 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include <cerrno>
 #include <cstdio>
+#include <vector>
+
+#include "node/folder/folder.h"
 
 namespace quorate::node {
 namespace {
@@ -36,7 +38,16 @@ Result<std::string> read_text(const std::filesystem::path& file, Pipes pipes, st
 Result<config::NodeConfig> read_config(const std::filesystem::path& directory) {
   const std::string file = (directory / "node.toml").string();
   QUORATE_TRY(const std::string text, read_text(file));
-  return config::parse(text, file);
+  // A mistake in the policy must not keep an operator from the ledger, or from a ceremony.
+  QUORATE_TRY(const folder::Texts texts, folder::read_texts(directory));
+  std::vector<config::PersonFile> people;
+  for (const auto& [path, content] : texts) {
+    if (!path.starts_with(folder::people_folder) || path == folder::people_folder) continue;
+    QUORATE_TRY(config::PersonFile person,
+                folder::parse_person(content, (directory / path).string()));
+    people.push_back(std::move(person));
+  }
+  return config::parse(text, file, people);
 }
 
 Status write_new(const std::filesystem::path& file, std::string_view content, unsigned mode) {
@@ -62,12 +73,6 @@ Status write_replacing(const std::filesystem::path& file, std::string_view conte
     return failure;
   }
   return sync_folder_of(file);
-}
-
-Status remove_durably(const std::filesystem::path& file) {
-  if (::unlink(file.c_str()) == 0) return sync_folder_of(file);
-  if (errno == ENOENT) return Done{};
-  return cannot("remove", file.string());
 }
 
 }  // namespace quorate::node

@@ -17,6 +17,7 @@ namespace quorate::node {
 [[nodiscard]] Result<std::string> read_text(const std::filesystem::path& file,
                                             Pipes pipes = Pipes::refused,
                                             std::size_t limit = settings::file_limit);
+// With the clients and roles of people.d.
 [[nodiscard]] Result<config::NodeConfig> read_config(const std::filesystem::path& directory);
 
 // Refuses to write over anything. Durable when it returns. Fails with `io`.
@@ -25,7 +26,5 @@ namespace quorate::node {
 // Whole or not at all, and durable when it returns. Fails with `io`.
 [[nodiscard]] Status write_replacing(const std::filesystem::path& file, std::string_view content,
                                      unsigned mode);
-// Durable when it returns; a file that is absent is no failure. Fails with `io`.
-[[nodiscard]] Status remove_durably(const std::filesystem::path& file);
 
 }  // namespace quorate::node

@@ -5,8 +5,10 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "node/cards/cards.h"
 #include "node/ledger/origins.h"
 #include "node/program/system.h"
+#include "proto/ceremony/epoch_record.h"
 
 namespace quorate::node {
 
@@ -38,6 +40,40 @@ Status hand_over(const fs::path& file, std::string_view content) {
   return Done{};
 }
 
+// A name is that node's own claim, so the reader puts the key's beginning beside it.
+Result<std::string> name_lines(store::Store& store, const ed25519::Point& identity,
+                               const std::string& name) {
+  std::map<std::string, std::string> partners = {{to_hex(identity.bytes()), name + " (this node)"}};
+  std::map<std::string, std::string> claimed;
+  std::map<std::string, int> claimants = {{name, 1}};
+  QUORATE_TRY(const auto cards, read_cards(store));
+  for (const card::NodeCard& one : cards) {
+    if (one.identity != identity) ++claimants[one.name];
+  }
+  for (const card::NodeCard& one : cards) {
+    claimed[to_hex(one.identity.bytes())] =
+        one.name + (claimants[one.name] > 1 ? " (ANOTHER KEY claims this name too)" : "");
+  }
+  const auto call = [&](const std::string& key, const std::string& otherwise) {
+    partners.emplace(key, claimed.contains(key) ? claimed.at(key) : otherwise);
+  };
+  QUORATE_TRY(const auto origins, ledger::cosigned_origins(store));
+  for (const auto& [key, origin] : origins) call(to_hex(key), printable(origin));
+  std::string lines;
+  QUORATE_TRY(const auto roots, store.roots().all());
+  for (const store::RootRow& root : roots) {
+    lines += "root " + to_hex(root.root_id) + " " + root.name + "\n";
+    QUORATE_TRY(const auto record, ceremony::decode_epoch_record(root.record));
+    for (const ceremony::Member& member : record.members.members)
+      call(to_hex(member.identity.bytes()), "a partner in " + root.name);
+  }
+  for (const auto& [key, called] : partners) lines += "node " + key + " " + called + "\n";
+  for (const auto& [key, called] : claimed) {
+    if (!partners.contains(key)) lines += "claim " + key + " " + called + "\n";
+  }
+  return lines;
+}
+
 }  // namespace
 
 fs::path WaitingFolder::file(const ceremony::Id& id, std::string_view suffix) const {
@@ -64,13 +100,7 @@ Status WaitingFolder::show(store::Store& store, const ed25519::Point& identity,
   }
   if (rows.empty()) return Done{};
 
-  std::string lines = "node " + to_hex(identity.bytes()) + " " + name + " (this node)\n";
-  QUORATE_TRY(const auto origins, ledger::cosigned_origins(store));
-  for (const auto& [key, origin] : origins)
-    lines += "node " + to_hex(key) + " " + printable(origin) + "\n";
-  QUORATE_TRY(const auto roots, store.roots().all());
-  for (const store::RootRow& root : roots)
-    lines += "root " + to_hex(root.root_id) + " " + root.name + "\n";
+  QUORATE_TRY(const std::string lines, name_lines(store, identity, name));
   std::error_code ignored;  // writing into it says what is wrong
   fs::create_directory(folder_, ignored);
   QUORATE_CHECK(hand_over(folder_ / "names", lines));
@@ -119,6 +149,18 @@ ceremony::Names WaitingFolder::names() const {
       names.nodes.emplace(*key, printable(name) + " [" + hex.substr(0, 16) + "]");
   }
   return names;
+}
+
+std::map<std::string, std::string> WaitingFolder::claims() const {
+  std::map<std::string, std::string> claims;
+  std::istringstream lines(read_text(folder_ / "names").value_or(""));
+  std::string what;
+  std::string hex;
+  std::string name;
+  while (lines >> what >> hex >> std::ws && std::getline(lines, name)) {
+    if (what == "claim") claims.emplace(printable(hex), printable(name));
+  }
+  return claims;
 }
 
 Status WaitingFolder::leave(const ceremony::Id& id, Word word, ByteView signature) const {

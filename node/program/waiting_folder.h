@@ -2,7 +2,8 @@
 // at the same machine. Nothing rests on who may write there: a word is judged as one from a client is.
 //
 //   ID          what waits (proto/ceremony/waiting_file.h)                      by the node
-//   names       lines `node|root KEY NAME`: whom it has cosigned, and its roots    by the node
+//   names       lines `node|root|claim KEY NAME`: its partners, its roots, and   by the node
+//               what other nodes' cards say
 //   ID.word     the operator's SSHSIG blob; ID.reject likewise                  by the command
 //   ID.answer   empty, or why it was refused: at SIGHUP, and at a start         by the node
 
@@ -10,6 +11,7 @@
 
 #include <filesystem>
 #include <functional>
+#include <map>
 
 #include "node/core/message.h"
 #include "node/store/store.h"
@@ -30,7 +32,10 @@ class WaitingFolder {
   // The command's side.
   std::vector<ceremony::Id> ids() const;
   [[nodiscard]] Result<ceremony::WaitingFile> read(const ceremony::Id& id) const;
+  // A node has a name only if this one shares a root with it or has cosigned its ledger.
   ceremony::Names names() const;
+  // What the others call themselves, by their identities in hex.
+  std::map<std::string, std::string> claims() const;
   enum class Word { accept, reject };
   [[nodiscard]] Status leave(const ceremony::Id& id, Word word, ByteView signature) const;
   std::optional<std::string> take_answer(const ceremony::Id& id) const;

@@ -1,0 +1,37 @@
+// The files that `quorate-node init` writes for people to go on editing.
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/folder/folder.h"
+#include "node/setup/export_file.h"
+#include "proto/card/person_card.h"
+
+namespace quorate::setup {
+
+// What the operator asks for beside names and custody. With none of it the node serves nobody.
+struct Beginning {
+  std::string address{};  // HOST:PORT, where that is not `listen`
+  std::optional<settings::Address> web{};
+  std::vector<std::string> on_waiting{};
+  std::optional<ssh::PublicKey> operator_key{};
+  std::optional<std::string> usual_domain{};  // the usual profiles; not together with `adopted`
+  std::optional<Export> adopted{};
+  std::vector<card::PersonCard> admins{};
+  std::vector<card::PersonCard> timers{};
+};
+
+struct FirstFiles {
+  folder::Folder folder;       // as it will load; `texts` is what to write
+  folder::Texts issuer_files;  // to write as well
+  std::string cards;           // those of admins and timers, with check codes: whole lines
+};
+
+// Fails with `configuration` or `usage`, and never gives files that would not load.
+[[nodiscard]] Result<FirstFiles> first_files(const config::InitialConfig& node,
+                                             const Beginning& beginning);
+
+}  // namespace quorate::setup
