@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "client/audit/approvals.h"
+#include "client/audit/refusals.h"
 #include "crypto/base/hex.h"
 #include "platform/text/joined.h"
 
@@ -36,6 +37,7 @@ class CrossCheck {
       : witnesses_(witnesses) {
     for (const ceremony::EpochRecord& root : roots)
       roots_[root.root_id()].emplace(root.members.epoch, &root);
+    for (const Witness& witness : witnesses) refusals_.emplace(witness.node.identity, witness);
   }
 
   CrossReport run() {
@@ -64,6 +66,7 @@ class CrossCheck {
 
   void find(Kind kind, std::string what, const Entries& entries) {
     Finding finding{kind, {}, std::move(what), {}, {}};
+    finding.subject = to_hex(entries.front().approved->request_id);
     for (const Entry& entry : entries) {
       const std::string& name = entry.witness->node.name;
       if (std::ranges::find(finding.nodes, name) == finding.nodes.end()) {
@@ -118,17 +121,52 @@ class CrossCheck {
         approved.insert(witness.node.name);
     }
     const Approved& first = *entries.front().approved;
+    const std::set<ed25519::Point> refusing = who_refused(entries);
+    const auto is_ruled_out = [&](const EpochCount& one) {
+      const ceremony::Side& side = one.record->members;
+      return std::ranges::count_if(side.members, [&](const ceremony::Member& member) {
+               return !refusing.contains(member.identity);
+             }) < side.threshold;
+    };
+    std::vector<std::string> refused;
+    std::vector<std::string> silent;
+    for (const Witness& witness : witnesses_) {
+      const std::string& name = witness.node.name;
+      if (root.members.find(witness.node.identity) == nullptr || approved.contains(name)) continue;
+      (refusing.contains(witness.node.identity) ? refused : silent).push_back(name);
+    }
+    if (!approved.empty() && std::ranges::all_of(counts, is_ruled_out)) {
+      report_.refused.push_back(
+          {first.request_id, root.root, {approved.begin(), approved.end()}, std::move(refused)});
+      return;
+    }
     if (std::ranges::any_of(counts,
                             [&](const auto& one) { return may_be_elsewhere(one, time_ms); })) {
       report_.unsettled.push_back({first.request_id, root.root, approved.size(), needed});
       return;
     }
+    std::string what = "the request " + to_hex(first.request_id) + " for the root " + root.root +
+                       " was approved by " + joined_or(approved, "nobody") + ", and " +
+                       std::to_string(needed) + " are needed";
+    if (!refused.empty()) what += "; " + joined(refused) + " refused it";
+    if (!silent.empty()) what += "; there is no record of it at " + joined(silent);
     find(Kind::too_few_ledgers,
-         "the request " + to_hex(first.request_id) + " for the root " + root.root +
-             " was approved by " + joined_or(approved, "nobody") + ", and " +
-             std::to_string(needed) +
-             " are needed: it came to nothing, or a node signed without writing it down",
-         entries);
+         what + ": it came to nothing, or a node signed without writing it down", entries);
+  }
+
+  // Without those that approved it, before or afterwards.
+  std::set<ed25519::Point> who_refused(const Entries& entries) {
+    SeenRequest request{entries.front().approved->request_id};
+    std::set<ed25519::Point> approving;
+    for (const Entry& entry : entries) {
+      if (approving.insert(entry.witness->node.identity).second)
+        request.add(*entry.witness, *entry.approved);
+    }
+    std::set<ed25519::Point> refusing;
+    for (auto& [node, refusals] : refusals_) {
+      if (!approving.contains(node) && refusals.take(request)) refusing.insert(node);
+    }
+    return refusing;
   }
 
   // Enough other members' ledgers are not here, or were last pulled before that time.
@@ -197,7 +235,9 @@ class CrossCheck {
                     " s ahead of that of " + behind + ", by the last " +
                     std::to_string(common.size()) + " things that both wrote down",
                 {},
-                {}});
+                {},
+                std::to_string(common.front().earlier_ms) + " " +
+                    std::to_string(common.front().later_ms)});
   }
 
   void compare_clocks() {
@@ -212,7 +252,8 @@ class CrossCheck {
                         std::to_string((witness.latest_ms - witness.pulled_at_s * 1000) / 1000) +
                         " s after it was pulled from it, by this machine's clock",
                     {},
-                    {}});
+                    {},
+                    std::to_string(witness.latest_ms)});
       }
       for (std::size_t j = i + 1; j < witnesses_.size(); ++j) compare(witness, witnesses_[j]);
     }
@@ -220,6 +261,7 @@ class CrossCheck {
 
   const std::vector<Witness>& witnesses_;
   std::map<ByteArray<32>, Epochs> roots_;
+  std::map<ed25519::Point, RefusalsOf> refusals_;
   CrossReport report_;
 };
 

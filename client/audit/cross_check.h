@@ -1,9 +1,18 @@
 // Compares ledgers with each other: what was approved stands in the ledgers of a threshold of the
 // members of its epoch (approvals.h), as the same request for the same document; and clocks agree.
+//
+// A request with too few approvals is no finding if so many members refused it that the rest could not
+// have signed. A member has refused it if its ledger has
+//   - a refusal of that request, or a verdict that it still waits for approvals; or
+//   - a count of refusals in that minute, while the people that it had recorded lacked the requester's
+//     key. Nodes only count the refusals of strangers. Each counted refusal stands for one request.
+// Silence is never taken for a refusal: a member that was not asked, or did not let the client connect,
+// can't be told from one that signed without writing it down.
 
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -19,6 +28,9 @@ struct Witness {
   std::vector<Approved> approved;
   std::vector<Shared> shared;
   std::uint64_t latest_ms;
+  Declined declined = {};
+  // The text behind a veil of this ledger; null if it was erased. It is rarely called, and may be empty.
+  std::function<const Bytes*(const Hash&)> text = {};
 };
 
 // An approval that too few ledgers have yet, while some were last pulled before it.
@@ -29,9 +41,18 @@ struct Unsettled {
   std::size_t needed;
 };
 
+// A request that some approved, and that too many refused for it to be signed.
+struct Unsigned {
+  Hash request_id;
+  std::string root;
+  std::vector<std::string> approved_by;
+  std::vector<std::string> refused_by;
+};
+
 struct CrossReport {
   std::vector<Finding> findings;
   std::vector<Unsettled> unsettled;
+  std::vector<Unsigned> refused;
   std::uint64_t settled = 0;         // requests that stand in enough ledgers
   std::uint64_t unknown_roots = 0;   // requests of roots that are not among `roots`
   std::uint64_t unknown_epochs = 0;  // and of epochs that are not

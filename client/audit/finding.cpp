@@ -1,5 +1,9 @@
 #include "client/audit/finding.h"
 
+#include "crypto/base/hex.h"
+#include "proto/layout/labelled.h"
+#include "proto/layout/writer.h"
+
 namespace quorate::audit {
 
 std::string_view name(Kind kind) {
@@ -28,6 +32,23 @@ std::optional<Kind> kind_of_name(std::string_view name) {
     if (audit::name(kind) == name) return kind;
   }
   return std::nullopt;
+}
+
+ByteArray<32> digest_of(const Finding& finding) {
+  layout::Writer out;
+  out.str(name(finding.kind)).blob(bytes_of(finding.subject)).u64(finding.nodes.size());
+  for (const std::string& node : finding.nodes) out.blob(bytes_of(node));
+  out.u64(finding.records.size());
+  for (const RecordPlace& place : finding.records) out.blob(bytes_of(place.node)).u64(place.index);
+  if (finding.subject.empty()) {
+    out.blob(bytes_of(finding.what));
+    for (const Proof& proof : finding.proofs) out.blob(bytes_of(proof.text));
+  }
+  return layout::hash("finding", out.bytes());
+}
+
+std::string id_of(const Finding& finding) {
+  return to_hex(digest_of(finding)).substr(0, finding_id_digits);
 }
 
 }  // namespace quorate::audit

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "crypto/base/bytes.h"
+
 namespace quorate::audit {
 
 enum class Kind {
@@ -17,7 +19,7 @@ enum class Kind {
   tree_differs,       // the leaves do not lead to the root that the node signed
   note_invalid,       // a checkpoint, or a cosignature of one, that does not hold
   start_differs,      // a node that started with another ledger than stands before that record
-  time_went_back,     // by more than two minutes
+  time_went_back,     // by more than two minutes: one for each step back
   approved_too_late,  // after the end that the statement sets itself
   order_broken,       // a record without the one that must come before it
   // One ledger, seen twice.
@@ -26,7 +28,7 @@ enum class Kind {
   split,      // it showed others something else
   // Across ledgers.
   two_documents,    // one request, and two things to be signed
-  too_few_ledgers,  // what fewer nodes wrote down than it takes to sign
+  too_few_ledgers,  // too few approvals to sign, and too few refusals to rule a signature out
   clocks_disagree,  // by more than two minutes
 };
 
@@ -55,8 +57,17 @@ struct Finding {
   std::string what;                // one line, for a person
   std::vector<RecordPlace> records = {};
   std::vector<Proof> proofs = {};
+  // What it is about, for findings whose words or proofs change from one pull to the next.
+  std::string subject = {};
 
   friend bool operator==(const Finding&, const Finding&) = default;
 };
+
+// The same in every run that makes this finding, and different for every other finding.
+ByteArray<32> digest_of(const Finding& finding);
+
+// What people type: the beginning of the digest, in hex.
+inline constexpr std::size_t finding_id_digits = 12;
+std::string id_of(const Finding& finding);
 
 }  // namespace quorate::audit

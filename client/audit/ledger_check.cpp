@@ -1,7 +1,10 @@
 #include "client/audit/ledger_check.h"
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
+#include "proto/request/request.h"
 
 namespace quorate::audit {
 namespace {
@@ -84,15 +87,18 @@ void LedgerCheck::look_at(const record::Record& record, ByteView leaf) {
 }
 
 void LedgerCheck::look_at_time(const record::Record& record, ByteView leaf) {
-  if (record.time_ms < latest_ms_ && latest_ms_ - record.time_ms > clock_skew_ms) {
+  if (record.time_ms < clock_ms_ && clock_ms_ - record.time_ms > clock_skew_ms) {
     find(Kind::time_went_back,
-         "was written " + seconds(latest_ms_ - record.time_ms) + " before one that precedes it",
+         "was written " + seconds(clock_ms_ - record.time_ms) + " before one that precedes it",
          leaf);
+    clock_ms_ = record.time_ms;  // the records that follow are judged by the corrected clock
   }
+  clock_ms_ = std::max(clock_ms_, record.time_ms);
   latest_ms_ = std::max(latest_ms_, record.time_ms);
 }
 
 void LedgerCheck::see(const record::Record& record, const record::Verdict& verdict, ByteView leaf) {
+  if (verdict.decision != record::Decision::approve) declined_.requests.insert(verdict.request_id);
   switch (verdict.decision) {
     case record::Decision::approve: ++counts_.approved; break;
     case record::Decision::refuse: ++counts_.refused; return;
@@ -104,6 +110,9 @@ void LedgerCheck::see(const record::Record& record, const record::Verdict& verdi
   }
   approved_.push_back({verdict.request_id, verdict.root_id, verdict.document, verdict.epoch,
                        verdict.not_after, record.time_ms, frontier_.size(), verdict.kind});
+  for (const record::SeenEvidence& evidence : verdict.evidence) {
+    if (evidence.type == request::requester) approved_.back().signature = evidence.data;
+  }
 }
 
 void LedgerCheck::see(const record::Record& record, const record::Ceremony& ceremony,
@@ -151,13 +160,24 @@ void LedgerCheck::see(const record::Record& /*record*/, const record::Stop& /*st
 void LedgerCheck::see(const record::Record& record, const record::Refusals& refusals,
                       ByteView leaf) {
   counts_.refused_unrecorded += refusals.count;
+  // The count is written later, perhaps after the person was admitted. Only the last changes are
+  // searched, so that no ledger can make this slow.
+  constexpr std::size_t most_changes = 256;
+  const auto last = people_.rbegin() + static_cast<std::ptrdiff_t>(std::min(people_.size(), most_changes));
+  const auto people = std::find_if(people_.rbegin(), last, [&](const auto& change) {
+    return change.first <= refusals.since_ms;
+  });
+  declined_.counted.push_back(
+      {refusals.since_ms, refusals.count, people == last ? Hash{} : people->second});
   if (refusals.since_ms > record.time_ms + clock_skew_ms) {
     find(Kind::order_broken, "counts refusals of a time that had not come", leaf);
   }
 }
 
-void LedgerCheck::see(const record::Record& /*record*/, const record::People& /*people*/,
-                      ByteView /*leaf*/) {}
+void LedgerCheck::see(const record::Record& record, const record::People& people,
+                      ByteView /*leaf*/) {
+  people_.emplace_back(record.time_ms, people.now);
+}
 
 void LedgerCheck::finish(const std::string& note) {
   const std::string begin = "the checkpoint of " + node_.name;
@@ -186,7 +206,8 @@ void LedgerCheck::finish(const std::string& note) {
         {node_.name},
         "and " + std::to_string(count - findings_limit) + " more such records of " + node_.name,
         {},
-        {}});
+        {},
+        to_hex(node_.identity.bytes()) + " " + std::to_string(count)});
   }
 }
 

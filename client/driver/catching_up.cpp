@@ -14,6 +14,7 @@ epochs::Search search_of(const NodeConnections& quorum, const ceremony::EpochRec
   epochs::Search search{known, {}, {}, {}, terms.roster_size, terms.history_from};
   for (const auto& link : quorum.links()) {
     search.nodes.push_back(link->node().identity);
+    if (link->node().is_learned) search.uncounted.insert(link->node().identity);
     if (link->problem()) search.lost.insert(link->node().identity);
   }
   for (const NodeDescription& answer : answers) {
@@ -93,17 +94,37 @@ CatchingUp::CatchingUp(NodeConnections& quorum, const ceremony::EpochRecord& kno
       settled_(std::move(settled)),
       wake_(quorum.loop()),
       deadline_(quorum.loop()) {
-  for (const auto& link : quorum_.links()) {
-    const ed25519::Point who = link->node().identity;
-    link->listen({[this, who](const std::string&) { tell(epochs::Lost{who}); },
-                  [this, who] { tell(epochs::Reconnected{who}); }});
-  }
+  for (const auto& link : quorum_.links()) listen_to(*link);
   deadline_.after(terms.timeout, [this] { settle(); });
+  // Before the first look, after which nothing may seem worth waiting for.
+  introduce(known);
+  for (const NodeDescription& answer : answers_) {
+    if (!answer.description) continue;
+    if (const auto own = standing_of(*answer.description, known).record) introduce(*own);
+  }
   tell(epochs::Tick{});
 }
 
-CatchingUp::~CatchingUp() {
-  for (const auto& link : quorum_.links()) link->forget();
+CatchingUp::~CatchingUp() { quorum_.forget(0); }
+
+void CatchingUp::listen_to(Link& link) {
+  const ed25519::Point who = link.node().identity;
+  link.listen({[this, who](const std::string&) { tell(epochs::Lost{who}); },
+               [this, who] { tell(epochs::Reconnected{who}); }});
+}
+
+void CatchingUp::introduce(const ceremony::EpochRecord& record) {
+  for (const home::RosterNode& node : quorum_.introduced(record))
+    perform(core_.handle(NodeConnections::now_ms(), epochs::Introduced{node.identity, node.name}));
+}
+
+void CatchingUp::perform(const std::vector<epochs::Question>& questions) {
+  for (const epochs::Question& question : questions) {
+    Link& link = quorum_.reach(question.node);
+    if (!link.is_heard_by(0)) listen_to(link);
+    link.ask(epochs_ask(question),
+             [this, &link](const wire::v1::Answer& answer) { on_answer(link, answer); });
+  }
 }
 
 void CatchingUp::run() {
@@ -113,11 +134,7 @@ void CatchingUp::run() {
 void CatchingUp::tell(const epochs::News& news) {
   if (is_settled_) return;
   const std::uint64_t now = NodeConnections::now_ms();
-  for (const epochs::Question& question : core_.handle(now, news)) {
-    Link* const link = quorum_.find(question.node);
-    link->ask(epochs_ask(question),
-              [this, link](const wire::v1::Answer& answer) { on_answer(*link, answer); });
-  }
+  perform(core_.handle(now, news));
   if (core_.is_settled()) {
     settle();
   } else if (const auto due = core_.wake_at()) {
@@ -130,14 +147,17 @@ void CatchingUp::on_answer(const Link& link, const wire::v1::Answer& answer) {
   if (answer.has_description()) {
     NodeDescription said{link.node(), decode(answer.description(), link.node())};
     if (said.description) said.description->protocol = link.protocol();
-    const auto before = std::ranges::find(answers_, link.node(), &NodeDescription::node);
+    const auto before = std::ranges::find_if(answers_, [&](const NodeDescription& one) { return one.node.identity == link.node().identity; });
     if (before == answers_.end()) {
       answers_.push_back(std::move(said));
     } else {
       *before = std::move(said);
     }
   }
-  tell(epochs_reply(core_.newest(), link.node(), link.protocol(), answer));
+  const epochs::Reply reply = epochs_reply(core_.newest(), link.node(), link.protocol(), answer);
+  const auto* const standing = std::get_if<epochs::Standing>(&reply.what);
+  if (standing != nullptr && standing->record) introduce(*standing->record);
+  tell(reply);
 }
 
 // By another turn of the loop: whoever is told may end this, and its links with it.

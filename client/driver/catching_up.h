@@ -41,6 +41,9 @@ class CatchingUp {
   const std::vector<NodeDescription>& answers() const { return answers_; }  // as they are by now
 
  private:
+  void listen_to(Link& link);
+  void introduce(const ceremony::EpochRecord& record);
+  void perform(const std::vector<epochs::Question>& questions);
   void tell(const epochs::News& news);
   void on_answer(const Link& link, const wire::v1::Answer& answer);
   void settle();

@@ -6,7 +6,9 @@
 #include "client/driver/round.h"
 #include "crypto/base/printable.h"
 #include "proto/wire/ceremony.h"
+#include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
+#include "proto/wire/details.h"
 #include "proto/wire/health.h"
 
 namespace quorate::driver {
@@ -60,6 +62,12 @@ Result<Description> decode(const wire::v1::Description& message, const home::Ros
   }
   out.features.insert(message.features().begin(), message.features().end());
   QUORATE_TRY(out.health, wire::decode(message.health()));
+  if (message.has_details()) {
+    QUORATE_TRY(out.details, wire::decode(message.details()));
+  }
+  if (static_cast<std::size_t>(message.cards_size()) > home::roster_nodes_limit)
+    return fail(Code::malformed, "it passes on more cards than a quorum has nodes");
+  QUORATE_TRY(out.cards, wire::decode(message.cards()));
   out.refresh_every_s = message.refresh_every_s();
   for (const wire::v1::Waiting& waiting : message.waiting()) {
     QUORATE_TRY(out.waiting.emplace_back(), wire::decode(waiting));
@@ -82,17 +90,17 @@ std::vector<Question> describe_questions(const NodeConnections& quorum) {
   return questions;
 }
 
+NodeDescription description_from(const Link& link, const Result<wire::v1::Answer>& answer) {
+  if (!answer) return {link.node(), tl::unexpected<Error>(answer.error())};
+  NodeDescription out{link.node(), description_of(*answer, link.node())};
+  if (out.description) out.description->protocol = link.protocol();
+  return out;
+}
+
 std::vector<NodeDescription> descriptions(const NodeConnections& quorum, const Answers& answers) {
   std::vector<NodeDescription> out;
-  for (std::size_t i = 0; i < answers.size(); ++i) {
-    const home::RosterNode& node = quorum.links()[i]->node();
-    if (answers[i]) {
-      out.push_back({node, description_of(*answers[i], node)});
-      if (auto& said = out.back().description) said->protocol = quorum.links()[i]->protocol();
-    } else {
-      out.push_back({node, tl::unexpected<Error>(answers[i].error())});
-    }
-  }
+  for (std::size_t i = 0; i < answers.size(); ++i)
+    out.push_back(description_from(*quorum.links()[i], answers[i]));
   return out;
 }
 

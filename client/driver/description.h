@@ -76,6 +76,8 @@ std::vector<Question> describe_questions(const NodeConnections& quorum);
 std::vector<NodeDescription> descriptions(const NodeConnections& quorum,
                                           const std::vector<Result<wire::v1::Answer>>& answers);
 
+NodeDescription description_from(const Link& link, const Result<wire::v1::Answer>& answer);
+
 // For home::agreed_record().
 std::vector<home::Described> heard(const std::vector<NodeDescription>& answers);
 

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <functional>
 #include <string>
+#include <vector>
 
 namespace quorate::wire::v1 {
 class AccessTerms;
@@ -17,12 +18,23 @@ namespace quorate::driver {
 
 class Link;             // link.h
 class NodeConnections;  // node_connections.h
+class RosterKeeper;     // roster_keeper.h
 struct Question;        // round.h
 struct UpdatedRoots;    // updating_roots.h
 
 using Milliseconds = std::chrono::milliseconds;
 // What is going on, for a person: called about once a second while something is waited for.
 using Progress = std::function<void(const std::string&)>;
+
+// Which nodes don't know this client: they close its connection, or treat it as a guest.
+struct Unknown {
+  enum class Login { not_offered, perhaps, offered };
+  std::vector<std::string> at{};
+  bool is_known_elsewhere = false;  // another node has answered it as one of its clients
+  Login login = Login::not_offered;
+
+  friend bool operator==(const Unknown&, const Unknown&) = default;
+};
 
 enum class Patience {
   first_failure,  // a node that can't be reached is given up at once

@@ -26,10 +26,14 @@ Link::Link(boost::asio::io_context& loop, const channel::Context& context, home:
       backoff_(backoff),
       pause_timer_(loop),
       pause_(backoff.first_pause),
+      head_start_(loop),
       alive_(std::make_shared<Link*>(this)) {}
 
 Link::~Link() {  // NOLINT(bugprone-exception-escape): cancelling a timer does not fail
   if (connection_) connection_->close();
+  for (const auto& attempt : attempts_) {
+    if (attempt) attempt->close();
+  }
 }
 
 template <typename Function>
@@ -41,11 +45,57 @@ auto Link::while_alive(Function function) {
 
 void Link::connect() {
   state_ = State::connecting;
+  tried_.reset();
+  failure_.reset();
+  open(0, node_.address);
+  if (node_.moved_to) head_start_.after(backoff_.head_start, [this] { try_other_address(); });
+}
+
+void Link::open(std::size_t place, const home::Address& address) {
   Deadlines deadlines;
   deadlines.connect = backoff_.connect;
-  connection_ = Connection::open(
-      loop_, context_, Peer{node_.address.host, node_.address.port, node_.identity}, deadlines,
-      while_alive([](Link& link, const Status& opened) { link.on_opened(opened); }));
+  attempts_.at(place) =
+      Connection::open(loop_, context_, Peer{address.host, address.port, node_.identity}, deadlines,
+                       while_alive([place, round = round_](Link& link, const Status& opened) {
+                         if (round == link.round_) link.on_attempt(place, opened);
+                       }));
+}
+
+void Link::try_other_address() {
+  if (state_ != State::connecting || attempts_[1] || !node_.moved_to || tried_ == node_.moved_to)
+    return;
+  tried_ = node_.moved_to;
+  open(1, *tried_);
+}
+
+void Link::on_attempt(std::size_t place, const Status& opened) {
+  const std::shared_ptr<Connection> attempt = std::exchange(attempts_.at(place), nullptr);
+  if (!opened) {
+    if (failure_) {
+      failure_->message += "; " + opened.error().message;
+    } else {
+      failure_ = opened.error();
+    }
+    try_other_address();
+    if (attempts_[0] || attempts_[1]) return;
+  }
+  ++round_;
+  head_start_.cancel();
+  if (!opened) return on_lost(Error(*failure_));
+  if (const auto other = std::exchange(attempts_.at(1 - place), nullptr)) other->close();
+  connection_ = attempt;
+  has_moved_ = place == 1;
+  on_opened();
+}
+
+void Link::move_to(const home::Address& address) {
+  if (address == node_.address || node_.moved_to == address) return;
+  node_.moved_to = address;
+  if (state_ == State::connecting) {
+    head_start_.after(backoff_.head_start, [this] { try_other_address(); });
+  } else {
+    hurry();
+  }
 }
 
 void Link::hurry() {
@@ -63,11 +113,7 @@ void Link::forget(std::size_t user) {
   listeners_.erase(user);
 }
 
-void Link::on_opened(const Status& opened) {
-  if (!opened) {
-    on_lost(opened.error());
-    return;
-  }
+void Link::on_opened() {
   state_ = State::open;
   protocol_ = connection_->protocol();
   const bool was_lost = std::exchange(problem_, std::nullopt).has_value();
@@ -95,6 +141,7 @@ void Link::on_answer(std::size_t lane, std::uint64_t number,
     return;
   }
   pause_ = backoff_.first_pause;
+  if (overheard_) overheard_(answer);
   const auto asked = open_.find(lane);
   if (asked == open_.end() || asked->second.number != number) return;  // another took its place
   const Answered answered = std::move(asked->second.answered);
@@ -108,6 +155,7 @@ void Link::on_lost(const Error& why) {
   connection_.reset();
   open_.clear();
   problem_ = why;
+  if (overheard_) overheard_(tl::unexpected(why));
   pause_timer_.expires_after(jittered(pause_));
   pause_ = std::min(2 * pause_, backoff_.last_pause);
   pause_timer_.async_wait(while_alive([](Link& link, boost::system::error_code cancelled) {

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
@@ -13,6 +14,7 @@
 #include <string>
 
 #include "client/driver/connection.h"
+#include "client/driver/timer.h"
 #include "client/home/roster.h"
 #include "crypto/base/result.h"
 #include "proto/channel/context.h"
@@ -27,6 +29,8 @@ struct Backoff {
   std::chrono::milliseconds connect = std::chrono::seconds(5);  // one attempt, handshake included
   std::chrono::milliseconds first_pause = std::chrono::milliseconds(50);
   std::chrono::milliseconds last_pause = std::chrono::seconds(1);
+  // How long the roster's address is tried alone, where the node's card names another.
+  std::chrono::milliseconds head_start = std::chrono::milliseconds(500);
 };
 
 class Link {
@@ -50,6 +54,15 @@ class Link {
   void connect();
   // After `lost`: makes the next attempt now, unless one is under way.
   void hurry();
+  // Tries this address too from now on, where the roster's fails or is slow to connect.
+  void move_to(const home::Address& address);
+  void rename(std::string name) { node_.name = std::move(name); }
+  bool is_open() const { return state_ == State::open; }
+  bool has_moved() const { return has_moved_; }  // the last connection went to `moved_to`
+  // Is told of every answer and every loss, before those who asked or listen.
+  void overhear(std::function<void(const Result<wire::v1::Answer>&)> overheard) {
+    overheard_ = std::move(overheard);
+  }
   bool is_connecting() const { return state_ == State::connecting; }
   // Several may use a link at once. Each has a number, and the lanes from that number times `lanes` on.
   static constexpr std::size_t lanes = 1 << 16;
@@ -80,7 +93,10 @@ class Link {
   template <typename Function>
   auto while_alive(Function function);
 
-  void on_opened(const Status& opened);
+  void open(std::size_t place, const home::Address& address);
+  void try_other_address();
+  void on_attempt(std::size_t place, const Status& opened);
+  void on_opened();
   void on_answer(std::size_t lane, std::uint64_t number, const Result<wire::v1::Answer>& answer);
   void on_lost(const Error& why);
   void send(std::size_t lane);
@@ -95,6 +111,14 @@ class Link {
   State state_ = State::idle;
   layout::Protocol protocol_ = layout::Protocol::v3;
   std::shared_ptr<Connection> connection_;
+  // While it connects: to `address`, and to `moved_to`.
+  std::array<std::shared_ptr<Connection>, 2> attempts_;
+  std::optional<home::Address> tried_;  // as `moved_to`
+  std::optional<Error> failure_;
+  std::uint64_t round_ = 0;  // attempts of earlier rounds are not listened to
+  Timer head_start_;
+  bool has_moved_ = false;
+  std::function<void(const Result<wire::v1::Answer>&)> overheard_;
   std::map<std::size_t, Question> open_;  // by lane
   std::uint64_t questions_ = 0;
   std::optional<Error> problem_;

@@ -1,7 +1,9 @@
 #include "client/driver/node_connections.h"
 
+#include <algorithm>
 #include <boost/asio/posix/stream_descriptor.hpp>
 
+#include "client/driver/roster_keeper.h"
 #include "crypto/base/invariant.h"
 
 namespace quorate::driver {
@@ -16,6 +18,7 @@ NodeConnections::NodeConnections(channel::Context context, Loop* callers)
 // NOLINTNEXTLINE(bugprone-exception-escape): no handler of ours throws
 NodeConnections::~NodeConnections() {
   links_.clear();
+  on_trial_.clear();
   if (!own_loop_) return;
   loop_.restart();
   loop_.poll();
@@ -44,10 +47,63 @@ Result<std::unique_ptr<NodeConnections>> NodeConnections::make_on(
   return quorum;
 }
 
+std::unique_ptr<Link> NodeConnections::connect_to(home::RosterNode node) {
+  auto link = std::make_unique<Link>(loop_, context_, std::move(node), backoff_);
+  link->overhear([this, from = link.get()](const Result<wire::v1::Answer>& answer) {
+    if (keeper_) keeper_->overhear(*this, *from, answer);
+  });
+  link->connect();
+  return link;
+}
+
 Link& NodeConnections::add(home::RosterNode node) {
-  links_.push_back(std::make_unique<Link>(loop_, context_, std::move(node), backoff_));
-  links_.back()->connect();
+  const auto tried = std::ranges::find_if(
+      on_trial_, [&](const auto& link) { return link->node().identity == node.identity; });
+  if (tried == on_trial_.end()) return *links_.emplace_back(connect_to(std::move(node)));
+  links_.push_back(std::move(*tried));
+  on_trial_.erase(tried);
+  links_.back()->rename(std::move(node.name));
+  links_.back()->move_to(node.moved_to.value_or(node.address));
   return *links_.back();
+}
+
+void NodeConnections::ask_for_cards() {
+  constexpr std::uint64_t pause_ms = 60'000;
+  if (!keeper_ || (asked_for_cards_at_ && now_ms() < *asked_for_cards_at_ + pause_ms)) return;
+  asked_for_cards_at_ = now_ms();
+  if (cards_user_ == 0) cards_user_ = new_user();
+  wire::v1::Ask ask;
+  ask.mutable_describe();
+  for (const auto& link : links_) {
+    if (!link->node().is_retired)
+      link->ask(ask, [](const wire::v1::Answer&) {}, cards_user_ * Link::lanes);
+  }
+}
+
+std::vector<home::RosterNode> NodeConnections::introduced(
+    const ceremony::EpochRecord& record) const {
+  std::vector<home::RosterNode> out;
+  if (!keeper_) return out;
+  for (const ceremony::Member& member : record.members.members) {
+    const auto is_its = [&](const auto& link) { return link->node().identity == member.identity; };
+    if (std::ranges::any_of(links_, is_its)) continue;
+    std::optional<home::RosterNode> node = keeper_->candidate(member.identity);
+    if (!node) continue;
+    introduced_.insert_or_assign(member.identity, *node);
+    out.push_back(*std::move(node));
+  }
+  return out;
+}
+
+Link& NodeConnections::reach(const ed25519::Point& identity) {
+  if (Link* const link = find(identity)) return *link;
+  QUORATE_INVARIANT(introduced_.contains(identity));
+  return *on_trial_.emplace_back(connect_to(introduced_.at(identity)));
+}
+
+void NodeConnections::forget(std::size_t user) {
+  for (const auto& link : links_) link->forget(user);
+  for (const auto& link : on_trial_) link->forget(user);
 }
 
 void NodeConnections::follow(const ceremony::EpochRecord& proven) {
@@ -62,8 +118,10 @@ ceremony::EpochRecord NodeConnections::newest(ceremony::EpochRecord record) cons
 }
 
 Link* NodeConnections::find(const ed25519::Point& identity) const {
-  for (const auto& link : links_) {
-    if (link->node().identity == identity) return link.get();
+  for (const auto* const list : {&links_, &on_trial_}) {
+    for (const auto& link : *list) {
+      if (link->node().identity == identity) return link.get();
+    }
   }
   return nullptr;
 }

@@ -47,8 +47,23 @@ class NodeConnections {
   const std::vector<std::unique_ptr<Link>>& links() const { return links_; }
   const ed25519::Point& identity() const { return context_.identity(); }  // our own
   Link* find(const ed25519::Point& identity) const;
-  // Begins to connect to one more, which find() does not have.
+  // Begins to connect to one more, which links() does not have.
   Link& add(home::RosterNode node);
+
+  // From now on the roster follows the nodes' cards. Without a keeper the next three do nothing.
+  void keep_roster(std::shared_ptr<RosterKeeper> keeper) { keeper_ = std::move(keeper); }
+  RosterKeeper* keeper() const { return keeper_.get(); }
+  // Has the nodes describe themselves beside whatever else they are asked, once a minute at most.
+  // Nobody waits for it: the keeper overhears the answers.
+  void ask_for_cards();
+  // The members of this record that have no link, and of which the keeper has heard a card.
+  std::vector<home::RosterNode> introduced(const ceremony::EpochRecord& record) const;
+  // The link to a node that find() has, or that introduced() has named. A new one is on trial: find()
+  // has it, and links() only after add().
+  Link& reach(const ed25519::Point& identity);
+  // Link::forget() at every link, also those on trial.
+  void forget(std::size_t user);
+
   // A number under which to use the links beside others.
   std::size_t new_user() { return ++users_; }
 
@@ -83,10 +98,17 @@ class NodeConnections {
                                                           std::vector<home::RosterNode> nodes,
                                                           Backoff backoff);
 
+  std::unique_ptr<Link> connect_to(home::RosterNode node);
+
   channel::Context context_;
   std::unique_ptr<Loop> own_loop_;  // none: it is the caller's
   Loop& loop_;
   std::vector<std::unique_ptr<Link>> links_;
+  std::vector<std::unique_ptr<Link>> on_trial_;
+  std::shared_ptr<RosterKeeper> keeper_;
+  mutable std::map<ed25519::Point, home::RosterNode> introduced_;  // what introduced() has named
+  std::optional<std::uint64_t> asked_for_cards_at_;
+  std::size_t cards_user_ = 0;
   coordinator::Latencies latencies_;
   coordinator::CommitmentCache commitments_;
   std::map<ByteArray<32>, ceremony::EpochRecord> followed_;  // by root id

@@ -4,6 +4,7 @@
 
 #include "client/driver/answer.h"
 #include "client/driver/catching_up.h"
+#include "client/driver/roster_keeper.h"
 
 namespace quorate::driver {
 namespace {
@@ -33,15 +34,19 @@ Signing::Signing(NodeConnections& quorum, const ceremony::EpochRecord& record,
     }
     listen_to(*link);
   }
+  // A member that can't be reached may have moved, and the others may know where to.
+  const auto is_lost = [](const auto& one) { return one.second->problem().has_value(); };
+  if (std::ranges::any_of(links_, is_lost)) quorum_.ask_for_cards();
+  if (lacks_members() && quorum_.keeper() != nullptr && quorum_.keeper()->meets_new_members())
+    quorum_.ask_for_cards();
 }
 
-Signing::~Signing() {
-  for (const auto& link : quorum_.links()) link->forget(user_);
-}
+Signing::~Signing() { quorum_.forget(user_); }
 
 void Signing::listen_to(Link& link) {
   const ed25519::Point who = link.node().identity;
   link.listen({[this, who](const std::string& why) {
+                 if (record_.members.find(who) != nullptr) quorum_.ask_for_cards();
                  if (follower_) tell(epochs::Lost{who, why});
                },
                [this, who] {
@@ -56,11 +61,19 @@ void Signing::listen_to(Link& link) {
 
 Link& Signing::link_to(const ed25519::Point& node) {
   Link* link = quorum_.find(node);
-  if (link == nullptr)
-    link = &quorum_.add(*std::ranges::find(others_, node, &home::RosterNode::identity));
+  if (link == nullptr) {
+    const auto other = std::ranges::find(others_, node, &home::RosterNode::identity);
+    link = other != others_.end() ? &quorum_.add(*other) : &quorum_.reach(node);
+  }
   // Also where another signing has added it.
   if (!link->is_heard_by(user_)) listen_to(*link);
   return *link;
+}
+
+void Signing::introduce(const ceremony::EpochRecord& record) {
+  if (!only_.empty()) return;
+  for (const home::RosterNode& node : quorum_.introduced(record))
+    tell(epochs::Introduced{node.identity, node.name});
 }
 
 epochs::Observer Signing::observer() {
@@ -102,6 +115,8 @@ Status Signing::begin(coordinator::Task task, Bytes request, Milliseconds timeou
   if (task.record != record_) task = epochs::in_epoch(std::move(task), record_, all);
   QUORATE_TRY(follower_, epochs::Follower::make(std::move(task), std::move(all),
                                                 quorum_.latencies(), observer()));
+  if (lacks_members() && quorum_.keeper() != nullptr && quorum_.keeper()->meets_new_members())
+    follower_->expect_introductions();
   ended_ = std::move(ended);
   deadline_.after(timeout, [this] { tell(coordinator::Deadline{}); });
 
@@ -137,6 +152,10 @@ void Signing::conclude(SigningEnd how) {
   deadline_.after(Milliseconds(0), [this] {
     quorum_.commitments().give_back(follower_->task().record, follower_->leftovers());
     if (const auto* proven = follower_->proven()) quorum_.follow(proven->record);
+    if (RosterKeeper* const keeper = quorum_.keeper()) {
+      keeper->learn(quorum_);
+      keeper->warn_of_unknown_members(quorum_.newest(record_));
+    }
     const auto ended = std::exchange(ended_, {});
     ended(*std::move(end_));
   });
@@ -171,7 +190,10 @@ void Signing::perform(const epochs::Question& action) {
   link.ask(
       epochs_ask(action),
       [this, &link](const wire::v1::Answer& answer) {
-        tell(epochs_reply(record_, link.node(), link.protocol(), answer));
+        const epochs::Reply reply = epochs_reply(record_, link.node(), link.protocol(), answer);
+        const auto* const standing = std::get_if<epochs::Standing>(&reply.what);
+        if (standing != nullptr && standing->record) introduce(*standing->record);
+        tell(reply);
       },
       lane(catching_up_lane));
 }

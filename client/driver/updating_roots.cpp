@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "client/driver/roster_keeper.h"
+
 namespace quorate::driver {
 namespace {
 
@@ -11,19 +13,77 @@ std::optional<ceremony::EpochRecord> oldest_described(const std::string& name,
                                                       const home::Roster& roster,
                                                       const std::vector<NodeDescription>& answers) {
   std::vector<const ceremony::EpochRecord*> records;
+  std::map<ed25519::Point, const ceremony::EpochRecord*> by_node;
   for (const NodeDescription& answer : answers) {
     if (!answer.description) continue;
     const auto& roots = answer.description->roots;
     const auto own =
         std::ranges::find_if(roots, [&](const auto& one) { return one.record.root == name; });
-    if (own != roots.end()) records.push_back(&own->record);
+    if (own == roots.end()) continue;
+    records.push_back(&own->record);
+    by_node.emplace(answer.node.identity, &own->record);
   }
   std::ranges::sort(records, [](const auto* a, const auto* b) { return is_newer(*b, *a); });
   for (const ceremony::EpochRecord* record : records) {
-    const auto is_alike = [&](const auto* other) { return is_same_root(*other, *record); };
-    if (std::ranges::count_if(records, is_alike) > std::ssize(roster.nodes) / 2) return *record;
+    std::set<ed25519::Point> alike;
+    for (const auto& [who, own] : by_node) {
+      if (is_same_root(*own, *record)) alike.insert(who);
+    }
+    if (roster.is_majority(alike)) return *record;
   }
   return std::nullopt;
+}
+
+UpdatedRoots update_once(NodeConnections& quorum, UpdatingRoots::Terms terms,
+                         std::vector<NodeDescription> answers) {
+  std::optional<UpdatedRoots> out;
+  UpdatingRoots updating(quorum, std::move(terms), std::move(answers),
+                         [&](UpdatedRoots updated) { out = std::move(updated); });
+  quorum.run_until([&] { return out.has_value(); });
+  return *std::move(out);
+}
+
+// Puts the answers into the order of the links, without those of nodes that are still on trial, and
+// asks the nodes that have not answered and that a card has just shown the way to. Returns whether one
+// of those answered.
+bool complete_answers(NodeConnections& quorum, std::vector<NodeDescription>& answers,
+                      Milliseconds timeout) {
+  const auto answer_of = [&](const Link& link) {
+    return std::ranges::find_if(answers, [&](const NodeDescription& one) {
+      return one.node.identity == link.node().identity;
+    });
+  };
+  const std::set<ed25519::Point> found = quorum.keeper()->take_found();
+  std::vector<Question> questions = describe_questions(quorum);
+  std::erase_if(questions, [&](const Question& one) {
+    const auto said = answer_of(*one.link);
+    return !found.contains(one.link->node().identity) ||
+           (said != answers.end() && said->description);
+  });
+  bool has_news = false;
+  // A node that has moved still shows the failure at its old address.
+  const std::uint64_t until = NodeConnections::now_ms() + static_cast<std::uint64_t>(timeout.count());
+  const auto is_connecting = [](const Question& one) { return one.link->is_connecting(); };
+  while (std::ranges::any_of(questions, is_connecting) && NodeConnections::now_ms() < until)
+    quorum.run_for(Milliseconds(5));
+  const Answers replies =
+      questions.empty() ? Answers() : ask_all(quorum, questions, timeout, Patience::first_failure);
+  for (std::size_t i = 0; i < replies.size(); ++i) {
+    NodeDescription said = description_from(*questions[i].link, replies[i]);
+    has_news = has_news || said.description.has_value();
+    const auto before = answer_of(*questions[i].link);
+    if (before != answers.end()) answers.erase(before);
+    answers.push_back(std::move(said));
+  }
+  std::vector<NodeDescription> ordered;
+  for (const auto& link : quorum.links()) {
+    const auto said = answer_of(*link);
+    if (said == answers.end()) continue;
+    const home::RosterNode* const node = quorum.keeper()->roster().find(link->node().identity);
+    ordered.push_back({node != nullptr ? *node : link->node(), std::move(said->description)});
+  }
+  answers = std::move(ordered);
+  return has_news;
 }
 
 }  // namespace
@@ -71,7 +131,7 @@ bool UpdatingRoots::begin(const std::string& name) {
   // Half of what is left, so that a node that stalls one root does not leave the next without time.
   const Milliseconds spent(NodeConnections::now_ms() - began_at_);
   const Milliseconds left = std::max(terms_.timeout - spent, Milliseconds(0));
-  CatchingUp::Terms terms{names_.empty() ? left : left / 2, terms_.roster.nodes.size()};
+  CatchingUp::Terms terms{names_.empty() ? left : left / 2, terms_.roster.written()};
   const ceremony::EpochRecord record = quorum_.newest(*std::move(known));
   if (home::agreed_import(record, said) == home::Imported::disputed &&
       !terms_.known.is_imported(name)) {
@@ -124,11 +184,22 @@ void UpdatingRoots::keep(const std::string& name) {
 
 UpdatedRoots update_roots(NodeConnections& quorum, UpdatingRoots::Terms terms,
                           std::vector<NodeDescription> answers) {
-  std::optional<UpdatedRoots> out;
-  UpdatingRoots updating(quorum, std::move(terms), std::move(answers),
-                         [&](UpdatedRoots updated) { out = std::move(updated); });
-  quorum.run_until([&] { return out.has_value(); });
-  return *std::move(out);
+  UpdatedRoots out = update_once(quorum, terms, std::move(answers));
+  RosterKeeper* const keeper = quorum.keeper();
+  if (keeper == nullptr) return out;
+  const Milliseconds brief = std::min(terms.timeout, Milliseconds(2000));
+  keeper->learn(quorum);
+  if (complete_answers(quorum, out.answers, brief)) {
+    terms.roster = keeper->roster();
+    out = update_once(quorum, terms, std::move(out.answers));
+    keeper->learn(quorum);
+    complete_answers(quorum, out.answers, brief);
+  }
+  keeper->carry_cards(quorum, out.answers, {}, brief);
+  for (const auto& [name, root] : out.roots) {
+    if (root.is_pinned) keeper->warn_of_unknown_members(root.record);
+  }
+  return out;
 }
 
 }  // namespace quorate::driver

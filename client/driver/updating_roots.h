@@ -60,7 +60,8 @@ class UpdatingRoots {
   Timer turn_;
 };
 
-// On a quorum's own loop.
+// On a quorum's own loop. Where the quorum has a keeper, the roster learns from the nodes' cards, new
+// members are asked too, and each node is brought the cards that it lacks.
 UpdatedRoots update_roots(NodeConnections& quorum, UpdatingRoots::Terms terms,
                           std::vector<NodeDescription> answers);
 

@@ -40,7 +40,8 @@ std::uint64_t rivals_from(const EpochRecord& record) {
 CatchUp::CatchUp(Search search)
     : newest_(std::move(search.known)),
       roster_size_(search.roster_size),
-      history_from_(search.history_from) {
+      history_from_(search.history_from),
+      uncounted_(std::move(search.uncounted)) {
   for (const Point& who : search.nodes) {
     Node& node = nodes_[who];
     node.is_lost = search.lost.contains(who);
@@ -62,6 +63,12 @@ std::vector<Question> CatchUp::handle(std::uint64_t now_ms, const News& news) {
   // Oldest first: a quorum that has handed the root on vouches for nothing after that.
   for (const EpochRecord* claim : claims()) {
     if (is_proven(*claim)) newest_ = *claim;
+  }
+  if (!introduced_.empty()) {
+    meet_members(newest_);
+    for (const EpochRecord* claim : claims()) {
+      if (descends(*claim)) meet_members(*claim);
+    }
   }
   is_fetching_ = false;
   serve(newest_);
@@ -115,6 +122,27 @@ void CatchUp::on(const Outdated& outdated) {
   if (found != nodes_.end()) found->second.is_outdated = true;
 }
 
+void CatchUp::on(const Introduced& introduced) {
+  if (!nodes_.contains(introduced.node)) introduced_.emplace(introduced.node, introduced.name);
+}
+
+bool CatchUp::has_introduced_member(const EpochRecord& record) const {
+  return std::ranges::any_of(introduced_,
+                             [&](const auto& one) { return is_member(one.first, record); });
+}
+
+void CatchUp::meet_members(const EpochRecord& record) {
+  for (const ceremony::Member& member : record.members.members) {
+    auto introduced = introduced_.extract(member.identity);
+    if (introduced.empty()) continue;
+    met_.insert(std::move(introduced));
+    uncounted_.insert(member.identity);
+    Node& node = nodes_[member.identity];
+    node.is_outdated = false;
+    ask(node, Open::describe, {member.identity, Describe{}});
+  }
+}
+
 std::vector<const EpochRecord*> CatchUp::claims() const {
   std::vector<const EpochRecord*> found;
   for (const auto& [who, node] : nodes_) {
@@ -156,7 +184,9 @@ bool CatchUp::is_proven(const EpochRecord& claim) const {
   if (certificates_.find(claim) == nullptr) return false;
   const std::set<Point> who = witnesses(claim);
   if (has_threshold(newest_, who)) return true;
-  const bool is_majority = roster_size_ > 0 && who.size() > roster_size_ / 2;
+  const auto votes =
+      std::ranges::count_if(who, [this](const Point& one) { return !uncounted_.contains(one); });
+  const bool is_majority = roster_size_ > 0 && static_cast<std::size_t>(votes) > roster_size_ / 2;
   return has_threshold(claim, who) && (is_majority || descends(claim));
 }
 
@@ -227,7 +257,7 @@ void CatchUp::serve(const EpochRecord& head) {
   const bool evicts = is_newest || (can_sign && is_rival(head));
 
   std::uint64_t oldest = is_newest ? history_from_ : head.members.epoch;
-  if (!is_newest && can_sign) oldest = epoch_after(newest_, head);
+  if (!is_newest && (can_sign || has_introduced_member(head))) oldest = epoch_after(newest_, head);
   // For is_rival(): the reshare that the proven epoch came from.
   const auto may_be_rival = [this](const EpochRecord* claim) {
     return certificates_.find(*claim) != nullptr && has_threshold(*claim, witnesses(*claim));

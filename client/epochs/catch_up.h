@@ -76,8 +76,14 @@ struct Reconnected {  // after Lost
 struct Outdated {  // there is reason to think that its description no longer holds
   Point node;
 };
+// The driver has a card of this node, which the roster lacks, and could connect to it. It is asked
+// only if it is a member of the proven record, or of one that descends from it.
+struct Introduced {
+  Point node;
+  std::string name;
+};
 struct Tick {};
-using News = std::variant<Reply, Lost, Reconnected, Outdated, Tick>;
+using News = std::variant<Reply, Lost, Reconnected, Outdated, Introduced, Tick>;
 
 struct Search {
   EpochRecord known;  // what the caller trusts
@@ -87,6 +93,7 @@ struct Search {
   std::size_t roster_size = 0;  // 0: not known, and no majority proves anything
   // Certificates from this epoch on are fetched though no node lacks them.
   std::uint64_t history_from = no_epoch;
+  std::set<Point> uncounted{};  // of `nodes`: those that `roster_size` does not count
 };
 
 class CatchUp {
@@ -111,6 +118,8 @@ class CatchUp {
   bool descends(const EpochRecord& head) const;
   bool is_at(const Point& node, const EpochRecord& record) const;  // by its own, current word
   const Certificates& certificates() const { return certificates_; }
+  // The introduced nodes that it has begun to ask, with their names.
+  const std::map<Point, std::string>& met() const { return met_; }
 
  private:
   enum class Open { nothing, describe, fetch, activate };
@@ -136,11 +145,14 @@ class CatchUp {
   void on(const Lost& lost);
   void on(const Reconnected& back);
   void on(const Outdated& outdated);
+  void on(const Introduced& introduced);
   void on(const Tick& /*tick*/) {}
 
   std::vector<const EpochRecord*> claims() const;  // newer than newest_, oldest first
   std::set<Point> witnesses(const EpochRecord& record) const;
   bool is_proven(const EpochRecord& claim) const;
+  bool has_introduced_member(const EpochRecord& record) const;
+  void meet_members(const EpochRecord& record);
   bool is_rival(const EpochRecord& head) const;  // of newest_: both come from one base
   bool is_awaited(const Node& node) const;
   // The oldest epoch of which the node may lack the certificate on the way to `head`, or no_epoch.
@@ -155,7 +167,10 @@ class CatchUp {
   EpochRecord newest_;
   std::size_t roster_size_;
   std::uint64_t history_from_;
+  std::set<Point> uncounted_;
   std::map<Point, Node> nodes_;
+  std::map<Point, std::string> introduced_;  // and not met
+  std::map<Point, std::string> met_;
   Certificates certificates_;
   bool is_fetching_ = false;  // a certificate that is wanted may still come
   std::uint64_t now_ = 0;

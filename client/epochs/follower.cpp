@@ -101,7 +101,7 @@ void Follower::on(const Lost& lost) {
     // It is asked again when it is back, and may still be behind then.
     if (attempts_[i].held.erase(lost.node) > 0) attempts_[i].were_behind.erase(lost.node);
     const ceremony::Member* const member = record_of(i).members.find(lost.node);
-    if (member != nullptr) tell(i, coordinator::Lost{member->index, lost.why});
+    if (member != nullptr) tell_of(i, lost.node, coordinator::Lost{member->index, lost.why});
   }
 }
 
@@ -110,8 +110,20 @@ void Follower::on(const Reconnected& back) {
   pass_on(back);
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
     const ceremony::Member* const member = record_of(i).members.find(back.node);
-    if (member != nullptr) tell(i, coordinator::Reconnected{member->index});
+    if (member != nullptr) tell_of(i, back.node, coordinator::Reconnected{member->index});
   }
+}
+
+// An attempt that began before a member was met knows nothing of it.
+void Follower::tell_of(std::size_t index, const Point& who, const coordinator::Event& event) {
+  const bool is_met = catch_up_ && catch_up_->met().contains(who);
+  const auto& names = attempts_[index].task.names;
+  if (!is_met || names.contains(record_of(index).members.find(who)->index)) tell(index, event);
+}
+
+void Follower::on(const Introduced& introduced) {
+  if (!catch_up_) introduced_.emplace(introduced.node, introduced.name);
+  pass_on(introduced);
 }
 
 void Follower::on(const Tick& tick) {
@@ -134,7 +146,7 @@ void Follower::on(const coordinator::Deadline& deadline) {
 }
 
 bool Follower::is_running(const Attempt& attempt) const {
-  return !last_word_ && !attempt.failed && !is_newer(record_of(current_), attempt.task.record);
+  return !last_word_ && !attempt.failed && !attempt.is_replaced && !is_newer(record_of(current_), attempt.task.record);
 }
 
 void Follower::tell(std::size_t index, const coordinator::Event& event) {
@@ -164,6 +176,7 @@ void Follower::pass_on(const News& news) {
   for (Question& question : catch_up_->handle(now_, news)) {
     actions_.emplace_back(std::move(question));
   }
+  names_.insert(catch_up_->met().begin(), catch_up_->met().end());
 }
 
 void Follower::begin_catching_up() {
@@ -172,9 +185,10 @@ void Follower::begin_catching_up() {
   for (const auto& [who, why] : lost_) search.lost.insert(who);
   catch_up_.emplace(std::move(search));
   pass_on(Tick{});
+  for (const auto& [who, name] : std::exchange(introduced_, {})) pass_on(Introduced{who, name});
 }
 
-bool Follower::has_others() const { return names_.size() > attempts_.front().task.names.size(); }
+bool Follower::has_others() const { return expects_introductions_ || names_.size() > attempts_.front().task.names.size(); }
 
 // Members that were replaced and switched off tell nobody of the new epoch.
 bool Follower::has_lost_its_quorum() const {
@@ -187,13 +201,30 @@ bool Follower::has_lost_its_quorum() const {
   return !has_threshold(first.task.record, there) || now_ >= started_at_ + look_around_ms;
 }
 
-void Follower::attempt(const EpochRecord& record) {
-  if (std::ranges::any_of(attempts_, [&](const auto& one) { return one.task.record == record; })) {
-    return;
+// Whether a member was met after it began, and it can't sign without.
+bool Follower::needs_more_members(const Attempt& attempt) const {
+  std::set<Point> there;
+  bool lacks_one = false;
+  for (const ceremony::Member& member : attempt.task.record.members.members) {
+    if (!attempt.task.names.contains(member.index)) {
+      lacks_one = lacks_one || catch_up_->met().contains(member.identity);
+    } else if (!lost_.contains(member.identity)) {
+      there.insert(member.identity);
+    }
   }
+  if (!lacks_one) return false;
+  if (attempt.failed) return !is_refused_on_its_merits(attempt.failed->report);
+  return !has_threshold(attempt.task.record, there);
+}
+
+void Follower::attempt(const EpochRecord& record) {
+  const auto before = std::ranges::find_if(
+      attempts_, [&](const Attempt& one) { return !one.is_replaced && one.task.record == record; });
+  if (before != attempts_.end() && !needs_more_members(*before)) return;
   coordinator::Task next = in_epoch(attempts_.front().task, record, names_);
   Result<AnyCoordinator> made = AnyCoordinator::make(next, *latencies_);
   if (!made) return;
+  if (before != attempts_.end()) before->is_replaced = true;
   if (observer_.began) observer_.began(now_, next);
   const std::size_t index = attempts_.size();
   attempts_.push_back({std::move(next), *std::move(made)});
@@ -246,7 +277,7 @@ std::optional<std::size_t> Follower::failure() const {
   std::size_t best = current_;
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
     if (is_running(attempts_[i])) return std::nullopt;
-    if (!is_newer(record_of(i), record_of(best))) continue;
+    if (attempts_[i].is_replaced || !is_newer(record_of(i), record_of(best))) continue;
     const bool says_more = failed->report.sessions == 0 && attempts_[i].failed->report.sessions > 0;
     if (says_more || catch_up_->descends(record_of(i))) best = i;
   }

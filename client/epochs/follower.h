@@ -10,6 +10,7 @@
 // behind is asked again once it has the certificate. Each newer record that is proven or a candidate
 // gets an **attempt**, a coordinator of its own with the same request. Attempts run side by side and
 // only a proven record ends those before it, so a forged epoch takes no time from the true one.
+// A member that the roster lacks takes part once it is Introduced, and CatchUp has met it.
 
 #pragma once
 
@@ -44,7 +45,7 @@ struct Answered {
   coordinator::Event event;  // CommitmentsArrived, PartialArrived, Refused, MalformedAnswer
 };
 
-using Event = std::variant<coordinator::Start, Answered, Reply, Lost, Reconnected, Tick,
+using Event = std::variant<coordinator::Start, Answered, Reply, Lost, Reconnected, Introduced, Tick,
                            coordinator::Deadline>;
 using Action =
     std::variant<Ask, Question, coordinator::WakeAt, coordinator::Finished, coordinator::Failed>;
@@ -63,6 +64,9 @@ class Follower {
   [[nodiscard]] static Result<Follower> make(coordinator::Task task, Names names,
                                              coordinator::Latencies& latencies,
                                              Observer observer = {});
+
+  // Before Start: the task lacks members that the other nodes' descriptions may introduce.
+  void expect_introductions() { expects_introductions_ = true; }
 
   // The first event is Start. After Finished or Failed there are no more actions.
   [[nodiscard]] std::vector<Action> handle(std::uint64_t now_ms, const Event& event);
@@ -88,6 +92,7 @@ class Follower {
     std::set<Point> were_behind{};
     std::optional<coordinator::Finished> finished{};
     std::optional<coordinator::Failed> failed{};
+    bool is_replaced = false;  // by one for the same record that knows more of its members
   };
 
   Follower(Names names, coordinator::Latencies& latencies, Observer observer);
@@ -97,6 +102,7 @@ class Follower {
   void on(const Reply& reply) { pass_on(reply); }
   void on(const Lost& lost);
   void on(const Reconnected& back);
+  void on(const Introduced& introduced);
   void on(const Tick& tick);
   void on(const coordinator::Deadline& deadline);
 
@@ -105,6 +111,8 @@ class Follower {
   void begin_catching_up();
   bool has_others() const;
   bool has_lost_its_quorum() const;
+  bool needs_more_members(const Attempt& attempt) const;
+  void tell_of(std::size_t index, const Point& who, const coordinator::Event& event);
   void attempt(const EpochRecord& record);
   void release_held(std::size_t index);
   bool is_running(const Attempt& attempt) const;
@@ -119,6 +127,8 @@ class Follower {
   std::size_t current_ = 0;  // the attempt of the newest proven record
   std::optional<CatchUp> catch_up_;
   std::map<Point, std::string> lost_;
+  Names introduced_;  // before there was a CatchUp
+  bool expects_introductions_ = false;
   std::optional<std::size_t> last_word_;
   std::uint64_t now_ = 0;
   std::uint64_t started_at_ = 0;

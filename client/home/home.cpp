@@ -2,7 +2,9 @@
 
 #include <cstdlib>
 
+#include "client/home/defaults.h"
 #include "client/home/file.h"
+
 namespace quorate::home {
 
 namespace {
@@ -31,6 +33,11 @@ Result<Path> key(const std::optional<Path>& option, const Path& usual, std::stri
                   "`, or name yours with " + std::string(option_name));
 }
 
+Result<Defaults> defaults_unless(const std::optional<Path>& option, const Home& home) {
+  if (option) return Defaults{};
+  return load_defaults(home);
+}
+
 }  // namespace
 
 Environment Environment::of_process() {
@@ -53,17 +60,22 @@ Result<Home> Home::locate(const std::optional<Path>& option, const Environment& 
 }
 
 Result<Path> Home::requester_key(const std::optional<Path>& option) const {
-  return key(option, folder_ / "requester", "ask with", "--key");
+  QUORATE_TRY(const Defaults set, defaults_unless(option, *this));
+  return key(option, set.key.value_or(folder_ / "requester"), "ask with", "--key");
 }
 
 Result<Path> Home::approver_key(const std::optional<Path>& option) const {
+  QUORATE_TRY(const Defaults set, defaults_unless(option, *this));
   const Path own = folder_ / "approver";
   const bool has_own = is_there(own) || is_there(own.string() + ".pub");
-  return key(option, has_own ? own : folder_ / "requester", "approve with", "--key");
+  const Path usual = has_own ? own : set.key.value_or(folder_ / "requester");
+  return key(option, set.approver_key.value_or(usual), "approve with", "--key");
 }
 
 Result<Path> Home::administrator_key(const std::optional<Path>& option) const {
-  return key(option, folder_ / "admin", "sign proposals with", "--admin-key");
+  QUORATE_TRY(const Defaults set, defaults_unless(option, *this));
+  return key(option, set.admin_key.value_or(folder_ / "admin"), "sign proposals with",
+             "--admin-key");
 }
 
 }  // namespace quorate::home

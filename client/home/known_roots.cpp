@@ -254,7 +254,7 @@ Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster&
     // The record names its own threshold, and liars would name a small one. So most of the roster
     // must vouch, too: those whom we chose to know.
     const std::size_t needed =
-        std::max<std::size_t>(record.members.threshold, roster.nodes.size() / 2 + 1);
+        std::max<std::size_t>(record.members.threshold, roster.written() / 2 + 1);
     // Who was left out still knows the root, and counts for the roster alone.
     std::size_t members = 0;
     for (const ceremony::Member& member : record.members.members)
@@ -263,7 +263,8 @@ Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster&
     counts += (counts.empty() ? "" : ", ") + std::to_string(count) + " of the " +
               std::to_string(needed) + " that are needed";
     keys.insert(record.root_id());
-    if (count >= needed) agreed.push_back(std::move(record));
+    if (members >= record.members.threshold && roster.is_majority(who))
+      agreed.push_back(std::move(record));
   }
   if (agreed.size() == 1) return std::move(agreed.front());
   if (keys.size() > 1 || agreed.size() > 1) {

@@ -5,6 +5,7 @@
 
 #pragma once
 
+#include <map>
 #include <set>
 #include <vector>
 
@@ -14,29 +15,41 @@
 namespace quorate::home {
 
 struct Learned {
-  std::string quorum{};
-  // One for each node, in the order in which they were first taken. Name, operator and keys are those
-  // of the first card.
+  // Name, operator and keys are those of the node's first card; the address is that of its newest.
   struct Entry {
     RosterNode node;
-    std::uint64_t issued;  // of the newest card, which gave the address
-    bool is_new;           // roster.toml did not have the node
+    std::uint64_t issued_s;  // of the newest card
+    bool is_new;             // roster.toml did not have the node
+    bool is_in_use = false;  // the node answered here, and not at the address in roster.toml
 
     friend bool operator==(const Entry&, const Entry&) = default;
   };
-  std::vector<Entry> entries{};
+  std::string quorum{};
+  std::vector<Entry> entries{};        // one for each identity, in the order in which they came
   std::set<ed25519::Point> members{};  // of any proven record, now or earlier
   std::set<ed25519::Point> voters{};   // learned nodes that have a vote
   std::set<ed25519::Point> retired{};
+  // Nodes that were removed. The home's copies of their ledgers still have these names.
+  std::map<std::string, ed25519::Point> removed{};
+
+  const Entry* find(const ed25519::Point& identity) const;
+  Entry* find(const ed25519::Point& identity);
 
   friend bool operator==(const Learned&, const Learned&) = default;
 };
 
-Learned load_learned(const Home& home);
+// parse_learned(format(learned)) = learned. Fails with `configuration`.
+[[nodiscard]] Result<Learned> parse_learned(std::string_view text);
+std::string format(const Learned& learned);
+
+// Empty where there is no file, or it is damaged, or it is of another quorum or of other nodes.
+Learned load_learned(const Home& home, const Roster& written);
 [[nodiscard]] Status save_learned(const Home& home, const Learned& learned);
 
-// What `written` says always stands. A learned node whose name is taken gets the beginning of its
-// identity behind that name, and one with another node's key is left out.
+// `name` with the beginning of the identity behind it, as long as it takes to differ from all of `roster`.
+std::string told_apart(std::string_view name, const ed25519::Point& identity, const Roster& roster);
+
+// What `written` says always stands: a learned node whose name it has is told apart.
 Roster merged(Roster written, const Learned& learned);
 
 // roster.toml with what was learned. Fails as load_roster(path) does.

@@ -13,7 +13,6 @@ using settings::Section;
 
 namespace {
 
-constexpr std::size_t roster_limit = std::size_t{1024} * 1024;
 constexpr std::size_t longest_text = 255;
 
 constexpr std::string_view name_rule = "a name: 1 to 63 of a-z, 0-9 and -, beginning with no -";
@@ -30,28 +29,6 @@ Result<std::string> read_printable(Section& section, std::string_view key) {
     return section.expected(key, "1 to 255 characters of printable ASCII");
   }
   return value;
-}
-
-Result<ed25519::Point> read_key(Section& section, std::string_view key) {
-  QUORATE_TRY(const std::string value, section.text(key));
-  const Result<Bytes> bytes = from_hex(value);
-  const Result<ed25519::Point> point =
-      bytes ? ed25519::Point::parse(*bytes) : tl::unexpected(bytes.error());
-  if (!point) return section.expected(key, "an Ed25519 public key: 64 hex digits, lower case");
-  return *point;
-}
-
-Result<RosterNode> read_node(Section& section) {
-  QUORATE_TRY(std::string name, read_name(section, "name"));
-  QUORATE_TRY(std::string operator_name, read_printable(section, "operator"));
-  QUORATE_TRY(const std::string text, section.text("address"));
-  Result<Address> address = parse_address(text);
-  if (!address) return section.expected("address", "HOST:PORT, as in \"127.0.0.1:7201\"");
-  QUORATE_TRY(const ed25519::Point identity, read_key(section, "identity"));
-  QUORATE_TRY(const ed25519::Point cosigner, read_key(section, "cosigner"));
-  QUORATE_CHECK(section.finish());
-  return RosterNode{std::move(name), std::move(operator_name), std::move(*address), identity,
-                    cosigner};
 }
 
 // Two nodes with one name, address or key are one node twice, and would count as two.
@@ -78,6 +55,27 @@ Status check_unique(const Section& section, const Roster& roster, const RosterNo
 
 }  // namespace
 
+Result<ed25519::Point> read_roster_key(Section& section, std::string_view key) {
+  QUORATE_TRY(const std::string value, section.text(key));
+  const Result<Bytes> bytes = from_hex(value);
+  const Result<ed25519::Point> point =
+      bytes ? ed25519::Point::parse(*bytes) : tl::unexpected(bytes.error());
+  if (!point) return section.expected(key, "an Ed25519 public key: 64 hex digits, lower case");
+  return *point;
+}
+
+Result<RosterNode> read_roster_node(Section& section) {
+  QUORATE_TRY(std::string name, read_name(section, "name"));
+  QUORATE_TRY(std::string operator_name, read_printable(section, "operator"));
+  QUORATE_TRY(const std::string text, section.text("address"));
+  Result<Address> address = parse_address(text);
+  if (!address) return section.expected("address", "HOST:PORT, as in \"127.0.0.1:7201\"");
+  QUORATE_TRY(const ed25519::Point identity, read_roster_key(section, "identity"));
+  QUORATE_TRY(const ed25519::Point cosigner, read_roster_key(section, "cosigner"));
+  return RosterNode{std::move(name), std::move(operator_name), std::move(*address), identity,
+                    cosigner};
+}
+
 Result<Roster> parse_roster(std::string_view text, std::string_view file) {
   QUORATE_TRY(Section top, Section::parse(text, std::string(file)));
   QUORATE_TRY(const std::int64_t version, top.integer("version", 1, 1));
@@ -90,7 +88,8 @@ Result<Roster> parse_roster(std::string_view text, std::string_view file) {
                         "1 to " + std::to_string(roster_nodes_limit) + " sections [[node]]");
   }
   for (Section& section : nodes) {
-    QUORATE_TRY(RosterNode node, read_node(section));
+    QUORATE_TRY(RosterNode node, read_roster_node(section));
+    QUORATE_CHECK(section.finish());
     QUORATE_CHECK(check_unique(section, roster, node));
     roster.nodes.push_back(std::move(node));
   }

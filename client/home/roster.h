@@ -24,10 +24,12 @@
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
 #include "platform/settings/address.h"
+#include "platform/settings/settings.h"
 
 namespace quorate::home {
 
 inline constexpr std::size_t roster_nodes_limit = 256;
+inline constexpr std::size_t roster_limit = std::size_t{1024} * 1024;  // of the file
 
 using settings::Address;
 using settings::parse_address;
@@ -70,5 +72,17 @@ struct Roster {
 [[nodiscard]] Result<Roster> load_roster(const Path& path);
 // parse_roster(format(roster)) = roster.
 std::string format(const Roster& roster);
+// An empty line, and the node's [[node]] section.
+std::string format(const RosterNode& node);
+
+// For other files that have such sections. The caller finishes the section.
+[[nodiscard]] Result<RosterNode> read_roster_node(settings::Section& section);
+[[nodiscard]] Result<ed25519::Point> read_roster_key(settings::Section& section,
+                                                     std::string_view key);
+
+// `text`, a roster, changed so that it says `wanted`, with its comments and its layout. New nodes
+// stand last. Fails with `configuration` where the text has no sections to change.
+[[nodiscard]] Result<std::string> with_nodes(std::string_view text, const Roster& wanted,
+                                             std::string_view file);
 
 }  // namespace quorate::home

@@ -6,6 +6,7 @@
 #include "client/home/known_roots.h"
 #include "client/home/seen_ledgers.h"
 #include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
 #include "proto/status/faults.h"
 #include "proto/status/life.h"
 
@@ -62,6 +63,8 @@ NodeStatus node_status(const driver::NodeDescription& answer, const SeenHeads& h
   node.address = answer.node.address.text();
   if (!answer.description) {
     node.problem = answer.description.error().message;
+    node.turns_away = answer.description.error().code == Code::not_pinned &&
+                      node.problem.find("does not know this client") != std::string::npos;
     return node;
   }
   const driver::Description& description = *answer.description;
@@ -74,6 +77,7 @@ NodeStatus node_status(const driver::NodeDescription& answer, const SeenHeads& h
   node.rude = description.rude;
   node.unaccepted = unaccepted_at(node.name, description.waiting, now_s);
   node.health = description.health;
+  if (description.details) node.caller = description.details->caller;
   node.faults = faults_seen(description, now_s);
   add_ledger(node, heads);
   if (description.custody_state != "ready") node.problem = description.custody_state;
@@ -123,6 +127,41 @@ std::string fault_code(const StatusReport& report, const std::string& node, std:
   return fault == nullptr ? "" : fault->code;
 }
 
+void add_successor(RootStatus& root, const driver::NodeDescription& member) {
+  if (!member.description || !member.description->details) return;
+  const auto& told = member.description->details->successors;
+  const auto said = std::ranges::find(told, root.record.root, &details::Successor::root);
+  if (said == told.end()) return;
+  const std::string by = printable(said->by);
+  auto same = std::ranges::find_if(root.successors, [&](const NamedSuccessor& other) {
+    return other.by == by && other.renewals_from == said->renewals_from;
+  });
+  if (same == root.successors.end()) same = root.successors.insert(same, {by, said->renewals_from, {}});
+  same->nodes.push_back(member.node.name);
+}
+
+bool has_no_root(const home::RosterNode& node, const driver::UpdatedRoots& seen) {
+  return (node.is_retired || !seen.roots.empty()) &&
+         std::ranges::none_of(seen.roots, [&](const auto& root) {
+           return root.second.record.members.find(node.identity) != nullptr;
+         });
+}
+
+std::vector<Difference> differences_in(const StatusReport& report,
+                                       const driver::UpdatedRoots& seen) {
+  std::vector<ToldDetails> told;
+  for (const driver::NodeDescription& answer : seen.answers) {
+    if (!answer.description || !answer.description->details || has_no_root(answer.node, seen))
+      continue;
+    told.push_back({answer.node.name, &*answer.description->details});
+  }
+  std::map<std::string, std::set<std::string>> members;
+  for (const RootStatus& root : report.roots) {
+    for (const MemberStatus& member : root.members) members[root.record.root].insert(member.name);
+  }
+  return differences_of(told, members);
+}
+
 // `report` has the nodes of `answers` already.
 RootStatus root_status(const home::Roster& roster, const driver::UpdatedRoot& updated,
                        const std::vector<driver::NodeDescription>& answers,
@@ -149,6 +188,13 @@ RootStatus root_status(const home::Roster& roster, const driver::UpdatedRoot& up
     }
     const bool is_usable = problem.empty();
     root.members.push_back({name_of(roster, member.identity), is_usable, std::move(problem)});
+    MemberStatus& added = root.members.back();
+    added.is_asked = answer != answers.end();
+    if (!added.is_asked) continue;
+    add_successor(root, *answer);
+    added.is_node_at_fault =
+        !is_usable && (!answer->description || added.problem == answer->description->custody_state ||
+                       added.problem == fault_code(report, answer->node.name, ""));
   }
   root.life = life_of(record, updated.is_imported, holders, report.now_s);
   return root;
@@ -169,9 +215,25 @@ std::size_t RootStatus::usable() const {
 std::map<std::string, std::vector<std::string>> StatusReport::policies() const {
   std::map<std::string, std::vector<std::string>> found;
   for (const NodeStatus& node : nodes) {
-    if (node.is_reachable) found[node.policies].push_back(node.name);
+    if (node.is_reachable && !node.is_without_root) found[node.policies].push_back(node.name);
   }
   return found;
+}
+
+bool StatusReport::has_unnamed_differences() const {
+  if (policies().size() < 2) return false;
+  return std::ranges::count(differences, Difference::Of::profile, &Difference::of) == 0 ||
+         std::ranges::any_of(nodes, [](const NodeStatus& node) {
+           return node.is_reachable && !node.is_without_root && !node.caller;
+         });
+}
+
+std::vector<std::string> StatusReport::turning_away() const {
+  std::vector<std::string> names;
+  for (const NodeStatus& node : nodes) {
+    if (node.turns_away && !node.is_without_root) names.push_back(node.name);
+  }
+  return names;
 }
 
 health::Health StatusReport::newest_documents() const {
@@ -230,6 +292,13 @@ StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
   }
   for (const driver::NodeDescription& answer : answers) {
     report.nodes.push_back(node_status(answer, heads, own_error.empty() ? now_s : agreed_s));
+    if (has_no_root(answer.node, seen)) {
+      report.nodes.back().is_without_root = true;
+      // Nobody brings it new lists and bundles, and it signs nothing by its old ones.
+      std::erase_if(report.nodes.back().faults, [](const health::Fault& fault) {
+        return fault.code.starts_with("list_") || fault.code.starts_with("bundle_");
+      });
+    }
     const auto found = blames.find(answer.node.name);
     if (found == blames.end()) continue;
     for (const home::Path& file : found->second)
@@ -238,7 +307,9 @@ StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
   for (const auto& [root_name, root] : seen.roots) {
     report.roots.push_back(root_status(roster, root, answers, report));
   }
+  report.differences = differences_in(report, seen);
   std::stable_partition(report.nodes.begin(), report.nodes.end(), [](const NodeStatus& node) {
+    if (node.is_without_root && !node.is_reachable) return false;
     return !node.problem.empty() || !node.blames.empty() ||
            health::refusing(node.faults, "") != nullptr;
   });

@@ -11,6 +11,7 @@
 #include "client/driver/description.h"
 #include "client/home/home.h"
 #include "client/home/roster.h"
+#include "client/status/differences.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/record/checkpoint.h"
 #include "proto/status/overview.h"
@@ -39,12 +40,27 @@ struct NodeStatus {
   std::vector<Unaccepted> unaccepted = {};
   health::Health health = {};              // as it reports it
   std::vector<health::Fault> faults = {};  // those of `health`, and what this client sees beside
+
+  bool turns_away = false;                    // it is there, and does not know this client
+  std::optional<details::Caller> caller = {};  // whom it takes this client for; older nodes don't say
+  // There are roots, and it is a member of none. Its absence and its policy are no fault.
+  bool is_without_root = false;
 };
 
 struct MemberStatus {
   std::string name;
   bool is_usable = false;
   std::string problem;  // why it can't sign with this root
+  // The problem is its node's, and the same for every root: it is away, or has no keys, or a fault.
+  bool is_node_at_fault = false;
+  bool is_asked = true;
+};
+
+// What some of a root's members say of the root that replaces it.
+struct NamedSuccessor {
+  std::string by;
+  std::uint64_t renewals_from;  // 0: not decided
+  std::vector<std::string> nodes;
 };
 
 struct RootStatus {
@@ -52,6 +68,7 @@ struct RootStatus {
   std::vector<MemberStatus> members;
   bool is_pinned = false;  // false: told by nodes, and not looked at closer
   Life life = {};
+  std::vector<NamedSuccessor> successors = {};  // one entry for each thing that is said
 
   std::size_t usable() const;
   // Negative: that many are missing.
@@ -64,11 +81,18 @@ struct StatusReport {
   std::vector<RootStatus> roots;  // those that survive least first
   std::uint64_t now_s = 0;
   std::string own_clock{};  // what is wrong with this machine's, by most nodes; else empty
+  // Among the nodes that report details, without those that belong to no root.
+  std::vector<Difference> differences{};
 
   // The newest list of each revocation root, and the newest bundle, that any node reports.
   health::Health newest_documents() const;
   // Names of nodes by the hash of their profiles. One entry: all have the same.
   std::map<std::string, std::vector<std::string>> policies() const;
+  bool do_policies_agree() const { return policies().size() < 2 && differences.empty(); }
+  // Whether the hashes differ in a way that `differences` may not name.
+  bool has_unnamed_differences() const;
+  // The names of those that turn this client away.
+  std::vector<std::string> turning_away() const;
 };
 
 // What each node's checkpoint came to, by the node's name: home::SeenLedgers::see(). Nodes that

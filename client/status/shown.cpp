@@ -73,6 +73,8 @@ void show(const StatusReport& report, const home::Home& home, const home::Roster
           status::Overview& overview) {
   for (const RootStatus& root : report.roots) overview.roots.push_back(shown(root));
   for (const NodeStatus& node : report.nodes) {
+    // It was replaced, and must not set off an alert.
+    if (node.is_without_root && !node.is_reachable) continue;
     overview.nodes.push_back(shown(node));
     const home::RosterNode* const known = roster.find(node.name);
     if (overview.nodes.back().ledger && known != nullptr) {

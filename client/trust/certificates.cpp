@@ -36,18 +36,26 @@ std::uint64_t end_of(const statement::Statement& asked, const statement::SshCert
   return is_longer ? asked.not_before + longest_certificate_s : fields.valid_before;
 }
 
-// A node could pass a veil off as a request id, with any statement behind it.
-const Bytes* statement_behind(const record::Hash& request_id, const FindText& text) {
-  const Bytes* const found = text(request_id);
-  return found != nullptr && statement::request_id(*found) == request_id ? found : nullptr;
-}
-
 std::string fingerprint_in(const Bytes& blob) {
   const auto key = ssh::PublicKey::parse(blob);
   return key ? key->fingerprint() : std::string();
 }
 
 }  // namespace
+
+const Bytes* statement_behind(const record::Hash& request_id, const FindText& text) {
+  const Bytes* const found = text(request_id);
+  return found != nullptr && statement::request_id(*found) == request_id ? found : nullptr;
+}
+
+std::uint64_t longest_validity_in(const Bytes& profile_json) {
+  const auto profile = nlohmann::json::parse(unless_too_deep(text_of(profile_json)), nullptr, false);
+  const nlohmann::json::json_pointer place(profile.contains("x509") ? "/x509/max_validity"
+                                                                    : "/ssh/max_validity");
+  if (!profile.is_object() || !profile.contains(place)) return UINT64_MAX;
+  const nlohmann::json& longest = profile.at(place);
+  return longest.is_number_unsigned() ? longest.get<std::uint64_t>() : UINT64_MAX;
+}
 
 Certificates::Certificates(const Sought& sought, std::uint64_t now_s, const RootIds& roots,
                            const X509Roots& x509_roots)
@@ -71,14 +79,7 @@ Certificates::Certificates(const Sought& sought, std::uint64_t now_s, const Root
 }
 
 void Certificates::learn_profile(const record::Hash& hash, const Bytes& json) {
-  if (!longest_.try_emplace(hash, UINT64_MAX).second) return;
-  const auto profile = nlohmann::json::parse(unless_too_deep(text_of(json)), nullptr, false);
-  const nlohmann::json::json_pointer place(profile.contains("x509") ? "/x509/max_validity"
-                                                                    : "/ssh/max_validity");
-  if (!profile.is_object() || !profile.contains(place)) return;
-  const nlohmann::json& longest = profile.at(place);
-  if (!longest.is_number_unsigned()) return;
-  longest_[hash] = longest.get<std::uint64_t>();
+  if (!longest_.contains(hash)) longest_[hash] = longest_validity_in(json);
 }
 
 std::uint64_t Certificates::until(const Certificate& one) const {

@@ -29,6 +29,13 @@ inline constexpr std::size_t certificates_of_a_key = 16;
 // proof is true where the others could not be read, or invented: of that, so many entries are taken.
 inline constexpr std::size_t entries_of_one_ledger = 100;
 
+// The statement of this request, if the ledger kept it. A node could pass a veil off as a request id,
+// with any statement behind it: then, too, this is null.
+const Bytes* statement_behind(const record::Hash& request_id, const FindText& text);
+
+// How long a profile lets a certificate last, by its text in a ledger. UINT64_MAX if it does not say.
+std::uint64_t longest_validity_in(const Bytes& profile_json);
+
 struct Sought {
   std::vector<Revocable> revoked;
   bool takes_issued = false;   // also the certificates that were requested with a revoked key

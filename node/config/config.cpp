@@ -1,7 +1,10 @@
 #include "node/config/config.h"
 #include "node/config/web.h"
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
+#include "node/config/drop_ins.h"
 #include "node/config/validation.h"
 #include "platform/settings/address.h"
 #include "platform/settings/settings.h"
@@ -30,6 +33,39 @@ Result<settings::Address> read_listen(Section& section) {
       settings::parse_address(text, settings::Brackets::may_be_missing);
   if (!address) return section.expected("listen", "HOST:PORT, as in \"127.0.0.1:7201\"");
   return address;
+}
+
+Status read_address(Section& section, NodeConfig& config) {
+  QUORATE_TRY(const std::optional<std::string> text, section.text_if_present("address"));
+  if (!text) return Done{};
+  Result<settings::Address> address = settings::parse_address(*text);
+  if (!address || address->is_every_address()) {
+    return section.expected("address",
+                            "HOST:PORT at which clients reach this node, as in "
+                            "\"alpha.example:7201\"");
+  }
+  config.address = *std::move(address);
+  return Done{};
+}
+
+Result<std::vector<std::string>> read_on_waiting(Section& section) {
+  constexpr std::string_view key = "on_waiting";
+  constexpr std::size_t most_words = 64;
+  if (!section.has(key)) return std::vector<std::string>();
+  Result<std::vector<std::string>> words = section.texts(key);
+  if (const Result<std::string> program = section.text(key)) words = std::vector{*program};
+  const auto has_nul = [](const std::string& word) { return word.find('\0') != std::string::npos; };
+  if (!words || words->size() > most_words || std::ranges::any_of(*words, has_nul) ||
+      (!words->empty() && words->front().empty())) {
+    return section.expected(key,
+                            "a program, or a list of a program and its arguments, as in "
+                            "[\"/usr/local/bin/notify\", \"--channel\", \"ops\"]");
+  }
+  return words;
+}
+
+std::string place_of(const Section& section, std::string_view key, const std::string& file) {
+  return file + ":" + std::to_string(section.line_of(key));
 }
 
 Result<std::optional<WebSettings>> read_web(Section& file) {
@@ -86,7 +122,7 @@ Status read_custody(Section& file, CustodySettings& custody) {
   return section.finish();
 }
 
-Status read_client(Section& section, NodeConfig& config) {
+Status read_client(Section& section, const std::string& file, NodeConfig& config) {
   QUORATE_TRY(std::string name, read_name(section, "name"));
   QUORATE_TRY(const std::string hex, section.text("identity"));
   const Result<Bytes> bytes = from_hex(hex);
@@ -98,25 +134,22 @@ Status read_client(Section& section, NodeConfig& config) {
   if (config.find_client(*identity) != nullptr) {
     return section.expected("identity", "a key that no other client has");
   }
-  Client client{std::move(name), *identity, {}};
-  QUORATE_TRY(const std::vector<std::string> roles, section.texts("roles"));
-  for (const std::string& role : roles) {
-    if (role == "operator") {
-      client.roles.insert(ClientRole::operator_);
-    } else if (role == "auditor") {
-      client.roles.insert(ClientRole::auditor);
-    } else if (role == "acme") {
-      client.roles.insert(ClientRole::acme);
-    } else {
-      return section.expected("roles", "any of \"operator\", \"auditor\", \"acme\"");
-    }
+  QUORATE_TRY(std::string person, section.text_or("person", name));
+  if (!person.empty() && !layout::is_name(person)) return section.expected("person", name_rule);
+  Client client{
+      std::move(name), *identity, {}, std::move(person), place_of(section, "identity", file)};
+  QUORATE_TRY(const std::vector<std::string> words, section.texts("roles"));
+  for (const std::string& word : words) {
+    const std::optional<ClientRole> role = client_role_of(word);
+    if (!role) return section.expected("roles", "any of \"operator\", \"auditor\", \"acme\"");
+    client.roles.insert(*role);
   }
   config.client_places.emplace(client.identity, config.clients.size());
   config.clients.push_back(std::move(client));
   return section.finish();
 }
 
-Status read_person(Section& section, NodeConfig& config) {
+Status read_person(Section& section, const std::string& file, NodeConfig& config) {
   QUORATE_TRY(const std::string name, read_name(section, "name"));
   if (config.people.has(name)) return section.expected("name", "a name that no other person has");
   QUORATE_TRY(const std::vector<std::string> keys, section.texts("keys"));
@@ -136,23 +169,21 @@ Status read_person(Section& section, NodeConfig& config) {
         "roles",
         "\"administrator\" or \"operator\"; requesters and approvers belong in policy.toml");
   }
-  for (const std::string& role : roles) {
-    if (role == "administrator") {
-      config.people.add_role(name, PersonRole::administrator);
-    } else if (role == "operator") {
-      config.people.add_role(name, PersonRole::operator_);
-    } else {
-      return section.expected("roles", "any of \"administrator\", \"operator\"");
-    }
+  for (const std::string& word : roles) {
+    const std::optional<PersonRole> role = person_role_of(word);
+    if (!role) return section.expected("roles", "any of \"administrator\", \"operator\"");
+    config.people.add_role(name, *role);
   }
+  config.person_places.emplace(name, place_of(section, "name", file));
   return section.finish();
 }
 
-using ReadSection = Status (*)(Section&, NodeConfig&);
+using ReadSection = Status (*)(Section&, const std::string& file, NodeConfig&);
 
-Status read_each(Section& file, std::string_view key, ReadSection read, NodeConfig& config) {
-  QUORATE_TRY(std::vector<Section> sections, file.sections(key, settings::most_sections));
-  for (Section& section : sections) QUORATE_CHECK(read(section, config));
+Status read_each(Section& top, const std::string& file, std::string_view key, ReadSection read,
+                 NodeConfig& config) {
+  QUORATE_TRY(std::vector<Section> sections, top.sections(key, settings::most_sections));
+  for (Section& section : sections) QUORATE_CHECK(read(section, file, config));
   return Done{};
 }
 
@@ -163,7 +194,8 @@ const Client* NodeConfig::find_client(const Point& identity) const {
   return found == client_places.end() ? nullptr : &clients[found->second];
 }
 
-Result<NodeConfig> parse(std::string_view text, const std::string& file) {
+Result<NodeConfig> parse(std::string_view text, const std::string& file,
+                         std::span<const PersonFile> people) {
   QUORATE_TRY(Section section, Section::parse(text, file));
   NodeConfig config;
   QUORATE_CHECK(section.integer("version", 1, 1));
@@ -173,6 +205,8 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file) {
   QUORATE_TRY(settings::Address listen, read_listen(section));
   config.listen_host = std::move(listen.host);
   config.listen_port = listen.port;
+  QUORATE_CHECK(read_address(section, config));
+  QUORATE_TRY(config.on_waiting, read_on_waiting(section));
   QUORATE_TRY(const std::int64_t needed, section.integer("administrators_needed", 1, 16));
   config.administrators_needed = static_cast<std::size_t>(needed);
   QUORATE_TRY(config.refresh_every_s, section.duration_s_or("refresh_every", 0));
@@ -184,18 +218,23 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file) {
   QUORATE_CHECK(read_custody(section, config.custody));
   QUORATE_CHECK(read_memory(section, config));
   QUORATE_CHECK(read_validation(section, config));
-  QUORATE_CHECK(read_web(section));  // the program asks parse_web(); the core needs none of it
-  QUORATE_CHECK(read_each(section, "client", read_client, config));
-  QUORATE_CHECK(read_each(section, "person", read_person, config));
+  QUORATE_TRY(config.web, read_web(section));
+  QUORATE_CHECK(read_each(section, file, "client", read_client, config));
+  QUORATE_CHECK(read_each(section, file, "person", read_person, config));
   if (section.has("allow")) {
     return section.expected("allow", "no such section: policy.toml says who may ask for what");
   }
   QUORATE_CHECK(section.finish());
+  QUORATE_CHECK(add_people(people, config));
+  // No error: that would keep a dismissed administrator in force at a reload.
   const std::size_t administrators = config.people.count(PersonRole::administrator);
   if (administrators > 0 && administrators < config.administrators_needed) {
-    return section.expected("administrators_needed",
-                            "at most the " + std::to_string(administrators) +
-                                " persons with the role \"administrator\"");
+    config.warnings.push_back(
+        place_of(section, "administrators_needed", file) + ": `administrators_needed` is " +
+        std::to_string(config.administrators_needed) + ", but this node has only " +
+        std::to_string(administrators) +
+        ", so it accepts nothing that needs administrators: admit another with `quorate-node admit "
+        "--role administrator`");
   }
   return config;
 }
@@ -207,9 +246,9 @@ Result<std::optional<WebSettings>> parse_web(std::string_view text, const std::s
 
 Result<std::string> initial_text(const InitialConfig& initial) {
   std::string text =
-      "# A node of Quorate. It serves nobody until you add clients and administrators at the end "
-      "of\n"
-      "# this file. policy.toml says what it signs, and for whom.\n"
+      "# A node of Quorate. It serves nobody until you admit people with `quorate-node admit`, "
+      "which\n"
+      "# writes them to people.d. policy.toml says what it signs, and for whom.\n"
       "version = 1\n";
   const auto add = [&text](const char* key, std::string_view value, const char* comment = "") {
     text.append(key).append(" = ").append(settings::in_quotes(value)).append(comment) += '\n';
@@ -233,6 +272,8 @@ Result<std::string> initial_text(const InitialConfig& initial) {
 # [web]                        # a status page, and metrics for Prometheus at /metrics
 # listen = "127.0.0.1:9201"
 
+# Clients and administrators can also stand here instead of in people.d:
+#
 # [[client]]                   # who may connect; `quorate introduce` prints this section
 # name = "desk"
 # identity = "<64 hex digits>"

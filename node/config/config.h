@@ -69,7 +69,7 @@ struct NodeConfig {
   // the anchors from `anchors_file`. That and the prober's path may be relative to its directory.
   std::optional<validation::Settings> validation;
   std::string anchors_file;
-  std::string validation_summary;  // [validation] as it was read, for apply_changes() to compare
+  std::optional<validation::Settings> validation_as_read;  // for apply_changes() to compare
   std::map<std::string, std::string> person_places;  // of the [[person]] sections: "node.toml:20"
   std::vector<std::string> warnings;  // a sentence each, such as that administrators are too few
 

@@ -4,6 +4,37 @@
 
 namespace quorate::config {
 
+std::string_view name(PersonRole role) {
+  switch (role) {
+    case PersonRole::administrator: return "administrator";
+    case PersonRole::operator_: return "operator";
+  }
+  return {};
+}
+
+std::string_view name(ClientRole role) {
+  switch (role) {
+    case ClientRole::operator_: return "operator";
+    case ClientRole::auditor: return "auditor";
+    case ClientRole::acme: return "acme";
+  }
+  return {};
+}
+
+std::optional<PersonRole> person_role_of(std::string_view word) {
+  for (const PersonRole role : {PersonRole::administrator, PersonRole::operator_}) {
+    if (name(role) == word) return role;
+  }
+  return std::nullopt;
+}
+
+std::optional<ClientRole> client_role_of(std::string_view word) {
+  for (const ClientRole role : {ClientRole::operator_, ClientRole::auditor, ClientRole::acme}) {
+    if (name(role) == word) return role;
+  }
+  return std::nullopt;
+}
+
 bool People::add(const std::string& person, const ssh::PublicKey& key) {
   names_.insert(person);
   return keys_.emplace(key, person).second;

@@ -83,6 +83,7 @@ Status read_validation(settings::Section& file, NodeConfig& config) {
   QUORATE_CHECK(section.finish());
   if (const Status usable = validation::check(read); !usable)
     return section.wrong(usable.error().message);
+  config.validation_as_read = read;
   config.validation = std::move(read);
   return Done{};
 }

@@ -46,7 +46,7 @@ struct Folder {
   node::PolicyFiles policy;        // without policy.toml it allows nothing
   std::vector<PersonFile> people;  // people.d, ascending by name
   Texts texts;                     // exactly what was read
-  Digest digest{};                 // of `texts` and the pinned key sets; not of the directory's name
+  Digest digest{};  // of `texts` and the pinned key sets; not of the directory's name
   // A sentence each, about node.toml and the folders. policy::warnings() has those of the policy.
   std::vector<std::string> warnings;
 

@@ -13,7 +13,6 @@ namespace {
 using Accounts = AcmeRules::Accounts;
 
 constexpr std::array<std::string_view, 3> account_words = {"any", "caa", "listed"};
-constexpr std::uint32_t least_threshold = 2;
 
 std::vector<std::string> method_words(const AcmeRules& rules) {
   std::vector<std::string> words;
@@ -45,43 +44,6 @@ Result<std::optional<std::uint32_t>> read_views(Section& section) {
   const Result<std::int64_t> count = section.integer("views", 1, UINT16_MAX);
   if (!count) return section.expected("views", "\"all\", or a number of members, without quotes");
   return std::optional(static_cast<std::uint32_t>(*count));
-}
-
-const X509Rules& x509_rules_of(const Profile& profile) {
-  return static_cast<const X509Rules&>(*profile.rules);
-}
-
-// The entries of `dns`, with `{person}` as each member who can order.
-std::vector<std::string> host_entries(const Profile& profile, const Contents& contents) {
-  std::vector<std::string> out;
-  for (const Template& rule : x509_rules_of(profile).dns) {
-    if (!rule.has(Template::Place::person)) {
-      out.push_back(rule.text());
-      continue;
-    }
-    for (const Person& person : contents.persons) {
-      if (person.accounts.empty() || !is_member(person.name, profile.groups, contents)) continue;
-      out.push_back(rule.fill(subject::identity_of(person.name, nullptr, {})).value_or(""));
-    }
-  }
-  return out;
-}
-
-// An entry of `pinning` that allows a name which `open` allows, too. Empty where there is none.
-std::string shared_entry(const Profile& open, const Profile& pinning, const Contents& contents) {
-  for (const std::string& pinned : host_entries(pinning, contents)) {
-    for (const Template& rule : x509_rules_of(open).dns) {
-      const std::string& free = rule.text();
-      if (free == pinned || starred_part(free, pinned) || starred_part(pinned, free)) return pinned;
-    }
-  }
-  if (pinning.acme->caa_must_pin_account()) return {};  // it allows no address
-  for (const x509::Base& pinned : x509_rules_of(pinning).ip) {
-    for (const x509::Base& free : x509_rules_of(open).ip) {
-      if (covers({free}, pinned) || covers({pinned}, free)) return x509::text(pinned);
-    }
-  }
-  return {};
 }
 
 }  // namespace
@@ -154,39 +116,6 @@ std::string describe_acme(const AcmeRules& rules) {
     caa = "must name " + rules.identity + " and the account, so no address is allowed";
   return entry("proof", either(method_words(rules))) + entry("seen by", views) +
          entry("CAA", rules.identity.empty() ? "is not read" : caa);
-}
-
-std::vector<std::string> acme_warnings(const Profile& profile, const Contents& contents) {
-  std::vector<std::string> out;
-  const std::string it = "profile " + profile.name;
-  // The file does not say what the root's threshold is.
-  if (const std::uint32_t views = profile.acme->views.value_or(0); views > least_threshold) {
-    out.push_back(it + " needs the views of " +
-                  (views == AcmeRules::all_views ? "all" : std::to_string(views)) +
-                  " members: where that is above the threshold of root " + profile.root +
-                  ", orders can fail for a node that is down, while the root still signs");
-  }
-  if (profile.acme->accounts != Accounts::any) return out;
-  out.push_back(it +
-                " takes any ACME account: whoever controls a name's DNS or its port 80 or 443 gets "
-                "its certificate, and clients must make proofs from their own key alone. Pin "
-                "accounts by `accounts = \"caa\"` or \"listed\" where that is not enough");
-  std::vector<std::string> for_clients;
-  for (const Profile& other : contents.profiles) {
-    if (other.root == profile.root && other.kind == statement::Kind::x509 &&
-        allows_usages(other, x509::Usages::client))
-      for_clients.push_back(other.name);
-    if (!other.acme || other.acme->accounts == Accounts::any) continue;
-    const std::string shared = shared_entry(profile, other, contents);
-    if (shared.empty()) continue;
-    out.push_back(it + " gives any account names of " + shared + ", for which profile " +
-                  other.name + " pins accounts: the front end chooses the profile");
-  }
-  if (for_clients.empty()) return out;
-  out.push_back(it + " takes any ACME account, and root " + profile.root +
-                " also signs for clients (" + listed(for_clients) +
-                "): some servers take a server's certificate for a client's, so use two roots");
-  return out;
 }
 
 Check check_acme_names(const Case& asked) {

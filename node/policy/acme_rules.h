@@ -15,8 +15,6 @@ namespace quorate::policy {
 nlohmann::json acme_json(const AcmeRules& rules);
 // Lines that entry() made.
 std::string describe_acme(const AcmeRules& rules);
-// Of a profile with that section.
-std::vector<std::string> acme_warnings(const Profile& profile, const Contents& contents);
 
 Check check_acme_names(const Case& asked);  // 311
 

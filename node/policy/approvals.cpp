@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <map>
 
-#include "node/policy/assignment.h"
+#include "node/policy/matching/assignment.h"
 #include "node/policy/rules.h"
 
 namespace quorate::policy {
@@ -135,6 +135,8 @@ std::string still_needed(const Case& asked, const std::vector<Candidate>& candid
            (assignment.lacking[i] == rule.count ? "" : " more") +
            (assignment.lacking[i] == 1 ? " approval" : " approvals") + " by " + either(people) +
            with_evidence(rule.evidence);
+    if (people.size() < assignment.lacking[i])
+      out += " (too few people in " + listed(rule.groups) + " can approve this)";
   }
   return out;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "crypto/base/printable.h"
+#include "node/policy/policy.h"
 #include "node/policy/profile.h"
 #include "platform/settings/settings.h"
 
@@ -12,12 +13,40 @@ using settings::Item;
 using settings::Section;
 
 // load_people.cpp: who is who. Persons and groups name issuers, groups name persons.
-[[nodiscard]] Status read_issuer(Section& section, Contents& contents);
-[[nodiscard]] Status read_person(Section& section, Contents& contents);
-[[nodiscard]] Status read_group(Section& section, Contents& contents);
+[[nodiscard]] Status read_issuer(Section& section, const std::string& file, Contents& contents);
+[[nodiscard]] Status read_person(Section& section, const std::string& file, Contents& contents);
+[[nodiscard]] Status read_group(Section& section, const std::string& file, Contents& contents);
+
+// load_drop_ins.cpp. Each claim_...() notes that something stands at `place`, and gives it to the
+// person. If it is taken or malformed, it returns what was expected instead.
+[[nodiscard]] std::optional<std::string> claim_name(const std::string& what,
+                                                    const std::string& name, const Place& place,
+                                                    Contents& contents);
+[[nodiscard]] std::optional<std::string> claim_key(const ssh::PublicKey& key, const Place& place,
+                                                   Person& person, Contents& contents);
+[[nodiscard]] std::optional<std::string> claim_subject(const Subject& subject, const Place& place,
+                                                       Person& person, Contents& contents);
+[[nodiscard]] std::optional<std::string> claim_account(const std::string& thumb, const Place& place,
+                                                       Person& person, Contents& contents);
+// A file of people.d: the first before groups are read, the second after.
+[[nodiscard]] Status add_person(const config::PersonFile& file, Contents& contents);
+[[nodiscard]] Status join_groups(const config::PersonFile& file, Contents& contents);
+// Policy::file_hash() where there are drop-ins.
+record::Hash hash_of_files(std::string_view text, const DropIns& drop_ins,
+                           const Contents& contents);
+
+// logins.cpp and successors.cpp: settle_...() once all profiles are read.
+[[nodiscard]] Status read_login(Section& section, const std::string& file,
+                                const oidc::Issuer& issuer, Contents& contents);
+[[nodiscard]] Status settle_logins(Contents& contents);
+[[nodiscard]] Status read_successor(Section& section, const std::string& file, Contents& contents);
+[[nodiscard]] Status settle_successors(Contents& contents);
+
+// digests.cpp
+void compute_digests(Contents& contents);
 
 // load_profile.cpp
-[[nodiscard]] Status read_profile(Section& section, Contents& contents);
+[[nodiscard]] Status read_profile(Section& section, const std::string& file, Contents& contents);
 [[nodiscard]] Result<Template> parse_template(Section& section, std::string_view key,
                                               const Item& item);
 [[nodiscard]] Result<std::optional<Template>> read_template(Section& section, std::string_view key);
@@ -26,21 +55,26 @@ using settings::Section;
 void note_lines(const Section& section, const std::string& prefix, const settings::Words& keys,
                 Profile& profile);
 
-// soundness.cpp: what the profile's groups, evidence and templates ask for, somebody can give.
+// soundness.cpp: the profile's templates and counts can be met by somebody. What depends on who is
+// there at present is only a warning: a policy that failed to load would keep a dismissed person in.
 [[nodiscard]] Status check_sound(const Section& section, const Profile& profile,
-                                 const Contents& contents);
+                                 Contents& contents);
 
 // The part of it that refuses a template which the profile's evidence can't fill safely.
 struct TemplateCheck {
   const Section& section;
   const Profile& profile;
-  bool has_email_domains;  // whether an issuer of its requesters has any
+  bool has_email_domains;  // whether any issuer has them
 
   [[nodiscard]] Status operator()(const Template& text, const std::string& key) const;
 };
 
 // Reads `key` as a name: of its own, or of something that the file has.
 [[nodiscard]] Result<std::string> read_name(Section& section, std::string_view key);
+
+// Reads `name`, which no other `what` ("group") of any file has.
+[[nodiscard]] Result<std::string> read_new_name(Section& section, const std::string& file,
+                                                const std::string& what, Contents& contents);
 
 // A list that is not empty, none of it twice. `what` is what messages call one: "a principal".
 [[nodiscard]] Result<std::vector<Item>> read_list(Section& section, std::string_view key,

@@ -4,7 +4,6 @@
 
 #include "node/policy/load.h"
 #include "platform/text/lower_case.h"
-#include "proto/acme/account.h"
 #include "proto/layout/reader.h"
 #include "proto/ssh/key_text.h"
 #include "proto/statement/to_be_signed.h"
@@ -36,7 +35,7 @@ Result<std::string> read_claim_text(Section& section, std::string_view key) {
   return text;
 }
 
-Status read_keys(Section& section, Person& person, Contents& contents) {
+Status read_keys(Section& section, const std::string& file, Person& person, Contents& contents) {
   QUORATE_TRY(const std::vector<Item> lines, section.items("keys"));
   for (const Item& line : lines) {
     const Result<ssh::PublicKey> key = ssh::read_key(line.text);
@@ -44,45 +43,32 @@ Status read_keys(Section& section, Person& person, Contents& contents) {
       return section.expected("keys", line,
                               "OpenSSH public key lines (" + key.error().message + ")");
     }
-    if (!contents.keys.emplace(*key, person.name).second) {
-      return section.expected("keys", line,
-                              "each key only once in this file: " + key->fingerprint() +
-                                  " belongs to " + contents.keys.at(*key) + " already");
-    }
-    person.keys.push_back(*key);
+    if (const auto taken = claim_key(*key, {file, line.line}, person, contents))
+      return section.expected("keys", line, *taken);
   }
   return Done{};
 }
 
-Status read_subjects(Section& section, Person& person, Contents& contents) {
+Status read_subjects(Section& section, const std::string& file, Person& person,
+                     Contents& contents) {
   QUORATE_TRY(std::vector<Section> entries, section.sections("oidc"));
   for (Section& entry : entries) {
     Subject subject;
     QUORATE_TRY(subject.issuer, read_issuer_name(entry, contents));
     QUORATE_TRY(subject.subject, read_claim_text(entry, "subject"));
     QUORATE_CHECK(entry.finish());
-    if (!contents.subjects.emplace(subject, person.name).second) {
-      return entry.expected("subject", "each subject only once in this file: this one belongs to " +
-                                           contents.subjects.at(subject) + " already");
-    }
-    person.subjects.push_back(std::move(subject));
+    if (const auto taken = claim_subject(subject, {file, entry.line()}, person, contents))
+      return entry.expected("subject", *taken);
   }
   return Done{};
 }
 
-Status read_accounts(Section& section, Person& person, Contents& contents) {
+Status read_accounts(Section& section, const std::string& file, Person& person,
+                     Contents& contents) {
   QUORATE_TRY(const std::vector<Item> thumbs, section.items("acme"));
   for (const Item& thumb : thumbs) {
-    if (!acme::account_of_thumb(thumb.text)) {
-      return section.expected("acme", thumb,
-                              "thumbprints of account keys, as `quorate acme account` prints them");
-    }
-    if (!contents.accounts.emplace(thumb.text, person.name).second) {
-      return section.expected("acme", thumb,
-                              "each account only once in this file: this one belongs to " +
-                                  contents.accounts.at(thumb.text) + " already");
-    }
-    person.accounts.push_back(thumb.text);
+    if (const auto taken = claim_account(thumb.text, {file, thumb.line}, person, contents))
+      return section.expected("acme", thumb, *taken);
   }
   return Done{};
 }
@@ -189,11 +175,40 @@ Status read_claims(Section& section, ClaimRule& rule) {
   return Done{};
 }
 
+Status read_members(Section& section, const std::string& file, Group& group, Contents& contents) {
+  QUORATE_TRY(const std::vector<Item> written, section.items("members"));
+  if (written.empty()) return Done{};
+  QUORATE_TRY(const std::vector<Item> members, read_list(section, "members", "one person"));
+  for (const Item& member : members) {
+    if (contents.person(member.text) != nullptr) {
+      group.members.push_back(member.text);
+      group.member_set.insert(member.text);
+    } else if (contents.has_people_folder && layout::is_name(member.text)) {
+      contents.warnings.push_back(Place{file, member.line}.text() + ": the group " + group.name +
+                                  " names " + member.text +
+                                  ", whom no file defines: remove the name, or whoever is admitted "
+                                  "under it will be a member");
+    } else {
+      return section.expected("members", member,
+                              "names of [[person]] sections, not `" + member.text + "`");
+    }
+  }
+  return Done{};
+}
+
 }  // namespace
 
 Result<std::string> read_name(Section& section, std::string_view key) {
   QUORATE_TRY(std::string name, section.text(key));
   if (!layout::is_name(name)) return section.expected(key, name_rule);
+  return name;
+}
+
+Result<std::string> read_new_name(Section& section, const std::string& file,
+                                  const std::string& what, Contents& contents) {
+  QUORATE_TRY(std::string name, read_name(section, "name"));
+  if (const auto taken = claim_name(what, name, {file, section.line_of("name")}, contents))
+    return section.expected("name", *taken);
   return name;
 }
 
@@ -218,39 +233,36 @@ Result<std::uint64_t> read_duration(Section& section, std::string_view key,
   return seconds;
 }
 
-Status read_issuer(Section& section, Contents& contents) {
+Status read_issuer(Section& section, const std::string& file, Contents& contents) {
   oidc::Issuer issuer;
-  QUORATE_TRY(issuer.name, read_name(section, "name"));
-  if (contents.issuer(issuer.name) != nullptr) {
-    return section.expected("name", "a name that no other issuer has");
-  }
+  QUORATE_TRY(issuer.name, read_new_name(section, file, "issuer", contents));
   QUORATE_CHECK(read_source(section, issuer));
   QUORATE_CHECK(read_binding(section, issuer));
   for (const oidc::Issuer& other : contents.issuers) {
     if (other.identifier != issuer.identifier || other.binding != issuer.binding) continue;
-    return section.expected(
-        section.has("url") ? "url" : "issuer",
-        "a provider that no other [[issuer]] names; `" + other.name + "` already names it");
+    const Place& first = contents.places.at("issuer " + other.name);
+    return section.expected(section.has("url") ? "url" : "issuer",
+                            "a provider that no other [[issuer]] names; `" + other.name +
+                                "` already names it" +
+                                (first.file == file ? "" : " in " + first.text()));
   }
   QUORATE_CHECK(read_algorithms(section, issuer));
   if (section.has("max_age")) {
     QUORATE_TRY(issuer.max_age_s, read_duration(section, "max_age", longest_age));
   }
   QUORATE_CHECK(read_domains(section, issuer));
+  QUORATE_CHECK(read_login(section, file, issuer, contents));
   QUORATE_CHECK(section.finish());
   contents.issuers.push_back(std::move(issuer));
   return Done{};
 }
 
-Status read_person(Section& section, Contents& contents) {
+Status read_person(Section& section, const std::string& file, Contents& contents) {
   Person person;
-  QUORATE_TRY(person.name, read_name(section, "name"));
-  if (contents.person(person.name) != nullptr) {
-    return section.expected("name", "a name that no other person has");
-  }
-  QUORATE_CHECK(read_keys(section, person, contents));
-  QUORATE_CHECK(read_subjects(section, person, contents));
-  QUORATE_CHECK(read_accounts(section, person, contents));
+  QUORATE_TRY(person.name, read_new_name(section, file, "person", contents));
+  QUORATE_CHECK(read_keys(section, file, person, contents));
+  QUORATE_CHECK(read_subjects(section, file, person, contents));
+  QUORATE_CHECK(read_accounts(section, file, person, contents));
   if (person.keys.empty() && person.subjects.empty() && person.accounts.empty()) {
     return section.expected(
         "keys", "at least one key, or `oidc` with at least one subject, or `acme` with an account");
@@ -261,23 +273,10 @@ Status read_person(Section& section, Contents& contents) {
   return Done{};
 }
 
-Status read_group(Section& section, Contents& contents) {
+Status read_group(Section& section, const std::string& file, Contents& contents) {
   Group group;
-  QUORATE_TRY(group.name, read_name(section, "name"));
-  if (contents.group(group.name) != nullptr) {
-    return section.expected("name", "a name that no other group has");
-  }
-  if (section.has("members")) {
-    QUORATE_TRY(const std::vector<Item> members, read_list(section, "members", "one person"));
-    for (const Item& member : members) {
-      if (contents.person(member.text) == nullptr) {
-        return section.expected("members", member,
-                                "names of [[person]] sections, not `" + member.text + "`");
-      }
-      group.members.push_back(member.text);
-      group.member_set.insert(member.text);
-    }
-  }
+  QUORATE_TRY(group.name, read_new_name(section, file, "group", contents));
+  QUORATE_CHECK(read_members(section, file, group, contents));
   QUORATE_TRY(std::vector<Section> claims, section.sections("oidc"));
   for (Section& entry : claims) {
     ClaimRule rule;
@@ -285,10 +284,6 @@ Status read_group(Section& section, Contents& contents) {
     QUORATE_CHECK(read_claims(entry, rule));
     QUORATE_CHECK(entry.finish());
     group.claims.push_back(std::move(rule));
-  }
-  if (group.members.empty() && group.claims.empty()) {
-    return section.wrong("the group `" + group.name +
-                         "` is empty: expected `members`, or `oidc` with a claim");
   }
   QUORATE_CHECK(section.finish());
   contents.group_places.emplace(group.name, contents.groups.size());

@@ -122,13 +122,8 @@ Status check_root(const Section& section, const Profile& profile, const Contents
   return Done{};
 }
 
-Status read_head(Section& section, Profile& profile, const Contents& contents) {
-  QUORATE_TRY(profile.name, read_name(section, "name"));
-  for (const Profile& other : contents.profiles) {
-    if (other.name == profile.name) {
-      return section.expected("name", "a name that no other profile has");
-    }
-  }
+Status read_head(Section& section, Profile& profile, Contents& contents) {
+  QUORATE_TRY(profile.name, read_new_name(section, profile.file, "profile", contents));
   QUORATE_TRY(profile.root, read_name(section, "root"));
   QUORATE_TRY(const std::string kind, section.text("statement"));
   const auto* known = std::ranges::find(statement::kinds, kind, &statement::KindInfo::name);
@@ -199,8 +194,9 @@ Result<std::optional<Template>> read_template(Section& section, std::string_view
   return std::optional<Template>(std::move(parsed));
 }
 
-Status read_profile(Section& section, Contents& contents) {
+Status read_profile(Section& section, const std::string& file, Contents& contents) {
   Profile profile{};
+  profile.file = file;
   profile.line = section.line();
   QUORATE_CHECK(read_head(section, profile, contents));
   QUORATE_CHECK(read_acme(section, profile));

@@ -1,5 +1,7 @@
 #include "node/policy/policy.h"
 
+#include <algorithm>
+
 #include "node/policy/acme_rules.h"
 #include "node/policy/load.h"
 #include "node/policy/rules.h"
@@ -12,15 +14,56 @@ namespace quorate::policy {
 
 namespace {
 
-using ReadSection = Status (*)(Section&, Contents&);
+struct ParsedFile {
+  std::string name;
+  Section top;
+};
 
-Status read_each(Section& file, std::string_view key, ReadSection read, Contents& contents) {
+Result<std::vector<ParsedFile>> parse_all(std::string_view text, const std::string& file,
+                                          const DropIns& drop_ins) {
+  std::vector<ParsedFile> files;
+  QUORATE_TRY(Section first, Section::parse(text, file));
+  QUORATE_CHECK(first.integer("version", 1, 1));
+  files.push_back({file, std::move(first)});
+  for (const Source& source : drop_ins.policies) {
+    QUORATE_TRY(Section top, Section::parse(source.text, source.file));
+    if (top.has("version")) QUORATE_CHECK(top.integer("version", 1, 1));
+    files.push_back({source.file, std::move(top)});
+  }
+  return files;
+}
+
+using ReadSection = Status (*)(Section&, const std::string& file, Contents&);
+
+// One type of section from all files, so that a section may name what any file defines.
+Status read_each(std::vector<ParsedFile>& files, const std::string& key, ReadSection read,
+                 Contents& contents) {
   // Each issuer and each profile is compared with all before it.
   const bool is_people = key == "person" || key == "group";
-  QUORATE_TRY(std::vector<Section> sections,
-              file.sections(key, is_people ? settings::most_sections : settings::usual_sections));
-  for (Section& section : sections) QUORATE_CHECK(read(section, contents));
+  const std::size_t most = is_people ? settings::most_sections : settings::usual_sections;
+  std::size_t count = 0;
+  for (ParsedFile& file : files) {
+    QUORATE_TRY(std::vector<Section> sections, file.top.sections(key, most));
+    count += sections.size();
+    if (count > most)
+      return file.top.expected(key, "at most " + std::to_string(most) + " sections in all files");
+    for (Section& section : sections) QUORATE_CHECK(read(section, file.name, contents));
+  }
   return Done{};
+}
+
+Status read_files(std::vector<ParsedFile>& files, std::span<const config::PersonFile> people,
+                  Contents& contents) {
+  QUORATE_CHECK(read_each(files, "issuer", read_issuer, contents));
+  QUORATE_CHECK(read_each(files, "person", read_person, contents));
+  for (const config::PersonFile& person : people) QUORATE_CHECK(add_person(person, contents));
+  QUORATE_CHECK(read_each(files, "group", read_group, contents));
+  for (const config::PersonFile& person : people) QUORATE_CHECK(join_groups(person, contents));
+  QUORATE_CHECK(read_each(files, "profile", read_profile, contents));
+  QUORATE_CHECK(read_each(files, "successor", read_successor, contents));
+  for (const ParsedFile& file : files) QUORATE_CHECK(file.top.finish());
+  QUORATE_CHECK(settle_successors(contents));
+  return settle_logins(contents);
 }
 
 // In the order of docs/reference/protocol.md: the first that fails is the answer, so that two nodes with one
@@ -39,25 +82,24 @@ Check first_breach(const Case& asked) {
   return wrong;
 }
 
-std::string place(const Contents& contents, std::size_t line, const std::string& key) {
-  if (line == 0) return contents.file + ": no profile";
-  return contents.file + ":" + std::to_string(line) + ": " + key;
+std::string rule_at(const Contents& contents, const Place& place, const std::string& key) {
+  return place.line == 0 ? contents.file + ": no profile" : place.text() + ": " + key;
 }
 
 }  // namespace
 
-Result<Policy> Policy::load(std::string_view text, const std::string& file) {
-  QUORATE_TRY(Section section, Section::parse(text, file));
+Result<Policy> Policy::load(std::string_view text, const std::string& file,
+                            const DropIns& drop_ins) {
+  QUORATE_TRY(std::vector<ParsedFile> files, parse_all(text, file, drop_ins));
   auto contents = std::make_shared<Contents>();
   contents->file = file;
-  QUORATE_CHECK(section.integer("version", 1, 1));
-  QUORATE_CHECK(read_each(section, "issuer", read_issuer, *contents));
-  QUORATE_CHECK(read_each(section, "person", read_person, *contents));
-  QUORATE_CHECK(read_each(section, "group", read_group, *contents));
-  QUORATE_CHECK(read_each(section, "profile", read_profile, *contents));
-  QUORATE_CHECK(section.finish());
+  contents->has_people_folder = drop_ins.has_people_folder;
+  QUORATE_CHECK(read_files(files, drop_ins.people, *contents));
+  compute_digests(*contents);
   contents->people_json = canonical_people(*contents);
-  contents->file_hash = layout::sha256({bytes_of(text)});
+  contents->file_hash = drop_ins.policies.empty() && drop_ins.people.empty()
+                            ? layout::sha256({bytes_of(text)})
+                            : hash_of_files(text, drop_ins, *contents);
   return Policy(std::move(contents));
 }
 
@@ -93,6 +135,69 @@ const std::vector<oidc::Issuer>& Policy::issuers() const { return contents_->iss
 const std::string& Policy::people_json() const { return contents_->people_json; }
 const record::Hash& Policy::file_hash() const { return contents_->file_hash; }
 
+bool Policy::has_person(const std::string& person) const {
+  return contents_->person(person) != nullptr;
+}
+
+std::vector<std::string> Policy::groups_of(const std::string& person) const {
+  std::vector<std::string> names;
+  for (const auto& [group, place] : contents_->group_places) {
+    if (contents_->groups[place].has_member(person)) names.push_back(group);
+  }
+  return names;
+}
+
+std::vector<std::string> Policy::keys_of(const std::string& person) const {
+  std::vector<std::string> fingerprints;
+  if (const Person* known = contents_->person(person)) {
+    for (const ssh::PublicKey& key : known->keys) fingerprints.push_back(key.fingerprint());
+  }
+  std::ranges::sort(fingerprints);
+  return fingerprints;
+}
+
+const std::vector<details::ProfileDigest>& Policy::profile_digests() const {
+  return contents_->profile_digests;
+}
+const std::vector<details::GroupDigest>& Policy::group_digests() const {
+  return contents_->group_digests;
+}
+const std::vector<details::Login>& Policy::logins() const { return contents_->logins; }
+const std::vector<details::Successor>& Policy::successors() const { return contents_->successors; }
+
+bool Policy::admits_guests() const {
+  return std::ranges::any_of(contents_->login_rules,
+                             [](const auto& login) { return login.second.admits_guests; });
+}
+
+bool Policy::admits_guests_of(const std::string& issuer) const {
+  const auto found = contents_->login_rules.find(issuer);
+  return found != contents_->login_rules.end() && found->second.admits_guests;
+}
+
+std::string Policy::login_profile(const std::string& issuer) const {
+  const auto found = contents_->login_rules.find(issuer);
+  return found == contents_->login_rules.end() ? "" : found->second.profile;
+}
+
+std::vector<std::string> Policy::approvers_of(std::string_view profile,
+                                              const std::string& requester) const {
+  const auto found = std::ranges::find(contents_->profiles, profile, &Profile::name);
+  if (found == contents_->profiles.end()) return {};
+  std::set<std::string> names;
+  for (const ApprovalRule& rule : found->approvals) {
+    for (const std::string& group : rule.groups) {
+      for (const std::string& member : contents_->group(group)->members) {
+        const Person& person = *contents_->person(member);
+        if (rule.evidence == Evidence::key ? !person.keys.empty() : person.has_fido_key())
+          names.insert(member);
+      }
+    }
+  }
+  names.erase(requester);
+  return {names.begin(), names.end()};
+}
+
 Decision Policy::judge(const Facts& facts, const Limits& limits) const {
   Decision decision;
   if (contents_->file.empty()) {
@@ -104,7 +209,7 @@ Decision Policy::judge(const Facts& facts, const Limits& limits) const {
   const Selection selection = select(*contents_, facts);
   if (selection.profile == nullptr) {
     decision.status = tl::unexpected(selection.error);
-    decision.rule = place(*contents_, selection.line, "requester");
+    decision.rule = rule_at(*contents_, selection.place, "requester");
     return decision;
   }
   const Profile& profile = *selection.profile;
@@ -119,12 +224,12 @@ Decision Policy::judge(const Facts& facts, const Limits& limits) const {
   }
   if (wrong) {
     decision.status = tl::unexpected(wrong->error);
-    decision.rule = place(*contents_, wrong->line, wrong->key);
+    decision.rule = rule_at(*contents_, {profile.file, wrong->line}, wrong->key);
     return decision;
   }
   decision.charges = charges(asked);
   decision.status = Done{};
-  decision.rule = place(*contents_, profile.line, "profile " + profile.name);
+  decision.rule = rule_at(*contents_, {profile.file, profile.line}, "profile " + profile.name);
   return decision;
 }
 
@@ -133,10 +238,14 @@ std::vector<AccessProfile> Policy::access_profiles() const {
   std::size_t size = 0;
   for (const Profile& profile : contents_->profiles) {
     if (profile.kind != statement::Kind::access) continue;
-    std::string json = canonical_json(profile);
-    size += json.size();
-    if (out.size() == access_profiles_limit || size > access_profiles_size_limit) break;
-    out.push_back({profile.root, std::move(json)});
+    const std::string json = canonical_json(profile);
+    std::vector<std::string> roots = {profile.root};
+    roots.insert(roots.end(), profile.later_roots.begin(), profile.later_roots.end());
+    for (std::string& root : roots) {
+      size += json.size();
+      if (out.size() == access_profiles_limit || size > access_profiles_size_limit) return out;
+      out.push_back({std::move(root), json});
+    }
   }
   return out;
 }

@@ -72,6 +72,10 @@ std::vector<std::string_view> kind_words() {
   return words;
 }
 
+bool Profile::judges_for(std::string_view root_name) const {
+  return root == root_name || std::ranges::find(later_roots, root_name) != later_roots.end();
+}
+
 std::size_t Profile::line_of(const std::string& key) const {
   const auto found = lines.find(key);
   return found == lines.end() ? line : found->second;
@@ -91,7 +95,7 @@ const oidc::Issuer* Contents::issuer(const std::string& wanted) const {
 }
 const Profile* Contents::profile(std::string_view root, std::string_view wanted) const {
   const auto found = std::ranges::find(profiles, wanted, &Profile::name);
-  return found == profiles.end() || found->root != root ? nullptr : &*found;
+  return found == profiles.end() || !found->judges_for(root) ? nullptr : &*found;
 }
 
 bool Contents::names_people(const std::string& issuer_name) const {
@@ -158,8 +162,18 @@ std::string canonical_people(const Contents& contents) {
                        {"name", issuer.name}});
     // Only where it is said: else a policy would mean the same and have another text.
     if (issuer.binding == oidc::Binding::audience) issuers.back()["binding"] = "audience";
+    const auto login = contents.login_rules.find(issuer.name);
+    if (login == contents.login_rules.end()) continue;
+    issuers.back()["login"] = {{"guests", login->second.admits_guests},
+                               {"profile", login->second.profile},
+                               {"scopes", login->second.scopes}};
   }
-  return statement::canonical({{"groups", groups}, {"issuers", issuers}, {"persons", persons}});
+  json out = {{"groups", groups}, {"issuers", issuers}, {"persons", persons}};
+  for (const details::Successor& one : contents.successors) {
+    out["successors"].push_back(
+        json{{"by", one.by}, {"name", one.root}, {"renewals_from", one.renewals_from}});
+  }
+  return statement::canonical(out);
 }
 
 }  // namespace quorate::policy

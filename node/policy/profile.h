@@ -1,5 +1,6 @@
 // What a policy file says, once it was read: persons, groups, issuers and profiles. Whoever holds a
-// Contents holds one that load() found sound: every name is known, every count can be met.
+// Contents holds one that load() found sound: every name is known. It may still lack the people
+// that a profile needs, and `warnings` then says so.
 
 #pragma once
 
@@ -15,6 +16,7 @@
 #include "node/policy/acme.h"
 #include "node/policy/hours/hours.h"
 #include "node/policy/limits.h"
+#include "proto/details/details.h"
 #include "proto/oidc/issuer.h"
 #include "proto/record/veil.h"
 #include "proto/ssh/ssh_key.h"
@@ -25,6 +27,14 @@ namespace quorate::policy {
 
 using subject::Identity;
 using subject::Template;
+
+// Where something stands.
+struct Place {
+  std::string file;
+  std::size_t line = 0;
+
+  std::string text() const { return file + ":" + std::to_string(line); }
+};
 
 // A person as an issuer knows him.
 struct Subject {
@@ -95,6 +105,7 @@ struct ApprovalRule {
 struct Profile {
   std::string name;
   std::string root;
+  std::vector<std::string> later_roots;  // that replace `root`, the nearest first
   statement::Kind kind;
   std::uint64_t life_s;
   bool needs_fresh_list;
@@ -108,12 +119,23 @@ struct Profile {
   std::optional<Rate> per_profile;
   std::vector<WeeklyHours> hours;
 
+  std::string file;                          // that has it
   std::size_t line;                          // of [[profile]]
   std::map<std::string, std::size_t> lines;  // of its keys: "life", "ssh.principals"
   record::Hash hash;
 
+  // Whether this is its root, or one that replaces its root.
+  bool judges_for(std::string_view root_name) const;
   // Where the key stands, or the profile that leaves it to the default.
   std::size_t line_of(const std::string& key) const;
+};
+
+// `login` and `guests` of an issuer.
+struct LoginRule {
+  std::string profile;
+  std::set<std::string> scopes;  // beside `openid`
+  bool admits_guests = false;
+  Place place;
 };
 
 struct Contents {
@@ -126,6 +148,15 @@ struct Contents {
   std::map<Subject, std::string> subjects;                         // to their persons
   std::map<std::string, std::string> accounts;                     // to their persons
   std::map<std::string, std::size_t> person_places, group_places;  // by name
+  std::map<std::string, LoginRule> login_rules;                    // by the issuer's name
+  std::vector<details::Login> logins;
+  std::vector<details::Successor> successors;
+  std::vector<details::ProfileDigest> profile_digests;
+  std::vector<details::GroupDigest> group_digests;
+  std::map<std::string, Place>
+      places;  // of all that must be unique: "group admins", "key SHA256:..."
+  std::vector<std::string> warnings;  // what loading found: a sentence each
+  bool has_people_folder = false;
   std::string people_json;
   record::Hash file_hash{};
 
@@ -146,7 +177,7 @@ std::vector<std::string_view> kind_words();
 // The profile as others must have it, too: every key but `root`, defaults filled in. Its SHA-256 is
 // the profile's hash.
 std::string canonical_json(const Profile& profile);
-// Persons, groups and issuers.
+// Persons, groups, issuers and successors.
 std::string canonical_people(const Contents& contents);
 
 }  // namespace quorate::policy

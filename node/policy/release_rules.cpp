@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "node/policy/pattern.h"
+#include "node/policy/matching/pattern.h"
 #include "node/policy/sections.h"
 #include "platform/text/utf8.h"
 #include "proto/release/apt.h"
@@ -174,7 +174,7 @@ Check check_apt(const Case& asked, const ReleaseRules& rules, const release::Apt
 std::string how_to_replace(const Case& asked) {
   for (const Profile& other : asked.contents.profiles) {
     const auto* rules = dynamic_cast<const ReleaseRules*>(other.rules.get());
-    if (other.root == asked.profile.root && rules != nullptr && !rules->final_after_s)
+    if (other.judges_for(asked.facts.statement.root) && rules != nullptr && !rules->final_after_s)
       return "profile " + other.name + " can replace it";
   }
   return "only a profile with final_after = \"never\" could replace it";

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "node/policy/pattern.h"
+#include "node/policy/matching/pattern.h"
 #include "platform/text/joined.h"
 #include "proto/oidc/claim_checks.h"
 
@@ -78,6 +78,34 @@ Breach breach(const Case& asked, const std::string& key, Code code, std::string 
 }
 
 std::string listed(const std::vector<std::string>& texts) { return joined_or(texts, "none"); }
+
+std::string entry(const std::string& what, const std::string& text) {
+  constexpr std::size_t column = 14;
+  return "  " + what + std::string(column - std::min(column - 1, what.size()), ' ') + text + "\n";
+}
+
+std::string either(const std::vector<std::string>& names) {
+  if (names.empty()) return "nobody";
+  std::string out;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    // The comma keeps "anyone whom …" from being read together with the name before it.
+    const bool is_last = i + 1 == names.size();
+    if (i > 0) out += !is_last ? ", " : names[i].find(' ') == std::string::npos ? " or " : ", or ";
+    out += names[i];
+  }
+  return out;
+}
+
+std::string with_evidence(Evidence evidence) {
+  switch (evidence) {
+    case Evidence::key_touch: return " with a touched key";
+    case Evidence::key_verified: return " with a touched key and its PIN";
+    case Evidence::key:
+    case Evidence::oidc:
+    case Evidence::key_and_oidc: break;
+  }
+  return {};
+}
 
 std::string format_duration(std::uint64_t seconds) {
   if (seconds != 0 && seconds % 86'400 == 0) return std::to_string(seconds / 86'400) + " d";

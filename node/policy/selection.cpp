@@ -1,7 +1,6 @@
 #include "node/policy/selection.h"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include "node/policy/rules.h"
@@ -12,8 +11,8 @@ namespace {
 
 using Profiles = std::vector<const Profile*>;
 
-Selection none_of(Code code, std::string reason, std::size_t line) {
-  return {nullptr, {code, std::move(reason)}, line};
+Selection none_of(Code code, std::string reason, Place place = {}) {
+  return {nullptr, {code, std::move(reason)}, std::move(place)};
 }
 
 bool is_known_to(const std::string& issuer, const std::string& person, const Contents& contents) {
@@ -37,7 +36,7 @@ Selection nobody_lets(const Facts& facts, const std::string& what, const Profile
     const std::string off = claim_that_is_off(profile->groups, facts.judgement, contents);
     if (!off.empty() && reason.find(off) == std::string::npos) reason += ": " + off;
   }
-  return none_of(Code::requester_not_allowed, std::move(reason), 0);
+  return none_of(Code::requester_not_allowed, std::move(reason));
 }
 
 Selection select_named(const Facts& facts, const std::string& what, const Profiles& profiles,
@@ -50,9 +49,9 @@ Selection select_named(const Facts& facts, const std::string& what, const Profil
     return none_of(Code::requester_not_allowed,
                    facts.judgement.person + " is in no group of profile " + name + ": " +
                        listed(profile->groups) + (off.empty() ? "" : "; " + off),
-                   profile->line_of("requester"));
+                   {profile->file, profile->line_of("requester")});
   }
-  return none_of(Code::profile_unknown, "this node has no profile " + name + " for the " + what, 0);
+  return none_of(Code::profile_unknown, "this node has no profile " + name + " for the " + what);
 }
 
 // The profile of an order is the one that its terms name.
@@ -61,31 +60,19 @@ Selection select_for_acme(const Facts& facts, const Profile* named, const std::s
   const std::string& name = facts.statement.profile;
   const std::string& person = facts.judgement.person;
   if (named == nullptr)
-    return none_of(Code::profile_unknown, "this node has no profile " + name + " for the " + what,
-                   0);
+    return none_of(Code::profile_unknown, "this node has no profile " + name + " for the " + what);
   if (!named->acme || facts.statement.kind != statement::Kind::x509)
     return none_of(Code::requester_not_allowed, "profile " + name + " takes no orders by ACME",
-                   named->line);
+                   {named->file, named->line});
   if (named->groups.empty() || is_member(person, named->groups, contents)) return {named};
   return none_of(Code::requester_not_allowed,
                  person + " is in no group of profile " + name + ": " + listed(named->groups),
-                 named->line_of("requester"));
+                 {named->file, named->line_of("requester")});
 }
 
 Profiles with_usages(Profiles profiles, x509::Usages asked) {
   std::erase_if(profiles, [&](const Profile* profile) { return !allows_usages(*profile, asked); });
   return profiles;
-}
-
-// Everybody whom select() may meet, with what people call them: the file's persons, and for each
-// issuer those who are not in it.
-std::vector<std::pair<std::string, std::string>> everybody(const Contents& contents) {
-  std::vector<std::pair<std::string, std::string>> out;
-  for (const Person& person : contents.persons) out.emplace_back(person.name, person.name);
-  for (const oidc::Issuer& issuer : contents.issuers) {
-    out.emplace_back(issuer.name + ":", "anyone else with a token of " + issuer.name);
-  }
-  return out;
 }
 
 }  // namespace
@@ -109,13 +96,14 @@ Selection select(const Contents& contents, const Facts& facts) {
   if (facts.way != Way::direct) return select_for_acme(facts, named, what, contents);
   if (named != nullptr && named->acme) {
     return none_of(Code::requester_not_allowed,
-                   "profile " + named->name + " takes only orders by ACME", named->line_of("acme"));
+                   "profile " + named->name + " takes only orders by ACME",
+                   {named->file, named->line_of("acme")});
   }
   Profiles profiles;
   Profiles candidates;
   Profiles fitting;  // all of them candidates
   for (const Profile& profile : contents.profiles) {
-    if (profile.root != asked.root || profile.kind != plain_kind(asked.kind) || profile.acme)
+    if (!profile.judges_for(asked.root) || profile.kind != plain_kind(asked.kind) || profile.acme)
       continue;
     profiles.push_back(&profile);
     const bool fits = is_in(profile.groups, facts.judgement, contents);
@@ -135,33 +123,7 @@ Selection select(const Contents& contents, const Facts& facts) {
                  "several profiles of this node could take " + person +
                      ", by name or by what a token says: name one with --profile: " +
                      listed(names_of(candidates)),
-                 candidates.back()->line);
-}
-
-std::vector<std::string> must_be_named(const Contents& contents) {
-  std::map<std::pair<std::string, statement::Kind>, Profiles> places;
-  for (const Profile& profile : contents.profiles) {
-    places[{profile.root, profile.kind}].push_back(&profile);
-  }
-  std::vector<std::string> out;
-  for (const auto& [place, profiles] : places) {
-    std::map<std::vector<std::string>, std::vector<std::string>> who;  // by names of profiles
-    for (const auto& [person, called] : everybody(contents)) {
-      Profiles candidates;
-      for (const Profile* profile : profiles) {
-        if (could_take(*profile, person, contents)) candidates.push_back(profile);
-      }
-      const bool are_told_apart = with_usages(candidates, x509::Usages::server).size() <= 1 &&
-                                  with_usages(candidates, x509::Usages::client).size() <= 1;
-      if (!are_told_apart) who[names_of(candidates)].push_back(called);
-    }
-    for (const auto& [names, people] : who) {
-      out.push_back(either(people) + " must always name the profile for " +
-                    std::string(word(place.second)) + " under the root " + place.first +
-                    ": --profile " + either(names));
-    }
-  }
-  return out;
+                 {candidates.back()->file, candidates.back()->line});
 }
 
 }  // namespace quorate::policy

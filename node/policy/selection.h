@@ -13,7 +13,7 @@ namespace quorate::policy {
 struct Selection {
   const Profile* profile = nullptr;
   Error error{Code::requester_not_allowed, {}};  // where there is none
-  std::size_t line = 0;                          // of what settled it; 0: no profile did
+  Place place{};                                 // of what settled it; line 0: no profile did
 };
 
 // The profile that the statement names; without a name the only one of this root and kind that
@@ -30,9 +30,5 @@ Selection select(const Contents& contents, const Facts& facts);
 // name, or a group takes whom a token says, and its issuer knows him. Of a person of the file his
 // `oidc` entries tell; `ISSUER:SUBJECT` is known to that issuer.
 bool could_take(const Profile& profile, const std::string& person, const Contents& contents);
-
-// Whoever can never leave the name of the profile out, a sentence for each set of profiles that
-// stand in each other's way. Empty where everybody may.
-std::vector<std::string> must_be_named(const Contents& contents);
 
 }  // namespace quorate::policy

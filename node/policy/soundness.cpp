@@ -1,9 +1,9 @@
-// Whether what a profile asks for can be given at all: by whom, with what, often enough.
+// Whether what a profile asks for can be given: by whom, with what, often enough.
 
 #include <algorithm>
 #include <set>
 
-#include "node/policy/assignment.h"
+#include "node/policy/matching/assignment.h"
 #include "node/policy/load.h"
 #include "node/policy/rules.h"
 #include "proto/request/request.h"
@@ -66,71 +66,72 @@ Requesters requesters_of(const Profile& profile, const Contents& contents) {
   return out;
 }
 
-// Who could serve which rule, when `requester` asks, or somebody known to `issuer` only.
-bool can_be_met(const Profile& profile, const Contents& contents, const Person* requester,
-                const std::string& issuer) {
+// Who could serve which rule, of those persons for whom `counts` holds.
+template <typename Counts>
+bool can_be_met(const Profile& profile, const Contents& contents, Counts counts) {
   std::vector<std::vector<std::size_t>> fits;
   for (const Person& person : contents.persons) {
-    if (&person == requester) continue;
-    const bool is_told_apart = !contents.names_people(issuer) || person.is_known_to(issuer);
-    if (requester == nullptr && !is_told_apart) continue;
+    if (!counts(person)) continue;
     std::vector<std::size_t> rules;
     for (std::size_t rule = 0; rule < profile.approvals.size(); ++rule) {
       const ApprovalRule& approval = profile.approvals[rule];
       if (is_member(person.name, approval.groups, contents) && can_sign(person, approval.evidence))
         rules.push_back(rule);
     }
-    fits.push_back(std::move(rules));
+    if (!rules.empty()) fits.push_back(std::move(rules));
   }
-  std::vector<std::uint64_t> counts;
-  for (const ApprovalRule& rule : profile.approvals) counts.push_back(rule.count);
-  return assign(fits, counts).is_complete();
+  std::vector<std::uint64_t> needed;
+  for (const ApprovalRule& rule : profile.approvals) needed.push_back(rule.count);
+  return assign(fits, needed).is_complete();
 }
 
-Status check_approvers_exist(const Section& section, const Profile& profile,
-                             const Contents& contents, const Requesters& requesters) {
-  if (profile.approvals.empty()) return Done{};
-  std::uint64_t total = 0;
+bool somebody_can_be_approved(const Profile& profile, const Contents& contents,
+                              const Requesters& requesters) {
+  // If all together are enough, only the 15 or fewer who are needed can fail as requesters. So the
+  // search below ends early, however many people there are.
+  if (!can_be_met(profile, contents, [](const Person& /*anybody*/) { return true; })) return false;
+  const auto without = [&](const Person* requester) {
+    return can_be_met(profile, contents, [&](const Person& one) { return &one != requester; });
+  };
+  const auto told_apart = [&](const std::string& issuer) {
+    return can_be_met(profile, contents, [&](const Person& one) {
+      return !contents.names_people(issuer) || one.is_known_to(issuer);
+    });
+  };
+  return std::ranges::any_of(requesters.persons, without) ||
+         std::ranges::any_of(requesters.open_issuers, told_apart);
+}
+
+// Why nobody can get anything under the profile at present; empty if somebody can.
+std::string what_is_lacking(const Profile& profile, const Contents& contents,
+                            const Requesters& requesters) {
+  if (requesters.persons.empty() && requesters.open_issuers.empty())
+    return "nobody in " + listed(profile.groups) + " has " + what_it_takes(profile.evidence);
   for (const ApprovalRule& rule : profile.approvals) {
-    std::uint64_t people = 0;
-    for (const Person& person : contents.persons) {
-      if (is_member(person.name, rule.groups, contents) && can_sign(person, rule.evidence))
-        ++people;
-    }
-    if (people == 0) {
-      return section.expected("groups", Item{"", rule.line},
-                              "somebody who is named in " + listed(rule.groups) + " and has " +
-                                  what_it_takes(rule.evidence) + ", for the evidence `" +
-                                  std::string(name(rule.evidence)) + "`");
-    }
-    if (people < rule.count) {
-      return section.expected("count", Item{"", rule.line},
-                              "at most " + std::to_string(people) +
-                                  ": that is how many persons in " + listed(rule.groups) +
-                                  " have " + what_it_takes(rule.evidence));
-    }
-    total += rule.count;
+    const auto people = static_cast<std::uint64_t>(
+        std::ranges::count_if(contents.persons, [&](const Person& person) {
+          return is_member(person.name, rule.groups, contents) && can_sign(person, rule.evidence);
+        }));
+    if (people >= rule.count) continue;
+    return "it needs " + std::to_string(rule.count) +
+           (rule.count == 1 ? " approval, and " : " approvals, and ") +
+           (people == 0 ? "nobody" : "only " + std::to_string(people)) + " in " +
+           listed(rule.groups) + (people > 1 ? " have " : " has ") + what_it_takes(rule.evidence);
   }
-  const Item first{"", profile.approvals.front().line};
-  if (total > request::evidence_limit - 1) {
-    return section.expected("count", first,
-                            "at most " + std::to_string(request::evidence_limit - 1) +
-                                " approvals in total: a request can't hold more");
-  }
-  const bool somebody_can =
-      std::any_of(
-          requesters.persons.begin(), requesters.persons.end(),
-          [&](const Person* person) { return can_be_met(profile, contents, person, ""); }) ||
-      std::ranges::any_of(requesters.open_issuers, [&](const std::string& issuer) {
-        return can_be_met(profile, contents, nullptr, issuer);
-      });
-  if (!somebody_can) {
-    return section.expected("count", first,
-                            "counts that can be met: nobody can approve their own request or count "
-                            "for two rules. If the requester is known only by an ID token, "
-                            "approvers need an `oidc` entry for the same issuer");
-  }
-  return Done{};
+  if (profile.approvals.empty() || somebody_can_be_approved(profile, contents, requesters))
+    return {};
+  return "its approvals can't be met, since nobody can approve their own request or count for two "
+         "rules. If the requester is known only by an ID token, approvers need an `oidc` entry for "
+         "the same issuer";
+}
+
+Status check_total(const Section& section, const Profile& profile) {
+  std::uint64_t total = 0;
+  for (const ApprovalRule& rule : profile.approvals) total += rule.count;
+  if (total < request::evidence_limit) return Done{};
+  return section.expected("count", Item{"", profile.approvals.front().line},
+                          "at most " + std::to_string(request::evidence_limit - 1) +
+                              " approvals in total: a request can't hold more");
 }
 
 }  // namespace
@@ -160,26 +161,39 @@ Status TemplateCheck::operator()(const Template& text, const std::string& key) c
   return Done{};
 }
 
-Status check_sound(const Section& section, const Profile& profile, const Contents& contents) {
+Status check_sound(const Section& section, const Profile& profile, Contents& contents) {
+  const std::string allows_nothing = "profile " + profile.name + " allows nothing yet: ";
   if (profile.acme) {
     const auto can_order = [&](const auto& account) {
       return is_member(account.second, profile.groups, contents);
     };
-    if (!profile.groups.empty() && std::ranges::none_of(contents.accounts, can_order))
-      return section.expected("requester", "groups with a member who has an `acme` account");
+    if (!profile.groups.empty() && std::ranges::none_of(contents.accounts, can_order)) {
+      contents.warnings.push_back(allows_nothing + "nobody in " + listed(profile.groups) +
+                                  " has an `acme` account");
+    }
     return profile.rules->check_templates({section, profile, false});
   }
-  const Requesters requesters = requesters_of(profile, contents);
-  if (requesters.persons.empty() && requesters.open_issuers.empty()) {
-    return section.expected("requester",
-                            "groups with somebody who has " + what_it_takes(profile.evidence) +
-                                ", for the evidence `" + std::string(name(profile.evidence)) + "`");
+  QUORATE_CHECK(check_total(section, profile));
+  const auto has_domains = [](const oidc::Issuer& issuer) { return !issuer.email_domains.empty(); };
+  if (profile.rules) {
+    QUORATE_CHECK(profile.rules->check_templates(
+        {section, profile, std::ranges::any_of(contents.issuers, has_domains)}));
   }
-  const bool has_domains = std::any_of(
-      requesters.issuers.begin(), requesters.issuers.end(),
-      [&](const std::string& issuer) { return !contents.issuer(issuer)->email_domains.empty(); });
-  if (profile.rules) QUORATE_CHECK(profile.rules->check_templates({section, profile, has_domains}));
-  return check_approvers_exist(section, profile, contents, requesters);
+  const Requesters requesters = requesters_of(profile, contents);
+  if (const std::string lacking = what_is_lacking(profile, contents, requesters);
+      !lacking.empty()) {
+    contents.warnings.push_back(allows_nothing + lacking);
+    return Done{};
+  }
+  const bool can_fill = std::ranges::any_of(requesters.issuers, [&](const std::string& issuer) {
+    return has_domains(*contents.issuer(issuer));
+  });
+  if (profile.rules && !can_fill && !profile.rules->check_templates({section, profile, false})) {
+    contents.warnings.push_back("profile " + profile.name +
+                                " can't fill {oidc.email.local}: no issuer of its requesters has "
+                                "`email_domains`");
+  }
+  return Done{};
 }
 
 }  // namespace quorate::policy

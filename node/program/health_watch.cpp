@@ -5,6 +5,7 @@
 
 #include "crypto/base/printable.h"
 #include "node/program/clocks.h"
+#include "platform/text/joined.h"
 #include "proto/status/faults.h"
 
 namespace quorate::node {
@@ -27,7 +28,7 @@ void HealthWatch::before(std::span<const server::Worker::Asked> asks, store::Dat
                          const Now& now) {
   bool has_describe = false;
   for (const server::Worker::Asked& asked : asks) {
-    if (!asked.ask.has_describe()) continue;
+    if (!asked.ask.has_describe() || asked.is_guest) continue;
     has_describe = true;
     clocks_.hear(asked.client, asked.ask.describe().time_s(), now);
   }
@@ -38,10 +39,25 @@ void HealthWatch::add_clock(health::Health& own, const Now& now) const {
   if (auto fault = clocks_.fault(now)) own.faults.insert(own.faults.begin(), *std::move(fault));
 }
 
+void HealthWatch::add_warnings(health::Health& own) const {
+  if (!needs_restart_.empty()) {
+    own.faults.push_back({std::string(health::restart_needed), "",
+                          "node.toml changes " + joined(needs_restart_) +
+                              ", which takes a restart: `systemctl restart quorate-node@NAME`"});
+  }
+  if (const std::string failure = notifier_.failure(); !failure.empty()) {
+    own.faults.push_back({std::string(health::on_waiting_failed), "",
+                          "its on_waiting program " + failure +
+                              ", so approvers may not have been told: see the node's log and "
+                              "`quorate request list`; a reload clears this warning"});
+  }
+}
+
 void HealthWatch::look(Core& core, store::Database& database, const Now& now) {
   database.look_at_disk();
   health::Health own = core.report_health(now);
   add_clock(own, now);
+  add_warnings(own);
   for (health::Fault& fault : core.faults_of_shares()) own.faults.push_back(std::move(fault));
   const FaultLog::News news = log_.update(status::faults_of(own, now.wall_ms / 1000));
   for (const health::Fault& fault : news.begun) {

@@ -9,6 +9,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "node/core/core.h"
+#include "node/notify/notifier.h"
 #include "node/server/worker.h"
 #include "node/status/client_clocks.h"
 #include "node/status/fault_log.h"
@@ -17,7 +18,8 @@ namespace quorate::node {
 
 class HealthWatch {
  public:
-  explicit HealthWatch(boost::asio::io_context& io) : io_(io), timer_(io) {}
+  HealthWatch(boost::asio::io_context& io, const notify::Notifier& notifier)
+      : io_(io), notifier_(notifier), timer_(io) {}
 
   // Looks now, and then every second for as long as `io` runs. From any thread.
   void keep_looking(server::Worker& worker, Core& core, store::Database& database);
@@ -29,12 +31,18 @@ class HealthWatch {
 
   // For the node's own page. Clients compare the clocks themselves.
   void add_clock(health::Health& own, const Now& now) const;
+  // What the core can't know: a restart is due, or `on_waiting` failed.
+  void add_warnings(health::Health& own) const;
+  // The keys of node.toml whose change is not in force; after each load.
+  void note_restart(std::vector<std::string> keys) { needs_restart_ = std::move(keys); }
 
  private:
   void look(Core& core, store::Database& database, const Now& now);
 
   boost::asio::io_context& io_;
+  const notify::Notifier& notifier_;
   boost::asio::steady_timer timer_;
+  std::vector<std::string> needs_restart_;
   ClientClocks clocks_;
   FaultLog log_;
 };

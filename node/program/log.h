@@ -4,20 +4,22 @@
 
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
+#include <optional>
 #include <string>
 
+#include "crypto/base/printable.h"
 #include "node/core/message.h"
 
 namespace quorate::node {
 
 // The provider and the policy are often set up by different people, and both read logs. The log has
 // nothing of the ID token but the value that was compared.
-inline void log_refused_token(const Answer& answer) {
+inline std::optional<std::string> format_refused_token(const Answer& answer) {
   const auto* refused = std::get_if<Refused>(&answer);
-  if (refused == nullptr) return;
+  if (refused == nullptr) return std::nullopt;
   const Error& error = refused->refusal.error;
-  if (error.code < Code::token_invalid || error.code > Code::provider_unavailable) return;
-  spdlog::warn("refused an ID token, {}: {}", name(error.code), error.message);
+  if (error.code < Code::token_invalid || error.code > Code::provider_unavailable) return std::nullopt;
+  return "refused an ID token, " + std::string(name(error.code)) + ": " + printable(error.message);
 }
 
 // Says a thing when it changes, and not every second.

@@ -2,7 +2,6 @@
 
 #include <spdlog/spdlog.h>
 
-#include "node/program/system.h"
 #include "proto/wire/decode.h"
 
 namespace quorate::node {
@@ -69,14 +68,13 @@ void Recorder::append(NodeEntry kind, const Now& now, Bytes body) {
 }
 
 recording::PolicyTexts texts_of(const std::filesystem::path& directory,
-                                const Result<PolicyFiles>& read) {
+                                const Result<folder::Folder>& read) {
   recording::PolicyTexts texts;
-  const std::filesystem::path file = directory / "policy.toml";
-  std::error_code failed;
-  if (std::filesystem::exists(file, failed)) {
-    if (Result<std::string> text = read_text(file)) texts.policy = *std::move(text);
-  }
-  if (read) texts.pinned_keys = read->pinned_keys;
+  // Files that can't be read fail in a replay as an empty node.toml does.
+  texts.others =
+      read ? read->texts : folder::read_texts(directory).value_or(folder::Texts{{"node.toml", ""}});
+  if (auto policy = texts.others.extract("policy.toml")) texts.policy = std::move(policy.mapped());
+  if (read) texts.pinned_keys = read->policy.pinned_keys;
   return texts;
 }
 

@@ -7,6 +7,7 @@
 #include <span>
 
 #include "crypto/base/result.h"
+#include "node/folder/folder.h"
 #include "node/recording/recording.h"
 #include "node/server/worker.h"
 #include "proto/recording/writer.h"
@@ -41,8 +42,8 @@ class Recorder {
   std::vector<Bytes> roots_;
 };
 
-// policy.toml as it lies there, and the pinned keys as they were read with it.
+// The node's files as they lie there, and the pinned keys as they were read with them.
 recording::PolicyTexts texts_of(const std::filesystem::path& directory,
-                                const Result<PolicyFiles>& read);
+                                const Result<folder::Folder>& read);
 
 }  // namespace quorate::node

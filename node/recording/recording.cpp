@@ -11,35 +11,57 @@ using layout::Writer;
 constexpr std::size_t most_roots = 4096;
 constexpr std::size_t most_asks = 4096;  // a batch has 256
 constexpr std::size_t most_issuers = 1024;
+constexpr std::size_t most_files = 32'768;
 
 std::uint8_t truth(bool value) { return value ? 1 : 0; }
 
-void put(Writer& out, const PolicyTexts& texts) {
-  out.u8(truth(texts.policy.has_value())).blob(bytes_of(texts.policy.value_or("")));
-  out.count(texts.pinned_keys.size());
-  for (const auto& [issuer, keys] : texts.pinned_keys) {
-    out.blob(bytes_of(issuer)).blob(bytes_of(keys));
+using NamedTexts = std::map<std::string, std::string>;
+
+// The bits of the first byte of PolicyTexts.
+constexpr unsigned has_policy_bit = 1;
+constexpr unsigned has_others_bit = 2;
+
+void put_texts(Writer& out, const NamedTexts& texts) {
+  out.count(texts.size());
+  for (const auto& [key, text] : texts) out.blob(bytes_of(key)).blob(bytes_of(text));
+}
+
+Result<NamedTexts> read_texts(Reader& in, std::size_t most, const char* what) {
+  NamedTexts texts;
+  QUORATE_TRY(const std::uint16_t count, in.count(most, what));
+  for (std::uint16_t i = 0; i < count; ++i) {
+    QUORATE_TRY(std::string key, read_text(in, what));
+    QUORATE_TRY(std::string text, read_text(in, what));
+    if (!texts.empty() && texts.rbegin()->first >= key)
+      return fail(Code::malformed, std::string(what) + " that are not ascending");
+    texts.emplace(std::move(key), std::move(text));
   }
+  return texts;
+}
+
+void put(Writer& out, const PolicyTexts& texts) {
+  out.u8(static_cast<std::uint8_t>((texts.policy ? has_policy_bit : 0) |
+                                   (texts.others.empty() ? 0 : has_others_bit)));
+  out.blob(bytes_of(texts.policy.value_or("")));
+  put_texts(out, texts.pinned_keys);
+  if (!texts.others.empty()) put_texts(out, texts.others);
 }
 
 Result<PolicyTexts> read_policy(Reader& in) {
   PolicyTexts texts;
-  QUORATE_TRY(const bool has_policy, read_truth(in, "has_policy"));
+  QUORATE_TRY(const std::uint8_t bits, in.u8("has_policy"));
+  if (bits > (has_policy_bit | has_others_bit))
+    return fail(Code::malformed, "has_policy has unknown bits");
   QUORATE_TRY(std::string policy, read_text(in, "policy"));
-  if (has_policy) {
+  if ((bits & has_policy_bit) != 0) {
     texts.policy = std::move(policy);
   } else if (!policy.empty()) {
     return fail(Code::malformed, "the text of a policy that there is not");
   }
-  QUORATE_TRY(const std::uint16_t count, in.count(most_issuers, "pinned keys"));
-  for (std::uint16_t i = 0; i < count; ++i) {
-    QUORATE_TRY(std::string issuer, read_text(in, "issuer"));
-    QUORATE_TRY(std::string keys, read_text(in, "keys"));
-    if (!texts.pinned_keys.empty() && texts.pinned_keys.rbegin()->first >= issuer) {
-      return fail(Code::malformed, "issuers that are not ascending");
-    }
-    texts.pinned_keys.emplace(std::move(issuer), std::move(keys));
-  }
+  QUORATE_TRY(texts.pinned_keys, read_texts(in, most_issuers, "pinned keys"));
+  if ((bits & has_others_bit) == 0) return texts;
+  QUORATE_TRY(texts.others, read_texts(in, most_files, "files"));
+  if (texts.others.empty()) return fail(Code::malformed, "an empty list of files");
   return texts;
 }
 

@@ -30,6 +30,8 @@ enum class NodeEntry : std::uint8_t {
 struct PolicyTexts {
   std::optional<std::string> policy;  // none: there is no such file
   std::map<std::string, std::string> pinned_keys;
+  // node.toml and the drop-ins, as folder::Texts. Empty: a release that read only policy.toml.
+  std::map<std::string, std::string> others{};
 
   friend bool operator==(const PolicyTexts&, const PolicyTexts&) = default;
 };

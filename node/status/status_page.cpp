@@ -77,7 +77,7 @@ status::Root root_of(const RootLine& line, const ceremony::EpochRecord& record,
   return root;
 }
 
-status::Node self_of(const Description& self, const std::string& quorum) {
+status::Node self_of(const Description& self, const std::string& quorum, ShowNames names) {
   status::Node node;
   node.name = self.name;
   node.operator_name = self.operator_name;
@@ -85,8 +85,8 @@ status::Node self_of(const Description& self, const std::string& quorum) {
   node.is_reachable = true;
   node.custody = self.custody;
   node.custody_state = self.custody_state;
-  if (!self.policy_trouble.empty()) {
-    node.problem = "its newer policy.toml is not in force: " + self.policy_trouble;
+  if (!self.policy_trouble.empty()) {  // the error may quote a person's file
+    node.problem = "its newer policy.toml is not in force: " + (names == ShowNames::yes ? self.policy_trouble : "`quorate-node check` says why");
   }
   const auto identity = ed25519::Point::parse(self.identity);
   if (!identity) return node;
@@ -100,31 +100,21 @@ status::Node self_of(const Description& self, const std::string& quorum) {
 
 }  // namespace
 
-void StatusPage::settle(const Verdict& verdict, std::uint64_t now_ms) {
-  if (verdict.decision != Decision::pending) {
-    if (verdict.decision == Decision::approve) waiting_.erase(verdict.request_id);
-    return;
-  }
-  std::erase_if(waiting_, [&](const auto& held) { return held.second.until_s * 1000 <= now_ms; });
-  waiting_.insert_or_assign(verdict.request_id,
-                            Held{verdict.root_id, verdict.kind, verdict.not_after});
-  if (waiting_.size() > waiting_limit) {
-    waiting_.erase(std::ranges::min_element(waiting_, {},
-                                            [](const auto& held) { return held.second.until_s; }));
-  }
+status::Waiting waiting_of(const inbox::Letter& letter, ShowNames names) {
+  status::Waiting waiting{to_hex(letter.id).substr(0, shown_digits),
+                          "a request under " + letter.root, letter.not_after, letter.since};
+  if (names == ShowNames::no) return waiting;
+  waiting.about = letter.what + ", under " + letter.root;
+  waiting.requester = letter.requester;
+  waiting.approved_by = letter.approved_by;
+  waiting.may_approve = letter.may_approve;
+  for (const inbox::Declined& one : letter.declined) waiting.declined_by.push_back(one.person);
+  return waiting;
 }
 
 void StatusPage::know(ByteView epoch_record) {
   const auto record = ceremony::decode_epoch_record(epoch_record);
   if (record) roots_.insert_or_assign(record->root_id(), record->root);
-}
-
-void StatusPage::remember(ByteView record_bytes) {
-  const auto record = record::decode(record_bytes);
-  if (!record) return;
-  if (const auto* const verdict = std::get_if<Verdict>(&record->body)) {
-    settle(*verdict, record->time_ms);
-  }
 }
 
 void StatusPage::count(const Answer& answer, std::uint64_t now_ms, std::uint64_t took_us) {
@@ -143,7 +133,6 @@ void StatusPage::count(const Answer& answer, std::uint64_t now_ms, std::uint64_t
     decision.outcome = outcome_of(verdict->decision);
     if (verdict->code != 0) decision.code = code_name(verdict->code);
     decision.about = about(roots_, verdict->kind, verdict->root_id);
-    settle(*verdict, now_ms);
   }
   tally_.count(std::move(decision), took_us);
 }
@@ -155,7 +144,7 @@ void StatusPage::count_look(std::optional<acme::Method> method, const Answer& an
 }
 
 status::Overview StatusPage::overview(const Answer& answer, const std::string& quorum,
-                                      std::uint64_t started_ms, std::uint64_t now_ms) {
+                                      std::uint64_t started_ms, std::uint64_t now_ms, ShowNames names) {
   status::Overview overview;
   overview.now_ms = now_ms;
   overview.started_ms = started_ms;
@@ -165,11 +154,15 @@ status::Overview StatusPage::overview(const Answer& answer, const std::string& q
     overview.name = self->name;
     overview.about = "signer of quorum " + quorum + ", run by " + self->operator_name;
     overview.version = self->version;
-    overview.nodes.push_back(self_of(*self, quorum));
+    overview.nodes.push_back(self_of(*self, quorum, names));
     overview.own = self->health;
     overview.nodes.back().faults = status::faults_of(self->health, now_ms / 1000);
     overview.nodes.back().unaccepted =
         status::unaccepted_at(self->name, self->waiting, now_ms / 1000);
+    for (const inbox::Letter& letter : self->letters) {
+      if (letter.state == inbox::State::waiting && letter.not_after > now_ms / 1000)
+        overview.waiting.push_back(waiting_of(letter, names));
+    }
     for (const RootLine& line : self->roots) {
       const auto record = ceremony::decode_epoch_record(line.record);
       if (!record) continue;
@@ -183,11 +176,6 @@ status::Overview StatusPage::overview(const Answer& answer, const std::string& q
     troubled.name = "this node";
     troubled.problem = refused->refusal.error.message;
     overview.nodes.push_back(std::move(troubled));
-  }
-  for (const auto& [request, held] : waiting_) {
-    if (held.until_s * 1000 <= now_ms) continue;
-    overview.waiting.push_back({to_hex(request).substr(0, shown_digits),
-                                about(roots_, held.kind, held.root_id), held.until_s});
   }
   std::ranges::sort(overview.waiting, {}, &status::Waiting::until_s);
   return overview;

@@ -23,6 +23,9 @@ struct Fault {
 inline constexpr std::string_view disk_unwritable = "disk_unwritable";
 // Nodes and clients both report it: a node can't tell whether its own clock is the wrong one.
 inline constexpr std::string_view clock_off = "clock_off";
+// Warnings of the process around a node's core.
+inline constexpr std::string_view restart_needed = "restart_needed";
+inline constexpr std::string_view on_waiting_failed = "on_waiting_failed";
 
 // The newest revocation list that the node holds of a root.
 struct List {

@@ -32,6 +32,10 @@ code { font: .9em ui-monospace, "DejaVu Sans Mono", monospace; }
 .state li.worn::before { color: var(--worn); } .state li.bad::before { color: var(--bad); }
 .cards { display: grid; gap: .75rem; grid-template-columns: repeat(auto-fill, minmax(min(100%, 19rem), 1fr)); }
 .cards > li, .panel { background: var(--card); border: 1px solid var(--line); border-radius: .5rem; padding: .8rem 1rem; }
+.cards p { overflow-wrap: anywhere; }
+.left { white-space: nowrap; }
+.command { display: block; margin-top: .5rem; padding: .4rem .6rem; background: var(--ground); border-radius: .35rem;
+  overflow-wrap: anywhere; user-select: all; }
 .top { display: flex; gap: .5rem; justify-content: space-between; align-items: baseline; }
 .pips { display: flex; flex-wrap: wrap; gap: .3rem; margin: .5rem 0 .35rem; }
 .pips i { width: .95rem; height: .95rem; border-radius: 50%; border: 2px solid var(--quiet); }

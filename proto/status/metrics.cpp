@@ -226,6 +226,33 @@ void add_documents(Families& families, const std::vector<Document>& documents) {
   }
 }
 
+void add_waiting(Families& families, const std::vector<Waiting>& waiting) {
+  families.begin("quorate_requests_waiting", MetricType::Gauge,
+                 "Requests that only approvals are missing for");
+  families.gauge({}, static_cast<double>(waiting.size()));
+  families.begin("quorate_oldest_waiting_request_timestamp_seconds", MetricType::Gauge,
+                 "Since when the oldest of those requests waits");
+  if (waiting.empty()) return;
+  const auto oldest = std::ranges::min_element(waiting, {}, &Waiting::since_s);
+  families.gauge({}, static_cast<double>(oldest->since_s));
+}
+
+void add_connections(Families& families, const Connections& counts) {
+  families.begin("quorate_connections", MetricType::Gauge,
+                 "Open connections, of known clients and of guests");
+  families.gauge({{"kind", "client"}}, static_cast<double>(counts.clients));
+  families.gauge({{"kind", "guest"}}, static_cast<double>(counts.guests));
+  families.begin("quorate_guests_total", MetricType::Counter,
+                 "Connections of guests since the start");
+  families.count({}, counts.guests_admitted);
+  families.begin("quorate_guests_displaced_total", MetricType::Counter,
+                 "Connections of guests that were closed to make room for newer ones");
+  families.count({}, counts.guests_displaced);
+  families.begin("quorate_clients_turned_away_total", MetricType::Counter,
+                 "Handshakes that ended because the node does not know the key");
+  families.count({}, counts.turned_away);
+}
+
 void add_figure(Families& families, const Figure& figure) {
   const bool is_counter = figure.kind == Figure::Kind::counter;
   families.begin(figure.name.c_str(), is_counter ? MetricType::Counter : MetricType::Gauge,
@@ -262,9 +289,8 @@ std::string metrics(const Overview& overview) {
   families.begin("quorate_decision_duration_seconds", MetricType::Histogram,
                  "From the question to the decision");
   families.histogram(overview.tally.durations());
-  families.begin("quorate_requests_waiting", MetricType::Gauge,
-                 "Requests that only approvals are missing for");
-  families.gauge({}, static_cast<double>(overview.waiting.size()));
+  add_waiting(families, overview.waiting);
+  if (overview.connections) add_connections(families, *overview.connections);
   families.begin("quorate_acme_looks_total", MetricType::Counter,
                  "Looks for ACME proofs since the start, by method and stable code");
   for (const auto& [key, count] : overview.looks)

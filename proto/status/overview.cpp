@@ -1,6 +1,7 @@
 #include "proto/status/overview.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "platform/text/joined.h"
 
@@ -16,13 +17,51 @@ std::string counted(std::uint64_t number, const char* one, const char* many) {
   return std::to_string(number) + " " + (number == 1 ? one : many);
 }
 
-// What keeps a node from signing with any root is said once, as the node's.
-bool is_said_of_node(const Missing& missing, const std::vector<Node>& nodes) {
-  return std::ranges::any_of(nodes, [&](const Node& node) {
-    return node.name == missing.node &&
-           (node.custody_state == missing.why ||
-            std::ranges::count(node.faults, missing.why, &health::Fault::code) > 0);
-  });
+bool is_out_of_service(const Node& node) { return !node.is_reachable || !node.has_custody(); }
+
+bool lacks(const Root& root, const Node& node) {
+  return std::ranges::count(root.missing, node.name, &Missing::node) > 0;
+}
+
+// `root files`, `roots files, tls`
+std::string format_roots(const std::vector<std::string>& names) {
+  return (names.size() == 1 ? "root " : "roots ") + joined(names);
+}
+
+// A line for each state that is not well, the worst first.
+std::vector<Problem> shortages_of(const std::vector<Root>& roots,
+                                  const std::function<bool(const Root&)>& is_meant) {
+  std::map<std::int64_t, std::vector<std::string>> by_spare;
+  for (const Root& root : roots) {
+    if (root.life.is_in_use() && root.usable && root.spare() <= 0 && is_meant(root))
+      by_spare[root.spare()].push_back(root.name);
+  }
+  std::vector<Problem> found;
+  for (const auto& [spare, names] : by_spare) {
+    if (spare == 0) {
+      found.push_back({Weight::worn, format_roots(names) + (names.size() == 1 ? " has" : " have") +
+                                         " no spare node"});
+    } else {
+      found.push_back({Weight::broken, format_roots(names) + " can't sign: " +
+                                           counted(static_cast<std::uint64_t>(-spare),
+                                                   "more node is", "more nodes are") +
+                                           " needed"});
+    }
+  }
+  return found;
+}
+
+Problem outage_of(const Node& node, const std::vector<Root>& roots) {
+  Problem outage{Weight::worn, node.is_reachable
+                                   ? node.name + " has no keys at hand: " + node.custody_state
+                                   : node.name + " does not answer: " + node.problem};
+  const char* joint = ". So ";
+  for (const Problem& effect :
+       shortages_of(roots, [&](const Root& root) { return lacks(root, node); })) {
+    outage.weight = std::min(outage.weight, effect.weight);
+    outage.words += std::exchange(joint, "; ") + effect.words;
+  }
+  return outage;
 }
 
 Weight weight_of(const health::Fault& fault) {
@@ -31,28 +70,36 @@ Weight weight_of(const health::Fault& fault) {
   return fault.refuses || locks_out ? Weight::broken : Weight::worn;
 }
 
-void judge(const Root& root, const std::vector<Node>& nodes, std::vector<Problem>& found) {
-  for (const Notice& notice : root.life.notices) {
-    if (notice.weight == Weight::note) continue;
-    found.push_back({notice.weight, "root " + root.name + ": " + notice.words});
-  }
-  if (!root.life.is_in_use()) return;
-  if (!root.usable) {
+void judge(const std::vector<Root>& roots, const std::vector<Node>& nodes,
+           std::vector<Problem>& found) {
+  std::vector<Problem> said;
+  std::vector<std::vector<std::string>> names;  // for each of `said`
+  const auto say = [&](const Root& root, Weight weight, const std::string& words) {
+    const auto place =
+        static_cast<std::size_t>(std::ranges::find(said, words, &Problem::words) - said.begin());
+    if (place == said.size()) {
+      said.push_back({weight, words});
+      names.emplace_back();
+    }
+    names[place].push_back(root.name);
+  };
+  for (const Root& root : roots) {
+    for (const Notice& notice : root.life.notices) {
+      if (notice.weight != Weight::note) say(root, notice.weight, notice.words);
+    }
+    if (!root.life.is_in_use() || root.usable) continue;
     for (const Missing& missing : root.missing) {
       if (std::ranges::count(root.life.notices, missing.why, &Notice::code) > 0) continue;
-      if (is_said_of_node(missing, nodes)) continue;
-      found.push_back({Weight::broken, "root " + root.name + ": " + missing.why});
+      if (!is_said_of_node(missing, nodes)) say(root, Weight::broken, missing.why);
     }
-    return;
   }
-  if (root.spare() < 0) {
-    const auto missing = static_cast<std::uint64_t>(-root.spare());
-    found.push_back({Weight::broken, "root " + root.name + " can't sign: " +
-                                         counted(missing, "more node is", "more nodes are") +
-                                         " needed"});
-  } else if (root.spare() == 0) {
-    found.push_back({Weight::worn, "root " + root.name + " signs, and survives no failure"});
-  }
+  for (std::size_t i = 0; i < said.size(); ++i)
+    found.push_back({said[i].weight, format_roots(names[i]) + ": " + said[i].words});
+  const auto is_unexplained = [&](const Root& root) {
+    return std::ranges::none_of(
+        nodes, [&](const Node& node) { return is_out_of_service(node) && lacks(root, node); });
+  };
+  for (Problem& one : shortages_of(roots, is_unexplained)) found.push_back(std::move(one));
 }
 
 void judge(const Node& node, std::vector<Problem>& found) {
@@ -61,11 +108,7 @@ void judge(const Node& node, std::vector<Problem>& found) {
                                          " was cut or rewritten: believe nothing it says until its"
                                          " operator explains"});
   }
-  if (!node.is_reachable) {
-    found.push_back({Weight::worn, node.name + " does not answer: " + node.problem});
-  } else if (!node.has_custody()) {
-    found.push_back({Weight::worn, node.name + " has no keys at hand: " + node.custody_state});
-  } else if (!node.problem.empty() && !node.is_rewritten) {
+  if (!is_out_of_service(node) && !node.problem.empty() && !node.is_rewritten) {
     found.push_back({Weight::worn, node.name + ": " + node.problem});
   }
 }
@@ -130,6 +173,14 @@ std::string formatted(const Unaccepted& unaccepted, std::uint64_t now_s) {
          unaccepted.command() + "`";
 }
 
+bool is_said_of_node(const Missing& missing, const std::vector<Node>& nodes) {
+  return std::ranges::any_of(nodes, [&](const Node& node) {
+    return node.name == missing.node &&
+           (!node.is_reachable || node.custody_state == missing.why ||
+            std::ranges::count(node.faults, missing.why, &health::Fault::code) > 0);
+  });
+}
+
 std::vector<Problem> problems_of(const std::vector<Node>& nodes) {
   std::vector<Problem> found;
   std::vector<std::vector<std::string>> names;  // for each of `found`
@@ -153,11 +204,15 @@ std::vector<Problem> problems_of(const std::vector<Node>& nodes) {
 }
 
 std::vector<Problem> problems_of(const Overview& overview) {
-  std::vector<Problem> found = problems_of(overview.nodes);  // causes before what follows from them
+  std::vector<Problem> found;  // causes before what follows from them
+  for (const Node& node : overview.nodes) {
+    if (is_out_of_service(node)) found.push_back(outage_of(node, overview.roots));
+  }
+  for (Problem& fault : problems_of(overview.nodes)) found.push_back(std::move(fault));
   if (!overview.disk_problem.empty()) found.push_back({Weight::broken, overview.disk_problem});
   const Extras& extras = overview.extras;
   found.insert(found.end(), extras.causes.begin(), extras.causes.end());
-  for (const Root& root : overview.roots) judge(root, overview.nodes, found);
+  judge(overview.roots, overview.nodes, found);
   found.insert(found.end(), extras.problems.begin(), extras.problems.end());
   for (const Document& document : overview.documents) {
     judge(document, overview.now_ms / 1000, found);

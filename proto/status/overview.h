@@ -1,8 +1,8 @@
 // What a node or a gateway knows of itself and its quorums, as plain data. Whoever has a status
 // page fills this in; page.h shows it to people, metrics.h to Prometheus.
 //
-// Nothing in it is secret or a person's: names of nodes, clients, operators, roots and servers, hashes,
-// numbers and stable codes.
+// Nothing in it is secret: names of nodes, clients, operators, roots and servers, hashes, numbers and
+// stable codes. Only `Waiting` may name people, and no metric has those names.
 
 #pragma once
 
@@ -126,6 +126,23 @@ struct Waiting {
   std::string request;  // the beginning of its id
   std::string about;
   std::uint64_t until_s = 0;  // unix time: when it can't be completed any more
+  std::uint64_t since_s = 0;
+  // All empty on a public page.
+  std::string requester{};
+  std::vector<std::string> approved_by{};
+  std::vector<std::string> may_approve{};
+  std::vector<std::string> declined_by{};
+
+  std::string command() const { return "quorate approve " + request; }
+};
+
+// Of a node: the first two now, the others since its start.
+struct Connections {
+  std::uint64_t clients = 0;
+  std::uint64_t guests = 0;
+  std::uint64_t guests_admitted = 0;
+  std::uint64_t guests_displaced = 0;  // closed to make room for another
+  std::uint64_t turned_away = 0;       // unknown keys
 };
 
 // A document that closes the door when it is too old.
@@ -183,9 +200,14 @@ struct Overview {
   Tally tally;
   Extras extras;
   LookCounts looks{};
+  std::optional<Connections> connections{};
 };
 
-// The worst first.
+// Whether the node's own line among the problems says why it is missing.
+bool is_said_of_node(const Missing& missing, const std::vector<Node>& nodes);
+
+// The worst first. A node that is out of service is one problem, which names the roots that it leaves
+// without a spare node or unable to sign; other roots in one state share a line.
 std::vector<Problem> problems_of(const Overview& overview);
 // The faults of these nodes alone. What several have alike is one line: `alpha, bravo: ...`.
 std::vector<Problem> problems_of(const std::vector<Node>& nodes);

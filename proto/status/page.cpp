@@ -4,6 +4,7 @@
 
 #include <sodium.h>
 
+#include "platform/text/joined.h"
 #include "proto/status/html.h"
 #include "proto/status/look.h"
 
@@ -60,10 +61,9 @@ Html words_of(const Root& root) {
   if (spare < 0) {
     return out.add("can't sign: ").say(static_cast<std::uint64_t>(-spare)).add(" more needed");
   }
-  if (spare == 0) return out.add("signs, and survives no failure");
-  return out.add("survives ")
-      .say(static_cast<std::uint64_t>(spare))
-      .add(spare == 1 ? Markup(" more failure") : Markup(" more failures"));
+  if (spare == 0) return out.add("signs, but has no spare node");
+  return out.say(static_cast<std::uint64_t>(spare))
+      .add(spare == 1 ? Markup(" spare node") : Markup(" spare nodes"));
 }
 
 Markup mood_of(const Root& root) {
@@ -105,7 +105,9 @@ Html roots_of(const Overview& overview) {
     out.say(root.threshold).add(" of ").say(root.members).add(" sign</p>");
     for (const Missing& missing : root.missing) {
       if (!root.life.is_in_use()) break;
-      out.add("<p class=\"quiet\">not ").say(missing.node).add(": ").say(missing.why).add("</p>");
+      out.add("<p class=\"quiet\">without ").say(missing.node);
+      if (!is_said_of_node(missing, overview.nodes)) out.add(": ").say(missing.why);
+      out.add("</p>");
     }
     if (root.life.epoch != 0) {
       out.add("<p class=\"quiet\">")
@@ -256,18 +258,44 @@ Html decisions_of(const Overview& overview) {
   return out.add("</ol>");
 }
 
+Html people_of(Markup role, const std::vector<std::string>& names) {
+  Html out;
+  if (names.empty()) return out;
+  return out.add("<dt>").add(role).add("</dt><dd>").say(joined(names)).add("</dd>");
+}
+
 Html waiting_of(const Overview& overview) {
+  constexpr std::size_t most_shown = 6;  // the roots must not vanish below them on a phone
   Html out;
   if (overview.waiting.empty()) return out;
-  out.add("<h2>Waiting for approval</h2><ol class=\"panel rows\">");
+  out.add("<h2>Waiting for approval</h2><ol class=\"cards\">");
   const std::uint64_t now_s = overview.now_ms / 1000;
-  for (const Waiting& waiting : overview.waiting) {
-    const std::uint64_t left_s = waiting.until_s > now_s ? waiting.until_s - now_s : 0;
-    out.add("<li><span>").say(format_span(left_s)).add("</span><span class=\"quiet\">left");
-    out.add("</span><span><code>").say(waiting.request).add("</code></span><span class=\"quiet\">");
-    out.say(waiting.about).add("</span></li>");
+  for (std::size_t i = 0; i < std::min(overview.waiting.size(), most_shown); ++i) {
+    const Waiting& waiting = overview.waiting[i];
+    out.add("<li><div class=\"top\"><h3>");
+    out.say(waiting.requester.empty() ? "Somebody" : waiting.requester);
+    out.add(" asks</h3><span class=\"worn left\">");
+    out.say(format_span(waiting.until_s - std::min(now_s, waiting.until_s)));
+    out.add(" left</span></div><p>").say(waiting.about).add("</p><dl class=\"facts\">");
+    out.add(people_of("may approve", waiting.may_approve));
+    out.add(people_of("approved", waiting.approved_by));
+    out.add(people_of("declined", waiting.declined_by));
+    out.add("</dl><code class=\"command\">").say(waiting.command()).add("</code></li>");
   }
-  return out.add("</ol>");
+  out.add("</ol>");
+  if (overview.waiting.size() <= most_shown) return out;
+  out.add("<p class=\"note quiet\">").say(overview.waiting.size() - most_shown);
+  return out.add(" more: <code>quorate request list</code></p>");
+}
+
+Html guests_of(const Overview& overview) {
+  Html out;
+  if (!overview.connections || overview.connections->guests_admitted == 0) return out;
+  const Connections& counts = *overview.connections;
+  out.add("<h2>Guests</h2><dl class=\"panel facts\"><dt>connected</dt><dd>").say(counts.guests);
+  out.add("</dd><dt>since the start</dt><dd>").say(counts.guests_admitted);
+  out.add("</dd><dt>closed to make room</dt><dd>").say(counts.guests_displaced);
+  return out.add("</dd></dl>");
 }
 
 // `'sha256-…'`, by which a browser knows what may run.
@@ -299,8 +327,8 @@ std::string page(const Overview& overview) {
   }
   out.add(", as of ");
   out.say(clock_of(overview.now_ms)).add(" UTC</p>").add(state_of(problems));
-  out.add(extras_of(overview.extras));
-  out.add(roots_of(overview)).add(waiting_of(overview)).add(nodes_of(overview));
+  out.add(waiting_of(overview)).add(extras_of(overview.extras));
+  out.add(roots_of(overview)).add(nodes_of(overview)).add(guests_of(overview));
   out.add(documents_of(overview)).add(decisions_of(overview));
   return out.add("</main><script>").add(script).add("</script></body></html>\n").text();
 }

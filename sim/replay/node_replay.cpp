@@ -5,6 +5,7 @@
 #include "crypto/base/printable.h"
 #include "node/codec/codec.h"
 #include "node/core/core.h"
+#include "node/folder/folder.h"
 #include "node/recording/recording.h"
 #include "proto/record/record.h"
 #include "proto/record/signed_verdict.h"
@@ -23,9 +24,18 @@ using recording::AnswerLine;
 using recording::Entry;
 using recording::NodeEntry;
 
-Result<node::PolicyFiles> files_of(const recording::PolicyTexts& texts) {
-  if (!texts.policy) return node::PolicyFiles{};
-  return read_policy(*texts.policy, texts.pinned_keys);
+// `config` stands in where the recording has the policy alone.
+Result<node::NodeFiles> files_of(const recording::PolicyTexts& texts,
+                                 const config::NodeConfig& config) {
+  if (texts.others.empty()) {
+    if (!texts.policy) return node::NodeFiles{config, {}};
+    QUORATE_TRY(node::PolicyFiles policy, read_policy(*texts.policy, texts.pinned_keys));
+    return node::NodeFiles{config, std::move(policy)};
+  }
+  folder::Texts all = texts.others;
+  if (texts.policy) all.emplace("policy.toml", *texts.policy);
+  QUORATE_TRY(folder::Folder read, folder::parse(std::move(all), texts.pinned_keys));
+  return node::NodeFiles{std::move(read.config), std::move(read.policy)};
 }
 
 std::string format_code(std::uint32_t code) {
@@ -162,10 +172,9 @@ Status NodeReplay::start() {
 }
 
 Status NodeReplay::start_core(const node::Now& now) {
-  Result<node::PolicyFiles> policy = files_of(begin_.policy);
-  // One that does not load never was in force: what was before it stays.
-  if (!policy) return tl::unexpected(std::move(policy).error());
-  return process_.start(*std::move(policy), now, begin_.word);
+  QUORATE_TRY(node::NodeFiles files, files_of(begin_.policy, config_));
+  config_ = config::apply_changes(config_, std::move(files.config)).config;
+  return process_.start(std::move(files.policy), now, begin_.word);
 }
 
 Status NodeReplay::install(const std::vector<Bytes>& records) {
@@ -206,7 +215,8 @@ Status NodeReplay::run(const Entry& entry, recording::Reader& reader) {
 Status NodeReplay::reload(const Entry& entry) {
   QUORATE_TRY(const recording::Reload reload, recording::decode_reload(entry.body));
   QUORATE_CHECK(check_time(reload.now));
-  const Status loaded = process_.core().reload(files_of(reload.policy), reload.now);
+  const auto loaded = process_.core().reload_all(files_of(reload.policy, config_), reload.now);
+  // Files that do not load never were in force: those before them stay.
   if (loaded) begin_.policy = reload.policy;
   say(loaded
           ? "policy.toml is read again, and in force"

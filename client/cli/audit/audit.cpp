@@ -1,9 +1,13 @@
 #include "client/cli/audit/audit.h"
 
+#include <unistd.h>
 #include <algorithm>
+#include <cstdlib>
 
 #include "client/cli/audit/format_audit.h"
 #include "client/cli/status/blame.h"
+#include "client/home/defaults.h"
+#include "client/operations/audit/explain.h"
 #include "client/operations/audit/find_records.h"
 #include "client/operations/signing/saved_request.h"
 #include "crypto/base/hex.h"
@@ -45,6 +49,39 @@ CommandResult<Exit> run_verify(const Common& common, const Console& console) {
                                 "that are meant")
                       .value());
   return Exit::too_few;
+}
+
+struct ExplainArguments {
+  ExplainParams params;
+  bool is_undo = false;
+};
+
+CommandResult<Exit> run_explain(const ExplainArguments& arguments, const Common& common,
+                                const Console& console) {
+  ExplainParams params = arguments.params;
+  if (arguments.is_undo == !params.reason.empty()) {
+    return usage("give either --reason TEXT or --undo",
+                 "`quorate audit verify` shows the findings and their ids");
+  }
+  QUORATE_TRY(const Client client, Client::open(common, console));
+  if (arguments.is_undo) {
+    QUORATE_TRY(const std::vector<std::string> ids, undo_explanations(client, params.ids));
+    std::string words;
+    for (const std::string& id : ids) words += id + " is not explained any more\n";
+    console.result(words, {{"undone", ids}});
+    return Exit::done;
+  }
+  if (params.who.empty()) {
+    QUORATE_TRY(const home::Defaults defaults, home::load_defaults(client.home()));
+    params.who = defaults.name;
+  }
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing changes the environment
+  if (const char* user = std::getenv("USER"); params.who.empty() && user != nullptr)
+    params.who = user;
+  if (params.who.empty()) params.who = "uid " + std::to_string(::getuid());
+  QUORATE_TRY(const std::vector<ExplainedFinding> explained, explain_findings(client, params));
+  console.result(formatted(explained), {{"explained", json_of(explained)}});
+  return Exit::done;
 }
 
 CommandResult<Exit> show_records(const RecordFilter& filter, const Common& common,
@@ -125,7 +162,7 @@ void add_verify(CLI::App& audit, Chosen& chosen) {
   CLI::App& command = add_command(
       audit, "verify", "Verify the pulled ledgers, each by itself and all against each other",
       "  quorate audit pull && quorate audit verify\n"
-      "  asks no node; exits with 1 when anything is wrong, and shows the proof;\n"
+      "  asks no node; exits with 1 when anything is wrong and not explained, and shows the proof;\n"
       "  with 3 when a node's ledger was never pulled\n"
       "  quorate audit verify --blame FILE\n"
       "  checks a proof that a node lied; exits with 1 if the proof is not valid");
@@ -138,6 +175,22 @@ void add_verify(CLI::App& audit, Chosen& chosen) {
          [blame](const Common& common, const Console& console) {
            return *blame ? verify_blame(**blame, common, console) : run_verify(common, console);
          });
+}
+
+void add_explain(CLI::App& audit, Chosen& chosen) {
+  CLI::App& command = add_command(
+      audit, "explain", "Record why a finding is harmless, so that it no longer fails the audit",
+      "  quorate audit explain 3f9a0c11d2e4 --reason 'bravo got a new clock battery'\n"
+      "  quorate audit explain 3f9a0c11d2e4 --undo\n"
+      "  `audit verify` still lists it; later findings of the same kind fail the audit again");
+  auto& arguments = bind_command(command, chosen, run_explain, Nodes::asked);
+  add_files(command, {"ID", "a finding's id, as `audit verify` prints it", "ID"},
+            arguments.params.ids);
+  add_text(command, {"--reason", "why it is harmless, in one line", "TEXT"}, Need::optional,
+           arguments.params.reason);
+  add_text(command, {"--by", "who says so; by default the home's name, or your login", "NAME"},
+           Need::optional, arguments.params.who);
+  add_flag(command, {"--undo", "remove the explanation"}, arguments.is_undo);
 }
 
 void add_filter(CLI::App& command, RecordFilter& filter) {
@@ -205,6 +258,7 @@ void add_audit(CLI::App& program, Chosen& chosen) {
                               "  quorate audit trace release.tar.gz.sig");
   add_pull(audit, chosen);
   add_verify(audit, chosen);
+  add_explain(audit, chosen);
   add_show(audit, chosen);
   add_export(audit, chosen);
   add_trace(audit, chosen);

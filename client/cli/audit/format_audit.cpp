@@ -150,6 +150,7 @@ std::string formatted(const std::vector<audit::Finding>& findings) {
   std::string out;
   for (const audit::Finding& finding : findings) {
     out += "FOUND " + std::string(audit::name(finding.kind)) + ": " + finding.what + "\n";
+    out += "    id " + audit::id_of(finding) + "\n";
     for (const audit::Proof& proof : finding.proofs) {
       const bool is_long =
           proof.text.size() > shown_proof && proof.text.find('\n') == std::string::npos;
@@ -172,7 +173,8 @@ Json json_of(const std::vector<audit::Finding>& findings) {
     for (const audit::Proof& proof : finding.proofs) {
       proofs.push_back({{"name", proof.name}, {"text", proof.text}});
     }
-    list.push_back({{"kind", audit::name(finding.kind)},
+    list.push_back({{"id", audit::id_of(finding)},
+{"kind", audit::name(finding.kind)},
                     {"nodes", finding.nodes},
                     {"what", finding.what},
                     {"records", records},

@@ -18,6 +18,9 @@ Json json_of(const ReadRecord& read, const RecordNames& meaning);
 std::string formatted(const PullReport& report);
 Json json_of(const PullReport& report);
 
+std::string formatted(const std::vector<ExplainedFinding>& explained);
+Json json_of(const std::vector<ExplainedFinding>& explained);
+
 std::string formatted(const Verification& verification);
 Json json_of(const Verification& verification);
 

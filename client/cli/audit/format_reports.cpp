@@ -6,6 +6,7 @@
 #include "client/cli/base/format_verdict.h"
 #include "crypto/base/hex.h"
 #include "platform/text/joined.h"
+#include "platform/text/utf8.h"
 #include "proto/statement/describe.h"
 #include "proto/status/life.h"
 
@@ -90,8 +91,30 @@ Json json_of(const PullReport& report) {
   return {{"nodes", nodes}, {"findings", json_of(report.findings)}};
 }
 
+std::string formatted(const std::vector<ExplainedFinding>& explained) {
+  std::string out;
+  for (const auto& [finding, explanation] : explained) {
+    out += "explained " + std::string(audit::name(finding.kind)) + ": " + finding.what +
+           "\n    id " + audit::id_of(finding) + ", by " + utf8::printable(explanation.who) +
+           " on " + statement::utc(explanation.time_s) + ": " +
+           utf8::printable(explanation.reason) + "\n";
+  }
+  return out;
+}
+
+Json json_of(const std::vector<ExplainedFinding>& explained) {
+  Json list = Json::array();
+  for (const auto& [finding, explanation] : explained) {
+    Json json = json_of(std::vector<audit::Finding>{finding}).front();
+    json["explanation"] = {
+        {"who", explanation.who}, {"time", explanation.time_s}, {"reason", explanation.reason}};
+    list.push_back(std::move(json));
+  }
+  return list;
+}
+
 std::string formatted(const Verification& verification) {
-  std::string out = formatted(verification.findings);
+  std::string out = formatted(verification.findings) + formatted(verification.explained);
   for (const VerifiedLedger& ledger : verification.ledgers) {
     const audit::Counts& counts = ledger.counts;
     out += ledger.node + ": " + std::to_string(counts.records) + " records (" +
@@ -111,6 +134,10 @@ std::string formatted(const Verification& verification) {
     out += "  request " + to_hex(one.request_id) + " for " + one.root + ": so far in " +
            std::to_string(one.approved) + " of " + std::to_string(one.needed) + "\n";
   }
+  if (!across.refused.empty()) {
+    out += std::to_string(across.refused.size()) +
+           " requests were approved by too few nodes to be signed, and refused by the others\n";
+  }
   if (across.unknown_roots > 0) {
     out += std::to_string(across.unknown_roots) +
            " requests are of roots that are not pinned here: `quorate root list` pins them\n";
@@ -121,9 +148,13 @@ std::string formatted(const Verification& verification) {
            "`quorate audit pull` fetches them from nodes that were members then\n";
   }
   const std::size_t found = verification.findings.size();
-  return out + (found == 0 ? "nothing wrong was found\n"
-                           : std::to_string(found) + (found == 1 ? " thing is" : " things are") +
-                                 " wrong: see FOUND above\n");
+  if (found == 0) {
+    return out + (verification.explained.empty() ? "nothing wrong was found\n"
+                                                 : "nothing wrong was found that is not explained\n");
+  }
+  return out + std::to_string(found) + (found == 1 ? " thing is" : " things are") +
+         " wrong: see FOUND above\nOnce you know that one is harmless: `quorate audit explain ID "
+         "--reason TEXT`\n";
 }
 
 Json json_of(const Verification& verification) {
@@ -148,12 +179,21 @@ Json json_of(const Verification& verification) {
                          {"approved", one.approved},
                          {"needed", one.needed}});
   }
+  Json refused = Json::array();
+  for (const audit::Unsigned& one : verification.across.refused) {
+    refused.push_back({{"request", to_hex(one.request_id)},
+                       {"root", one.root},
+                       {"approved_by", one.approved_by},
+                       {"refused_by", one.refused_by}});
+  }
   return {{"findings", json_of(verification.findings)},
+          {"explained", json_of(verification.explained)},
           {"ledgers", ledgers},
           {"missing", verification.missing},
           {"damaged", verification.damaged},
           {"settled", verification.across.settled},
           {"unsettled", unsettled},
+          {"refused", refused},
           {"of_unknown_epochs", verification.across.unknown_epochs},
           {"of_unknown_roots", verification.across.unknown_roots}};
 }

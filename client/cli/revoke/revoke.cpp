@@ -8,6 +8,7 @@
 #include "client/cli/trust/trust.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/revocation/revoke.h"
+#include "proto/layout/reader.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
 
@@ -93,6 +94,32 @@ std::string what_follows(const std::vector<RevocationEntry>& added) {
   return words +
          "Was it a mistake? The entry stays until its end, so use another name or key: "
          "docs/how-to/revoke.md\n";
+}
+
+// An entry shuts a person or key out until it ends, but leaves them in the nodes' files.
+std::vector<std::string> dismissals(const std::vector<RevocationEntry>& added) {
+  constexpr std::size_t most_keys = 5;
+  std::string people;
+  std::vector<std::string> commands;
+  for (const RevocationEntry& entry : added) {
+    if (entry.type == statement::RevocationType::person && layout::is_name(entry.value)) {
+      people += " " + entry.value;
+    } else if (entry.type == statement::RevocationType::key && commands.size() < most_keys) {
+      commands.push_back("quorate-node dismiss DIR NAME --key " + entry.value);
+    }
+  }
+  // The keys beside a person are those of the person's certificates.
+  if (!people.empty()) return {"quorate-node dismiss DIR" + people};
+  return commands;
+}
+
+std::string format_dismissals(const std::vector<std::string>& commands) {
+  if (commands.empty()) return "";
+  std::string words = commands.front().find("--key") == std::string::npos
+                          ? "The nodes still list whom you revoked. Each operator runs:\n"
+                          : "If the nodes list this key for a person NAME, each operator runs:\n";
+  for (const std::string& command : commands) words += "  " + command + "\n";
+  return words;
 }
 
 // What stands beside the result, and beside an error.
@@ -273,7 +300,12 @@ Exit print_revocation(const Console& console, const Revocation& done, Json json)
                             {"written", crl.file.string()},
                             {"written_der", crl.der_file.string()}});
   }
-  const std::string advice = done.subscribers ? "" : what_follows(done.outcome.entered);
+  std::string advice;
+  if (!done.subscribers) {
+    const std::vector<std::string> commands = dismissals(done.outcome.entered);
+    advice = what_follows(done.outcome.entered) + format_dismissals(commands);
+    if (!commands.empty()) json["dismiss"] = commands;
+  }
   console.result(format_revocation(done) + advice, json);
   return Exit::done;
 }

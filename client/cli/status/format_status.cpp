@@ -4,6 +4,7 @@
 
 #include "client/status/shown.h"
 #include "crypto/base/hex.h"
+#include "platform/text/joined.h"
 #include "proto/ceremony/format.h"
 
 namespace quorate::cli {
@@ -17,7 +18,7 @@ std::string format_failures(const RootStatus& root) {
   if (!root.life.is_in_use()) return status::formatted(root.life.state);
   const long survives = root.survives();
   if (survives < 0) return "can't sign: " + std::to_string(-survives) + " more needed";
-  if (survives == 0) return "signs, and survives no failure";
+  if (survives == 0) return "signs, but has no spare node";
   return "survives " + std::to_string(survives) + (survives == 1 ? " failure" : " failures");
 }
 
@@ -27,6 +28,15 @@ std::string format_blames(const NodeStatus& node) {
          "clear " +
          node.name + "`\n    `quorate audit verify --blame " + node.blames.front() +
          "` shows the proof to anybody\n";
+}
+
+// The cause stands at the top.
+std::string format_absence(const NodeStatus& node) {
+  if (node.is_without_root) {
+    return "belongs to no root, and is not needed: `quorate roster remove " + node.name +
+           "` forgets it";
+  }
+  return node.turns_away ? "does not know this computer" : "does not answer";
 }
 
 std::string format_nodes(const std::vector<NodeStatus>& nodes) {
@@ -41,15 +51,16 @@ std::string format_nodes(const std::vector<NodeStatus>& nodes) {
     out += "  " + padded(node.name, name_width) + "  " +
            padded(node.operator_name, operator_width) + "  ";
     if (!node.is_reachable) {
-      out += "does not answer: " + node.problem + "\n" + format_blames(node);
+      out += format_absence(node) + "\n" + format_blames(node);
       continue;
     }
     out += "answers  custody " + node.custody + ": " + node.custody_state;
     if (node.ledger) {
-      out += "  ledger " + std::to_string(node.ledger->tree.size) + " records, root " +
+      out += "  ledger " + std::to_string(node.ledger->tree.size) + " records, hash " +
              to_hex(node.ledger->tree.root).substr(0, 16);
     }
     out += "\n" + format_blames(node);
+    if (node.is_without_root) out += "    it belongs to no root\n";
     if (!node.rude.empty()) out += "    RUDE, as it was told to be; " + node.rude + "\n";
     if (!node.policy_trouble.empty()) {
       out += "    its newer policy.toml is not in force: " + node.policy_trouble + "\n";
@@ -67,10 +78,11 @@ std::string format_nodes(const std::vector<NodeStatus>& nodes) {
 
 // Only where they differ.
 std::string format_policies(const StatusReport& report) {
-  const auto policies = report.policies();
-  if (policies.size() < 2) return {};
+  if (report.do_policies_agree()) return {};
   std::string out = "policies differ: these nodes do not allow the same\n";
-  for (const auto& [hash, nodes] : policies) {
+  for (const status::Difference& one : report.differences) out += "  " + formatted(one) + "\n";
+  if (!report.has_unnamed_differences()) return out + "  `quorate doctor` says who should type what\n";
+  for (const auto& [hash, nodes] : report.policies()) {
     out += "  " + hash.substr(0, 16) + " ";
     for (const std::string& node : nodes) out += " " + node;
     out += "\n";
@@ -89,8 +101,28 @@ std::string format_alarms(const StatusReport& report) {
   return out;
 }
 
+std::string format_newcomer(const StatusReport& report) {
+  const std::vector<std::string> nodes = report.turning_away();
+  if (nodes.empty()) return "";
+  const bool is_known = std::ranges::any_of(report.nodes, &NodeStatus::is_reachable);
+  const std::string who = is_known ? joined(nodes) : "the nodes";
+  return "  " + who + (is_known && nodes.size() == 1 ? " doesn't" : " don't") +
+         " know this computer yet: send the operators the card that `quorate join NAME` prints; each "
+         "runs `quorate-node admit DIR CARD`\n";
+}
+
+// Each cause once, however many roots it concerns.
 std::string format_faults(const StatusReport& report) {
-  std::string out = report.own_clock.empty() ? "" : "  " + report.own_clock + "\n";
+  std::string out = format_newcomer(report);
+  if (!report.own_clock.empty()) out += "  " + report.own_clock + "\n";
+  for (const NodeStatus& node : report.nodes) {
+    if (node.is_without_root || node.turns_away) continue;
+    if (!node.is_reachable) {
+      out += "  " + node.name + " does not answer: " + node.problem + "\n";
+    } else if (node.custody_state != "ready") {
+      out += "  " + node.name + " has no keys at hand: " + node.custody_state + "\n";
+    }
+  }
   for (const status::Problem& problem : status::faults_of_nodes(report))
     out += "  " + problem.words + "\n";
   return out.empty() ? out : "needs attention\n" + out;
@@ -178,7 +210,56 @@ Json life_json(const status::Life& life) {
           {"notices", notices}};
 }
 
-std::string format_roots(const std::vector<RootStatus>& roots, std::uint64_t now_s) {
+std::string format_successors(const RootStatus& root, std::uint64_t now_s) {
+  std::string out;
+  for (const status::NamedSuccessor& one : root.successors) {
+    out += "    is replaced by " + one.by + " at " + joined(one.nodes) + "; ";
+    if (one.renewals_from == 0) {
+      out += "renewals have no date to move yet";
+    } else {
+      out += (one.renewals_from <= now_s ? "renewals move since " : "renewals move from ") +
+             ceremony::format_minute(one.renewals_from);
+    }
+    const std::size_t threshold = root.record.members.threshold;
+    const bool is_alone = root.successors.size() == 1 && one.nodes.size() < threshold;
+    out += is_alone ? " (it takes " + std::to_string(threshold) + " nodes)\n" : "\n";
+  }
+  return out;
+}
+
+Json successors_json(const RootStatus& root) {
+  Json out = Json::array();
+  for (const status::NamedSuccessor& one : root.successors) {
+    out.push_back({{"by", one.by},
+                   {"renewals_from", one.renewals_from == 0 ? Json() : Json(one.renewals_from)},
+                   {"nodes", one.nodes}});
+  }
+  return out;
+}
+
+Json differences_json(const StatusReport& report) {
+  Json out = Json::array();
+  for (const status::Difference& one : report.differences) {
+    out.push_back({{"node", one.node},
+                   {"kind", name(one.of)},
+                   {"name", one.name},
+                   {"how", name(one.how)},
+                   {"from", one.from},
+                   {"lacks", one.lacks},
+                   {"adds", one.adds},
+                   {"text", formatted(one)}});
+  }
+  return out;
+}
+
+std::string format_no_roots(const StatusReport& report) {
+  if (std::ranges::all_of(report.nodes, &NodeStatus::is_reachable))
+    return "  none yet: `quorate setup roots` makes the usual ones, `quorate root create` any other\n";
+  return "  none is known here, and not every node could be asked\n";
+}
+
+std::string format_roots(const StatusReport& report) {
+  const std::vector<RootStatus>& roots = report.roots;
   std::size_t width = 0;
   for (const RootStatus& root : roots) width = std::max(width, root.record.root.size());
   std::string out = "roots\n";
@@ -188,17 +269,18 @@ std::string format_roots(const std::vector<RootStatus>& roots, std::uint64_t now
            std::to_string(root.members.size()) + ", " + std::to_string(root.usable()) +
            " usable: " + format_failures(root) + "\n";
     for (const status::MemberStatus& member : root.members) {
-      if (member.is_usable || !root.life.is_in_use()) continue;
+      if (member.is_usable || member.is_node_at_fault || !root.life.is_in_use()) continue;
       out += "    not " + member.name + ": " + member.problem + "\n";
     }
-    out += "    " + status::format_shares(root.life, now_s) + "\n";
+    out += "    " + status::format_shares(root.life, report.now_s) + "\n";
+    out += format_successors(root, report.now_s);
     for (const status::Notice& notice : root.life.notices) {
       // Both stand at the top.
       if (notice.weight == status::Weight::alarm || notice.code == "older_release") continue;
       out += "    " + notice.words + "\n";
     }
   }
-  if (roots.empty()) out += "  none yet: `quorate root create --help` shows how to make one\n";
+  if (roots.empty()) out += format_no_roots(report);
   return out;
 }
 
@@ -215,9 +297,9 @@ Exit exit_of(const StatusReport& report) {
 }
 
 std::string formatted(const StatusReport& report) {
-  return format_alarms(report) + format_faults(report) + format_roots(report.roots, report.now_s) +
+  return format_alarms(report) + format_faults(report) + format_policies(report) + format_roots(report) +
          format_documents(report.newest_documents()) + format_unaccepted(report) +
-         format_nodes(report.nodes) + format_policies(report) + "this client\n  identity " +
+         format_nodes(report.nodes) + "this client\n  identity " +
          report.client + "\n";
 }
 
@@ -235,7 +317,8 @@ Json json_of(const home::Roster& roster, const StatusReport& report) {
                      {"usable", root.usable()},
                      {"survives", root.survives()},
                      {"pinned", root.is_pinned},
-                     {"members", members}});
+                     {"members", members},
+{"successors", successors_json(root)}});
     roots.back().update(life_json(root.life));
   }
   Json nodes = Json::array();
@@ -260,14 +343,17 @@ Json json_of(const home::Roster& roster, const StatusReport& report) {
                      {"ledger_trouble", node.ledger_problem},
                      {"ledger_rewritten", node.is_rewritten},
                      {"waiting", unaccepted_json(node)},
-                     {"blames", node.blames}});
+                     {"blames", node.blames},
+{"turns_away", node.turns_away},
+{"without_root", node.is_without_root}});
     nodes.back().update(documents_json(node.health));
   }
   Json out = {{"quorum", roster.quorum},
               {"client", report.client},
               {"roots", roots},
               {"nodes", nodes},
-              {"policies_agree", report.policies().size() < 2},
+              {"policies_agree", report.do_policies_agree()},
+{"differences", differences_json(report)},
               {"clock_trouble", report.own_clock}};
   out.update(documents_json(report.newest_documents()));
   return out;

@@ -70,6 +70,11 @@ CommandResult<Exit> introduce(const IntroduceArguments& arguments, const Common&
   if (!layout::is_name(arguments.name)) {
     return usage("NAME has 1 to 63 characters of a-z, 0-9 and -, and does not begin with -");
   }
+  if (has_terminal()) {
+    console.note("`quorate join " + arguments.name +
+                 "` is easier: it prints one card for `quorate-node admit`, and no operator edits a "
+                 "file");
+  }
   if (arguments.requester_key) return introduce_requester(arguments, console);
   const auto is_role = [](const std::string& role) {
     return role == "operator" || role == "auditor" || role == "acme";
@@ -106,7 +111,8 @@ void add_introduce(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
       program, "introduce", "Print the lines for node.toml that let this client connect",
       "  quorate introduce alice --roles operator,auditor --admin-key ~/.ssh/id_ed25519.pub\n"
-      "  quorate introduce alice --requester-key ~/.ssh/id_ed25519.pub");
+      "  quorate introduce alice --requester-key ~/.ssh/id_ed25519.pub\n"
+      "  `quorate join alice` is easier: it prints one card, and no operator edits a file");
   auto& arguments = bind_command(command, chosen, introduce, Nodes::home);
   add_text(command, {"NAME", "this client's name at the nodes"}, Need::required, arguments.name);
   add_list(

@@ -5,6 +5,7 @@
 #include "client/driver/node_connections.h"
 #include "client/driver/updating_roots.h"
 #include "client/home/identity.h"
+#include "client/home/learned.h"
 #include "client/status/report.h"
 #include "client/status/shown.h"
 #include "crypto/base/system_entropy.h"
@@ -23,7 +24,7 @@ struct Quorums::Watched {
 
   static Result<std::unique_ptr<Watched>> open(const home::Path& folder) {
     const home::Home home(folder);
-    QUORATE_TRY(home::Roster roster, home::load_roster(home.roster()));
+    QUORATE_TRY(home::Roster roster, home::load_roster(home));
     SystemEntropy entropy;
     QUORATE_TRY(const ed25519::SigningKey identity,
                 home::load_or_create_identity(home.identity(), entropy));

@@ -1,10 +1,14 @@
 #include "client/operations/audit/verify_ledgers.h"
 
+#include <memory>
+#include <utility>
+
 #include "client/audit/cosigning.h"
 #include "client/audit/receipts.h"
 #include "client/home/seen_ledgers.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/audit/root_history.h"
+#include "crypto/base/hex.h"
 
 namespace quorate::operations {
 namespace {
@@ -30,10 +34,34 @@ class Verifying {
       if (const Status added = audit::add_receipts(replica, out_.across.findings); !added) continue;
     }
     add(std::move(out_.across.findings));
+    set_explained_apart();
     return std::move(out_);
   }
 
  private:
+  void set_explained_apart() {
+    const audit::Explanations explanations(client_.home().audit());
+    for (audit::Finding& finding : std::exchange(out_.findings, {})) {
+      Result<std::optional<audit::Explanation>> found = explanations.find(finding);
+      if (!found) client_.observer().warn(found.error().message);
+      if (found && *found) {
+        out_.explained.push_back({std::move(finding), **std::move(found)});
+      } else {
+        out_.findings.push_back(std::move(finding));
+      }
+    }
+  }
+
+  // Most audits need no text, so the file is read at the first call.
+  static std::function<const Bytes*(const record::Hash&)> texts_on_demand(
+      const audit::Replica& replica) {
+    return [&replica, texts = std::make_shared<std::optional<audit::Texts>>()](
+               const record::Hash& veil) {
+      if (!*texts) *texts = texts_of(replica).value_or(audit::Texts());
+      return (*texts)->find(veil);
+    };
+  }
+
   CommandResult<Done> verify(const audit::Replica& replica) {
     const home::RosterNode& node = *client_.roster().find(replica.node());
     audit::LedgerCheck check(audit_node(client_.roster(), node));
@@ -50,7 +78,8 @@ class Verifying {
     }
     add(check.take_findings());
     witnesses_.push_back({check.node(), replica.mark().pulled_at_s, check.approved(),
-                          check.shared(), check.latest_ms()});
+                          check.shared(), check.latest_ms(), check.declined(),
+ texts_on_demand(replica)});
     out_.ledgers.push_back(std::move(verified));
     return Done{};
   }
@@ -129,6 +158,7 @@ class Verifying {
                                  " records that is not a beginning of the one that was pulled",
                              {},
                              {std::move(proof), {"checkpoint pulled", replica.mark().held.note}}};
+    otherwise.subject = otherwise.proofs.front().name + " " + to_hex(tree.root);
     check.expect(tree, std::move(otherwise));
   }
 

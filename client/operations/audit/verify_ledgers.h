@@ -3,6 +3,7 @@
 #pragma once
 
 #include "client/audit/cross_check.h"
+#include "client/audit/explanations.h"
 #include "client/audit/ledger_check.h"
 #include "client/operations/base/client.h"
 
@@ -15,12 +16,18 @@ struct VerifiedLedger {
   std::vector<std::string> cosigned_by;
 };
 
+struct ExplainedFinding {
+  audit::Finding finding;
+  audit::Explanation explanation;
+};
+
 struct Verification {
   std::vector<VerifiedLedger> ledgers;
   std::vector<std::string> missing;  // nodes that were never pulled
   std::vector<std::string> damaged;  // nodes whose copies are left out of the comparison
-  std::vector<audit::Finding> findings;
+  std::vector<audit::Finding> findings;  // without those that were explained
   audit::CrossReport across;
+  std::vector<ExplainedFinding> explained = {};
 };
 
 // Checks each copy by itself, then all against each other. What is wrong is a finding, not an error.

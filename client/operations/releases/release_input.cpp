@@ -144,6 +144,12 @@ CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
                     bytes_of(release::sums_text(sums)));
 }
 
+CommandResult<Done> check_unchanged(const statement::Statement& statement, const Path& file) {
+  // A list of hashes may be one that is still to be written.
+  if (statement.kind == statement::Kind::sums || file == "-" || !home::is_there(file)) return Done{};
+  return check_same_content(statement, file);
+}
+
 CommandResult<Done> check_same_content(const statement::Statement& statement, const Path& file) {
   using statement::Kind;
   if (const auto* named = std::get_if<statement::File>(&statement.body)) {

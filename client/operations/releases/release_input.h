@@ -38,4 +38,9 @@ struct ReleaseInput {
 [[nodiscard]] CommandResult<Done> check_same_content(const statement::Statement& statement,
                                                      const Path& file);
 
+// The same after a wait for approvals, during which a repository may have moved on. A file that is
+// not there passes.
+[[nodiscard]] CommandResult<Done> check_unchanged(const statement::Statement& statement,
+                                                  const Path& file);
+
 }  // namespace quorate::operations

@@ -234,7 +234,7 @@ CommandResult<WriteRelease> prepare_release(const Client& client,
 CommandError with_file_to_finish(CommandError problem, const Path& file,
                                  const ReleaseOptions& options, Overwrite overwrite) {
   if (problem.code != "pending") return problem;
-  std::string line = "quorate request sign " + shell_word(problem.file);
+  std::string line;
   if (file != "-") line += " --file " + shell_word(file);
   if (options.output || file == "-") line += " -o " + shell_word(options.output.value_or(file));
   if (options.inline_output) line += " --inline " + shell_word(*options.inline_output);
@@ -242,8 +242,12 @@ CommandError with_file_to_finish(CommandError problem, const Path& file,
   if (!options.key_name.empty()) line += " --key-name " + shell_word(options.key_name);
   if (options.is_for_tauri) line += " --tauri";
   if (overwrite == Overwrite::yes) line += " --force";
-  problem.next = "the approvers named above run `quorate approve --file THEIR-OWN " +
-                 shell_word(problem.file) + "`, then `" + line + "`";
+  // Both commands that the advice names get their options.
+  constexpr std::string_view approve = "`quorate approve ";
+  const std::size_t place = problem.next.find(approve);
+  if (place == std::string::npos) return problem;
+  problem.next.insert(place + approve.size(), "--file THEIR-OWN ");
+  problem.next.insert(problem.next.rfind('`'), line);
   return problem;
 }
 

@@ -141,8 +141,10 @@ CommandResult<SigningJob> release_job(const Client& client, const ceremony::Epoc
   QUORATE_TRY(WriteRelease write, prepare_release(client, record, job.statement, input.file,
                                                   params.written, job.overwrite));
   job.finish = [write = std::move(write), file = input.file, written = params.written,
-                overwrite =
-                    job.overwrite](CommandResult<Signature> signature) -> CommandResult<Signed> {
+                overwrite = job.overwrite,
+                waited_for = params.request.waits ? std::optional(job.statement) : std::nullopt](
+                   CommandResult<Signature> signature) -> CommandResult<Signed> {
+    if (signature && waited_for) QUORATE_CHECK(check_unchanged(*waited_for, file));
     if (signature) return write(*signature);
     return tl::unexpected(
         with_file_to_finish(std::move(signature).error(), file, written, overwrite));
@@ -167,9 +169,10 @@ CommandResult<SignedFiles> sign_files(Client& client, const SignParams& params,
   const bool is_one_list =
       kind == Kind::sums && files.size() > 1 && !std::ranges::all_of(files, is_meant_as_list);
   if (!is_one_list) QUORATE_CHECK(check_several(files, for_one));
-  if (kind == Kind::nix && for_one.empty()) return sign_cache(client, record, params);
+  if (kind == Kind::nix && for_one.empty() && !params.request.waits)
+    return sign_cache(client, record, params);
   if (kind == Kind::nix && !home::is_there(files.front()))
-    return usage(for_one + " is for one .narinfo file");
+    return usage((for_one.empty() ? "--wait" : for_one) + " is for one .narinfo file");
   const auto function = params.hash == "sha512" ? HashFunction::sha512 : HashFunction::sha256;
   const auto prepare = [&](const Path& file) -> CommandResult<SigningJob> {
     if (kind == Kind::file) return file_job(client, record, params, file);
@@ -180,7 +183,7 @@ CommandResult<SignedFiles> sign_files(Client& client, const SignParams& params,
     return release_job(client, record, params, std::move(input));
   };
   if (files.size() > 1 && !is_one_list) {
-    QUORATE_TRY(auto several, sign_several(client, record, params.request.credentials,
+    QUORATE_TRY(auto several, sign_several(client, record, params.request,
                                            {files, prepare, on_signed}));
     warn_of_ended_key(client, record);
     return several;

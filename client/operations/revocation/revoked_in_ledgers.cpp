@@ -50,13 +50,15 @@ PullReport LedgerLookUp::pull(PullTime time) {
   return *std::move(report);
 }
 
-CommandResult<InLedgers> LedgerLookUp::search(PullTime time, const revocation::Counted& counted) {
-  const PullReport pulled = pull(time);
+CommandResult<trust::SearchedRoots> LedgerLookUp::searched_roots(const PullReport& pulled) const {
   QUORATE_TRY(std::vector<trust::RootPast> pasts, root_pasts(client_, pulled.traced_from));
   trust::SearchedRoots roots{std::move(pasts), roots_, x509_roots_};
   for (const home::RosterNode& node : client_.roster().nodes)
     roots.node_names.emplace(node.identity, node.name);
-  trust::LedgerSearch searching(sought_, roots, now_s());
+  return roots;
+}
+
+CommandResult<Done> LedgerLookUp::read_copies(const PullReport& pulled, const SeeRecord& see) {
   const LedgerCopies copies = all_ledger_copies(client_);
   for (const std::string& line : copies.damaged) warn_once(line);
   for (const LedgerCopy& copy : copies.intact) {
@@ -72,8 +74,18 @@ CommandResult<InLedgers> LedgerLookUp::search(PullTime time, const revocation::C
     const trust::Ledger ledger{copy.is_former ? name + " (former)" : name, copy.identity, is_fresh,
                                [&](const record::Hash& hash) { return texts->find(hash); }};
     QUORATE_CHECK(read_records(
-        copy.replica, [&](const ReadRecord& read) { searching.see(ledger, read.record); }));
+        copy.replica, [&](const ReadRecord& read) { see(ledger, read.record); }));
   }
+  return Done{};
+}
+
+CommandResult<InLedgers> LedgerLookUp::search(PullTime time, const revocation::Counted& counted) {
+  const PullReport pulled = pull(time);
+  QUORATE_TRY(const trust::SearchedRoots roots, searched_roots(pulled));
+  trust::LedgerSearch searching(sought_, roots, now_s());
+  QUORATE_CHECK(read_copies(pulled, [&](const trust::Ledger& ledger, const record::Record& record) {
+    searching.see(ledger, record);
+  }));
   return InLedgers{searching.finish(counted),
                    std::ranges::any_of(pulled.nodes, &PulledNode::is_cut_short)};
 }

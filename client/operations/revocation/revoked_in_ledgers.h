@@ -15,6 +15,8 @@ struct InLedgers : trust::LedgerSearch::Report {
   bool is_cut_short = false;  // a node had more to give when the time was over
 };
 
+using SeeRecord = std::function<void(const trust::Ledger&, const record::Record&)>;
+
 // A revocation looks twice, and this gives each warning once.
 class LedgerLookUp {
  public:
@@ -26,11 +28,15 @@ class LedgerLookUp {
   // warning, and may leave a gap. `counted` is empty if no holders were counted yet.
   [[nodiscard]] CommandResult<InLedgers> search(PullTime time, const revocation::Counted& counted);
 
+  // The steps of search(), for other searches of the same ledgers.
+  PullReport pull(PullTime time);
+  [[nodiscard]] CommandResult<trust::SearchedRoots> searched_roots(const PullReport& pulled) const;
+  [[nodiscard]] CommandResult<Done> read_copies(const PullReport& pulled, const SeeRecord& see);
+
   // What a person should know of the certificates that are entered or left.
   void warn_of(const trust::Certificates::Remarks& remarks);
 
  private:
-  PullReport pull(PullTime time);
   void warn_once(const std::string& line);
   void warn_of_each(const std::vector<std::string>& things, const std::string& before,
                     const std::string& behind);

@@ -138,6 +138,52 @@ CommandResult<OperatorResult> accept_ceremony(Client& client, const AcceptParams
   return tell_nodes(client, found.id, found.waits_at, ask_of(file), "accepted");
 }
 
+CommandResult<std::vector<OperatorResult>> accept_all_ceremonies(Client& client,
+                                                                 const AcceptParams& params) {
+  // Else any node could put a proposal of its own between the others.
+  if (client.options().nodes.empty())
+    return usage("--all needs the nodes that you operate", "add --nodes NAME");
+  QUORATE_TRY(const Survey survey, take_survey(client));
+  std::map<ceremony::Id, FoundCeremony> found;
+  for (const driver::NodeDescription& answer : survey.answers) {
+    QUORATE_CHECK(check_present(client.roster(), survey, {answer.node.identity},
+                                "`quorate status` shows which nodes answer"));
+    for (const ceremony::Waiting& one : answer.description->waiting)
+      found.try_emplace(one.id, FoundCeremony{one.id})
+          .first->second.waits_at.push_back(answer.node.identity);
+  }
+  std::vector<std::pair<FoundCeremony, WaitingFile>> accepted;
+  std::vector<ceremony::Id> ids;
+  std::string screen;
+  for (const auto& [id, one] : found) {
+    QUORATE_TRY(WaitingFile file, fetch_waiting(client, one));
+    if (ceremony::decode_retirement(file.body)) {
+      client.observer().note("left out: a retirement or drill; `quorate root accept " +
+                             ceremony::short_id(id) + "` shows it");
+      continue;
+    }
+    if (!params.is_without_handover) QUORATE_CHECK(check_has_handover(client, file));
+    QUORATE_TRY(const ceremony::Shown shown,
+                ceremony::show(file.body, file.administrators, known_names(client)));
+    screen += shown.text + "\n";
+    ids.push_back(id);
+    accepted.emplace_back(one, std::move(file));
+  }
+  std::vector<OperatorResult> results;
+  if (accepted.empty()) return results;
+  QUORATE_CHECK(client.observer().confirm({screen, "accept all of", params.is_confirmed}));
+  QUORATE_TRY(const std::vector<Bytes> words,
+              sign_ids(client.home(), params.key, "--key", ceremony::operator_namespace, ids));
+  for (std::size_t i = 0; i < accepted.size(); ++i) {
+    auto& [one, file] = accepted[i];
+    file.operator_word = words[i];
+    QUORATE_TRY(OperatorResult result,
+                tell_nodes(client, one.id, one.waits_at, ask_of(file), "accepted"));
+    results.push_back(std::move(result));
+  }
+  return results;
+}
+
 CommandResult<OperatorResult> reject_ceremony(Client& client, const std::string& typed_id,
                                               const std::optional<Path>& key) {
   QUORATE_TRY(const Survey survey, take_survey(client));

@@ -9,7 +9,7 @@ namespace quorate::operations {
 
 struct AcceptParams {
   std::string ceremony;     // its id, or the beginning of it; may be empty if `file` is given
-  std::optional<Path> key;  // the default is `admin` in the home
+  std::optional<Path> key;  // the default is the home's administrator key
   std::optional<ceremony::WaitingFile> file{};  // the proposal, if it was saved earlier
   bool sends_nothing = false;                   // return it as a file instead
   bool is_confirmed = false;                    // these two are as in Question
@@ -29,6 +29,11 @@ struct OperatorResult {
 // limited to some nodes, all of them must agree.
 [[nodiscard]] CommandResult<OperatorResult> accept_ceremony(Client& client,
                                                             const AcceptParams& params);
+// Accepts every reshare, dealing and import that waits at the nodes that the client is limited to,
+// after one question. Retirements are only named: each is accepted by its id. Fails unless all of
+// those nodes take everything.
+[[nodiscard]] CommandResult<std::vector<OperatorResult>> accept_all_ceremonies(
+    Client& client, const AcceptParams& params);
 [[nodiscard]] CommandResult<OperatorResult> reject_ceremony(Client& client,
                                                             const std::string& typed_id,
                                                             const std::optional<Path>& key);

@@ -174,12 +174,20 @@ CommandResult<CertifyResult> add_self_signature(Client& client, const EpochRecor
   return CertifiedOpenPgpKey{record, signature, self, std::move(all), entry.expires()};
 }
 
+CommandResult<Done> certify_unless_certified(Client& client, const EpochRecord& record,
+                                             const Signers& signers) {
+  if (record.terms.empty()) return Done{};
+  const auto held = fetch_x509_root(client, record, client.options().timeout());
+  if (held) return publish_certificate(client, record, x509::certificate_type, held->der);
+  if (held.error().code != name(Code::evidence_missing)) return tl::unexpected(held.error());
+  return certify_new_root(client, record, signers);
+}
+
 CommandResult<Done> certify_new_root(Client& client, const EpochRecord& record,
                                      const Signers& signers) {
   if (record.terms.empty()) return Done{};
   X509RootParams params;
-  if (!signers.administrator_keys.empty())
-    params.administrator_key = signers.administrator_keys.front();
+  params.administrator_key = signers.requester_key();
   CommandResult<X509RootResult> made = certify_x509_root(client, record, params);
   if (made) {
     const auto& certified = std::get<CertifiedX509Root>(*made);

@@ -40,6 +40,11 @@ using CertifyResult =
 [[nodiscard]] CommandResult<Done> certify_new_root(Client& client, const EpochRecord& record,
                                                    const Signers& signers);
 
+// For a command that is run again: finishes what certify_new_root() had begun.
+[[nodiscard]] CommandResult<Done> certify_unless_certified(Client& client,
+                                                           const EpochRecord& record,
+                                                           const Signers& signers);
+
 // Publishes the certificate that the members hold once more, so that new members get it too.
 [[nodiscard]] CommandResult<Done> publish_again(Client& client, const EpochRecord& record);
 

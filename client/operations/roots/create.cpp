@@ -42,13 +42,19 @@ void warn_of_final_after(const Observer& observer, const RootParams& params) {
         "members");
 }
 
-CommandResult<EpochRecord> lead_creation(Client& client, const RootParams& params,
-                                         const Bytes& terms) {
+CommandResult<ceremony::Proposal> propose_creation(const Client& client, const RootParams& params,
+                                                   const Bytes& terms) {
   ceremony_leader::NewRoot root{params.name, params.purpose, params.threshold.value_or(0), {}};
   QUORATE_TRY(root.members, identities_of(client.roster(), params.members, "--members"));
   root.terms = terms;
   SystemEntropy entropy;
-  QUORATE_TRY(const ceremony::Proposal proposal, propose(root, now_s(), entropy));
+  QUORATE_TRY(ceremony::Proposal proposal, propose(root, now_s(), entropy));
+  return proposal;
+}
+
+CommandResult<EpochRecord> lead_creation(Client& client, const RootParams& params,
+                                         const Bytes& terms) {
+  QUORATE_TRY(const ceremony::Proposal proposal, propose_creation(client, params, terms));
   QUORATE_TRY(const Survey survey, take_survey(client));
   return lead_ceremony(client, survey, {proposal, params.signers});
 }

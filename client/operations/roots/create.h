@@ -20,6 +20,10 @@ struct RootParams {
 [[nodiscard]] CommandResult<EpochRecord> create_root(Client& client, const RootParams& params);
 // If the threshold is too small for nodes to keep released names from changing.
 void warn_of_final_after(const Observer& observer, const RootParams& params);
+// What lead_creation() would propose.
+[[nodiscard]] CommandResult<ceremony::Proposal> propose_creation(const Client& client,
+                                                                 const RootParams& params,
+                                                                 const Bytes& terms);
 // Only the ceremony, with terms that are already encoded.
 [[nodiscard]] CommandResult<EpochRecord> lead_creation(Client& client, const RootParams& params,
                                                        const Bytes& terms = {});

@@ -31,6 +31,29 @@ driver::Holder dealing_once(const Client& client, const driver::Holder& deal) {
 
 CommandResult<DealingOutcome> deal_new_key(Client& client, const DealingParams& params,
                                            std::uint16_t modulus_bits) {
+  QUORATE_TRY(const ceremony::Proposal proposal, propose_dealing(client, params, modulus_bits));
+  std::optional<Dealer> own;
+  if (params.dealer.empty()) {
+    QUORATE_TRY(ed25519::SigningKey identity, local_dealer(client, params.name));
+    own.emplace(Dealer{std::move(identity)});
+  }
+  if (params.signers.made.empty()) announce_terms(client.observer(), proposal.terms);
+  warn_of_final_after(client.observer(), params);
+
+  QUORATE_TRY(const Survey survey, take_survey(client));
+  QUORATE_CHECK(check_present(client.roster(), survey, identities_of(proposal.target),
+                              "dealing needs every member"));
+  if (own)
+    client.observer().warn(
+        "the whole key will be on this machine for a moment, and an intruder could copy it then; "
+        "to avoid that, use `quorate dealer` on a machine without a network");
+  return lead_dealing(client, survey, proposal, params.signers, own ? &*own : nullptr);
+}
+
+}  // namespace
+
+CommandResult<ceremony::Proposal> propose_dealing(const Client& client, const DealingParams& params,
+                                                  std::uint16_t modulus_bits) {
   QUORATE_TRY(ceremony_leader::NewRoot root, root_to_deal(client.roster(), params));
   if (root.purpose != x509::root_purpose &&
       !fits_purpose(statement::Kind::openpgp_certificate, root.purpose))
@@ -42,29 +65,17 @@ CommandResult<DealingOutcome> deal_new_key(Client& client, const DealingParams& 
         "choose another name; if it only lacks its certificate, run `quorate root certify " +
             root.name + "`");
   QUORATE_TRY(root.terms, terms_of(params.terms, root.purpose));
-  std::optional<Dealer> own;
-  if (params.dealer.empty()) {
-    QUORATE_TRY(ed25519::SigningKey identity, local_dealer(client, root.name));
-    own.emplace(Dealer{std::move(identity)});
-  }
-  QUORATE_TRY(const ed25519::Point dealer,
-              own ? own->identity.public_key() : typed_dealer(params.dealer));
+  const auto dealer_key = [&]() -> CommandResult<ed25519::Point> {
+    if (!params.dealer.empty()) return typed_dealer(params.dealer);
+    QUORATE_TRY(const ed25519::SigningKey identity, local_dealer(client, root.name));
+    return identity.public_key();
+  };
+  QUORATE_TRY(const ed25519::Point dealer, dealer_key());
   SystemEntropy entropy;
-  QUORATE_TRY(const ceremony::Proposal proposal,
+  QUORATE_TRY(ceremony::Proposal proposal,
               propose_rsa(root, {modulus_bits, dealer}, {}, now_s(), entropy));
-  announce_terms(client.observer(), root.terms);
-  warn_of_final_after(client.observer(), params);
-
-  QUORATE_TRY(const Survey survey, take_survey(client));
-  QUORATE_CHECK(check_present(client.roster(), survey, root.members, "dealing needs every member"));
-  if (own)
-    client.observer().warn(
-        "the whole key will be on this machine for a moment, and an intruder could copy it then; "
-        "to avoid that, use `quorate dealer` on a machine without a network");
-  return lead_dealing(client, survey, proposal, params.signers, own ? &*own : nullptr);
+  return proposal;
 }
-
-}  // namespace
 
 CommandResult<DealingOutcome> deal_root(Client& client, const DealingParams& params,
                                         std::uint16_t modulus_bits) {

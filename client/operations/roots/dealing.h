@@ -21,6 +21,11 @@ using DealingOutcome = std::variant<EpochRecord, ceremony::ToDealer>;
 [[nodiscard]] CommandResult<DealingOutcome> deal_root(Client& client, const DealingParams& params,
                                                       std::uint16_t modulus_bits);
 
+// What deal_root() would propose, for callers that open the ceremony beforehand.
+[[nodiscard]] CommandResult<ceremony::Proposal> propose_dealing(const Client& client,
+                                                                const DealingParams& params,
+                                                                std::uint16_t modulus_bits);
+
 // The root without its terms. Fails with `usage` if purpose, threshold or members are missing.
 [[nodiscard]] CommandResult<ceremony_leader::NewRoot> root_to_deal(const home::Roster& roster,
                                                                    const RootParams& params);

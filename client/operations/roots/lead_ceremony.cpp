@@ -16,11 +16,6 @@ using ceremony_leader::Begin;
 
 namespace {
 
-struct Unfinished {
-  Proposal proposal;
-  std::vector<Bytes> administrators{};  // their signatures as the nodes hold them, not verified
-};
-
 // How far a ceremony has come, where somebody still needs it.
 enum class Reached { nothing, open, dealt, confirmed, active };
 
@@ -196,18 +191,25 @@ CommandResult<driver::CeremonyEnd> lead_once(Client& client, const CeremonyParam
   const Proposal& proposal = led.proposal;
   ceremony_leader::Plan plan{encode(proposal), led.administrators, {}, {}, params.without_share};
   const home::Proposals proposals(client.home());
-  if (params.signers && proposal.needs_operators()) {
+  const bool is_signed = params.signers && params.signers->made.contains(id(proposal));
+  const bool signs = params.signers && !is_signed;
+  if (is_signed) {
+    const ceremony::ask::Open& made = params.signers->made.at(id(proposal));
+    plan.administrators = made.administrators;
+    plan.operator_word = made.operator_word;
+  }
+  if (signs && proposal.needs_operators()) {
     QUORATE_TRY(const ceremony::Shown shown,
                 ceremony::show(plan.proposal, {}, known_names(client)));
     client.observer().note(shown.text + "  each node's operator agrees with: quorate root accept " +
                            ceremony::short_id(shown.id));
   }
-  if (params.signers) {
+  if (signs) {
     QUORATE_TRY(plan.administrators,
                 sign_as_administrators(client, *params.signers, ceremony::proposal_namespace,
                                        plan.proposal, led.administrators));
   }
-  if (params.signers && proposal.needs_operators()) {
+  if (signs && proposal.needs_operators()) {
     QUORATE_TRY(plan.operator_word, sign_as_operator(client, *params.signers, id(proposal)));
     QUORATE_CHECK(proposals.keep(id(proposal), plan.proposal));
   }
@@ -272,6 +274,13 @@ CommandResult<EpochRecord> lead_ceremony(Client& client, const Survey& survey,
   QUORATE_CHECK(client.known_roots().pin(finished.certificate));
   home::Proposals(client.home()).forget(id(led.proposal));
   return finished.record;
+}
+
+CommandResult<Unfinished> ceremony_to_lead(Client& client, const Survey& survey,
+                                           const CeremonyParams& params) {
+  QUORATE_CHECK(check_releases(client.roster(), survey, params.proposal));
+  QUORATE_TRY(const std::optional<Unfinished> unfinished, find_unfinished(client, survey, params));
+  return unfinished.value_or(Unfinished{params.proposal});
 }
 
 ceremony::Names known_names(const Client& client) {

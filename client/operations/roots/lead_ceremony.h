@@ -32,6 +32,14 @@ struct CeremonyParams {
 [[nodiscard]] CommandResult<EpochRecord> lead_ceremony(Client& client, const Survey& survey,
                                                        const CeremonyParams& params);
 
+struct Unfinished {
+  ceremony::Proposal proposal;
+  std::vector<Bytes> administrators{};  // their signatures as the nodes hold them, not verified
+};
+// The ceremony that lead_ceremony() would resume, or else that of `params`.
+[[nodiscard]] CommandResult<Unfinished> ceremony_to_lead(Client& client, const Survey& survey,
+                                                         const CeremonyParams& params);
+
 // The names of the roster's nodes and of the pinned roots, for showing a proposal.
 ceremony::Names known_names(const Client& client);
 

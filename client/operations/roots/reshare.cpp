@@ -124,31 +124,17 @@ EpochRecord epoch_of_leavers(Client& client, const Survey& survey, const EpochRe
 void pull_ledgers_of_leavers(Client& client, const Survey& survey, const EpochRecord& base,
                              const EpochRecord& record) {
   const bool signs_certificates = !record.terms.empty() || record.purpose.starts_with("ssh-");
-  ClientOptions options = client.options();
-  options.nodes.clear();
-  options.record.reset();
   std::vector<home::RosterNode> others = client.roster().nodes;
   std::erase_if(others, [&](const home::RosterNode& node) {
     return record.members.find(node.identity) != nullptr;
   });
   if (!signs_certificates || others.empty()) return;
   const EpochRecord before = epoch_of_leavers(client, survey, base, record);
+  std::vector<std::string> leavers;
   for (const home::RosterNode& node : others) {
-    if (before.members.find(node.identity) != nullptr) options.nodes.push_back(node.name);
+    if (before.members.find(node.identity) != nullptr) leavers.push_back(node.name);
   }
-  if (options.nodes.empty()) return;
-  constexpr double longest_wait_s = 20;
-  options.timeout_s = std::min(options.timeout_s, longest_wait_s);
-  const std::string prefix = "warning: this home has no complete copy of the ledger of ";
-  CommandResult<Client> of_leavers = Client::open(options, client.observer());
-  const auto pulled =
-      of_leavers ? pull_or_warn(*of_leavers, prefix) : tl::unexpected(of_leavers.error());
-  if (!pulled) client.observer().warn(prefix + joined(options.nodes) + ": " + pulled.error().what);
-  client.observer().note(
-      "whoever revokes needs the ledgers of " + joined(options.nodes) +
-      " for another year: before those nodes are switched off, run `quorate audit "
-      "pull` in each home that revokes, or copy " +
-      client.home().audit().string());
+  if (!leavers.empty()) pull_ledgers_of(client, leavers);
 }
 
 // Nodes of an older release know no hand-over, and get the lists and the certificate as before.
@@ -204,6 +190,70 @@ CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const ho
   return CeremonyParams{proposal, params.signers, std::move(without_share)};
 }
 
+bool pull_ledgers_of(const Client& client, const std::vector<std::string>& leavers) {
+  ClientOptions options = client.options();
+  options.nodes = leavers;
+  options.record.reset();
+  constexpr double longest_wait_s = 20;
+  options.timeout_s = std::min(options.timeout_s, longest_wait_s);
+  const std::string prefix = "warning: this home has no complete copy of the ledger of ";
+  CommandResult<Client> of_leavers = Client::open(options, client.observer());
+  const auto pulled = of_leavers ? pull_ledgers(*of_leavers) : tl::unexpected(of_leavers.error());
+  bool is_whole = pulled.has_value();
+  if (!pulled) client.observer().warn(prefix + joined(leavers) + ": " + pulled.error().what);
+  for (const PulledNode& node : pulled ? pulled->nodes : std::vector<PulledNode>()) {
+    is_whole = is_whole && node.is_up_to_date;
+    if (node.problem) client.observer().warn(prefix + node.node + ": " + node.problem->reason);
+  }
+  client.observer().note(
+      "whoever revokes needs the ledgers of " + joined(leavers) +
+      " for another year: before those nodes are switched off, run `quorate audit "
+      "pull` in each home that revokes, or copy " +
+      client.home().audit().string());
+  return is_whole;
+}
+
+CommandResult<CeremonyParams> prepare_reshare(Client& client, const ReshareParams& params,
+                                              Survey& survey, const ceremony_leader::Base& base) {
+  QUORATE_TRY(const std::vector<Bytes> begun, home::Proposals(client.home()).unfinished());
+  // A member that waits can't deal. If it can't be helped, the others may be enough.
+  if (!waiting_members(survey, base.record).empty()) {
+    (void)hand_over(client, params.name);
+    QUORATE_TRY(survey, take_survey(client));
+  }
+  SystemEntropy entropy;
+  QUORATE_TRY(CeremonyParams plan,
+              plan_reshare(params, client.roster(), survey, base, begun, now_s(), entropy));
+  if (handover::is_part_of(plan.proposal)) {
+    // A member that lacks a batch could not give the list that names it.
+    (void)client.learn_roots(survey.answers);
+    if (const auto told = publish_all_lists(client, {}); !told)
+      client.observer().warn(told.error().what);
+    QUORATE_CHECK(check_handover_would_work(client, survey, base.record, plan.proposal.target));
+  }
+  return plan;
+}
+
+CommandResult<Done> settle_reshare(Client& client, const Survey& survey,
+                                   const EpochRecord& record) {
+  const Identities members = identities_of(record.members);
+  QUORATE_CHECK(check_present(client.roster(), survey, members,
+                              "run the same command again when they answer"));
+  for (const Point& node : members) {
+    if (survey.has_share(node, record)) continue;
+    const std::string called = node_name(client.roster(), node);
+    return command_error(
+        {Code::too_few_nodes, called + " has no share of " + record.root + " in its newest epoch"},
+        "`quorate status` says why; `quorate root repair " + record.root + " --lost " + called +
+            "` gives it one");
+  }
+  QUORATE_TRY(const std::vector<Bytes> begun, home::Proposals(client.home()).unfinished());
+  if (!waiting_members(survey, record).empty())
+    QUORATE_CHECK(welcome_members(client, record, true));
+  forget_proposals_of(client, record, begun);
+  return Done{};
+}
+
 CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params) {
   const bool is_repair = !params.lost.empty();
   if (is_repair && !client.options().nodes.empty())
@@ -216,36 +266,23 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
   QUORATE_TRY(const std::vector<Bytes> begun, home::Proposals(client.home()).unfinished());
   if (is_only_handover_left(params, client.roster(), survey, base.record)) {
     const CommandResult<Done> welcomed = welcome_members(client, base.record, true);
-    pull_ledgers_of_leavers(client, survey, base.record, base.record);
+    if (!params.is_one_of_several)
+      pull_ledgers_of_leavers(client, survey, base.record, base.record);
     QUORATE_CHECK(welcomed);
     forget_proposals_of(client, base.record, begun);
     return Reshared{base.record, true};
   }
-  // A member that waits can't deal. If it can't be helped, the others may be enough.
-  if (!waiting_members(survey, base.record).empty()) {
-    (void)hand_over(client, params.name);
-    QUORATE_TRY(survey, take_survey(client));
-  }
-  SystemEntropy entropy;
-  QUORATE_TRY(const CeremonyParams plan,
-              plan_reshare(params, client.roster(), survey, base, begun, now_s(), entropy));
+  QUORATE_TRY(const CeremonyParams plan, prepare_reshare(client, params, survey, base));
   const bool has_handover = handover::is_part_of(plan.proposal);
-  if (has_handover) {
-    // A member that lacks a batch could not give the list that names it.
-    (void)client.learn_roots(survey.answers);
-    if (const auto told = publish_all_lists(client, {}); !told)
-      client.observer().warn(told.error().what);
-    QUORATE_CHECK(check_handover_would_work(client, survey, base.record, plan.proposal.target));
-  }
   QUORATE_TRY(EpochRecord record, lead_ceremony(client, survey, plan));
   const auto is_new = [&](const ceremony::Member& one) {
     return base.record.members.find(one.identity) == nullptr;
   };
-  if (std::ranges::any_of(record.members.members, is_new))
+  if (!params.is_one_of_several && std::ranges::any_of(record.members.members, is_new))
     client.observer().warn("a new member signs once its policy.toml has a profile for " +
                            record.root + ", for clients that have it in their roster.toml");
   const CommandResult<Done> welcomed = welcome_members(client, record, has_handover);
-  pull_ledgers_of_leavers(client, survey, base.record, record);
+  if (!params.is_one_of_several) pull_ledgers_of_leavers(client, survey, base.record, record);
   // The receivers of a rival reshare hold shares until they see this ceremony's certificate.
   Identities all;
   for (const home::RosterNode& node : client.roster().nodes) all.push_back(node.identity);

@@ -15,6 +15,7 @@ struct ReshareParams {
   std::vector<std::string> left_behind;
   Signers signers;
   bool is_without_handover = false;
+  bool is_one_of_several = false;  // the caller pulls the ledgers of those who leave, once for all
 };
 
 struct Reshared {
@@ -24,6 +25,19 @@ struct Reshared {
 // Leads the ceremony, and then hands over to every member that waits: it fails with exit code 3 while
 // one does. If members of the wanted epoch wait already, it only hands over.
 [[nodiscard]] CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params);
+
+// Does what comes before the ceremony of a reshare, and changes no share: brings the nodes all lists,
+// and checks that the hand-over would work. It may take `survey` again.
+[[nodiscard]] CommandResult<CeremonyParams> prepare_reshare(Client& client,
+                                                            const ReshareParams& params,
+                                                            Survey& survey,
+                                                            const ceremony_leader::Base& base);
+// For a root that has the wanted members: does what an interrupted reshare has left undone. Fails
+// with exit code 3 unless every member answers and can sign afterwards.
+[[nodiscard]] CommandResult<Done> settle_reshare(Client& client, const Survey& survey,
+                                                 const EpochRecord& record);
+// Copies the ledgers of nodes that have left. It only warns of failures, and returns whether there was none.
+bool pull_ledgers_of(const Client& client, const std::vector<std::string>& leavers);
 
 // The ceremony to lead, or why none may begin. `begun` are the home's unfinished proposals.
 [[nodiscard]] CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params,

@@ -7,6 +7,7 @@
 #include "client/operations/base/validity.h"
 #include "client/operations/revocation/revoked_in_ledgers.h"
 #include "client/operations/roots/lead_ceremony.h"
+#include "client/operations/roots/succession.h"
 
 namespace quorate::operations {
 
@@ -23,6 +24,7 @@ constexpr std::size_t most_retirements_of_a_node = 8;
 // A root's retirements and drills as the nodes that are asked have them.
 struct Retiring {
   EpochRecord record;
+  Survey survey;
   Identities present{};
   std::vector<StepAnswer> absent{};
   struct Entry {
@@ -82,7 +84,7 @@ void warn_of_unfinished(const Observer& observer, const driver::NodeDescription&
 CommandResult<Retiring> find_retiring(Client& client, const std::string& name) {
   QUORATE_TRY(Survey survey, take_survey(client));
   QUORATE_TRY(EpochRecord record, client.newest_root(name, survey.answers));
-  Retiring root{std::move(record)};
+  Retiring root{std::move(record), survey};
   const std::vector<std::string>& only = client.options().nodes;
   for (const ed25519::Point& node : identities_of(root.record.members)) {
     if (!only.empty() && std::ranges::count(only, node_name(client.roster(), node)) == 0) continue;
@@ -176,6 +178,24 @@ std::optional<std::uint64_t> find_last_certificate(Client& client, const EpochRe
   return last->second;
 }
 
+void warn_without_successor(const Client& client, const Retiring& root,
+                            const Retirement& retirement) {
+  if (retirement.what != Retirement::What::retire) return;
+  const std::string& old = root.record.root;
+  const std::optional<Succession> next = succession_of(root.survey, root.record).agreed;
+  if (!next) {
+    return client.observer().warn(
+        "warning: the members that answer name no successor of " + old +
+        ", so whatever it has signed can't be renewed. To replace it, run `quorate root create NEW "
+        "--like " +
+        old + "`, and have each operator run `quorate-node replace-root DIR " + old + " NEW`");
+  }
+  if (next->is_in_force(retirement.from)) return;
+  client.observer().warn("warning: " + old + " stops signing before renewals move to " + next->by +
+                         ". Have each operator run `quorate-node replace-root DIR " + old + " " +
+                         next->by + " --renewals-from now`");
+}
+
 }  // namespace
 
 CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
@@ -187,6 +207,7 @@ CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
   const home::Proposals proposals(client.home());
   QUORATE_TRY(const ceremony::Shown shown, ceremony::show(ask.retirement, {}, known_names(client)));
   client.observer().note(shown.text.substr(0, shown.text.size() - 1));
+  warn_without_successor(client, root, one);
   const std::optional<std::uint64_t> last_ends = find_last_certificate(client, root.record, one);
   QUORATE_TRY(
       ask.administrators,

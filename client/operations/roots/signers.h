@@ -2,29 +2,48 @@
 
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "client/operations/base/client.h"
+#include "proto/ceremony/ask.h"
 
 namespace quorate::operations {
 
 struct Signers {
-  std::vector<std::string> administrator_keys;  // if both lists are empty: `admin` in the home
+  std::vector<std::string> administrator_keys;  // if both lists are empty: the home's default
   std::vector<std::string> administrator_signatures;  // files that were signed on other machines
   std::optional<Path> operator_key;
+  // What sign_proposals() has had signed. Nobody is asked for these again.
+  std::map<ceremony::Id, ceremony::ask::Open> made{};
+
+  // The key with which the administrator asks for a signature. None: the home's default.
+  std::optional<Path> requester_key() const;
 };
+
+// Has several proposals signed, with one run of ssh-keygen for each key and role, and adds them to
+// `signers.made`. Each comes with the signatures that others have made of it, as far as they are known.
+[[nodiscard]] CommandResult<Done> sign_proposals(const Client& client, Signers& signers,
+                                                 std::vector<ceremony::ask::Open> proposals);
 
 // One SSHSIG blob for each key: from the files, from ssh-keygen, and the valid ones of `known`.
 [[nodiscard]] CommandResult<std::vector<Bytes>> sign_as_administrators(
     const Client& client, const Signers& signers, std::string_view name_space, const Bytes& body,
     const std::vector<Bytes>& known = {});
 
-// Signs with `key`, or with `admin` in the home. Fails with `usage`, naming `flag`, without either.
+// Signs with `key`, or with the home's administrator key. Fails with `usage`, naming `flag`, without either.
 [[nodiscard]] CommandResult<Bytes> sign_id(const home::Home& home, const std::optional<Path>& key,
                                            std::string_view flag, std::string_view name_space,
                                            const ceremony::Id& id);
+
+// The same for several ids, with one run of ssh-keygen.
+[[nodiscard]] CommandResult<std::vector<Bytes>> sign_ids(const home::Home& home,
+                                                         const std::optional<Path>& key,
+                                                         std::string_view flag,
+                                                         std::string_view name_space,
+                                                         const std::vector<ceremony::Id>& ids);
 
 // The leader's own acceptance as an operator. Empty if there is no key for it.
 [[nodiscard]] CommandResult<Bytes> sign_as_operator(const Client& client, const Signers& signers,

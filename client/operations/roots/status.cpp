@@ -17,11 +17,12 @@ driver::Milliseconds short_wait(const Client& client) {
 
 }  // namespace
 
-CommandResult<std::vector<EpochRecord>> list_roots(Client& client) {
+CommandResult<std::vector<EpochRecord>> list_roots(Client& client, Survey* survey) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   const std::vector<driver::NodeDescription> answers =
       driver::describe(*quorum, client.options().timeout(), driver::Patience::first_failure);
   QUORATE_CHECK(client.learn_roots(answers));
+  if (survey != nullptr) survey->answers = answers;
   QUORATE_TRY(std::vector<EpochRecord> roots, client.roots());
   if (std::ranges::any_of(answers, [](const auto& one) { return one.description.has_value(); }))
     return roots;

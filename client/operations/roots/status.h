@@ -7,8 +7,10 @@
 
 namespace quorate::operations {
 
-// The roots that are pinned here, after pinning those on which their members agree.
-[[nodiscard]] CommandResult<std::vector<EpochRecord>> list_roots(Client& client);
+// The roots that are pinned here, after pinning those on which their members agree. `survey`, if
+// given, gets what the nodes said.
+[[nodiscard]] CommandResult<std::vector<EpochRecord>> list_roots(Client& client,
+                                                                 Survey* survey = nullptr);
 
 // Which nodes answer, and how many more failures each root survives.
 [[nodiscard]] CommandResult<status::StatusReport> check_status(Client& client);

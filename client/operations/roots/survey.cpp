@@ -71,6 +71,18 @@ CommandResult<ceremony_leader::Base> find_base(Client& client, Survey& survey,
   return ceremony_leader::Base{std::move(record), client.is_imported(name)};
 }
 
+bool is_retired(const home::Roster& roster, const Survey& survey, const EpochRecord& record) {
+  const nodes::Survey said = driver::survey_of({}, survey.answers);
+  if (said.is_retired(record)) return true;
+  Identities left = identities_of(record.members);
+  std::erase_if(left, [&](const Point& node) { return roster.find(node) == nullptr; });
+  return !left.empty() && std::ranges::all_of(left, [&](const Point& node) {
+    const nodes::Surveyed* one = said.find(node);
+    const nodes::RootAtNode* root = one == nullptr ? nullptr : one->root(record.root_id());
+    return root != nullptr && root->state == "retired";
+  });
+}
+
 Identities identities_of(const ceremony::Side& side) {
   Identities nodes;
   for (const ceremony::Member& member : side.members) nodes.push_back(member.identity);

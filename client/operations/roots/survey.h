@@ -33,6 +33,10 @@ struct Survey {
 [[nodiscard]] CommandResult<ceremony_leader::Base> find_base(Client& client, Survey& survey,
                                                              const std::string& name);
 
+// Whether so many members say that they have destroyed their shares that the root can't sign again.
+// Members that have left the roster count with them, if one says so.
+bool is_retired(const home::Roster& roster, const Survey& survey, const EpochRecord& record);
+
 Identities identities_of(const ceremony::Side& side);
 // Fails with `usage`, naming `flag`, for a name that is not in the roster.
 [[nodiscard]] CommandResult<Identities> identities_of(const home::Roster& roster,

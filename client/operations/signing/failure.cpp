@@ -103,7 +103,7 @@ std::string advice_on_refusals(const coordinator::Report& report) {
   return "`quorate status` shows which nodes answer, and what is wrong";
 }
 
-bool lacks_approvals(const coordinator::NodeReport& node) {
+bool misses_approvals(const coordinator::NodeReport& node) {
   return node.conduct == coordinator::Conduct::refused &&
          node.code == number(Code::approval_missing);
 }
@@ -153,10 +153,10 @@ NodeOutcome node_outcome(const coordinator::NodeReport& node) {
 
 bool is_short_of_approvals(const coordinator::Report& report) {
   const auto against = std::ranges::count_if(report.nodes, [](const auto& node) {
-    return (node.conduct == coordinator::Conduct::refused && !lacks_approvals(node)) ||
+    return (node.conduct == coordinator::Conduct::refused && !misses_approvals(node)) ||
            node.conduct == coordinator::Conduct::lied;
   });
-  return std::ranges::any_of(report.nodes, lacks_approvals) &&
+  return std::ranges::any_of(report.nodes, misses_approvals) &&
          std::ssize(report.nodes) - against >= report.threshold;
 }
 

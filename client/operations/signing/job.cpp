@@ -2,12 +2,24 @@
 
 #include <algorithm>
 
+#include "client/operations/signing/default_root.h"
+#include "client/operations/signing/pending.h"
+#include "client/operations/signing/request_life.h"
+
 namespace quorate::operations {
 namespace {
 
+bool is_pending(const CommandResult<Signature>& outcome) {
+  return !outcome && outcome.error().code == "pending";
+}
+
 CommandResult<Signed> finish_job(const Client& client, const ceremony::EpochRecord& record,
                                  const SigningJob& job, CommandResult<Signature> outcome) {
-  if (job.finish) return job.finish(std::move(outcome));
+  if (job.finish) {
+    CommandResult<Signed> made = job.finish(std::move(outcome));
+    if (made) made->statement = job.statement;  // its life may have changed since `finish` was made
+    return made;
+  }
   QUORATE_TRY(const Signature signature, std::move(outcome));
   return write_out(client.observer(),
                    {record, job.statement, signature, job.target,
@@ -15,7 +27,86 @@ CommandResult<Signed> finish_job(const Client& client, const ceremony::EpochReco
                    job.overwrite);
 }
 
+// Gives jobs the life that request_life.h describes.
+class JobLife {
+ public:
+  JobLife(const Client& client, const RequestParams& params)
+      : home_(client.home()),
+        params_(params),
+        // An ID token in a file is good for one request, and a recording is of one attempt.
+        is_ours_(params.may_need_approvals && params.life.empty() &&
+                 !params.credentials.token.file && !client.options().record) {}
+
+  void set(SigningJob& job) {
+    if (!is_ours_) return;
+    statement::Statement& asked = job.statement;
+    // What is remembered may be of another profile of the root, and whoever waits needs the day.
+    if (!allowed_s_) allowed_s_ = params_.waits ? saved_life_s : remembered_life(home_, asked);
+    asked.not_after = asked.not_before + life_for_approvals(asked, *allowed_s_);
+  }
+
+  // Whether the job was refused for its life, so that set() now gives a shorter one.
+  bool shorten(const SigningJob& job, const CommandResult<Signature>& outcome) {
+    if (!is_ours_ || outcome) return false;
+    const statement::Statement& asked = job.statement;
+    const auto life_s = shorter_life(outcome.error(), asked.not_after - asked.not_before);
+    if (!life_s) return false;
+    // The nodes' word is tried once, and then the hour.
+    allowed_s_ = std::exchange(was_shortened_, true) ? usual_life_s : *life_s;
+    remember_life(home_, asked, *allowed_s_);
+    return true;
+  }
+
+ private:
+  const home::Home& home_;
+  const RequestParams& params_;
+  bool is_ours_;
+  std::optional<std::uint64_t> allowed_s_;
+  bool was_shortened_ = false;
+};
+
+CommandResult<Signature> sign_job(Client& client, const ceremony::EpochRecord& record,
+                                  const RequestParams& params, const SigningJob& job) {
+  if (!params.looks_for_successor) return sign(client, record, job.statement, params.credentials);
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  SuccessorLook look(client, *quorum, record);
+  return sign(client, record, job.statement, params.credentials, [&]() -> CommandResult<Done> {
+    if (!look.finish()) return Done{};
+    return rejection(std::string(root_replaced), "the root " + record.root + " is replaced");
+  });
+}
+
+CommandResult<Signature> send_prepared(Client& client, const ceremony::EpochRecord& record,
+                                       const TokenSource& token, const SigningJob& job,
+                                       request::Request& request) {
+  if (token) QUORATE_CHECK(add_evidence(client, job.statement, {.token = token}, request));
+  return sign(client, record, job.statement, request, std::nullopt);
+}
+
+// One request for each job, all signed by one run of ssh-keygen.
+CommandResult<std::vector<request::Request>> requests_for(const Client& client,
+                                                          const Credentials& credentials,
+                                                          std::span<SigningJob> jobs, JobLife& life) {
+  std::vector<request::Request> requests;
+  for (SigningJob& job : jobs) {
+    life.set(job);
+    QUORATE_TRY(request::Request request, make_request(client, job.statement, {.is_left_out = true}));
+    requests.push_back(std::move(request));
+  }
+  QUORATE_CHECK(add_key_evidence(client, credentials, requests));
+  return requests;
+}
+
 }  // namespace
+
+CommandResult<Done> check_waiting(const Client& client, const RequestParams& params) {
+  if (params.waits && params.save)
+    return usage("--save sends nothing, so there is nothing to wait for",
+                 "give --wait to `quorate request sign`");
+  if (params.waits && client.options().record)
+    return usage("--record records one attempt, and --wait makes several", "leave one out");
+  return Done{};
+}
 
 CommandResult<statement::Statement> statement_for(const ceremony::EpochRecord& record,
                                                   const RequestParams& params, statement::Kind kind,
@@ -27,19 +118,32 @@ CommandResult<statement::Statement> statement_for(const ceremony::EpochRecord& r
 
 CommandResult<SigningResult> sign_or_save(Client& client, const ceremony::EpochRecord& record,
                                           const RequestParams& params, const SigningJob& job) {
-  if (!params.save)
-    return finish_job(client, record, job, sign(client, record, job.statement, params.credentials));
-  QUORATE_CHECK(check_target(*params.save, params.overwrite()));
-  QUORATE_TRY(request::Request request, make_request(client, job.statement, params.credentials));
-  return save_request({std::move(request), *params.save}, params.overwrite());
+  QUORATE_CHECK(check_waiting(client, params));
+  if (params.save) {
+    QUORATE_CHECK(check_target(*params.save, params.overwrite()));
+    QUORATE_TRY(request::Request request, make_request(client, job.statement, params.credentials));
+    return save_request({std::move(request), *params.save}, params.overwrite());
+  }
+  JobLife life(client, params);
+  SigningJob timed = job;
+  for (;;) {
+    life.set(timed);
+    CommandResult<Signature> outcome = sign_job(client, record, params, timed);
+    if (life.shorten(timed, outcome)) continue;
+    if (is_pending(outcome)) {
+      const CommandError refusal = outcome.error();
+      remember_target(client, refusal.file, {job.target, job.overwrite});
+      if (params.waits)
+        outcome = wait_for_approvals(client, record, timed.statement, refusal.file, refusal);
+    }
+    return finish_job(client, record, timed, std::move(outcome));
+  }
 }
 
 CommandResult<Signed> sign_prepared(Client& client, const ceremony::EpochRecord& record,
                                     const TokenSource& token, const SigningJob& job,
                                     request::Request& request) {
-  if (token) QUORATE_CHECK(add_evidence(client, job.statement, {.token = token}, request));
-  return finish_job(client, record, job,
-                    sign(client, record, job.statement, request, std::nullopt));
+  return finish_job(client, record, job, send_prepared(client, record, token, job, request));
 }
 
 std::string option_for_one_file(const Client& client, const RequestParams& params,
@@ -67,36 +171,68 @@ CommandError about_file(const std::string& file, CommandError error) {
 }
 
 CommandResult<SigningResult> sign_several(Client& client, const ceremony::EpochRecord& record,
-                                          const Credentials& credentials,
+                                          const RequestParams& params,
                                           const SeveralFiles& several) {
+  const Credentials& credentials = params.credentials;
   if (credentials.is_left_out) return usage("--unsigned works only with --save");
-  const auto explained = [&](const std::string& file, const CommandError& error) {
-    CommandError named = about_file(file, error);
-    client.observer().explain(named);
-    return tl::unexpected(std::move(named));
+  std::vector<std::optional<CommandResult<Signed>>> ends(several.files.size());
+  const auto conclude = [&](std::size_t place, CommandResult<Signed> made) {
+    if (made && several.on_signed) several.on_signed(*made);
+    if (!made) {
+      made.error() = about_file(several.files[place], made.error());
+      client.observer().explain(made.error());
+    }
+    ends[place].emplace(std::move(made));
   };
-  std::vector<CommandResult<SigningJob>> jobs;
-  std::vector<request::Request> requests;  // of the jobs that could be prepared
-  for (const std::string& file : several.files) {
-    CommandResult<SigningJob> job = several.prepare(file);
-    CommandResult<request::Request> request =
+  std::vector<SigningJob> jobs;     // that could be prepared
+  std::vector<std::size_t> places;  // of their files
+  for (std::size_t place = 0; place < several.files.size(); ++place) {
+    CommandResult<SigningJob> job = several.prepare(several.files[place]);
+    const CommandResult<request::Request> trial =
         job ? make_request(client, job->statement, {.is_left_out = true})
             : tl::unexpected(job.error());
-    jobs.push_back(request ? std::move(job) : explained(file, request.error()));
-    if (request) requests.push_back(*std::move(request));
+    if (!trial) {
+      conclude(place, tl::unexpected(trial.error()));
+      continue;
+    }
+    jobs.push_back(*std::move(job));
+    places.push_back(place);
   }
-  QUORATE_CHECK(add_key_evidence(client, credentials, requests));
+
+  JobLife life(client, params);
+  std::vector<std::pair<std::size_t, CommandError>> waiting;
+  // If a life is refused, the requests from there on are made again.
+  for (std::size_t i = 0; i < jobs.size();) {
+    QUORATE_TRY(std::vector<request::Request> requests,
+                requests_for(client, credentials, std::span(jobs).subspan(i), life));
+    for (request::Request& request : requests) {
+      const SigningJob& job = jobs[i];
+      CommandResult<Signature> outcome =
+          send_prepared(client, record, credentials.token, job, request);
+      if (life.shorten(job, outcome)) break;
+      if (is_pending(outcome))
+        remember_target(client, outcome.error().file, {job.target, job.overwrite});
+      if (is_pending(outcome) && params.waits) {
+        waiting.emplace_back(i, std::move(outcome).error());
+      } else {
+        conclude(places[i], finish_job(client, record, job, std::move(outcome)));
+      }
+      ++i;
+    }
+  }
+  for (const auto& [i, refusal] : waiting) {
+    client.observer().note(several.files[places[i]] + " needs approvals: request " +
+                           Path(refusal.file).stem().string());
+  }
+  for (const auto& [i, refusal] : waiting) {
+    conclude(places[i], finish_job(client, record, jobs[i],
+                                   wait_for_approvals(client, record, jobs[i].statement,
+                                                      refusal.file, refusal)));
+  }
   std::vector<FileResult> results;
-  auto request = requests.begin();
-  for (const CommandResult<SigningJob>& job : jobs) {
-    const std::string& file = several.files[results.size()];
-    CommandResult<Signed> made =
-        job ? sign_prepared(client, record, credentials.token, *job, *request++)
-            : tl::unexpected(job.error());
-    if (job && !made) made = explained(file, made.error());
-    if (made && several.on_signed) several.on_signed(*made);
-    results.push_back({file, std::move(made)});
-  }
+  results.reserve(ends.size());
+  for (std::optional<CommandResult<Signed>>& end : ends)
+    results.push_back({several.files[results.size()], std::move(end).value()});
   return results;
 }
 

@@ -17,6 +17,10 @@ struct RequestParams {
   Credentials credentials = {};
   std::optional<Path> save = {};  // write the request there, and send nothing
   bool is_forced = false;
+  bool waits = false;  // for approvals, if the request needs them: pending.h
+  // Without `life`, it lives long enough for approvals: request_life.h. Else an hour.
+  bool may_need_approvals = false;
+  bool looks_for_successor = false;  // for with_root() of default_root.h
 
   Overwrite overwrite() const { return is_forced ? Overwrite::yes : Overwrite::no; }
 };
@@ -42,6 +46,9 @@ struct FileResult {
   CommandResult<Signed> result;
 };
 using SigningResult = std::variant<Signed, SavedRequest, std::vector<FileResult>>;
+
+// Fails with `usage` if `params.waits` can't go with the other options.
+[[nodiscard]] CommandResult<Done> check_waiting(const Client& client, const RequestParams& params);
 
 // Gives Signed, or with `params.save` a SavedRequest.
 [[nodiscard]] CommandResult<SigningResult> sign_or_save(Client& client,
@@ -71,10 +78,11 @@ struct SeveralFiles {
   OnSigned on_signed;  // called as soon as a file is written; may be empty
 };
 // Gives a FileResult for each file. The requester's key signs all requests at once. A file that
-// fails is explained to the observer, and the others are still signed.
+// fails is explained to the observer, and the others are still signed. All are sent before any
+// is waited for.
 [[nodiscard]] CommandResult<SigningResult> sign_several(Client& client,
                                                         const ceremony::EpochRecord& record,
-                                                        const Credentials& credentials,
+                                                        const RequestParams& params,
                                                         const SeveralFiles& several);
 
 }  // namespace quorate::operations

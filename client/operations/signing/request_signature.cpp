@@ -11,9 +11,11 @@
 #include "client/operations/signing/blame.h"
 #include "client/operations/signing/crl_files.h"
 #include "client/operations/signing/failure.h"
+#include "client/operations/signing/inboxes.h"
 #include "client/operations/signing/krl_from_home.h"
+#include "client/operations/signing/pending.h"
+#include "client/operations/signing/visiting.h"
 #include "client/recording/recording.h"
-#include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/system_entropy.h"
 #include "proto/ssh/key_text.h"
@@ -68,7 +70,7 @@ CommandResult<Done> add_token(const Client& client, const statement::Statement& 
                               const TokenSource& source, request::Request& request) {
   if (source.file) {  // the person who fetches it needs the nonce
     client.observer().note("the token's nonce must be " + statement::token_nonce(statement));
-  } else {
+  } else if (!source.fetch) {
     client.observer().progress("waiting for --token-command");
   }
   QUORATE_TRY(request::Evidence token, read_token(source, statement));
@@ -155,26 +157,6 @@ void show_to_the_rest(const Client& client, driver::NodeConnections& quorum,
   }
 }
 
-// Keeps the request in a file for its approvers. The nodes' reasons in `out` say who they are.
-tl::unexpected<CommandError> keep_pending(const Client& client, const Underway& underway,
-                                          CommandError out) {
-  const Path file = underway.file.value_or(pending_file(client, underway.request));
-  if (!underway.file) {
-    const Status kept = home::write_request(file, underway.request, home::Existing::replace);
-    if (!kept) return command_error(kept.error());
-  }
-  const std::uint64_t end_s = underway.statement.not_after;
-  out.exit = Exit::refused;
-  out.code = "pending";
-  out.what = "the request waits for approvals, and can be completed until " +
-             statement::utc(end_s) + " (" + relative(end_s, now_s()) + "); it is kept in " +
-             file.string();
-  out.next = "the approvers named above run `quorate approve " + file.string() +
-             "`, then `quorate request sign " + file.string() + "`";
-  out.file = file;
-  return tl::unexpected(std::move(out));
-}
-
 void add_evidence_files(const std::map<std::string, Path>& files, std::vector<NodeOutcome>& nodes) {
   for (NodeOutcome& node : nodes) {
     const auto file = files.find(node.node);
@@ -193,7 +175,8 @@ tl::unexpected<CommandError> failure_of(Client& client, driver::NodeConnections&
   if (is_pending) show_to_the_rest(client, quorum, answers.task, underway.request, report);
   CommandError out = explain_failure(client, record, quorum, report);
   add_evidence_files(files, out.nodes);
-  if (is_pending) return keep_pending(client, underway, std::move(out));
+  if (is_pending)
+    out = keep_pending(client, record, underway.statement, underway.request, underway.file, out);
   return tl::unexpected(std::move(out));
 }
 
@@ -268,6 +251,22 @@ CommandResult<Signature> gather_all(Client& client, std::optional<driver::Signin
   return signature;
 }
 
+// Members that gave no pass are asked nothing more, and keep the reason that they gave.
+CommandResult<Signature> gather_as_guest(Client& client, const Underway& underway,
+                                         Bytes to_be_signed) {
+  QUORATE_TRY(const Passes passes, visit_members(client, underway.record, underway.request));
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  std::optional<driver::Signing> signing;
+  signing.emplace(*quorum, underway.record, passes.members);
+  CommandResult<Signature> made = gather_all(client, signing, underway, std::move(to_be_signed));
+  std::vector<NodeOutcome>& nodes = made ? made->other_nodes : made.error().nodes;
+  for (const NodeOutcome& other : passes.others) {
+    std::erase_if(nodes, [&](const NodeOutcome& one) { return one.node == other.node; });
+    nodes.push_back(other);
+  }
+  return made;
+}
+
 }  // namespace
 
 ed25519::Signature Signature::ed25519(std::size_t place) const {
@@ -287,8 +286,8 @@ std::optional<ssh::PublicKey> public_half(const Path& key) {
 }
 
 Path pending_file(const Client& client, const request::Request& request) {
-  const std::string id = to_hex(statement::request_id(request.statement));
-  return client.home().requests() / (id.substr(0, 16) + ".request");
+  return client.home().requests() /
+         (letters::short_id(statement::request_id(request.statement)) + ".request");
 }
 
 CommandResult<std::uint64_t> life_of(const std::string& option, Sent sent) {
@@ -358,7 +357,8 @@ CommandResult<request::Request> make_request(const Client& client,
 
 CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
                               const statement::Statement& statement,
-                              const Credentials& credentials) {
+                              const Credentials& credentials,
+                              const std::function<CommandResult<Done>()>& before_sending) {
   if (credentials.is_left_out) return usage("--unsigned works only with --save");
   QUORATE_TRY(Bytes bytes, ours(statement::compose(statement)));
   QUORATE_TRY(Bytes to_be_signed, ours(bytes_to_sign(client, record, statement)));
@@ -373,21 +373,48 @@ CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& recor
                 start_evidence(client, request.statement, credentials.key));
     evidence.emplace(std::move(started));
   }
+  const Underway underway{record, statement, request, std::nullopt};
+  if (credentials.visits) {
+    if (evidence) QUORATE_CHECK(finish_evidence(*evidence, request));
+    return gather_as_guest(client, underway, std::move(to_be_signed));
+  }
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::optional<driver::Signing> signing;
   signing.emplace(*quorum, record);
+  if (evidence || before_sending) signing->fetch_commitments();
   if (evidence) {
-    signing->fetch_commitments();
     quorum->run_until_readable(evidence->pidfd());
     QUORATE_CHECK(finish_evidence(*evidence, request));
   }
-  return gather_all(client, signing, {record, statement, request, std::nullopt},
-                    std::move(to_be_signed));
+  if (before_sending) QUORATE_CHECK(before_sending());
+  return gather_all(client, signing, underway, std::move(to_be_signed));
 }
 
 CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
                               const statement::Statement& statement,
                               const request::Request& request, const std::optional<Path>& file) {
+  CommandResult<Signature> signature = sign_as_it_is(client, record, statement, request, file);
+  // A recording is of one attempt.
+  if (signature || !file || !lacks_approvals(signature.error()) || client.options().record)
+    return signature;
+  request::Request approved = request;
+  if (!fetch_approvals(client, record, approved)) return signature;
+  signature = sign_as_it_is(client, record, statement, approved, file);
+  if (signature || signature.error().code != "refused") keep_approvals(client, *file, approved);
+  return signature;
+}
+
+void keep_approvals(const Client& client, const Path& file, const request::Request& request) {
+  Result<request::Request> kept = home::read_request(file);
+  if (!kept || !letters::add_approvals(*kept, request.evidence, now_s())) return;
+  const Status written = home::write_request(file, *kept, home::Existing::replace);
+  if (!written) client.observer().warn(written.error().message);
+}
+
+CommandResult<Signature> sign_as_it_is(Client& client, const ceremony::EpochRecord& record,
+                                       const statement::Statement& statement,
+                                       const request::Request& request,
+                                       const std::optional<Path>& file) {
   QUORATE_TRY(Bytes to_be_signed, ours(bytes_to_sign(client, record, statement)));
   std::optional<driver::Signing> signing;
   return gather_all(client, signing, {record, statement, request, file}, std::move(to_be_signed));

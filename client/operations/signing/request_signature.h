@@ -55,6 +55,8 @@ struct Credentials {
       {};  // if there is neither a key nor an ID token: `requester` in the home
   TokenSource token = {};
   bool is_left_out = false;  // --unsigned: evidence is added later
+  // For a client that the nodes may not know: sign() shows them the request first (visiting.h).
+  bool visits = false;
 
   bool wants_key() const { return !is_left_out && (key || !token); }
 };
@@ -76,15 +78,26 @@ std::optional<ssh::PublicKey> public_half(const Path& key);
                                                const Credentials& credentials,
                                                request::Request& request);
 
-// A request that lacks only approvals fails with the code `pending`, and is kept in pending_file().
-[[nodiscard]] CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
-                                            const statement::Statement& statement,
-                                            const Credentials& credentials);
-// The same for a request that was made before. If it is in a `file` already, it stays there.
+// A request that lacks only approvals fails with the code `pending`: pending.h. `before_sending` is
+// called when the evidence is made, and its error ends the attempt.
+[[nodiscard]] CommandResult<Signature> sign(
+    Client& client, const ceremony::EpochRecord& record, const statement::Statement& statement,
+    const Credentials& credentials, const std::function<CommandResult<Done>()>& before_sending = {});
+// The same for a request that was made before. If it is in a `file` already, it stays there. If it
+// lacks approvals, those that wait at the nodes are added, and it is sent once more.
 [[nodiscard]] CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
                                             const statement::Statement& statement,
                                             const request::Request& request,
                                             const std::optional<Path>& file);
+// The same without a look for approvals.
+[[nodiscard]] CommandResult<Signature> sign_as_it_is(Client& client,
+                                                     const ceremony::EpochRecord& record,
+                                                     const statement::Statement& statement,
+                                                     const request::Request& request,
+                                                     const std::optional<Path>& file);
+// Adds the request's approvals to its file, since nodes forget them when they restart. Only warns if
+// that fails.
+void keep_approvals(const Client& client, const Path& file, const request::Request& request);
 Path pending_file(const Client& client, const request::Request& request);
 
 // `signed by alpha, bravo (2 of 3)`

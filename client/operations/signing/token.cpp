@@ -39,6 +39,7 @@ std::vector<std::string> audiences_in(const nlohmann::json& claims) {
 }
 
 CommandResult<std::string> read_token_source(const TokenSource& source, const std::string& nonce) {
+  if (source.fetch) return source.fetch(nonce);
   if (!source.file) return run_token_command(source.command, nonce);
   if (*source.file == "-") {
     if (source.supply) return source.supply();

@@ -29,14 +29,16 @@ struct TokenClaims {
 // The most that a file or a command may give: the ID token may be inside a provider's whole answer.
 inline constexpr std::size_t token_source_limit = 4 * request::token_limit;
 
-// Where an ID token comes from: --token, --token-command, or neither.
+// Where an ID token comes from: --token, --token-command, the caller's own function, or nowhere.
 struct TokenSource {
   std::optional<Path> file;  // "-": `supply` gives it
   std::string command;       // token_command.h
   // Called once the nonce has been noted. `quorate` reads its standard input here.
   std::function<CommandResult<std::string>()> supply = {};
+  // Gets an ID token with this nonce, in the place of the others. It is called once for each request.
+  std::function<CommandResult<std::string>(const std::string& nonce)> fetch = {};
 
-  explicit operator bool() const { return file || !command.empty(); }
+  explicit operator bool() const { return file || !command.empty() || fetch; }
 };
 
 // Returns nothing unless it is a compact JWT whose middle part is a JSON object.

@@ -175,8 +175,14 @@ class PendingBundle {
     const Path& home = client_.home().folder();
     std::vector<Path> keys = {home / "requester", home / "approver", home / "admin"};
     if (params_.credentials.key) keys.insert(keys.begin(), *params_.credentials.key);
+    for (const Result<Path>& usual : {client_.home().requester_key({}),
+                                      client_.home().approver_key({}),
+                                      client_.home().administrator_key({})}) {
+      if (usual) keys.push_back(*usual);
+    }
     for (const Path& key : keys) {
-      const auto line = home::read_file(key.string() + ".pub", text_limit);
+      const auto line =
+          home::read_file(key.extension() == ".pub" ? key.string() : key.string() + ".pub", text_limit);
       if (!line) continue;
       const auto known = ssh::read_key(*line);
       if (!known || *known != *root.key) continue;
@@ -237,6 +243,16 @@ CommandResult<PublishedBundle> propose_bundle(Client& client, const BundleParams
   Envelope envelope{std::string(statement::bundle_type), std::move(payload), {}};
   QUORATE_CHECK(home::write_envelope(output, envelope));
   return PendingBundle(client, held, params, output, std::move(envelope), std::move(contents))
+      .sign_and_publish(Proposer::this_client);
+}
+
+CommandResult<PublishedBundle> resume_bundle(Client& client, const BundleParams& params) {
+  QUORATE_TRY(HeldTrust held, HeldTrust::open(client.home()));
+  QUORATE_TRY(Envelope envelope, home::read_envelope(params.file, attestation::bundle_form));
+  QUORATE_TRY(BundleContents contents, statement::parse_bundle(envelope.payload));
+  if (const TrustChain::Link* const before = held.newest_bundle())
+    QUORATE_CHECK(statement::check_follows(contents, before->contents, before->envelope.payload));
+  return PendingBundle(client, held, params, params.file, std::move(envelope), std::move(contents))
       .sign_and_publish(Proposer::this_client);
 }
 

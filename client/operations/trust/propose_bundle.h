@@ -32,6 +32,10 @@ struct PublishedBundle {
                                                             const Path& output,
                                                             Overwrite overwrite);
 
+// Goes on with a file that propose_bundle() wrote in this home, without asking anybody.
+[[nodiscard]] CommandResult<PublishedBundle> resume_bundle(Client& client,
+                                                           const BundleParams& params);
+
 // Shows the observer a bundle that somebody proposed, then signs and publishes it in the same way.
 [[nodiscard]] CommandResult<PublishedBundle> sign_bundle(Client& client, const BundleParams& params,
                                                          bool is_confirmed);

@@ -1,5 +1,7 @@
 // What distinguishes two policies by meaning: over their canonical JSON, so that no key is missed.
 
+#include <set>
+
 #include <nlohmann/json.hpp>
 
 #include "node/policy/words/format.h"
@@ -14,6 +16,12 @@ namespace {
 void compare(const std::string& path, const json& before, const json& after,
              std::vector<std::string>& out) {
   if (before == after) return;
+  if (path.ends_with(".members") || path.ends_with(".keys")) {
+    // Their order depends on the files in which they stand, and means nothing.
+    if (before.is_array() && after.is_array() &&
+        before.get<std::set<json>>() == after.get<std::set<json>>())
+      return;
+  }
   if (before.is_object() && after.is_object()) {
     for (const auto& [key, value] : before.items()) {
       compare(path + "." + key, value, after.contains(key) ? after.at(key) : json(), out);
@@ -72,6 +80,8 @@ std::vector<std::string> differences(const Policy& before, const Policy& after) 
     compare_named(part.what, by_name(people_before.at(part.key)),
                   by_name(people_after.at(part.key)), out);
   }
+  compare_named("successor of", by_name(people_before.value("successors", json::array())),
+                by_name(people_after.value("successors", json::array())), out);
   compare_named("profile", profiles_of(before.contents()), profiles_of(after.contents()), out);
   return out;
 }

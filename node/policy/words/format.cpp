@@ -1,12 +1,11 @@
 #include "node/policy/words/format.h"
 
-#include <algorithm>
-#include <iterator>
+#include <set>
 
 #include "crypto/base/hex.h"
 #include "node/policy/acme_rules.h"
 #include "node/policy/rules.h"
-#include "node/policy/selection.h"
+#include "platform/text/calendar.h"
 
 namespace quorate::policy {
 
@@ -96,6 +95,7 @@ std::string format_limits(const Profile& profile) {
 std::string format_profile(const Profile& profile, const Contents& contents) {
   std::string out = profile.name + ": " + std::string(word(profile.kind)) + " under the root " +
                     profile.root + "\n" + entry("takes", takes(profile, contents));
+  if (!profile.later_roots.empty()) out += entry("also under", listed(profile.later_roots));
   if (profile.rules) out += profile.rules->describe(profile);
   out += profile.acme ? describe_acme(*profile.acme)
                       : entry("requests", "live at most " + format_duration(profile.life_s));
@@ -106,50 +106,23 @@ std::string format_profile(const Profile& profile, const Contents& contents) {
 
 }  // namespace
 
-std::string entry(const std::string& what, const std::string& text) {
-  constexpr std::size_t column = 14;
-  return "  " + what + std::string(column - std::min(column - 1, what.size()), ' ') + text + "\n";
-}
-
-std::string either(const std::vector<std::string>& names) {
-  if (names.empty()) return "nobody";
-  std::string out;
-  for (std::size_t i = 0; i < names.size(); ++i) {
-    // The comma keeps "anyone whom …" from being read together with the name before it.
-    const bool is_last = i + 1 == names.size();
-    if (i > 0) out += !is_last ? ", " : names[i].find(' ') == std::string::npos ? " or " : ", or ";
-    out += names[i];
-  }
-  return out;
-}
-
-std::string with_evidence(Evidence evidence) {
-  switch (evidence) {
-    case Evidence::key_touch: return " with a touched key";
-    case Evidence::key_verified: return " with a touched key and its PIN";
-    case Evidence::key:
-    case Evidence::oidc:
-    case Evidence::key_and_oidc: break;
-  }
-  return {};
-}
-
 std::string formatted(const Policy& policy) {
   const Contents& contents = policy.contents();
   std::string out;
   for (const Profile& profile : contents.profiles) {
     out += (out.empty() ? "" : "\n") + format_profile(profile, contents);
   }
-  return out.empty() ? "No profile: this node signs nothing.\n" : out;
-}
-
-std::vector<std::string> warnings(const Policy& policy) {
-  std::vector<std::string> out = must_be_named(policy.contents());
-  for (const Profile& profile : policy.contents().profiles) {
-    if (profile.acme)
-      std::ranges::move(acme_warnings(profile, policy.contents()), std::back_inserter(out));
-    if (!profile.rules) continue;
-    if (auto warning = profile.rules->warning(profile)) out.push_back(std::move(*warning));
+  if (out.empty()) return "No profile: this node signs nothing.\n";
+  for (const auto& [issuer, login] : contents.login_rules) {
+    out += "\n`quorate login` with " + issuer + " asks under the profile " + login.profile +
+           (login.admits_guests ? "; clients that nobody admitted may connect for it.\n"
+                                : "; only admitted clients may connect.\n");
+  }
+  for (const details::Successor& one : contents.successors) {
+    out += "\nThe root " + one.by + " replaces " + one.root +
+           (one.renewals_from == 0
+                ? "; no date is set for renewals to move over.\n"
+                : "; renewals move over from " + calendar::utc(one.renewals_from) + ".\n");
   }
   return out;
 }

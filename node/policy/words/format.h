@@ -23,13 +23,13 @@ std::vector<std::string> warnings(const Policy& policy);
 // mean the same, however they are written.
 std::vector<std::string> differences(const Policy& before, const Policy& after);
 
-// What a person could ask for and approve as a member of groups by name: a sentence for each profile,
+// What a person could ask for and approve: a line for each profile,
 // without a line feed, with the person's name in place of {person}. Both are empty for an unknown
 // person.
 struct Rights {
-  // "SSH user certificates of the root ssh-users (profile engineers): principals bob; ..."
+  // "SSH user certificate of the root ssh-users (profile engineers): principals bob; ..."
   std::vector<std::string> asks;
-  // "requests for file signatures of the root releases (profile releases)"
+  // "file signature of the root releases (profile releases)"
   std::vector<std::string> approves;
 
   friend bool operator==(const Rights&, const Rights&) = default;

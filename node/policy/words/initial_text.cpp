@@ -1,5 +1,5 @@
-#include "node/policy/policy.h"
 #include "node/policy/profile.h"
+#include "node/policy/words/format.h"
 
 namespace quorate::policy {
 
@@ -11,13 +11,8 @@ std::string initial_text() {
 # `quorate-node policy check DIR` shows what it allows; docs/reference/policy.md lists every key.
 version = 1
 
-# [[person]]                   # the people whom this node knows
-# name = "alice"
-# keys = ["ssh-ed25519 AAAA..."]
-#
-# [[group]]
+# [[group]]                    # `quorate-node admit DIR CARD --group engineers` adds a member
 # name = "engineers"
-# members = ["alice"]
 #
 # [[profile]]
 # name = "engineer-ssh"

@@ -1,4 +1,4 @@
-#include "node/policy/pattern.h"
+#include "node/policy/matching/pattern.h"
 
 #include <gtest/gtest.h>
 

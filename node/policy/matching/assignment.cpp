@@ -1,4 +1,4 @@
-#include "node/policy/assignment.h"
+#include "node/policy/matching/assignment.h"
 
 #include <algorithm>
 

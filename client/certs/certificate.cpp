@@ -1,0 +1,121 @@
+#include "client/certs/certificate.h"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "crypto/base/hex.h"
+#include "platform/text/lower_case.h"
+
+namespace quorate::certs {
+namespace {
+
+bool is_personal(Kind kind) { return kind == Kind::ssh_user || kind == Kind::x509_client; }
+
+bool is_login(const Certificate& one) {
+  return is_personal(one.kind) && one.ends_s - std::min(one.ends_s, one.begins_s) <= longest_login_s;
+}
+
+bool has_name(const Certificate& one, const std::string& wanted) {
+  if (!is_server(one.kind)) return std::ranges::count(one.names, wanted) > 0;
+  const std::string host = in_lower_case(wanted);
+  return std::ranges::any_of(one.names, [&](const std::string& own) {
+    const std::string name = in_lower_case(own);
+    if (name == host) return true;
+    if (!name.starts_with("*.") || !host.ends_with(name.substr(1))) return false;
+    // In X.509 a star stands for one label, in SSH for any number.
+    return one.kind == Kind::ssh_host || host.find('.') == host.size() - (name.size() - 1);
+  });
+}
+
+bool is_in_time(const Certificate& one, const Filter& filter, std::uint64_t now_s) {
+  if (!filter.ending_s) return filter.takes_all || one.ends_s > now_s;
+  const std::uint64_t apart_s = std::max(one.ends_s, now_s) - std::min(one.ends_s, now_s);
+  if (apart_s > *filter.ending_s) return false;
+  return filter.takes_all || (one.state == State::valid && !is_login(one));
+}
+
+}  // namespace
+
+std::string_view name(Kind kind) {
+  switch (kind) {
+    case Kind::ssh_user: return "ssh-user";
+    case Kind::ssh_host: return "ssh-host";
+    case Kind::x509_server: return "x509-server";
+    case Kind::x509_client: return "x509-client";
+    case Kind::x509_ca: return "x509-ca";
+    case Kind::x509: break;
+  }
+  return "x509";
+}
+
+std::string_view name(State state) {
+  switch (state) {
+    case State::revoked: return "revoked";
+    case State::ended: return "ended";
+    case State::replaced: return "replaced";
+    case State::valid: break;
+  }
+  return "valid";
+}
+
+std::string Certificate::id() const {
+  return serial.empty() ? to_hex(request_id) : root + ":" + serial;
+}
+
+void mark_renewals(std::vector<Certificate>& all, std::uint64_t now_s) {
+  std::vector<Certificate*> newest_first;
+  for (Certificate& one : all) {
+    if (!one.names.empty()) newest_first.push_back(&one);
+  }
+  std::ranges::stable_sort(newest_first, std::greater<>(), [](const Certificate* one) {
+    return std::tuple(one->issued_s, one->issued_ms, one->ends_s);
+  });
+  using Use = std::tuple<Kind, std::string, std::string>;  // with the requester, and the name
+  std::map<Use, const Certificate*> longest;               // of those that were passed
+  for (Certificate* one : newest_first) {
+    const std::string who = is_personal(one->kind) && !one->who.empty() ? one->who.front() : "";
+    const bool is_covered = std::ranges::all_of(one->names, [&](const std::string& name) {
+      const auto renewal = longest.find({one->kind, who, name});
+      return renewal != longest.end() && renewal->second->ends_s >= one->ends_s;
+    });
+    if (is_covered) {
+      one->replaced_by = longest.at({one->kind, who, one->names.front()})->id();
+      if (one->state == State::valid) one->state = State::replaced;
+    }
+    // One node could make up a renewal, so that nobody renews the real certificate.
+    const bool has_begun = one->begins_s <= now_s + statement::clock_skew_s;
+    if (!one->is_confirmed || one->state == State::revoked || !has_begun) continue;
+    for (const std::string& name : one->names) {
+      const Certificate*& best = longest[{one->kind, who, name}];
+      if (best == nullptr || best->ends_s < one->ends_s) best = one;
+    }
+  }
+}
+
+std::vector<Certificate> select(const std::vector<Certificate>& all, const Filter& filter,
+                                std::uint64_t now_s) {
+  std::vector<Certificate> chosen;
+  for (const Certificate& one : all) {
+    if (!filter.root.empty() && one.root != filter.root) continue;
+    if (!filter.who.empty() && std::ranges::count(one.who, filter.who) == 0) continue;
+    if (!filter.name.empty() && !has_name(one, filter.name)) continue;
+    if (is_in_time(one, filter, now_s)) chosen.push_back(one);
+  }
+  std::ranges::stable_sort(chosen, {}, [](const Certificate& one) {
+    return std::pair(one.ends_s, one.issued_ms);
+  });
+  return chosen;
+}
+
+std::size_t count_lapsed(const std::vector<Certificate>& all, Filter filter, std::uint64_t now_s) {
+  if (!filter.ending_s) return 0;
+  filter.takes_all = true;
+  return static_cast<std::size_t>(
+      std::ranges::count_if(select(all, filter, now_s), [](const Certificate& one) {
+        return is_server(one.kind) && one.is_confirmed && !one.is_erased &&
+               one.state == State::ended && one.replaced_by.empty();
+      }));
+}
+
+}  // namespace quorate::certs

@@ -1,0 +1,75 @@
+// A certificate that the quorum has issued, and which of them a question is about.
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "proto/statement/statement.h"
+
+namespace quorate::certs {
+
+enum class Kind { ssh_user, ssh_host, x509_server, x509_client, x509_ca, x509 };
+// `ssh-user`, `x509-server`, ... Plain `x509` is one whose statement was erased.
+std::string_view name(Kind kind);
+constexpr bool is_server(Kind kind) { return kind == Kind::ssh_host || kind == Kind::x509_server; }
+
+// The first that applies, in this order. A replaced certificate still works until it ends.
+enum class State { revoked, ended, replaced, valid };
+std::string_view name(State state);
+
+// Its texts are printable ASCII.
+struct Certificate {
+  std::string root;
+  statement::RequestId request_id;
+  Kind kind;
+  std::string serial = {};  // decimal for SSH, hex for X.509; empty if it was erased
+  // The requester, by each name that a ledger gives; the most common one first. Empty if erased.
+  std::vector<std::string> who = {};
+  std::vector<std::string> names = {};  // principals; or subject alternative names, or the subject
+  std::string key = {};                 // the fingerprint of the certified key
+  std::uint64_t issued_s = 0;
+  std::uint64_t issued_ms = 0;  // by the first node's clock; orders those of one second
+  std::uint64_t begins_s = 0;
+  std::uint64_t ends_s = 0;  // the first second in which it is not valid
+  bool is_erased = false;    // no ledger kept its statement: `ends_s` is only the latest possible
+
+  std::vector<std::string> ledgers = {};  // that have its approval
+  // They are a threshold. If not, either it was never signed, or a signer's record is missing.
+  bool is_confirmed = false;
+  State state = State::valid;
+  std::string replaced_by = {};  // id() of the renewal that has its first name; also once it ended
+
+  // ROOT:SERIAL, as `quorate revoke` takes it; the request's id if the serial was erased.
+  std::string id() const;
+};
+
+// Sets `replaced_by`, and the state `replaced`. A certificate is replaced if each of its names is in a
+// newer one of the same kind that has begun, lasts at least as long, is confirmed and is not revoked.
+// The root does not matter. For people's certificates the requester must be the same too.
+void mark_renewals(std::vector<Certificate>& all, std::uint64_t now_s);
+
+// A person's certificate that lasts no longer than this is a login, which nobody renews ahead of time.
+inline constexpr std::uint64_t longest_login_s = std::uint64_t{7} * 24 * 60 * 60 + 300;
+
+struct Filter {
+  std::string who = {};
+  std::string name = {};  // a host matches in any case, and matches a wildcard that covers it
+  std::string root = {};
+  // Only what must be renewed within this time: valid, and no login.
+  std::optional<std::uint64_t> ending_s = {};
+  // Also those that have ended. With `ending_s`: all that end within that time before or after now.
+  bool takes_all = false;
+};
+
+// Those that end first stand first.
+std::vector<Certificate> select(const std::vector<Certificate>& all, const Filter& filter,
+                                std::uint64_t now_s);
+
+// The servers' certificates of this filter that ended within the last `ending_s` without a renewal.
+std::size_t count_lapsed(const std::vector<Certificate>& all, Filter filter, std::uint64_t now_s);
+
+}  // namespace quorate::certs

@@ -1,0 +1,86 @@
+// Collects the certificates that stand in the nodes' ledgers, each once. It does no I/O: the caller
+// brings the records, as for client/trust/ledger_search.h.
+//
+//   Inventory inventory(roots, now_s);
+//   for (each copy of a ledger)
+//     for (each record, in order) inventory.see(ledger, record);
+//   const Listing listing = inventory.finish(is_revoked);
+//
+// Names and dates come from the statement, whose hash is the request's id, so no node can change them.
+// A node can add an approval to its ledger, or leave one out. Either way fewer than a threshold of
+// ledgers have that certificate, and it is listed as not confirmed.
+
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "client/certs/certificate.h"
+#include "client/trust/ledger_search.h"
+
+namespace quorate::certs {
+
+struct Listing {
+  std::vector<Certificate> certificates = {};
+  // Approved by too few, and refused by so many that the others could not have signed.
+  std::vector<Certificate> refused = {};
+  std::vector<revocation::Gap> gaps = {};  // where certificates, or their names, may be missing
+};
+
+// Whether the newest revocation lists have this entry.
+using IsRevoked = std::function<bool(statement::RevocationType type, const std::string& value)>;
+
+class Inventory {
+ public:
+  // Of `roots` it takes `pasts` and `node_names`.
+  Inventory(const trust::SearchedRoots& roots, std::uint64_t now_s);
+
+  // All records of one ledger come before those of the next.
+  void see(const trust::Ledger& ledger, const record::Record& record);
+
+  // Call it once, after the last record.
+  Listing finish(const IsRevoked& is_revoked);
+
+ private:
+  struct Root {
+    std::string name;
+    Kind kind;                // of a certificate whose statement was erased
+    std::string fingerprint;  // of its key: a KRL with it refuses all its certificates
+  };
+  struct Approval {
+    std::size_t ledger;  // its place in `ledgers_`
+    std::uint64_t epoch;
+    std::string person;
+  };
+  struct Request {
+    std::optional<Certificate> certificate = {};  // none until a ledger approves it
+    std::vector<Approval> approvals = {};         // one for each ledger
+    std::vector<std::size_t> declined = {};       // ledgers
+    bool is_no_certificate = false;               // by its statement
+  };
+  struct Known {
+    std::string node;
+    ed25519::Point identity;
+  };
+  using Id = std::pair<statement::RootId, statement::RequestId>;
+  enum class Support { none, refused, too_few, possible, threshold };
+
+  std::size_t place_of(const trust::Ledger& ledger);
+  void learn(Request& request, const Root& root, const trust::Ledger& ledger,
+             const record::Record& record);
+  Support support_of(const Id& id, const Request& request, const trust::Coverage& coverage) const;
+  State state_of(const Id& id, const Certificate& one, const IsRevoked& is_revoked) const;
+
+  trust::LedgerCoverage coverage_;
+  std::uint64_t now_s_;
+  std::map<statement::RootId, Root> roots_;
+  std::vector<Known> ledgers_;
+  std::map<Id, Request> requests_;
+  std::map<record::Hash, std::uint64_t> longest_;  // that each profile allows
+  std::map<statement::RootId, std::set<std::size_t>> unknown_roots_;  // with who approved for them
+};
+
+}  // namespace quorate::certs

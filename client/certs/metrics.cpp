@@ -1,0 +1,53 @@
+#include "client/certs/metrics.h"
+
+#include <map>
+#include <tuple>
+
+namespace quorate::certs {
+namespace {
+
+// The value is printable, so it has no line end.
+std::string label(std::string_view name, std::string_view value) {
+  std::string out = std::string(name) + "=\"";
+  for (const char c : value) {
+    if (c == '\\' || c == '"') out += '\\';
+    out += c;
+  }
+  return out + "\"";
+}
+
+}  // namespace
+
+std::string metrics(const Listing& listing, std::uint64_t now_s) {
+  const auto rank = [&](const Certificate& one) {
+    return std::tuple(one.is_confirmed, one.begins_s <= now_s + statement::clock_skew_s,
+                      one.issued_s, one.issued_ms, one.ends_s);
+  };
+  std::map<std::pair<Kind, std::string>, const Certificate*> newest;
+  for (const Certificate& one : listing.certificates) {
+    if (!is_server(one.kind) && one.kind != Kind::x509_ca) continue;
+    if (one.state == State::revoked || one.state == State::ended) continue;
+    for (const std::string& name : one.names) {
+      const Certificate*& best = newest[{one.kind, name}];
+      if (best == nullptr || rank(*best) < rank(one)) best = &one;
+    }
+  }
+  std::string out =
+      "# HELP quorate_issued_certificate_end_seconds When the newest living certificate for a "
+      "server's name ends, in unix time\n"
+      "# TYPE quorate_issued_certificate_end_seconds gauge\n";
+  for (const auto& [use, one] : newest) {
+    out += "quorate_issued_certificate_end_seconds{" + label("root", one->root) + "," +
+           label("kind", name(one->kind)) + "," + label("name", use.second) + "," +
+           label("who", one->who.empty() ? "" : one->who.front()) + "} " +
+           std::to_string(one->ends_s) + "\n";
+  }
+  return out +
+         "# HELP quorate_issued_certificates_complete Whether enough ledgers were read to have "
+         "found every certificate\n"
+         "# TYPE quorate_issued_certificates_complete gauge\n"
+         "quorate_issued_certificates_complete " +
+         (listing.gaps.empty() ? "1\n" : "0\n");
+}
+
+}  // namespace quorate::certs

@@ -1,0 +1,144 @@
+// quorate certs: which certificates exist, and which of them must be renewed.
+
+#include "client/cli/certs/certs.h"
+
+#include <algorithm>
+
+#include "client/certs/metrics.h"
+#include "client/cli/certs/format_certs.h"
+#include "client/home/file.h"
+#include "client/operations/base/validity.h"
+#include "client/operations/revocation/list_certificates.h"
+#include "platform/text/joined.h"
+
+namespace quorate::cli {
+namespace {
+
+struct CertsArguments {
+  certs::Filter filter;
+  std::string ending;
+  std::optional<Path> metrics;
+};
+
+std::string summary_of(const std::vector<certs::Certificate>& shown, const certs::Filter& filter) {
+  const std::size_t count = shown.size();
+  if (filter.ending_s && !filter.takes_all) {
+    return count == 0 ? "nothing must be renewed in that time\n"
+                      : std::to_string(count) + " must be renewed in that time\n";
+  }
+  if (count == 0 && !filter.takes_all) return "no such certificate; --all adds those that ended\n";
+  return std::to_string(count) + (count == 1 ? " certificate\n" : " certificates\n");
+}
+
+std::string remarks_on(const std::vector<certs::Certificate>& shown, std::size_t refused,
+                       std::size_t lapsed) {
+  std::string out;
+  const auto unconfirmed = std::ranges::count(shown, false, &certs::Certificate::is_confirmed);
+  if (unconfirmed > 0) {
+    out += "? marks " + std::to_string(unconfirmed) +
+           " that fewer ledgers have than it takes to sign: never signed, or a signer's record is "
+           "missing. `quorate audit verify` says more\n";
+  }
+  if (refused > 0) {
+    out += std::to_string(refused) +
+           " more were approved by too few nodes and refused by the others: --json lists them\n";
+  }
+  if (lapsed > 0) {
+    out += std::to_string(lapsed) +
+           " servers' certificates have ended lately without a renewal: --all shows them\n";
+  }
+  return out;
+}
+
+Json gaps_json(const std::vector<revocation::Gap>& gaps) {
+  Json list = Json::array();
+  for (const revocation::Gap& gap : gaps) {
+    list.push_back(
+        {{"root", gap.root}, {"epoch", gap.epoch}, {"missing", gap.missing}, {"text", gap.why}});
+  }
+  return list;
+}
+
+CommandError incomplete_listing(const std::vector<revocation::Gap>& gaps) {
+  std::vector<std::string> whys;
+  whys.reserve(gaps.size());
+  for (const revocation::Gap& gap : gaps) whys.push_back(gap.why);
+  const bool lacks_ledgers =
+      std::ranges::any_of(gaps, [](const revocation::Gap& gap) { return !gap.missing.empty(); });
+  return {Exit::too_few, "too_few_ledgers", "this list may be incomplete: " + joined(whys, "; "),
+          lacks_ledgers ? "nodes give their ledgers only to clients with the role auditor; `quorate "
+                          "doctor` shows this client's roles, and which nodes are down"
+                        : "`quorate doctor` shows which nodes are down; --root leaves other roots out"};
+}
+
+CommandResult<Exit> run_certs(const CertsArguments& arguments, const Common& common,
+                              const Console& console) {
+  certs::Filter filter = arguments.filter;
+  if (!arguments.ending.empty()) {
+    constexpr std::uint64_t most_days = 3653;
+    const Result<std::uint64_t> period = parse_days(arguments.ending, most_days);
+    if (!period) return usage("--ending: " + period.error().message, "write 30d for thirty days");
+    filter.ending_s = *period;
+  }
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(certs::Listing listing, list_certificates(client, filter.root));
+  const std::uint64_t now = now_s();
+  if (arguments.metrics) {
+    QUORATE_CHECK(home::write_file(*arguments.metrics, certs::metrics(listing, now), 0644,
+                                   home::Existing::replace));
+  }
+  std::erase_if(listing.gaps, [&](const revocation::Gap& gap) {
+    return !arguments.metrics && !filter.root.empty() && !gap.root.empty() && gap.root != filter.root;
+  });
+  const std::vector<certs::Certificate> shown = select(listing.certificates, filter, now);
+  const std::vector<certs::Certificate> refused = select(listing.refused, filter, now);
+  const std::size_t lapsed = count_lapsed(listing.certificates, filter, now);
+  const bool is_complete = listing.gaps.empty();
+  std::string words;
+  Json json;
+  if (console.style() == Style::json) {
+    json = {{"certificates", json_of(shown)},
+            {"refused", json_of(refused)},
+            {"lapsed", lapsed},
+            {"complete", is_complete},
+            {"gaps", gaps_json(listing.gaps)}};
+  } else {
+    words = formatted(shown) + (is_complete ? summary_of(shown, filter) : "") +
+            remarks_on(shown, refused.size(), filter.takes_all ? 0 : lapsed);
+  }
+  if (is_complete || console.style() == Style::text) console.result(words, json);
+  if (is_complete) return Exit::done;
+  console.failed(incomplete_listing(listing.gaps), json.is_null() ? Json::object() : json);
+  return Exit::too_few;
+}
+
+}  // namespace
+
+void add_certs(CLI::App& program, Chosen& chosen) {
+  CLI::App& command = add_command(
+      program, "certs", "List the SSH and X.509 certificates that were issued, and when they end",
+      "  quorate certs --ending 30d           what must be renewed within 30 days\n"
+      "  quorate certs --who bob --all        all that bob ever asked for\n"
+      "  reads the nodes' ledgers, which takes the role auditor; exits with 3 if it could not\n"
+      "  read enough of them to have found every certificate");
+  auto& arguments = bind_command(command, chosen, run_certs, Nodes::asked);
+  certs::Filter& filter = arguments.filter;
+  add_text(command, {"--who", "only those that this person or server asked for", "NAME"},
+           Need::optional, filter.who);
+  add_text(command, {"--name", "only those for this host, principal or subject", "HOST"},
+           Need::optional, filter.name);
+  add_text(command, {"--root", "only those of this root", "NAME"}, Need::optional, filter.root);
+  add_text(command,
+           {"--ending",
+            "only those that end within this period and were not renewed; without people's logins",
+            "P"},
+           Need::optional, arguments.ending);
+  add_flag(command,
+           {"--all", "also those that have ended; with --ending also renewed ones and logins"},
+           filter.takes_all);
+  add_path(command,
+           {"--metrics", "also write for Prometheus when each server's certificate ends", "FILE"},
+           arguments.metrics);
+}
+
+}  // namespace quorate::cli

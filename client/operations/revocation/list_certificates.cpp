@@ -1,0 +1,97 @@
+#include "client/operations/revocation/list_certificates.h"
+
+#include <algorithm>
+
+#include "client/operations/revocation/revoked_in_ledgers.h"
+#include "client/operations/trust/home_lists.h"
+#include "crypto/base/printable.h"
+#include "platform/text/joined.h"
+#include "proto/statement/kinds.h"
+
+namespace quorate::operations {
+namespace {
+
+CommandResult<Done> check_issues_certificates(const std::vector<ceremony::EpochRecord>& roots,
+                                              const std::string& name) {
+  std::vector<std::string> names;
+  for (const ceremony::EpochRecord& root : roots) {
+    const bool issues = std::ranges::any_of(statement::kinds, [&](const statement::KindInfo& kind) {
+      return kind.is_certificate && kind.purpose == root.purpose;
+    });
+    if (issues) names.push_back(root.root);
+  }
+  if (name.empty() || std::ranges::count(names, name) > 0) return Done{};
+  return usage("no root called " + printable(name) + " issues certificates",
+               "these do: " + joined_or(names, "none"));
+}
+
+// It took a threshold to sign a list, so one of any n - t + 1 members has seen the newest.
+void find_unseen_lists(HomeLists& lists, const std::vector<ceremony::EpochRecord>& roots,
+                       std::vector<revocation::Gap>& gaps) {
+  for (const ceremony::EpochRecord& root : roots) {
+    if (!lists.lists().roots().contains(root.root_id())) continue;
+    std::size_t silent = root.members.members.size();
+    for (const nodes::Node& node : lists.nodes().all()) {
+      if (root.members.find(node.identity) != nullptr &&
+          !lists.exchange().shown(node, root.root_id()).problem) {
+        --silent;
+      }
+    }
+    const auto newest = lists.lists().newest(root.root_id());
+    const std::uint64_t number = newest.empty() ? 0 : newest.front()->contents.number;
+    if (silent < root.members.threshold && lists.exchange().highest_number(root.root_id()) <= number)
+      continue;
+    gaps.push_back({"", root.members.epoch, {},
+                    "the newest revocation list of " + root.root +
+                        " may not have been seen, so revoked certificates may be shown as valid"});
+  }
+}
+
+}  // namespace
+
+CommandResult<certs::Listing> list_certificates(Client& client, const std::string& root) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  driver::ConnectedNodes connected(*quorum, client.options().timeout());
+  std::vector<driver::NodeDescription> answers;
+  QUORATE_CHECK(client.survey(connected, &answers));
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
+  const bool has_failed = std::ranges::any_of(answers, [](const auto& one) { return !one.description; });
+  if (roots.empty() && has_failed) {
+    CommandError error = command_error({Code::too_few_nodes, "too few nodes answer to say which roots there are"},
+                                       "`quorate doctor` says what is wrong").value();
+    for (const driver::NodeDescription& answer : answers) {
+      if (answer.description) continue;
+      const Error& why = answer.description.error();
+      error.nodes.push_back({answer.node.name, std::string(name(why.code)), why.message});
+    }
+    return tl::unexpected(std::move(error));
+  }
+  QUORATE_CHECK(check_issues_certificates(roots, root));
+
+  LedgerLookUp ledgers(client, {}, {}, {});
+  const PullReport pulled = ledgers.pull(PullTime::unlimited);
+  QUORATE_TRY(const trust::SearchedRoots searched, ledgers.searched_roots(pulled));
+  const std::uint64_t now = now_s();
+  certs::Inventory inventory(searched, now);
+  QUORATE_CHECK(
+      ledgers.read_copies(pulled, [&](const trust::Ledger& ledger, const record::Record& record) {
+        inventory.see(ledger, record);
+      }));
+
+  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(revocation::ListRoots list_roots, known_list_roots(client, held));
+  QUORATE_TRY(const auto lists, HomeLists::open(client, held, std::move(list_roots)));
+  lists->nodes().pass_over_silent(connected);
+  QUORATE_CHECK(lists->exchange().fetch());
+  const revocation::KnownLists& known = lists->lists();
+  certs::Listing listing =
+      inventory.finish([&](statement::RevocationType type, const std::string& value) {
+        return std::ranges::any_of(known.roots(), [&](const auto& list_root) {
+          return known.entries(list_root.first).find(type, value).until > now;
+        });
+      });
+  find_unseen_lists(*lists, roots, listing.gaps);
+  return listing;
+}
+
+}  // namespace quorate::operations

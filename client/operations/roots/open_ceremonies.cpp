@@ -1,0 +1,237 @@
+#include "client/operations/roots/open_ceremonies.h"
+
+#include <algorithm>
+#include <array>
+
+#include "client/driver/node_connections.h"
+#include "client/home/proposals.h"
+
+namespace quorate::operations {
+namespace {
+
+constexpr std::string_view accept_command = "quorate-node accept DIR --all --key KEY";
+
+bool may_pass(Code code) {
+  constexpr std::array passing = {Code::operator_missing, Code::busy, Code::unreachable,
+                                  Code::timed_out, Code::custody_unavailable};
+  return std::ranges::count(passing, code) > 0;
+}
+
+bool is_over(const OpenCeremony& one) {
+  constexpr std::array for_good = {Code::ceremony_ended, Code::epoch_used, Code::base_differs,
+                                   Code::rolled_back};
+  return one.failure && std::ranges::any_of(for_good, [&](Code code) {
+           return one.failure->code == name(code);
+         });
+}
+
+void ask_to_open(Client& client, const Survey& survey, const Signers& signers, OpenCeremony& one) {
+  if (!one.proposal.needs_operators()) return;
+  Identities nodes = identities_of(one.proposal.target);
+  for (const ed25519::Point& node : identities_of(one.proposal.base)) {
+    if (one.proposal.target.find(node) == nullptr && survey.of(node) != nullptr)
+      nodes.push_back(node);
+  }
+  const auto answers = ask_step(client, nodes, signers.made.at(id(one.proposal)));
+  if (answers) return judge_openings(client.roster(), *answers, one);
+  one.failure = answers.error();
+}
+
+CommandResult<Done> sign_and_send(Client& client, const Survey& survey, Signers& signers,
+                                  std::vector<ceremony::ask::Open> asks,
+                                  const std::vector<OpenCeremony*>& ceremonies) {
+  QUORATE_CHECK(sign_proposals(client, signers, std::move(asks)));
+  const home::Proposals proposals(client.home());
+  for (const OpenCeremony* one : ceremonies)
+    QUORATE_CHECK(proposals.keep(id(one->proposal), encode(one->proposal)));
+  for (OpenCeremony* one : ceremonies) ask_to_open(client, survey, signers, *one);
+  return Done{};
+}
+
+// `the operators of alpha and bravo to accept tls`; empty if nothing waits.
+std::string awaited_consent(const home::Roster& roster, const std::vector<OpenCeremony>& opened) {
+  std::set<std::string> nodes;
+  std::vector<std::string> roots;
+  for (const OpenCeremony& one : opened) {
+    if (!one.waits()) continue;
+    roots.push_back(one.proposal.root);
+    for (const ed25519::Point& node : one.waits_for) nodes.insert(node_name(roster, node));
+  }
+  if (roots.empty()) return {};
+  return (nodes.size() == 1 ? "the operator of " : "the operators of ") +
+         enumerated(std::vector(nodes.begin(), nodes.end()), " and ") + " to accept " +
+         enumerated(roots, " and ");
+}
+
+void announce_waiting(const Client& client, const std::vector<OpenCeremony>& opened,
+                      const std::string& awaited) {
+  std::string text = "waiting for " + awaited + ". Each runs, on the node's machine:\n  " +
+                     std::string(accept_command) + "\nThey should see these ceremonies:";
+  for (const OpenCeremony& one : opened) {
+    if (!one.waits()) continue;
+    text += "\n  " + ceremony::short_id(id(one.proposal)) + "  " + one.proposal.root;
+    if (one.proposal.has_rsa_dealer())
+      text += ", dealer " + ceremony::in_groups(one.proposal.base.members.front().identity.bytes());
+  }
+  client.observer().note(text);
+}
+
+void give_up_waiting(const Client& client, std::vector<OpenCeremony>& opened) {
+  CommandError why{Exit::refused, std::string(name(Code::operator_missing)),
+                   "still waiting for " + awaited_consent(client.roster(), opened), ""};
+  std::uint64_t ends = UINT64_MAX;
+  for (const OpenCeremony& one : opened) {
+    if (!one.waits()) continue;
+    ends = std::min(ends, one.proposal.not_after);
+    for (const NodeOutcome& node : one.reasons) {
+      if (std::ranges::count(why.nodes, node.node, &NodeOutcome::node) == 0)
+        why.nodes.push_back(node);
+    }
+  }
+  if (why.nodes.empty()) return;
+  why.next = "each operator runs `" + std::string(accept_command) +
+             "`; then run the same command again, before " + ceremony::format_minute(ends) +
+             ". With --wait it keeps waiting for them";
+  if (std::ranges::count(why.nodes, why.code, &NodeOutcome::code) == 0) {
+    why = {Exit::too_few, std::string(name(Code::too_few_nodes)),
+           "some nodes can't take part at the moment", "run the same command again when they can",
+           why.nodes};
+  }
+  for (OpenCeremony& one : opened) {
+    if (one.waits()) one.failure = why;
+  }
+}
+
+}  // namespace
+
+void judge_openings(const home::Roster& roster, const std::vector<StepAnswer>& answers,
+                    OpenCeremony& ceremony) {
+  const ceremony::Proposal& proposal = ceremony.proposal;
+  ceremony.waits_for.clear();
+  ceremony.reasons.clear();
+  const auto wait_for = [&](const StepAnswer& answer) {
+    const Error& why = *answer.refusal;
+    ceremony.waits_for.push_back(roster.find(answer.node)->identity);
+    ceremony.reasons.push_back({answer.node, std::string(name(why.code)),
+                                why.code == Code::operator_missing
+                                    ? "its operator has not accepted yet"
+                                    : why.message});
+  };
+  std::vector<StepAnswer> refusing;
+  std::vector<StepAnswer> leaving;  // that could deal, and don't yet
+  std::size_t dealers = 0;
+  for (const StepAnswer& answer : answers) {
+    const ed25519::Point& node = roster.find(answer.node)->identity;
+    const bool deals = proposal.base.find(node) != nullptr && !ceremony.without_share.contains(node);
+    const bool receives = proposal.target.find(node) != nullptr;
+    const bool is_final =
+        answer.refusal && (!may_pass(answer.refusal->code) ||
+                           answer.refusal->message.find("names no operator") != std::string::npos);
+    if (deals && (receives || !answer.refusal)) ++dealers;
+    if (!answer.refusal) continue;
+    if (!receives) {
+      if (deals && !is_final) leaving.push_back(answer);
+    } else if (is_final) {
+      refusing.push_back(answer);
+    } else {
+      wait_for(answer);
+    }
+  }
+  if (proposal.kind == ceremony::Kind::reshare && dealers < proposal.base.threshold)
+    std::ranges::for_each(leaving, wait_for);
+  ceremony.failure = refusals_of(refusing, "not every member takes the proposal for " + proposal.root);
+  if (!ceremony.failure) return;
+  ceremony.failure->next = is_over(ceremony)
+                               ? "this ceremony can't continue: run the command again to propose a new one"
+                               : "when their operators have corrected that, run the same command again";
+}
+
+CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client, const Survey& survey,
+                                                         const std::vector<CeremonyParams>& plans,
+                                                         Signers& signers) {
+  std::vector<OpenCeremony> opened;
+  opened.reserve(plans.size());
+  std::vector<OpenCeremony*> to_send;
+  std::vector<ceremony::ask::Open> asks;
+  for (const CeremonyParams& plan : plans) {
+    QUORATE_TRY(Unfinished led, ceremony_to_lead(client, survey, plan));
+    asks.push_back({encode(led.proposal), std::move(led.administrators)});
+    opened.push_back({std::move(led.proposal), plan.without_share});
+    to_send.push_back(&opened.back());
+  }
+  QUORATE_CHECK(sign_and_send(client, survey, signers, std::exchange(asks, {}),
+                              std::exchange(to_send, {})));
+  const home::Proposals proposals(client.home());
+  for (std::size_t i = 0; i < plans.size(); ++i) {
+    if (!is_over(opened[i]) || opened[i].proposal == plans[i].proposal) continue;
+    client.observer().warn("proposing a new ceremony for " + plans[i].proposal.root +
+                           ", because the previous one has ended");
+    proposals.forget(id(opened[i].proposal));
+    opened[i] = {plans[i].proposal, plans[i].without_share};
+    asks.push_back({encode(plans[i].proposal), {}});
+    to_send.push_back(&opened[i]);
+  }
+  QUORATE_CHECK(sign_and_send(client, survey, signers, std::move(asks), to_send));
+
+  std::vector<std::string> files;
+  for (const OpenCeremony& one : opened) files.push_back(proposals.path(id(one.proposal)).string());
+  for (OpenCeremony& one : opened) {
+    if (!one.failure || one.failure->code != name(Code::administrators_missing)) continue;
+    one.failure->file = proposals.path(id(one.proposal)).string();
+    one.failure->next = administrators_advice(ceremony::proposal_namespace, joined(files, " "));
+  }
+  return opened;
+}
+
+void wait_for_operators(Client& client, const Survey& survey, const Signers& signers,
+                        std::vector<OpenCeremony>& opened, Patience patience,
+                        const std::function<CommandResult<Done>(std::size_t)>& lead) {
+  const std::uint64_t began_ms = driver::NodeConnections::now_ms();
+  std::string said;
+  for (;;) {
+    const std::uint64_t waited_ms = driver::NodeConnections::now_ms() - began_ms;
+    const bool is_last =
+        patience == Patience::timeout
+            ? driver::Milliseconds(waited_ms) >= client.options().timeout()
+            : std::ranges::none_of(opened, [](const OpenCeremony& one) {
+                return one.waits() && now_s() < one.proposal.not_after;
+              });
+    bool are_held_back = false;
+    for (std::size_t i = 0; i < opened.size(); ++i) {
+      OpenCeremony& one = opened[i];
+      if (one.waits() && one.proposal.purpose == "revocation" && !is_last) are_held_back = true;
+      if (one.is_led || one.failure || one.waits() || are_held_back) continue;
+      one.is_led = true;
+      if (CommandResult<Done> done = lead(i); !done) one.failure = std::move(done).error();
+    }
+    const std::string awaited = awaited_consent(client.roster(), opened);
+    if (awaited.empty()) return;
+    if (said.empty()) announce_waiting(client, opened, awaited);
+    if (!said.empty() && said != awaited) client.observer().note("waiting for " + awaited);
+    said = awaited;
+    const auto quorum = client.quorum();
+    if (is_last || !quorum) return give_up_waiting(client, opened);
+    (*quorum)->run_for(driver::Milliseconds(waited_ms < 120'000 ? 500 : 5000));
+    for (OpenCeremony& one : opened) {
+      if (one.waits()) ask_to_open(client, survey, signers, one);
+    }
+  }
+}
+
+std::optional<CommandError> failure_of(const Client& client,
+                                       const std::vector<OpenCeremony>& opened) {
+  std::vector<CommandError> all;
+  for (const OpenCeremony& one : opened) {
+    const auto is_alike = [&](const CommandError& other) {
+      return other.code == one.failure->code && other.next == one.failure->next;
+    };
+    if (one.failure && std::ranges::none_of(all, is_alike)) all.push_back(*one.failure);
+  }
+  if (all.empty()) return std::nullopt;
+  std::ranges::stable_partition(
+      all, [](const CommandError& one) { return one.code != name(Code::operator_missing); });
+  for (std::size_t i = 1; i < all.size(); ++i) client.observer().explain(all[i]);
+  return all.front();
+}
+
+}  // namespace quorate::operations

@@ -1,0 +1,234 @@
+#include "client/operations/roots/succession.h"
+
+#include <algorithm>
+#include <map>
+
+#include "client/operations/roots/certify.h"
+#include "proto/x509/subject.h"
+
+namespace quorate::operations {
+namespace {
+
+// `CN=Root 1` becomes `CN=Root 2`, and so does `CN=Root`. The text is that of x509::subject_text().
+std::string next_subject(std::string subject) {
+  std::size_t end = std::string::npos;
+  for (std::size_t begin = 0, at = 0; at <= subject.size(); ++at) {
+    if (at < subject.size() && subject[at] == '\\') ++at;
+    else if (at == subject.size() || subject[at] == ',') {
+      if (subject.compare(begin, 3, "CN=") == 0) end = at;
+      begin = std::min(at + 2, subject.size());
+    }
+  }
+  if (end == std::string::npos) return subject + ", CN=Root 2";
+  const std::size_t digits = subject.find_last_not_of("0123456789", end - 1) + 1;
+  // Digits after a backslash are an escape, and very many are no counter.
+  const bool is_counter = digits < end && end - digits <= 6 &&
+                          subject.substr(digits - 2, 2).find('\\') == std::string::npos;
+  if (!is_counter) return subject.insert(end, " 2");
+  const auto number = std::stoul(subject.substr(digits, end - digits));
+  return subject.replace(digits, end - digits, std::to_string(number + 1));
+}
+
+// In the same folder, and with the name that the trust folder has for it.
+std::string next_crl_address(const std::string& address, const std::string& name) {
+  if (address.empty()) return {};
+  const std::string plain = address.substr(0, address.find_first_of("?#"));
+  const std::size_t slash = plain.rfind('/');
+  const bool has_path = slash != std::string::npos && slash > plain.find("//") + 1;
+  return (has_path ? plain.substr(0, slash) : plain) + "/" + name + ".crl.der";
+}
+
+CommandResult<Done> fill_in_terms(RootParams& params, const x509::Terms& old,
+                                  const std::vector<EpochRecord>& pinned) {
+  std::map<std::string, std::string> subjects;
+  std::map<std::string, std::string> addresses;
+  for (const EpochRecord& record : pinned) {
+    const auto terms = x509::decode_terms(record.terms);
+    if (!terms || record.root == params.name) continue;
+    subjects.emplace(x509::subject_text(terms->subject), record.root);
+    if (!terms->crl.empty()) addresses.emplace(terms->crl, record.root);
+  }
+  TermsParams& terms = params.terms;
+  if (terms.subject.empty()) {
+    terms.subject = next_subject(x509::subject_text(old.subject));
+    while (subjects.contains(terms.subject)) terms.subject = next_subject(terms.subject);
+  }
+  if (terms.scope.empty()) {
+    for (const x509::Base& base : old.scope) terms.scope.push_back(text(base));
+    if (old.scope.empty()) terms.scope.emplace_back("any");
+  }
+  if (terms.validity.empty()) {
+    constexpr std::uint64_t day_s = 86'400;
+    const std::uint64_t days = (old.validity.valid_before - old.validity.valid_after) / day_s;
+    terms.validity = "+" + std::to_string(std::clamp<std::uint64_t>(days, 1, 36'500)) + "d";
+  }
+  if (terms.crl.empty()) terms.crl = next_crl_address(old.crl, params.name);
+  terms.is_issuing = terms.is_issuing || old.issuing;
+  QUORATE_TRY(const Bytes encoded, terms_of(terms, x509::root_purpose));
+  QUORATE_TRY(const x509::Terms made, x509::decode_terms(encoded));
+  if (x509::is_same_subject(made.subject, old.subject))
+    return usage("verifiers would confuse two roots with the same subject",
+                 "leave --subject out, or give another");
+  if (const auto taken = addresses.find(made.crl); taken != addresses.end())
+    return usage(made.crl + " is the address of the CRL of " + taken->second,
+                 "give another with --crl");
+  return Done{};
+}
+
+CommandResult<EpochRecord> deal_when_accepted(Client& client, DealingParams params,
+                                              std::uint16_t modulus_bits, Patience patience) {
+  QUORATE_TRY(const ceremony::Proposal proposal, propose_dealing(client, params, modulus_bits));
+  QUORATE_TRY(const Survey survey, take_survey(client));
+  QUORATE_CHECK(check_present(client.roster(), survey, identities_of(proposal.target),
+                              "dealing needs every member"));
+  announce_terms(client.observer(), proposal.terms);
+  QUORATE_TRY(std::vector<OpenCeremony> opened,
+              open_ceremonies(client, survey, {{proposal, params.signers}}, params.signers));
+  wait_for_operators(client, survey, params.signers, opened, patience,
+                     [&](std::size_t /*index*/) -> CommandResult<Done> {
+                       QUORATE_CHECK(deal_root(client, params, modulus_bits));
+                       return Done{};
+                     });
+  if (auto failure = failure_of(client, opened)) return tl::unexpected(*std::move(failure));
+  return client.root(params.name);
+}
+
+tl::unexpected<CommandError> successor_in_doubt(const home::Roster& roster, const Survey& survey,
+                                                const EpochRecord& record) {
+  CommandError why{Exit::too_few, std::string(name(Code::too_few_nodes)),
+                   "too few members of " + record.root + " say whether it has a successor",
+                   "try again when they answer; `quorate root show " + record.root +
+                       " --format F` prints that root alone"};
+  for (const ed25519::Point& node : identities_of(record.members)) {
+    if (auto absent = why_absent(roster, survey, node)) why.nodes.push_back(*std::move(absent));
+  }
+  return tl::unexpected(std::move(why));
+}
+
+}  // namespace
+
+NamedSuccessor succession_of(const Survey& survey, const EpochRecord& record) {
+  std::map<std::pair<std::string, ByteArray<32>>, std::vector<std::uint64_t>> times;
+  NamedSuccessor out;
+  std::size_t silent = 0;
+  for (const ceremony::Member& member : record.members.members) {
+    const driver::Description* const said = survey.of(member.identity);
+    if (said == nullptr) ++silent;
+    if (said == nullptr || !said->details) continue;
+    const auto& all = said->details->successors;
+    const auto one = std::ranges::find(all, record.root, &details::Successor::root);
+    if (one == all.end() || !one->id) continue;
+    out.named.insert(one->by);
+    times[{one->by, *one->id}].push_back(one->renewals_from == 0 ? UINT64_MAX : one->renewals_from);
+  }
+  const std::size_t threshold = record.members.threshold;
+  std::size_t most = 0;
+  for (auto& [successor, from] : times) {
+    most = std::max(most, from.size());
+    if (from.size() < threshold) continue;
+    if (out.agreed) return {std::nullopt, true, out.named};
+    std::ranges::sort(from);
+    const std::uint64_t time = from[threshold - 1];
+    out.agreed = {successor.first, successor.second, time == UINT64_MAX ? 0 : time};
+  }
+  out.is_in_doubt = !out.agreed && most + silent >= threshold;
+  return out;
+}
+
+CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
+                                                     const Survey& survey,
+                                                     const std::vector<EpochRecord>& pinned,
+                                                     const EpochRecord& record) {
+  std::vector<EpochRecord> line{record};
+  const auto has = [&](const std::string& name) {
+    return std::ranges::count(line, name, &EpochRecord::root) > 0;
+  };
+  for (;;) {
+    const EpochRecord& last = line.back();
+    const NamedSuccessor next = succession_of(survey, last);
+    if (next.is_in_doubt) return successor_in_doubt(roster, survey, last);
+    if (!next.agreed || has(next.agreed->by)) break;
+    const auto found = std::ranges::find(pinned, next.agreed->by, &EpochRecord::root);
+    if (found == pinned.end())
+      return command_error({Code::too_few_nodes, "too few nodes vouch for " + next.agreed->by +
+                                                     ", the successor of " + last.root});
+    if (found->root_id() != next.agreed->id || found->purpose != last.purpose)
+      return rejection(std::string(name(Code::not_pinned)),
+                       "the successor of " + last.root + " is not the root " + found->root +
+                           " that is pinned here, or has another purpose",
+                       "compare `quorate root show " + found->root + "` with the operators");
+    line.push_back(*found);
+  }
+  for (std::size_t size = 0; size != line.size();) {
+    size = line.size();
+    for (const EpochRecord& other : pinned) {
+      if (other.purpose != record.purpose || has(other.root)) continue;
+      const NamedSuccessor next = succession_of(survey, other);
+      if (next.is_in_doubt && std::ranges::any_of(next.named, has) &&
+          !is_retired(roster, survey, other))
+        return successor_in_doubt(roster, survey, other);
+      if (next.agreed && std::ranges::count(line, next.agreed->id, &EpochRecord::root_id) > 0)
+        line.insert(line.begin(), other);
+    }
+  }
+  std::erase_if(line, [&](const EpochRecord& one) { return is_retired(roster, survey, one); });
+  if (!line.empty()) return line;
+  return rejection(std::string(name(Code::root_retired)),
+                   "the root " + record.root + " is retired, and has no successor",
+                   "`quorate root list` shows the roots");
+}
+
+CommandResult<std::vector<EpochRecord>> roots_to_trust(Client& client, const std::string& name) {
+  QUORATE_TRY(Survey survey, take_survey(client));
+  QUORATE_TRY(const EpochRecord record, client.newest_root(name, survey.answers));
+  QUORATE_CHECK(client.learn_roots(survey.answers));
+  QUORATE_TRY(const std::vector<EpochRecord> pinned, client.roots());
+  return trusted_with(client.roster(), survey, pinned, record);
+}
+
+CommandResult<RootParams> params_like(RootParams params, const EpochRecord& old,
+                                      const std::vector<EpochRecord>& pinned,
+                                      const home::Roster& roster) {
+  if (params.name == old.root)
+    return usage("the new root needs a name of its own", "such as " + old.root + "-2");
+  if (!params.purpose.empty() && params.purpose != old.purpose)
+    return usage(old.root + " has the purpose " + old.purpose, "leave --purpose out");
+  params.purpose = old.purpose;
+  if (!params.threshold) params.threshold = old.members.threshold;
+  if (params.members.empty()) {
+    for (const ceremony::Member& member : old.members.members) {
+      params.members.push_back(node_name(roster, member.identity));
+      if (roster.find(member.identity) == nullptr)
+        return usage(params.members.back() + ", a member of " + old.root + ", is not in the roster",
+                     "choose the members with --members");
+    }
+  }
+  if (const auto terms = x509::decode_terms(old.terms))
+    QUORATE_CHECK(fill_in_terms(params, *terms, pinned));
+  return params;
+}
+
+CommandResult<EpochRecord> create_root_like(Client& client, const RootParams& params,
+                                            const std::string& old, Patience patience) {
+  QUORATE_TRY(Survey survey, take_survey(client));
+  QUORATE_TRY(const EpochRecord model, client.newest_root(old, survey.answers));
+  QUORATE_CHECK(client.learn_roots(survey.answers));
+  QUORATE_TRY(const std::vector<EpochRecord> pinned, client.roots());
+  QUORATE_TRY(const RootParams like, params_like(params, model, pinned, client.roster()));
+  const auto made = std::ranges::find(pinned, like.name, &EpochRecord::root);
+  if (made != pinned.end()) {
+    QUORATE_TRY(const Identities members, identities_of(client.roster(), like.members, "--members"));
+    if (made->purpose != model.purpose || made->algorithm() != model.algorithm() ||
+        !has_members(made->members, like.threshold.value_or(0), members))
+      return usage("there is a root " + like.name + " already, which is not like " + old,
+                   "`quorate root show " + like.name + "` shows it; choose another name");
+    client.observer().note("the root " + like.name + " exists already, and stays as it is");
+    QUORATE_CHECK(certify_unless_certified(client, *made, like.signers));
+    return *made;
+  }
+  if (model.algorithm() != ceremony::Algorithm::rsa) return create_root(client, like);
+  const auto bits = static_cast<std::uint16_t>(model.rsa_key().sharing.modulus.size() * 8);
+  return deal_when_accepted(client, {like, {}, {}}, bits, patience);
+}
+
+}  // namespace quorate::operations

@@ -1,0 +1,52 @@
+#include "client/operations/signing/visiting.h"
+
+#include <algorithm>
+
+#include "client/driver/visit.h"
+#include "client/operations/signing/failure.h"
+#include "client/operations/signing/inboxes.h"
+#include "crypto/base/printable.h"
+
+namespace quorate::operations {
+
+CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord& root,
+                                    const request::Request& request) {
+  using coordinator::Conduct;
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  const driver::Milliseconds timeout = client.options().timeout();
+  std::vector<driver::NodeDescription> described =
+      driver::describe(*quorum, timeout, driver::Patience::first_failure);
+  const auto answers = driver::visit(*quorum, described, request::encode(request), timeout);
+  Passes passes;
+  coordinator::Report report{coordinator::Outcome::too_few_nodes, root.members.threshold, {}, 0};
+  std::size_t refusals = 0;
+  for (const ceremony::Member& member : root.members.members) {
+    coordinator::NodeReport node{
+        member.index, node_name(client.roster(), member.identity), Conduct::not_asked, 0, "", {}};
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+      if (answers[i].node.identity != member.identity) continue;
+      const Result<driver::Description>& description = described[i].description;
+      // A release without guests describes itself only to clients that it knows.
+      if (answers[i].lasts_s ||
+          (description && !description->features.contains(layout::guests_feature))) {
+        node.conduct = Conduct::answered;
+        passes.members.insert(member.identity);
+        continue;
+      }
+      const Error& error = answers[i].lasts_s.error();
+      const bool has_refused = description && !is_unanswered(error);
+      node.conduct = has_refused ? Conduct::refused : Conduct::unreachable;
+      node.code = has_refused ? number(error.code) : 0;
+      node.reason = printable(error.message);
+      refusals += has_refused ? 1 : 0;
+      passes.others.push_back(node_outcome(node));
+    }
+    report.nodes.push_back(std::move(node));
+  }
+  if (passes.members.size() >= report.threshold) return passes;
+  if (refusals + report.threshold > report.nodes.size())
+    report.outcome = coordinator::Outcome::refused;
+  return tl::unexpected(explain_failure(client, root, *quorum, report));
+}
+
+}  // namespace quorate::operations

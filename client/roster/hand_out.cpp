@@ -1,0 +1,48 @@
+#include "client/roster/hand_out.h"
+
+#include <algorithm>
+
+namespace quorate::roster {
+
+std::string hand_out(const home::Roster& written, const home::Learned& learned, Retired retired) {
+  std::vector<home::RosterNode> nodes = home::merged(written, learned).nodes;
+  std::string left_out;
+  if (retired == Retired::left_out && !std::ranges::all_of(nodes, &home::RosterNode::is_retired)) {
+    for (const home::RosterNode& node : nodes) {
+      if (node.is_retired) left_out += "# " + node.name + " is left out: it is retired.\n";
+    }
+    std::erase_if(nodes, [](const home::RosterNode& node) { return node.is_retired; });
+  }
+  const auto has_other = [&](const home::RosterNode& node, const auto& holds) {
+    return std::ranges::any_of(nodes, [&](const home::RosterNode& other) {
+      return other.identity != node.identity && holds(other);
+    });
+  };
+  std::string out = home::format(home::Roster{written.quorum, {}});
+  for (const home::RosterNode& node : nodes) {
+    const auto clashes = [&](const home::RosterNode& other) {
+      return other.address == node.address || other.cosigner == node.cosigner ||
+             other.identity == node.cosigner || other.cosigner == node.identity;
+    };
+    if (node.is_learned && has_other(node, clashes)) {
+      left_out += "# " + node.name + " is left out: another node has its address or key.\n";
+      continue;
+    }
+    home::RosterNode shown = node;
+    std::string remark = node.is_learned ? "# Learned from its card.\n" : "";
+    if (node.moved_to) {
+      const auto is_there_too = [&](const home::RosterNode& other) {
+        return other.address == node.moved_to || other.moved_to == node.moved_to;
+      };
+      const bool has_moved = learned.find(node.identity)->is_in_use && !has_other(node, is_there_too);
+      if (has_moved) shown.address = *node.moved_to;
+      remark = has_moved ? "# It has moved from " + node.address.text() + ".\n"
+                         : "# Its card names the address " + node.moved_to->text() + ".\n";
+    }
+    if (node.is_retired) remark += "# It is retired.\n";
+    out += home::format(shown) + remark;
+  }
+  return left_out.empty() ? out : out + "\n" + left_out;
+}
+
+}  // namespace quorate::roster

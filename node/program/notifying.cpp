@@ -1,0 +1,92 @@
+#include <spdlog/spdlog.h>
+
+#include "node/program/clocks.h"
+#include "node/program/running_node.h"
+#include "node/program/waiting_folder.h"
+#include "proto/ceremony/format.h"
+
+namespace quorate::node {
+namespace {
+
+// For a command that somebody copies into a shell.
+std::string as_shell_word(const std::string& text) {
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '/' || c == '.' || c == '-' || c == '_';
+  };
+  if (std::ranges::all_of(text, is_plain)) return text;
+  std::string quoted = "'";
+  for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return quoted + "'";
+}
+
+}  // namespace
+
+void RunningNode::log_notification(const notify::Event& event, const notify::Outcome& outcome) {
+  if (outcome.failure.empty()) {
+    spdlog::info("on_waiting ran for {}", event.id);
+  } else {
+    spdlog::warn("on_waiting for {} {}{}{}", event.id, outcome.failure,
+                 outcome.output.empty() ? "" : "; it printed: ", outcome.output);
+  }
+}
+
+void RunningNode::take_words() {
+  const Status taken = WaitingFolder(options_.directory).take_words([this](ceremony::Ask step) {
+    return ask_self(std::move(step), read_clocks());
+  });
+  if (!taken) spdlog::warn("{}", taken.error().message);
+  show_waiting();
+  say_alarms();
+}
+
+void RunningNode::show_waiting() {
+  const WaitingFolder waiting(options_.directory);
+  const Status shown = waiting.show(*store_, keys_->identity.public_key(), config_.name);
+  if (!shown)
+    spdlog::warn("can't update the list of ceremonies that wait for the operator: {}",
+                 shown.error().message);
+  notify_of_ceremonies(waiting.ids());
+}
+
+void RunningNode::notify_of_letters() {
+  for (const inbox::Letter& letter : core_->take_new_letters()) {
+    const status::Waiting shown = waiting_of(letter, ShowNames::yes);
+    notifier_.send({.kind = notify::Event::Kind::approval,
+                    .quorum = config_.quorum,
+                    .node = config_.name,
+                    .id = shown.request,
+                    .requester = letter.requester,
+                    .what = letter.what,
+                    .root = letter.root,
+                    .may_approve = letter.may_approve,
+                    .until_s = letter.not_after,
+                    .command = shown.command()});
+  }
+}
+
+// By the folder, because `quorate-node accept` finds a ceremony only there.
+void RunningNode::notify_of_ceremonies(const std::vector<ceremony::Id>& ids) {
+  const std::set<ceremony::Id> before = std::exchange(notified_, {ids.begin(), ids.end()});
+  if (core_->config().on_waiting.empty() || std::ranges::includes(before, notified_)) return;
+  const Answer self = ask_self(Describe{}, read_clocks());
+  const auto* const description = std::get_if<Description>(&self);
+  if (description == nullptr) return;
+  std::error_code ignored;  // the path as it was typed is the next best
+  const std::filesystem::path whole = std::filesystem::canonical(options_.directory, ignored);
+  const std::string directory = as_shell_word(whole.empty() ? options_.directory : whole);
+  for (const ceremony::Waiting& one : description->waiting) {
+    if (before.contains(one.id) || !notified_.contains(one.id)) continue;
+    const std::string id = ceremony::short_id(one.id);
+    notifier_.send({.kind = notify::Event::Kind::ceremony,
+                    .quorum = config_.quorum,
+                    .node = config_.name,
+                    .id = id,
+                    .what = one.what,
+                    .root = one.root,
+                    .may_approve = {config_.operator_name},
+                    .until_s = one.not_after,
+                    .command = "quorate-node accept " + directory + " " + id + " --key KEY"});
+  }
+}
+
+}  // namespace quorate::node
