@@ -145,7 +145,7 @@ class LoginAttempt {
     client.come_as_guest();
     QUORATE_TRY(SigningResult result,
                 certify_ssh_key_files(client, wanted, {key.string() + ".pub"}));
-    return std::move(held_as<Signed>(result));
+    return std::move(ceremony::held_as<Signed>(result));
   }
 
   LoginWay way() const {
@@ -219,7 +219,7 @@ CommandResult<LoggedIn> log_in(const LoginParams& params, const Observer& observ
   if (const Status stored = store_last_login(made.home, last); !stored)
     observer.warn("the next login will not remember this one: " + stored.error().message);
   const std::uint64_t valid_before =
-      held_as<statement::SshCertificate>(certificate.statement.body).valid_before;
+      ceremony::held_as<statement::SshCertificate>(certificate.statement.body).valid_before;
   return LoggedIn{std::move(certificate), agreed.offer.issuer, last.names.principal, key,
                   valid_before};
 }
