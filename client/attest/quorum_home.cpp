@@ -1,12 +1,13 @@
 #include "client/attest/quorum_home.h"
 
 #include "client/home/identity.h"
+#include "client/home/learned.h"
 
 namespace quorate::attest {
 
 Result<std::shared_ptr<const QuorumHome>> QuorumHome::open(const home::Home& home, std::string name,
                                                            Entropy& entropy) {
-  QUORATE_TRY(home::Roster roster, home::load_roster(home.roster()));
+  QUORATE_TRY(home::Roster roster, home::load_roster(home));
   QUORATE_TRY(ed25519::SigningKey identity,
               home::load_or_create_identity(home.identity(), entropy));
   if (name.empty()) name = roster.quorum;

@@ -158,7 +158,7 @@ void RootRequest::on_shown(const driver::Showing::Reports& reports) {
       if (quorum_->find(node.identity) == nullptr) quorum_->add(node);
     }
     catching_up_.emplace(*quorum_, source_.record, std::vector<driver::NodeDescription>{},
-                         driver::CatchingUp::Terms{time_left() / 2, nodes.size()},
+                         driver::CatchingUp::Terms{time_left() / 2, source_.home->roster.written()},
                          [this] { on_caught_up(); });
     return;
   }

@@ -147,7 +147,9 @@ void CatchingUp::on_answer(const Link& link, const wire::v1::Answer& answer) {
   if (answer.has_description()) {
     NodeDescription said{link.node(), decode(answer.description(), link.node())};
     if (said.description) said.description->protocol = link.protocol();
-    const auto before = std::ranges::find_if(answers_, [&](const NodeDescription& one) { return one.node.identity == link.node().identity; });
+    const auto before = std::ranges::find_if(answers_, [&](const NodeDescription& one) {
+      return one.node.identity == link.node().identity;
+    });
     if (before == answers_.end()) {
       answers_.push_back(std::move(said));
     } else {

@@ -24,7 +24,7 @@ bool turns_client_away(const Error& why) {
 }
 
 bool refuses_guest(const wire::v1::Refused& refused) {
-  return refused.code() == number(Code::CODE300) &&
+  return refused.code() == number(Code::requester_not_allowed) &&
          refused.reason().find("guest") != std::string::npos;
 }
 
@@ -265,7 +265,8 @@ void RosterKeeper::warn_of_unknown_members(const ceremony::EpochRecord& record) 
   for (const ceremony::Member& member : record.members.members) {
     if (roster().find(member.identity) != nullptr || !warned_of_.insert(member.identity).second)
       continue;
-    notices_.warn("the root " + record.root + " has a member that the roster lacks, so it has one " +
+    notices_.warn("the root " + record.root +
+                  " has a member that the roster lacks, so it has one " +
                   "node less to sign with: ask its operators for the card of the node with the " +
                   "identity " + to_hex(member.identity.bytes()) +
                   " (`quorate-node card DIR`), and run `quorate roster add CARD`");

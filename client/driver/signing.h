@@ -70,7 +70,9 @@ class Signing {
   void listen_to(Link& link);
   Link& link_to(const ed25519::Point& node);
   void introduce(const ceremony::EpochRecord& record);
-  bool lacks_members() const { return only_.empty() && links_.size() < record_.members.members.size(); }
+  bool lacks_members() const {
+    return only_.empty() && links_.size() < record_.members.members.size();
+  }
   epochs::Observer observer();
   void tell(const epochs::Event& event);
   void perform(const epochs::Ask& action);

@@ -62,7 +62,8 @@ bool complete_answers(NodeConnections& quorum, std::vector<NodeDescription>& ans
   });
   bool has_news = false;
   // A node that has moved still shows the failure at its old address.
-  const std::uint64_t until = NodeConnections::now_ms() + static_cast<std::uint64_t>(timeout.count());
+  const std::uint64_t until =
+      NodeConnections::now_ms() + static_cast<std::uint64_t>(timeout.count());
   const auto is_connecting = [](const Question& one) { return one.link->is_connecting(); };
   while (std::ranges::any_of(questions, is_connecting) && NodeConnections::now_ms() < until)
     quorum.run_for(Milliseconds(5));

@@ -146,7 +146,8 @@ void Follower::on(const coordinator::Deadline& deadline) {
 }
 
 bool Follower::is_running(const Attempt& attempt) const {
-  return !last_word_ && !attempt.failed && !attempt.is_replaced && !is_newer(record_of(current_), attempt.task.record);
+  return !last_word_ && !attempt.failed && !attempt.is_replaced &&
+         !is_newer(record_of(current_), attempt.task.record);
 }
 
 void Follower::tell(std::size_t index, const coordinator::Event& event) {
@@ -188,7 +189,9 @@ void Follower::begin_catching_up() {
   for (const auto& [who, name] : std::exchange(introduced_, {})) pass_on(Introduced{who, name});
 }
 
-bool Follower::has_others() const { return expects_introductions_ || names_.size() > attempts_.front().task.names.size(); }
+bool Follower::has_others() const {
+  return expects_introductions_ || names_.size() > attempts_.front().task.names.size();
+}
 
 // Members that were replaced and switched off tell nobody of the new epoch.
 bool Follower::has_lost_its_quorum() const {

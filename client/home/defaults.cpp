@@ -81,9 +81,9 @@ Status read_default(settings::Section& file, const DefaultRow& row, Defaults& ou
     if (!rule.empty()) return file.expected(row.key, rule);
   }
   if (values.empty()) return Done{};
-  if (list != nullptr) out.**list = values;
-  if (const auto* text = std::get_if<DefaultText>(&row.member)) out.**text = values.front();
-  if (const auto* path = std::get_if<DefaultPath>(&row.member)) out.**path = values.front();
+  if (list != nullptr) out.** list = values;
+  if (const auto* text = std::get_if<DefaultText>(&row.member)) out.** text = values.front();
+  if (const auto* path = std::get_if<DefaultPath>(&row.member)) out.** path = values.front();
   return Done{};
 }
 
@@ -102,7 +102,8 @@ Result<std::string> line_for(const DefaultRow& row, const std::string& value) {
   if (value.empty()) return unset_line(row.key);
   const bool is_list = std::holds_alternative<DefaultList>(row.member);
   std::vector<std::string> quoted;
-  for (const std::string_view one : is_list ? split(value, ',') : std::vector<std::string_view>{value}) {
+  for (const std::string_view one :
+       is_list ? split(value, ',') : std::vector<std::string_view>{value}) {
     if (const std::string_view rule = rule_broken_by(row, one); !rule.empty())
       return fail(Code::usage, std::string(row.key) + " takes " + std::string(rule));
     quoted.push_back(settings::in_quotes(one));
@@ -142,7 +143,8 @@ Result<std::string> with_change(const std::string& text, const DefaultChange& ch
     std::string out = replacing(first, last);
     if (settings::Section::parse(out, "defaults.toml")) return out;
   }
-  return fail(Code::configuration, "can't change " + change.key + " in defaults.toml: edit the file");
+  return fail(Code::configuration,
+              "can't change " + change.key + " in defaults.toml: edit the file");
 }
 
 Result<std::string> defaults_text(const Home& home) {
@@ -168,7 +170,8 @@ std::string value_of(const Defaults& defaults, std::string_view key) {
   const DefaultRow* const row = find_default(key);
   if (row == nullptr) return {};
   if (const auto* text = std::get_if<DefaultText>(&row->member)) return defaults.**text;
-  if (const auto* list = std::get_if<DefaultList>(&row->member)) return joined(defaults.**list, ",");
+  if (const auto* list = std::get_if<DefaultList>(&row->member))
+    return joined(defaults.**list, ",");
   return (defaults.*std::get<DefaultPath>(row->member)).value_or(Path()).string();
 }
 

@@ -18,7 +18,7 @@ std::optional<std::string> variable(const char* name) {
 
 // `usual` may be in an agent or on a token: then only its public half is here.
 Result<Path> key(const std::optional<Path>& option, const Path& usual, std::string_view what,
-                 std::string_view option_name) {
+                 std::string_view option_name, std::string_view default_name) {
   if (option) {
     if (is_there(*option)) return *option;
     return fail(Code::configuration, "there is no key file " + option->string());
@@ -30,7 +30,8 @@ Result<Path> key(const std::optional<Path>& option, const Path& usual, std::stri
   return fail(Code::configuration,
               "there is no key to " + std::string(what) + " at " + usual.string() +
                   "; make one with `ssh-keygen -t ed25519 -f " + usual.string() +
-                  "`, or name yours with " + std::string(option_name));
+                  "`, or name yours with " + std::string(option_name) +
+                  ", or for good with `quorate defaults " + std::string(default_name) + "=FILE`");
 }
 
 Result<Defaults> defaults_unless(const std::optional<Path>& option, const Home& home) {
@@ -61,7 +62,7 @@ Result<Home> Home::locate(const std::optional<Path>& option, const Environment& 
 
 Result<Path> Home::requester_key(const std::optional<Path>& option) const {
   QUORATE_TRY(const Defaults set, defaults_unless(option, *this));
-  return key(option, set.key.value_or(folder_ / "requester"), "ask with", "--key");
+  return key(option, set.key.value_or(folder_ / "requester"), "ask with", "--key", "key");
 }
 
 Result<Path> Home::approver_key(const std::optional<Path>& option) const {
@@ -69,13 +70,13 @@ Result<Path> Home::approver_key(const std::optional<Path>& option) const {
   const Path own = folder_ / "approver";
   const bool has_own = is_there(own) || is_there(own.string() + ".pub");
   const Path usual = has_own ? own : set.key.value_or(folder_ / "requester");
-  return key(option, set.approver_key.value_or(usual), "approve with", "--key");
+  return key(option, set.approver_key.value_or(usual), "approve with", "--key", "approver_key");
 }
 
 Result<Path> Home::administrator_key(const std::optional<Path>& option) const {
   QUORATE_TRY(const Defaults set, defaults_unless(option, *this));
   return key(option, set.admin_key.value_or(folder_ / "admin"), "sign proposals with",
-             "--admin-key");
+             "--admin-key", "admin_key");
 }
 
 }  // namespace quorate::home

@@ -4,6 +4,7 @@
 //   roster.toml                the nodes (roster.h)
 //   roster.learned             what the nodes' cards have added to it (learned.h)
 //   defaults.toml              what commands take where no option says it (defaults.h)
+//   card                       what `quorate join` printed last
 //   identity.key               who we are to them (identity.h)
 //   roots/NAME                 epoch records that we trust (known_roots.h)
 //   roots/NAME.certificate     of the ceremony that the record came from
@@ -50,6 +51,7 @@ class Home {
   Path roster() const { return folder_ / "roster.toml"; }
   Path learned() const { return folder_ / "roster.learned"; }
   Path defaults() const { return folder_ / "defaults.toml"; }
+  Path card() const { return folder_ / "card"; }
   Path identity() const { return folder_ / "identity.key"; }
   Path roots() const { return folder_ / "roots"; }
   Path requests() const { return folder_ / "requests"; }

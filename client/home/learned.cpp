@@ -42,14 +42,14 @@ Result<Learned::Entry> read_learned_entry(settings::Section& section) {
 }  // namespace
 
 const Learned::Entry* Learned::find(const ed25519::Point& identity) const {
-  const auto found =
-      std::ranges::find_if(entries, [&](const Entry& one) { return one.node.identity == identity; });
+  const auto found = std::ranges::find_if(
+      entries, [&](const Entry& one) { return one.node.identity == identity; });
   return found == entries.end() ? nullptr : &*found;
 }
 
 Learned::Entry* Learned::find(const ed25519::Point& identity) {
-  const auto found =
-      std::ranges::find_if(entries, [&](const Entry& one) { return one.node.identity == identity; });
+  const auto found = std::ranges::find_if(
+      entries, [&](const Entry& one) { return one.node.identity == identity; });
   return found == entries.end() ? nullptr : &*found;
 }
 
@@ -134,7 +134,8 @@ Roster merged(Roster written, const Learned& learned) {
   Roster out = std::move(written);
   for (RosterNode& node : out.nodes) {
     const Learned::Entry* const entry = learned.find(node.identity);
-    if (entry != nullptr && entry->node.address != node.address) node.moved_to = entry->node.address;
+    if (entry != nullptr && entry->node.address != node.address)
+      node.moved_to = entry->node.address;
   }
   for (const Learned::Entry& entry : learned.entries) {
     if (!entry.is_new || out.find(entry.node.identity) != nullptr) continue;

@@ -80,6 +80,13 @@ void count_votes(const home::Roster& before, const Evidence& evidence, home::Lea
       if (entry != nullptr && entry->is_new) learned.voters.insert(member.identity);
     }
   }
+  // A vote goes only when all members have one. Else the voters could dwindle to fewer than a
+  // threshold, who would then be a majority.
+  const auto has_vote = [&](const Point& member) {
+    const home::RosterNode* const node = before.find(member);
+    return (node != nullptr && !node->is_learned) || learned.voters.contains(member);
+  };
+  if (!std::ranges::all_of(needed, has_vote)) return;
   for (const home::RosterNode& node : before.nodes) {
     if (needed.contains(node.identity) || !learned.members.contains(node.identity)) continue;
     // It may be a member of a root that this home has never used.
@@ -135,7 +142,8 @@ home::RosterNode node_of(const card::NodeCard& card) {
 std::optional<home::RosterNode> entry_for(const card::NodeCard& card, const home::Roster& roster,
                                           const home::Learned& learned) {
   const auto has_its_key = [&](const home::RosterNode& other) {
-    return !other.is_learned && (other.identity == card.cosigner || other.cosigner == card.cosigner);
+    return !other.is_learned &&
+           (other.identity == card.cosigner || other.cosigner == card.cosigner);
   };
   if (roster.nodes.size() >= home::roster_nodes_limit ||
       std::ranges::any_of(roster.nodes, has_its_key)) {

@@ -34,7 +34,8 @@ std::string hand_out(const home::Roster& written, const home::Learned& learned, 
       const auto is_there_too = [&](const home::RosterNode& other) {
         return other.address == node.moved_to || other.moved_to == node.moved_to;
       };
-      const bool has_moved = learned.find(node.identity)->is_in_use && !has_other(node, is_there_too);
+      const bool has_moved =
+          learned.find(node.identity)->is_in_use && !has_other(node, is_there_too);
       if (has_moved) shown.address = *node.moved_to;
       remark = has_moved ? "# It has moved from " + node.address.text() + ".\n"
                          : "# Its card names the address " + node.moved_to->text() + ".\n";

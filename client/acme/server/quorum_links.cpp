@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/home/identity.h"
+#include "client/home/learned.h"
 #include "crypto/base/system_entropy.h"
 
 namespace quorate::front_end {
@@ -39,7 +40,7 @@ Result<std::unique_ptr<QuorumLinks>> QuorumLinks::open(boost::asio::io_context& 
                                                        const std::filesystem::path& folder,
                                                        Listener listener) {
   const home::Home client(folder);
-  QUORATE_TRY(const home::Roster roster, home::load_roster(client.roster()));
+  QUORATE_TRY(const home::Roster roster, home::load_roster(client));
   SystemEntropy entropy;
   QUORATE_TRY(const ed25519::SigningKey identity,
               home::load_or_create_identity(client.identity(), entropy));
