@@ -10,6 +10,7 @@
 #include <system_error>
 
 #include "client/cli/base/format_verdict.h"
+#include "client/operations/base/newcomer.h"
 
 namespace quorate::cli {
 namespace {
@@ -78,7 +79,19 @@ void Console::warn(std::string_view line) const {
   write_problem("quorate: " + std::string(line) + "\n");
 }
 
-void Console::explain(const CommandError& problem) const {
+void Console::unknown_at(const driver::Unknown& unknown) const {
+  const std::lock_guard lock(remembered_->mutex);
+  remembered_->unknown = unknown;
+}
+
+CommandError Console::with_cause(const CommandError& problem) const {
+  const std::lock_guard lock(remembered_->mutex);
+  return for_newcomer(problem, remembered_->unknown);
+}
+
+void Console::explain(const CommandError& problem) const { write_error(with_cause(problem)); }
+
+void Console::write_error(const CommandError& problem) const {
   std::string text = "quorate: " + problem.what + "\n";
   std::size_t width = 0;
   for (const NodeOutcome& node : problem.nodes) width = std::max(width, node.node.size());
@@ -110,9 +123,10 @@ CommandResult<Done> Console::confirm(const Question& question) const {
 }
 
 void Console::failed(const CommandError& problem, const Json& beside) const {
-  explain(problem);
+  const CommandError shown = with_cause(problem);
+  write_error(shown);
   Json json = beside;
-  json.update(json_of(problem));
+  json.update(json_of(shown));
   if (style_ == Style::json) write_line(stdout, text_of(json));
 }
 

@@ -4,6 +4,8 @@
 #pragma once
 
 #include <chrono>
+#include <memory>
+#include <mutex>
 #include <string>
 #include <string_view>
 
@@ -42,19 +44,30 @@ class Console final : public Observer {
   void note(std::string_view line) const override;
   void warn(std::string_view line) const override;
   void explain(const CommandError& error) const override;
+  // From now on errors say so first, where it may be their cause.
+  void unknown_at(const driver::Unknown& unknown) const override;
   CommandResult<Done> confirm(const Question& question) const override;
   // explain(), and the JSON object that a failed command ends with.
   // `beside` has further members for that object.
   void failed(const CommandError& problem, const Json& beside = Json::object()) const;
 
  private:
+  // Clients on several threads may share one console.
+  struct Remembered {
+    std::mutex mutex;
+    driver::Unknown unknown;
+  };
+
   void write_problem(std::string_view text) const;
+  void write_error(const CommandError& problem) const;
+  CommandError with_cause(const CommandError& problem) const;
 
   Style style_;
   ShowProgress progress_;
   bool shows_progress_;
   bool copies_problems_ = false;
   std::chrono::steady_clock::time_point started_;
+  std::shared_ptr<Remembered> remembered_ = std::make_shared<Remembered>();
 };
 
 // Whether a person at a terminal could answer a question.

@@ -21,7 +21,7 @@ void add_credentials(CLI::App& command, Credentials& credentials) {
   credentials.token.supply = read_token_from_input;
   add_path(
       command,
-      {"--key", "the SSH key that signs your request (default: `requester` in the home)", "KEY"},
+      {"--key", "the SSH key that signs your request (default: see `quorate defaults`)", "KEY"},
       credentials.key);
   add_path(command,
            {"--token",
@@ -38,7 +38,9 @@ void add_credentials(CLI::App& command, Credentials& credentials) {
 }
 
 void add_request_params(CLI::App& command, Common& common, Need root, RequestParams& params) {
-  add_text(command, {"--root", "the root to sign with", "NAME"}, root, params.root);
+  const std::string usual =
+      root == Need::optional ? " (default: the home's, or the only one that fits)" : "";
+  add_text(command, {"--root", "the root to sign with" + usual, "NAME"}, root, params.root);
   add_text(command, {"--profile", "the profile in the nodes' policy, if several apply", "NAME"},
            Need::optional, params.profile);
   add_credentials(command, params.credentials);

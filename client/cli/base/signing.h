@@ -12,8 +12,8 @@ namespace quorate::cli {
 void add_recording(CLI::App& command, Common& common);
 // --key, --token and --token-command.
 void add_credentials(CLI::App& command, Credentials& credentials);
-// All of those, and --root, --profile, --save, --life and --unsigned.
-void add_request_params(CLI::App& command, Common& common, Need root, RequestParams& params);
+// All of those, and --root, --profile, --save, --life, --unsigned and --wait.
+void add_request_params(CLI::App& command, Common& common, RequestParams& params);
 
 // Writes a file; "-" is standard output.
 [[nodiscard]] CommandResult<Done> write_output(std::string_view text, const Path& path,

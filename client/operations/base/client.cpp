@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/driver/node_connections.h"
+#include "client/driver/roster_keeper.h"
 #include "client/driver/updating_roots.h"
 #include "client/home/identity.h"
 #include "client/status/report.h"
@@ -32,23 +33,38 @@ CommandResult<std::vector<home::RosterNode>> chosen_nodes(const home::Roster& ro
 
 CommandResult<Client> Client::open(const ClientOptions& options, const Observer& observer) {
   QUORATE_TRY(home::Home home, home::Home::locate(options.home, home::Environment::of_process()));
-  Result<home::Roster> roster = home::load_roster(home.roster());
-  if (!roster) {
-    return command_error(std::move(roster).error(),
-                         "QUORATE_HOME or --home names the folder with roster.toml; `quorate dev "
-                         "up` starts a test quorum and makes such a folder");
+  Result<std::shared_ptr<driver::RosterKeeper>> keeper = driver::RosterKeeper::open(
+      home, {[told = &observer](const std::string& line) { told->warn("warning: " + line); },
+             [told = &observer](const driver::Unknown& unknown) { told->unknown_at(unknown); }});
+  if (!keeper) {
+    return command_error(std::move(keeper).error(),
+                         "`quorate join NAME --roster FILE` makes a home; QUORATE_HOME or --home "
+                         "names the folder with roster.toml; `quorate dev up` starts a test quorum "
+                         "and makes such a folder");
   }
-  QUORATE_TRY(std::vector<home::RosterNode> asked, chosen_nodes(*roster, options.nodes));
-  return Client(std::move(home), *std::move(roster), std::move(asked), options, observer);
+  QUORATE_CHECK(chosen_nodes((*keeper)->roster(), options.nodes));
+  if (!options.nodes.empty()) (*keeper)->keep_to_chosen_nodes();
+  QUORATE_TRY(home::Defaults defaults, home::load_defaults(home));
+  return Client(std::move(home), std::move(defaults), *std::move(keeper), options, observer);
 }
 
-Client::Client(home::Home home, home::Roster roster, std::vector<home::RosterNode> asked,
-               ClientOptions options, const Observer& observer)
+Client::Client(home::Home home, home::Defaults defaults,
+               std::shared_ptr<driver::RosterKeeper> keeper, ClientOptions options,
+               const Observer& observer)
     : home_(std::move(home)),
-      roster_(std::move(roster)),
-      asked_(std::move(asked)),
+      defaults_(std::move(defaults)),
+      keeper_(std::move(keeper)),
       options_(std::move(options)),
       observer_(&observer) {}
+
+const home::Roster& Client::roster() const { return keeper_->roster(); }
+
+CommandResult<Done> Client::read_roster_again() {
+  QUORATE_CHECK(keeper_->read_again(quorum_.get()));
+  return Done{};
+}
+
+void Client::come_as_guest() { keeper_->come_as_guest(); }
 
 driver::Progress Client::progress() const {
   return [observer = observer_](const std::string& line) { observer->progress(line); };
@@ -59,7 +75,9 @@ CommandResult<driver::NodeConnections*> Client::quorum() {
     SystemEntropy entropy;
     QUORATE_TRY(const ed25519::SigningKey identity,
                 home::load_or_create_identity(home_.identity(), entropy));
-    QUORATE_TRY(quorum_, driver::NodeConnections::make(identity, asked_));
+    QUORATE_TRY(std::vector<home::RosterNode> asked, chosen_nodes(roster(), options_.nodes));
+    QUORATE_TRY(quorum_, driver::NodeConnections::make(identity, std::move(asked)));
+    quorum_->keep_roster(keeper_);
   }
   return quorum_.get();
 }
@@ -90,7 +108,7 @@ CommandResult<Done> Client::update_roots(
     std::vector<driver::NodeDescription>& answers) {
   QUORATE_TRY(driver::NodeConnections* const nodes, quorum());
   driver::UpdatedRoots updated = driver::update_roots(
-      *nodes, {known_roots(), roster_, options_.timeout(), driver::NewRoots::pin, is_wanted},
+      *nodes, {known_roots(), roster(), options_.timeout(), driver::NewRoots::pin, is_wanted},
       std::move(answers));
   answers = std::move(updated.answers);
   for (const auto& [its_name, one] : updated.roots) {
@@ -106,12 +124,12 @@ CommandResult<ceremony::EpochRecord> Client::newest_root(
   Result<ceremony::EpochRecord> record = known_roots().find(name);
   if (record) return quorum_->newest(*std::move(record));
   if (record.error().code != Code::unknown_root) return tl::unexpected(std::move(record).error());
-  if (auto why = home::agreed_record(name, roster_, driver::heard(answers)); !why) record = why;
+  if (auto why = home::agreed_record(name, roster(), driver::heard(answers)); !why) record = why;
   // Who did not answer may be all that is missing.
   CommandError missing =
       command_error(std::move(record).error(), "`quorate root list` shows all roots").value();
   for (const driver::NodeDescription& answer : answers) {
-    if (answer.description) continue;
+    if (answer.description || answer.node.is_retired) continue;
     const Error& error = answer.description.error();
     if (missing.code != quorate::name(Code::equivocation)) missing.exit = Exit::too_few;
     missing.nodes.push_back(

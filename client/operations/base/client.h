@@ -36,8 +36,6 @@ struct ClientOptions {
   }
 };
 
-class RosterKeeper;
-
 class Client {
  public:
   Client(Client&&) = default;
@@ -54,6 +52,8 @@ class Client {
   // With what was learned from the nodes' cards, which may be more after any call that asks the
   // nodes. A reference stays valid, and shows the roster as it was.
   const home::Roster& roster() const;
+  // After roster.toml was changed. Connects to the new nodes, if it has connected to the others.
+  [[nodiscard]] CommandResult<Done> read_roster_again();
   const home::Defaults& defaults() const { return defaults_; }
   home::KnownRoots known_roots() const { return home::KnownRoots(home_); }
   const ClientOptions& options() const { return options_; }
@@ -100,16 +100,15 @@ class Client {
   bool is_imported(const std::string& name) const;
 
  private:
-  Client(home::Home home, home::Defaults defaults, std::shared_ptr<RosterKeeper> keeper,
-         std::vector<home::RosterNode> asked, ClientOptions options, const Observer& observer);
+  Client(home::Home home, home::Defaults defaults, std::shared_ptr<driver::RosterKeeper> keeper,
+         ClientOptions options, const Observer& observer);
   CommandResult<Done> update_roots(
       const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
       std::vector<driver::NodeDescription>& answers);
 
   home::Home home_;
   home::Defaults defaults_;
-  std::shared_ptr<RosterKeeper> keeper_;
-  std::vector<home::RosterNode> asked_;
+  std::shared_ptr<driver::RosterKeeper> keeper_;
   ClientOptions options_;
   const Observer* observer_;
   std::shared_ptr<driver::NodeConnections> quorum_;  // unique_ptr would need the whole type here

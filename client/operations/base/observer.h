@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "client/driver/forward.h"
 #include "client/operations/base/error.h"
 
 namespace quorate::operations {
@@ -31,6 +32,9 @@ class Observer {
   virtual void warn(std::string_view line) const = 0;
   // One step failed, and the operation goes on with the others.
   virtual void explain(const CommandError& error) const = 0;
+  // Which nodes don't know this client, whenever that changes. It may be the cause of a failure
+  // that follows: see for_newcomer().
+  virtual void unknown_at(const driver::Unknown& /*unknown*/) const {}
   // Fails with `usage` where nobody can be asked, and with `approval_missing` where the answer is no.
   [[nodiscard]] virtual CommandResult<Done> confirm(const Question& question) const = 0;
 };

@@ -28,7 +28,10 @@ struct NodeEntries {
 // "-" is standard input.
 [[nodiscard]] CommandResult<NodeEntries> read_node_entries(const Path& file);
 
-enum class Clash { refuse, replace };  // an entry that has the name, the address or a key of a new one
+enum class Clash {
+  refuse,
+  replace
+};  // an entry that has the name, the address or a key of a new one
 
 struct RosterAddition {
   std::vector<NodeEntries> entries;
@@ -44,8 +47,8 @@ struct RosterChange {
 
 // Writes all or nothing, makes the roster if there is none, and keeps its comments. Another address
 // for the same node is no clash. Fails with `usage` for a clash, and for another quorum's card.
-[[nodiscard]] CommandResult<std::vector<RosterChange>> add_to_roster(const home::Home& home,
-                                                                     const RosterAddition& addition);
+[[nodiscard]] CommandResult<std::vector<RosterChange>> add_to_roster(
+    const home::Home& home, const RosterAddition& addition);
 // The same for a client that is open: its roster() has the nodes afterwards, and it connects to them.
 [[nodiscard]] CommandResult<std::vector<RosterChange>> add_nodes(Client& client,
                                                                  const RosterAddition& addition);

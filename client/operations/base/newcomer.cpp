@@ -1,0 +1,38 @@
+#include "client/operations/base/newcomer.h"
+
+#include <algorithm>
+
+#include "platform/text/joined.h"
+
+namespace quorate::operations {
+
+CommandError for_newcomer(CommandError error, const driver::Unknown& unknown) {
+  const auto is_unknown_there = [&](const NodeOutcome& node) {
+    return std::ranges::count(unknown.at, node.node) > 0;
+  };
+  const bool may_be_cause =
+      error.exit == Exit::too_few || std::ranges::any_of(error.nodes, is_unknown_there);
+  if (unknown.at.empty() || !may_be_cause) return error;
+
+  const bool is_one = unknown.at.size() == 1;
+  const std::string who_does_not =
+      joined(unknown.at) + (is_one ? " does not" : " don't") + " know this computer yet";
+  const std::string send = std::string("send ") + (is_one ? "its operator" : "their operators") +
+                           " the card that `quorate join NAME` prints";
+  if (unknown.is_known_elsewhere) {
+    error.next = who_does_not + ": " + send + (error.next.empty() ? "" : "; also, " + error.next);
+    return error;
+  }
+  // One node may be all that has answered, and it does not speak for the others.
+  error.what = is_one ? who_does_not : "the nodes don't know this computer yet";
+  switch (unknown.login) {
+    case driver::Unknown::Login::not_offered: error.next = send; break;
+    case driver::Unknown::Login::perhaps: error.next = "try `quorate login`, or " + send; break;
+    case driver::Unknown::Login::offered:
+      error.next = "for an SSH certificate, run `quorate login`; for anything else, " + send;
+      break;
+  }
+  return error;
+}
+
+}  // namespace quorate::operations

@@ -1,0 +1,277 @@
+#include "client/operations/base/roster_changes.h"
+
+#include <algorithm>
+
+#include "client/driver/node_connections.h"
+#include "client/driver/roster_keeper.h"
+#include "client/home/learned.h"
+#include "client/roster/follow.h"
+#include "platform/text/utf8.h"
+#include "proto/card/node_card.h"
+#include "proto/layout/reader.h"
+
+namespace quorate::operations {
+namespace {
+
+using home::RosterNode;
+using What = RosterChange::What;
+
+// Where several cards stand in one file, each ends with the last line of its armour.
+std::vector<std::string_view> cards_in(std::string_view text) {
+  constexpr std::string_view last_line = "-----END ";
+  std::vector<std::string_view> out;
+  while (text.find(last_line) != text.rfind(last_line)) {
+    const std::size_t end = text.find('\n', text.find(last_line));
+    if (end == text.npos) break;
+    out.push_back(text.substr(0, end + 1));
+    text.remove_prefix(end + 1);
+  }
+  out.push_back(text);
+  return out;
+}
+
+CommandResult<NodeEntries> entries_of_cards(std::string_view text, const std::string& file) {
+  NodeEntries out{file, "", {}};
+  for (const std::string_view one : cards_in(text)) {
+    const Result<card::SignedNodeCard> read = card::parse_node_card(one);
+    if (!read) return usage(file + ": " + read.error().message, "ask for the node's card again");
+    if (!out.quorum.empty() && out.quorum != read->card.quorum)
+      return usage(file + " has cards of different quorums", "add those of one quorum only");
+    out.quorum = read->card.quorum;
+    out.nodes.push_back(roster::node_of(read->card));
+    out.cards.push_back(read->signed_card);
+  }
+  return out;
+}
+
+// What two entries must not share; empty if they share nothing.
+std::string_view shared_by(const RosterNode& one, const RosterNode& other) {
+  if (one.name == other.name) return "name";
+  if (one.address == other.address) return "address";
+  const auto has = [&](const ed25519::Point& key) {
+    return other.identity == key || other.cosigner == key;
+  };
+  return has(one.identity) || has(one.cosigner) ? "key" : "";
+}
+
+// A home's two files, changed in memory and then stored.
+class RosterEdit {
+ public:
+  static CommandResult<RosterEdit> open(const home::Home& home) {
+    RosterEdit out(home);
+    QUORATE_TRY(out.text_, home::read_file(home.roster(), home::roster_limit));
+    QUORATE_TRY(out.written_, home::parse_roster(out.text_, home.roster().string()));
+    out.learned_ = home::load_learned(home, out.written_);
+    return out;
+  }
+  static RosterEdit make(const home::Home& home, const std::string& quorum) {
+    RosterEdit out(home);
+    out.written_.quorum = quorum;
+    return out;
+  }
+
+  const std::string& quorum() const { return written_.quorum; }
+  home::Roster roster() const { return home::merged(written_, learned_); }
+
+  CommandResult<Done> add(const RosterNode& node, Clash clash, const std::string& file) {
+    const home::Roster before = roster();
+    for (const RosterNode& other : before.nodes) {
+      const std::string_view shared = shared_by(node, other);
+      if (other.identity == node.identity || shared.empty()) continue;
+      // Its address and its cosigner are only its own word, and must keep nobody out.
+      if (other.is_learned && shared != "name") continue;
+      if (clash == Clash::refuse) {
+        return usage(file + ": " + node.name + " has the " + std::string(shared) + " of " +
+                         other.name + ", which is another node of the roster",
+                     "if it takes that node's place, use `quorate roster add --replace`");
+      }
+      remove(other);
+    }
+    const auto old = std::ranges::find(written_.nodes, node.identity, &RosterNode::identity);
+    if (old == written_.nodes.end()) {
+      written_.nodes.push_back(node);
+      changes_.push_back({What::added, node});
+      return Done{};
+    }
+    const bool is_same = old->name == node.name && old->operator_name == node.operator_name &&
+                         old->cosigner == node.cosigner;
+    if (!is_same && clash == Clash::refuse) {
+      return usage(
+          file + " gives " + old->name + " another name, operator or cosigner than the roster does",
+          "if the file is right, use `quorate roster add --replace`");
+    }
+    const What what = old->address == node.address ? What::unchanged : What::moved;
+    changes_.push_back({is_same ? what : What::replaced, node});
+    *old = node;
+    return Done{};
+  }
+
+  void remove(const RosterNode& node) {
+    const ed25519::Point& who = node.identity;
+    std::erase_if(written_.nodes, [&](const RosterNode& one) { return one.identity == who; });
+    std::erase_if(learned_.entries, [&](const auto& one) { return one.node.identity == who; });
+    for (auto* const set : {&learned_.members, &learned_.voters, &learned_.retired})
+      set->erase(who);
+    learned_.removed.insert_or_assign(node.name, who);
+    changes_.push_back({What::removed, node});
+  }
+
+  // More than half of roster.toml can vouch for a new root. Were nodes only ever taken out of it,
+  // while their successors are learned, that would in the end be one node.
+  void write_down_voters() {
+    const home::Roster now = roster();
+    for (const RosterNode& node : now.nodes) {
+      const auto clashes = [&](const RosterNode& other) { return !shared_by(node, other).empty(); };
+      if (!node.is_learned || !node.has_vote || std::ranges::any_of(written_.nodes, clashes))
+        continue;
+      written_.nodes.push_back(
+          {node.name, node.operator_name, node.address, node.identity, node.cosigner});
+      changes_.push_back({What::added, written_.nodes.back()});
+    }
+  }
+
+  CommandResult<std::vector<RosterChange>> store() {
+    const std::string file = home_.roster().string();
+    if (written_.nodes.empty())
+      return usage(file + " would have no node", "add the new nodes first: `quorate roster add`");
+    std::string text = home::format(written_);
+    QUORATE_CHECK(home::parse_roster(text, file));
+    if (!text_.empty()) {
+      QUORATE_TRY(text, home::with_nodes(text_, written_, file));
+    }
+    if (text != text_)
+      QUORATE_CHECK(home::write_file(home_.roster(), text, 0644, home::Existing::replace));
+    if (std::ranges::count(changes_, What::removed, &RosterChange::what) > 0) {
+      learned_.quorum = written_.quorum;
+      QUORATE_CHECK(home::save_learned(home_, learned_));
+    }
+    return changes_;
+  }
+
+ private:
+  explicit RosterEdit(home::Home home) : home_(std::move(home)) {}
+
+  home::Home home_;
+  std::string text_;  // empty: there is no roster yet
+  home::Roster written_;
+  home::Learned learned_;
+  std::vector<RosterChange> changes_;
+};
+
+CommandResult<RosterEdit> edit_for(const home::Home& home, const RosterAddition& addition) {
+  if (home::is_there(home.roster())) return RosterEdit::open(home);
+  std::string quorum = addition.quorum;
+  for (const NodeEntries& entries : addition.entries) {
+    if (quorum.empty()) quorum = entries.quorum;
+  }
+  if (!layout::is_name(quorum)) {
+    return usage("a new roster needs the name of its quorum: 1 to 63 of a-z, 0-9 and -",
+                 "give the nodes' cards (`quorate-node card DIR`), or use `quorate roster add "
+                 "--quorum NAME`");
+  }
+  return RosterEdit::make(home, quorum);
+}
+
+}  // namespace
+
+CommandResult<NodeEntries> read_node_entries(const Path& file) {
+  const std::string shown = file == "-" ? "standard input" : utf8::printable(file.string());
+  const Result<std::string> text = home::read_file(file, home::roster_limit);
+  if (!text) return usage(text.error().message, "name a roster, or a node's card");
+  Result<settings::Section> top = settings::Section::parse(*text, shown);
+  // Before the cards, since a roster may have had cards appended to it.
+  if (top && (top->has("version") || top->has("quorum"))) {
+    QUORATE_TRY(home::Roster whole, home::parse_roster(*text, shown));
+    return NodeEntries{shown, std::move(whole.quorum), std::move(whole.nodes)};
+  }
+  // Of a person's card too, so that the message says what it is.
+  if (card::is_node_card(*text) || text->find("-----BEGIN ") != std::string::npos)
+    return entries_of_cards(*text, shown);
+  if (!top) return command_error(std::move(top).error(), "name a roster, or a node's card");
+  QUORATE_TRY(std::vector<settings::Section> sections,
+              top->sections("node", home::roster_nodes_limit));
+  if (sections.empty()) return usage(shown + " names no node", "name a roster, or a node's card");
+  NodeEntries out{shown, "", {}};
+  for (settings::Section& section : sections) {
+    QUORATE_TRY(RosterNode node, home::read_roster_node(section));
+    QUORATE_CHECK(section.finish());
+    out.nodes.push_back(std::move(node));
+  }
+  QUORATE_CHECK(top->finish());
+  return out;
+}
+
+CommandResult<std::vector<RosterChange>> add_to_roster(const home::Home& home,
+                                                       const RosterAddition& addition) {
+  QUORATE_TRY(RosterEdit edit, edit_for(home, addition));
+  const auto check_quorum = [&](const std::string& quorum,
+                                const std::string& where) -> CommandResult<Done> {
+    if (quorum.empty() || quorum == edit.quorum()) return Done{};
+    return usage(where + " is for the quorum " + utf8::printable(quorum) +
+                     ", and this home is for " + edit.quorum(),
+                 "each quorum has a home of its own: name another with --home");
+  };
+  QUORATE_CHECK(check_quorum(addition.quorum, "the addition"));
+  std::vector<RosterNode> given;
+  for (const NodeEntries& entries : addition.entries) {
+    QUORATE_CHECK(check_quorum(entries.quorum, entries.file));
+    for (const RosterNode& node : entries.nodes) {
+      if (std::ranges::count(given, node) > 0) continue;
+      for (const RosterNode& other : given) {
+        const std::string_view shared = shared_by(node, other);
+        if (shared.empty()) continue;
+        return usage(entries.file + ": " + node.name + " has the " + std::string(shared) + " of " +
+                         other.name + ", which is to be added too",
+                     "give one entry for each node");
+      }
+      given.push_back(node);
+      QUORATE_CHECK(edit.add(node, addition.clash, entries.file));
+    }
+  }
+  return edit.store();
+}
+
+CommandResult<std::vector<RosterChange>> add_nodes(Client& client, const RosterAddition& addition) {
+  QUORATE_TRY(std::vector<RosterChange> changes, add_to_roster(client.home(), addition));
+  QUORATE_CHECK(client.read_roster_again());
+  return changes;
+}
+
+CommandResult<std::vector<RosterChange>> remove_from_roster(const home::Home& home,
+                                                            const std::vector<std::string>& names) {
+  QUORATE_TRY(RosterEdit edit, RosterEdit::open(home));
+  const home::Roster before = edit.roster();
+  for (const std::string& one : std::set<std::string>(names.begin(), names.end())) {
+    const RosterNode* const node = before.find(one);
+    if (node == nullptr) {
+      return usage("the roster has no node called " + utf8::printable(one),
+                   "`quorate roster show --all` shows its nodes");
+    }
+    edit.remove(*node);
+  }
+  edit.write_down_voters();
+  return edit.store();
+}
+
+std::vector<std::string> bring_cards(Client& client, std::span<const layout::Signed> cards) {
+  std::vector<std::string> silent;
+  const CommandResult<driver::NodeConnections*> quorum = client.quorum();
+  if (!quorum) {
+    client.observer().warn(quorum.error().what);
+    for (const RosterNode& node : client.roster().nodes) silent.push_back(node.name);
+    return silent;
+  }
+  const driver::Milliseconds timeout = client.options().timeout();
+  const std::vector<driver::NodeDescription> answers =
+      driver::describe(**quorum, timeout, driver::Patience::first_failure);
+  driver::RosterKeeper& keeper = *(*quorum)->keeper();
+  keeper.learn(**quorum);
+  silent = keeper.carry_cards(**quorum, answers, cards, timeout);
+  for (const auto& [node, said] : answers) {
+    const RosterNode* const now = client.roster().find(node.identity);
+    if (!said && now != nullptr && !now->is_retired) silent.push_back(node.name);
+  }
+  return silent;
+}
+
+}  // namespace quorate::operations
