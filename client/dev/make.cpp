@@ -7,6 +7,7 @@
 #include "client/dev/node_file.h"
 #include "client/dev/port.h"
 #include "client/dev/process.h"
+#include "client/home/defaults.h"
 #include "client/home/home.h"
 #include "client/home/identity.h"
 #include "crypto/base/hex.h"
@@ -96,6 +97,11 @@ Status make(const Place& place, const Params& params, Entropy& entropy, const Pr
   QUORATE_TRY(std::string approver, make_ssh_key(client.folder(), "approver"));
   const People people{identity.public_key(), std::move(administrator), std::move(requester),
                       std::move(approver)};
+  // What the policy of node_file.cpp allows.
+  const std::vector<home::DefaultChange> defaults = {
+      {"name", "requester"},        {"ssh_user_root", "ssh-users"}, {"principals", "alice"},
+      {"ssh_user_validity", "+8h"}, {"sign_root", "files"},         {"namespace", "file"}};
+  QUORATE_CHECK(home::change_defaults(client, defaults));
 
   // The last one is for an ACME front end.
   QUORATE_TRY(const std::vector<std::uint16_t> ports, free_ports(params.nodes + 1));

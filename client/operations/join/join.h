@@ -28,12 +28,21 @@ struct MadeHome {
 // with `usage`, and changes nothing, if it is another quorum's or says something else of a node.
 [[nodiscard]] CommandResult<MadeHome> make_home(const HomeParams& params);
 
+// ~/.ssh/id_ed25519, whether it exists or not. Fails with `usage` where $HOME is not set.
+[[nodiscard]] CommandResult<Path> usual_ssh_key();
+
+// Has ssh-keygen make an Ed25519 key, unless KEY.pub exists, and returns whether it did. The key has
+// no passphrase unless ssh-keygen may ask for one. Fails with `usage` if KEY exists without KEY.pub.
+[[nodiscard]] CommandResult<bool> make_missing_key(const Path& key, const std::string& comment,
+                                                   bool may_ask_passphrase);
+
 struct JoinParams {
   HomeParams home;
-  std::string name;
+  std::string name;  // empty: the home's
   // A private key or its .pub. None: the home's, else ~/.ssh/id_ed25519 for a person, else
   // `requester` in the home. A missing one is made.
   std::optional<Path> key{};
+  // A person who is no administrator stays what the home's last card says.
   card::Kind kind = card::Kind::person;
   bool is_administrator = false;  // the card asks for that, and the key also signs proposals
   // Whether ssh-keygen may ask for a new key's passphrase. Never for a server or a timer.

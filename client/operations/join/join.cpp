@@ -1,0 +1,120 @@
+#include "client/operations/join/join.h"
+
+#include "client/home/identity.h"
+#include "client/operations/base/roster_changes.h"
+#include "client/operations/join/set_defaults.h"
+#include "crypto/base/system_entropy.h"
+#include "proto/layout/reader.h"
+#include "proto/ssh/key_text.h"
+
+namespace quorate::operations {
+namespace {
+
+CommandResult<std::string> name_to_join_as(const JoinParams& params, const home::Home& home,
+                                           const home::Defaults& defaults) {
+  const std::string& chosen = params.name.empty() ? defaults.name : params.name;
+  if (chosen.empty()) {
+    return usage("this home has no name yet",
+                 "give yours first, as in `quorate join bob --roster roster.toml`");
+  }
+  if (!layout::is_name(chosen))
+    return usage("NAME has 1 to 63 characters of a-z, 0-9 and -, and does not begin with -");
+  if (!defaults.name.empty() && defaults.name != chosen) {
+    return usage(
+        "the home " + home.folder().string() + " belongs to " + defaults.name,
+        "name another with --home, or rename it with `quorate defaults name=" + chosen + "`");
+  }
+  return chosen;
+}
+
+std::optional<card::PersonCard> last_card_of(const home::Home& home) {
+  if (!home::is_there(home.card())) return std::nullopt;
+  Result<card::PersonCard> last =
+      card::parse_person_card(home::read_file(home.card(), card::file_limit).value_or(""));
+  if (!last) return std::nullopt;
+  return *std::move(last);
+}
+
+// The private key's file, which need not exist.
+CommandResult<Path> key_to_join_with(std::optional<Path> named, card::Kind kind,
+                                     const home::Home& home) {
+  if (!named) {
+    const Result<Path> own = home.requester_key({});
+    if (!own && kind == card::Kind::person) return usual_ssh_key();
+    named = own.value_or(home.folder() / "requester");
+  }
+  if (named->extension() == ".pub") named->replace_extension();
+  return *std::move(named);
+}
+
+CommandResult<ssh::PublicKey> public_half_of(const Path& key) {
+  const std::string file = key.string() + ".pub";
+  QUORATE_TRY(const std::string text, home::read_file(file, ssh::key_text_limit));
+  Result<ssh::PublicKey> read = ssh::read_key(text);
+  if (read) return *std::move(read);
+  return usage(file + " holds no SSH public key that can be used: " + read.error().message,
+               "name another key with --key");
+}
+
+}  // namespace
+
+CommandResult<MadeHome> make_home(const HomeParams& params) {
+  QUORATE_TRY(home::Home home, home::Home::locate(params.home, home::Environment::of_process()));
+  RosterAddition addition;
+  for (const Path& file : params.roster) {
+    QUORATE_TRY(NodeEntries entries, read_node_entries(file));
+    addition.entries.push_back(std::move(entries));
+  }
+  if (!addition.entries.empty()) QUORATE_CHECK(add_to_roster(home, addition));
+  QUORATE_CHECK(home::make_folder(home.folder()));
+  const bool is_new = !home::is_there(home.identity());
+  SystemEntropy entropy;
+  QUORATE_TRY(const ed25519::SigningKey identity,
+              home::load_or_create_identity(home.identity(), entropy));
+  const bool has_roster = home::is_there(home.roster());
+  return MadeHome{std::move(home), identity.public_key(), is_new, has_roster};
+}
+
+CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
+  QUORATE_TRY(const home::Home home,
+              home::Home::locate(params.home.home, home::Environment::of_process()));
+  QUORATE_TRY(const home::Defaults defaults, home::load_defaults(home));
+  QUORATE_TRY(const std::string who, name_to_join_as(params, home, defaults));
+  card::Kind kind = params.kind;
+  bool is_administrator = params.is_administrator;
+  const std::optional<card::PersonCard> last = last_card_of(home);
+  if (last && last->name == who && kind == card::Kind::person && !is_administrator) {
+    kind = last->kind;
+    is_administrator = last->asks_to_administer;
+  }
+  if (is_administrator && kind != card::Kind::person)
+    return usage("only a person can be an administrator, and no server or timer");
+  QUORATE_TRY(const Path key, key_to_join_with(params.key ? params.key : defaults.key, kind, home));
+
+  QUORATE_TRY(MadeHome made, make_home(params.home));
+  const bool may_ask = params.may_ask_passphrase && kind == card::Kind::person;
+  QUORATE_TRY(const bool is_key_new, make_missing_key(key, who, may_ask));
+  if (is_key_new)
+    observer.note("made a new SSH key" + std::string(may_ask ? "" : " without a passphrase") +
+                  ", " + key.string());
+  QUORATE_TRY(ssh::PublicKey public_key, public_half_of(key));
+  card::PersonCard made_card{who, made.identity, {std::move(public_key)}, kind, is_administrator};
+  QUORATE_CHECK(card::check(made_card));
+
+  // Without the private half, an agent has the key.
+  const std::string named = home::is_there(key) ? key.string() : key.string() + ".pub";
+  std::vector<home::DefaultChange> changes = {{"name", who}};
+  if (!defaults.key || params.key) changes.push_back({"key", named});
+  // An administrator's key that its owner has set apart stays.
+  const bool had_one_key = !defaults.admin_key || defaults.admin_key == defaults.key;
+  if (params.is_administrator || (is_administrator && params.key && had_one_key))
+    changes.push_back({"admin_key", named});
+  QUORATE_TRY(const home::Defaults stored, set_defaults(home, std::move(changes)));
+  if (last != made_card) {
+    QUORATE_CHECK(
+        home::write_file(home.card(), card::format(made_card), 0644, home::Existing::replace));
+  }
+  return Joined{std::move(made), stored.key.value_or(named), is_key_new, std::move(made_card)};
+}
+
+}  // namespace quorate::operations
