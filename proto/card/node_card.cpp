@@ -9,6 +9,7 @@
 #include "platform/text/characters.h"
 #include "platform/text/saved.h"
 #include "platform/text/split.h"
+#include "proto/card/received.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
 #include "proto/ssh/armour.h"
@@ -16,7 +17,6 @@
 namespace quorate::card {
 namespace {
 
-constexpr std::string_view node_armour = "QUORATE NODE CARD";
 constexpr std::size_t host_limit = 255;
 constexpr std::size_t signature_size = std::tuple_size_v<ed25519::Signature>;
 
@@ -88,7 +88,7 @@ std::string_view without_leading(std::string_view text, std::string_view charact
 Status check_entry(std::string_view text, const NodeCard& card) {
   const auto entry = entry_of(card);
   while (!text.empty()) {
-    const std::string_view line = without_leading(take_until(text, '\n'), "> ");
+    const std::string_view line = without_leading(take_until(text, '\n'), ">| ");
     for (const auto& [key, value] : entry) {
       if (!line.starts_with(key)) continue;
       std::string_view rest = without_leading(line.substr(key.size()), " ");
@@ -142,22 +142,18 @@ Result<std::string> format(const layout::Signed& signed_card) {
   return text;
 }
 
-bool is_node_card(std::string_view text) {
-  return ssh::has_armour(node_armour, saved::narrowed(text));
-}
+bool is_node_card(std::string_view text) { return has_card(node_armour, text); }
 
 Result<SignedNodeCard> parse_node_card(std::string_view text) {
   QUORATE_TRY(const std::string tidy, saved::tidied(saved::narrowed(text)));
-  if (!ssh::has_armour(node_armour, tidy)) {
+  if (!is_node_card(text)) {
     return fail(Code::malformed,
-                ssh::has_armour("QUORATE CARD", tidy)
+                has_card(person_armour, text)
                     ? "this is a person's card, which is for `quorate-node admit`"
                     : "this is not a node's card; `quorate-node card DIR -o FILE` writes one");
   }
-  std::string bare = tidy;
-  std::ranges::replace(bare, '#', ' ');
   QUORATE_TRY(const Bytes both,
-              ssh::from_armour(node_armour, bare, node_card_body_limit + signature_size));
+              card_bytes(node_armour, text, node_card_body_limit + signature_size));
   if (both.size() <= signature_size) return fail(Code::malformed, "the node's card is too short");
   const auto end = both.end() - static_cast<std::ptrdiff_t>(signature_size);
   layout::Signed signed_card{Bytes(both.begin(), end), {}};

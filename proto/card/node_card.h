@@ -54,7 +54,7 @@ struct SignedNodeCard {
 // The file: a `[[node]]` entry that can be appended to roster.toml, and the signed card in comments
 // below it. Fails as verify().
 [[nodiscard]] Result<std::string> format(const layout::Signed& signed_card);
-// Reads that file as mail and editors leave it. Fails as verify(), and with `malformed` if the entry
+// Reads that file as chat, mail and editors leave it. Fails as verify(), and with `malformed` if the entry
 // was edited so that it differs from what the node signed. The caller adds the file's name.
 [[nodiscard]] Result<SignedNodeCard> parse_node_card(std::string_view text);
 // Whether the text has a node's card, good or bad.

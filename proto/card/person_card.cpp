@@ -4,7 +4,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
-#include "proto/card/node_card.h"
+#include "proto/card/received.h"
 #include "proto/layout/labelled.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
@@ -14,7 +14,6 @@
 namespace quorate::card {
 namespace {
 
-constexpr std::string_view person_armour = "QUORATE CARD";
 constexpr std::uint8_t person_version = 1;
 constexpr std::size_t person_body_limit = 256 + most_keys * (4 + ssh::public_blob_limit);
 constexpr std::size_t code_bytes = 10;
@@ -87,9 +86,8 @@ std::string format(const PersonCard& card) {
 }
 
 Result<PersonCard> parse_person_card(std::string_view text) {
-  const Result<Bytes> body = ssh::from_armour(person_armour, text, person_body_limit);
-  if (!body && !ssh::has_armour(person_armour, text)) {
-    if (is_node_card(text))
+  if (!has_card(person_armour, text)) {
+    if (has_card(node_armour, text))
       return fail(Code::malformed, "this is a node's card, which is for `quorate roster add`");
     return fail(
         Code::malformed,
@@ -97,6 +95,7 @@ Result<PersonCard> parse_person_card(std::string_view text) {
                                              : "this has no line -----BEGIN QUORATE CARD-----") +
             "; `quorate join NAME --key KEY -o FILE` writes a card");
   }
+  const Result<Bytes> body = card_bytes(person_armour, text, person_body_limit);
   Result<PersonCard> card =
       body ? read_person_body(*body) : Result<PersonCard>(tl::unexpected(body.error()));
   if (card) return card;

@@ -40,7 +40,7 @@ struct PersonCard {
 
 // A sentence for people, and the armour "QUORATE CARD". The card must pass check().
 std::string format(const PersonCard& card);
-// Reads the armour as mail and editors leave it, and nothing around it. Fails with `malformed`,
+// Reads the armour as chat, mail and editors leave it, and nothing around it. Fails with `malformed`,
 // `too_large` or `key_not_allowed`; a node's card and an SSH key are named as such. The caller adds
 // the file's name.
 [[nodiscard]] Result<PersonCard> parse_person_card(std::string_view text);
