@@ -127,10 +127,10 @@ std::string list_line(const std::string& key, const Items& items, TextOf text_of
 
 // A comment must not add a line, or words that a reader takes for another key.
 std::string key_line(const PersonFile::Key& key) {
+  if (!utf8::is_printable(key.comment)) return key.key.line("");
   const std::string line = key.key.line(key.comment);
   const Result<ssh::PublicKey> again = ssh::read_key(line);
-  const bool is_harmless = utf8::is_printable(key.comment) && again && *again == key.key;
-  return is_harmless ? line : key.key.line("");
+  return again && *again == key.key ? line : key.key.line("");
 }
 
 }  // namespace
