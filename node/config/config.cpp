@@ -1,5 +1,4 @@
 #include "node/config/config.h"
-#include "node/config/web.h"
 
 #include <algorithm>
 
@@ -237,11 +236,6 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file,
         "--role administrator`");
   }
   return config;
-}
-
-Result<std::optional<WebSettings>> parse_web(std::string_view text, const std::string& file) {
-  QUORATE_TRY(Section section, Section::parse(text, file));
-  return read_web(section);
 }
 
 Result<std::string> initial_text(const InitialConfig& initial) {

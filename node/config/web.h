@@ -3,11 +3,7 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
-#include <string_view>
-
-#include "crypto/base/result.h"
 
 namespace quorate::config {
 
@@ -19,9 +15,5 @@ struct WebSettings {
 
   friend bool operator==(const WebSettings&, const WebSettings&) = default;
 };
-
-// Of a text that parse() accepts. None: nothing is served.
-[[nodiscard]] Result<std::optional<WebSettings>> parse_web(std::string_view text,
-                                                           const std::string& file);
 
 }  // namespace quorate::config

@@ -2,7 +2,6 @@
 // line and what was expected.
 
 #include "node/config/config.h"
-#include "node/config/web.h"
 
 #include <gtest/gtest.h>
 
@@ -152,14 +151,10 @@ TEST(NodeConfig, MayInsistOnLockedMemory) {
 }
 
 TEST(NodeConfig, ServesNoPageUntilItIsToldWhere) {
-  EXPECT_FALSE(parse_web(valid(), "node.toml")->has_value());
+  EXPECT_FALSE(parse(valid(), "node.toml").value().web);
   const std::string text = valid() + "[web]\nlisten = \"[::1]:9201\"\n";
   EXPECT_EQ(complaint(text), "accepted");
-  const auto web = parse_web(text, "node.toml");
-  ASSERT_TRUE(web.has_value() && web->has_value());
-  EXPECT_EQ((*web)->host, "::1");
-  EXPECT_EQ((*web)->port, 9201);
-  EXPECT_FALSE((*web)->is_public);
+  EXPECT_EQ(parse(text, "node.toml").value().web, (WebSettings{"::1", 9201, false}));
   EXPECT_NE(complaint(valid() + "[web]\npublic = true\n").find("`listen` is missing"),
             std::string::npos);
 }
@@ -177,10 +172,53 @@ TEST(NodeConfig, WhoMayAskStandsElsewhere) {
             std::string::npos);
 }
 
-TEST(NodeConfig, MoreAdministratorsThanThereAreCannotBeNeeded) {
-  EXPECT_NE(complaint(with("administrators_needed = 1", "administrators_needed = 2"))
-                .find("at most the 1 persons"),
-            std::string::npos);
+// An error would keep a dismissed administrator in force at a reload.
+TEST(NodeConfig, TooFewAdministratorsGiveAWarningAndTheNumberStands) {
+  EXPECT_TRUE(parse(valid(), "node.toml").value().warnings.empty());
+  const NodeConfig config =
+      parse(with("administrators_needed = 1", "administrators_needed = 2"), "node.toml").value();
+  EXPECT_EQ(config.administrators_needed, 2U);
+  EXPECT_THAT(config.warnings,
+              ::testing::ElementsAre(::testing::StartsWith(
+                  "node.toml:6: `administrators_needed` is 2, but this node has only 1")));
+}
+
+TEST(NodeConfig, AnAddressIsOneThatClientsCanReach) {
+  const auto at = [](const std::string& address) {
+    return with("version = 1", "version = 1\naddress = '" + address + "'");
+  };
+  EXPECT_EQ(parse(at("alpha.example:7201"), "node.toml").value().address.value().host,
+            "alpha.example");
+  for (const char* wrong : {"0.0.0.0:7201", "[::]:7201", "alpha.example"})
+    EXPECT_TRUE(complaint(at(wrong)).starts_with("node.toml:2: `address`")) << wrong;
+}
+
+TEST(NodeConfig, OnWaitingIsAProgramAndItsArgumentsAndNeverAShellLine) {
+  const auto running = [](const std::string& value) {
+    return with("version = 1", "version = 1\non_waiting = " + value);
+  };
+  using Words = std::vector<std::string>;
+  EXPECT_EQ(parse(running("'tell me'"), "node.toml").value().on_waiting, Words{"tell me"});
+  EXPECT_EQ(parse(running("['tell', 'a b']"), "node.toml").value().on_waiting,
+            (Words{"tell", "a b"}));
+  for (const char* wrong : {"''", "['', 'a']", "1", "[1]", "[\"a\\u0000b\"]"})
+    EXPECT_TRUE(complaint(running(wrong)).starts_with("node.toml:2: ")) << wrong;
+}
+
+TEST(NodeConfig, AReloadTakesPeopleAndNamesWhatNeedsARestart) {
+  const NodeConfig running = parse(valid(), "node.toml").value();
+  EXPECT_TRUE(apply_changes(running, running).needs_restart.empty());
+  std::string text = with("127.0.0.1:7201\"", "127.0.0.1:7202\"\non_waiting = 'tell'\nthreads = 2");
+  text.erase(text.find("[[client]]"));
+  const Applied applied = apply_changes(
+      running, parse(text + "[validation]\n[web]\nlisten = '[::1]:9201'\n", "node.toml").value());
+  EXPECT_THAT(applied.needs_restart,
+              ::testing::ElementsAre("listen", "threads", "validation", "web"));
+  EXPECT_EQ(applied.config.listen_port, 7201);
+  EXPECT_FALSE(applied.config.web || applied.config.validation);
+  EXPECT_THAT(applied.config.on_waiting, ::testing::ElementsAre("tell"));
+  EXPECT_EQ(applied.config.find_client(running.clients[0].identity), nullptr);
+  EXPECT_FALSE(applied.config.people.has_role("alice", PersonRole::administrator));
 }
 
 TEST(NodeConfig, ReadsEveryKeyOfValidation) {
