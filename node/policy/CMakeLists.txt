@@ -11,5 +11,5 @@ quorate_module(node/policy
          quorate::node_policy_matching
          quorate::proto_ssh quorate::proto_record quorate::proto_request quorate::proto_details
          quorate::proto_acme quorate::proto_statement quorate::proto_subject
-  PRIVATE quorate::proto_layout quorate::platform_settings nlohmann_json::nlohmann_json
+  PRIVATE quorate::proto_layout quorate::proto_release quorate::platform_settings nlohmann_json::nlohmann_json
           sodium quorate::platform_text)

@@ -153,8 +153,8 @@ struct Contents {
   std::vector<details::Successor> successors;
   std::vector<details::ProfileDigest> profile_digests;
   std::vector<details::GroupDigest> group_digests;
-  std::map<std::string, Place>
-      places;  // of all that must be unique: "group admins", "key SHA256:..."
+  // Of all that must be unique: "group admins", "key SHA256:..."
+  std::map<std::string, Place> places;
   std::vector<std::string> warnings;  // what loading found: a sentence each
   bool has_people_folder = false;
   std::string people_json;

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "node/policy/matching/assignment.h"
 #include "node/policy/load.h"
+#include "node/policy/matching/assignment.h"
 #include "node/policy/rules.h"
 #include "proto/request/request.h"
 

@@ -100,7 +100,6 @@ Table policies() {
   row("a person twice", "\"carol\"\nkeys", "\"alice\"\nkeys");
   row("one key under two persons", line_of(3), line_of(2));
   row("a person whose name could be a token's", "\"carol\"\nkeys", "\"corp:carol\"\nkeys");
-  row("an empty group", "members = [\"alice\", \"bob\"]", "members = []");
   row("a member who is nobody", "\"alice\", \"bob\"", "\"alice\", \"mallory\"");
   row("a group that is not there", "groups = [\"engineers\"]", "groups = [\"engineer\"]");
   row("an issuer over plain HTTP", "https://id", "http://id");
@@ -121,7 +120,6 @@ Table policies() {
   row("a value for a flag", "permit-pty", "permit-pty=yes");
   row("a pattern in an option's value", "permit-pty", "login@github.com=a*");
   row("0 approvals", "count = 1", "count = 0");
-  row("more approvals than people", "count = 1", "count = 3");
   row("a rate without its time", "20/1h", "20");
   row("a rate of 0", "20/1h", "0/1h");
   row("a day that is none", "Mon-Fri", "Mon-Fry");

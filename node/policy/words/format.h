@@ -13,19 +13,18 @@ namespace quorate::policy {
 // Profile by profile, what it allows and what it takes: lines that end with a line feed.
 std::string formatted(const Policy& policy);
 
-// What the file allows, and its author may not have meant: a sentence each. So far: profiles
-// that nobody can use yet; members whom no file defines; who can never
-// leave the name of the profile out, because several could take him; who could get more certificates
-// than can be revoked; and what a profile for ACME risks.
+// What the file allows, and its author may not have meant, a sentence each: profiles that nobody can
+// use yet; members whom no file defines; logins that can't succeed; who must always name the profile,
+// because several could take them; who could get more certificates than can be revoked; and what a
+// profile for ACME risks.
 std::vector<std::string> warnings(const Policy& policy);
 
 // What must change in `before` so that it means what `after` means: a line each, empty where they
 // mean the same, however they are written.
 std::vector<std::string> differences(const Policy& before, const Policy& after);
 
-// What a person could ask for and approve: a line for each profile,
-// without a line feed, with the person's name in place of {person}. Both are empty for an unknown
-// person.
+// What a person could ask for and approve: a line for each profile, without a line feed, with the
+// person's name in place of {person}. Both are empty for an unknown person.
 struct Rights {
   // "SSH user certificate of the root ssh-users (profile engineers): principals bob; ..."
   std::vector<std::string> asks;

@@ -13,9 +13,18 @@ namespace {
 
 std::string with_name(std::string text, const std::string& person) {
   constexpr std::string_view place = "{person}";
-  for (std::size_t at = text.find(place); at != std::string::npos; at = text.find(place, at))
+  for (std::size_t at = text.find(place); at != std::string::npos;
+       at = text.find(place, at + person.size()))
     text.replace(at, place.size(), person);
   return text;
+}
+
+// By the line's label too, so that a principal called `none` is shown.
+bool gives_nothing(const std::string& what, const std::string& text) {
+  if (what == "extensions" || what == "organizations") return text == "none";
+  if (what == "common name")
+    return text.starts_with("none, ") && text.find(';') == std::string::npos;
+  return (what == "command" && text == "forbidden") || (what == "source" && text == "may be named");
 }
 
 // The profile's description, without the lines that say nothing about what somebody gets.
@@ -33,9 +42,7 @@ std::vector<std::string> terms_of(const Profile& profile) {
     what.erase(what.find_last_not_of(' ') + 1);
     const std::string text(line.substr(column));
     const bool is_detail = what == "subject keys" || what == "key id" || what == "one person";
-    const bool is_usual = text == "none" || (text.starts_with("none, ") && text.find(';') == std::string::npos) || text == "forbidden" ||
-                          (what == "source" && text == "may be named");
-    if (!is_detail && !is_usual) terms.push_back(what + " " + text);
+    if (!is_detail && !gives_nothing(what, text)) terms.push_back(what + " " + text);
   }
   return terms;
 }

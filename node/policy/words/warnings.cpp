@@ -5,6 +5,8 @@
 #include <map>
 #include <utility>
 
+#include <nlohmann/json.hpp>
+
 #include "node/policy/selection.h"
 #include "node/policy/words/format.h"
 #include "node/policy/x509_rules.h"
@@ -128,10 +130,26 @@ std::vector<std::string> must_be_named(const Contents& contents) {
   return out;
 }
 
+// A login asks for one principal and the profile's extensions, and for no critical option.
+std::vector<std::string> login_warnings(const Contents& contents) {
+  std::vector<std::string> out;
+  for (const details::Login& login : contents.logins) {
+    const nlohmann::json ssh = contents.profile(login.root, login.profile)->rules->to_json();
+    const auto command = ssh.at("force_command").get<std::string>();
+    const bool needs_source = ssh.at("source_address").at("required").get<bool>();
+    if (!needs_source && (command == "forbidden" || command == "allowed")) continue;
+    out.push_back("`quorate login` is refused under profile " + login.profile +
+                  ", which requires `" + (needs_source ? "source_address" : "force_command") +
+                  "`: give logins a profile without it");
+  }
+  return out;
+}
+
 }  // namespace
 
 std::vector<std::string> warnings(const Policy& policy) {
   std::vector<std::string> out = policy.contents().warnings;
+  std::ranges::move(login_warnings(policy.contents()), std::back_inserter(out));
   std::ranges::move(must_be_named(policy.contents()), std::back_inserter(out));
   for (const Profile& profile : policy.contents().profiles) {
     if (profile.acme)

@@ -108,6 +108,13 @@ TEST(AcmeRules, AListedAccountIsItsPerson) {
   EXPECT_THAT(reason(stranger), HasSubstr(std::string("ACME:") + other_thumb));
 }
 
+TEST(AcmeRules, GroupsWithoutAnAccountGiveAWarningAndNoCertificate) {
+  const Policy policy =
+      load(replaced(acme_file("accounts = 'listed'"), "['servers']", "['engineers']"));
+  EXPECT_THAT(warnings(policy), Contains(HasSubstr("nobody in engineers has an `acme` account")));
+  EXPECT_EQ(code(judge_order(policy, {.thumb = web_thumb})), Code::requester_not_allowed);
+}
+
 TEST(AcmeRules, PinningByCaaLeavesNoAddress) {
   const Policy policy = load(acme_file("accounts = 'caa', identity = 'ca.example'"));
   EXPECT_TRUE(policy.acme_rules("tls", "acme")->caa_must_pin_account());
@@ -234,7 +241,6 @@ TEST(AcmeRules, WhatNoOrderCanMeetDoesNotLoad) {
            {acme_file("accounts = 'listed'", "dns = ['{oidc.sub}.lan']"), "dns"},
            {replaced(any, "'any'", "'listed'"), "requester"},
            {replaced(pinned, "'listed'", "'any'"), "requester"},
-           {replaced(pinned, "['servers']", "['engineers']"), "requester"},
            {replaced(pinned, "['servers']", "['servers'], evidence = 'key'"), "evidence"},
            {any + "life = '1h'\n", "life"},
            {any + "approval = [{ count = 1, groups = ['engineers'] }]\n", "approval"},

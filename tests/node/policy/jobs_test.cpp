@@ -78,10 +78,9 @@ TEST(Jobs, MayNeedPeopleWhoAgree) {
 TEST(Jobs, AreNobodyWhoApproves) {
   const std::string text =
       for_jobs(tags_of_app, "[[profile.approval]]\ncount = 1\ngroups = [\"managers\"]\n");
-  const Result<Policy> of_people = Policy::load(
-      replaced(text, "binding = \"audience\"", "audience = \"quorate\""), "policy.toml");
-  ASSERT_FALSE(of_people.has_value());
-  EXPECT_THAT(of_people.error().message, HasSubstr("counts that can be met"));
+  const Policy of_people = load(replaced(text, "binding = \"audience\"", "audience = \"quorate\""));
+  EXPECT_THAT(warnings(of_people), ::testing::Contains(HasSubstr("its approvals can't be met")));
+  EXPECT_THAT(warnings(load(text)), ::testing::IsEmpty());
 }
 
 TEST(Jobs, StandInTheReviewWithWhatChoosesThem) {

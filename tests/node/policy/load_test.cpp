@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "node/policy/words/format.h"
 #include "tests/node/policy/example.h"
 #include "tests/support/saved_as.h"
 
@@ -158,8 +159,6 @@ INSTANTIATE_TEST_SUITE_P(
         Mistake{"name_like_a_tokens", "name = \"erin\"", "name = \"corp:erin\"",
                 "name = \"corp:erin\"",
                 "`name`: expected 1 to 63 of a-z, 0-9 and -, not beginning with -"},
-        Mistake{"empty_members", "members = [\"alice\", \"bob\"]", "members = []", "members = []",
-                "`members`: expected at least one person"},
         Mistake{"member_unknown", "\"carol\", \"dave\", \"erin\"]", "\"carol\",\n\"mallory\"]",
                 "\"mallory\"", "`members`: expected names of [[person]] sections, not `mallory`"},
         Mistake{"member_twice", "\"carol\", \"dave\", \"erin\"]", "\"carol\", \"carol\"]",
@@ -286,20 +285,12 @@ INSTANTIATE_TEST_SUITE_P(
                 "`actions`: expected exact texts; only `resources` may contain `*`"},
         Mistake{"access_too_long", "max_life = \"5m\"", "max_life = \"2h\"", "max_life",
                 "`max_life`: expected at most 1h"},
-        // erin has no FIDO key.
-        Mistake{"more_than_can_touch", "count = 1", "count = 3", "[[profile.approval]]",
-                "`count`: expected at most 2: that is how many persons in release-managers "
-                "have a FIDO key (sk-…)"},
         Mistake{"approval_by_token", "evidence = \"key-touch\"", "evidence = \"oidc\"",
                 "evidence = \"oidc\"\n\n[[profile]]\nname = \"prod",
                 "`evidence`: expected key, key-touch or key-verified: an approval is signed by a "
                 "key"},
         Mistake{"count_of_nobody", "count = 1", "count = 0", "count = 0",
                 "`count`: expected a number from 1 to 15"},
-        Mistake{"nobody_can_give_it", "members = [\"carol\", \"dave\", \"erin\"]",
-                "members = [\"erin\"]", "[[profile.approval]]",
-                "`groups`: expected somebody who is named in release-managers and has a FIDO key "
-                "(sk-…), for the evidence `key-touch`"},
         Mistake{"one_bracket_too_few", "[[profile.approval]]", "[profile.approval]",
                 "[profile.approval]", "`approval`: expected sections [[profile.approval]]"}),
     [](const auto& mistake) { return std::string(mistake.param.name); });
@@ -344,41 +335,59 @@ TEST(PolicyFile, AKeyInTheMiddleOfAListIsNamedWithItsOwnLine) {
   EXPECT_THAT(complaint(text), StartsWith("policy.toml:5: `keys`: expected OpenSSH public key"));
 }
 
-TEST(PolicyFile, AGroupOfNobodyIsRefused) {
-  const std::string text = with("members = [\"carol\", \"dave\", \"erin\"]\n", "");
-  EXPECT_THAT(complaint(text), HasSubstr("the group `release-managers` is empty"));
+// A file that did not load would keep the old one in force, and with it whoever was dismissed.
+TEST(PolicyFile, AGroupOfNobodyLoadsAndApprovesNothing) {
+  for (const char* members : {"", "members = []\n"}) {
+    const Policy policy = load(with("members = [\"carol\", \"dave\", \"erin\"]\n", members));
+    EXPECT_THAT(
+        warnings(policy),
+        ::testing::ElementsAre("profile release-files allows nothing yet: it needs 1 approval, and "
+                               "nobody in release-managers has a FIDO key (sk-…)"));
+    request::Judgement asked = asked_by_alice();
+    asked.approvers = {approval("carol", carol_fido())};
+    const Decision decision = judge(policy, file_statement(), asked);
+    EXPECT_FALSE(decision.status);
+    EXPECT_TRUE(decision.approvals.empty());
+  }
 }
 
-TEST(PolicyFile, AProfileThatNobodyCouldUseIsRefused) {
+TEST(PolicyFile, TooFewApproversWithTheRightKeyGiveAWarning) {
+  // erin has no FIDO key.
+  EXPECT_THAT(warnings(load(with("count = 1", "count = 3"))),
+              ::testing::ElementsAre(HasSubstr(
+                  "it needs 3 approvals, and only 2 in release-managers have a FIDO key")));
+}
+
+TEST(PolicyFile, AProfileThatNobodyCouldUseGivesAWarning) {
   // erin has no subject at any issuer, and nobody vouches for more.
   const std::string text =
       replaced(with("requester = { groups = [\"engineers\"] }",
                     "requester = { groups = [\"testers\"], evidence = \"key+oidc\" }"),
                "[[issuer]]", "[[group]]\nname = \"testers\"\nmembers = [\"erin\"]\n[[issuer]]");
-  EXPECT_THAT(complaint(text), HasSubstr("`requester`: expected groups with somebody who has a key "
-                                         "and an `oidc` entry"));
+  EXPECT_THAT(warnings(load(text)),
+              ::testing::ElementsAre("profile release-files allows nothing yet: nobody in testers "
+                                     "has a key and an `oidc` entry"));
 }
 
-TEST(PolicyFile, AThresholdThatOnlyTheRequesterCouldMeetIsRefused) {
+TEST(PolicyFile, AThresholdThatOnlyTheRequesterCouldMeetGivesAWarning) {
   // Two people may ask, and both would have to approve.
   const std::string text = replaced(
       replaced(with("oidc = [{ issuer = \"corp\", claim = \"groups\", value = \"eng\" }]\n", ""),
                "count = 1\ngroups = [\"release-managers\"]", "count = 2\ngroups = [\"engineers\"]"),
       "evidence = \"key-touch\"", "evidence = \"key\"");
-  EXPECT_THAT(complaint(text), HasSubstr("`count`: expected counts that can be met: nobody "
-                                         "can approve their own request"));
+  EXPECT_THAT(warnings(load(text)),
+              ::testing::Contains(HasSubstr(
+                  "its approvals can't be met, since nobody can approve their own request")));
 }
 
 TEST(PolicyFile, OneOfThreeRulesThatShareTwoPeopleIsTooMany) {
   const std::string rule =
       "\n[[profile.approval]]\ncount = 1\ngroups = [\"release-managers\"]\nevidence = "
       "\"key-touch\"\n";
-  EXPECT_EQ(complaint(with("within = \"12h\"\nevidence = \"key-touch\"\n",
-                           "within = \"12h\"\nevidence = \"key-touch\"\n" + rule)),
-            "accepted");
-  EXPECT_THAT(complaint(with("within = \"12h\"\nevidence = \"key-touch\"\n",
-                             "within = \"12h\"\nevidence = \"key-touch\"\n" + rule + rule)),
-              HasSubstr("counts that can be met"));
+  const std::string first = "within = \"12h\"\nevidence = \"key-touch\"\n";
+  EXPECT_THAT(warnings(load(with(first, first + rule))), ::testing::IsEmpty());
+  EXPECT_THAT(warnings(load(with(first, first + rule + rule))),
+              ::testing::ElementsAre(HasSubstr("its approvals can't be met")));
 }
 
 TEST(PolicyFile, HostCertificatesHaveNoOptionsToAllow) {
