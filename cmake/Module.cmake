@@ -27,7 +27,7 @@ set(QUORATE_CORES
 set(QUORATE_CORE_OPTIONS "" CACHE STRING "Further options that the cores are compiled with")
 
 # Where bytes of strangers are decoded: libFuzzer sees which lines an input reaches. The tests run with the same objects.
-set(QUORATE_DECODERS "^(crypto/vartime|platform/.*|proto/.*|node/(config|policy.*|recording|validation)|client/(acme/(config|core)|home|recording|trust))$")
+set(QUORATE_DECODERS "^(crypto/vartime|platform/.*|proto/.*|node/(config|folder|policy.*|recording|validation)|client/(acme/(config|core)|home|recording|trust))$")
 
 # Without a compiler cache g++ parses the standard library once for all modules, not once for each.
 # The developers' presets do without, so that a missing include is an error there.

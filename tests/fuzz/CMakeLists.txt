@@ -7,8 +7,8 @@ endif()
 
 # NAME is the function quorate::fuzz::NAME in NAME_fuzz.cpp.
 set(targets
-  access acme_evidence answer armour ask attestation batch blame bundle caa ceremony checkpoint csr curve handover json jws krl node_config
-  oidc_keys oidc_provider
+  access acme_evidence answer armour ask attestation batch blame bundle caa card ceremony checkpoint csr curve handover json jws krl
+  node_config node_export node_folder oidc_keys oidc_provider
   oidc_token policy probes record recording release_file request revocation roster rule settings ssh_certificate ssh_key sshsig spki
   acme_config acme_request acme_waiting
   ssh_agent statement x509_chain x509_file x509_terms)
@@ -29,7 +29,8 @@ target_include_directories(quorate-fuzz PRIVATE ${PROJECT_SOURCE_DIR} ${CMAKE_CU
 target_link_libraries(quorate-fuzz PRIVATE
   quorate::crypto_vartime quorate::proto_wire quorate::proto_statement quorate::proto_request quorate::proto_record
   quorate::proto_acme quorate::proto_ceremony quorate::proto_blame quorate::proto_signing quorate::platform_settings quorate::node_config quorate::node_validation quorate::proto_oidc
-  quorate::node_policy quorate_test_gateway_fixture quorate::node_recording quorate::client_acme_core quorate::client_agent quorate::client_home quorate::client_recording quorate::client_trust quorate::client_x509 quorate_warnings sodium)
+  quorate::node_folder quorate::node_policy_words quorate::proto_card
+  quorate::node_policy quorate_test_gateway_fixture quorate::node_recording quorate::node_setup quorate::client_acme_core quorate::client_agent quorate::client_home quorate::client_recording quorate::client_trust quorate::client_x509 quorate_warnings sodium)
 target_link_options(quorate-fuzz PRIVATE -fsanitize=fuzzer)
 set_target_properties(quorate-fuzz PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 quorate_only_with_heavy_tests(quorate-fuzz)
