@@ -18,7 +18,8 @@ inline std::optional<std::string> format_refused_token(const Answer& answer) {
   const auto* refused = std::get_if<Refused>(&answer);
   if (refused == nullptr) return std::nullopt;
   const Error& error = refused->refusal.error;
-  if (error.code < Code::token_invalid || error.code > Code::provider_unavailable) return std::nullopt;
+  if (error.code < Code::token_invalid || error.code > Code::provider_unavailable)
+    return std::nullopt;
   return "refused an ID token, " + std::string(name(error.code)) + ": " + printable(error.message);
 }
 

@@ -1,3 +1,6 @@
+#include <algorithm>
+#include <cctype>
+
 #include <spdlog/spdlog.h>
 
 #include "node/program/clocks.h"

@@ -90,8 +90,8 @@ RunningNode::Loaded RunningNode::note_loaded(const folder::Folder& read,
   log_what_was_read(read);
   health_.note_restart(needs_restart);
   notifier_.use(core_->config().on_waiting);
-  report_ = {folder::this_process(), report_.count + 1, now.wall_ms,
-             read.digest,            "",                std::move(needs_restart)};
+  report_ = {folder::this_process(),  report_.count + 1, now.wall_ms, read.digest, "",
+             std::move(needs_restart)};
   Loaded loaded{report_, core_->admission(), core_->own_card()};
   for (const auto& [path, text] : read.texts) {
     if (path.find('/') != std::string::npos && path != folder::people_folder) ++loaded.drop_ins;

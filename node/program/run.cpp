@@ -207,7 +207,7 @@ Status RunningNode::listen() {
   if (is_stopping_) return Done{};
   server::Settings settings;
   settings.listen = place.address;
-  settings.turned_away = [this](const auto& key, const auto& from) { log_stranger(key, from); };
+  settings.met_stranger = std::bind_front(&RunningNode::log_stranger, this);
   QUORATE_TRY(server_, server::Server::open(
                            io_, keys_->identity, settings,
                            [this](const ed25519::Point& client) {

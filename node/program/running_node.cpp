@@ -121,7 +121,8 @@ void RunningNode::open_status_page() {
         health_.add_clock(said->health, now);
         health_.add_warnings(said->health);
       }
-      status::Overview seen = status_page_.overview(self, config_.quorum, started_ms, now.wall_ms, names);
+      status::Overview seen =
+          status_page_.overview(self, config_.quorum, started_ms, now.wall_ms, names);
       seen.connections = connections;
       // A core whose disk fails can't describe itself.
       seen.disk_problem = store_->database().problem();
@@ -129,21 +130,27 @@ void RunningNode::open_status_page() {
       say_alarms();
     });
   };
-  page_server_.emplace(io_, *config_.web, look, Patience(options_.wait), [this](const Error& error) {
-    if (is_stopping_) return;
-    page_outcome_ = tl::unexpected(error);
-    stop();
-  });
+  page_server_.emplace(io_, *config_.web, look, Patience(options_.wait),
+                       [this](const Error& error) {
+                         if (is_stopping_) return;
+                         page_outcome_ = tl::unexpected(error);
+                         stop();
+                       });
   page_server_->open();
 }
 
-void RunningNode::log_stranger(const ed25519::Point& key, const boost::asio::ip::address& from) {
+void RunningNode::log_stranger(const ed25519::Point& key, const boost::asio::ip::address& from,
+                               server::Stranger stranger) {
+  const bool is_guest = stranger == server::Stranger::guest;
+  const std::string who =
+      "an unknown client from " + from.to_string() + " with the key " + to_hex(key.bytes());
   const auto line = stranger_log_.filter(
       key,
-      "turned away an unknown client from " + from.to_string() + " with the key " +
-          to_hex(key.bytes()) + "; if it is a newcomer, `quorate-node admit` takes their card",
+      is_guest
+          ? who + " connected as a guest"
+          : "turned away " + who + "; if it is a newcomer, `quorate-node admit` takes their card",
       ticks(read_clocks()));
-  if (line) spdlog::warn("{}", *line);
+  if (line) spdlog::log(is_guest ? spdlog::level::info : spdlog::level::warn, "{}", *line);
 }
 
 }  // namespace quorate::node

@@ -74,7 +74,8 @@ class RunningNode {
   std::vector<Bytes> root_records();
   void say_alarms();
   void on_fetched(std::uint64_t ticket, const Result<oidc::Documents>& answer);
-  void log_stranger(const ed25519::Point& key, const boost::asio::ip::address& from);
+  void log_stranger(const ed25519::Point& key, const boost::asio::ip::address& from,
+                    server::Stranger stranger);
   void open_status_page();
 
   // reloading.cpp, in the order of a reload.
@@ -113,7 +114,7 @@ class RunningNode {
   folder::ReloadReport report_;
   Inventory inventory_;
   std::set<ceremony::Id> notified_;
-  StrangerLog guest_log_;
+  StrangerLog guest_log_;  // of their refused ID tokens
 
   std::optional<server::RsaQueue> rsa_;  // outlives the worker, whose replies come through it
   std::unique_ptr<server::Worker> worker_;

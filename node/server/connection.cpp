@@ -54,7 +54,8 @@ void Connection::finish() {
 }
 
 bool Connection::has_room() const {
-  return asks_in_flight_ < allowance_.asks_in_flight && bytes_in_flight_ < allowance_.bytes_in_flight;
+  return asks_in_flight_ < allowance_.asks_in_flight &&
+         bytes_in_flight_ < allowance_.bytes_in_flight;
 }
 
 void Connection::read() {

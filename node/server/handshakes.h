@@ -35,8 +35,9 @@ struct HandshakeLimits {
   std::size_t running = 256;
   std::size_t per_network = 32;  // running
   std::chrono::milliseconds grace{500};
-  std::size_t others_per_s = 500;       // and as many at once
-  std::size_t known_networks = 16'384;  // beyond, the one that was not heard of longest is forgotten
+  std::size_t others_per_s = 500;  // and as many at once
+  std::size_t known_networks =
+      16'384;  // beyond, the one that was not heard of longest is forgotten
 };
 
 class Handshakes {

@@ -28,12 +28,11 @@ void RsaQueue::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
   if (!ask.has_sign() || ask.sign().commitments_size() > 0) {
     behind_.ask(caller, std::move(ask), std::move(reply));
   } else if (admit(caller)) {
-    behind_.ask(
-        caller, std::move(ask),
-        [this, caller, reply = std::move(reply)](wire::v1::Answer answer) {
-          release(caller);
-          reply(std::move(answer));
-        });
+    behind_.ask(caller, std::move(ask),
+                [this, caller, reply = std::move(reply)](wire::v1::Answer answer) {
+                  release(caller);
+                  reply(std::move(answer));
+                });
   } else {
     wire::v1::Answer answer = refusal({Code::busy, "too many RSA signatures wait here"});
     answer.mutable_refused()->set_wait_s(node::busy_wait_s);

@@ -77,7 +77,8 @@ void Server::on_handshake(const std::shared_ptr<channel::Stream>& stream,
     welcome(stream, address);
   } else if (stream->peer_key() && !check(*stream->peer_key())) {
     ++turned_away_;
-    if (settings_.turned_away) settings_.turned_away(*stream->peer_key(), address);
+    if (settings_.met_stranger)
+      settings_.met_stranger(*stream->peer_key(), address, Stranger::turned_away);
   }
   if (is_stopping_) finish_stopping();
 }
@@ -94,9 +95,12 @@ void Server::welcome(const std::shared_ptr<channel::Stream>& stream,
     dismiss(*stream, placed.error());
     return;
   }
+  if (connection->is_guest() && settings_.met_stranger)
+    settings_.met_stranger(client, address, Stranger::guest);
   open_.insert(connection);
-  connection->start([this, connection] { forget(connection); },
-                    [this, client](std::chrono::seconds lasts) { guests_.note_pass(client, lasts); });
+  connection->start(
+      [this, connection] { forget(connection); },
+      [this, client](std::chrono::seconds lasts) { guests_.note_pass(client, lasts); });
 }
 
 // Among the clients or among the guests, as the list says now.

@@ -44,14 +44,16 @@ struct Limits {
   GuestLimits guests{};
 };
 
+enum class Stranger { turned_away, guest };
+
 struct Settings {
   boost::asio::ip::tcp::endpoint listen;  // port 0: any free one, see port()
   Limits limits;
   channel::Deadlines deadlines;
   std::chrono::milliseconds stop = std::chrono::seconds(3);  // what stop() gives asks in flight
-  // Told of each key that is refused. The peer has not proved that the key is its own.
-  std::function<void(const ed25519::Point& key, const boost::asio::ip::address& from)>
-      turned_away{};
+  // Told of each key that is not allowed. One that is turned away has not proved to be the peer's.
+  std::function<void(const ed25519::Point& key, const boost::asio::ip::address& from, Stranger)>
+      met_stranger{};
 };
 
 enum class AdmitGuests { no, yes };
@@ -123,7 +125,7 @@ class Server {
   boost::asio::steady_timer stopping_;
   std::uint16_t port_ = 0;
   Handshakes handshakes_;
-  std::set<std::shared_ptr<Connection>> open_;         // all that have not ended, with a place or not
+  std::set<std::shared_ptr<Connection>> open_;  // all that have not ended, with a place or not
   std::set<std::shared_ptr<Connection>> connections_;  // of allowed clients
   std::map<ed25519::Point, std::size_t> per_client_;
   Guests guests_;

@@ -18,7 +18,8 @@ void Worker::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
     const std::lock_guard lock(mutex_);
     if (!is_stopping_ && has_room_for(caller)) {
       (caller.is_guest ? guests_ : queue_of(caller.identity))
-          .push_back({{caller.identity, std::move(ask), caller.protocol, caller.is_guest}, std::move(reply)});
+          .push_back({{caller.identity, std::move(ask), caller.protocol, caller.is_guest},
+                      std::move(reply)});
       if (!caller.is_guest) ++waiting_;
       changed_.notify_one();
       return;
@@ -59,7 +60,9 @@ void Worker::stop() {
 void Worker::run() {
   while (true) {
     std::unique_lock lock(mutex_);
-    changed_.wait(lock, [this] { return is_stopping_ || !tasks_.empty() || waiting_ > 0 || !guests_.empty(); });
+    changed_.wait(lock, [this] {
+      return is_stopping_ || !tasks_.empty() || waiting_ > 0 || !guests_.empty();
+    });
     if (is_stopping_) break;
     if (!tasks_.empty()) {
       const Task task = std::move(tasks_.front());

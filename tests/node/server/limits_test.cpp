@@ -135,41 +135,50 @@ bool is_hung_up(boost::asio::io_context& io, testing::Tcp::socket& socket) {
   return run_until(io, [&] { return ended; });
 }
 
+// The first byte of a TLS record, and no more.
+void begin_handshake(testing::Tcp::socket& socket) {
+  boost::asio::write(socket, boost::asio::buffer("\x16", 1));
+}
+
 TEST_F(RunningServer, DropsTheOldestHandshakeOfAnAddressForANewOneAndNoClient) {
-  settings_.limits.handshakes_per_address = 2;
+  settings_.limits.handshakes.per_network = 1;
+  settings_.limits.handshakes.grace = {};
+  settings_.deadlines.handshake = std::chrono::hours(1);
+  settings_.stop = std::chrono::milliseconds(50);  // what is open stays so
   start();
   const auto client_before = client(2);
-  auto oldest = socket();
-  auto second = socket();
-  ASSERT_TRUE(run_until(io_, [&] { return server_->handshakes() == 2; }));
-  auto third = socket();
-  EXPECT_TRUE(is_hung_up(io_, oldest));
-  EXPECT_EQ(server_->handshakes(), 2U);
-  const auto client_after = client(3);  // makes `second` go
-  EXPECT_TRUE(is_hung_up(io_, second));
+  ASSERT_TRUE(run_until(io_, [&] { return server_->connections() == 1; }));
+  auto stalled = socket();
+  begin_handshake(stalled);
+  ASSERT_TRUE(run_until(io_, [&] { return server_->handshakes().running() == 1; }));
+  const auto client_after = client(3);
+  EXPECT_TRUE(is_hung_up(io_, stalled));
   for (const auto& stream : {client_before, client_after}) send(*stream, describe(1));
   EXPECT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 2; }));
 }
 
-TEST_F(RunningServer, DropsTheOldestHandshakeOfAllWhenThereAreTooMany) {
-  settings_.limits.handshakes = 3;
+TEST_F(RunningServer, DropsTheOldestSilentSocketOfTheAddressWithTheMost) {
+  settings_.limits.handshakes.waiting = 3;
+  settings_.deadlines.handshake = std::chrono::hours(1);
   start();
+  const auto alone = socket(boost::asio::ip::make_address_v4("127.0.0.2"));
   auto oldest = socket();
-  ASSERT_TRUE(run_until(io_, [&] { return server_->handshakes() == 1; }));
   const auto second = socket();
+  ASSERT_TRUE(run_until(io_, [&] { return server_->handshakes().waiting() == 3; }));
   const auto third = socket();
-  ASSERT_TRUE(run_until(io_, [&] { return server_->handshakes() == 3; }));
-  const auto fourth = socket();
   EXPECT_TRUE(is_hung_up(io_, oldest));
-  EXPECT_EQ(server_->handshakes(), 3U);
+  EXPECT_EQ(server_->handshakes().waiting(), 3U);
 }
 
 TEST_F(RunningServer, DropsAHandshakeThatDoesNotEnd) {
   settings_.deadlines.handshake = std::chrono::milliseconds(50);
   start();
   auto silent = socket();
+  auto stalled = socket();
+  begin_handshake(stalled);
   EXPECT_TRUE(is_hung_up(io_, silent));
-  EXPECT_EQ(server_->handshakes(), 0U);
+  EXPECT_TRUE(is_hung_up(io_, stalled));
+  EXPECT_TRUE(run_until(io_, [&] { return server_->handshakes().is_empty(); }));
 }
 
 }  // namespace

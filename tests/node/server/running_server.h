@@ -28,9 +28,11 @@ class AskKeeper : public Service {
     wire::v1::Ask ask;
     Reply reply;
     layout::Protocol protocol;
+    bool is_guest;
   };
   void ask(const server::Caller& caller, wire::v1::Ask ask, Reply reply) override {
-    kept.push_back({caller.identity, std::move(ask), std::move(reply), caller.protocol});
+    kept.push_back(
+        {caller.identity, std::move(ask), std::move(reply), caller.protocol, caller.is_guest});
   }
   void answer(std::size_t which, const std::string& name) {
     wire::v1::Answer out;
@@ -61,9 +63,11 @@ class RunningServer : public ::testing::Test {
     server_ = *std::move(server);
   }
 
-  testing::Tcp::socket socket() {
+  testing::Tcp::socket socket(
+      const boost::asio::ip::address_v4& from = boost::asio::ip::address_v4::loopback()) {
     testing::Tcp::socket out(io_);
     out.open(testing::Tcp::v4());
+    if (from != boost::asio::ip::address_v4::loopback()) out.bind({from, 0});
     if (receive_buffer_)
       out.set_option(testing::Tcp::socket::receive_buffer_size(*receive_buffer_));
     out.connect({boost::asio::ip::address_v4::loopback(), server_->port()});

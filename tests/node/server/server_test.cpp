@@ -220,7 +220,7 @@ TEST_F(RunningServer, StopsThoughAnAnswerNeverComes) {
   send(*stream, describe(1));
   ASSERT_TRUE(run_until(io_, [&] { return asks_.kept.size() == 1; }));
   const auto half_open = socket();
-  ASSERT_TRUE(run_until(io_, [&] { return server_->handshakes() == 1; }));
+  ASSERT_TRUE(run_until(io_, [&] { return server_->handshakes().waiting() == 1; }));
   server_->stop([&] { is_stopped_ = true; });
   EXPECT_TRUE(run_until(io_, [&] { return is_stopped_; }));
 }

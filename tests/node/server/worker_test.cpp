@@ -313,6 +313,28 @@ TEST(Worker, HandsOverOnlySoManyHistoriesTogether) {
                           }));
 }
 
+TEST(Worker, ServesAClientBeforeAllGuestsAndKeepsItsPlace) {
+  Batches batches;
+  Replies served, refused;
+  Worker worker(batches.handle(), {.queue = 1, .guest_queue = 3, .guests_per_batch = 2});
+  const auto two = key(2).public_key();
+  const Caller guest{.identity = key(7).public_key(), .is_guest = true};
+  worker.ask({two}, ask(0), served.next());
+  batches.gate.await_arrival();
+  for (std::uint64_t i = 1; i <= 3; ++i) worker.ask(guest, ask(i), served.next());
+  worker.ask(guest, ask(4), refused.next());
+  worker.ask({two}, ask(9), served.next());
+  batches.gate.open();
+  EXPECT_EQ(refused.await(1).at(0).refused().code(), number(Code::busy));
+  served.await(5);
+  worker.stop();
+  EXPECT_EQ(batches.seen, (std::vector<Batches::Batch>{
+                              {{two, 0}},
+                              {{two, 9}, {guest.identity, 1}, {guest.identity, 2}},
+                              {{guest.identity, 3}},
+                          }));
+}
+
 TEST(Worker, RefusesAtOnceWhatItsQueueDoesNotHold) {
   Gate gate;
   Replies served, refused;
