@@ -2,5 +2,5 @@
 quorate_module(node/status
   SOURCES changes.cpp client_clocks.cpp fault_log.cpp status_page.cpp stranger_log.cpp
   PUBLIC quorate::crypto_base quorate::node_core quorate::proto_acme quorate::proto_record quorate::proto_status
-         quorate::crypto_ed25519 quorate::node_config quorate::node_policy quorate::proto_inbox
+         quorate::crypto_ed25519 quorate::node_config quorate::node_policy quorate::proto_health quorate::proto_inbox
   PRIVATE quorate::platform_text quorate::proto_ceremony quorate::proto_statement)

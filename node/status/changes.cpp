@@ -43,7 +43,8 @@ Inventory inventory_of(const config::NodeConfig& config, const policy::Policy& p
   for (const auto& login : policy.logins()) all["login with " + login.issuer] = login.profile;
   if (policy.admits_guests()) all["guests"] = "";
   if (!config.on_waiting.empty()) all["on_waiting"] = joined(config.on_waiting);
-  if (config.address) all["address"] = config.address->host + ":" + std::to_string(config.address->port);
+  if (config.address)
+    all["address"] = config.address->host + ":" + std::to_string(config.address->port);
   all["administrators_needed"] = std::to_string(config.administrators_needed);
   all["refresh_every"] = std::to_string(config.refresh_every_s);
   all["retire_wait"] = std::to_string(config.retire_wait_s);

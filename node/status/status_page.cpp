@@ -86,7 +86,9 @@ status::Node self_of(const Description& self, const std::string& quorum, ShowNam
   node.custody = self.custody;
   node.custody_state = self.custody_state;
   if (!self.policy_trouble.empty()) {  // the error may quote a person's file
-    node.problem = "its newer policy.toml is not in force: " + (names == ShowNames::yes ? self.policy_trouble : "`quorate-node check` says why");
+    node.problem =
+        "its newer policy.toml is not in force: " +
+        (names == ShowNames::yes ? self.policy_trouble : "`quorate-node check` says why");
   }
   const auto identity = ed25519::Point::parse(self.identity);
   if (!identity) return node;
@@ -144,7 +146,8 @@ void StatusPage::count_look(std::optional<acme::Method> method, const Answer& an
 }
 
 status::Overview StatusPage::overview(const Answer& answer, const std::string& quorum,
-                                      std::uint64_t started_ms, std::uint64_t now_ms, ShowNames names) {
+                                      std::uint64_t started_ms, std::uint64_t now_ms,
+                                      ShowNames names) {
   status::Overview overview;
   overview.now_ms = now_ms;
   overview.started_ms = started_ms;

@@ -1,7 +1,7 @@
 // What a node tells of itself: what it decided since it started, what waits for approval, and what
 // it says to any client. Sees answers as they leave, so nothing here can keep one back or change
-// it. In the thread of the core. People's names and a request's content pass it only for
-// requests that wait, and only with ShowNames::yes.
+// it. In the thread of the core. People's names and a request's content pass it only for requests
+// that wait, and only with ShowNames::yes.
 
 #pragma once
 
@@ -35,7 +35,7 @@ class StatusPage {
   // `answer` is what the core says of itself now; anything else: why it can't.
   status::Overview overview(const Answer& answer, const std::string& quorum,
                             std::uint64_t started_ms, std::uint64_t now_ms,
- ShowNames names = ShowNames::no);
+                            ShowNames names = ShowNames::no);
 
  private:
   status::Tally tally_;

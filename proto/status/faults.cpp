@@ -48,8 +48,7 @@ void warn_of_bundle(const health::Health& reported, std::uint64_t now_s,
                  "trust bundle " + std::to_string(reported.bundle_version) +
                      (has_ended ? " expired on " + end + ", so gateways let nobody in"
                                 : " expires on " + end) +
-                     ": run `quorate trust draft >trust.toml`, then `quorate trust propose "
-                     "trust.toml --force`"});
+                     ": run `quorate trust renew`"});
 }
 
 std::uint64_t seconds_apart(std::uint64_t one, std::uint64_t other) {

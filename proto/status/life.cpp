@@ -240,8 +240,7 @@ class LifeJudge {
         "to do without " + joined(leaving) + ": `quorate root reshare " + record_.root +
             " --threshold " + std::to_string(threshold) + " --members " + joined(staying, ",") +
             "`" +
-            (staying.size() == threshold ? "; add a node to these, or it has no spare node"
-                                         : ""));
+            (staying.size() == threshold ? "; add a node to these, or it has no spare node" : ""));
   }
 
   void look_at_reshares() {

@@ -88,7 +88,7 @@ struct Root {
   Life life{};
   std::vector<Issued> issued{};  // what ends first stands first
 
-  // How many more failures it survives. Below 0: that many members are missing.
+  // How many spare nodes it has. Below 0: that many members are missing.
   std::int64_t spare() const {
     return std::int64_t{usable.value_or(threshold)} - std::int64_t{threshold};
   }

@@ -10,9 +10,7 @@ namespace {
 
 using record::Verdict;
 using status::Outcome;
-using testing::a_pending;
 using testing::a_refusal;
-using testing::an_approval;
 using testing::filled;
 using ::testing::IsEmpty;
 using ::testing::SizeIs;
@@ -33,21 +31,28 @@ Answer refused(Code code, const Verdict& verdict) {
   return answer;
 }
 
-Answer approved(const Verdict& verdict) { return PartialAnswer{{}, signed_bytes(verdict), {}}; }
-
-Verdict pending_until(std::uint8_t request, std::uint64_t until_s) {
-  Verdict verdict = a_pending();
-  verdict.request_id = filled(request);
-  verdict.not_after = until_s;
-  return verdict;
+inbox::Letter letter_until(std::uint8_t request, std::uint64_t until_s) {
+  return {filled(request),
+          {},
+          inbox::State::waiting,
+          "bob",
+          "release-files",
+          "releases",
+          "the file app.tar",
+          noon_s,
+          until_s,
+          {},
+          {"carol"}};
 }
 
-status::Overview look(StatusPage& page, std::uint64_t now_ms = noon_ms) {
+status::Overview look(StatusPage& page, std::vector<inbox::Letter> letters = {},
+                      ShowNames names = ShowNames::no) {
   Description self{};
+  self.letters = std::move(letters);
   self.name = "alpha";
   self.operator_name = "ops-a";
   self.custody_state = "ready";
-  return page.overview(Answer(self), "demo", noon_ms, now_ms);
+  return page.overview(Answer(self), "demo", noon_ms, noon_ms, names);
 }
 
 TEST(StatusPage, CountsLooksByMethodAndCode) {
@@ -62,23 +67,26 @@ TEST(StatusPage, CountsLooksByMethodAndCode) {
 
 TEST(StatusPage, ARequestWaitsUntilItIsApprovedOrExpires) {
   StatusPage page;
-  page.count(refused(Code::approval_missing, pending_until(1, noon_s + 60)), noon_ms, 0);
-  page.count(refused(Code::approval_missing, pending_until(2, noon_s + 90)), noon_ms, 0);
-  ASSERT_THAT(look(page).waiting, SizeIs(2));
-  EXPECT_EQ(look(page).waiting.front().request, "0101010101010101");
-  EXPECT_THAT(look(page, noon_ms + 60'000).waiting, SizeIs(1));
-
-  Verdict agreed = an_approval();
-  agreed.request_id = filled(2);
-  page.count(approved(agreed), noon_ms, 0);
-  EXPECT_THAT(look(page, noon_ms + 60'000).waiting, IsEmpty());
+  inbox::Letter approved = letter_until(3, noon_s + 60);
+  approved.state = inbox::State::ready;
+  const auto waiting = look(page, {letter_until(1, noon_s + 90), letter_until(2, noon_s + 60),
+                                   approved, letter_until(4, noon_s)})
+                           .waiting;
+  ASSERT_THAT(waiting, SizeIs(2));
+  EXPECT_EQ(waiting.front().command(), "quorate approve 0202020202020202");  // it ends first
 }
 
-TEST(StatusPage, RemembersAcrossARestartWhatWaits) {
+TEST(StatusPage, APublicPageSaysNeitherWhoAsksNorForWhat) {
   StatusPage page;
-  page.remember(record::encode({filled(9), noon_ms, pending_until(1, noon_s + 60)}));
-  EXPECT_THAT(look(page).waiting, SizeIs(1));
-  EXPECT_EQ(look(page).tally.total(Outcome::waiting), 0);  // counted since the start only
+  const std::vector<inbox::Letter> letters = {letter_until(1, noon_s + 60)};
+  const status::Waiting own = look(page, letters, ShowNames::yes).waiting.at(0);
+  EXPECT_EQ(own.requester, "bob");
+  EXPECT_EQ(own.about, "the file app.tar, under releases");
+  EXPECT_THAT(own.may_approve, SizeIs(1));
+  const status::Waiting open = look(page, letters, ShowNames::no).waiting.at(0);
+  EXPECT_EQ(open.requester, "");
+  EXPECT_EQ(open.about, "a request under releases");
+  EXPECT_THAT(open.may_approve, IsEmpty());
 }
 
 TEST(StatusPage, ShowsCodesAndNeverReasons) {
@@ -95,16 +103,6 @@ TEST(StatusPage, ARefusalThatWasOnlyCountedIsCountedHereToo) {
   StatusPage page;
   page.count(Refused{{{Code::custody_unavailable, "no token"}}}, noon_ms, 0);
   EXPECT_EQ(look(page).tally.total(Outcome::refused), 1);
-}
-
-TEST(StatusPage, NobodyFillsTheMemoryWithRequestsThatWait) {
-  StatusPage page;
-  for (std::uint8_t i = 1; i < 200; ++i) {
-    page.count(refused(Code::approval_missing, pending_until(i, noon_s + i)), noon_ms, 0);
-  }
-  const status::Overview overview = look(page);
-  ASSERT_THAT(overview.waiting, SizeIs(StatusPage::waiting_limit));
-  EXPECT_EQ(overview.waiting.back().until_s, noon_s + 199);  // what expires last is kept
 }
 
 }  // namespace

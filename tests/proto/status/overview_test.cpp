@@ -30,13 +30,36 @@ TEST(Problems, ARootThatCannotSignStandsAboveANodeThatDoesNotAnswer) {
   EXPECT_EQ(found[1].words, "alpha does not answer: connection refused");
 }
 
-TEST(Problems, ARootWithoutASpareNodeIsSaidToSurviveNoFailure) {
+TEST(Problems, ARootWithoutASpareNodeIsNamed) {
   Overview overview = a_quorum();
   overview.roots.front().usable = 2;
   const std::vector<Problem> found = problems_of(overview);
   ASSERT_THAT(found, SizeIs(1));
   EXPECT_EQ(found[0].weight, Weight::worn);
-  EXPECT_THAT(found[0].words, HasSubstr("survives no failure"));
+  EXPECT_THAT(found[0].words, HasSubstr("root files has no spare node"));
+}
+
+void stop(Overview& overview, std::size_t place) {
+  Node& node = overview.nodes.at(place);
+  node.is_reachable = false;
+  node.problem = "connection refused";
+  for (Root& root : overview.roots) {
+    --*root.usable;
+    root.missing.push_back({node.name, node.problem});
+  }
+}
+
+TEST(Problems, AStoppedNodeIsOneLineThatBeginsWithTheCause) {
+  Overview overview = a_quorum();
+  overview.roots.push_back({"tls", "x509-ca", 2, 3, 3, {}});
+  overview.roots.push_back({"trust", "bundle", 3, 3, 3, {}});
+  stop(overview, 2);
+  const std::vector<Problem> found = problems_of(overview);
+  ASSERT_THAT(found, SizeIs(1));
+  EXPECT_EQ(found[0].weight, Weight::broken);
+  EXPECT_EQ(found[0].words,
+            "charlie does not answer: connection refused. So root trust can't sign: 1 more node is "
+            "needed; roots files, tls have no spare node");
 }
 
 TEST(Problems, ARevocationListIsNamedBeforeItClosesTheDoorAndAfter) {

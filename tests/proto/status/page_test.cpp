@@ -23,7 +23,7 @@ Overview saying(const std::string& text) {
   node.name = node.operator_name = node.version = node.problem = text;
   node.custody = node.custody_state = text;
   node.ledger = Ledger{1, text, {{text, 1}, {text, 2}}};
-  overview.waiting = {{text, text, noon_ms / 1000 + 60}};
+  overview.waiting = {{text, text, noon_ms / 1000 + 60, 0, text, {text}, {text}, {text}}};
   overview.tally.count({noon_ms, Outcome::refused, text, text}, 0);
   return overview;
 }
@@ -69,15 +69,27 @@ TEST(Page, ABrowserMayRunItsOwnStyleAndScriptAndNothingElse) {
   EXPECT_THAT(policy, Not(HasSubstr("unsafe")));
 }
 
-TEST(Page, SaysHowManyMoreFailuresARootSurvives) {
+TEST(Page, SaysHowManySpareNodesARootHas) {
   Overview overview = a_quorum();
-  EXPECT_THAT(page(overview), HasSubstr("survives 1 more failure<"));
+  EXPECT_THAT(page(overview), HasSubstr("1 spare node<"));
   EXPECT_THAT(page(overview), HasSubstr("All is well."));
   overview.roots.front().usable = 2;
-  EXPECT_THAT(page(overview), HasSubstr("signs, and survives no failure<"));
+  EXPECT_THAT(page(overview), HasSubstr("signs, but has no spare node<"));
   overview.roots.front().usable = 1;
   EXPECT_THAT(page(overview), HasSubstr("can't sign: 1 more needed<"));
   EXPECT_THAT(page(overview), HasSubstr("<title>(!) gate<"));
+}
+
+TEST(Page, ShowsWhatIsWrongThenWhatWaitsThenTheRoots) {
+  Overview overview = a_quorum();
+  overview.nodes.back().is_reachable = false;
+  overview.waiting = {{"0123abcd", "the file app.tar", noon_ms / 1000 + 60, 0, "bob"}};
+  const std::string shown = page(overview);
+  const std::size_t roots = shown.find("<h2>Roots");
+  ASSERT_NE(roots, std::string::npos);
+  EXPECT_LT(shown.find("charlie does not answer"), shown.find("bob asks"));
+  EXPECT_LT(shown.find("bob asks"), shown.find("quorate approve 0123abcd"));
+  EXPECT_LT(shown.find("quorate approve 0123abcd"), roots);
 }
 
 }  // namespace
