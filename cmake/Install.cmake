@@ -26,7 +26,7 @@ endfunction()
 
 quorate_install(quorate
   UNITS quorate-krl.service quorate-krl.timer quorate-refresh.service quorate-refresh.timer quorate-renew.service quorate-renew.timer
-        quorate-tls@.service quorate-tls@.timer user/quorate-agent.service
+        quorate-certs.service quorate-certs.timer quorate-tls@.service quorate-tls@.timer user/quorate-agent.service
   EXAMPLES prometheus systemd/quorate-renew.service.d)
 quorate_install(quorate-node
   UNITS quorate-node@.service
@@ -39,6 +39,7 @@ quorate_install(quorate-acme
 quorate_install(quorate-prober
   UNITS quorate-prober@.service quorate-prober@.socket)
 install(TARGETS quorate-read-key DESTINATION libexec/quorate COMPONENT quorate)
+install(PROGRAMS deploy/notify/notify-chat deploy/notify/notify-mail DESTINATION libexec/quorate COMPONENT quorate-node)
 install(DIRECTORY ${PROJECT_BINARY_DIR}/lib/quorate DESTINATION lib COMPONENT quorate)
 install(FILES README.md SECURITY.md DESTINATION share/doc/quorate COMPONENT quorate)
 install(DIRECTORY docs DESTINATION share/doc/quorate COMPONENT quorate)

@@ -22,7 +22,7 @@ groups:
         for: 30m
         labels: {severity: ticket}
         annotations:
-          summary: "Root {{ $labels.root }} signs, but the next node that fails stops it"
+          summary: "Root {{ $labels.root }} has no spare node: the next one that fails stops it"
       - alert: QuorateNodeRefuses
         expr: max by (node, code, root) (quorate_node_fault{refuses="true", code!="clock_off"}) > 0
         labels: {severity: ticket}
@@ -134,6 +134,44 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "A ceremony or a retirement waits for the operator of {{ $labels.node }}"
+      - alert: QuorateApprovalWaits
+        expr: time() - min(quorate_oldest_waiting_request_timestamp_seconds) > 4 * 3600
+        labels: {severity: ticket}
+        annotations:
+          summary: "A request has waited over four hours for approval: quorate request list"
+      - alert: QuorateNotificationFailed
+        expr: max by (node) (quorate_node_fault{code="on_waiting_failed"}) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "The on_waiting program of {{ $labels.node }} failed, so approvers may not have been told"
+      - alert: QuorateRestartNeeded
+        expr: max by (node) (quorate_node_fault{code="restart_needed"}) > 0
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: "The node.toml of {{ $labels.node }} has changes that only a restart takes"
+      - alert: QuorateGuestsCrowded
+        expr: max by (instance) (rate(quorate_guests_displaced_total[5m])) > 1
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Strangers crowd {{ $labels.instance }}, so `quorate login` may fail there"
+      - alert: QuorateServerCertificateEndsSoon
+        # From quorate-certs.timer. Not for what is short-lived and still young, or what the next alert watches.
+        expr: >-
+          max by (root, kind, name) (quorate_issued_certificate_end_seconds) - time() < 14 * 86400
+          unless max by (root, kind, name) (5 * quorate_issued_certificate_end_seconds + quorate_issued_certificate_start_seconds) / 6 > time()
+          unless on (root, name) quorate_certificate_expiry_timestamp_seconds
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The {{ $labels.kind }} certificate of {{ $labels.name }} under root {{ $labels.root }} ends soon, and was not renewed"
+      - alert: QuorateCertificateListIncomplete
+        expr: min by (instance) (quorate_issued_certificates_complete) == 0
+        for: 3h  # the timer runs once an hour
+        labels: {severity: ticket}
+        annotations:
+          summary: "`quorate certs` at {{ $labels.instance }} reads too few ledgers, so it may miss certificates that end"
       - alert: QuorateCertificateEndsSoon
         # A sixth of its life is left. Each node knows only what it signed itself, so the latest counts.
         expr: max by (root, name) (5 * quorate_certificate_expiry_timestamp_seconds + quorate_certificate_start_timestamp_seconds) / 6 < time()

@@ -103,7 +103,8 @@ Outcome run_program(Program program, const std::atomic<bool>& is_stopping) {
   while ((ended = ::waitpid(child, &status, WNOHANG)) == 0) {
     if (failure.empty() && (is_stopping || std::chrono::steady_clock::now() >= deadline)) {
       ::kill(-child, SIGKILL);
-      failure = is_stopping ? "was killed, because the node stops" : "took too long, and was killed";
+      failure =
+          is_stopping ? "was killed, because the node stops" : "took too long, and was killed";
     }
     take_output(printed, output, between_looks_ms);
   }

@@ -7,6 +7,8 @@ foreach(test alerts examples image socket sshd units walkthrough)
   set_tests_properties(deploy_${test}_test PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 300 LABELS "end_to_end;heavy")
 endforeach()
 set_tests_properties(deploy_sshd_test PROPERTIES LABELS end_to_end)
+add_test(NAME deploy_notify_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/notify_test.py)
+set_tests_properties(deploy_notify_test PROPERTIES TIMEOUT 120 LABELS end_to_end)
 add_test(NAME deploy_install_test
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/install_test.py ${PROJECT_BINARY_DIR})
 set_tests_properties(deploy_install_test PROPERTIES TIMEOUT 600 LABELS "end_to_end;heavy")

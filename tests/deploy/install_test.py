@@ -36,10 +36,10 @@ def judge_man_pages(prefix: str) -> None:
 def judge_units(prefix: str) -> None:
     """Each starts a program of this prefix."""
     units = glob.glob(f"{prefix}/lib/systemd/system/*.service")
-    assert len(units) == 8, units
+    assert len(units) == 9, units
     for unit in units:
         with open(unit, encoding="utf-8") as file:
-            ours = re.findall(r"^Exec\w+=-?(\S*quorate\S*)", file.read(), re.MULTILINE)
+            ours = re.findall(r"^Exec\w+=[-+]?(\S*quorate\S*)", file.read(), re.MULTILINE)
         assert ours, unit
         for program in ours:
             assert os.path.dirname(program) == f"{prefix}/bin" and os.access(program, os.X_OK), (unit, program)
@@ -75,7 +75,8 @@ def main() -> int:
         for program in PROGRAMS:
             assert told(f"{prefix}/bin/{program}", "--version") == told(f"{build}/bin/{program}", "--version")
         assert os.path.exists(os.path.join(prefix, "share", "doc", "quorate", "README.md"))
-        assert os.access(f"{prefix}/libexec/quorate/quorate-read-key", os.X_OK)
+        for program in ("quorate-read-key", "notify-chat", "notify-mail"):
+            assert os.access(f"{prefix}/libexec/quorate/{program}", os.X_OK)
         judge_man_pages(prefix)
         judge_units(prefix)
         judge_completion(prefix)

@@ -13,7 +13,7 @@ tests:
         alertname: QuorateRootSurvivesNoFailure
         exp_alerts:
           - exp_labels: {severity: ticket, root: files}
-            exp_annotations: {summary: "Root files signs, but the next node that fails stops it"}
+            exp_annotations: {summary: "Root files has no spare node: the next one that fails stops it"}
       - {eval_time: 45m, alertname: QuorateRootCannotSign}
       - eval_time: 62m
         alertname: QuorateRootCannotSign
@@ -166,7 +166,7 @@ tests:
         alertname: QuorateRootSurvivesNoFailure
         exp_alerts:
           - exp_labels: {severity: ticket, root: tls}
-            exp_annotations: {summary: "Root tls signs, but the next node that fails stops it"}
+            exp_annotations: {summary: "Root tls has no spare node: the next one that fails stops it"}
       - {eval_time: 40m, alertname: QuorateRootCannotSign}
       - eval_time: 55m
         alertname: QuorateRootCannotSign
@@ -307,3 +307,61 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, instance: acme}
             exp_annotations: {summary: "The own certificate of the ACME front end at acme ends within five days"}
+  - name: of three servers only one is late
+    interval: 1m
+    input_series:
+      # wiki has a day left of 90, web two months; batch lives for a day, and has just begun.
+      - {series: 'quorate_issued_certificate_end_seconds{root="hosts", kind="ssh-host", name="wiki"}', values: '86400x30'}
+      - {series: 'quorate_issued_certificate_start_seconds{root="hosts", kind="ssh-host", name="wiki"}', values: '-7689600x30'}
+      - {series: 'quorate_issued_certificate_end_seconds{root="hosts", kind="ssh-host", name="web"}', values: '5184000x30'}
+      - {series: 'quorate_issued_certificate_end_seconds{root="hosts", kind="ssh-host", name="batch"}', values: '86400x30'}
+      - {series: 'quorate_issued_certificate_start_seconds{root="hosts", kind="ssh-host", name="batch"}', values: '0x30'}
+      - {series: 'quorate_issued_certificates_complete{instance="desk"}', values: '1x9 0x200'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: QuorateServerCertificateEndsSoon
+        exp_alerts:
+          - exp_labels: {severity: ticket, root: hosts, kind: ssh-host, name: wiki}
+            exp_annotations: {summary: "The ssh-host certificate of wiki under root hosts ends soon, and was not renewed"}
+      - {eval_time: 2h, alertname: QuorateCertificateListIncomplete}
+      - eval_time: 200m
+        alertname: QuorateCertificateListIncomplete
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: desk}
+            exp_annotations: {summary: "`quorate certs` at desk reads too few ledgers, so it may miss certificates that end"}
+  - name: nobody is told of a request, and nobody approves it
+    interval: 1m
+    input_series:
+      - {series: 'quorate_oldest_waiting_request_timestamp_seconds{instance="alpha"}', values: '60x300'}
+      - {series: 'quorate_node_fault{node="alpha", code="on_waiting_failed", refuses="false"}', values: '_x5 1x300'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: QuorateNotificationFailed}
+      - eval_time: 10m
+        alertname: QuorateNotificationFailed
+        exp_alerts:
+          - exp_labels: {severity: ticket, node: alpha}
+            exp_annotations: {summary: "The on_waiting program of alpha failed, so approvers may not have been told"}
+      - {eval_time: 4h, alertname: QuorateApprovalWaits}
+      - eval_time: 245m
+        alertname: QuorateApprovalWaits
+        exp_alerts:
+          - exp_labels: {severity: ticket}
+            exp_annotations: {summary: "A request has waited over four hours for approval: quorate request list"}
+  - name: a restart is forgotten, and strangers come
+    interval: 1m
+    input_series:
+      - {series: 'quorate_node_fault{node="alpha", code="restart_needed", refuses="false"}', values: '1x90'}
+      - {series: 'quorate_guests_displaced_total{instance="alpha"}', values: '0+5x30 1000+1000x60'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: QuorateRestartNeeded}
+      - {eval_time: 30m, alertname: QuorateGuestsCrowded}
+      - eval_time: 70m
+        alertname: QuorateRestartNeeded
+        exp_alerts:
+          - exp_labels: {severity: ticket, node: alpha}
+            exp_annotations: {summary: "The node.toml of alpha has changes that only a restart takes"}
+      - eval_time: 70m
+        alertname: QuorateGuestsCrowded
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: alpha}
+            exp_annotations: {summary: "Strangers crowd alpha, so `quorate login` may fail there"}

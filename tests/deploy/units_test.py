@@ -28,7 +28,7 @@ def copy_of(unit, folder, programs):
     with open(unit, encoding="utf-8") as file:
         text = file.read()
     with open(copy, "w", encoding="utf-8") as file:
-        file.write(text.replace("=/usr/bin/quorate", f"={programs}/quorate"))
+        file.write(re.sub(r"(=\+?)/usr/bin/quorate", lambda found: f"{found[1]}{programs}/quorate", text))
     return copy
 
 
