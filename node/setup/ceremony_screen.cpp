@@ -57,7 +57,7 @@ std::string ceremony_screen(const std::vector<ceremony::Shown>& ceremonies) {
       continue;
     }
     screen +=
-        std::to_string(change.own.size()) + " ceremonies make the same change, a " + change.shared;
+        std::to_string(change.own.size()) + " ceremonies make the same change.\n" + change.shared;
     for (const std::string& own : change.own) screen += "\n" + own;
   }
   return screen;

@@ -36,6 +36,11 @@ Result<std::string> claim_entries(const std::vector<std::string>& claims) {
 Result<std::string> login_text(const LoginSettings& login) {
   if (login.issuer_url.empty() || login.client_id.empty() || login.claims.empty())
     return fail(Code::usage, "give --issuer, --client-id and --claim, or --off");
+  if (login.principal.find("{person}") != std::string::npos) {
+    return fail(Code::usage,
+                "--principal can't have {person}: people who log in have no name at this node. Use "
+                "{oidc.email.local}, {oidc.email}, {oidc.sub}, or the name of a shared account");
+  }
   if (login.email_domains.empty() &&
       login.principal.find("{oidc.email.local}") != std::string::npos) {
     return fail(Code::usage,

@@ -193,6 +193,25 @@ std::optional<std::string> member_by_hand(const folder::Folder& now, const std::
   return std::nullopt;
 }
 
+// What a partial dismissal names and can't take away, because a file outside people.d gives it.
+void note_what_stays(const folder::Folder& now, const Grants& grants, const std::string& person,
+                     std::vector<std::string>& left) {
+  const std::string advice = ". Edit that, and run `quorate-node reload DIR`";
+  for (const std::string& group : grants.groups) {
+    if (const auto place = member_by_hand(now, group, person))
+      left.push_back(person + " stays in " + group + ", whose `members` name them at " + *place +
+                     advice);
+  }
+  for (const config::Client& client : now.config.clients) {
+    if (client.person != person || !is_by_hand(now, client)) continue;
+    for (const config::ClientRole role : grants.client_roles) {
+      if (!client.roles.contains(role)) continue;
+      left.push_back(person + " keeps the role " + std::string(name(role)) + " by the client at " +
+                     client.place + advice);
+    }
+  }
+}
+
 }  // namespace
 
 Result<Grants> grants_as_typed(const folder::Folder& now, const std::vector<std::string>& groups,
@@ -290,12 +309,9 @@ Dismissed dismiss(const folder::Folder& now, const Dismissal& dismissal) {
       PersonFile person = *known;
       take_away(dismissal, person, found, out);
       note_change(now, person, out.changes);
-      for (const std::string& group : dismissal.grants.groups) {
-        const auto place = member_by_hand(now, group, name);
-        if (!place) continue;
-        out.left.push_back(name + " stays in " + group + ", whose `members` name them at " +
-                           *place + ". Edit that, and run `quorate-node reload DIR`");
-      }
+      if (!out.changes.contains(folder::person_path(name)))
+        out.done += name + " has nothing of that in " + folder::person_path(name) + ".\n";
+      note_what_stays(now, dismissal.grants, name, out.left);
     } else {
       out.changes[folder::person_path(name)] = std::nullopt;
       out.gone.push_back(name);

@@ -66,7 +66,9 @@ std::vector<PersonEntry> everybody(const folder::Folder& folder) {
   for (const config::PersonFile& person : folder.people) names.insert(person.name);
   for (const policy::Person& person : folder.policy.policy.contents().persons)
     names.insert(person.name);
-  for (const config::Client& client : folder.config.clients) names.insert(client.person);
+  for (const config::Client& client : folder.config.clients) {
+    if (!client.person.empty()) names.insert(client.person);
+  }
   std::vector<PersonEntry> entries;
   entries.reserve(names.size());
   for (const std::string& name : names) entries.push_back(entry_of(folder, name));

@@ -1,3 +1,4 @@
+#include "crypto/base/hex.h"
 #include "node/policy/words/format.h"
 #include "tests/node/setup/example.h"
 
@@ -104,6 +105,19 @@ TEST(Dismiss, AKeyTakesTheClientOfItsCardAlong) {
   EXPECT_EQ(then.config.find_client(point(1)), nullptr);
   EXPECT_NE(then.config.find_client(point(5)), nullptr);
   EXPECT_EQ(dismiss(then, {{"alice"}, {key(1).fingerprint()}}).left.size(), 1U);
+}
+
+TEST(Dismiss, ARoleThatNodeTomlGivesDoesNotPassForTakenAway) {
+  const folder::Folder before = alpha();
+  const folder::Folder now = changed(
+      before, {{"node.toml", before.texts.at("node.toml") +
+                                 "[[client]]\nname = \"desk\"\nperson = \"alice\"\nidentity = \"" +
+                                 to_hex(point(8).bytes()) + "\"\nroles = [\"auditor\"]\n"}});
+  const Dismissal dismissal{{"alice"}, {}, {}, must(grants_as_typed(now, {}, {"auditor"}))};
+  EXPECT_EQ(dismiss(before, dismissal).left, Words{});
+  const Words left = dismiss(now, dismissal).left;
+  ASSERT_EQ(left.size(), 1U);
+  EXPECT_TRUE(has(left.front(), "keeps the role auditor by the client at node.toml:"));
 }
 
 TEST(Dismiss, SomebodyWrittenByHandIsNamedByFileAndLine) {

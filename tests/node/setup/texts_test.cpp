@@ -43,6 +43,12 @@ TEST(AllowLogin, ItIsNeverForEverybodyAtTheProvider) {
       has(refusal(login_text({"https://id.example", "q", {"a=b"}, {}, {}})), "--email-domain"));
 }
 
+TEST(AllowLogin, ThePrincipalCannotBeANameThatOnlyAdmittedPeopleHave) {
+  LoginSettings login{"https://id.example", "q", {"groups=eng"}, {"corp.example"}, {}};
+  login.principal = "ops-{person}";
+  EXPECT_TRUE(has(refusal(login_text(login)), "can't have {person}"));
+}
+
 TEST(ReplaceRoot, ThePolicyReadsTheTimeThatWasTyped) {
   const std::uint64_t from_s = must(time_as_typed("+14d", 1'800'000'000));
   const folder::Folder then =
