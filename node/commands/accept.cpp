@@ -68,7 +68,7 @@ Ids await_ceremonies(const WaitingFolder& waiting, std::uint32_t wait_s) {
   Ids ids = waiting.ids();
   const auto deadline = steady_clock::now() + std::chrono::seconds(wait_s);
   while (steady_clock::now() < deadline) {
-    std::this_thread::sleep_for(std::chrono::milliseconds(ids.empty() ? 100 : 1000));
+    std::this_thread::sleep_for(std::chrono::milliseconds(ids.empty() ? 100 : 3000));
     const Ids before = std::exchange(ids, waiting.ids());
     if (!ids.empty() && ids == before) break;
   }
@@ -167,6 +167,9 @@ Result<int> deliver(const Arguments& arguments, Word word, const Ids& ids,
     }
   }
   await_removal(waiting, decided);
+  const auto is_new = [&](const ceremony::Id& id) { return std::ranges::count(ids, id) == 0; };
+  if (arguments.takes_all && std::ranges::any_of(waiting.ids(), is_new))
+    std::cout << "note: more ceremonies have arrived meanwhile; run this again to see them\n";
   return decided.size() == ids.size() ? 0 : exit_refused;
 }
 

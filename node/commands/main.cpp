@@ -280,6 +280,12 @@ int quorate_node(int argc, char** argv) {
   add_list(app, all);
   add_policy(app, all);
   if (const auto exit = quorate::command_line::parse_or_explain(app, argc, argv)) return *exit;
+  if (app.got_subcommand("notify")) {
+    // As they were typed: CLI11 takes a word like "[quorate]" for a list, and drops its brackets.
+    char** const end = argv + argc;
+    char** const directory = std::find(argv + 2, end, all.arguments.directory);
+    if (directory != end) all.arguments.words.assign(directory + 1, end);
+  }
   const auto printed = [&](int exit) {
     return quorate::command_line::exit_after_output(app.get_name(), exit);
   };

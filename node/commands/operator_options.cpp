@@ -132,10 +132,10 @@ void add_allow_login(CLI::App& app, Commands& all) {
   allow->add_option("--root", login.root, "The root that signs (default: ssh-users)");
   allow->add_option("--validity", login.validity, "How long a certificate lasts (default: 12h)");
   allow->add_flag("--off", all.arguments.turns_off, "Take the login away again")->excludes(issuer);
-  add_change_flags(allow, all.arguments, never_asks);
+  add_change_flags(allow, all.arguments, "Do not ask for confirmation");
   allow->footer(
-      "Writes policy.d/login.toml, and says what that opens. All operators should give the same "
-      "options.\n"
+      "Says what this opens, asks, and writes policy.d/login.toml. All operators should give the\n"
+      "same options. The provider's client needs the redirect URI http://127.0.0.1:8357/callback.\n"
       "Example:\n  quorate-node allow-login /var/lib/quorate/alpha --issuer "
       "https://id.corp.example \\\n"
       "      --client-id quorate --claim groups=eng --email-domain corp.example");

@@ -9,6 +9,7 @@
 #include "node/commands/change.h"
 #include "node/commands/inputs.h"
 #include "node/commands/owner.h"
+#include "node/policy/profile.h"
 #include "node/policy/words/format.h"
 #include "node/program/system.h"
 #include "node/setup/people_changes.h"
@@ -40,6 +41,16 @@ std::string knows_nobody(const folder::Folder& now, const std::string& name) {
          settings::did_you_mean(name, names);
 }
 
+// For the operator who forgot --group.
+std::string advice_on_groups(const folder::Folder& then, const std::string& name) {
+  const setup::PersonEntry entry = setup::entry_of(then, name);
+  std::vector<std::string> groups;
+  for (const policy::Group& group : then.policy.policy.contents().groups)
+    groups.push_back(group.name);
+  if (!entry.groups.empty() || !entry.roles.empty() || groups.empty()) return {};
+  return "note: to change that, add --group with one of " + joined(groups) + "\n";
+}
+
 // Words of the command line that are no card, and may be somebody's name: with why they are no card.
 using MaybeNames = std::vector<std::pair<std::string, std::string>>;
 
@@ -62,8 +73,10 @@ Result<Plan> plan_admission(const Arguments& arguments, setup::Admission admissi
   }
   const auto words = [cards, people = admitted.people](const folder::Folder& then) {
     std::string text = cards;
-    for (const std::string& name : people)
+    for (const std::string& name : people) {
       text += (text.empty() ? "" : "\n") + setup::rights_in_words(then, name);
+      text += advice_on_groups(then, name);
+    }
     return text + "\n";
   };
   return Plan{std::move(admitted.changes), words,
@@ -81,8 +94,7 @@ std::string after_dismissal(const setup::Dismissed& dismissed, const folder::Fol
   if (!dismissed.lost_keys.empty()) {
     words +=
         "Certificates stay valid until an admin runs `quorate revoke KEY.pub --issued`, with each "
-        "of "
-        "these as KEY.pub:\n";
+        "of these as KEY.pub:\n";
     for (const std::string& line : dismissed.lost_keys)
       words += "  " + line + (line.ends_with('\n') ? "" : "\n");
   }

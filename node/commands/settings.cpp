@@ -75,6 +75,10 @@ Result<Plan> plan_successor(const Arguments& arguments, std::optional<std::uint6
                       : "Renewals stay with " + root +
                             ". When everybody trusts both roots, run this again with "
                             "--renewals-from now.\n";
+  for (const details::Successor& step : policy.successors()) {
+    if (step.root == root && step.by != arguments.by)
+      words += "The profiles of " + root + " no longer hold for " + step.by + ".\n";
+  }
   return plan_saying({{path, setup::successor_text(root, arguments.by, renewals_s)}}, words);
 }
 
@@ -112,9 +116,11 @@ Result<int> allow_login(const Arguments& arguments) {
     const auto before = now.texts.find(setup::login_path);
     const bool replaces =
         before != now.texts.end() && changes.at(setup::login_path) != before->second;
-    return plan_saying(changes,
-                       setup::login_in_words(login) +
-                           (replaces ? "This replaces the earlier login settings.\n" : ""));
+    Plan plan =
+        plan_saying(changes, setup::login_in_words(login) +
+                                 (replaces ? "This replaces the earlier login settings.\n" : ""));
+    plan.question = "allow this login at " + now.config.name;
+    return plan;
   });
 }
 
@@ -144,10 +150,9 @@ Result<int> replace_root(const Arguments& arguments) {
 Result<int> set_notification(const Arguments& arguments) {
   // All that follows DIR arrives as words, so that the program's own options need no `--`.
   std::vector<std::string> command = arguments.words;
-  const bool turns_off = arguments.turns_off || command == std::vector<std::string>{"--off"};
-  if (!command.empty() && (command.front() == "--" || command == std::vector<std::string>{"--off"}))
-    command.erase(command.begin());
-  if (command.size() > 1 && command[1] == "--") command.erase(command.begin() + 1);
+  const bool is_off_alone = command == std::vector<std::string>{"--off"};
+  const bool turns_off = arguments.turns_off || is_off_alone;
+  if (is_off_alone || (!command.empty() && command.front() == "--")) command.erase(command.begin());
   if (turns_off != command.empty()) return fail(Code::usage, "give either a program or --off");
   if (!turns_off) {
     QUORATE_TRY(command.front(), find_program(command.front()));

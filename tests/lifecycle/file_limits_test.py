@@ -38,6 +38,7 @@ POLICY = "--policy q/client/gateway-policy.toml --aud https://gateway.dev --res 
 IMPORT = f"quorate root import new {THREE} --keep-key"
 CA = f"{IMPORT} --purpose x509-ca --from ca/ca.key"
 ALPHA = "q/nodes/alpha"
+NEW_NODE = "new --name new --quorum dev --operator ops --listen 127.0.0.1:7201 --custody file"
 FRONT = "--url https://127.0.0.1 --root web"
 # `init` only writes the names of these files down.
 TLS_FILES = f"rm -rf fresh; quorate-acme init fresh {FRONT} --roster q/client/roster.toml >/dev/null"
@@ -105,7 +106,14 @@ REFUSED = [
 
     option("quorate-node accept --key", f"{ALPHA} 00000000 --yes"),
     option("quorate-node accept --signature", f"{ALPHA} 00000000"),
-    option("quorate-node init --pin-file", "new --name new --quorum dev --operator ops --listen 127.0.0.1:7201 --custody file"),
+    option("quorate-node accept --card", ALPHA),
+    Row("quorate-node admit CARD", f"quorate-node admit {ALPHA} bad --yes", DER),
+    option("quorate-node allow-login --ca-file", f"{ALPHA} --yes"),
+    option("quorate-node init --pin-file", NEW_NODE),
+    option("quorate-node init --operator-key", NEW_NODE, DER),
+    option("quorate-node init --admin", NEW_NODE, DER),
+    option("quorate-node init --timer", NEW_NODE, DER),
+    option("quorate-node init --adopt", NEW_NODE, TOML),
     Row("quorate-node list trust KEYFILE", f"quorate-node list trust {ALPHA} bad", DER),
     Row("quorate-node policy check DIR", "quorate-node policy check bad", TOML),
     Row("quorate-node policy diff OTHER", f"quorate-node policy diff {ALPHA} bad", TOML),

@@ -1,0 +1,198 @@
+"""The operator's commands of quorate-node, on real nodes. Takes the folder of the programs."""
+
+import json
+import os
+import pwd
+import socket
+import subprocess
+import sys
+import tomllib
+import unittest
+
+from local_quorum import Quorum
+
+PROGRAMS = sys.argv.pop(1)
+LOGIN = "--client-id quorate --claim groups=eng --email-domain corp.example"
+USUAL = "--usual-profiles corp.example --admin alice.card"
+
+
+def free_address():
+    with socket.socket() as probe:
+        probe.bind(("127.0.0.1", 0))
+        return f"127.0.0.1:{probe.getsockname()[1]}"
+
+
+class Nodes(unittest.TestCase):
+    """alice is the admin, and has the usual home."""
+
+    def setUp(self):
+        self.q = self.enterContext(Quorum(PROGRAMS))
+        (self.q.folder / "q/nodes").mkdir(parents=True)
+        self.join("alice", "q/client", "--admin")
+
+    def join(self, name, home=None, options=""):
+        self.q.run(f"ssh-keygen -q -t ed25519 -N '' -f {name} && "
+                   f"QUORATE_HOME=$PWD/{home or name + '-home'} quorate join {name} --key {name} {options} -o {name}.card")
+
+    def init(self, name, options=USUAL, exit=0):
+        self.q.run(f"test -f {name}-op || ssh-keygen -q -t ed25519 -N '' -f {name}-op")
+        return self.q.run(f"quorate-node init q/nodes/{name} --name {name} --quorum acme --operator {name}-op --operator-key {name}-op.pub "
+                          f"--listen {free_address()} --custody file --card {name}.card {options}", exit)
+
+    def at(self, name, command, rest="", exit=0):
+        return self.q.run(f"quorate-node {command} q/nodes/{name} {rest}", exit)
+
+    def people(self, name):
+        return {one["name"]: one for one in json.loads(self.at(name, "people", "--json").stdout)["people"]}
+
+    def state(self, name):
+        return json.loads(self.at(name, "check", "--json").stdout)["state"]
+
+
+class OneNode(Nodes):
+    def setUp(self):
+        super().setUp()
+        self.init("alpha")
+        self.alpha = self.q.node("alpha")
+
+    def test_admit_shows_the_rights_and_writes_nothing_without_a_yes(self):
+        self.join("bob")
+        self.q.start("alpha")
+        for options, exit in (("", 2), ("--dry-run", 0)):
+            self.assertRegex(self.at("alpha", "admit", f"bob.card --group engineers {options}", exit).stdout, "ssh-users.*principals bob")
+            self.assertNotIn("bob", self.people("alpha"))
+        self.assertIn("In force at alpha", self.at("alpha", "admit", "bob.card --group engineers --yes").stdout)
+        self.assertEqual(self.people("alpha")["bob"]["groups"], ["engineers"])
+        self.assertEqual(self.state("alpha"), "in-force")
+
+    def test_a_card_with_the_key_of_another_changes_nothing(self):
+        self.q.run("QUORATE_HOME=$PWD/eve-home quorate join eve --key alice -o eve.card")
+        self.assertIn("nothing was changed", self.at("alpha", "admit", "eve.card --yes", 2).stderr)
+        self.assertFalse((self.alpha / "people.d/eve.toml").exists())
+
+    def test_dismiss_tells_a_second_run_from_a_mistyped_name(self):
+        self.join("bob")
+        self.at("alpha", "admit", "bob.card --group engineers --yes")
+        self.q.start("alpha")
+        self.assertIn("knows nobody called bbo", self.at("alpha", "dismiss", "bbo bob", 1).stderr)
+        self.assertNotIn("bob", self.people("alpha"))
+        self.assertEqual(self.state("alpha"), "in-force")
+        self.assertIn("dismissed before", self.at("alpha", "dismiss", "bob").stdout)
+
+    def test_check_finds_a_mistake_in_node_toml_and_the_node_keeps_its_files(self):
+        self.q.start("alpha")
+        good = (self.alpha / "node.toml").read_text()
+        (self.alpha / "node.toml").write_text("lisen = 1\n" + good)
+        self.assertIn("node.toml:1", self.at("alpha", "check", exit=2).stderr)
+        self.assertIn("keeps the earlier files", self.at("alpha", "reload", exit=1).stderr)
+        (self.alpha / "node.toml").write_text(good)
+        self.at("alpha", "reload")
+
+    def test_reload_names_what_takes_a_restart(self):
+        self.q.start("alpha")
+        self.q.edit("node.toml", lambda text: "threads = 3\n" + text)
+        self.assertEqual(self.state("alpha"), "behind")
+        self.assertRegex(self.at("alpha", "reload", exit=1).stdout, "restart.*threads")
+        self.at("alpha", "reload", "--restart-later")
+
+    def test_the_pid_file_of_a_crashed_node_gets_no_other_program_signalled(self):
+        with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as bystander:
+            (self.alpha / "pid").write_text(f"{bystander.pid}\n")
+            self.assertIn("is stopped", self.at("alpha", "reload").stdout)
+        self.assertEqual(bystander.returncode, 0)
+
+    def test_the_card_follows_a_move_whether_the_node_runs_or_not(self):
+        self.at("alpha", "move", "--address 127.0.0.1:7301")
+        self.assertIn('"127.0.0.1:7301"', self.at("alpha", "card").stdout)
+        self.q.start("alpha")
+        self.at("alpha", "move", "--address 127.0.0.1:7302")
+        self.assertIn('"127.0.0.1:7302"', self.at("alpha", "card").stdout)
+
+    def test_notify_keeps_the_words_as_they_were_typed(self):
+        self.at("alpha", "notify", "/bin/echo --off '[a,b]' -- '\"$(id)\"'")
+        self.assertEqual(tomllib.loads((self.alpha / "node.toml").read_text())["on_waiting"],
+                         ["/bin/echo", "--off", "[a,b]", "--", '"$(id)"'])
+        self.at("alpha", "notify", "./missing", 2)
+        self.at("alpha", "notify", "--off")
+        self.assertNotIn("on_waiting", tomllib.loads((self.alpha / "node.toml").read_text()))
+
+    def test_allow_login_asks_and_can_be_taken_back(self):
+        file = self.alpha / "policy.d/login.toml"
+        options = f"--issuer https://{free_address()} {LOGIN}"
+        self.assertIn("http://127.0.0.1:8357/callback", self.at("alpha", "allow-login", options, 2).stdout)
+        self.assertFalse(file.exists())
+        self.at("alpha", "allow-login", f"{options} --yes")
+        self.assertTrue(file.exists())
+        self.at("alpha", "allow-login", "--off")
+        self.assertFalse(file.exists())
+
+    def test_replace_root_keeps_the_date_of_renewals_when_it_is_run_again(self):
+        self.at("alpha", "replace-root", "tsl tls-2", 2)
+        self.at("alpha", "replace-root", "tls tls-2 --renewals-from 2040-01-31")
+        self.assertIn("2040-01-31", self.at("alpha", "replace-root", "tls tls-2").stdout)
+
+    def test_a_new_node_adopts_people_and_policy_but_has_its_own_operator(self):
+        self.at("alpha", "export", "-o acme.export")
+        self.assertIn("engineer-ssh", self.init("delta", "--adopt acme.export", 2).stdout)
+        self.assertFalse(self.q.node("delta").exists())
+        self.init("delta", "--adopt acme.export --yes")
+        people = self.people("delta")
+        self.assertEqual(set(people), {"alice", "delta-op"})
+        self.assertEqual(people["alice"], self.people("alpha")["alice"])
+
+
+@unittest.skipUnless(os.geteuid() == 0, "only root can become another user")
+class AsRoot(Nodes):
+    def test_the_nodes_files_are_its_users_and_the_callers_files_are_roots(self):
+        nobody = pwd.getpwnam("nobody")
+        # LeakSanitizer can't look into a process that is locked down and not root's.
+        self.q.environment["ASAN_OPTIONS"] = self.q.environment.get("ASAN_OPTIONS", "") + ":detect_leaks=0"
+        self.join("bob")
+        self.q.run("chmod 755 . q; chmod 600 alice.card bob.card")
+        os.chown(self.q.folder / "q/nodes", nobody.pw_uid, nobody.pw_gid)
+        self.init("alpha")
+        self.q.start("alpha")
+        self.assertIn("In force", self.at("alpha", "admit", "bob.card --group engineers --yes").stdout)
+        self.at("alpha", "export", "-o acme.export")
+        self.assertEqual({path.stat().st_uid for path in self.q.node("alpha").rglob("*")}, {nobody.pw_uid})
+        self.assertEqual([(self.q.folder / file).stat().st_uid for file in ("alpha.card", "acme.export")], [0, 0])
+
+
+class Ceremonies(Nodes):
+    def leave_waiting(self, command):
+        """A slow machine may need a second go."""
+        for _ in range(30):
+            said = self.q.run(f"{command} --timeout 2", exit=None)
+            if said.returncode != 3:
+                break
+        self.assertEqual(said.returncode, 1, said.stderr)
+
+    def test_accept_all_shows_one_change_once_and_knows_the_partners(self):
+        names = ("alpha", "bravo", "charlie")
+        for name in names:
+            self.init(name)
+        self.q.start(*names)
+        self.q.run("quorate roster add alpha.card bravo.card charlie.card")
+        reshares = []
+        for root in ("one", "two"):
+            self.q.run(f"quorate root create {root} --purpose file --algorithm ed25519 --threshold 2 --members alpha,bravo "
+                       "--admin-key alice")
+            reshares.append(f"quorate root reshare {root} --threshold 2 --members alpha,bravo,charlie --admin-key alice")
+            self.leave_waiting(reshares[-1])
+
+        shown = self.at("alpha", "accept", "--all --key alpha-op", 2).stdout
+        self.assertIn("2 ceremonies make the same change", shown)
+        self.assertNotRegex(shown, "before .*UNKNOWN")
+        self.assertRegex(shown, "comes +UNKNOWN")
+        self.at("alpha", "accept", "--all --key bravo-op --yes", 1)
+        for name in names:
+            cards = "--card alpha.card --card bravo.card" if name == "charlie" else "--card charlie.card"
+            accepted = self.at(name, "accept", f"--all --key {name}-op --yes {cards}").stdout
+            self.assertNotIn("UNKNOWN", accepted)
+            self.assertEqual(accepted.count("\naccepted "), 2)
+        self.at("alpha", "accept", "--all --key alpha-op --yes", 1)
+        for reshare in reshares:
+            self.q.run(reshare)
+
+
+unittest.main()
