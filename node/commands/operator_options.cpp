@@ -165,7 +165,7 @@ void add_settings(CLI::App& app, Commands& all) {
   notify->positionals_at_end();
   notify->footer(
       "Example:\n  quorate-node notify /var/lib/quorate/alpha /usr/libexec/quorate/notify-chat "
-      "/etc/quorate/chat-webhook");
+      "/etc/quorate/chat.curl");
 
   CLI::App* move = all.add(&app, "move", "Change the address at which clients reach the node",
                            of_node, as_owner<move_node>);
