@@ -37,7 +37,6 @@ class CrossCheck {
       : witnesses_(witnesses) {
     for (const ceremony::EpochRecord& root : roots)
       roots_[root.root_id()].emplace(root.members.epoch, &root);
-    for (const Witness& witness : witnesses) refusals_.emplace(witness.node.identity, witness);
   }
 
   CrossReport run() {
@@ -155,16 +154,21 @@ class CrossCheck {
   }
 
   // Without those that approved it, before or afterwards.
-  std::set<ed25519::Point> who_refused(const Entries& entries) {
-    SeenRequest request{entries.front().approved->request_id};
+  std::set<ed25519::Point> who_refused(const Entries& entries) const {
+    const Approved& first = *entries.front().approved;
+    std::optional<std::string> key = listed_key_of(*entries.front().witness, first);
     std::set<ed25519::Point> approving;
     for (const Entry& entry : entries) {
-      if (approving.insert(entry.witness->node.identity).second)
-        request.add(*entry.witness, *entry.approved);
+      const bool is_new = approving.insert(entry.witness->node.identity).second;
+      if (is_new && key && listed_key_of(*entry.witness, *entry.approved) != key) key.reset();
     }
     std::set<ed25519::Point> refusing;
-    for (auto& [node, refusals] : refusals_) {
-      if (!approving.contains(node) && refusals.take(request)) refusing.insert(node);
+    for (const Witness& witness : witnesses_) {
+      if (approving.contains(witness.node.identity)) continue;
+      if (witness.declined.requests.contains(first.request_id) ||
+          (key && lacked_key(witness, *key, first.time_ms))) {
+        refusing.insert(witness.node.identity);
+      }
     }
     return refusing;
   }
@@ -228,16 +232,15 @@ class CrossCheck {
     if (least <= clock_skew_ms) return;
     const std::string& ahead = a_is_ahead ? a.node.name : b.node.name;
     const std::string& behind = a_is_ahead ? b.node.name : a.node.name;
-    report_.findings.push_back(
-        Finding{Kind::clocks_disagree,
-                {a.node.name, b.node.name},
-                "the clock of " + ahead + " is at least " + std::to_string(least / 1000) +
-                    " s ahead of that of " + behind + ", by the last " +
-                    std::to_string(common.size()) + " things that both wrote down",
-                {},
-                {},
-                std::to_string(common.front().earlier_ms) + " " +
-                    std::to_string(common.front().later_ms)});
+    report_.findings.push_back(Finding{
+        Kind::clocks_disagree,
+        {a.node.name, b.node.name},
+        "the clock of " + ahead + " is at least " + std::to_string(least / 1000) +
+            " s ahead of that of " + behind + ", by the last " + std::to_string(common.size()) +
+            " things that both wrote down",
+        {},
+        {},
+        std::to_string(common.front().earlier_ms) + " " + std::to_string(common.front().later_ms)});
   }
 
   void compare_clocks() {
@@ -261,7 +264,6 @@ class CrossCheck {
 
   const std::vector<Witness>& witnesses_;
   std::map<ByteArray<32>, Epochs> roots_;
-  std::map<ed25519::Point, RefusalsOf> refusals_;
   CrossReport report_;
 };
 

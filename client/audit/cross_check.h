@@ -4,10 +4,10 @@
 // A request with too few approvals is no finding if so many members refused it that the rest could not
 // have signed. A member has refused it if its ledger has
 //   - a refusal of that request, or a verdict that it still waits for approvals; or
-//   - a count of refusals in that minute, while the people that it had recorded lacked the requester's
-//     key. Nodes only count the refusals of strangers. Each counted refusal stands for one request.
-// Silence is never taken for a refusal: a member that was not asked, or did not let the client connect,
-// can't be told from one that signed without writing it down.
+//   - a record that its people lacked the requester's key at that time, which those of the approving
+//     nodes had. A node turns such a stranger away, or only counts the refusal.
+// Silence alone is never taken for a refusal: a member that was not asked can't be told from one that
+// signed without writing it down.
 
 #pragma once
 

@@ -19,10 +19,11 @@ Result<std::optional<Explanation>> Explanations::find(const Finding& finding) co
   nlohmann::json json = nlohmann::json::parse(unless_too_deep(text), nullptr, false);
   if (!json.is_object() || !json["who"].is_string() || !json["time"].is_number_unsigned() ||
       !json["reason"].is_string()) {
-    return fail(Code::malformed, file.string() + " is damaged: explain the finding " +
-                                     id_of(finding) + " again");
+    return fail(Code::malformed,
+                file.string() + " is damaged: explain the finding " + id_of(finding) + " again");
   }
-  return std::optional(Explanation{json["who"].get<std::string>(), json["time"].get<std::uint64_t>(),
+  return std::optional(Explanation{json["who"].get<std::string>(),
+                                   json["time"].get<std::uint64_t>(),
                                    json["reason"].get<std::string>()});
 }
 
@@ -43,7 +44,8 @@ std::vector<std::string> Explanations::beginning_with(std::string_view id) const
   for (std::filesystem::directory_iterator one(folder_, failed), end; !failed && one != end;
        one.increment(failed)) {
     std::string digest = one->path().filename().string();
-    if (digest.starts_with(id) && from_hex_exactly<32>(digest)) digests.push_back(std::move(digest));
+    if (digest.starts_with(id) && from_hex_exactly<32>(digest))
+      digests.push_back(std::move(digest));
   }
   std::ranges::sort(digests);
   return digests;

@@ -87,13 +87,12 @@ void LedgerCheck::look_at(const record::Record& record, ByteView leaf) {
 }
 
 void LedgerCheck::look_at_time(const record::Record& record, ByteView leaf) {
-  if (record.time_ms < clock_ms_ && clock_ms_ - record.time_ms > clock_skew_ms) {
+  if (record.time_ms < latest_ms_ && latest_ms_ - record.time_ms > clock_skew_ms) {
     find(Kind::time_went_back,
-         "was written " + seconds(clock_ms_ - record.time_ms) + " before one that precedes it",
+         "was written " + seconds(latest_ms_ - record.time_ms) + " before one that precedes it",
          leaf);
-    clock_ms_ = record.time_ms;  // the records that follow are judged by the corrected clock
+    latest_ms_ = record.time_ms;  // the records that follow are judged by the corrected clock
   }
-  clock_ms_ = std::max(clock_ms_, record.time_ms);
   latest_ms_ = std::max(latest_ms_, record.time_ms);
 }
 
@@ -160,15 +159,6 @@ void LedgerCheck::see(const record::Record& /*record*/, const record::Stop& /*st
 void LedgerCheck::see(const record::Record& record, const record::Refusals& refusals,
                       ByteView leaf) {
   counts_.refused_unrecorded += refusals.count;
-  // The count is written later, perhaps after the person was admitted. Only the last changes are
-  // searched, so that no ledger can make this slow.
-  constexpr std::size_t most_changes = 256;
-  const auto last = people_.rbegin() + static_cast<std::ptrdiff_t>(std::min(people_.size(), most_changes));
-  const auto people = std::find_if(people_.rbegin(), last, [&](const auto& change) {
-    return change.first <= refusals.since_ms;
-  });
-  declined_.counted.push_back(
-      {refusals.since_ms, refusals.count, people == last ? Hash{} : people->second});
   if (refusals.since_ms > record.time_ms + clock_skew_ms) {
     find(Kind::order_broken, "counts refusals of a time that had not come", leaf);
   }
@@ -176,7 +166,7 @@ void LedgerCheck::see(const record::Record& record, const record::Refusals& refu
 
 void LedgerCheck::see(const record::Record& record, const record::People& people,
                       ByteView /*leaf*/) {
-  people_.emplace_back(record.time_ms, people.now);
+  declined_.people.emplace(record.time_ms, people.now);
 }
 
 void LedgerCheck::finish(const std::string& note) {

@@ -42,17 +42,10 @@ struct Approved {
   Hash signature = {};  // the veil of the requester's SSH signature; zeros if a token asked
 };
 
-// Refusals that a node only counted. It counts for a minute from the first of them.
-struct CountedRefusals {
-  std::uint64_t since_ms;
-  std::uint64_t count;
-  Hash people;  // the veil of the people that it knew at `since_ms`; zeros if no record says
-};
-
-// What a ledger says of the requests that its node did not approve.
+// What a ledger says of the requests that its node did not allow.
 struct Declined {
-  std::set<Hash> requests = {};  // refused, or left waiting for approvals
-  std::vector<CountedRefusals> counted = {};
+  std::set<Hash> requests = {};                    // refused, or left waiting for approvals
+  std::multimap<std::uint64_t, Hash> people = {};  // the veil of whom it knew, from that time on
 };
 
 // Something that happens at all members within moments: a step of a ceremony.
@@ -91,6 +84,7 @@ class LedgerCheck {
   const std::vector<Approved>& approved() const { return approved_; }
   const Declined& declined() const { return declined_; }
   const std::vector<Shared>& shared() const { return shared_; }
+  // Since its clock last went back, which is a finding of its own.
   std::uint64_t latest_ms() const { return latest_ms_; }
   const Frontier& frontier() const { return frontier_; }
 
@@ -115,8 +109,6 @@ class LedgerCheck {
   Frontier frontier_;  // of the leaves taken, without the one at hand
   std::multimap<std::uint64_t, Expected> expected_;
   std::uint64_t latest_ms_ = 0;
-  std::uint64_t clock_ms_ = 0;  // the latest time since the clock last went back
-  std::vector<std::pair<std::uint64_t, Hash>> people_;  // each change, with its time
   bool is_running_ = false;  // after a start, before a stop
   std::optional<Hash> policies_;
   std::set<std::pair<Hash, record::CeremonyEvent>> ceremony_events_;

@@ -7,53 +7,41 @@
 namespace quorate::audit {
 namespace {
 
-constexpr std::uint64_t counting_ms = 60'000;
-// An honest node writes one count a minute, and one more at each stop.
-constexpr std::size_t most_counts_tried = 32;
+enum class Listed { yes, no };
 
-// The fingerprint of the key that asked. None unless all approving ledgers show the same one.
-std::optional<std::string> requesters_fingerprint(const SeenRequest& request) {
-  std::optional<std::string> fingerprint;
-  for (const auto& [by, approved] : request.approvals) {
-    const Bytes* const blob = by->text ? by->text(approved->signature) : nullptr;
-    if (blob == nullptr) return std::nullopt;
-    const Result<ssh::Sshsig> signature = ssh::Sshsig::parse_blob(*blob);
-    if (!signature || (fingerprint && *fingerprint != signature->key.fingerprint()))
-      return std::nullopt;
-    fingerprint = signature->key.fingerprint();
+// Whether any of the node's versions of its people, within the clocks' skew of that time, says so.
+bool was_key(Listed wanted, const Witness& witness, const std::string& fingerprint,
+             std::uint64_t time_ms) {
+  constexpr std::size_t most_versions = 256;  // no ledger may make the audit slow
+  if (!witness.text) return false;
+  const std::multimap<std::uint64_t, Hash>& people = witness.declined.people;
+  auto one = people.upper_bound(time_ms - std::min(time_ms, clock_skew_ms));
+  if (one != people.begin()) --one;
+  for (std::size_t tried = 0; one != people.end() && tried < most_versions; ++one, ++tried) {
+    if (one->first - std::min(one->first, time_ms) > clock_skew_ms) break;
+    const Bytes* const text = witness.text(one->second);
+    if (text == nullptr) continue;
+    const bool is_listed = text_of(*text).find(fingerprint) != std::string_view::npos;
+    if (is_listed == (wanted == Listed::yes)) return true;
   }
-  return fingerprint;
+  return false;
 }
 
 }  // namespace
 
-RefusalsOf::RefusalsOf(const Witness& witness) : witness_(&witness) {
-  for (const CountedRefusals& counted : witness.declined.counted) {
-    if (counted.count > 0) left_.emplace(counted.since_ms, counted);
-  }
+std::optional<std::string> listed_key_of(const Witness& by, const Approved& approved) {
+  const Bytes* const blob = by.text ? by.text(approved.signature) : nullptr;
+  if (blob == nullptr) return std::nullopt;
+  const Result<ssh::Sshsig> signature = ssh::Sshsig::parse_blob(*blob);
+  if (!signature) return std::nullopt;
+  std::string fingerprint = signature->key.fingerprint();
+  if (!was_key(Listed::yes, by, fingerprint, approved.time_ms)) return std::nullopt;
+  return fingerprint;
 }
 
-bool RefusalsOf::lacks_key(const CountedRefusals& counted, const std::string& fingerprint) const {
-  const Bytes* const people = witness_->text ? witness_->text(counted.people) : nullptr;
-  return people != nullptr && text_of(*people).find(fingerprint) == std::string_view::npos;
-}
-
-bool RefusalsOf::take(const SeenRequest& request) {
-  if (witness_->declined.requests.contains(request.id)) return true;
-  const std::uint64_t time_ms = request.approvals.front().second->time_ms;
-  auto one = left_.lower_bound(time_ms - std::min(time_ms, counting_ms + clock_skew_ms));
-  const auto is_near = [&] {
-    return one != left_.end() && one->first - std::min(one->first, time_ms) <= clock_skew_ms;
-  };
-  if (!is_near()) return false;
-  const std::optional<std::string> fingerprint = requesters_fingerprint(request);
-  if (!fingerprint) return false;
-  for (std::size_t tried = 0; is_near() && tried < most_counts_tried; ++one, ++tried) {
-    if (!lacks_key(one->second, *fingerprint)) continue;
-    if (--one->second.count == 0) left_.erase(one);
-    return true;
-  }
-  return false;
+bool lacked_key(const Witness& witness, const std::string& fingerprint, std::uint64_t time_ms) {
+  return witness.pulled_at_s >= time_ms / 1000 &&
+         was_key(Listed::no, witness, fingerprint, time_ms);
 }
 
 }  // namespace quorate::audit

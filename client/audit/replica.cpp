@@ -143,12 +143,11 @@ Result<Leaves> Replica::leaves() const {
   return Leaves(std::move(file), mark_.held.frontier.size());
 }
 
-Result<std::vector<Text>> Replica::texts() const {
-  const Path path = file("texts");
-  std::vector<Text> texts;
+Status Replica::read_texts(const std::function<void(const Text&, std::uint64_t)>& take) const {
+  const Path path = texts_file();
   std::error_code failed;
   const std::uintmax_t found = std::filesystem::file_size(path, failed);
-  if (failed) return texts;
+  if (failed) return Done{};
   const std::uint64_t size = std::min<std::uint64_t>(found, mark_.texts_bytes);
   QUORATE_TRY(home::FileReader file, home::FileReader::open(path, size));
   while (file.left() > 0) {
@@ -156,9 +155,9 @@ Result<std::vector<Text>> Replica::texts() const {
     QUORATE_TRY(const Bytes salt, file.read(text.salt.size()));
     std::copy(salt.begin(), salt.end(), text.salt.begin());
     QUORATE_TRY(text.text, file.read_blob(text_limit));
-    texts.push_back(std::move(text));
+    take(text, size - file.left() - text.text.size());
   }
-  return texts;
+  return Done{};
 }
 
 Status Replica::open_for_appending() {

@@ -17,6 +17,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -69,8 +70,10 @@ class Replica {
   const Mark& mark() const { return mark_; }
 
   [[nodiscard]] Result<Leaves> leaves() const;
-  // Every text that is still there.
-  [[nodiscard]] Result<std::vector<Text>> texts() const;
+  // Calls `take` with every text that is still there, and with where its bytes begin in texts_file().
+  [[nodiscard]] Status read_texts(
+      const std::function<void(const Text&, std::uint64_t offset)>& take) const;
+  Path texts_file() const { return file("texts"); }
 
   // Cuts off what a pull left that broke off, then appends.
   [[nodiscard]] Status append(const NewLeaves& grown);

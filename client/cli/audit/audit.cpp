@@ -26,7 +26,7 @@ Exit exit_of_pull(const PullReport& report) {
     const bool is_away = node.problem->code == name(Code::unreachable) ||
                          node.problem->code == name(Code::timed_out);
     if (!is_away) return Exit::refused;
-    exit = Exit::too_few;
+    if (!node.is_retired) exit = Exit::too_few;
   }
   return exit;
 }
@@ -162,7 +162,8 @@ void add_verify(CLI::App& audit, Chosen& chosen) {
   CLI::App& command = add_command(
       audit, "verify", "Verify the pulled ledgers, each by itself and all against each other",
       "  quorate audit pull && quorate audit verify\n"
-      "  asks no node; exits with 1 when anything is wrong and not explained, and shows the proof;\n"
+      "  asks no node; exits with 1 when anything is wrong and not explained, and shows the "
+      "proof;\n"
       "  with 3 when a node's ledger was never pulled\n"
       "  quorate audit verify --blame FILE\n"
       "  checks a proof that a node lied; exits with 1 if the proof is not valid");

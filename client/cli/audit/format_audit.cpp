@@ -174,7 +174,7 @@ Json json_of(const std::vector<audit::Finding>& findings) {
       proofs.push_back({{"name", proof.name}, {"text", proof.text}});
     }
     list.push_back({{"id", audit::id_of(finding)},
-{"kind", audit::name(finding.kind)},
+                    {"kind", audit::name(finding.kind)},
                     {"nodes", finding.nodes},
                     {"what", finding.what},
                     {"records", records},

@@ -149,8 +149,9 @@ std::string formatted(const Verification& verification) {
   }
   const std::size_t found = verification.findings.size();
   if (found == 0) {
-    return out + (verification.explained.empty() ? "nothing wrong was found\n"
-                                                 : "nothing wrong was found that is not explained\n");
+    return out + (verification.explained.empty()
+                      ? "nothing wrong was found\n"
+                      : "nothing wrong was found that is not explained\n");
   }
   return out + std::to_string(found) + (found == 1 ? " thing is" : " things are") +
          " wrong: see FOUND above\nOnce you know that one is harmless: `quorate audit explain ID "

@@ -81,7 +81,8 @@ CommandResult<std::vector<std::string>> undo_explanations(const Client& client,
   for (const std::string& typed : ids) {
     QUORATE_TRY(const std::string id, read_finding_id(typed));
     const std::vector<std::string> found = explanations.beginning_with(id);
-    if (found.empty()) return usage("no finding with the id " + id + " is explained", where_ids_are);
+    if (found.empty())
+      return usage("no finding with the id " + id + " is explained", where_ids_are);
     digests.insert(found.begin(), found.end());
   }
   std::vector<std::string> undone;

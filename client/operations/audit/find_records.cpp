@@ -118,8 +118,8 @@ CommandResult<Done> find_records(const Client& client, const RecordFilter& filte
       client.observer().warn("nothing was pulled of " + replica.node() +
                              ": `quorate audit pull` fetches its records");
     }
-    QUORATE_TRY(const audit::Texts texts, texts_of(replica));
-    QUORATE_CHECK(read_records(replica, [&](const ReadRecord& read) {
+    QUORATE_TRY(audit::Texts texts, audit::Texts::open(replica));
+    QUORATE_CHECK(read_records(replica, texts, [&](const ReadRecord& read) {
       if (fits(read.record, wanted, texts)) take(read, {texts, roots});
     }));
   }

@@ -65,14 +65,12 @@ std::string reason_of(const record::Verdict& verdict, const audit::Texts& texts)
   return verdict.reason == record::Hash{} ? "" : audit::name_behind(texts, verdict.reason);
 }
 
-CommandResult<audit::Texts> texts_of(const audit::Replica& replica) {
-  QUORATE_TRY(const std::vector<audit::Text> list, replica.texts());
-  audit::Texts texts;
-  texts.add(list);
-  return texts;
+Status read_records(const audit::Replica& replica, const TakeRecord& take) {
+  audit::Texts none;
+  return read_records(replica, none, take);
 }
 
-Status read_records(const audit::Replica& replica, const TakeRecord& take) {
+Status read_records(const audit::Replica& replica, audit::Texts& texts, const TakeRecord& take) {
   if (!replica.is_pulled()) return Done{};
   QUORATE_TRY(audit::Leaves leaves, replica.leaves());
   for (std::uint64_t index = 0;; ++index) {
@@ -80,6 +78,7 @@ Status read_records(const audit::Replica& replica, const TakeRecord& take) {
     if (!leaf) return Done{};
     Result<record::Leaf> decoded = record::decode_leaf(*leaf);
     if (decoded) take(ReadRecord{replica.node(), index, std::move(decoded->record)});
+    QUORATE_CHECK(texts.release());
   }
 }
 

@@ -28,6 +28,7 @@ struct PulledNode {
   std::optional<NodeOutcome> problem = {};  // why nothing was pulled
   bool is_cut_short = false;   // the problem is that the time was over while it still answered
   bool is_up_to_date = false;  // it was pulled to its end, and contradicts nothing
+  bool is_retired = false;     // it has left all roots, so it need not answer
 };
 
 struct PullReport {
@@ -59,8 +60,9 @@ struct ReadRecord {
 using TakeRecord = std::function<void(const ReadRecord&)>;
 [[nodiscard]] Status read_records(const audit::Replica& replica, const TakeRecord& take);
 
-// Records hold only hashes of names and reasons. These are the texts behind them.
-[[nodiscard]] CommandResult<audit::Texts> texts_of(const audit::Replica& replica);
+// The same, for a `take` that looks up texts: what it finds is valid until it returns.
+[[nodiscard]] Status read_records(const audit::Replica& replica, audit::Texts& texts,
+                                  const TakeRecord& take);
 
 // The names of the pinned roots, by id.
 using RootNames = std::map<record::Hash, std::string>;

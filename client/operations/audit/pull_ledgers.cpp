@@ -290,8 +290,11 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullTime time) {
     audit::Node who = audit_node(client.roster(), *node);
     audit::Pull pull(who, replica.mark().held);
     PulledNode report{who.name};
-    pullers.push_back(Puller{quorum->find(node->identity), std::move(who), std::move(replica),
-                             std::move(pull), now_s(), std::move(report)});
+    report.is_retired = node->is_retired;
+    driver::Link* link = quorum->find(node->identity);
+    if (link == nullptr) link = &quorum->add(*node);  // the roster has learned of it meanwhile
+    pullers.push_back(Puller{link, std::move(who), std::move(replica), std::move(pull), now_s(),
+                             std::move(report)});
   }
   return Pulling(client, *quorum, std::move(pullers)).run(time);
 }

@@ -41,7 +41,7 @@ Status extend_history(const Client& client, driver::NodeConnections& quorum,
     if (history.is_whole && is_newer(root, record)) from = std::max(from, record.members.epoch);
   }
   driver::CatchingUp fetching(quorum, root, answers,
-                              {client.options().timeout(), client.roster().nodes.size(), from});
+                              {client.options().timeout(), client.roster().written(), from});
   fetching.run();
   const epochs::Chain chain = fetching.found().certificates().chain(root, from);
   for (const epochs::Certified* link : chain.links) {

@@ -79,8 +79,8 @@ CommandResult<ArtifactHistory> look_up(const Client& client,
   QUORATE_TRY(history.requests, requests_of(replicas, traced));
   if (history.requests.empty()) return history;
   for (const audit::Replica& replica : replicas) {
-    QUORATE_TRY(const audit::Texts texts, texts_of(replica));
-    QUORATE_CHECK(read_records(replica, [&](const ReadRecord& read) {
+    QUORATE_TRY(audit::Texts texts, audit::Texts::open(replica));
+    QUORATE_CHECK(read_records(replica, texts, [&](const ReadRecord& read) {
       const auto* verdict = std::get_if<record::Verdict>(&read.record.body);
       if (verdict == nullptr || !history.requests.contains(verdict->request_id)) return;
       history.decided.push_back({read, persons_of(*verdict, texts), reason_of(*verdict, texts)});

@@ -23,7 +23,9 @@ class Verifying {
     QUORATE_CHECK(check_pulled(replicas));
     for (const audit::Replica& replica : replicas) {
       if (!replica.is_pulled()) {
-        out_.missing.push_back(replica.node());
+        // A machine that burnt can't be pulled any more.
+        if (!client_.roster().find(replica.node())->is_retired)
+          out_.missing.push_back(replica.node());
       } else {
         QUORATE_CHECK(verify(replica));
       }
@@ -52,13 +54,14 @@ class Verifying {
     }
   }
 
-  // Most audits need no text, so the file is read at the first call.
+  // Most audits need no text, so the file is opened at the first call. What can't be read counts as
+  // erased, which never hides a finding.
   static std::function<const Bytes*(const record::Hash&)> texts_on_demand(
       const audit::Replica& replica) {
-    return [&replica, texts = std::make_shared<std::optional<audit::Texts>>()](
-               const record::Hash& veil) {
-      if (!*texts) *texts = texts_of(replica).value_or(audit::Texts());
-      return (*texts)->find(veil);
+    return [&replica, texts = std::make_shared<std::optional<Result<audit::Texts>>>()](
+               const record::Hash& veil) -> const Bytes* {
+      if (!*texts) texts->emplace(audit::Texts::open(replica));
+      return (*texts)->has_value() ? (*texts)->value().find(veil) : nullptr;
     };
   }
 
@@ -79,7 +82,7 @@ class Verifying {
     add(check.take_findings());
     witnesses_.push_back({check.node(), replica.mark().pulled_at_s, check.approved(),
                           check.shared(), check.latest_ms(), check.declined(),
- texts_on_demand(replica)});
+                          texts_on_demand(replica)});
     out_.ledgers.push_back(std::move(verified));
     return Done{};
   }

@@ -23,8 +23,8 @@ struct ExplainedFinding {
 
 struct Verification {
   std::vector<VerifiedLedger> ledgers;
-  std::vector<std::string> missing;  // nodes that were never pulled
-  std::vector<std::string> damaged;  // nodes whose copies are left out of the comparison
+  std::vector<std::string> missing;      // nodes that were never pulled
+  std::vector<std::string> damaged;      // nodes whose copies are left out of the comparison
   std::vector<audit::Finding> findings;  // without those that were explained
   audit::CrossReport across;
   std::vector<ExplainedFinding> explained = {};

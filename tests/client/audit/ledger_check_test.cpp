@@ -133,6 +133,16 @@ TEST(LedgerCheck, FindsAClockThatWentBackMoreThanTwoMinutes) {
   EXPECT_THAT(findings[0].records, ElementsAre(RecordPlace{"alpha", ledger.leaves.size() - 1}));
 }
 
+TEST(LedgerCheck, FindsACorrectedClockOnceAndGoesByItAfterwards) {
+  Ledger ledger = honest();
+  ledger.add(record::Refusals{noon_ms, 1}, noon_ms + 600 * minute_ms);
+  for (std::uint8_t i = 0; i < 5; ++i) ledger.approve(hash_of(i), root, noon_ms + 8000 + i);
+  EXPECT_THAT(found_in(ledger), ElementsAre(Kind::time_went_back));
+  EXPECT_EQ(checked(ledger.node(), ledger.leaves, ledger.note()).latest_ms(), noon_ms + 8004);
+  ledger.approve(hash_of(23), root, noon_ms - 5 * minute_ms);
+  EXPECT_THAT(found_in(ledger), ElementsAre(Kind::time_went_back, Kind::time_went_back));
+}
+
 TEST(LedgerCheck, FindsAnApprovalAfterTheRequestHadEnded) {
   Ledger ledger = honest();
   record::Verdict late = testing::an_approval(hash_of(22), root);

@@ -40,6 +40,12 @@ class ReplicaTest : public ::testing::Test {
     while (const auto leaf = leaves.next().value()) out.push_back(*leaf);
     return out;
   }
+  static std::vector<Text> texts_in(const Replica& replica) {
+    std::vector<Text> out;
+    EXPECT_TRUE(replica.read_texts([&](const Text& text, std::uint64_t) { out.push_back(text); })
+                    .has_value());
+    return out;
+  }
 
   testing::TemporaryFolder folder;
   Ledger alpha{"alpha", 1};
@@ -50,7 +56,7 @@ TEST_F(ReplicaTest, KeepsWhatWasPulledAndGrowsWithIt) {
   pull(open());
   EXPECT_EQ(leaves_of(open()), alpha.leaves);
   EXPECT_EQ(open().mark().pulled_at_s, now_s);
-  EXPECT_EQ(open().texts().value(), alpha.texts);
+  EXPECT_EQ(texts_in(open()), alpha.texts);
   alpha.approve(hash_of(100), hash_of(3), noon_ms);
   pull(open());
   EXPECT_EQ(leaves_of(open()), alpha.leaves);
@@ -69,7 +75,7 @@ TEST_F(ReplicaTest, ThatWasMovedIsWholeAndLeavesItsNameFree) {
   ASSERT_TRUE(open().append({}).has_value());
   const Replica moved = Replica::open(aside, "alpha").value();
   EXPECT_EQ(leaves_of(moved), alpha.leaves);
-  EXPECT_EQ(moved.texts().value(), alpha.texts);
+  EXPECT_EQ(texts_in(moved), alpha.texts);
 }
 
 TEST_F(ReplicaTest, CutsOffWhatAPullLeftThatBrokeOff) {
@@ -79,10 +85,10 @@ TEST_F(ReplicaTest, CutsOffWhatAPullLeftThatBrokeOff) {
   Replica broken = open();
   ASSERT_TRUE(broken.append({{Bytes(100, 'x'), alpha.leaves.back()}, alpha.texts}).has_value());
   EXPECT_EQ(leaves_of(open()), before);  // without keep() it never happened
-  EXPECT_EQ(open().texts()->size(), 1u);
+  EXPECT_EQ(texts_in(open()).size(), 1u);
   pull(open());
   EXPECT_EQ(leaves_of(open()), alpha.leaves);
-  EXPECT_EQ(open().texts()->size(), 2u);
+  EXPECT_EQ(texts_in(open()).size(), 2u);
 }
 
 TEST_F(ReplicaTest, NoticesLeavesThatAreGone) {
@@ -101,11 +107,11 @@ TEST_F(ReplicaTest, NoticesLeavesThatAreGone) {
 TEST_F(ReplicaTest, LetsTheTextsBeErased) {
   pull(open());
   std::filesystem::remove(folder / "alpha.texts");
-  EXPECT_TRUE(open().texts()->empty());
+  EXPECT_TRUE(texts_in(open()).empty());
   EXPECT_EQ(leaves_of(open()), alpha.leaves);
   alpha.approve(hash_of(100), hash_of(3), noon_ms);
   pull(open());
-  EXPECT_EQ(open().texts().value(), alpha.texts);
+  EXPECT_EQ(texts_in(open()), alpha.texts);
 }
 
 TEST_F(ReplicaTest, RefusesAMarkThatIsDamaged) {
@@ -150,6 +156,33 @@ TEST_F(ReplicaTest, ProvesTheRecordsOfAFinding) {
   const auto receipt = record::decode_receipt(from_hex(findings[0].proofs[1].text).value()).value();
   EXPECT_TRUE(
       record::check(receipt, record, alpha.node().origin, alpha.node().identity).has_value());
+}
+
+TEST_F(ReplicaTest, TextsAreReadFromDiskWhenTheyAreLookedUp) {
+  const Text evidence{{8}, Bytes(90'000, 'e')};
+  const Text bob{{9}, {'b', 'o', 'b'}};
+  alpha.texts.insert(alpha.texts.end(), {evidence, bob});
+  pull(open());
+  Texts texts = Texts::open(open()).value();
+  for (const Text& text : alpha.texts) {
+    const Bytes* const found = texts.find(record::veil(text.salt, text.text));
+    ASSERT_NE(found, nullptr);
+    EXPECT_EQ(*found, text.text);
+  }
+  EXPECT_EQ(texts.find(hash_of(1)), nullptr);
+  EXPECT_TRUE(texts.release().has_value());
+
+  std::filesystem::resize_file(open().texts_file(), 100);
+  EXPECT_EQ(texts.find(record::veil(evidence.salt, evidence.text)), nullptr) << "it was not kept";
+  EXPECT_FALSE(texts.release().has_value()) << "unreadable is not erased";
+}
+
+TEST_F(ReplicaTest, TextsAreAllErasedWithoutTheirFile) {
+  pull(open());
+  std::filesystem::remove(open().texts_file());
+  Texts texts = Texts::open(open()).value();
+  EXPECT_EQ(name_behind(texts, record::veil(alpha.texts[0].salt, alpha.texts[0].text)), "erased");
+  EXPECT_TRUE(texts.release().has_value());
 }
 
 TEST(Texts, AreFoundByTheirVeilAndErasedWhereGone) {

@@ -101,6 +101,47 @@ TEST_F(AuditCommand, VerifyProvesWhatTooFewLedgersKnow) {
   EXPECT_EQ(finding["proofs"][1]["name"], "receipt alpha 1");
 }
 
+TEST_F(AuditCommand, AnExplainedFindingIsListedAndFailsNoAudit) {
+  alpha.approve(request, record.root_id(), noon_ms);
+  pull_all_ledgers();
+  const std::string id =
+      json::parse(quorate({"audit", "verify", "--json"}).out)["findings"][0]["id"];
+  const Ended explained =
+      quorate({"audit", "explain", id.c_str(), "--reason", "only alpha was asked", "--by", "ann"});
+  ASSERT_EQ(explained.exit, 0) << explained.complaints;
+  const Ended ended = quorate({"audit", "verify"});
+  EXPECT_EQ(ended.exit, 0);
+  EXPECT_THAT(ended.out, HasSubstr("id " + id + ", by ann on "));
+  EXPECT_THAT(ended.out, HasSubstr("only alpha was asked"));
+
+  bravo.approve(hash_of(21), record.root_id(), noon_ms);
+  pull_all_ledgers();
+  EXPECT_THAT(verify().second, ElementsAre("too_few_ledgers")) << "another of the same kind";
+  EXPECT_EQ(quorate({"audit", "explain", id.c_str(), "--undo"}).exit, 0);
+  EXPECT_THAT(verify().second, ElementsAre("too_few_ledgers", "too_few_ledgers"));
+}
+
+TEST_F(AuditCommand, ExplainNeedsAFindingAndOnePrintableLine) {
+  alpha.approve(request, record.root_id(), noon_ms);
+  pull_all_ledgers();
+  const std::string id =
+      json::parse(quorate({"audit", "verify", "--json"}).out)["findings"][0]["id"];
+  EXPECT_EQ(quorate({"audit", "explain", id.c_str()}).exit, 2);
+  EXPECT_EQ(quorate({"audit", "explain", id.c_str(), "--undo"}).exit, 2);
+  EXPECT_EQ(quorate({"audit", "explain", id.c_str(), "--reason", "a\x1b[2J"}).exit, 2);
+  EXPECT_EQ(quorate({"audit", "explain", id.c_str(), "000000000000", "--reason", "x"}).exit, 2);
+  EXPECT_EQ(quorate({"audit", "explain", "../x", "--reason", "x"}).exit, 2);
+  EXPECT_EQ(verify().first, 1);
+}
+
+TEST_F(AuditCommand, AClockThatWasAheadAndWasCorrectedIsOneFinding) {
+  alpha.add(record::Refusals{noon_ms, 1}, noon_ms + std::uint64_t{30} * 24 * 3'600'000);
+  approve_by_alpha_and_charlie();
+  alpha.add(record::Refusals{noon_ms, 1}, noon_ms + 1000);
+  pull_all_ledgers();
+  EXPECT_THAT(verify().second, ElementsAre("time_went_back"));
+}
+
 TEST_F(AuditCommand, VerifyBlamesNobodyForDamageOnThisDisk) {
   approve_by_alpha_and_charlie();
   pull_all_ledgers();

@@ -67,8 +67,9 @@ TEST_F(AuditWords, ShowAFindingWithItsProof) {
        {{"alpha", 3}},
        {{"checkpoint", "test/alpha\n3\nAAAA\n"}, {"leaf", std::string(300, 'a')}}}};
   const std::string words = formatted(findings);
-  EXPECT_THAT(words, HasSubstr("FOUND split: alpha showed bravo something else\n"
-                               "    checkpoint:\n      test/alpha\n      3\n      AAAA\n"));
+  EXPECT_THAT(words, HasSubstr("FOUND split: alpha showed bravo something else\n    id " +
+                               audit::id_of(findings[0]) +
+                               "\n    checkpoint:\n      test/alpha\n      3\n      AAAA\n"));
   EXPECT_THAT(words, HasSubstr("(--json has all of it)"));
   const Json json = json_of(findings);
   EXPECT_EQ(json[0]["kind"], "split");
