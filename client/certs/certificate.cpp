@@ -13,7 +13,8 @@ namespace {
 bool is_personal(Kind kind) { return kind == Kind::ssh_user || kind == Kind::x509_client; }
 
 bool is_login(const Certificate& one) {
-  return is_personal(one.kind) && one.ends_s - std::min(one.ends_s, one.begins_s) <= longest_login_s;
+  return is_personal(one.kind) &&
+         one.ends_s - std::min(one.ends_s, one.begins_s) <= longest_login_s;
 }
 
 bool has_name(const Certificate& one, const std::string& wanted) {
@@ -93,6 +94,11 @@ void mark_renewals(std::vector<Certificate>& all, std::uint64_t now_s) {
   }
 }
 
+std::uint64_t earliest_end_s(const Filter& filter, std::uint64_t now_s) {
+  if (filter.ending_s) return now_s - std::min(now_s, *filter.ending_s);
+  return filter.takes_all ? 0 : now_s;
+}
+
 std::vector<Certificate> select(const std::vector<Certificate>& all, const Filter& filter,
                                 std::uint64_t now_s) {
   std::vector<Certificate> chosen;
@@ -102,9 +108,8 @@ std::vector<Certificate> select(const std::vector<Certificate>& all, const Filte
     if (!filter.name.empty() && !has_name(one, filter.name)) continue;
     if (is_in_time(one, filter, now_s)) chosen.push_back(one);
   }
-  std::ranges::stable_sort(chosen, {}, [](const Certificate& one) {
-    return std::pair(one.ends_s, one.issued_ms);
-  });
+  std::ranges::stable_sort(
+      chosen, {}, [](const Certificate& one) { return std::pair(one.ends_s, one.issued_ms); });
   return chosen;
 }
 

@@ -65,6 +65,9 @@ struct Filter {
   bool takes_all = false;
 };
 
+// No certificate that ended before this time matters to select() or count_lapsed().
+std::uint64_t earliest_end_s(const Filter& filter, std::uint64_t now_s);
+
 // Those that end first stand first.
 std::vector<Certificate> select(const std::vector<Certificate>& all, const Filter& filter,
                                 std::uint64_t now_s);

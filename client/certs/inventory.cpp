@@ -43,7 +43,8 @@ bool fill_in(Certificate& one, const statement::Statement& asked) {
     const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
     one.kind = Kind::x509_ca;
     one.key = fingerprint_of_blob(holder->key);
-    if (leaf != nullptr) one.kind = has_server(leaf->usages) ? Kind::x509_server : Kind::x509_client;
+    if (leaf != nullptr)
+      one.kind = has_server(leaf->usages) ? Kind::x509_server : Kind::x509_client;
     const std::string subject = printable(holder->common_name());
     if (one.kind != Kind::x509_server && !subject.empty()) one.names.push_back(subject);
     for (std::size_t i = 0; leaf != nullptr && i < leaf->names.size(); ++i)
@@ -59,8 +60,8 @@ bool fill_in(Certificate& one, const statement::Statement& asked) {
 
 }  // namespace
 
-Inventory::Inventory(const trust::SearchedRoots& roots, std::uint64_t now_s)
-    : coverage_(roots.pasts, roots.node_names, now_s), now_s_(now_s) {
+Inventory::Inventory(const trust::SearchedRoots& roots, std::uint64_t now_s, std::uint64_t since_s)
+    : coverage_(roots.pasts, roots.node_names, now_s), now_s_(now_s), since_s_(since_s) {
   for (const trust::RootPast& past : roots.pasts) {
     if (past.epochs.empty()) continue;
     const ceremony::EpochRecord& root = past.epochs.back();
@@ -89,29 +90,36 @@ void Inventory::see(const trust::Ledger& ledger, const record::Record& record) {
   if (info == nullptr || !info->is_certificate || kind == statement::Kind::x509_root) return;
   const std::size_t place = place_of(ledger);
   const bool is_approval = verdict->decision == record::Decision::approve;
+  const std::uint64_t latest_end_s = record.time_ms / 1000 + statement::clock_skew_s +
+                                     trust::longest_life_of(kind == statement::Kind::x509_long);
   const auto root = roots_.find(verdict->root_id);
   if (root == roots_.end()) {
-    const std::uint64_t life_s = trust::longest_life_of(kind == statement::Kind::x509_long);
-    if (is_approval && record.time_ms / 1000 + life_s > now_s_)
-      unknown_roots_[verdict->root_id].insert(place);
+    if (is_approval && latest_end_s > now_s_) unknown_roots_[verdict->root_id].insert(place);
     return;
   }
-  Request& request = requests_[{verdict->root_id, verdict->request_id}];
+  const Id id{verdict->root_id, verdict->request_id};
+  if (latest_end_s < since_s_ || left_out_.contains(id)) return;
+  Request& request = requests_[id];
   if (!is_approval) {
     if (std::ranges::count(request.declined, place) == 0) request.declined.push_back(place);
     return;
   }
-  learn(request, root->second, ledger, record);
+  if (!learn(request, root->second, ledger, record)) {
+    requests_.erase(id);
+    left_out_.insert(id);
+    return;
+  }
   if (std::ranges::count(request.approvals, place, &Approval::ledger) == 0)
     request.approvals.push_back({place, verdict->epoch, requester_in(*verdict, ledger.text)});
 }
 
-void Inventory::learn(Request& request, const Root& root, const trust::Ledger& ledger,
+bool Inventory::learn(Request& request, const Root& root, const trust::Ledger& ledger,
                       const record::Record& record) {
   const auto& verdict = std::get<record::Verdict>(record.body);
   const statement::Kind kind{verdict.kind};
   if (!request.certificate) {
-    Certificate& made = request.certificate.emplace(Certificate{root.name, verdict.request_id, root.kind});
+    Certificate& made =
+        request.certificate.emplace(Certificate{root.name, verdict.request_id, root.kind});
     made.is_erased = true;
     made.issued_ms = record.time_ms;
     made.issued_s = made.begins_s = record.time_ms / 1000;
@@ -122,13 +130,11 @@ void Inventory::learn(Request& request, const Root& root, const trust::Ledger& l
     }
   }
   Certificate& one = *request.certificate;
-  if (!one.is_erased || request.is_no_certificate) return;
+  if (!one.is_erased) return true;
   if (const Bytes* const bytes = trust::statement_behind(verdict.request_id, ledger.text)) {
     const Result<statement::Statement> asked = statement::parse(*bytes);
-    if (asked) {
-      request.is_no_certificate = asked->root_id != verdict.root_id || !fill_in(one, *asked);
-      return;
-    }
+    if (asked)
+      return asked->root_id == verdict.root_id && fill_in(one, *asked) && one.ends_s >= since_s_;
   }
   std::uint64_t life_s = trust::longest_life_of(kind == statement::Kind::x509_long);
   if (const Bytes* const profile = ledger.text(verdict.profile)) {
@@ -138,6 +144,7 @@ void Inventory::learn(Request& request, const Root& root, const trust::Ledger& l
   }
   const std::uint64_t approved_s = std::min(record.time_ms / 1000, now_s_);
   one.ends_s = std::max(one.ends_s, approved_s + statement::clock_skew_s + life_s);
+  return true;
 }
 
 // By the epoch that speaks most for it, of those that the approvals name.
@@ -193,8 +200,12 @@ Listing Inventory::finish(const IsRevoked& is_revoked) {
   Listing listing;
   listing.gaps = std::move(coverage.gaps);
   std::map<std::string, std::size_t> erased;  // by root
-  for (auto& [id, request] : requests_) {
-    if (!request.certificate || request.is_no_certificate) continue;
+  left_out_.clear();
+  while (!requests_.empty()) {
+    const auto taken = requests_.extract(requests_.begin());  // freed as the listing grows
+    const Id& id = taken.key();
+    Request& request = taken.mapped();
+    if (!request.certificate || request.certificate->ends_s < since_s_) continue;
     const Support support = support_of(id, request, coverage);
     if (support == Support::none) continue;
     Certificate& one = *request.certificate;
@@ -203,25 +214,30 @@ Listing Inventory::finish(const IsRevoked& is_revoked) {
       if (!approval.person.empty() && std::ranges::count(one.who, approval.person) == 0)
         one.who.push_back(approval.person);
     }
-    std::ranges::stable_sort(one.who, std::greater<>(), [&seen = request](const std::string& who) {
-      return std::ranges::count(seen.approvals, who, &Approval::person);
+    std::ranges::stable_sort(one.who, std::greater<>(), [&](const std::string& who) {
+      return std::ranges::count(request.approvals, who, &Approval::person);
     });
     one.is_confirmed = support == Support::threshold;
     one.state = state_of(id, one, is_revoked);
     // What can't have been signed is no gap, or one node could cause one at will.
     if (one.is_erased && one.state == State::valid && support >= Support::possible)
       ++erased[one.root];
-    (support == Support::refused ? listing.refused : listing.certificates).push_back(std::move(one));
+    (support == Support::refused ? listing.refused : listing.certificates)
+        .push_back(std::move(one));
   }
   mark_renewals(listing.certificates, now_s_);
   for (const auto& [root, count] : erased) {
-    listing.gaps.push_back({root, 0, {},
+    listing.gaps.push_back({root,
+                            0,
+                            {},
                             "the names and ends of " + std::to_string(count) + " certificates of " +
                                 root + " that may still be valid were erased from the ledgers"});
   }
   for (const auto& [root_id, ledgers] : unknown_roots_) {
     if (ledgers.size() < 2) continue;
-    listing.gaps.push_back({"", 0, {},
+    listing.gaps.push_back({"",
+                            0,
+                            {},
                             "the ledgers have certificates of the root " + to_hex(root_id) +
                                 ", which this client does not know"});
   }

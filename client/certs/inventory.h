@@ -1,7 +1,7 @@
 // Collects the certificates that stand in the nodes' ledgers, each once. It does no I/O: the caller
 // brings the records, as for client/trust/ledger_search.h.
 //
-//   Inventory inventory(roots, now_s);
+//   Inventory inventory(roots, now_s, since_s);
 //   for (each copy of a ledger)
 //     for (each record, in order) inventory.see(ledger, record);
 //   const Listing listing = inventory.finish(is_revoked);
@@ -35,8 +35,9 @@ using IsRevoked = std::function<bool(statement::RevocationType type, const std::
 
 class Inventory {
  public:
-  // Of `roots` it takes `pasts` and `node_names`.
-  Inventory(const trust::SearchedRoots& roots, std::uint64_t now_s);
+  // Of `roots` it takes `pasts` and `node_names`. Certificates that ended before `since_s` are left
+  // out, so that years of logins take next to no memory.
+  Inventory(const trust::SearchedRoots& roots, std::uint64_t now_s, std::uint64_t since_s);
 
   // All records of one ledger come before those of the next.
   void see(const trust::Ledger& ledger, const record::Record& record);
@@ -59,7 +60,6 @@ class Inventory {
     std::optional<Certificate> certificate = {};  // none until a ledger approves it
     std::vector<Approval> approvals = {};         // one for each ledger
     std::vector<std::size_t> declined = {};       // ledgers
-    bool is_no_certificate = false;               // by its statement
   };
   struct Known {
     std::string node;
@@ -69,17 +69,20 @@ class Inventory {
   enum class Support { none, refused, too_few, possible, threshold };
 
   std::size_t place_of(const trust::Ledger& ledger);
-  void learn(Request& request, const Root& root, const trust::Ledger& ledger,
+  // False if its statement shows that it is no certificate, or none that is wanted.
+  bool learn(Request& request, const Root& root, const trust::Ledger& ledger,
              const record::Record& record);
   Support support_of(const Id& id, const Request& request, const trust::Coverage& coverage) const;
   State state_of(const Id& id, const Certificate& one, const IsRevoked& is_revoked) const;
 
   trust::LedgerCoverage coverage_;
   std::uint64_t now_s_;
+  std::uint64_t since_s_;
   std::map<statement::RootId, Root> roots_;
   std::vector<Known> ledgers_;
   std::map<Id, Request> requests_;
-  std::map<record::Hash, std::uint64_t> longest_;  // that each profile allows
+  std::set<Id> left_out_;  // or a ledger that erased the statement would bring them back
+  std::map<record::Hash, std::uint64_t> longest_;                     // that each profile allows
   std::map<statement::RootId, std::set<std::size_t>> unknown_roots_;  // with who approved for them
 };
 

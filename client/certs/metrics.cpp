@@ -32,17 +32,23 @@ std::string metrics(const Listing& listing, std::uint64_t now_s) {
       if (best == nullptr || rank(*best) < rank(one)) best = &one;
     }
   }
-  std::string out =
+  std::string starts =
+      "# HELP quorate_issued_certificate_start_seconds When the newest living certificate for a "
+      "server's name began, in unix time\n"
+      "# TYPE quorate_issued_certificate_start_seconds gauge\n";
+  std::string ends =
       "# HELP quorate_issued_certificate_end_seconds When the newest living certificate for a "
       "server's name ends, in unix time\n"
       "# TYPE quorate_issued_certificate_end_seconds gauge\n";
   for (const auto& [use, one] : newest) {
-    out += "quorate_issued_certificate_end_seconds{" + label("root", one->root) + "," +
-           label("kind", name(one->kind)) + "," + label("name", use.second) + "," +
-           label("who", one->who.empty() ? "" : one->who.front()) + "} " +
-           std::to_string(one->ends_s) + "\n";
+    const std::string labels = "{" + label("root", one->root) + "," +
+                               label("kind", name(one->kind)) + "," + label("name", use.second) +
+                               "," + label("who", one->who.empty() ? "" : one->who.front()) + "} ";
+    starts +=
+        "quorate_issued_certificate_start_seconds" + labels + std::to_string(one->begins_s) + "\n";
+    ends += "quorate_issued_certificate_end_seconds" + labels + std::to_string(one->ends_s) + "\n";
   }
-  return out +
+  return starts + ends +
          "# HELP quorate_issued_certificates_complete Whether enough ledgers were read to have "
          "found every certificate\n"
          "# TYPE quorate_issued_certificates_complete gauge\n"

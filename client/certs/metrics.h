@@ -1,6 +1,7 @@
 // When the servers' certificates end, in the text format of Prometheus.
 //
 //   quorate_issued_certificate_end_seconds{root,kind,name,who}   one series for each kind and name
+//   quorate_issued_certificate_start_seconds                     the same labels
 //   quorate_issued_certificates_complete                         0 if certificates may be missing
 
 #pragma once

@@ -49,7 +49,8 @@ const Bytes* statement_behind(const record::Hash& request_id, const FindText& te
 }
 
 std::uint64_t longest_validity_in(const Bytes& profile_json) {
-  const auto profile = nlohmann::json::parse(unless_too_deep(text_of(profile_json)), nullptr, false);
+  const auto profile =
+      nlohmann::json::parse(unless_too_deep(text_of(profile_json)), nullptr, false);
   const nlohmann::json::json_pointer place(profile.contains("x509") ? "/x509/max_validity"
                                                                     : "/ssh/max_validity");
   if (!profile.is_object() || !profile.contains(place)) return UINT64_MAX;

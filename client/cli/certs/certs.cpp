@@ -66,9 +66,10 @@ CommandError incomplete_listing(const std::vector<revocation::Gap>& gaps) {
   const bool lacks_ledgers =
       std::ranges::any_of(gaps, [](const revocation::Gap& gap) { return !gap.missing.empty(); });
   return {Exit::too_few, "too_few_ledgers", "this list may be incomplete: " + joined(whys, "; "),
-          lacks_ledgers ? "nodes give their ledgers only to clients with the role auditor; `quorate "
-                          "doctor` shows this client's roles, and which nodes are down"
-                        : "`quorate doctor` shows which nodes are down; --root leaves other roots out"};
+          lacks_ledgers
+              ? "nodes give their ledgers only to clients with the role auditor; `quorate "
+                "doctor` shows this client's roles, and which nodes are down"
+              : "`quorate doctor` shows which nodes are down; --root leaves other roots out"};
 }
 
 CommandResult<Exit> run_certs(const CertsArguments& arguments, const Common& common,
@@ -81,14 +82,15 @@ CommandResult<Exit> run_certs(const CertsArguments& arguments, const Common& com
     filter.ending_s = *period;
   }
   QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(certs::Listing listing, list_certificates(client, filter.root));
+  QUORATE_TRY(certs::Listing listing, list_certificates(client, filter));
   const std::uint64_t now = now_s();
   if (arguments.metrics) {
     QUORATE_CHECK(home::write_file(*arguments.metrics, certs::metrics(listing, now), 0644,
                                    home::Existing::replace));
   }
   std::erase_if(listing.gaps, [&](const revocation::Gap& gap) {
-    return !arguments.metrics && !filter.root.empty() && !gap.root.empty() && gap.root != filter.root;
+    return !arguments.metrics && !filter.root.empty() && !gap.root.empty() &&
+           gap.root != filter.root;
   });
   const std::vector<certs::Certificate> shown = select(listing.certificates, filter, now);
   const std::vector<certs::Certificate> refused = select(listing.refused, filter, now);
@@ -128,11 +130,11 @@ void add_certs(CLI::App& program, Chosen& chosen) {
   add_text(command, {"--name", "only those for this host, principal or subject", "HOST"},
            Need::optional, filter.name);
   add_text(command, {"--root", "only those of this root", "NAME"}, Need::optional, filter.root);
-  add_text(command,
-           {"--ending",
-            "only those that end within this period and were not renewed; without people's logins",
-            "P"},
-           Need::optional, arguments.ending);
+  add_text(
+      command,
+      {"--ending",
+       "only those that end within this period and were not renewed; without people's logins", "P"},
+      Need::optional, arguments.ending);
   add_flag(command,
            {"--all", "also those that have ended; with --ending also renewed ones and logins"},
            filter.takes_all);

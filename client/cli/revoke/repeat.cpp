@@ -28,6 +28,7 @@ class NewsOnly final : public Observer {
   void explain(const CommandError& error) const override {
     if (is_news(error.what)) console_.explain(error);
   }
+  void unknown_at(const driver::Unknown& unknown) const override { console_.unknown_at(unknown); }
   CommandResult<Done> confirm(const Question& question) const override {
     return console_.confirm(question);
   }

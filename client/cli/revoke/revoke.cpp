@@ -345,8 +345,10 @@ void add_revoke(CLI::App& program, Chosen& chosen) {
   add_renewal_options(command, arguments);
   add_text(command, {"--valid", "how long the new list is valid; at most 7d", "P"}, Need::optional,
            arguments.valid);
-  add_text(command, {"--root", "the revocation root, if there are several", "NAME"}, Need::optional,
-           params.signing.root);
+  add_text(
+      command,
+      {"--root", "the revocation root, if there are several and the home has no default", "NAME"},
+      Need::optional, params.signing.root);
   add_text(command,
            {"--profile", "the profile in the nodes' policy to use, if several fit", "NAME"},
            Need::optional, params.signing.profile);

@@ -39,9 +39,12 @@ void find_unseen_lists(HomeLists& lists, const std::vector<ceremony::EpochRecord
     }
     const auto newest = lists.lists().newest(root.root_id());
     const std::uint64_t number = newest.empty() ? 0 : newest.front()->contents.number;
-    if (silent < root.members.threshold && lists.exchange().highest_number(root.root_id()) <= number)
+    if (silent < root.members.threshold &&
+        lists.exchange().highest_number(root.root_id()) <= number)
       continue;
-    gaps.push_back({"", root.members.epoch, {},
+    gaps.push_back({"",
+                    root.members.epoch,
+                    {},
                     "the newest revocation list of " + root.root +
                         " may not have been seen, so revoked certificates may be shown as valid"});
   }
@@ -49,16 +52,19 @@ void find_unseen_lists(HomeLists& lists, const std::vector<ceremony::EpochRecord
 
 }  // namespace
 
-CommandResult<certs::Listing> list_certificates(Client& client, const std::string& root) {
+CommandResult<certs::Listing> list_certificates(Client& client, const certs::Filter& filter) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   driver::ConnectedNodes connected(*quorum, client.options().timeout());
   std::vector<driver::NodeDescription> answers;
   QUORATE_CHECK(client.survey(connected, &answers));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
-  const bool has_failed = std::ranges::any_of(answers, [](const auto& one) { return !one.description; });
+  const bool has_failed =
+      std::ranges::any_of(answers, [](const auto& one) { return !one.description; });
   if (roots.empty() && has_failed) {
-    CommandError error = command_error({Code::too_few_nodes, "too few nodes answer to say which roots there are"},
-                                       "`quorate doctor` says what is wrong").value();
+    CommandError error =
+        command_error({Code::too_few_nodes, "too few nodes answer to say which roots there are"},
+                      "`quorate doctor` says what is wrong")
+            .value();
     for (const driver::NodeDescription& answer : answers) {
       if (answer.description) continue;
       const Error& why = answer.description.error();
@@ -66,13 +72,13 @@ CommandResult<certs::Listing> list_certificates(Client& client, const std::strin
     }
     return tl::unexpected(std::move(error));
   }
-  QUORATE_CHECK(check_issues_certificates(roots, root));
+  QUORATE_CHECK(check_issues_certificates(roots, filter.root));
 
   LedgerLookUp ledgers(client, {}, {}, {});
   const PullReport pulled = ledgers.pull(PullTime::unlimited);
   QUORATE_TRY(const trust::SearchedRoots searched, ledgers.searched_roots(pulled));
   const std::uint64_t now = now_s();
-  certs::Inventory inventory(searched, now);
+  certs::Inventory inventory(searched, now, earliest_end_s(filter, now));
   QUORATE_CHECK(
       ledgers.read_copies(pulled, [&](const trust::Ledger& ledger, const record::Record& record) {
         inventory.see(ledger, record);

@@ -9,9 +9,10 @@
 namespace quorate::operations {
 
 // It takes a client with the role `auditor`. A ledger that can't be pulled is a warning, and a gap if too
-// few are left. Lists that can't be fetched are a gap, too. Fails with `usage` if `root` is not empty and
-// names no root that issues certificates; the listing has all roots' either way.
+// few are left. Lists that can't be fetched are a gap, too. Fails with `usage` if the filter's root
+// issues no certificates. The listing has all roots and all people, since a renewal may come from
+// another, but no certificate that ended too long ago for the filter.
 [[nodiscard]] CommandResult<certs::Listing> list_certificates(Client& client,
-                                                              const std::string& root = "");
+                                                              const certs::Filter& filter);
 
 }  // namespace quorate::operations

@@ -34,7 +34,8 @@ CommandResult<ceremony::EpochRecord> choose_list_root(Client& client, const home
   }
   std::string names;
   for (const ceremony::EpochRecord& record : roots) names += " " + record.root;
-  return usage("several roots sign revocation lists:" + names, "name one with --root");
+  return usage("several roots sign revocation lists:" + names,
+               "name one with --root, or for good with `quorate defaults revocation_root=NAME`");
 }
 
 CommandResult<ceremony::EpochRecord> follow_revocation_root(Client& client, home::HeldTrust& held,
@@ -59,7 +60,8 @@ CommandResult<ceremony::EpochRecord> follow_revocation_root(Client& client, home
 
 }  // namespace
 
-CommandResult<ListRoot> fetch_lists(Client& client, const std::string& name) {
+CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named) {
+  const std::string name = named.empty() ? client.defaults().revocation_root : named;
   QUORATE_TRY(home::HeldTrust opened, home::HeldTrust::open(client.home()));
   auto held = std::make_unique<home::HeldTrust>(std::move(opened));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, revocation_roots(client));

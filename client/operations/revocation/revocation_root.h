@@ -15,9 +15,10 @@ struct ListRoot {
   std::vector<driver::NodeDescription> answers;
 };
 
-// Pins new roots, fetches the lists, and sends them to nodes that are behind. An empty `name` means the
-// only known root of purpose `revocation`; if there are several, the one that the trust bundle names.
-[[nodiscard]] CommandResult<ListRoot> fetch_lists(Client& client, const std::string& name);
+// Pins new roots, fetches the lists, and sends them to nodes that are behind. An empty `named` means the
+// home's default, else the only known root of purpose `revocation`, else the one that the trust bundle
+// names.
+[[nodiscard]] CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named);
 
 // With the certificates of its batches in the place of their names.
 std::vector<statement::RevocationEntry> entries_of(const revocation::KnownLists& lists,

@@ -63,9 +63,9 @@ CommandResult<Done> LedgerLookUp::read_copies(const PullReport& pulled, const Se
   for (const std::string& line : copies.damaged) warn_once(line);
   for (const LedgerCopy& copy : copies.intact) {
     const std::string& name = copy.replica.node();
-    const CommandResult<audit::Texts> texts = texts_of(copy.replica);
+    Result<audit::Texts> texts = audit::Texts::open(copy.replica);
     if (!texts) {
-      warn_once("the copy of the ledger of " + name + " is damaged: " + texts.error().what);
+      warn_once("the copy of the ledger of " + name + " is damaged: " + texts.error().message);
       continue;
     }
     const bool is_fresh = std::ranges::any_of(pulled.nodes, [&](const PulledNode& node) {
@@ -73,8 +73,8 @@ CommandResult<Done> LedgerLookUp::read_copies(const PullReport& pulled, const Se
     });
     const trust::Ledger ledger{copy.is_former ? name + " (former)" : name, copy.identity, is_fresh,
                                [&](const record::Hash& hash) { return texts->find(hash); }};
-    QUORATE_CHECK(read_records(
-        copy.replica, [&](const ReadRecord& read) { see(ledger, read.record); }));
+    QUORATE_CHECK(read_records(copy.replica, *texts,
+                               [&](const ReadRecord& read) { see(ledger, read.record); }));
   }
   return Done{};
 }
