@@ -12,9 +12,8 @@ constexpr unsigned others_write = 0022;
 constexpr unsigned others_use = 0077;
 
 bool is_guest(const Facts& facts) {
-  return facts.quorum && std::ranges::any_of(facts.quorum->nodes, [](const status::NodeStatus& node) {
-           return node.caller && node.caller->is_guest();
-         });
+  return facts.quorum &&
+         std::ranges::any_of(facts.quorum->nodes, &status::NodeStatus::takes_for_guest);
 }
 
 std::string edit_command(const FileFacts& file) { return "$EDITOR " + shell_word(file.path); }
@@ -42,12 +41,12 @@ void check_key(const Facts& facts, Checks& out) {
   const std::string choose = "quorate defaults key=~/.ssh/id_ed25519";
   if (key.path.empty()) {
     if (is_guest(facts)) return;
-    out.push_back({Level::note, "no_key", "the home names no key, so each request needs --key",
-                   choose, you});
+    out.push_back(
+        {Level::note, "no_key", "the home names no key, so each request needs --key", choose, you});
   } else if (!key.is_there) {
     out.push_back({Level::problem, "key_missing",
-                   "the home's key " + key.path + " is not there; name the one that you use", choose,
-                   you});
+                   "the home's key " + key.path + " is not there; name the one that you use",
+                   choose, you});
   } else if ((key.mode & others_use) != 0 && !key.path.ends_with(".pub")) {
     out.push_back({Level::problem, "key_mode",
                    "other users have access to " + key.path + ", so ssh-keygen refuses to use it",
@@ -70,9 +69,10 @@ void check_home(const Facts& facts, Checks& out) {
   }
   const std::size_t before = out.size();
   if ((home.mode & others_write) != 0) {
-    out.push_back({Level::problem, "home_mode",
-                   "other users can change " + home.path + ", and so which nodes and roots you trust",
-                   "chmod 700 " + shell_word(home.path), you});
+    out.push_back(
+        {Level::problem, "home_mode",
+         "other users can change " + home.path + ", and so which nodes and roots you trust",
+         "chmod 700 " + shell_word(home.path), you});
   }
   if (!facts.defaults.problem.empty()) {
     out.push_back({Level::problem, "defaults_invalid", facts.defaults.problem,
@@ -103,7 +103,7 @@ void check_own_certificate(const Facts& facts, Checks& out) {
   const std::uint64_t life_s = own.ends_s - std::min(own.ends_s, own.begins_s);
   if (own.is_of_host && (has_ended || own.ends_s - facts.now_s <= life_s / 4)) {
     out.push_back({Level::problem, "host_certificate_ends", what,
-                   "quorate ssh-cert --host", you});
+                   "quorate ssh-cert --host " + shell_word(own.key), you});
   } else if (has_ended) {
     out.push_back({Level::note, "certificate_ended", what,
                    is_guest(facts) ? "quorate login" : "quorate ssh-cert", you});

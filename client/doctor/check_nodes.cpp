@@ -56,8 +56,9 @@ void check_node(const NodeStatus& node, Checks& out) {
   }
   if (node.is_without_root) {
     if (node.is_reachable) return;
-    out.push_back({Level::note, "node_without_root", name + " belongs to no root, and is not needed",
-                   "quorate roster remove " + name, you});
+    out.push_back({Level::note, "node_without_root",
+                   name + " belongs to no root, and is not needed", "quorate roster remove " + name,
+                   you});
     return;
   }
   if (!node.is_reachable && !node.turns_away) {
@@ -76,13 +77,14 @@ void check_node(const NodeStatus& node, Checks& out) {
   }
   for (const health::Fault& fault : node.faults) {
     const std::string& code = fault.code;
-    const bool is_of_dates = code.starts_with("list_") || code == "bundle_ends" || code == "bundle_expired";
-    if (is_of_dates || code == health::clock_off) continue;  // they have checks of their own
+    if (is_of_dates(fault) || code == health::clock_off) continue;  // they have checks of their own
     Check check{Level::problem, code, name + ": " + fault.words, read_log(name), owner};
     if (code == "older_release") {
       check.next = "sudo apt install --only-upgrade quorate-node";
     } else if (code == health::disk_unwritable) {
       check.next = "df -h " + folder_of({name});
+    } else if (code == health::restart_needed) {
+      check.next = "sudo systemctl restart quorate-node@" + name;
     } else if (code == "no_profile" || code == "no_crl_profile") {
       check.next = "quorate-node policy check " + folder_of({name});
     }
@@ -108,7 +110,8 @@ Check advice_on(const Difference& one) {
   }
   const auto admit = [&](const NodeList& nodes, const std::string& person) {
     if (!layout::is_name(person) || !layout::is_name(one.name)) return;
-    check.next = "quorate-node admit " + folder_of(nodes) + " " + person + ".card --group " + one.name;
+    check.next =
+        "quorate-node admit " + folder_of(nodes) + " " + person + ".card --group " + one.name;
     check.who = operators_of(nodes) + ", if " + person + " belongs in that group";
   };
   if (!one.lacks.empty()) {
@@ -181,10 +184,11 @@ void check_rights(const Facts& facts, Checks& out) {
                    admit_command(facts, taking_for_guest), operators_of(taking_for_guest)});
   }
   if (!without_key.empty()) {
-    out.push_back({Level::problem, "key_unknown",
-                   "the key " + facts.key.path + " is not yours at " + joined(without_key) +
-                       send_card(facts),
-                   admit_command(facts, without_key), operators_of(without_key)});
+    out.push_back(
+        {Level::problem, "key_unknown",
+         "the key " + facts.key.path + " is not yours at " + joined(without_key) + send_card(facts),
+         "quorate-node admit " + folder_of(without_key) + " " + own_name(facts) + ".card --add",
+         operators_of(without_key)});
   }
   std::vector<std::string> parts;
   parts.reserve(by_rights.size());
@@ -206,9 +210,8 @@ void check_policies(const Facts& facts, Checks& out) {
     std::vector<std::string> sides;
     for (const auto& [hash, nodes] : report.policies()) sides.push_back(joined(nodes));
     // Where every node names its profiles, the rest are profiles of roots that some don't hold.
-    const bool is_told = std::ranges::all_of(report.nodes, [](const NodeStatus& node) {
-      return !node.is_reachable || node.is_without_root || (node.caller && !node.caller->is_guest());
-    });
+    const bool is_told = std::ranges::all_of(
+        report.nodes, [](const NodeStatus& node) { return !node.shows_policy() || node.caller; });
     const bool has_same_members = std::ranges::all_of(report.roots, [&](const auto& root) {
       return std::ssize(root.members) ==
              std::ranges::count(report.nodes, false, &NodeStatus::is_without_root);
@@ -217,7 +220,8 @@ void check_policies(const Facts& facts, Checks& out) {
                    "the profiles of " + joined(sides, " differ from those of "),
                    "quorate-node policy diff POLICY-A POLICY-B", "the operators"});
   }
-  if (report.do_policies_agree())
+  if (report.do_policies_agree() &&
+      std::ranges::count_if(report.nodes, &NodeStatus::shows_policy) > 1)
     out.push_back({Level::ok, "policies", "the policies of the nodes that answer agree"});
 }
 

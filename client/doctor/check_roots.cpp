@@ -5,6 +5,7 @@
 #include <set>
 
 #include "client/doctor/checks.h"
+#include "platform/text/characters.h"
 #include "platform/text/joined.h"
 #include "proto/ceremony/format.h"
 #include "proto/status/faults.h"
@@ -18,11 +19,14 @@ using RootList = std::vector<std::string>;
 // A root's certificate is announced a year before its end. From this close it is a problem.
 constexpr std::uint64_t certificate_urgent_s = std::uint64_t{90} * 24 * 60 * 60;
 
-// The first `quorate …` that a message of ours advises.
+// The first `quorate root …` that a message of ours advises. Never pass a node's own words: people
+// paste what is advised into a shell.
 std::string command_in(const std::string& words, const std::string& otherwise) {
-  const std::size_t begin = words.find("`quorate ");
+  const std::size_t begin = words.find("`quorate root ");
   const std::size_t end = begin == std::string::npos ? begin : words.find('`', begin + 1);
-  return end == std::string::npos ? otherwise : words.substr(begin + 1, end - begin - 1);
+  if (end == std::string::npos) return otherwise;
+  const std::string command = words.substr(begin + 1, end - begin - 1);
+  return is_made_of(command, Letters::any_case, " -_.,+=") ? command : otherwise;
 }
 
 std::string roots_named(const RootList& roots) {
@@ -35,12 +39,14 @@ void check_members(const status::StatusReport& report, Checks& out) {
   for (const RootStatus& root : report.roots) {
     if (!root.life.is_in_use()) continue;
     for (const status::MemberStatus& member : root.members) {
-      const bool has_notice = std::ranges::any_of(root.life.notices, [&](const status::Notice& one) {
-        return one.node == member.name && one.code == member.problem;
-      });
+      const bool has_notice =
+          std::ranges::any_of(root.life.notices, [&](const status::Notice& one) {
+            return one.node == member.name && one.code == member.problem;
+          });
       const auto node = std::ranges::find(report.nodes, member.name, &status::NodeStatus::name);
-      const bool is_fault = node != report.nodes.end() &&
-                            std::ranges::count(node->faults, member.problem, &health::Fault::code) > 0;
+      const bool is_fault =
+          node != report.nodes.end() &&
+          std::ranges::count(node->faults, member.problem, &health::Fault::code) > 0;
       if (!member.is_asked) {
         unknown.insert(member.name);
       } else if (!member.is_usable && !member.is_node_at_fault && !has_notice && !is_fault) {
@@ -66,9 +72,9 @@ void check_notices(const RootStatus& root, std::uint64_t now_s, Checks& out) {
   for (const status::Notice& notice : root.life.notices) {
     if (notice.weight == status::Weight::note) continue;
     const bool is_decided = notice.code == "drill" || notice.code == "retiring";
-    const bool is_far_off =
-        notice.code == "few_reshares_left" ||
-        (notice.code == "certificate_ends" && root.life.certificate_until_s > now_s + certificate_urgent_s);
+    const bool is_far_off = notice.code == "few_reshares_left" ||
+                            (notice.code == "certificate_ends" &&
+                             root.life.certificate_until_s > now_s + certificate_urgent_s);
     Check check{is_decided || is_far_off ? Level::note : Level::problem, notice.code,
                 "root " + name + ": " + notice.words, command_in(notice.words, "quorate status"),
                 administrator};
@@ -116,8 +122,8 @@ void check_spare_nodes(const status::StatusReport& report, Checks& out) {
                    afterwards});
   }
   if (!worn.empty()) {
-    out.push_back({Level::problem, "no_spare_node", "no spare node is left for " + roots_named(worn),
-                   "quorate status", afterwards});
+    out.push_back({Level::problem, "no_spare_node",
+                   "no spare node is left for " + roots_named(worn), "quorate status", afterwards});
   }
   if (!by_design.empty()) {
     out.push_back({Level::note, "needs_all_members",
@@ -153,13 +159,16 @@ void check_default_roots(const Facts& facts, Checks& out) {
 }
 
 Check advice_on_date(const health::Fault& fault) {
-  Check check{Level::problem, fault.code, fault.words, command_in(fault.words, "quorate status"),
-              administrator};
+  Check check{Level::problem, fault.code, fault.words, "quorate revoke --renew", administrator};
   if (fault.code == "list_overdue" || fault.code == "list_ends") {
-    check.next = "sudo systemctl start quorate-renew.service && sudo systemctl enable --now quorate-renew.timer";
+    check.next =
+        "sudo systemctl start quorate-renew.service && sudo systemctl enable --now "
+        "quorate-renew.timer";
     check.who = "an administrator, on the timer's machine";
+  } else if (fault.code == "list_large") {
+    check.next += " --batch";
   } else if (fault.code.starts_with("bundle_")) {
-    check.next = "quorate trust draft >trust.toml && quorate trust propose trust.toml --force";
+    check.next = "quorate trust renew";
   }
   return check;
 }
@@ -188,13 +197,12 @@ void check_lists(const Facts& facts, Checks& out) {
   std::set<std::string> said;
   for (const status::NodeStatus& node : report.nodes) {
     for (const health::Fault& fault : node.faults) {
-      const bool is_of_dates = fault.code.starts_with("list_") || fault.code == "bundle_ends" ||
-                               fault.code == "bundle_expired";
-      if (!is_of_dates || !said.insert(fault.words).second) continue;
+      if (!is_of_dates(fault) || !said.insert(fault.words).second) continue;
       Check check = advice_on_date(fault);
       if (std::ranges::count(of_newest, fault.code, &health::Fault::code) == 0) {
         check.what = node.name + ": " + check.what;
-        check.next = fault.code.starts_with("list_") ? "quorate revoke --renew" : "quorate trust update";
+        check.next =
+            fault.code.starts_with("list_") ? "quorate revoke --renew" : "quorate trust update";
         check.who = administrator;
       }
       out.push_back(std::move(check));
@@ -203,19 +211,22 @@ void check_lists(const Facts& facts, Checks& out) {
   if (!said.empty()) return;
   for (const health::List& list : newest.lists) {
     out.push_back({Level::ok, "list",
-                   "the revocation list of " + list.root + ", and the CRLs made from it, last until " +
+                   "the revocation list of " + list.root +
+                       ", and the CRLs made from it, last until " +
                        ceremony::format_minute(list.next_update)});
   }
   if (newest.bundle_version != 0) {
-    out.push_back({Level::ok, "bundle",
-                   "the trust bundle lasts until " + ceremony::format_minute(newest.bundle_expires)});
+    out.push_back(
+        {Level::ok, "bundle",
+         "the trust bundle lasts until " + ceremony::format_minute(newest.bundle_expires)});
   }
   const bool can_revoke = std::ranges::any_of(report.roots, [](const RootStatus& root) {
     return root.life.is_in_use() && root.record.purpose == "revocation";
   });
   if (can_revoke && newest.lists.empty()) {
     out.push_back({Level::note, "no_list", "no revocation list was signed yet, so no timer runs",
-                   "sudo quorate setup timer --from " + shell_word(facts.home.path), administrator});
+                   "sudo quorate setup timer --from " + shell_word(facts.home.path),
+                   administrator});
   }
 }
 

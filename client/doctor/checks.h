@@ -18,6 +18,9 @@ void check_policies(const Facts& facts, Checks& out);
 void check_roots(const Facts& facts, Checks& out);
 void check_lists(const Facts& facts, Checks& out);
 
+// About the end or the size of a revocation list or trust bundle: check_lists() has these.
+bool is_of_dates(const health::Fault& fault);
+
 inline constexpr const char* you = "you";
 inline constexpr const char* administrator = "an administrator";
 // `the operator of bravo`, `the operators of alpha and bravo`

@@ -17,8 +17,14 @@ std::string_view name(Level level) {
   return "ok";
 }
 
+bool is_of_dates(const health::Fault& fault) {
+  return fault.code.starts_with("list_") || fault.code == "bundle_ends" ||
+         fault.code == "bundle_expired";
+}
+
 std::string operators_of(const std::vector<std::string>& nodes) {
-  return (nodes.size() == 1 ? "the operator of " : "the operators of ") + enumerated(nodes, " and ");
+  return (nodes.size() == 1 ? "the operator of " : "the operators of ") +
+         enumerated(nodes, " and ");
 }
 
 std::string folder_of(const std::vector<std::string>& nodes) {

@@ -18,9 +18,10 @@ struct FileFacts {
   std::string problem = {};  // why it can't be used; empty if it can, or is not there
 };
 
-// The SSH certificate that lies beside the home's key.
+// The SSH certificate that lies beside the home's key; else this machine's, if it has the home's name.
 struct OwnCertificate {
   std::string path;
+  std::string key;  // the .pub file that it certifies
   bool is_of_host;
   std::uint64_t begins_s;
   std::uint64_t ends_s;

@@ -141,7 +141,8 @@ std::string formatted(const Difference& difference) {
   std::string out = difference.node + ": " + std::string(name(difference.of)) + " " +
                     difference.name + " differs";
   const std::string others = joined(difference.from);
-  if (difference.how == Difference::How::missing) return out + ": it is missing, unlike at " + others;
+  if (difference.how == Difference::How::missing)
+    return out + ": it is missing, unlike at " + others;
   if (difference.how == Difference::How::extra) return out + ": there is none at " + others;
   std::vector<std::string> parts;
   if (!difference.lacks.empty()) parts.push_back("lacks " + some_names(difference.lacks));

@@ -136,7 +136,8 @@ void add_successor(RootStatus& root, const driver::NodeDescription& member) {
   auto same = std::ranges::find_if(root.successors, [&](const NamedSuccessor& other) {
     return other.by == by && other.renewals_from == said->renewals_from;
   });
-  if (same == root.successors.end()) same = root.successors.insert(same, {by, said->renewals_from, {}});
+  if (same == root.successors.end())
+    same = root.successors.insert(same, {by, said->renewals_from, {}});
   same->nodes.push_back(member.node.name);
 }
 
@@ -153,6 +154,7 @@ std::vector<Difference> differences_in(const StatusReport& report,
   for (const driver::NodeDescription& answer : seen.answers) {
     if (!answer.description || !answer.description->details || has_no_root(answer.node, seen))
       continue;
+    if (answer.description->details->caller.is_guest()) continue;
     told.push_back({answer.node.name, &*answer.description->details});
   }
   std::map<std::string, std::set<std::string>> members;
@@ -193,8 +195,9 @@ RootStatus root_status(const home::Roster& roster, const driver::UpdatedRoot& up
     if (!added.is_asked) continue;
     add_successor(root, *answer);
     added.is_node_at_fault =
-        !is_usable && (!answer->description || added.problem == answer->description->custody_state ||
-                       added.problem == fault_code(report, answer->node.name, ""));
+        !is_usable &&
+        (!answer->description || added.problem == answer->description->custody_state ||
+         added.problem == fault_code(report, answer->node.name, ""));
   }
   root.life = life_of(record, updated.is_imported, holders, report.now_s);
   return root;
@@ -215,7 +218,7 @@ std::size_t RootStatus::usable() const {
 std::map<std::string, std::vector<std::string>> StatusReport::policies() const {
   std::map<std::string, std::vector<std::string>> found;
   for (const NodeStatus& node : nodes) {
-    if (node.is_reachable && !node.is_without_root) found[node.policies].push_back(node.name);
+    if (node.shows_policy()) found[node.policies].push_back(node.name);
   }
   return found;
 }
@@ -223,9 +226,8 @@ std::map<std::string, std::vector<std::string>> StatusReport::policies() const {
 bool StatusReport::has_unnamed_differences() const {
   if (policies().size() < 2) return false;
   return std::ranges::count(differences, Difference::Of::profile, &Difference::of) == 0 ||
-         std::ranges::any_of(nodes, [](const NodeStatus& node) {
-           return node.is_reachable && !node.is_without_root && !node.caller;
-         });
+         std::ranges::any_of(
+             nodes, [](const NodeStatus& node) { return node.shows_policy() && !node.caller; });
 }
 
 std::vector<std::string> StatusReport::turning_away() const {

@@ -41,10 +41,15 @@ struct NodeStatus {
   health::Health health = {};              // as it reports it
   std::vector<health::Fault> faults = {};  // those of `health`, and what this client sees beside
 
-  bool turns_away = false;                    // it is there, and does not know this client
-  std::optional<details::Caller> caller = {};  // whom it takes this client for; older nodes don't say
+  bool turns_away = false;  // it is there, and does not know this client
+  std::optional<details::Caller> caller =
+      {};  // whom it takes this client for; older nodes don't say
   // There are roots, and it is a member of none. Its absence and its policy are no fault.
   bool is_without_root = false;
+
+  bool takes_for_guest() const { return caller && caller->is_guest(); }
+  // Its policy is compared with the others'. A guest is not told all of it.
+  bool shows_policy() const { return is_reachable && !is_without_root && !takes_for_guest(); }
 };
 
 struct MemberStatus {

@@ -16,12 +16,14 @@ std::string format_checks(const std::vector<doctor::Check>& checks) {
   for (const doctor::Check& check : checks) {
     const bool is_problem = check.level == doctor::Level::problem;
     out += padded(is_problem ? "PROBLEM" : name(check.level), indent.size()) + check.what + "\n";
-    if (!check.next.empty()) out += indent + "next, " + check.who + ":\n" + indent + "  " + check.next + "\n";
+    if (!check.next.empty())
+      out += indent + "next, " + check.who + ":\n" + indent + "  " + check.next + "\n";
   }
   const auto problems = std::ranges::count(checks, doctor::Level::problem, &doctor::Check::level);
   if (problems == 0) return out + "nothing is wrong\n";
   if (problems == 1) return out + "1 problem\n";
-  return out + std::to_string(problems) + " problems: begin with the first, which may cause the others\n";
+  return out + std::to_string(problems) +
+         " problems: begin with the first, which may cause the others\n";
 }
 
 Json json_of_checks(const std::vector<doctor::Check>& checks) {

@@ -4,6 +4,7 @@
 
 #include "client/cli/status/status.h"
 #include "client/home/blames.h"
+#include "client/home/learned.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::cli {
@@ -32,7 +33,7 @@ Known known_here(const blame::WrongPartial& evidence, const blame::Conviction& g
   Known known;
   const auto home = home::Home::locate(common.home, home::Environment::of_process());
   if (!home) return known;
-  if (const auto roster = home::load_roster(home->roster())) {
+  if (const auto roster = home::load_roster(*home)) {
     const home::RosterNode* const node = roster->find(guilt.liar.identity);
     if (node != nullptr) known.node = node->name;
   }

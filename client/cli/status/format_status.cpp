@@ -81,7 +81,8 @@ std::string format_policies(const StatusReport& report) {
   if (report.do_policies_agree()) return {};
   std::string out = "policies differ: these nodes do not allow the same\n";
   for (const status::Difference& one : report.differences) out += "  " + formatted(one) + "\n";
-  if (!report.has_unnamed_differences()) return out + "  `quorate doctor` says who should type what\n";
+  if (!report.has_unnamed_differences())
+    return out + "  `quorate doctor` says who should type what\n";
   for (const auto& [hash, nodes] : report.policies()) {
     out += "  " + hash.substr(0, 16) + " ";
     for (const std::string& node : nodes) out += " " + node;
@@ -107,7 +108,8 @@ std::string format_newcomer(const StatusReport& report) {
   const bool is_known = std::ranges::any_of(report.nodes, &NodeStatus::is_reachable);
   const std::string who = is_known ? joined(nodes) : "the nodes";
   return "  " + who + (is_known && nodes.size() == 1 ? " doesn't" : " don't") +
-         " know this computer yet: send the operators the card that `quorate join NAME` prints; each "
+         " know this computer yet: send the operators the card that `quorate join NAME` prints; "
+         "each "
          "runs `quorate-node admit DIR CARD`\n";
 }
 
@@ -252,9 +254,22 @@ Json differences_json(const StatusReport& report) {
   return out;
 }
 
+std::string format_client(const StatusReport& report) {
+  const std::string out = "this client\n  identity " + report.client + "\n";
+  std::vector<std::string> nodes;
+  for (const NodeStatus& node : report.nodes) {
+    if (node.takes_for_guest()) nodes.push_back(node.name);
+  }
+  if (nodes.empty()) return out;
+  return out + "  is a guest at " + joined(nodes) +
+         ", and may only use `quorate login` there; for more, send the operators the card that "
+         "`quorate join NAME` prints\n";
+}
+
 std::string format_no_roots(const StatusReport& report) {
   if (std::ranges::all_of(report.nodes, &NodeStatus::is_reachable))
-    return "  none yet: `quorate setup roots` makes the usual ones, `quorate root create` any other\n";
+    return "  none yet: `quorate setup roots` makes the usual ones, `quorate root create` any "
+           "other\n";
   return "  none is known here, and not every node could be asked\n";
 }
 
@@ -297,10 +312,9 @@ Exit exit_of(const StatusReport& report) {
 }
 
 std::string formatted(const StatusReport& report) {
-  return format_alarms(report) + format_faults(report) + format_policies(report) + format_roots(report) +
-         format_documents(report.newest_documents()) + format_unaccepted(report) +
-         format_nodes(report.nodes) + "this client\n  identity " +
-         report.client + "\n";
+  return format_alarms(report) + format_faults(report) + format_policies(report) +
+         format_roots(report) + format_documents(report.newest_documents()) +
+         format_unaccepted(report) + format_nodes(report.nodes) + format_client(report);
 }
 
 Json json_of(const home::Roster& roster, const StatusReport& report) {
@@ -318,7 +332,7 @@ Json json_of(const home::Roster& roster, const StatusReport& report) {
                      {"survives", root.survives()},
                      {"pinned", root.is_pinned},
                      {"members", members},
-{"successors", successors_json(root)}});
+                     {"successors", successors_json(root)}});
     roots.back().update(life_json(root.life));
   }
   Json nodes = Json::array();
@@ -344,8 +358,8 @@ Json json_of(const home::Roster& roster, const StatusReport& report) {
                      {"ledger_rewritten", node.is_rewritten},
                      {"waiting", unaccepted_json(node)},
                      {"blames", node.blames},
-{"turns_away", node.turns_away},
-{"without_root", node.is_without_root}});
+                     {"turns_away", node.turns_away},
+                     {"without_root", node.is_without_root}});
     nodes.back().update(documents_json(node.health));
   }
   Json out = {{"quorum", roster.quorum},
@@ -353,7 +367,7 @@ Json json_of(const home::Roster& roster, const StatusReport& report) {
               {"roots", roots},
               {"nodes", nodes},
               {"policies_agree", report.do_policies_agree()},
-{"differences", differences_json(report)},
+              {"differences", differences_json(report)},
               {"clock_trouble", report.own_clock}};
   out.update(documents_json(report.newest_documents()));
   return out;

@@ -71,9 +71,10 @@ CommandResult<Exit> introduce(const IntroduceArguments& arguments, const Common&
     return usage("NAME has 1 to 63 characters of a-z, 0-9 and -, and does not begin with -");
   }
   if (has_terminal()) {
-    console.note("`quorate join " + arguments.name +
-                 "` is easier: it prints one card for `quorate-node admit`, and no operator edits a "
-                 "file");
+    console.note(
+        "`quorate join " + arguments.name +
+        "` is easier: it prints one card for `quorate-node admit`, and no operator edits a "
+        "file");
   }
   if (arguments.requester_key) return introduce_requester(arguments, console);
   const auto is_role = [](const std::string& role) {

@@ -36,6 +36,21 @@ Path beside_key(Path key, std::string_view ending) {
   return key += ending;
 }
 
+// False if there is none beside that key, or it has no principal that `is_own` takes.
+bool look_at_certificate(const Path& key, const std::function<bool(const std::string&)>& is_own,
+                         doctor::Facts& facts) {
+  const Path file = beside_key(key, "-cert.pub");
+  const Result<std::string> text = home::read_file(file, ssh::key_text_limit);
+  if (!text) return false;
+  const Result<ssh::ParsedCertificate> read = ssh::read_certificate(*text);
+  if (!read || std::ranges::none_of(read->fields.principals, is_own)) return false;
+  facts.certificate = {utf8::printable(file.string()),
+                       utf8::printable(beside_key(key, ".pub").string()),
+                       read->fields.type == ssh::CertificateType::host, read->fields.valid_after,
+                       read->fields.valid_before};
+  return true;
+}
+
 void look_at_key(const home::Home& home, const home::Defaults& defaults, doctor::Facts& facts) {
   const Result<Path> usual = home.requester_key({});
   if (!usual && !defaults.key) return;
@@ -44,16 +59,18 @@ void look_at_key(const home::Home& home, const home::Defaults& defaults, doctor:
   if (const auto text = home::read_file(beside_key(key, ".pub"), ssh::key_text_limit)) {
     if (const auto read = ssh::read_key(*text)) facts.fingerprint = read->fingerprint();
   }
-  const Path file = beside_key(key, "-cert.pub");
-  const Result<std::string> text = home::read_file(file, ssh::key_text_limit);
-  if (!text) return;
-  const Result<ssh::ParsedCertificate> read = ssh::read_certificate(*text);
-  if (!read) return;
-  facts.certificate = {utf8::printable(file.string()), read->fields.type == ssh::CertificateType::host,
-                       read->fields.valid_after, read->fields.valid_before};
+  if (look_at_certificate(
+          key, [](const std::string& /*principal*/) { return true; }, facts))
+    return;
+  const auto is_this_server = [&](const std::string& host) {
+    return host.starts_with(defaults.name + ".") ||
+           std::ranges::count(defaults.host_principals, host) > 0;
+  };
+  look_at_certificate("/etc/ssh/ssh_host_ed25519_key", is_this_server, facts);
 }
 
-void look_at_defaults(const home::Home& home, const home::Defaults& defaults, doctor::Facts& facts) {
+void look_at_defaults(const home::Home& home, const home::Defaults& defaults,
+                      doctor::Facts& facts) {
   facts.name = utf8::printable(defaults.name);
   for (const home::DefaultKey& one : home::default_keys()) {
     const std::string root = one.key.ends_with("_root") ? value_of(defaults, one.key) : "";

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "client/doctor/diagnosis.h"
 #include "client/driver/updating_roots.h"
 #include "tests/support/dealer.h"
 
@@ -10,8 +11,14 @@ namespace {
 
 using status::SeenHeads;
 using status::StatusReport;
+using ::testing::AnyOf;
+using ::testing::Each;
+using ::testing::ElementsAre;
 using ::testing::HasSubstr;
+using ::testing::IsEmpty;
 using ::testing::Not;
+using ::testing::SizeIs;
+using ::testing::StartsWith;
 
 // Points that parse: the commitments of a polynomial.
 const dkg::Commitments& points() {
@@ -74,6 +81,22 @@ class StatusTest : public ::testing::Test {
     for (std::size_t i = 0; i < 3; ++i) know(i, record("files", 2));
     return record("files", 2);
   }
+  details::Details& details_of(std::size_t node) {
+    std::optional<details::Details>& told = answers[node].description->details;
+    if (!told) {
+      told = {{"bob", {"auditor"}, "bob", {"engineers"}, {"SHA256:bob"}},
+              {{"engineer-ssh", "files", {1}}},
+              {{"engineers", {2}, {"alice", "bob"}}}};
+    }
+    return *told;
+  }
+  ceremony::EpochRecord detailed_by_all() {
+    for (std::size_t i = 0; i < 3; ++i) details_of(i);
+    return known_to_all();
+  }
+  void turn_away(std::size_t node) {
+    answers[node].description = fail(Code::not_pinned, "this node does not know this client");
+  }
 
   std::vector<driver::NodeDescription> answers;
   SeenHeads heads;
@@ -95,7 +118,8 @@ TEST_F(StatusTest, CountsTheFailuresThatARootStillSurvives) {
   EXPECT_EQ(report.roots[0].survives(), -1);
   EXPECT_EQ(exit_of(report), Exit::too_few);
   EXPECT_NE(formatted(report).find("can't sign: 1 more needed"), std::string::npos);
-  EXPECT_NE(formatted(report).find("not charlie: Connection refused"), std::string::npos);
+  EXPECT_NE(formatted(report).find("charlie does not answer: Connection refused"),
+            std::string::npos);
 }
 
 TEST_F(StatusTest, DoesNotCountANodeWhoseTokenOrShareIsGone) {
@@ -138,7 +162,7 @@ TEST_F(StatusTest, PutsWhatIsWorstOnTop) {
 TEST_F(StatusTest, ShowsHowFarEachLedgerReaches) {
   heads.emplace("bravo", record::Checkpoint{"test/bravo", {52, {0xab}}});
   const StatusReport report = judged({});
-  EXPECT_NE(formatted(report).find("ledger 52 records, root ab00000000000000"), std::string::npos)
+  EXPECT_NE(formatted(report).find("ledger 52 records, hash ab00000000000000"), std::string::npos)
       << formatted(report);
   const Json json = json_of(roster(), report);
   EXPECT_EQ(json["nodes"][1]["ledger"]["size"], 52);
@@ -172,6 +196,55 @@ TEST_F(StatusTest, NamesTheNodesWhosePoliciesDiffer) {
       << words;
   EXPECT_NE(words.find("quorate-node policy diff"), std::string::npos);
   EXPECT_EQ(json_of(roster(), judged({}))["policies_agree"], false);
+}
+
+TEST_F(StatusTest, NamesTheGroupAndTheProfileThatDiffer) {
+  const auto root = detailed_by_all();
+  EXPECT_EQ(json_of(roster(), judged({root}))["policies_agree"], true);
+  details_of(2).groups = {{"engineers", {3}, {"alice"}}};
+  EXPECT_THAT(formatted(judged({root})),
+              HasSubstr("  charlie: group engineers differs: lacks bob\n"));
+  EXPECT_EQ(json_of(roster(), judged({root}))["policies_agree"], false);
+  details_of(1).profiles[0].hash = {9};
+  answers[1].description->policies[0] = 0x77;
+  const std::string words = formatted(judged({root}));
+  EXPECT_THAT(words, HasSubstr("  bravo: profile engineer-ssh differs\n"));
+  EXPECT_THAT(words, Not(HasSubstr("7700000000000000")));
+  EXPECT_EQ(json_of(roster(), judged({root}))["differences"].size(), 2u);
+}
+
+TEST_F(StatusTest, NamesOfGroupsAndMembersStayText) {
+  const auto root = detailed_by_all();
+  details_of(2).groups = {{"engineers", {3}, {"\x1b[2J"}}, {"x\x1b[2J", {4}}};
+  EXPECT_THAT(formatted(judged({root})), HasSubstr("there is none at alpha, bravo"));
+  EXPECT_THAT(formatted(judged({root})), Not(HasSubstr("\x1b")));
+}
+
+TEST_F(StatusTest, DoesNotCompareWhatAGuestIsTold) {
+  const auto root = detailed_by_all();
+  details_of(2) = {};
+  answers[2].description->policies[0] = 0x77;
+  EXPECT_TRUE(judged({root}).do_policies_agree());
+  EXPECT_THAT(formatted(judged({root})), HasSubstr("is a guest at charlie"));
+}
+
+TEST_F(StatusTest, TellsANewcomerWhatToDoFirst) {
+  for (std::size_t i = 0; i < 3; ++i) turn_away(i);
+  const std::string words = formatted(judged({}));
+  EXPECT_TRUE(words.starts_with("needs attention\n  the nodes don't know this computer yet"))
+      << words;
+  EXPECT_THAT(words, Not(HasSubstr("does not answer")));
+  EXPECT_THAT(words, Not(HasSubstr("none yet")));
+}
+
+TEST_F(StatusTest, SaysOnceAndFirstThatANodeIsDown) {
+  const auto root = known_to_all();
+  const auto other = record("other", 2);
+  for (std::size_t i = 0; i < 3; ++i) know(i, other);
+  lose(2);
+  const std::string words = formatted(judged({root, other}));
+  EXPECT_EQ(words.find("Connection refused"), words.rfind("Connection refused")) << words;
+  EXPECT_LT(words.find("Connection refused"), words.find("no spare node")) << words;
 }
 
 TEST_F(StatusTest, IsTooFewWhenNotOneNodeAnswers) {
@@ -307,6 +380,98 @@ TEST_F(StatusTest, GivesTheNewestListAndNamesWhoHoldsAnOverdueOne) {
   EXPECT_EQ(json["lists"][0]["number"], 8);
   EXPECT_EQ(json["lists"][0]["next_update"], time_s + 600);
   EXPECT_TRUE(json["bundle_expires"].is_null());
+}
+
+class DoctorTest : public StatusTest {
+ protected:
+  DoctorTest() {
+    facts.home = {"/home/bob/q", true, 0700};
+    facts.identity = facts.roster = {"/home/bob/q/a file", true, 0600};
+    facts.key = {"/home/bob/key", true, 0600};
+    facts.name = "bob";
+    facts.fingerprint = "SHA256:bob";
+    facts.now_s = time_s;
+  }
+  // `code: who: command` for each.
+  std::vector<std::string> problems() {
+    facts.quorum = judged({root});
+    std::vector<std::string> out;
+    for (const doctor::Check& check : doctor::diagnose(facts)) {
+      if (check.level == doctor::Level::problem)
+        out.push_back(check.code + ": " + check.who + ": " + check.next);
+    }
+    return out;
+  }
+
+  doctor::Facts facts;
+  const ceremony::EpochRecord root = detailed_by_all();
+};
+
+TEST_F(DoctorTest, FindsNothingWrongWithAHealthyQuorum) { EXPECT_THAT(problems(), IsEmpty()); }
+
+TEST_F(DoctorTest, PutsTheCauseBeforeWhatFollowsFromIt) {
+  lose(2);
+  EXPECT_THAT(
+      problems(),
+      ElementsAre(
+          "node_unreachable: the operator of charlie: systemctl status quorate-node@charlie",
+          StartsWith("no_spare_node")));
+}
+
+TEST_F(DoctorTest, TellsOperatorsToAdmitANewcomer) {
+  turn_away(2);
+  EXPECT_THAT(problems(), ElementsAre("client_unknown: the operator of charlie: quorate-node admit "
+                                      "/var/lib/quorate/charlie bob.card --group engineers"));
+}
+
+TEST_F(DoctorTest, NamesAKeyAndRolesThatSomeNodesLack) {
+  details_of(1).caller.keys = {"SHA256:old"};
+  details_of(2).caller.roles = {};
+  EXPECT_THAT(problems(), ElementsAre("key_unknown: the operator of bravo: quorate-node admit "
+                                      "/var/lib/quorate/bravo bob.card --add",
+                                      StartsWith("roles_differ")));
+}
+
+TEST_F(DoctorTest, SaysWhoseClockIsWrong) {
+  for (std::size_t i = 0; i < 3; ++i) answers[i].description->health.time_s = time_s + 7200;
+  EXPECT_THAT(problems(), ElementsAre(StartsWith("own_clock_off: you")));
+  for (std::size_t i = 0; i < 2; ++i) answers[i].description->health.time_s = time_s;
+  EXPECT_THAT(problems(), ElementsAre(StartsWith("clock_off: the operator of charlie"),
+                                      StartsWith("no_spare_node")));
+}
+
+TEST_F(DoctorTest, SaysOnceThatTheTimerHasStoppedAndTheBundleEnds) {
+  for (std::size_t i = 0; i < 3; ++i) {
+    health::Health& held = answers[i].description->health;
+    held.lists = {{"lists", 7, time_s - 600, time_s, 200}};
+    held.bundle_version = 3;
+    held.bundle_expires = time_s + 3600;
+  }
+  EXPECT_THAT(problems(), ElementsAre(HasSubstr("quorate-renew.timer"),
+                                      "bundle_ends: an administrator: quorate trust renew"));
+}
+
+TEST_F(DoctorTest, AdvisesNoCommandThatANodeHasWritten) {
+  answers[0].description->health.faults = {{"list_odd", "", "run `quorate root retire files`"}};
+  details_of(2).groups = {{"engineers", {3}, {"alice", "bob", "x;reboot"}}};
+  EXPECT_THAT(problems(), SizeIs(2));
+  EXPECT_THAT(problems(), Each(Not(AnyOf(HasSubstr("retire"), HasSubstr("reboot")))));
+}
+
+TEST_F(DoctorTest, FindsWhatIsWrongOnThisComputer) {
+  facts.identity.mode = 0644;
+  facts.default_roots = {{"sign_root", "gone"}};
+  facts.certificate = {"/home/bob/key-cert.pub", "/home/bob/key.pub", true, time_s - 900,
+                       time_s + 100};
+  EXPECT_THAT(problems(), ElementsAre("identity_mode: you: chmod 600 '/home/bob/q/a file'",
+                                      "default_root: you: quorate defaults sign_root=",
+                                      StartsWith("host_certificate_ends")));
+}
+
+TEST(Doctor, TellsSomebodyWithoutAHomeToJoin) {
+  const std::vector<doctor::Check> checks = doctor::diagnose({});
+  ASSERT_EQ(checks.size(), 1u);
+  EXPECT_THAT(checks[0].next, StartsWith("quorate join"));
 }
 
 }  // namespace
