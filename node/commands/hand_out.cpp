@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/system_entropy.h"
+#include "node/cards/cards.h"
 #include "node/commands/change.h"
 #include "node/commands/node_process.h"
 #include "node/commands/owner.h"
@@ -46,7 +47,7 @@ Result<std::string> current_card(const fs::path& directory) {
   std::uint64_t issued_s = read_clocks().wall_ms / 1000;
   if (const Result<card::SignedNodeCard> kept = card::parse_node_card(text)) {
     const card::NodeCard& said = kept->card;
-    if (card_for(config, {said.identity, said.cosigner}, said.issued_s) == said) return text;
+    if (implied_card(config, said.identity, said.cosigner, said.issued_s) == said) return text;
     issued_s = std::max(issued_s, said.issued_s + 1);  // of two cards, the later one counts
   }
   QUORATE_TRY(const std::optional<NodeProcess> node, NodeProcess::find(directory));

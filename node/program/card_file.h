@@ -4,7 +4,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 
 #include "node/config/config.h"
@@ -15,12 +14,7 @@ namespace quorate::node {
 
 inline constexpr const char* card_file = "card";
 
-// The card that node.toml implies. None: the node listens on every address, and `address` is not set.
-// It has a web address only if the status page is public.
-std::optional<card::NodeCard> card_for(const config::NodeConfig& config, const PublicKeys& keys,
-                                       std::uint64_t issued_s);
-
-// The text of that card, signed now; empty where there is none. Fails as card::sign().
+// The text of implied_card(), signed now; empty where there is none. Fails as card::sign().
 [[nodiscard]] Result<std::string> signed_card_text(const config::NodeConfig& config,
                                                    const Keys& keys, std::uint64_t issued_s);
 
