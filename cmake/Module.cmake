@@ -115,7 +115,7 @@ function(quorate_module folder)
     PRIVATE ${ARG_PRIVATE} quorate_warnings)
 endfunction()
 
-# quorate_program(quorate-node FOLDER node/program SOURCES ... LINK ...): one executable, left in
+# quorate_program(quorate-node FOLDER node/commands SOURCES ... LINK ...): one executable, left in
 # build/PRESET/bin/.
 function(quorate_program name)
   cmake_parse_arguments(PROGRAM "" "" "SOURCES;LINK" ${ARGN})

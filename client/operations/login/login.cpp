@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "client/operations/base/successor.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/ssh_certificate.h"
 #include "client/operations/join/join.h"
@@ -46,7 +47,7 @@ CommandError no_login(const Error& error, const std::vector<driver::NodeDescript
 
 CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& provider) {
   QUORATE_TRY(driver::NodeConnections * nodes, client.quorum());
-  const std::vector<driver::NodeDescription> answers =
+  std::vector<driver::NodeDescription> answers =
       driver::describe(*nodes, client.options().timeout(), driver::Patience::first_failure);
   QUORATE_CHECK(client.learn_roots(answers));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
@@ -65,6 +66,10 @@ CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& prov
   }
   Result<details::Login> offer = login::agreed_offer(offers, provider);
   if (!offer) return tl::unexpected(no_login(offer.error(), answers));
+  QUORATE_TRY(const ceremony::EpochRecord named, client.root(offer->root));
+  QUORATE_TRY(const std::optional<ceremony::EpochRecord> successor,
+              agreed_successor(client, named, answers));
+  if (successor) offer->root = successor->root;
   return AgreedLogin{*std::move(offer), std::move(person)};
 }
 
@@ -162,8 +167,7 @@ class LoginAttempt {
     if (chosen != LoginWay::device || !claims || claims->nonce == nonce) return token;
     const std::string cause =
         "this provider's device login leaves the nonce out of its ID token, and nodes accept only "
-        "a "
-        "token that is bound to one request";
+        "a token that is bound to one request";
     if (params_.way) return rejection("token_nonce", cause, "use `quorate login --paste`");
     observer_.warn(cause);
     last_.has_useless_device_flow = true;
