@@ -16,5 +16,7 @@ target_include_directories(quorate_messages SYSTEM PUBLIC ${messages})
 target_link_libraries(quorate_messages PUBLIC protobuf::libprotobuf $<TARGET_NAME_IF_EXISTS:absl::log_globals>)
 
 quorate_module(proto/wire
-  SOURCES ceremony.cpp convert.cpp decode.cpp downgrade.cpp frame.cpp health.cpp shape.cpp
-  PUBLIC quorate::crypto_frost quorate::proto_ceremony quorate::proto_health quorate::proto_layout quorate_messages)
+  SOURCES ceremony.cpp convert.cpp decode.cpp details.cpp downgrade.cpp fitting.cpp frame.cpp health.cpp letters.cpp shape.cpp
+  PUBLIC quorate::crypto_base quorate::crypto_frost quorate::proto_ceremony quorate::proto_details quorate::proto_health
+         quorate::proto_inbox quorate::proto_layout quorate_messages
+  PRIVATE quorate::platform_text)

@@ -25,6 +25,8 @@ void downgrade_to_second(v1::Answer& answer) {
   v1::Description& description = *answer.mutable_description();
   description.clear_features();
   description.clear_health();
+  description.clear_details();
+  description.clear_cards();
   auto& roots = *description.mutable_roots();
   const auto is_new_root = [](const v1::Root& root) {
     return ceremony::record_version(view(root.record())) > 2;
