@@ -118,6 +118,14 @@ CREATE TABLE handover (
   since INTEGER NOT NULL, state INTEGER NOT NULL, PRIMARY KEY (root_id, transcript)) STRICT;
 )";
 
+// An older release leaves these as they are, so the node can go back to one.
+constexpr const char* tables_of_letters_and_cards = R"(
+CREATE TABLE letter (
+  id BLOB NOT NULL UNIQUE, not_after INTEGER NOT NULL, notes BLOB NOT NULL,
+  request BLOB NOT NULL) STRICT;
+CREATE TABLE node_card (body BLOB NOT NULL, signature BLOB NOT NULL) STRICT;
+)";
+
 // A release without marks left the keys of ended ceremonies to its next start.
 constexpr const char* mark_keys_left =
     "INSERT INTO mark SELECT 1, id, root, 0 FROM ceremony WHERE state >= 3"
@@ -182,6 +190,7 @@ Status Store::create_tables() {
     QUORATE_CHECK(add_tables(tables_of_releases));
     QUORATE_CHECK(add_tables(tables_of_x509));
     QUORATE_CHECK(add_tables(tables_of_handovers));
+    QUORATE_CHECK(add_tables(tables_of_letters_and_cards));
     return transaction.commit();
   }
   if (version != 0) {
@@ -196,6 +205,7 @@ Status Store::create_tables() {
   QUORATE_CHECK(add_tables(tables_of_releases));
   QUORATE_CHECK(add_tables(tables_of_x509));
   QUORATE_CHECK(add_tables(tables_of_handovers));
+  QUORATE_CHECK(add_tables(tables_of_letters_and_cards));
   QUORATE_CHECK(database_->run("PRAGMA user_version = 2"));
   return transaction.commit();
 }
