@@ -2,6 +2,7 @@
 
 #include "node/codec/codec.h"
 #include "proto/ceremony/limits.h"
+#include "proto/layout/protocol.h"
 #include "proto/wire/ceremony.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
@@ -29,6 +30,7 @@ constexpr int most_messages = 128;
 constexpr int most_published = 16;
 constexpr int most_hashes = 64;
 constexpr int most_features = 64;
+constexpr int most_brought_cards = 256;
 
 Status check_count(int count, int most, std::string_view what) {
   if (count <= most) return Done{};
@@ -110,13 +112,33 @@ Result<Ask> decode_take(const v1::Take& message) {
   return Ask(std::move(ask));
 }
 
+Result<Ask> decode_describe(const v1::Describe& message) {
+  QUORATE_CHECK(check_count(message.features_size(), most_features, "features"));
+  const auto names = [&](std::string_view feature) {
+    return std::count(message.features().begin(), message.features().end(), feature) > 0;
+  };
+  return Ask(Describe{.with_details = names(layout::details_feature),
+                      .with_cards = names(layout::cards_feature)});
+}
+
+Result<Ask> decode_inbox(const v1::Inbox& message) {
+  InboxAsk ask{wire::copied(message.id()), wire::copied(message.approved())};
+  if (message.has_decline())
+    ask.decline = Decline{message.decline().reason(), wire::copied(message.decline().signature())};
+  return Ask(std::move(ask));
+}
+
+Result<Ask> decode_cards(const v1::Cards& message) {
+  QUORATE_CHECK(check_count(message.cards_size(), most_brought_cards, "cards"));
+  QUORATE_TRY(std::vector<Signed> cards, wire::decode(message.cards()));
+  return Ask(CardsAsk{std::move(cards)});
+}
+
 }  // namespace
 
 Result<Ask> decode(const v1::Ask& message) {
   switch (message.body_case()) {
-    case v1::Ask::kDescribe:
-      QUORATE_CHECK(check_count(message.describe().features_size(), most_features, "features"));
-      return Ask(Describe{});
+    case v1::Ask::kDescribe: return decode_describe(message.describe());
     case v1::Ask::kCommit: {
       QUORATE_TRY(const RootId root, id(message.commit().root(), "a root id"));
       return Ask(Commit{root, message.commit().epoch(), message.commit().count()});
@@ -162,6 +184,9 @@ Result<Ask> decode(const v1::Ask& message) {
     case v1::Ask::kLook:
       return Ask(Look{wire::copied(message.look().order()), message.look().place(),
                       message.look().method()});
+    case v1::Ask::kInbox: return decode_inbox(message.inbox());
+    case v1::Ask::kCards: return decode_cards(message.cards());
+    case v1::Ask::kVisit: return Ask(Visit{wire::copied(message.visit().request())});
     case v1::Ask::BODY_NOT_SET: break;
   }
   return fail(Code::malformed, "an ask without a body");

@@ -3,7 +3,9 @@
 #include "proto/wire/ceremony.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
+#include "proto/wire/details.h"
 #include "proto/wire/health.h"
+#include "proto/wire/letters.h"
 
 namespace quorate::node {
 
@@ -66,13 +68,28 @@ void put(v1::Answer& answer, const Description& description) {
   message.set_refresh_every_s(description.refresh_every_s);
   for (const auto& waiting : description.waiting)
     *message.add_waiting() = wire::message_of(waiting);
-  message.add_features(std::string(layout::acme_feature));
-  message.add_features(std::string(layout::batches_feature));
-  message.add_features(std::string(layout::openpgp_rsa_feature));
-  message.add_features(std::string(layout::revocation_feature));
+  for (const std::string_view feature :
+       {layout::acme_feature, layout::batches_feature, layout::cards_feature,
+        layout::details_feature, layout::guests_feature, layout::inbox_feature,
+        layout::openpgp_rsa_feature, layout::revocation_feature}) {
+    message.add_features(std::string(feature));
+  }
   *message.mutable_health() = wire::message_of(description.health);
   if (description.access) put(*message.mutable_access(), *description.access);
+  if (description.details) *message.mutable_details() = wire::message_of(*description.details);
+  put(*message.mutable_cards(), description.cards);
+  wire::fit_description(answer);
 }
+
+void put(v1::Answer& answer, const Letters& shown) {
+  *answer.mutable_letters() = wire::message_of(shown.letters);
+}
+
+void put(v1::Answer& answer, const KnownCards& known) {
+  put(*answer.mutable_cards()->mutable_cards(), known.cards);
+}
+
+void put(v1::Answer& answer, const Pass& pass) { answer.mutable_pass()->set_lasts_s(pass.lasts_s); }
 
 void put(v1::Answer& answer, const Commitments& commitments) {
   *answer.mutable_commitments() = message_of(commitments);

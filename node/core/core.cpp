@@ -15,13 +15,18 @@ using ed25519::Point;
 
 Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::HeldTrust held_trust,
            std::uint64_t latest_ms)
-    : parts_(parts),
+    : config_(parts.config),
+      parts_{config_,       parts.identity, parts.cosigner, parts.store,
+             parts.custody, parts.entropy,  parts.spread,   parts.list_limits},
       ledger_(std::move(ledger)),
       cosigner_(parts.store, ledger_->origin()),
       journal_(*ledger_, parts.identity, parts.entropy, latest_ms),
       held_trust_(std::move(held_trust)),
-      ceremonies_(parts.config, parts.identity, parts.store, parts.custody, journal_, held_trust_),
+      ceremonies_(config_, parts.identity, parts.store, parts.custody, journal_, held_trust_),
       handovers_(parts.identity, parts.store, held_trust_, ceremonies_),
+      cards_(parts.store, parts.identity, parts.cosigner.public_key()),
+      inbox_(parts.store),
+      passes_(signing::pair_life_ms),
       sessions_(limits::session_window_ms, limits::remembered),
       commits_(limits::second_ms, limits::remembered),
       pairs_(limits::second_ms, limits::remembered),
@@ -37,6 +42,9 @@ Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::He
       stamps_(limits::minute_ms, limits::remembered),
       asked_looks_(limits::minute_ms, limits::remembered),
       sightings_(limits::minute_ms, limits::remembered),
+      brought_cards_(limits::minute_ms, limits::remembered),
+      brought_letters_(limits::minute_ms, limits::remembered),
+      inbox_asks_(limits::minute_ms, limits::remembered),
       looks_(parts.identity) {}
 
 Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy, const Now& now,
@@ -63,6 +71,9 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
   core->held_trust_.set_time(core->time_s(now));
   core->ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
   QUORATE_CHECK(core->ceremonies_.start(now.wall_ms));
+  QUORATE_CHECK(core->inbox_.load());
+  QUORATE_CHECK(core->cards_.load());
+  core->cards_.describe_self(core->config_, now.wall_ms / 1000);
   QUORATE_TRY(store::Transaction transaction, parts.store.begin());
   QUORATE_CHECK(core->journal_.start(
       {std::string(version), core->policy_.policies(), found.size, found.root}, now.wall_ms));
@@ -109,8 +120,12 @@ std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, con
     if (const Status flushed = flush_refusals(now); !flushed) {
       for (std::size_t place = 0; place < asks.size(); ++place) {
         const auto* describe = std::get_if<Describe>(&asks[place].ask);
-        slots[place] = describe != nullptr ? answer(asks[place].client, *describe, now)
-                                           : Answer(refused(refusal(flushed.error())));
+        if (const Answered<Done> admitted = admit(asks[place], now); !admitted) {
+          slots[place] = refused(admitted.error());
+        } else {
+          slots[place] = describe != nullptr ? answer(asks[place].client, *describe, now)
+                                             : Answer(refused(refusal(flushed.error())));
+        }
       }
       return slots;
     }
@@ -121,11 +136,20 @@ std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, con
   batch.deferred = deferred;
   for (std::size_t place = 0; place < asks.size(); ++place) {
     const Point& client = asks[place].client;
+    if (const Answered<Done> admitted = admit(asks[place], now); !admitted) {
+      slots[place] = refused(admitted.error());
+      continue;
+    }
     std::visit(
         [&](const auto& ask) {
           using What = std::decay_t<decltype(ask)>;
           if constexpr (std::is_same_v<What, Stamp> || std::is_same_v<What, Look>) {
             slots[place] = answer_acme(asks[place], now);  // writes nothing, so the batch goes on
+          } else if constexpr (std::is_same_v<What, Visit>) {
+            slots[place] = answer_visit(client, ask, now);  // the same
+          } else if constexpr (std::is_same_v<What, InboxAsk>) {
+            commit_batch(batch, now, slots);
+            slots[place] = answer_inbox(client, ask, now);
           } else if constexpr (std::is_same_v<What, SignAsk>) {
             begin_signing(batch, place, client, ask, now, slots);
             if (QUORATE_SOMETIMES("core: batch of one")) commit_batch(batch, now, slots);
@@ -146,12 +170,14 @@ std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, con
 void Core::expire_ceremonies(const Now& now) {
   const std::uint64_t since_ms = ceremonies_expired_ms_;
   if (now.wall_ms >= since_ms && now.wall_ms - since_ms < limits::minute_ms) return;
+  (void)inbox_.tidy(time_s(now));  // what has expired is not shown meanwhile
   if (ceremonies_.tidy(now.wall_ms)) ceremonies_expired_ms_ = now.wall_ms;
 }
 
 std::optional<Commitments> Core::fresh_commitments(const Root& root, const Point& client,
                                                    const Now& now) {
-  if (!root.record.signs_in_sessions() || QUORATE_SOMETIMES("core: no fresh pairs"))
+  if (!root.record.signs_in_sessions() || is_guest(client) ||
+      QUORATE_SOMETIMES("core: no fresh pairs"))
     return std::nullopt;
   auto pairs = parts_.custody.frost_nonces(root.share_ref(), client.bytes(), fresh_pairs,
                                            now.clocks, custody::GivesWay::old);
@@ -176,8 +202,9 @@ Answer Core::answer(const Point& client, const Commit& ask, const Now& now) {
   if (!pairs_.count(client.bytes(), limits::pairs_a_second, ticks(now), ask.count)) {
     return refused(refusal({Code::busy, "this client asks for too many commitments at once"}));
   }
-  auto pairs =
-      parts_.custody.frost_nonces((*root)->share_ref(), client.bytes(), ask.count, now.clocks);
+  const std::uint32_t count =
+      is_guest(client) ? std::min(ask.count, Passes::pairs_at_once) : ask.count;
+  auto pairs = parts_.custody.frost_nonces((*root)->share_ref(), client.bytes(), count, now.clocks);
   if (!pairs) return refused(refusal(pairs.error()));
   QUORATE_IF_PLANTED(nonces_on_disk, Planted::save_nonces(*this));
   return Commitments{ask.root, ask.epoch, parts_.custody.nonce_boot_id(), std::move(*pairs)};

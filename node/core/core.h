@@ -27,11 +27,14 @@
 #include "crypto/ed25519/signing_key.h"
 #include "node/acme/looks.h"
 #include "node/attempts/attempts.h"
+#include "node/cards/cards.h"
 #include "node/ceremony/ceremonies.h"
 #include "node/config/config.h"
 #include "node/core/admission.h"
 #include "node/core/message.h"
 #include "node/custody/custody.h"
+#include "node/guests/passes.h"
+#include "node/inbox/inbox.h"
 #include "node/journal/journal.h"
 #include "node/ledger/cosigner.h"
 #include "node/ledger/ledger.h"
@@ -43,6 +46,7 @@
 #include "proto/layout/protocol.h"
 #include "proto/oidc/providers.h"
 #include "proto/oidc/verifier.h"
+#include "proto/request/request.h"
 
 namespace quorate::node {
 
@@ -161,10 +165,10 @@ class Core {
   std::vector<inbox::Letter> take_new_letters();
 
   // None: the node does not know where it is reached. A reload may change it.
-  const std::optional<layout::Signed>& own_card() const;
+  const std::optional<layout::Signed>& own_card() const { return cards_.own(); }
   // Those of other nodes that clients brought. Each node signed its own, so a name in one is that
   // node's own claim: show the key beside it.
-  std::vector<card::NodeCard> known_cards() const;
+  std::vector<card::NodeCard> known_cards() const { return cards_.of_others(); }
 
   // What an operator should hear of, since the last call: lists and bundles that split, a disk that
   // failed.
@@ -204,6 +208,49 @@ class Core {
   Answer answer(const ed25519::Point& client, const CeremonyAsk& ask, const Now& now);
   Answer answer(const ed25519::Point& client, const History& ask, const Now& now);
   Answer answer(const ed25519::Point& client, const Cosign& ask, const Now& now);
+
+  // describe.cpp
+  details::Details details_for(const ed25519::Point& client) const;
+  std::vector<details::Successor> successors() const;
+
+  // cards.cpp
+  Answer answer(const ed25519::Point& client, const CardsAsk& ask, const Now& now);
+  [[nodiscard]] Result<std::vector<ed25519::Point>> partners(std::uint64_t now_s);
+
+  // guests.cpp. Every ask passes admit() first.
+  bool is_guest(const ed25519::Point& client) const;
+  [[nodiscard]] Answered<Done> admit(const Asked& asked, const Now& now);
+  std::optional<Answer> answer_visit(const ed25519::Point& client, const Visit& ask,
+                                     const Now& now);
+  [[nodiscard]] Answered<GuestPass> judge_visit(const ed25519::Point& client, const Visit& ask,
+                                                const Now& now);
+  bool is_for_logins(const std::string& root) const;
+  Description describe_to_guest(const Describe& ask, const Now& now) const;
+
+  // letters.cpp. None of it belongs into a transaction.
+  std::optional<Answer> answer_inbox(const ed25519::Point& client, const InboxAsk& ask,
+                                     const Now& now);
+  [[nodiscard]] Answered<Letters> open_inbox(const ed25519::Point& client, const InboxAsk& ask,
+                                             const Now& now);
+  void note_letter(const Entry& entry, const Now& now);
+  [[nodiscard]] Answered<Done> take_letter(const ed25519::Point& client, request::Request brought,
+                                           const Now& now);
+  [[nodiscard]] Status keep_letter(const ed25519::Point& client, const Judged& judged,
+                                   std::vector<KeptApproval> approvals, const Now& now);
+  [[nodiscard]] Status record_token(const ed25519::Point& client, Judged judged, const Now& now);
+  [[nodiscard]] Answered<Done> take_decline(const ed25519::Point& client, const ByteArray<32>& id,
+                                            const Decline& decline, const Now& now);
+  bool is_administrator(const ssh::PublicKey& key) const;
+  std::vector<KeptApproval> approvals_to_keep(const Judged& judged, std::uint64_t now_s) const;
+  [[nodiscard]] Result<std::vector<KeptApproval>> standing_approvals(const KeptLetter& letter,
+                                                                     std::uint64_t now_s);
+  [[nodiscard]] Result<std::vector<std::string>> approvers_under(const std::string& profile);
+  [[nodiscard]] Result<inbox::Letter> letter_of(const KeptLetter& kept,
+                                                const std::vector<std::string>& approvers,
+                                                std::uint64_t now_s);
+  [[nodiscard]] Result<std::vector<inbox::Letter>> letters_for(const ed25519::Point& client,
+                                                               ByteView id, const Now& now);
+  [[nodiscard]] Result<Bytes> request_with_approvals(const KeptLetter& kept, std::uint64_t now_s);
 
   // publish.cpp. What is called take_… belongs into a transaction.
   Answer answer(const ed25519::Point& client, const Publish& ask, const Now& now);
@@ -291,6 +338,9 @@ class Core {
   };
   [[nodiscard]] Judged judge(const Root& root, const ed25519::Point& client, const SignAsk& ask,
                              const Time& time);
+  // As a signature in the active epoch would be judged. Nothing is written, charged or noted.
+  [[nodiscard]] Answered<Judged> judge_unsigned(const ed25519::Point& client, const Bytes& request,
+                                                const RootId& root_id, const Now& now);
   [[nodiscard]] Status judge_into(Judged& judged, const Root& root, const SignAsk& ask,
                                   const Time& time);
   [[nodiscard]] Status judge_form(Judged& judged, const Root& root, const SignAsk& ask,
@@ -362,6 +412,10 @@ class Core {
   trust::HeldTrust held_trust_;
   Ceremonies ceremonies_;
   HandOvers handovers_;
+  Cards cards_;
+  Inbox inbox_;
+  std::vector<ByteArray<32>> new_letters_;  // their ids
+  Passes passes_;
   policy::Policy policy_ = policy::Policy::none();
   std::vector<oidc::Issuer> issuers_;
   std::map<std::string, std::string> pinned_keys_;
@@ -384,10 +438,13 @@ class Core {
   Attempts certificates_;       // that were refused, per client
   Attempts unapproved_;         // refusals and pendings, per person
   Attempts all_refusals_;
-  Attempts approvals_;    // per person: what would grow the disk without end
-  Attempts stamps_;       // per client
-  Attempts asked_looks_;  // per client
-  Attempts sightings_;    // to verify, per client
+  Attempts approvals_;      // per person: what would grow the disk without end
+  Attempts stamps_;         // per client
+  Attempts asked_looks_;    // per client
+  Attempts sightings_;      // to verify, per client
+  Attempts brought_cards_;  // per client, as the next two
+  Attempts brought_letters_;
+  Attempts inbox_asks_;
   Looks looks_;
   Status prober_ = Done{};
   std::uint64_t uncounted_refusals_ =

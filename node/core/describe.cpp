@@ -1,5 +1,7 @@
 // What a node tells about itself.
 
+#include <algorithm>
+
 #include "node/core/core.h"
 #include "version.h"
 
@@ -11,7 +13,39 @@ constexpr std::size_t ceremonies_described = 16;
 
 }  // namespace
 
-Answer Core::answer(const ed25519::Point& /*client*/, const Describe& ask, const Now& now) {
+std::vector<details::Successor> Core::successors() const {
+  std::vector<details::Successor> all = policy_.successors();
+  for (details::Successor& one : all) {
+    for (const auto& [id, root] : roots_) {
+      if (root.record.root == one.by && root.state == Root::State::active) one.id = id;
+    }
+  }
+  return all;
+}
+
+details::Details Core::details_for(const ed25519::Point& client) const {
+  details::Details told{
+      {config_.name}, policy_.profile_digests(), {}, policy_.logins(), successors()};
+  bool sees_members = true;  // the node itself
+  if (const config::Client* known = config_.find_client(client)) {
+    told.caller.client = known->name;
+    for (const config::ClientRole role : known->roles) told.caller.roles.emplace_back(name(role));
+    std::ranges::sort(told.caller.roles);
+    if (policy_.has_person(known->person)) {
+      told.caller.person = known->person;
+      told.caller.groups = policy_.groups_of(known->person);
+      told.caller.keys = policy_.keys_of(known->person);
+    }
+    sees_members = known->roles.contains(config::ClientRole::operator_) ||
+                   known->roles.contains(config::ClientRole::auditor);
+  }
+  for (const details::GroupDigest& group : policy_.group_digests())
+    told.groups.push_back(sees_members ? group : details::GroupDigest{group.name, group.hash});
+  return told;
+}
+
+Answer Core::answer(const ed25519::Point& client, const Describe& ask, const Now& now) {
+  if (is_guest(client)) return describe_to_guest(ask, now);
   Description answer{parts_.identity.public_key().bytes(),
                      parts_.cosigner.public_key().bytes(),
                      parts_.config.name,
@@ -47,6 +81,13 @@ Answer Core::answer(const ed25519::Point& /*client*/, const Describe& ask, const
   if (!waiting) return refused(refusal(waiting.error()));
   for (const store::WaitingRow& row : *waiting) {
     if (!row.is_rejected) answer.waiting.push_back({row.id, row.what, row.root, row.not_after});
+  }
+  if (ask.with_details) answer.details = details_for(client);
+  if (ask.with_cards) answer.cards = cards_.all();
+  if (ask.with_letters && client == parts_.identity.public_key()) {
+    auto letters = letters_for(client, {}, now);
+    if (!letters) return refused(refusal(letters.error()));
+    answer.letters = *std::move(letters);
   }
   std::vector<policy::AccessProfile> profiles = policy_.access_profiles();
   if (profiles.empty()) return answer;

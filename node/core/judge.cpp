@@ -92,6 +92,28 @@ Core::Judged Core::judge(const Root& root, const ed25519::Point& client, const S
   return judged;
 }
 
+bool Core::Judged::lacks_only_approvals() const {
+  return is_about_approvals(status) && !to_be_signed.empty();
+}
+
+Answered<Core::Judged> Core::judge_unsigned(const ed25519::Point& client, const Bytes& request,
+                                            const RootId& root_id, const Now& now) {
+  const auto held = roots_.find(root_id);
+  const std::uint64_t epoch = held != roots_.end() ? held->second.record.members.epoch : 0;
+  Answered<const Root*> root = find_root(root_id, epoch, &request, now);
+  if (!root) return tl::unexpected(std::move(root).error());
+  QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
+  Judged judged{};
+  judged.client = client.bytes();
+  judged.status = judge_into(judged, **root, {request, root_id, epoch, {}}, {time_ms, ticks(now)});
+  if (judged.waits_for_provider()) return tl::unexpected(Refusal{judged.status.error()});
+  if (!judged.status) {
+    const Error error = refusal(judged.status.error()).error;
+    judged.status = fail(error.code, as_reason(error.message));
+  }
+  return judged;
+}
+
 Status Core::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
                         std::uint64_t time_ms) {
   QUORATE_TRY(judged.request, request::decode(ask.request));

@@ -23,6 +23,7 @@ std::string as_reason(std::string message);
 
 struct Core::Judged {
   ByteArray<32> client{};
+  bool is_of_guest = false;
   policy::Way way = policy::Way::direct;
   request::Request request;
   layout::Hash statement_id{};  // what evidence is bound to
@@ -39,6 +40,8 @@ struct Core::Judged {
   Status status;       // Done: approved
 
   bool is_pending() const { return !status && status.error().code == Code::approval_missing; }
+  // Pending, or refused only because an approval that it has does not count.
+  bool lacks_only_approvals() const;
   record::Decision outcome() const {
     if (status) return record::Decision::approve;
     return is_pending() ? record::Decision::pending : record::Decision::refuse;

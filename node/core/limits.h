@@ -27,6 +27,10 @@ inline constexpr std::size_t fetches_a_minute = 3000;
 inline constexpr std::size_t refused_certificates_a_minute = 30;
 inline constexpr std::size_t strangers_a_minute = 120;  // evidence that is nobody's
 inline constexpr std::uint32_t minute_wait_s = 60;      // beyond any of those
+inline constexpr std::size_t cards_a_minute = 1024;     // that it brings
+inline constexpr std::size_t inbox_asks_a_minute = 3000;
+inline constexpr std::size_t letters_brought_a_minute = 240;  // requests, approvals and declines
+// For guests, node/guests/passes.h has the limits.
 // For ACME. node/acme/looks.h has the limits on looks under way.
 inline constexpr std::size_t stamps_a_minute = 6000;
 inline constexpr std::size_t looks_a_minute = 6000;

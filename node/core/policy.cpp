@@ -1,4 +1,4 @@
-// The policy in force, and how another takes its place.
+// The policy and the configuration in force, and how others take their place.
 
 #include "crypto/base/printable.h"
 #include "node/core/core.h"
@@ -32,6 +32,20 @@ Status Core::reload(Result<PolicyFiles> files, const Now& now) {
   if (policy_trouble_.size() > longest_trouble)
     policy_trouble_ = printable(policy_trouble_.substr(0, longest_trouble));
   return taken;
+}
+
+// Only the policy can fail to be taken, so it goes first.
+Result<std::vector<std::string>> Core::reload_all(Result<NodeFiles> files, const Now& now) {
+  QUORATE_CHECK(reload(
+      files ? Result<PolicyFiles>(std::move(files->policy)) : tl::unexpected(files.error()), now));
+  config::Applied applied = config::apply_changes(config_, std::move(files->config));
+  for (const config::Client& client : config_.clients) {
+    if (applied.config.find_client(client.identity) == nullptr)
+      parts_.custody.drop_nonces_of_peer(client.identity.bytes());
+  }
+  config_ = std::move(applied.config);
+  cards_.describe_self(config_, now.wall_ms / 1000);
+  return std::move(applied.needs_restart);
 }
 
 Status Core::take_policy(Result<PolicyFiles> files, const Now& now) {

@@ -111,7 +111,7 @@ Answered<const Core::Root*> Core::find_root(const RootId& id, std::uint64_t epoc
 void Core::note_client(const Asked& asked, const Now& now) {
   const auto* commit = std::get_if<Commit>(&asked.ask);
   const auto* sign = std::get_if<SignAsk>(&asked.ask);
-  if (commit == nullptr && sign == nullptr) return;
+  if ((commit == nullptr && sign == nullptr) || is_guest(asked.client)) return;
   const auto found = roots_.find(commit != nullptr ? commit->root : sign->root);
   if (found == roots_.end()) return;
   Root& root = found->second;

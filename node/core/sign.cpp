@@ -83,6 +83,7 @@ void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, c
   }
   Entry entry{place, client, ask, root, judge(root, client, ask, {*time_ms, ticks(now)})};
   Judged& judged = entry.judged;
+  judged.is_of_guest = is_guest(client);
   if (judged.waits_for_provider()) {
     QUORATE_REACHED("core: parked until a provider's keys are there");
     return;  // the place stays empty: it is asked again
@@ -164,6 +165,7 @@ void Core::commit_batch(Batch& batch, const Now& now, Slots& slots) {
     return;
   }
   answer_durable(batch, now, slots);
+  for (const Entry& entry : batch.entries) note_letter(entry, now);
   batch.end();
 }
 
@@ -221,8 +223,9 @@ void Core::sign_partials(std::span<const Entry* const> entries, const Now& now, 
     auto package =
         frost::Package::make(*root.quorum, entry->judged.to_be_signed, *entry->ask.commitments);
     QUORATE_INVARIANT(package.has_value());  // check_session() made the same
-    orders.push_back({entry->client.bytes(), *std::move(package),
-                      QUORATE_SOMETIMES("core: no fresh pairs") ? 0 : fresh_pairs});
+    orders.push_back(
+        {entry->client.bytes(), *std::move(package),
+         is_guest(entry->client) || QUORATE_SOMETIMES("core: no fresh pairs") ? 0 : fresh_pairs});
   }
   auto made = parts_.custody.frost_partials(root.share_ref(), orders, now.clocks, parts_.spread);
   const ByteArray<16> boot = parts_.custody.nonce_boot_id();

@@ -60,7 +60,8 @@ std::vector<const request::Evidence*> Core::Judged::evidence_that_held() const {
 bool Core::may_record(const Judged& judged, const Now& now) {
   if (judged.outcome() == Decision::approve) return true;
   // Anybody can have an ACME account, and would use up the records of everybody else's refusals.
-  if (judged.way != policy::Way::direct) return false;
+  // So would guests.
+  if (judged.way != policy::Way::direct || judged.is_of_guest) return false;
   // Before a requester is known, whoever reaches the node could fill its disk.
   if (!judged.requester || number(judged.status.error().code) >= 400) return false;
   if (!unapproved_.count(bytes_of(judged.requester->person),

@@ -141,6 +141,11 @@ Status Custody::check_nonce(const RootId& root, frost::Epoch epoch, const PeerKe
   return pool_.check({root, epoch, peer}, commitment, clocks);
 }
 
+void Custody::drop_nonces_of_peer(const PeerKey& peer) {
+  const std::lock_guard lock(pool_mutex_);
+  pool_.drop_of_peer(peer);
+}
+
 void Custody::drop_nonces(const RootId& root) {
   const std::lock_guard lock(pool_mutex_);
   pool_.drop(root);

@@ -259,6 +259,7 @@ class Custody {
 
   // An epoch that became active, a root that ended: its pairs go.
   void drop_nonces(const RootId& root);
+  void drop_nonces_of_peer(const PeerKey& peer);  // a client that is gone
   ByteArray<16> nonce_boot_id() const;
 
   struct Planted;  // planted.h

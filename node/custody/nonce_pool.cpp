@@ -140,6 +140,10 @@ void NoncePool::drop_all() {
   entropy_.fill(boot_id_);
 }
 
+void NoncePool::drop_of_peer(const PeerKey& peer) {
+  drop_where([&](const Entry& entry) { return entry.owner.peer == peer; });
+}
+
 void NoncePool::drop(const RootId& root) {
   drop_where([&](const Entry& entry) { return entry.owner.root == root; });
 }

@@ -98,6 +98,7 @@ class NoncePool {
 
   void drop_all();                // and draws a new boot id
   void drop(const RootId& root);  // all epochs and peers of one root
+  void drop_of_peer(const PeerKey& peer);
 
   // Given out with every commitment, so that a client sees at once that its stock is stale.
   const ByteArray<16>& boot_id() const { return boot_id_; }

@@ -25,6 +25,9 @@ AnswerLine line_of(const node::Given& /*answer*/) { return {Kind::handover}; }
 AnswerLine line_of(const node::Lacking& /*answer*/) { return {Kind::handover}; }
 AnswerLine line_of(const node::Stamped& /*answer*/) { return {Kind::stamped}; }
 AnswerLine line_of(const node::Sighted& /*answer*/) { return {Kind::sighting}; }
+AnswerLine line_of(const node::Letters& /*answer*/) { return {Kind::letters}; }
+AnswerLine line_of(const node::KnownCards& /*answer*/) { return {Kind::cards}; }
+AnswerLine line_of(const node::Pass& /*answer*/) { return {Kind::pass}; }
 
 AnswerLine line_of(const node::Commitments& answer) {
   AnswerLine line{Kind::commitments};
@@ -64,7 +67,7 @@ Result<std::vector<frost::Commitment>> read_pairs(layout::Reader& in) {
 Result<AnswerLine> read_line(layout::Reader& in) {
   AnswerLine line;
   QUORATE_TRY(const std::uint8_t kind, in.u8("kind"));
-  if (kind > static_cast<std::uint8_t>(Kind::sighting)) {
+  if (kind > static_cast<std::uint8_t>(Kind::pass)) {
     return fail(Code::malformed, "an answer of a kind that this release does not know");
   }
   line.kind = static_cast<Kind>(kind);
@@ -97,6 +100,9 @@ std::string_view name(AnswerLine::Kind kind) {
     case Kind::handover: return "hand-over";
     case Kind::stamped: return "stamp";
     case Kind::sighting: return "sighting";
+    case Kind::letters: return "letters";
+    case Kind::cards: return "cards";
+    case Kind::pass: return "pass";
   }
   return {};
 }

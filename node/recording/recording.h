@@ -82,6 +82,9 @@ struct AnswerLine {
     handover = 10,
     stamped = 11,
     sighting = 12,
+    letters = 13,
+    cards = 14,
+    pass = 15,
   };
   Kind kind = Kind::parked;
   std::uint32_t code = 0;                  // of a refusal

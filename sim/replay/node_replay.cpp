@@ -160,10 +160,17 @@ class NodeReplay {
   std::map<Point, frost::Commitment> pairs_;  // by the recorded hiding commitment
   std::set<Point> unmatched_;                 // those that no pair stands in for
   bool has_retirement_ = false;
+  bool has_lost_passes_ = false;
 };
 
 Status NodeReplay::start() {
-  QUORATE_TRY(config_, config::parse(begin_.node_toml, "node.toml"));
+  // With people.d, node.toml need not be sound by itself.
+  if (begin_.policy.others.empty()) {
+    QUORATE_TRY(config_, config::parse(begin_.node_toml, "node.toml"));
+  } else {
+    QUORATE_TRY(node::NodeFiles files, files_of(begin_.policy, config_));
+    config_ = std::move(files.config);
+  }
   QUORATE_CHECK(process_.open(limits()));
   tell_("node " + config_.name + " of quorum " + config_.quorum + ", which ran " +
         printable(begin_.version));
@@ -244,6 +251,7 @@ Status NodeReplay::roots(const Entry& entry) {
   QUORATE_TRY(const std::vector<Bytes> records, recording::decode_roots(entry.body));
   QUORATE_CHECK(process_.stop(latest_));
   QUORATE_CHECK(install(records));
+  has_lost_passes_ = true;
   say("a ceremony ended: " + std::to_string(records.size()) + " roots");
   return start_core(latest_);
 }
@@ -289,6 +297,7 @@ Status NodeReplay::asks(const Entry& entry, recording::Reader& reader) {
   const auto answers = process_.core().handle(played, asks.now);
   (void)process_.core().take_fetches();  // what came of them stands in the recording
   (void)process_.core().take_alarms();
+  (void)process_.core().take_new_letters();
 
   QUORATE_TRY(const std::optional<Entry> recorded, reader.next());
   if (!recorded) return Done{};  // killed before it answered
@@ -334,6 +343,12 @@ std::string_view NodeReplay::why_not_judged(const node::Ask& ask, const AnswerLi
       std::ranges::any_of(*sign->commitments,
                           [this](const auto& pair) { return unmatched_.contains(pair.hiding); })) {
     return "its nonce pair is of a batch in which the epoch changed";
+  }
+  if (std::holds_alternative<node::InboxAsk>(ask))
+    return "the inbox may have had letters before the recording began";
+  if (has_lost_passes_ && now.code == number(Code::requester_not_allowed) &&
+      now.reason.find("guest") != std::string::npos) {
+    return "the replay forgets guests' passes when a ceremony ends";
   }
   if (then.code == number(Code::root_retired) && !has_retirement_)
     return "the root was turned off before the recording began";

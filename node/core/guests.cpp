@@ -1,0 +1,149 @@
+// What a key may ask that the configuration does not have. Until it has shown a valid ID token, nothing
+// is written for it, it gets no nonce, and it counts against no limit that others share.
+
+#include <algorithm>
+
+#include "node/core/judge.h"
+#include "node/core/limits.h"
+#include "proto/layout/sha256.h"
+
+namespace quorate::node {
+
+using ed25519::Point;
+
+namespace {
+
+// Clients know these refusals by their code and the word "guest".
+tl::unexpected<Refusal> refuse_guest(const std::string& why) {
+  return refuse(Code::requester_not_allowed, "this node does not know this client, and " + why);
+}
+
+tl::unexpected<Refusal> guest_is_hasty(const std::string& what) {
+  return tl::unexpected(
+      Refusal{{Code::busy, "guests " + what + " too often"}, limits::minute_wait_s});
+}
+
+}  // namespace
+
+Admission Core::admission() const {
+  Admission out{{}, policy_.admits_guests()};
+  for (const config::Client& client : config_.clients) out.clients.insert(client.identity);
+  return out;
+}
+
+// Under its own key the program asks for its status page, and hands in its operator's word.
+bool Core::is_guest(const Point& client) const {
+  return config_.find_client(client) == nullptr && client != parts_.identity.public_key();
+}
+
+Answered<Done> Core::admit(const Asked& asked, const Now& now) {
+  if (!is_guest(asked.client)) return Done{};
+  if (!policy_.admits_guests()) return refuse_guest("takes no guests");
+  // A client that can't read details would not learn that it is a guest.
+  const auto* describe = std::get_if<Describe>(&asked.ask);
+  if ((describe != nullptr && describe->with_details) || std::holds_alternative<Visit>(asked.ask))
+    return Done{};
+  const GuestPass* pass = passes_.find(asked.client, ticks(now));
+  if (pass == nullptr || !policy_.admits_guests_of(pass->issuer))
+    return refuse_guest("lets a guest only log in: run `quorate login`");
+
+  const auto* commit = std::get_if<Commit>(&asked.ask);
+  if (commit != nullptr && commit->root == pass->root) {
+    if (!passes_.count_pairs(*pass, ticks(now))) return guest_is_hasty("ask for commitments");
+    return Done{};
+  }
+  const auto* sign = std::get_if<SignAsk>(&asked.ask);
+  if (sign != nullptr && sign->root == pass->root &&
+      layout::sha256({sign->request}) == pass->request) {
+    if (!passes_.count_signing(*pass, ticks(now))) return guest_is_hasty("ask for signatures");
+    return Done{};
+  }
+  const auto* step = std::get_if<CeremonyAsk>(&asked.ask);
+  if (step != nullptr && std::holds_alternative<ceremony::ask::Fetch>(*step)) {
+    if (!passes_.count_fetch(*pass, ticks(now))) return guest_is_hasty("ask for certificates");
+    return Done{};
+  }
+  return refuse_guest("a guest's pass is good only for the request that it came with");
+}
+
+std::optional<Answer> Core::answer_visit(const Point& client, const Visit& ask, const Now& now) {
+  if (!is_guest(client)) return Pass{Passes::life_s};  // it needs none
+  if (!passes_.may_visit(client, ticks(now))) return refused(guest_is_hasty("visit").value());
+  Answered<GuestPass> pass = judge_visit(client, ask, now);
+  if (!pass && pass.error().error.code == Code::provider_pending) return std::nullopt;
+  if (pass && !passes_.give(*pass)) pass = guest_is_hasty("of one person log in");
+  if (pass) return Pass{Passes::life_s};
+  passes_.count_refused_visit(client, ticks(now));
+  return refused(std::move(pass).error());
+}
+
+Answered<GuestPass> Core::judge_visit(const Point& client, const Visit& ask, const Now& now) {
+  QUORATE_TRY(const request::Request shown, request::decode(ask.request));
+  // So a stranger's visit costs one verification at most.
+  if (shown.evidence.size() != 1 || shown.evidence.front().type != request::oidc)
+    return refuse_guest("a guest's request must have an ID token, and no other evidence");
+  QUORATE_TRY(const statement::Statement asked, statement::parse(shown.statement));
+  if (plain_kind(asked.kind) != statement::Kind::ssh_user)
+    return refuse_guest("a guest may ask only for an SSH user certificate");
+  const auto root = roots_.find(asked.root_id);
+  if (root == roots_.end() || !is_for_logins(root->second.record.root))
+    return refuse(Code::unknown_root, "this node offers no login with that root");
+  Answered<Judged> judged = judge_unsigned(client, ask.request, asked.root_id, now);
+  if (!judged) return tl::unexpected(std::move(judged).error());
+
+  const std::string issuer =
+      judged->requester ? judged->requester->requesters.front().token->issuer : "";
+  // Before the policy's reasons, which are not for everybody who has some provider's token.
+  if (judged->requester && !policy_.admits_guests_of(issuer))
+    return refuse_guest("takes no guests with tokens of that issuer");
+  if (!judged->status) return tl::unexpected(refused_by(*judged).refusal);
+  // By its hash, which is all that an approval from before has.
+  const std::string offered = policy_.login_profile(issuer);
+  const auto& profiles = policy_.profile_digests();
+  const auto profile = std::ranges::find(profiles, offered, &details::ProfileDigest::name);
+  if (profile == profiles.end() || profile->hash != judged->decision.profile)
+    return refuse_guest("a guest may ask only under the profile " + offered);
+  return GuestPass{client,        judged->requester->person,     issuer,
+                   asked.root_id, layout::sha256({ask.request}), ticks(now)};
+}
+
+// Whether a login names the root, or one that it replaces.
+bool Core::is_for_logins(const std::string& root) const {
+  const auto& steps = policy_.successors();
+  for (const details::Login& login : policy_.logins()) {
+    std::string step = login.root;
+    for (std::size_t taken = 0; step != root && taken < steps.size(); ++taken) {
+      const auto next = std::ranges::find(steps, step, &details::Successor::root);
+      if (next == steps.end()) break;
+      step = next->by;
+    }
+    if (step == root) return true;
+  }
+  return false;
+}
+
+// What a login needs. It reads no database, and names no person, client, profile or fault.
+Description Core::describe_to_guest(const Describe& ask, const Now& now) const {
+  Description out{};
+  out.identity = parts_.identity.public_key().bytes();
+  out.cosigner = parts_.cosigner.public_key().bytes();
+  out.name = config_.name;
+  out.operator_name = config_.operator_name;
+  out.custody_state = name(parts_.custody.health().state);
+  out.health.time_s = now.wall_ms / 1000;
+  for (const auto& [id, root] : roots_) {
+    if (!is_for_logins(root.record.root)) continue;
+    RootLine line = line_of(root, time_s(now));
+    line.life.old_clients.clear();
+    line.life.turned_away.clear();
+    out.roots.push_back(std::move(line));
+  }
+  details::Details told{.caller = {}, .logins = policy_.logins(), .successors = successors()};
+  std::erase_if(told.successors,
+                [this](const details::Successor& one) { return !is_for_logins(one.root); });
+  out.details = std::move(told);
+  if (ask.with_cards) out.cards = cards_.all();
+  return out;
+}
+
+}  // namespace quorate::node

@@ -1,0 +1,383 @@
+// Which requests this node keeps for approvers, what it adds to them, and whom it shows them.
+// A signature never rests on a letter: the client collects the approvals, and they are judged again.
+
+#include <algorithm>
+
+#include "crypto/base/printable.h"
+#include "node/core/judge.h"
+#include "node/core/limits.h"
+#include "proto/ssh/sshsig.h"
+#include "proto/statement/x509.h"
+
+namespace quorate::node {
+
+using config::ClientRole;
+using config::PersonRole;
+using ed25519::Point;
+using inbox::State;
+
+namespace {
+
+bool is_approval(const request::Evidence& evidence) { return evidence.type == request::approval; }
+
+Bytes without_approvals(request::Request request) {
+  std::erase_if(request.evidence, is_approval);
+  return request::encode(request);
+}
+
+// As far as there is room.
+void add_approvals(request::Request& request, const std::vector<KeptApproval>& approvals) {
+  for (const KeptApproval& one : approvals)
+    (void)request::add(request, {request::approval, one.evidence});
+}
+
+bool has_approved(const std::vector<KeptApproval>& approvals, const std::string& person) {
+  return std::ranges::count(approvals, person, &KeptApproval::person) > 0;
+}
+
+// The policy counts the first of a person's approvals, and a letter needs the newest.
+bool renews(const request::Approver& later, const request::Approver& counted) {
+  const auto is_verified = [](const request::Approver& one) {
+    return one.fido && one.fido->person_verified();
+  };
+  return later.key == counted.key &&
+         std::pair(later.approval.time, later.approval.expires) >
+             std::pair(counted.approval.time, counted.approval.expires) &&
+         (is_verified(later) || !is_verified(counted));
+}
+
+}  // namespace
+
+// --- what is kept
+
+bool Core::is_administrator(const ssh::PublicKey& key) const {
+  const std::optional<std::string> person = config_.people.person_of(key);
+  return person && config_.people.has_role(*person, PersonRole::administrator);
+}
+
+// Only those that count, so that nobody else can use up a request's room for evidence.
+std::vector<KeptApproval> Core::approvals_to_keep(const Judged& judged, std::uint64_t now_s) const {
+  const statement::Kind kind = judged.statement->kind;
+  const bool takes_administrators =
+      is_root_certificate(kind) || kind == statement::Kind::revocation;
+  const std::vector<request::Approver>& approvers = judged.requester->approvers;
+  std::vector<KeptApproval> kept;
+  for (std::size_t place = 0; place < approvers.size(); ++place) {
+    const request::Approver* best = &approvers[place];
+    const bool counts =
+        std::ranges::count(judged.decision.approvals, place) > 0 ||
+        (takes_administrators && is_administrator(best->key) &&
+         best->person != judged.requester->person && request::check_time(best->approval, now_s));
+    if (!counts || has_approved(kept, best->person)) continue;
+    for (const request::Approver& other : approvers) {
+      if (renews(other, *best) && request::check_time(other.approval, now_s)) best = &other;
+    }
+    kept.push_back({best->person, best->key, best->approval.expires,
+                    judged.request.evidence[best->evidence].data});
+  }
+  return kept;
+}
+
+// One by a key that is nobody's any more would have the whole request refused.
+Result<std::vector<KeptApproval>> Core::standing_approvals(const KeptLetter& letter,
+                                                           std::uint64_t now_s) {
+  std::vector<KeptApproval> standing;
+  for (const KeptApproval& one : letter.approvals) {
+    // Only an administrator's can stand under a name that the policy never had.
+    const bool is_as_administrator = letter.profile.empty() || one.person.ends_with(" (node.toml)");
+    const bool is_known =
+        is_as_administrator ? is_administrator(one.key) : policy_.person_of(one.key) == one.person;
+    QUORATE_TRY(const bool revoked, is_revoked(one.person, one.key));
+    if (is_known && !revoked && now_s < one.expires) standing.push_back(one);
+  }
+  return standing;
+}
+
+// After the verdict is durable. No answer rests on it, and a client that misses the letter brings it.
+void Core::note_letter(const Entry& entry, const Now& now) {
+  const Judged& judged = entry.judged;
+  if (judged.lacks_only_approvals() && judged.way == policy::Way::direct &&
+      !is_guest(entry.client)) {
+    (void)take_letter(entry.client, judged.request, now);
+    return;
+  }
+  const KeptLetter* kept = judged.status ? inbox_.find(judged.statement_id) : nullptr;
+  if (kept == nullptr || kept->state == State::signed_ ||
+      kept->requester != judged.requester->person) {
+    return;
+  }
+  KeptLetter letter = *kept;
+  letter.state = State::signed_;
+  if (!judged.stored_approval) letter.approvals = approvals_to_keep(judged, time_s(now));
+  (void)inbox_.put(std::move(letter), without_approvals(judged.request), time_s(now));
+}
+
+// Judges the request together with the approvals that are here, as a signature would.
+Answered<Done> Core::take_letter(const Point& client, request::Request brought, const Now& now) {
+  if (!brought_letters_.count(client.bytes(), limits::letters_brought_a_minute, ticks(now))) {
+    return tl::unexpected(
+        Refusal{{Code::busy, "this client brings requests too often"}, limits::minute_wait_s});
+  }
+  if (request::has_acme(brought))
+    return refuse(Code::evidence_malformed, "an ACME order waits for no approvals");
+  QUORATE_TRY(const statement::Statement asked, statement::parse(brought.statement));
+  const std::vector<request::Evidence> own_evidence = brought.evidence;
+  const KeptLetter* before = inbox_.find(statement::request_id(brought.statement));
+  if (before != nullptr) {
+    QUORATE_TRY(const auto standing, standing_approvals(*before, time_s(now)));
+    add_approvals(brought, standing);
+  }
+  Answered<Judged> result = judge_unsigned(client, request::encode(brought), asked.root_id, now);
+  if (!result) return tl::unexpected(std::move(result).error());
+  Judged& judged = *result;
+  // An administrator comes last of all, and may be the next to approve.
+  const bool lacks_administrator = before != nullptr && !judged.status &&
+                                   judged.status.error().code == Code::administrator_needed;
+  if (!judged.status && !judged.lacks_only_approvals() && !lacks_administrator)
+    return tl::unexpected(refused_by(judged).refusal);
+  if (before != nullptr && before->requester != judged.requester->person)
+    return refuse(Code::requesters_differ, "that statement waits here for another requester");
+
+  std::vector<KeptApproval> approvals = approvals_to_keep(judged, time_s(now));
+  if (before == nullptr && judged.status && approvals.empty()) return Done{};  // it needs none
+  const auto is_in_vain = [&](const request::Approver& one) {
+    return !has_approved(approvals, one.person) &&
+           std::ranges::count(own_evidence, judged.request.evidence[one.evidence]) > 0;
+  };
+  // The letter is kept all the same, but an approver must hear why their approval does not count.
+  Answered<Done> outcome = Done{};
+  if (!judged.status && std::ranges::any_of(judged.requester->approvers, is_in_vain))
+    outcome = tl::unexpected(refused_by(judged).refusal);
+  QUORATE_CHECK(keep_letter(client, judged, std::move(approvals), now));
+  QUORATE_CHECK(record_token(client, std::move(judged), now));
+  return outcome;
+}
+
+Status Core::keep_letter(const Point& client, const Judged& judged,
+                         std::vector<KeptApproval> approvals, const Now& now) {
+  const statement::Statement& asked = *judged.statement;
+  const KeptLetter* before = inbox_.find(judged.statement_id);
+  const bool is_new = before == nullptr;
+  KeptLetter letter = is_new ? KeptLetter{.id = judged.statement_id,
+                                          .requester = judged.requester->person,
+                                          .root = asked.root,
+                                          .what = in_one_line(asked),
+                                          .since = time_s(now),
+                                          .not_after = asked.not_after}
+                             : *before;
+  letter.add_sender(client.bytes());
+  if (judged.stored_approval) {
+    letter.state = State::signed_;
+  } else {
+    // It is signed only as long as it could be signed again.
+    if (!judged.status || letter.state != State::signed_)
+      letter.state = judged.status ? State::ready : State::waiting;
+    letter.profile = judged.decision.profile_name;
+    letter.approvals = std::move(approvals);
+    std::erase_if(letter.declined, [&](const inbox::Declined& one) {
+      return has_approved(letter.approvals, one.person);
+    });
+  }
+  const bool is_news = is_new && letter.state == State::waiting;
+  QUORATE_CHECK(inbox_.put(std::move(letter), without_approvals(judged.request), time_s(now)));
+  if (is_news && new_letters_.size() < inbox::most_letters)
+    new_letters_.push_back(judged.statement_id);
+  return Done{};
+}
+
+// An ID token lasts minutes, and longer only where a pending verdict lists it. Without one, a node
+// that was not asked to sign would refuse all approvals that come later.
+Status Core::record_token(const Point& client, Judged judged, const Now& now) {
+  const auto has_token = [](const request::Requester& one) { return one.token.has_value(); };
+  if (!judged.is_pending() || std::ranges::none_of(judged.requester->requesters, has_token))
+    return Done{};
+  QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
+  const Root& root = roots_.at(judged.statement->root_id);
+  const SignAsk none{};
+  Entry entry{0, client, none, root, std::move(judged)};
+  Batch batch;
+  QUORATE_CHECK(write_verdict(batch, entry, time_ms, now));
+  if (!batch.transaction) return Done{};
+  QUORATE_CHECK(journal_.seal());
+  return batch.transaction->commit();
+}
+
+Answered<Done> Core::take_decline(const Point& client, const ByteArray<32>& id,
+                                  const Decline& decline, const Now& now) {
+  if (!brought_letters_.count(client.bytes(), limits::letters_brought_a_minute, ticks(now))) {
+    return tl::unexpected(
+        Refusal{{Code::busy, "this client declines too often"}, limits::minute_wait_s});
+  }
+  if (decline.reason.size() > inbox::longest_reason)
+    return refuse(Code::too_large, "a reason has at most 256 bytes");
+  QUORATE_TRY(const ssh::Sshsig signature, ssh::Sshsig::parse_blob(decline.signature));
+  QUORATE_CHECK(
+      ssh::verify(signature, inbox::decline_namespace, inbox::decline_message(id, decline.reason)));
+  const KeptLetter* kept = inbox_.find(id);
+  if (kept == nullptr) return Done{};
+  KeptLetter letter = *kept;
+  const std::optional<std::string> person = letter.profile.empty()
+                                                ? config_.people.person_of(signature.key)
+                                                : policy_.person_of(signature.key);
+  if (!person)
+    return refuse(Code::key_unknown,
+                  "the key " + signature.key.fingerprint() + " is nobody's here");
+  QUORATE_CHECK(check_not_revoked(*person, signature.key));
+  QUORATE_TRY(const std::vector<std::string> approvers, approvers_under(letter.profile));
+  if (*person == letter.requester || std::ranges::count(approvers, *person) == 0)
+    return refuse(Code::requester_not_allowed, *person + " is no approver of that request");
+  QUORATE_TRY(const auto standing, standing_approvals(letter, time_s(now)));
+  if (letter.state == State::signed_)
+    return refuse(Code::requester_not_allowed, "that request is signed already");
+  if (has_approved(standing, *person)) {
+    return refuse(Code::requester_not_allowed,
+                  *person + " has approved that request, and an approval can't be taken back");
+  }
+  const auto said = std::ranges::find(letter.declined, *person, &inbox::Declined::person);
+  if (said != letter.declined.end()) {
+    said->reason = printable(decline.reason);
+  } else if (letter.declined.size() < inbox::most_names) {
+    letter.declined.push_back({*person, printable(decline.reason)});
+  }
+  letter.add_sender(client.bytes());
+  QUORATE_TRY(const Bytes bare, inbox_.request_of(id));
+  if (!bare.empty()) QUORATE_CHECK(inbox_.put(std::move(letter), bare, time_s(now)));
+  return Done{};
+}
+
+// --- what is shown
+
+// Without those who are revoked by name.
+Result<std::vector<std::string>> Core::approvers_under(const std::string& profile) {
+  std::vector<std::string> named = policy_.approvers_of(profile, "");
+  if (profile.empty()) {
+    for (const std::string& person : config_.people.names()) {
+      if (config_.people.has_role(person, PersonRole::administrator)) named.push_back(person);
+    }
+  }
+  std::vector<std::string> able;
+  for (std::string& person : named) {
+    QUORATE_TRY(const bool revoked, is_revoked(person, std::nullopt));
+    if (!revoked) able.push_back(std::move(person));
+  }
+  return able;
+}
+
+// Under the policy, the lists and the time of now, which may not be those under which it came.
+Result<inbox::Letter> Core::letter_of(const KeptLetter& kept,
+                                      const std::vector<std::string>& approvers,
+                                      std::uint64_t now_s) {
+  inbox::Letter out{kept.id,       {},        kept.state, printable(kept.requester),
+                    kept.profile,  kept.root, kept.what,  kept.since,
+                    kept.not_after};
+  out.what = printable(out.what);
+  out.declined = kept.declined;
+  if (kept.state == State::signed_) {
+    for (const KeptApproval& one : kept.approvals) out.approved_by.push_back(one.person);
+    return out;
+  }
+  QUORATE_TRY(const auto standing, standing_approvals(kept, now_s));
+  if (standing.size() < kept.approvals.size()) out.state = State::waiting;
+  for (const KeptApproval& one : standing) out.approved_by.push_back(one.person);
+  for (const std::string& person : approvers) {
+    if (person != kept.requester && !has_approved(standing, person) &&
+        std::ranges::count(kept.declined, person, &inbox::Declined::person) == 0 &&
+        out.may_approve.size() < inbox::most_names) {
+      out.may_approve.push_back(person);
+    }
+  }
+  return out;
+}
+
+Result<std::vector<inbox::Letter>> Core::letters_for(const Point& client, ByteView id,
+                                                     const Now& now) {
+  const config::Client* known = config_.find_client(client);
+  const bool sees_all = known == nullptr ? client == parts_.identity.public_key()
+                                         : known->roles.contains(ClientRole::operator_) ||
+                                               known->roles.contains(ClientRole::auditor);
+  const std::string person = known != nullptr ? known->person : "";
+  const std::uint64_t now_s = time_s(now);
+  std::map<std::string, std::vector<std::string>> approvers;  // by profile
+  std::vector<inbox::Letter> out;
+  for (const KeptLetter& kept : inbox_.letters()) {
+    if (kept.not_after <= now_s || !text_of(kept.id).starts_with(text_of(id))) continue;
+    if (!approvers.contains(kept.profile)) {
+      QUORATE_TRY(approvers[kept.profile], approvers_under(kept.profile));
+    }
+    const std::vector<std::string>& able = approvers[kept.profile];
+    if (!sees_all && person != kept.requester && std::ranges::count(able, person) == 0 &&
+        std::ranges::count(kept.senders, client.bytes()) == 0) {
+      continue;
+    }
+    // Nobody is asked to approve for somebody who has left. A token alone names ISSUER:SUBJECT.
+    const bool is_here = kept.requester.find(':') != std::string::npos ||
+                         policy_.has_person(kept.requester) || config_.people.has(kept.requester);
+    QUORATE_TRY(const bool revoked, is_revoked(kept.requester, std::nullopt));
+    if (!is_here || revoked) continue;
+    QUORATE_TRY(inbox::Letter letter, letter_of(kept, able, now_s));
+    out.push_back(std::move(letter));
+  }
+  return out;
+}
+
+// Empty where the row is gone or damaged.
+Result<Bytes> Core::request_with_approvals(const KeptLetter& kept, std::uint64_t now_s) {
+  QUORATE_TRY(const Bytes bare, inbox_.request_of(kept.id));
+  Result<request::Request> whole = request::decode(bare);
+  if (!whole) return Bytes();
+  QUORATE_TRY(const auto standing, standing_approvals(kept, now_s));
+  add_approvals(*whole, standing);
+  return request::encode(*whole);
+}
+
+Answered<Letters> Core::open_inbox(const Point& client, const InboxAsk& ask, const Now& now) {
+  if (!inbox_asks_.count(client.bytes(), limits::inbox_asks_a_minute, ticks(now))) {
+    return tl::unexpected(
+        Refusal{{Code::busy, "this client asks for the inbox too often"}, limits::minute_wait_s});
+  }
+  ByteArray<32> id{};
+  const bool brings = !ask.approved.empty() || ask.decline;
+  if (ask.id.size() > id.size() || (brings && ask.id.size() < id.size()))
+    return refuse(Code::malformed, "a request id has 32 bytes");
+  std::ranges::copy(ask.id, id.begin());
+  if (!ask.approved.empty()) {
+    QUORATE_TRY(request::Request brought, request::decode(ask.approved));
+    if (statement::request_id(brought.statement) != id)
+      return refuse(Code::malformed, "the request that is brought has another id");
+    Answered<Done> taken = take_letter(client, std::move(brought), now);
+    if (!taken) return tl::unexpected(std::move(taken).error());
+  }
+  if (ask.decline) {
+    Answered<Done> taken = take_decline(client, id, *ask.decline, now);
+    if (!taken) return tl::unexpected(std::move(taken).error());
+  }
+  QUORATE_TRY(std::vector<inbox::Letter> letters, letters_for(client, ask.id, now));
+  if (!ask.id.empty() && letters.size() == 1) {
+    inbox::Letter& only = letters.front();
+    QUORATE_TRY(only.request, request_with_approvals(*inbox_.find(only.id), time_s(now)));
+  }
+  return Letters{std::move(letters)};
+}
+
+std::optional<Answer> Core::answer_inbox(const Point& client, const InboxAsk& ask, const Now& now) {
+  Answered<Letters> letters = open_inbox(client, ask, now);
+  if (letters) return *std::move(letters);
+  if (letters.error().error.code == Code::provider_pending) return std::nullopt;
+  return refused(std::move(letters).error());
+}
+
+std::vector<inbox::Letter> Core::take_new_letters() {
+  std::vector<inbox::Letter> out;
+  for (const ByteArray<32>& id : std::exchange(new_letters_, {})) {
+    const KeptLetter* kept = inbox_.find(id);
+    if (kept == nullptr || kept->state != State::waiting) continue;
+    // Where the lists can't be read, nothing can be approved either.
+    const Result<std::vector<std::string>> approvers = approvers_under(kept->profile);
+    if (!approvers) continue;
+    Result<inbox::Letter> letter = letter_of(*kept, *approvers, kept->since);
+    if (letter) out.push_back(*std::move(letter));
+  }
+  return out;
+}
+
+}  // namespace quorate::node
