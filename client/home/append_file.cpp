@@ -81,6 +81,19 @@ Result<Bytes> FileReader::read(std::size_t size) {
   return Bytes(begin, begin + static_cast<std::ptrdiff_t>(size));
 }
 
+Result<Bytes> FileReader::read_at(std::uint64_t offset, std::size_t size) const {
+  Bytes bytes(size);
+  for (std::size_t done = 0; done < size;) {
+    const ssize_t got = ::pread(file_.number(), bytes.data() + done, size - done,
+                                static_cast<off_t>(offset + done));
+    if (got < 0 && errno == EINTR) continue;
+    if (got < 0) return cannot("read", path_);
+    if (got == 0) return fail(Code::io, path_.string() + " ends too early");
+    done += static_cast<std::size_t>(got);
+  }
+  return bytes;
+}
+
 Result<Bytes> FileReader::read_blob(std::size_t limit) {
   QUORATE_TRY(const Bytes length, read(4));
   const std::size_t size = std::size_t{length[0]} << 24 | std::size_t{length[1]} << 16 |

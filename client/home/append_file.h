@@ -44,6 +44,8 @@ class FileReader {
   [[nodiscard]] Result<Bytes> read(std::size_t size);
   // u32 length ‖ bytes. `malformed` above the limit.
   [[nodiscard]] Result<Bytes> read_blob(std::size_t limit);
+  // Beside read(), whose place it leaves as it is. `io` where the file ends before.
+  [[nodiscard]] Result<Bytes> read_at(std::uint64_t offset, std::size_t size) const;
 
  private:
   FileReader(OpenFile file, Path path, std::uint64_t limit)
