@@ -4,6 +4,7 @@
 #include <functional>
 #include <tuple>
 
+#include "client/coordinator/own_name.h"
 #include "client/coordinator/reason.h"
 #include "client/coordinator/waits.h"
 #include "crypto/base/plant.h"
@@ -83,8 +84,8 @@ std::uint64_t Panel::hedge_for(const std::vector<Identifier>& members) const {
 }
 
 record::Asked Panel::asked_of(const Node& node) const {
-  return {node.identity, record::origin_of(task_.quorum, node.name), task_.request_id,
-          task_.record.root_id()};
+  return {node.identity, record::origin_of(task_.quorum, own_name(node.name, node.identity)),
+          task_.request_id, task_.record.root_id()};
 }
 
 Result<record::SignedVerdict> Panel::check_approval(const Node& node, ByteView bytes) const {

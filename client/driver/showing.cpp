@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "client/coordinator/own_name.h"
 #include "client/coordinator/reason.h"
 #include "client/driver/answer.h"
 #include "proto/record/checkpoint.h"
@@ -35,8 +36,9 @@ coordinator::NodeReport report_of(const coordinator::Task& task, const ceremony:
     report.reason = is_late ? "" : coordinator::fit_to_show(answer.error().message);
     return report;
   }
-  const record::Asked asked{member.identity, record::origin_of(task.quorum, name), task.request_id,
-                            task.record.root_id()};
+  const record::Asked asked{
+      member.identity, record::origin_of(task.quorum, coordinator::own_name(name, member.identity)),
+      task.request_id, task.record.root_id()};
   const coordinator::Event event = signing_event(task.record, member.index, *answer);
   if (const auto* refused = std::get_if<coordinator::Refused>(&event)) {
     report.conduct = Conduct::refused;
