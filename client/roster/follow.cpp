@@ -38,7 +38,6 @@ void take_cards(const home::Roster& written, const Evidence& evidence, home::Lea
     const home::RosterNode* const known = written.find(member);
     home::Learned::Entry* const entry = learned.find(member);
     if (entry != nullptr) {
-      if (known == nullptr) entry->is_new = true;  // somebody has deleted it from roster.toml
       if (card.issued_s <= entry->issued_s) continue;
       if (card.address != entry->node.address) entry->is_in_use = false;
       entry->node.address = card.address;
@@ -149,6 +148,10 @@ std::optional<home::RosterNode> entry_for(const card::NodeCard& card, const home
       std::ranges::any_of(roster.nodes, has_its_key)) {
     return std::nullopt;
   }
+  const home::Learned::Entry* const entry = learned.find(card.identity);
+  const auto is_its = [&](const auto& one) { return one.second == card.identity; };
+  if ((entry != nullptr && !entry->is_new) || std::ranges::any_of(learned.removed, is_its))
+    return std::nullopt;
   home::RosterNode node = node_of(card);
   const auto removed = learned.removed.find(node.name);
   const bool was_anothers = removed != learned.removed.end() && removed->second != node.identity;

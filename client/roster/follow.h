@@ -55,7 +55,8 @@ const card::SignedNodeCard* newest_card(const ed25519::Point& identity, std::str
 home::RosterNode node_of(const card::NodeCard& card);
 
 // The entry that the card's node would get in `roster`, which lacks it, under a name that no other
-// node has or had. None if it claims a key of a node of roster.toml, or the roster is full.
+// node has or had. None if it claims a key of a node of roster.toml, if the roster is full, or if
+// the home's owner has removed that node, by a command or by hand.
 std::optional<home::RosterNode> entry_for(const card::NodeCard& card, const home::Roster& roster,
                                           const home::Learned& learned);
 

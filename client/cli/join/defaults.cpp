@@ -49,8 +49,7 @@ void add_defaults(CLI::App& program, Chosen& chosen) {
       "  quorate defaults ssh_user_root=ssh-users principals=bob,deploy ssh_user_validity=+8h\n"
       "  quorate defaults principals=            unsets it");
   auto& assignments = bind_command(command, chosen, run_defaults, Nodes::home);
-  add_places(command, {"CHANGE", "a default to set; without a value, to unset", "KEY=VALUE"},
-             assignments);
+  add_places(command, {"CHANGE", "KEY=VALUE sets a default, and KEY= unsets it"}, assignments);
 }
 
 }  // namespace quorate::cli

@@ -97,8 +97,8 @@ CommandResult<Exit> run_roster_remove(const std::vector<std::string>& names, con
     const auto root = std::ranges::find_if(roots, has_it);
     if (change.what != RosterChange::What::removed || root == roots.end()) continue;
     console.warn("warning: " + change.node.name + " is a member of the root " + root->root +
-                 ", and will be learned again from its card; `quorate root reshare` takes a node "
-                 "out of a root");
+                 ", which now has one node less to sign with here; `quorate root reshare` takes a "
+                 "node out of a root");
   }
   return Exit::done;
 }
@@ -137,7 +137,7 @@ void add_roster(CLI::App& program, Chosen& chosen) {
             arguments.files);
   add_flag(adding, {"--replace", "remove a node that has the name, address or key of a new one"},
            arguments.replaces);
-  add_text(adding, {"--quorum", "the quorum's name, for a new roster if no file says it", "NAME"},
+  add_text(adding, {"--quorum", "the quorum's name, for a new roster made without cards", "NAME"},
            Need::optional, arguments.quorum);
 
   CLI::App& removing = add_command(group, "remove", "Remove nodes that have left the quorum",

@@ -53,7 +53,7 @@ struct RosterChange {
 [[nodiscard]] CommandResult<std::vector<RosterChange>> add_nodes(Client& client,
                                                                  const RosterAddition& addition);
 
-// Also forgets what was learned of them. A member of a pinned root is learned again from its card.
+// Also forgets what was learned of them. They are not learned again; add_to_roster() takes them.
 [[nodiscard]] CommandResult<std::vector<RosterChange>> remove_from_roster(
     const home::Home& home, const std::vector<std::string>& names);
 
