@@ -51,7 +51,11 @@ TEST_F(Following, SignsAndAuditsAcrossEpochs) {
   said(
       "cp -r old few && sed -i '/^name = \"charlie\"/,$d' few/roster.toml && sed -i '$d' "
       "few/roster.toml");
-  EXPECT_THAT(said(signing + "few", 3), HasSubstr("roster.toml lacks"));
+  // Its owner has taken charlie out. A home that never had charlie learns it from its card.
+  EXPECT_THAT(said(signing + "few", 3), HasSubstr("quorate roster add"));
+  said("rm few/roster.learned");
+  EXPECT_THAT(said(signing + "few 2>&1"), HasSubstr("(3 of 3)"));
+  EXPECT_THAT(said("quorate roster show --home few"), HasSubstr("name = \"charlie\""));
   EXPECT_THAT(said(signing + "old 2>&1"), HasSubstr("(3 of 3)"));
   said("quorate root reshare files --threshold 2 --members alpha,bravo");
   EXPECT_THAT(said("quorate root show files --home fixed"), HasSubstr("2 of 2"));

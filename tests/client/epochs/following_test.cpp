@@ -108,6 +108,24 @@ TEST_F(MovingRoot, AForgedCertificateIsNeitherPinnedNorWaitedFor) {
   EXPECT_EQ(follower->task().record, first);
 }
 
+TEST_F(MovingRoot, AnIntroducedNodeIsAskedOnlyIfTheRootDescendsToIt) {
+  const EpochRecord second = reshare(first, {0, 3}, {0, 1, 2, 3});
+  EpochRecord claimed = second;
+  ++claimed.members.epoch;
+  claimed.members.members.back().identity = key(4);
+  lies.emplace(2, claimed);
+  CatchUp core(Search{first, keys({0, 2}), {{key(0), standing(0)}, {key(2), standing(2)}}, {}, 3});
+  std::deque<News> news{Introduced{key(3), "delta"}, Introduced{key(4), "echo"}};
+  for (; !news.empty(); news.pop_front()) {
+    for (const Question& question : core.handle(world.clock_ms, news.front())) {
+      EXPECT_NE(question.node, key(4));
+      if (const auto reply = put(question)) news.emplace_back(*reply);
+    }
+  }
+  EXPECT_EQ(core.newest(), second);
+  EXPECT_TRUE(core.met().contains(key(3)));
+}
+
 TEST_F(MovingRoot, TheLaterOfTwoResharesOfOneBaseEndsTheEarlier) {
   const EpochRecord earlier = reshare(first, {3, 4}, {});
   const ceremony::Ask activate = ceremony::ask::Activate{last};
