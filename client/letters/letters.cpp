@@ -21,9 +21,9 @@ auto most_said(std::span<const Held> held, Read read) {
   using Value = decltype(read(held.front().letter));
   std::map<Value, std::size_t> counts;
   for (const Held& one : held) ++counts[read(one.letter)];
-  const auto most = std::max_element(counts.begin(), counts.end(), [](const auto& a, const auto& b) {
-    return a.second < b.second;
-  });
+  const auto most =
+      std::max_element(counts.begin(), counts.end(),
+                       [](const auto& a, const auto& b) { return a.second < b.second; });
   return std::pair<Value, std::size_t>(*most);
 }
 
@@ -139,6 +139,18 @@ Summary summarize(std::span<const Held> held, std::size_t threshold) {
                       return one.state == State::waiting && one.may_approve.empty();
                     });
   return out;
+}
+
+std::vector<Summary> summarize_each(std::span<const Held> held, std::size_t threshold) {
+  std::map<Id, std::vector<Held>> by_id;
+  for (const Held& one : held) {
+    std::vector<Held>& alike = by_id[one.letter.id];
+    if (std::ranges::count(alike, one.node, &Held::node) == 0) alike.push_back(one);
+  }
+  std::vector<Summary> all;
+  all.reserve(by_id.size());
+  for (const auto& [id, alike] : by_id) all.push_back(summarize(alike, threshold));
+  return all;
 }
 
 request::Request without_approvals(request::Request request) {

@@ -52,6 +52,8 @@ struct Summary {
   bool is_hopeless = false;                 // it still waits, and nobody is left who could approve
 };
 Summary summarize(std::span<const Held> held, std::size_t threshold);
+// The same for letters of any ids, in the order of those. Of a node's letters with one id, the first counts.
+std::vector<Summary> summarize_each(std::span<const Held> held, std::size_t threshold);
 
 request::Request without_approvals(request::Request request);
 
@@ -73,7 +75,7 @@ struct NewApprovals {
     request::Evidence approval;
   };
   std::vector<request::Evidence> agreed{};  // a threshold have them
-  std::vector<Doubtful> doubtful{};         // fewer have them: let the other nodes judge these first
+  std::vector<Doubtful> doubtful{};  // fewer have them: let the other nodes judge these first
 };
 NewApprovals new_approvals(const request::Request& request, std::span<const Held> held,
                            std::size_t threshold, std::uint64_t now_s);

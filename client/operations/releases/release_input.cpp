@@ -146,7 +146,8 @@ CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
 
 CommandResult<Done> check_unchanged(const statement::Statement& statement, const Path& file) {
   // A list of hashes may be one that is still to be written.
-  if (statement.kind == statement::Kind::sums || file == "-" || !home::is_there(file)) return Done{};
+  if (statement.kind == statement::Kind::sums || file == "-" || !home::is_there(file))
+    return Done{};
   return check_same_content(statement, file);
 }
 

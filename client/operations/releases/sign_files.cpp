@@ -183,8 +183,8 @@ CommandResult<SignedFiles> sign_files(Client& client, const SignParams& params,
     return release_job(client, record, params, std::move(input));
   };
   if (files.size() > 1 && !is_one_list) {
-    QUORATE_TRY(auto several, sign_several(client, record, params.request,
-                                           {files, prepare, on_signed}));
+    QUORATE_TRY(auto several,
+                sign_several(client, record, params.request, {files, prepare, on_signed}));
     warn_of_ended_key(client, record);
     return several;
   }

@@ -9,16 +9,18 @@
 namespace quorate::operations {
 namespace {
 
-void make_default(const Client& client, home::RootUse use, const std::string& root) {
-  const std::array changes = {home::DefaultChange{std::string(home::key_of(use)), root}};
+void make_default(const Client& client, statement::Kind kind, const std::string& root) {
+  const std::array changes = {
+      home::DefaultChange{std::string(home::root_key(statement::purpose(kind))), root}};
   if (home::change_defaults(client.home(), changes))
-    client.observer().note(root + " is now the default root in " + client.home().defaults().string());
+    client.observer().note(root + " is now the default root in " +
+                           client.home().defaults().string());
 }
 
 // The daily commands ask beside their signature. The others can spare a round trip.
-bool may_look_beside(const RequestParams& request, const ceremony::EpochRecord& root) {
-  return !request.save && (root.purpose == statement::purpose(statement::Kind::ssh_user) ||
-                           root.purpose == statement::purpose(statement::Kind::file));
+bool may_look_beside(const ceremony::EpochRecord& root) {
+  return root.purpose == statement::purpose(statement::Kind::ssh_user) ||
+         root.purpose == statement::purpose(statement::Kind::file);
 }
 
 }  // namespace
@@ -62,13 +64,19 @@ std::optional<ceremony::EpochRecord> SuccessorLook::finish() {
   return std::nullopt;
 }
 
-CommandResult<Exit> with_root(Client& client, home::RootUse use, RequestParams request, Repeat repeat,
+bool is_refused_by_root(const CommandError& error) {
+  return !error.nodes.empty() && error.code != "pending";
+}
+
+CommandResult<Exit> with_root(Client& client, statement::Kind kind, RequestParams request,
+                              Repeat repeat,
                               const std::function<CommandResult<Exit>(const RequestParams&)>& run) {
   if (!request.root.empty()) return run(request);
   if (request.credentials.token.file || client.options().record) repeat = Repeat::no;
-  QUORATE_TRY(request.root, client.default_root(use));
+  QUORATE_TRY(request.root, client.default_root(statement::purpose(kind)));
+  if (request.save) return run(request);
   QUORATE_TRY(const ceremony::EpochRecord old, client.root(request.root));
-  if (repeat == Repeat::yes && may_look_beside(request, old)) {
+  if (repeat == Repeat::yes && may_look_beside(old)) {
     RequestParams looking = request;
     looking.looks_for_successor = true;
     CommandResult<Exit> ended = run(looking);
@@ -82,8 +90,8 @@ CommandResult<Exit> with_root(Client& client, home::RootUse use, RequestParams r
   RequestParams moved = request;
   moved.root = next->root;
   CommandResult<Exit> ended = run(moved);
-  if (ended && *ended == Exit::done && !request.save) make_default(client, use, next->root);
-  if (ended || ended.error().nodes.empty() || ended.error().code == "pending") return ended;
+  if (ended && *ended == Exit::done) make_default(client, kind, next->root);
+  if (ended || !is_refused_by_root(ended.error())) return ended;
   if (repeat == Repeat::no) {
     std::string& advice = ended.error().next;
     advice += (advice.empty() ? "--root " : "; --root ") + old.root + " asks the old root";

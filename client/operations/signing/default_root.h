@@ -11,13 +11,19 @@ namespace quorate::operations {
 // Whether a command may be run a second time: not once it has used up its standard input, or has
 // signed some of several files.
 enum class Repeat { no, yes };
+inline Repeat repeat_for(const std::vector<std::string>& files) {
+  return files.empty() || (files.size() == 1 && files.front() != "-") ? Repeat::yes : Repeat::no;
+}
 
-// Calls `run` with the name of a root in its request. A root that `request` names is taken as it is.
-// When a successor has signed, it becomes the home's default. If it can't sign, `run` is repeated
-// with the old root.
+// Calls `run` with the name of a root in its request. A root that `request` names is taken as it is;
+// else it is the default for statements of this kind. When a successor has signed, it becomes the
+// home's default. If it can't sign, `run` is repeated with the old root.
 [[nodiscard]] CommandResult<Exit> with_root(
-    Client& client, home::RootUse use, RequestParams request, Repeat repeat,
+    Client& client, statement::Kind kind, RequestParams request, Repeat repeat,
     const std::function<CommandResult<Exit>(const RequestParams&)>& run);
+
+// Whether the nodes did not sign, so that another root might. A request that waits stays where it is.
+bool is_refused_by_root(const CommandError& error);
 
 // Asks whether a root has been replaced, while the connections do other work: the nodes' answers
 // arrive together with their commitments.

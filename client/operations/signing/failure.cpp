@@ -93,7 +93,7 @@ std::string advice_on_refusals(const coordinator::Report& report) {
   }
   if (code >= 200 && code < 300) {
     return "the nodes do not accept this evidence: name another key with --key, or ask their "
-           "operators to add yours under [[person]] in policy.toml";
+           "operators to admit the card that `quorate join NAME` prints";
   }
   if (code == number(Code::rate_limited)) return "ask again later";
   if (code >= 300 && code < 400) {
@@ -185,8 +185,10 @@ CommandError explain_failure(const Client& client, const ceremony::EpochRecord& 
   }
   if (is_anybody_not_pinned(quorum)) {
     out.next =
-        "the identity keys do not match: ask the node's operator to add this client's key under "
-        "[[client]] in node.toml, and check the node's key in roster.toml";
+        "the identity keys do not match: send the node's operator the card that `quorate join "
+        "NAME` "
+        "prints, for `quorate-node admit` or [[client]] in node.toml, and check the node's key in "
+        "roster.toml";
   }
   return out;
 }

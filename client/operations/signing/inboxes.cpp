@@ -36,7 +36,8 @@ InboxAnswers Inboxes::ask_members(const ceremony::EpochRecord& root, const drive
                                   std::span<const std::string> nodes) const {
   std::vector<driver::NodeDescription> asked;
   for (const driver::NodeDescription& one : described_) {
-    if (is_member(root, one.node) && (nodes.empty() || std::ranges::count(nodes, one.node.name) > 0))
+    if (is_member(root, one.node) &&
+        (nodes.empty() || std::ranges::count(nodes, one.node.name) > 0))
       asked.push_back(one);
   }
   return driver::ask_inboxes(*quorum_, asked, ask, timeout_);
@@ -47,6 +48,16 @@ InboxAnswers Inboxes::bring(const ceremony::EpochRecord& root, const request::Re
   driver::InboxAsk ask = ask_about(statement::request_id(request.statement));
   ask.approved = request::encode(request);
   return ask_members(root, ask, nodes);
+}
+
+void Inboxes::bring_all(const ceremony::EpochRecord& root, const request::Request& request,
+                        std::span<const std::string> nodes) const {
+  const request::Request bare = letters::without_approvals(request);
+  bring(root, bare, nodes);
+  for (const request::Evidence& evidence : request.evidence) {
+    request::Request approved = bare;
+    if (letters::add_approvals(approved, {&evidence, 1}, now_s())) bring(root, approved, nodes);
+  }
 }
 
 bool Inboxes::collect(const ceremony::EpochRecord& root, std::span<const letters::Held> held,

@@ -31,6 +31,9 @@ class Inboxes {
   // Leaves the request and its approvals with them. Each node judges it as if it were to sign.
   InboxAnswers bring(const ceremony::EpochRecord& root, const request::Request& request,
                      std::span<const std::string> nodes = {}) const;
+  // The request first, and then each approval alone, so that a wrong one costs no other.
+  void bring_all(const ceremony::EpochRecord& root, const request::Request& request,
+                 std::span<const std::string> nodes = {}) const;
 
   // Adds the approvals that a threshold of members have, and returns whether there were new ones.
   // Those that fewer have are first brought to the others, as often as `offers` allows.

@@ -86,11 +86,13 @@ CommandResult<Signature> send_prepared(Client& client, const ceremony::EpochReco
 // One request for each job, all signed by one run of ssh-keygen.
 CommandResult<std::vector<request::Request>> requests_for(const Client& client,
                                                           const Credentials& credentials,
-                                                          std::span<SigningJob> jobs, JobLife& life) {
+                                                          std::span<SigningJob> jobs,
+                                                          JobLife& life) {
   std::vector<request::Request> requests;
   for (SigningJob& job : jobs) {
     life.set(job);
-    QUORATE_TRY(request::Request request, make_request(client, job.statement, {.is_left_out = true}));
+    QUORATE_TRY(request::Request request,
+                make_request(client, job.statement, {.is_left_out = true}));
     requests.push_back(std::move(request));
   }
   QUORATE_CHECK(add_key_evidence(client, credentials, requests));

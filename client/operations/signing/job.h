@@ -78,8 +78,8 @@ struct SeveralFiles {
   OnSigned on_signed;  // called as soon as a file is written; may be empty
 };
 // Gives a FileResult for each file. The requester's key signs all requests at once. A file that
-// fails is explained to the observer, and the others are still signed. All are sent before any
-// is waited for.
+// fails is explained to the observer, and the others are still signed. All are sent
+// before any is waited for.
 [[nodiscard]] CommandResult<SigningResult> sign_several(Client& client,
                                                         const ceremony::EpochRecord& record,
                                                         const RequestParams& params,

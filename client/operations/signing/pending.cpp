@@ -88,8 +88,9 @@ class Wait {
           letters::poll_pause_ms(driver::NodeConnections::now_ms() - begin_ms)));
     }
     return command_error(
-        {Code::expired, std::string(end_s_ < statement_.not_after ? "the certificate" : "the request") +
-                            " expired at " + statement::utc(end_s_) + ", before it was approved"},
+        {Code::expired,
+         std::string(end_s_ < statement_.not_after ? "the certificate" : "the request") +
+             " expired at " + statement::utc(end_s_) + ", before it was approved"},
         "ask again when an approver is there");
   }
 
@@ -164,25 +165,19 @@ class Wait {
     if (signature || is_final(signature.error(), root)) return signature;
     keep_approvals(client_, file_, request_);
     is_unsent_ = signature.error().code != "pending";
-    if (is_unsent_) tell_once("not signed yet, and it will be sent again: " + signature.error().what);
+    if (is_unsent_)
+      tell_once("not signed yet, and it will be sent again: " + signature.error().what);
     return signature;
   }
 
-  // A node that was away or has restarted does not list the request.
+  // A node that was away, or has dropped its letter, does not list the request.
   void remind(const ceremony::EpochRecord& root, const InboxAnswers& answers) {
     std::vector<std::string> nodes;
     for (const driver::NodeLetters& answer : answers) {
       if (answer.letters && answer.letters->empty() && take_turn(reminders_, answer.node.name))
         nodes.push_back(answer.node.name);
     }
-    if (nodes.empty()) return;
-    const request::Request bare = letters::without_approvals(request_);
-    inboxes_.bring(root, bare, nodes);
-    for (const request::Evidence& evidence : request_.evidence) {
-      request::Request approved = bare;
-      if (letters::add_approvals(approved, {&evidence, 1}, now_s()))
-        inboxes_.bring(root, approved, nodes);
-    }
+    if (!nodes.empty()) inboxes_.bring_all(root, request_, nodes);
   }
 
   static tl::unexpected<CommandError> declined(const letters::Summary& summary) {
@@ -191,10 +186,10 @@ class Wait {
     if (people.empty())
       return rejection("declined", "the nodes know nobody who could approve this request",
                        "ask their operators to admit an approver");
-    return rejection(
-        "declined",
-        enumerated(people, " and ") + " declined the request, and nobody is left who could approve it",
-        "talk to them, and ask again");
+    return rejection("declined",
+                     enumerated(people, " and ") +
+                         " declined the request, and nobody is left who could approve it",
+                     "talk to them, and ask again");
   }
 
   Client& client_;
@@ -226,7 +221,7 @@ CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
   const CommandResult<Inboxes> inboxes = Inboxes::open(client);
   const bool is_by_file = !inboxes || inboxes->are_too_old(record);
   // Also to those that were busy or slow when they were asked to sign.
-  if (inboxes) inboxes->bring(record, letters::without_approvals(request));
+  if (inboxes) inboxes->bring_all(record, request);
   const std::string path = shell_word(kept.string());
   const std::string id =
       is_by_file ? path : letters::short_id(statement::request_id(request.statement));
@@ -252,14 +247,16 @@ void remember_target(const Client& client, const Path& request_file, const Pendi
   std::error_code failed;
   const Path whole = std::filesystem::absolute(target.file, failed);
   if (failed || target.file == "-") return;
-  const Status written = home::write_file(
-      target_file(request_file), (target.overwrite == Overwrite::yes ? "replace " : "new ") + whole.string(),
-      0600, home::Existing::replace);
+  const Status written =
+      home::write_file(target_file(request_file),
+                       (target.overwrite == Overwrite::yes ? "replace " : "new ") + whole.string(),
+                       0600, home::Existing::replace);
   if (!written) client.observer().warn(written.error().message);
 }
 
 std::optional<PendingTarget> remembered_target(const Path& request_file) {
-  const std::string text = home::read_file(target_file(request_file), target_file_limit).value_or("");
+  const std::string text =
+      home::read_file(target_file(request_file), target_file_limit).value_or("");
   const bool replaces = text.starts_with("replace /");
   if (!replaces && !text.starts_with("new /")) return std::nullopt;
   return PendingTarget{text.substr(text.find('/')), replaces ? Overwrite::yes : Overwrite::no};

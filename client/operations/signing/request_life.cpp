@@ -20,7 +20,10 @@ std::uint64_t life_allowed_by(const std::string& reason) {
   std::uint32_t count = 0;
   std::string unit;
   rest >> count >> unit;
-  return std::uint64_t{count} * (unit == "h;" ? 3600U : unit == "min;" ? 60U : unit == "s;" ? 1U : 0U);
+  return std::uint64_t{count} * (unit == "h;"     ? 3600U
+                                 : unit == "min;" ? 60U
+                                 : unit == "s;"   ? 1U
+                                                  : 0U);
 }
 
 Path life_file(const home::Home& home, const statement::Statement& statement) {
@@ -58,7 +61,8 @@ void remember_life(const home::Home& home, const statement::Statement& statement
                    std::uint64_t life_s) {
   const std::string text =
       std::to_string(life_s) + " " + std::to_string(now_s() + life_remembered_s) + "\n";
-  static_cast<void>(home::write_file(life_file(home, statement), text, 0644, home::Existing::replace));
+  static_cast<void>(
+      home::write_file(life_file(home, statement), text, 0644, home::Existing::replace));
 }
 
 }  // namespace quorate::operations

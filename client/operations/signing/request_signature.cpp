@@ -356,8 +356,7 @@ CommandResult<request::Request> make_request(const Client& client,
 }
 
 CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
-                              const statement::Statement& statement,
-                              const Credentials& credentials,
+                              const statement::Statement& statement, const Credentials& credentials,
                               const std::function<CommandResult<Done>()>& before_sending) {
   if (credentials.is_left_out) return usage("--unsigned works only with --save");
   QUORATE_TRY(Bytes bytes, ours(statement::compose(statement)));

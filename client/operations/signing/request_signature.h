@@ -82,7 +82,8 @@ std::optional<ssh::PublicKey> public_half(const Path& key);
 // called when the evidence is made, and its error ends the attempt.
 [[nodiscard]] CommandResult<Signature> sign(
     Client& client, const ceremony::EpochRecord& record, const statement::Statement& statement,
-    const Credentials& credentials, const std::function<CommandResult<Done>()>& before_sending = {});
+    const Credentials& credentials,
+    const std::function<CommandResult<Done>()>& before_sending = {});
 // The same for a request that was made before. If it is in a `file` already, it stays there. If it
 // lacks approvals, those that wait at the nodes are added, and it is sent once more.
 [[nodiscard]] CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
@@ -95,7 +96,7 @@ std::optional<ssh::PublicKey> public_half(const Path& key);
                                                      const statement::Statement& statement,
                                                      const request::Request& request,
                                                      const std::optional<Path>& file);
-// Adds the request's approvals to its file, since nodes forget them when they restart. Only warns if
+// Adds the request's approvals to its file, since a node may drop its letter. Only warns if
 // that fails.
 void keep_approvals(const Client& client, const Path& file, const request::Request& request);
 Path pending_file(const Client& client, const request::Request& request);

@@ -46,7 +46,15 @@ CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord&
   if (passes.members.size() >= report.threshold) return passes;
   if (refusals + report.threshold > report.nodes.size())
     report.outcome = coordinator::Outcome::refused;
-  return tl::unexpected(explain_failure(client, root, *quorum, report));
+  CommandError error = explain_failure(client, root, *quorum, report);
+  // The usual advice is about keys and options, which a guest does not choose.
+  if (report.outcome == coordinator::Outcome::refused) {
+    error.what = "the nodes do not let you in with this login";
+    error.next =
+        "their reasons stand above; if you lack a group, ask who runs the identity provider to add "
+        "you, and log in again";
+  }
+  return tl::unexpected(std::move(error));
 }
 
 }  // namespace quorate::operations
