@@ -95,4 +95,18 @@ std::string with_chain(std::string_view rest, const std::vector<Bytes>& sent,
   return all + std::string(rest);
 }
 
+std::string without_chain(std::string_view rest, const ssh::PublicKey& root) {
+  std::vector<Bytes> kept;
+  std::vector<Bytes> removed;
+  while (std::optional<Bytes> one = take_next_certificate(rest)) {
+    const auto is_below = [&](const Bytes& der) { return is_issued_by(der, *one); };
+    const bool goes =
+        !is_self_signed(*one) && (is_for_key(*one, root) || std::ranges::any_of(removed, is_below));
+    (goes ? removed : kept).push_back(*std::move(one));
+  }
+  std::string all = "\n" + pem_of(kept);
+  all.pop_back();  // `rest` has the end of the last line
+  return all + std::string(rest);
+}
+
 }  // namespace quorate::x509

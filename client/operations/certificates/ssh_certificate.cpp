@@ -1,7 +1,10 @@
 #include "client/operations/certificates/ssh_certificate.h"
 
+#include <unistd.h>
+
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/certificate_options.h"
+#include "client/operations/certificates/usual_names.h"
 #include "platform/text/lower_case.h"
 #include "proto/ssh/key_text.h"
 
@@ -38,10 +41,38 @@ void warn_of_capitals(const SshCertificateParams& params, const Observer& observ
   }
 }
 
-CommandResult<ceremony::EpochRecord> ssh_root(Client& client, const SshCertificateParams& params) {
-  QUORATE_TRY(ceremony::EpochRecord record, client.root(params.request.root));
-  if (is_for_host(params, record)) warn_of_capitals(params, client.observer());
-  return record;
+CommandResult<SshCertificateParams> with_defaults(Client& client, SshCertificateParams params,
+                                                  const ceremony::EpochRecord& record) {
+  const home::Defaults& defaults = client.defaults();
+  const bool is_host = is_for_host(params, record);
+  if (params.principals.empty()) {
+    QUORATE_TRY(params.principals, is_host ? usual_host_names(client) : usual_principals(defaults));
+  }
+  if (params.key_id.empty())
+    params.key_id = is_host || defaults.name.empty() ? params.principals.front() : defaults.name;
+  if (params.validity.empty())
+    params.validity = is_host ? defaults.ssh_host_validity : defaults.ssh_user_validity;
+  if (params.validity.empty()) params.validity = is_host ? "+30d" : "+8h";
+  if (is_host) warn_of_capitals(params, client.observer());
+  return params;
+}
+
+CommandResult<Path> usual_subject(Client& client, const SshCertificateParams& params) {
+  QUORATE_TRY(const ceremony::EpochRecord record, client.root(params.request.root));
+  if (!is_for_host(params, record)) {
+    QUORATE_TRY(Path key, client.home().requester_key(params.request.credentials.key));
+    if (key.extension() != ".pub") key += ".pub";
+    if (home::is_there(key)) return key;
+    return usage("there is no " + key.string(), "name the public key to certify");
+  }
+  const Path key = "/etc/ssh/ssh_host_ed25519_key.pub";
+  if (!home::is_there(key))
+    return usage("there is no " + key.string(), "name the host's public key to certify");
+  // A certificate that can't be kept would still count against the server's limit.
+  if (!params.output && !params.request.save && ::access(key.parent_path().c_str(), W_OK) != 0)
+    return usage("can't write " + certificate_path(key).string(),
+                 "run the command as root, or name another file with -o");
+  return key;
 }
 
 CommandResult<SigningJob> ssh_job(const SshCertificateParams& params,
@@ -74,15 +105,20 @@ CommandResult<SigningJob> ssh_job(const SshCertificateParams& params,
 CommandResult<SigningResult> issue_ssh_certificate(Client& client,
                                                    const SshCertificateParams& params,
                                                    const ssh::Line& key) {
-  QUORATE_TRY(const ceremony::EpochRecord record, ssh_root(client, params));
-  QUORATE_TRY(const SigningJob job, ssh_job(params, record, key, params.output.value_or("-")));
+  QUORATE_TRY(const ceremony::EpochRecord record, client.root(params.request.root));
+  QUORATE_TRY(const SshCertificateParams whole, with_defaults(client, params, record));
+  QUORATE_TRY(const SigningJob job, ssh_job(whole, record, key, params.output.value_or("-")));
   return sign_or_save(client, record, params.request, job);
 }
 
 CommandResult<SigningResult> certify_ssh_key_files(Client& client,
                                                    const SshCertificateParams& params,
-                                                   const std::vector<std::string>& files,
+                                                   std::vector<std::string> files,
                                                    const OnSigned& on_signed) {
+  if (files.empty()) {
+    QUORATE_TRY(const Path key, usual_subject(client, params));
+    files.push_back(key.string());
+  }
   if (files.size() == 1) {
     QUORATE_TRY(const ssh::Line key, read_subject(files.front()));
     SshCertificateParams one = params;
@@ -91,12 +127,13 @@ CommandResult<SigningResult> certify_ssh_key_files(Client& client,
   }
   QUORATE_CHECK(
       check_several(files, option_for_one_file(client, params.request, params.output ? "-o" : "")));
-  QUORATE_TRY(const ceremony::EpochRecord record, ssh_root(client, params));
+  QUORATE_TRY(const ceremony::EpochRecord record, client.root(params.request.root));
+  QUORATE_TRY(const SshCertificateParams whole, with_defaults(client, params, record));
   const auto prepare = [&](const Path& file) -> CommandResult<SigningJob> {
     QUORATE_TRY(const ssh::Line key, read_subject(file));
-    return ssh_job(params, record, key, certificate_path(file));
+    return ssh_job(whole, record, key, certificate_path(file));
   };
-  return sign_several(client, record, params.request.credentials, {files, prepare, on_signed});
+  return sign_several(client, record, params.request, {files, prepare, on_signed});
 }
 
 }  // namespace quorate::operations

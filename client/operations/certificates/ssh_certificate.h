@@ -7,6 +7,7 @@
 
 namespace quorate::operations {
 
+// What is empty comes from the home's defaults, but for the root: default_root.h.
 struct SshCertificateParams {
   RequestParams request;
   std::string key_id;
@@ -23,8 +24,10 @@ struct SshCertificateParams {
                                                                  const ssh::Line& key);
 
 // Certifies the public key in each file. Without `params.output`, KEY.pub gets KEY-cert.pub.
-[[nodiscard]] CommandResult<SigningResult> certify_ssh_key_files(
-    Client& client, const SshCertificateParams& params, const std::vector<std::string>& files,
-    const OnSigned& on_signed = {});
+// Without files it is the key that asks, or for a host sshd's Ed25519 key.
+[[nodiscard]] CommandResult<SigningResult> certify_ssh_key_files(Client& client,
+                                                                 const SshCertificateParams& params,
+                                                                 std::vector<std::string> files,
+                                                                 const OnSigned& on_signed = {});
 
 }  // namespace quorate::operations

@@ -8,9 +8,11 @@
 #include <algorithm>
 
 #include "client/home/trust_folder.h"
+#include "client/operations/base/successor.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/certificates/x509_root.h"
+#include "client/operations/signing/default_root.h"
 #include "client/revocation/list_exchange.h"
 #include "client/x509/chain_file.h"
 #include "client/x509/installed.h"
@@ -63,6 +65,33 @@ CommandResult<ceremony::EpochRecord> root_that_signed(Client& client, const Inst
                    ", which is " +
                    (wanted.empty() ? "no root that is known here" : "not the root " + wanted),
                "`quorate status` shows the roots; --name or --csr asks for a first certificate");
+}
+
+struct RenewingRoots {
+  ceremony::EpochRecord signer;  // of the old certificate
+  std::optional<ceremony::EpochRecord> next;
+};
+
+CommandResult<RenewingRoots> renewing_roots(Client& client, const Installed& old,
+                                            const std::string& wanted) {
+  const CommandResult<ceremony::EpochRecord> named = root_that_signed(client, old, wanted);
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  if (named && !wanted.empty()) return RenewingRoots{*named, std::nullopt};
+  if (named) return RenewingRoots{*named, SuccessorLook(client, *quorum, *named).finish()};
+  if (wanted.empty()) return tl::unexpected(named.error());
+  const CommandResult<ceremony::EpochRecord> signer = root_that_signed(client, old, "");
+  if (!signer) return tl::unexpected(named.error());
+  const std::optional<AgreedSuccessor> agreed = named_successor(
+      *signer,
+      driver::describe(*quorum, client.options().timeout(), driver::Patience::first_failure));
+  if (agreed && agreed->by == wanted) {
+    QUORATE_TRY(ceremony::EpochRecord next, client.root(wanted));
+    if (next.root_id() == agreed->id) return RenewingRoots{*signer, std::move(next)};
+  }
+  return usage(named.error().what, "a renewal moves to " + wanted +
+                                       " once the operators have named it the successor of " +
+                                       signer->root +
+                                       "; --name or --csr asks for a first certificate");
 }
 
 // A renewal's timer may have a home that it can't write, so the lists are only read.
@@ -149,8 +178,10 @@ Result<Path> stage_beside(const Path& original, std::string_view content) {
 }
 
 // Keeps what else the file holds, its owner and its mode.
-CommandResult<Done> replace_certificate(Client& client, const Installed& old, const Signed& made) {
+CommandResult<Done> replace_certificate(Client& client, Installed old, const Signed& made,
+                                        const ssh::PublicKey& signer) {
   const ssh::PublicKey root = made.record.public_key();
+  if (signer != root) old.after = x509::without_chain(old.after, signer);
   const Bytes der = x509::assemble(made.signature.to_be_signed, root, made.signature.bytes);
   QUORATE_TRY(const std::vector<Bytes> behind, chain_behind(client, made.record, made.signature));
   QUORATE_TRY(const std::string content, x509::with_successor(old, der, behind, root));
@@ -199,7 +230,7 @@ CommandResult<std::uint64_t> renewal_time(const Observer& observer, const x509::
 
 // Whether the chain in the file ends before its leaf, and the root has a longer one by now. The server
 // would otherwise go on sending the old one until the leaf is due.
-bool has_outdated_chain(Client& client, const Installed& old, const std::string& wanted) {
+bool has_outdated_chain(Client& client, const Installed& old) {
   const x509::Chain sent{x509::certificates_behind(old.after)};
   if (sent.certificates.empty()) return false;
   // A self-signed one is not what peers verify by, and a renewal leaves it where it is.
@@ -207,7 +238,7 @@ bool has_outdated_chain(Client& client, const Installed& old, const std::string&
   const std::uint64_t end_s =
       used.certificates.empty() ? UINT64_MAX : common_validity(used).valid_before;
   if (end_s >= old.certificate.validity.valid_before) return false;
-  const auto record = root_that_signed(client, old, wanted);
+  const auto record = root_that_signed(client, old, "");
   const CommandResult<HeldChain> held =
       record ? fetch_x509_chain(client, *record, client.options().timeout())
              : tl::unexpected(record.error());
@@ -303,23 +334,35 @@ CommandResult<statement::Statement> successor_statement(Client& client,
   return asked;
 }
 
-// Has the new certificate signed, or its request saved. Does not touch the old one.
-CommandResult<SigningResult> request_successor(Client& client, const X509Params& params,
-                                               const Installed& old, const x509::Changes& changes) {
-  const RequestParams& request = params.request;
-  // Writing is tried first: what nodes sign counts as renewed in their metrics, and against their limits.
-  if (!request.save) {
-    QUORATE_TRY(const Path trial, stage_beside(old.file, ""));
-    ::unlink(trial.c_str());
-  }
-  QUORATE_TRY(const ceremony::EpochRecord record, root_that_signed(client, old, request.root));
-  QUORATE_CHECK(refuse_revoked(client, record, old));
+CommandResult<SigningResult> renew_under(Client& client, const ceremony::EpochRecord& record,
+                                         const X509Params& params, const Installed& old,
+                                         const x509::Changes& changes) {
   QUORATE_TRY(const statement::Statement asked,
               successor_statement(client, record, params, old, changes));
   CommandResult<SigningResult> result =
-      sign_or_save(client, record, request, {asked, "-", Overwrite::no});
+      sign_or_save(client, record, params.request, {asked, "-", Overwrite::no});
   if (!result) return with_way_out(std::move(result.error()), asked);
   return result;
+}
+
+// Has the new certificate signed, or its request saved. Does not touch the old one.
+CommandResult<SigningResult> request_successor(Client& client, const RenewingRoots& roots,
+                                               const X509Params& params, const Installed& old,
+                                               const x509::Changes& changes) {
+  const RequestParams& request = params.request;
+  QUORATE_CHECK(refuse_revoked(client, roots.signer, old));
+  if (!roots.next) return renew_under(client, roots.signer, params, old, changes);
+  client.observer().note("the root " + roots.signer.root + " is replaced by " + roots.next->root);
+  CommandResult<SigningResult> moved = renew_under(client, *roots.next, params, old, changes);
+  // `usage`: the new root's scope or chain does not cover the certificate.
+  if (moved || !request.root.empty() || request.credentials.token.file || client.options().record ||
+      !(is_refused_by_root(moved.error()) || moved.error().exit == Exit::usage))
+    return moved;
+  // A certificate of the old root is better than one that expires.
+  client.observer().explain(moved.error());
+  client.observer().warn("warning: " + roots.next->root + " can't sign, so " + roots.signer.root +
+                         " is asked");
+  return renew_under(client, roots.signer, params, old, changes);
 }
 
 }  // namespace
@@ -339,14 +382,21 @@ CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params
   const x509::Validity& validity = old.certificate.validity;
   QUORATE_TRY(const std::uint64_t due_s, renewal_time(client.observer(), validity, renewal.before));
   Renewal out{renewal.file, validity.valid_before, due_s};
-  if (now_s() >= due_s || has_outdated_chain(client, old, params.request.root)) {
-    QUORATE_TRY(SigningResult successor, request_successor(client, params, old, renewal.changes));
+  if (now_s() >= due_s || has_outdated_chain(client, old)) {
+    // Writing is tried first: what nodes sign counts as renewed in their metrics, and against their limits.
+    if (!params.request.save) {
+      QUORATE_TRY(const Path trial, stage_beside(old.file, ""));
+      ::unlink(trial.c_str());
+    }
+    QUORATE_TRY(const RenewingRoots roots, renewing_roots(client, old, params.request.root));
+    QUORATE_TRY(SigningResult successor,
+                request_successor(client, roots, params, old, renewal.changes));
     if (auto* saved = std::get_if<SavedRequest>(&successor)) return std::move(*saved);
     Signed& made = out.renewed.emplace(std::get<Signed>(std::move(successor)));
     made.target = renewal.file;
     if (!renewal.then.empty())
       QUORATE_CHECK(home::write_file(then_marker(file), "", 0644, home::Existing::replace));
-    QUORATE_CHECK(replace_certificate(client, old, made));
+    QUORATE_CHECK(replace_certificate(client, old, made, roots.signer.public_key()));
     if (::fsync(folder.number()) != 0) return cannot("sync", file.parent_path());
   }
   folder.close_now();  // the command may renew a file beside this one

@@ -84,6 +84,8 @@ TEST_F(CaOfOpenssl, TakesThePlaceOfItsOldCertificateBehindALeafAndNowhereElse) {
   EXPECT_EQ(with_chain("\n", sent, key), "\n" + content("new"));
   EXPECT_EQ(with_chain("\n" + sh("cat ca top") + trusted, sent, key),
             "\n" + sh("cat new top") + trusted);
+  EXPECT_EQ(without_chain("\n" + sh("cat ca top") + trusted, key), "\n" + content("top") + trusted);
+  EXPECT_EQ(without_chain("\n" + content("ca"), key), "\n");
 }
 
 TEST_F(CaOfOpenssl, HasItsConstraintsAsAScopeOrIsRefused) {
