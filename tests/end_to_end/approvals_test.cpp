@@ -83,7 +83,7 @@ TEST_F(Approvals, ARequestWaitsForTwoPeopleIsApprovedAndSigned) {
   EXPECT_EQ(count_of("approval_missing", without), 3u) << "every node has seen it by now";
   EXPECT_THAT(without.complaints, HasSubstr("waits for approvals"));
   EXPECT_THAT(without.complaints, HasSubstr("2 approvals by carol or dave"));
-  EXPECT_THAT(without.complaints, HasSubstr("quorate approve note.request"));
+  EXPECT_THAT(without.complaints, HasSubstr("`quorate request sign note.request`"));
   EXPECT_FALSE(is_signed());
 
   const Ended first = approve("carol");

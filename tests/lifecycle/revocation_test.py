@@ -183,7 +183,7 @@ class Keepers(Case):
         q.restart(*q.names())
 
         def approved(what):
-            file = re.search(r"`quorate approve (\S+)`", q.run(f"quorate revoke {what}", exit=1).stderr)[1]
+            file = re.search(r"it is kept in (\S+)", q.run(f"quorate revoke {what}", exit=1).stderr)[1]
             q.run(f"quorate approve {file} --key bob --yes")
             return file
 

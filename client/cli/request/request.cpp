@@ -1,11 +1,13 @@
 #include "client/cli/request/request.h"
 
+#include "client/cli/request/format_waiting.h"
 #include "client/cli/revoke/revoke.h"
 #include "client/cli/root/certify.h"
 #include "client/cli/sign/sign.h"
 #include "client/operations/requests/approve.h"
 #include "client/operations/requests/complete.h"
 #include "crypto/base/hex.h"
+#include "platform/text/joined.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/to_be_signed.h"
 
@@ -16,14 +18,55 @@ std::string id_of(const LoadedRequest& loaded) {
   return to_hex(statement::request_id(loaded.request.statement));
 }
 
-void print_fields(const Console& console, const LoadedRequest& loaded) {
+// `names` and `json` are what the nodes say of it, if they were asked.
+void print_fields(const Console& console, const LoadedRequest& loaded,
+                  const std::string& names = "", Json json = Json::object()) {
   const Fields fields = fields_of(loaded, now_s());
   Json list = Json::array();
   for (const auto& [name, value] : fields) list.push_back({{"name", name}, {"value", value}});
-  console.result(operations::formatted(fields),
-                 {{"request", id_of(loaded)},
-                  {"nonce", statement::token_nonce(loaded.statement)},
-                  {"fields", list}});
+  json.update({{"request", id_of(loaded)},
+               {"nonce", statement::token_nonce(loaded.statement)},
+               {"fields", list}});
+  console.result(names + operations::formatted(fields), json);
+}
+
+CommandResult<Exit> run_request_show(const Path& argument, const Common& common,
+                                     const Console& console) {
+  Path file = argument;
+  if (const std::optional<std::string> digits = typed_request_id(argument)) {
+    QUORATE_TRY(Client client, Client::open(common, console));
+    const CommandResult<WaitingRequest> waiting = find_waiting(client, *digits);
+    if (waiting) {
+      print_fields(console, waiting->loaded,
+                   operations::formatted(names_of(waiting->summary)) + "\n",
+                   json_of(waiting->summary));
+      return Exit::done;
+    }
+    QUORATE_TRY(const std::optional<Path> kept, kept_request(client.home(), *digits));
+    if (!kept || waiting.error().exit == Exit::usage) return tl::unexpected(waiting.error());
+    console.warn(waiting.error().what + "; this is the home's copy");
+    file = *kept;
+  }
+  QUORATE_TRY(const LoadedRequest loaded, load_request(file));
+  print_fields(console, loaded);
+  return Exit::done;
+}
+
+struct RequestListArguments {
+  bool wants_signed = false;
+};
+
+CommandResult<Exit> run_request_list(const RequestListArguments& arguments, const Common& common,
+                                     const Console& console) {
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(std::vector<letters::Summary> requests, list_waiting(client));
+  std::erase_if(requests, [&](const letters::Summary& one) {
+    return one.state == inbox::State::signed_ && !arguments.wants_signed;
+  });
+  Json list = Json::array();
+  for (const letters::Summary& one : requests) list.push_back(json_of(one));
+  console.result(format_waiting(requests, now_s()), {{"requests", list}});
+  return Exit::done;
 }
 
 void print_nonce(const Console& console, const LoadedRequest& loaded) {
@@ -50,11 +93,20 @@ Exit print_trust(const Console& console, const StoredTrust& stored) {
   return Exit::done;
 }
 
-CommandResult<Exit> run_send(const CompletionParams& params, const Common& common,
-                             const Console& console) {
+CommandResult<Completion> complete_either(const CompletionParams& params, const Common& common,
+                                          const Console& console) {
+  if (const std::optional<std::string> digits = typed_request_id(params.file)) {
+    QUORATE_TRY(Client client, Client::open(common, console));
+    return complete_by_id(client, *digits, params);
+  }
   QUORATE_TRY(LoadedRequest loaded, load_request(params.file));
   QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(const Completion result, complete_request(client, params, std::move(loaded)));
+  return complete_request(client, params, std::move(loaded));
+}
+
+CommandResult<Exit> run_send(const CompletionParams& params, const Common& common,
+                             const Console& console) {
+  QUORATE_TRY(const Completion result, complete_either(params, common, console));
   if (const auto* revoked = std::get_if<Revocation>(&result))
     return print_revocation(console, *revoked, {{"kind", title(statement::Kind::revocation)}});
   if (const auto* stored = std::get_if<StoredTrust>(&result)) return print_trust(console, *stored);
@@ -64,23 +116,84 @@ CommandResult<Exit> run_send(const CompletionParams& params, const Common& commo
   return print(console, std::get<Signed>(result));
 }
 
+Json approval_json(const request::Approval& approval, const std::string& fingerprint) {
+  return {{"request", to_hex(approval.request_id)},
+          {"approved_by", fingerprint},
+          {"time", approval.time},
+          {"expires", approval.expires},
+          {"shown", to_hex(approval.shown)}};
+}
+
+Exit print_delivered(const Console& console, const Delivered& delivered, const std::string& what,
+                     Json json) {
+  for (const NodeOutcome& node : delivered.other_nodes)
+    console.warn("warning: " + node.node + " " + formatted(node));
+  const letters::Summary& summary = delivered.summary;
+  const std::string id = letters::short_id(summary.id);
+  std::string text = "request " + id + ": " + what + "; left with " + joined(summary.nodes) + "\n";
+  if (summary.state == inbox::State::ready) {
+    text +=
+        "  it has enough approvals; unless its requester waits, they run `quorate request sign " +
+        id + "`\n";
+  } else if (summary.state == inbox::State::waiting && !summary.may_approve.empty()) {
+    text += "  it still waits for " + enumerated(summary.may_approve, " or ") + "\n";
+  }
+  json.update(json_of(delivered));
+  console.result(text, json);
+  return Exit::done;
+}
+
+CommandResult<Exit> run_decline(const DeclineParams& params, const Common& common,
+                                const Console& console) {
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const DeclinedAtNodes declined, decline_waiting(client, params));
+  return print_delivered(console, declined.delivered, "declined",
+                         {{"declined_by", declined.fingerprint}, {"reason", params.reason}});
+}
+
 CommandResult<Exit> run_approve(const ApprovalParams& params, const Common& common,
                                 const Console& console) {
+  if (const std::optional<std::string> digits = typed_request_id(params.file)) {
+    QUORATE_TRY(Client client, Client::open(common, console));
+    QUORATE_TRY(const ApprovedAtNodes made, approve_waiting(client, *digits, params));
+    Json json = approval_json(made.approval, made.fingerprint);
+    json["state"] = inbox::name(made.delivered.summary.state);
+    return print_delivered(console, made.delivered,
+                           "approved until " + statement::utc(made.approval.expires), json);
+  }
   QUORATE_TRY(const Approved approved, approve_request(common, console, params));
   const auto& [saved, approval, fingerprint] = approved;
   return print(console, saved,
                "approved by " + fingerprint + " until " + statement::utc(approval.expires) +
                    "\n  next: `quorate request sign " + saved.target.string() + "`\n",
-               {{"request", to_hex(approval.request_id)},
-                {"approved_by", fingerprint},
-                {"time", approval.time},
-                {"expires", approval.expires},
-                {"shown", to_hex(approval.shown)}});
+               approval_json(approval, fingerprint));
 }
 
 void add_request_file(CLI::App& command, Path& file) {
   add_path(command, {"FILE", "the request file that --save wrote; - is standard input"},
            Need::required, file);
+}
+
+void add_request_id_or_file(CLI::App& command, Path& argument) {
+  add_path(command,
+           {"FILE",
+            "the first 4 or more digits of the request's ID, or the file that --save wrote; - is "
+            "standard input"},
+           Need::required, argument);
+}
+
+void add_decline(CLI::App& program, Chosen& chosen) {
+  CLI::App& command =
+      add_command(program, "decline", "Tell a requester that you will not approve their request",
+                  "  quorate decline 3fa94c01 --reason 'not the reviewed build'");
+  DeclineParams& arguments = bind_command(command, chosen, run_decline, Nodes::asked);
+  add_text(command, {"--reason", "what the requester and the other approvers are told", "TEXT"},
+           Need::optional, arguments.reason);
+  add_path(command,
+           {"--key", "the SSH key that signs your answer (default: as for approve)", "KEY"},
+           arguments.key);
+  add_text(command, {"ID", "the first 4 or more digits of the request's ID"}, Need::required,
+           arguments.id);
 }
 
 // For a command that only reads a request, and prints something of it.
@@ -98,9 +211,10 @@ void add_reader(CLI::App& command, Chosen& chosen,
 }
 
 void add_send(CLI::App& request, Chosen& chosen) {
-  CLI::App& command =
-      add_command(request, "sign", "Send a saved request, and write the certificate or signature",
-                  "  quorate request sign alice.request --nodes alpha,bravo -o alice-cert.pub");
+  CLI::App& command = add_command(
+      request, "sign", "Send a saved or approved request, and write the certificate or signature",
+      "  quorate request sign 3fa94c01 --wait\n"
+      "  quorate request sign alice.request --nodes alpha,bravo -o alice-cert.pub");
   const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<CompletionParams>();
   add_path(command,
@@ -118,7 +232,8 @@ void add_send(CLI::App& request, Chosen& chosen) {
   add_credentials(command, arguments->credentials);
   add_recording(command, *common);
   add_flag(command, {"--force", "overwrite existing files"}, arguments->is_forced);
-  add_request_file(command, arguments->file);
+  add_flag(command, {"--wait", "if the request needs approvals, wait for them"}, arguments->waits);
+  add_request_id_or_file(command, arguments->file);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
     return run_send(*arguments, all, console);
   });
@@ -127,13 +242,19 @@ void add_send(CLI::App& request, Chosen& chosen) {
 }  // namespace
 
 void add_request(CLI::App& program, Chosen& chosen) {
-  CLI::App& request =
-      add_group(program, "request", "Show or send a saved request",
-                "  quorate sign --root files --save release.request release.tar.gz\n"
-                "  quorate request show release.request");
-  add_reader(add_command(request, "show", "Show every field of a request",
-                         "  quorate request show alice.request"),
-             chosen, print_fields);
+  CLI::App& request = add_group(
+      program, "request", "List, show or send requests that wait for approvals or were saved",
+      "  quorate request list\n"
+      "  quorate sign --root files --save release.request release.tar.gz\n"
+      "  quorate request show release.request");
+  CLI::App& list = add_command(request, "list", "List the requests that you made or may approve",
+                               "  quorate request list");
+  add_flag(list, {"--all", "also those that are signed"},
+           bind_command(list, chosen, run_request_list, Nodes::asked).wants_signed);
+  CLI::App& show = add_command(request, "show", "Show every field of a request",
+                               "  quorate request show 3fa94c01\n"
+                               "  quorate request show alice.request");
+  add_request_id_or_file(show, bind_command(show, chosen, run_request_show, Nodes::asked));
   add_reader(
       add_command(request, "nonce", "Print the nonce that an ID token for this request must have",
                   "  quorate sign --root files --save release.request --unsigned release.tar.gz\n"
@@ -154,9 +275,11 @@ void add_request(CLI::App& program, Chosen& chosen) {
 void add_approve(CLI::App& program, Chosen& chosen) {
   CLI::App& command =
       add_command(program, "approve", "Read a request that somebody else made, and approve it",
+                  "  quorate approve 3fa94c01\n"
+                  "  leaves your approval with the nodes; `quorate request list` shows the IDs\n"
                   "  quorate approve alice.request\n"
                   "  adds your approval to the file; then `quorate request sign alice.request`");
-  const auto common = add_common(command, Nodes::home);
+  const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<ApprovalParams>();
   add_path(command,
            {"--key",
@@ -168,7 +291,7 @@ void add_approve(CLI::App& program, Chosen& chosen) {
   add_path(
       command,
       {"-o,--output",
-       "write the approved request here, and leave FILE as it is; - is standard output", "OUT"},
+       "write the approved request here, and leave its file as it is; - is standard output", "OUT"},
       arguments->output);
   add_path(
       command,
@@ -176,10 +299,11 @@ void add_approve(CLI::App& program, Chosen& chosen) {
        "OWN"},
       arguments->own);
   add_flag(command, {"--yes", "approve without asking, for scripts"}, arguments->is_confirmed);
-  add_request_file(command, arguments->file);
+  add_request_id_or_file(command, arguments->file);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
     return run_approve(*arguments, all, console);
   });
+  add_decline(program, chosen);
 }
 
 }  // namespace quorate::cli

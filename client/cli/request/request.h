@@ -1,4 +1,4 @@
-// `quorate request` and `quorate approve`: work with saved requests.
+// `quorate request`, `approve` and `decline`: work with requests that were saved or wait at the nodes.
 
 #pragma once
 
@@ -7,6 +7,7 @@
 namespace quorate::cli {
 
 void add_request(CLI::App& program, Chosen& chosen);
+// `approve` and `decline`
 void add_approve(CLI::App& program, Chosen& chosen);
 
 }  // namespace quorate::cli

@@ -1,5 +1,5 @@
-# Approves a saved request, or sends it and finishes what it was made for.
+# Finds, approves, declines and finishes requests that were saved or wait at the nodes.
 quorate_module(client/operations/requests
-  SOURCES approve.cpp complete.cpp
+  SOURCES approve.cpp complete.cpp waiting.cpp
   PUBLIC quorate::client_operations_releases quorate::client_operations_revocation quorate::client_operations_roots
-  PRIVATE quorate::proto_ssh_keygen)
+  PRIVATE quorate::platform_text quorate::proto_ssh_keygen)

@@ -1,7 +1,8 @@
-// Adds an approval to a request that somebody else made, after the approver has read it.
+// An approver's answer to a request that somebody else made: in its file, or left with the nodes.
 
 #pragma once
 
+#include "client/operations/requests/waiting.h"
 #include "client/operations/signing/artifact.h"
 #include "proto/request/approval.h"
 
@@ -26,5 +27,32 @@ struct Approved {
 [[nodiscard]] CommandResult<Approved> approve_request(const ClientOptions& options,
                                                       const Observer& observer,
                                                       const ApprovalParams& params);
+
+struct ApprovedAtNodes {
+  Delivered delivered;
+  request::Approval approval;
+  std::string fingerprint;
+};
+
+// The same for the request whose id begins with `digits`, in the place of `params.file`. What is
+// signed is shown from the request's own bytes; the nodes add only people's names.
+[[nodiscard]] CommandResult<ApprovedAtNodes> approve_waiting(Client& client,
+                                                             const std::string& digits,
+                                                             const ApprovalParams& params);
+
+struct DeclineParams {
+  std::string id;  // as typed
+  std::string reason = {};
+  std::optional<Path> key = {};  // as for an approval
+};
+
+struct DeclinedAtNodes {
+  Delivered delivered;
+  std::string fingerprint;
+};
+
+// Tells the requester that this approver will not approve. Others still may.
+[[nodiscard]] CommandResult<DeclinedAtNodes> decline_waiting(Client& client,
+                                                             const DeclineParams& params);
 
 }  // namespace quorate::operations

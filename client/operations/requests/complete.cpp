@@ -4,7 +4,10 @@
 #include "client/operations/certificates/x509_output.h"
 #include "client/operations/releases/release_input.h"
 #include "client/operations/releases/release_key.h"
+#include "client/operations/requests/waiting.h"
 #include "client/operations/revocation/revocation_root.h"
+#include "client/operations/signing/job.h"
+#include "client/operations/signing/pending.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/release.h"
 #include "proto/statement/x509.h"
@@ -37,7 +40,11 @@ CommandResult<Signature> send_saved(Client& client, const ceremony::EpochRecord&
   // New evidence stays in the file: an ID token counts from when a node first saw these very bytes.
   if (file && loaded.request != before)
     QUORATE_CHECK(home::write_request(*file, loaded.request, home::Existing::replace));
-  return sign(client, record, loaded.statement, loaded.request, file);
+  CommandResult<Signature> signature = sign(client, record, loaded.statement, loaded.request, file);
+  if (signature || !params.waits || !lacks_approvals(signature.error())) return signature;
+  const Path kept = file.value_or(signature.error().file);
+  if (kept.empty()) return signature;
+  return wait_for_approvals(client, record, loaded.statement, kept, signature.error());
 }
 
 // The file beside or into which the signature goes. The repository may have moved on while the request waited.
@@ -72,6 +79,7 @@ CommandResult<Signed> complete_release(Client& client, const ceremony::EpochReco
                                                         params.written, params.overwrite()));
   const CommandResult<Signature> signature = send_saved(client, record, params, loaded);
   if (signature) {
+    if (params.waits && file != params.file) QUORATE_CHECK(check_unchanged(loaded.statement, file));
     warn_of_ended_key(client, record);
     return write(*signature);
   }
@@ -103,6 +111,7 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   using statement::Kind;
   const statement::Statement& statement = loaded.statement;
   const Kind kind = statement.kind;
+  QUORATE_CHECK(check_waiting(client, {.waits = params.waits}));
   if (kind == Kind::access)
     return usage("this request is for an attestation: use `quorate attest`");
   const std::optional<Path>& output = params.written.output;
@@ -142,6 +151,53 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   made.artifact =
       artifact_of(record, statement, signature, certificate == nullptr ? "" : certificate->key_id);
   return write_out(client.observer(), std::move(made), params.overwrite());
+}
+
+CommandResult<std::optional<Path>> kept_request(const home::Home& home, const std::string& digits) {
+  std::optional<Path> found;
+  std::error_code failed;
+  for (std::filesystem::directory_iterator entry(home.requests(), failed), end;
+       !failed && entry != end; entry.increment(failed)) {
+    const Path& file = entry->path();
+    const std::string stem = file.stem().string();
+    if (file.extension() != ".request" || !(stem.starts_with(digits) || digits.starts_with(stem)))
+      continue;
+    const Result<request::Request> kept = home::read_request(file);
+    if (!kept || !to_hex(statement::request_id(kept->statement)).starts_with(digits)) continue;
+    if (found)
+      return usage("the ids of several requests begin with " + digits,
+                   "give more digits of " + found->stem().string() + " or " + stem);
+    found = file;
+  }
+  return found;
+}
+
+CommandResult<Completion> complete_by_id(Client& client, const std::string& digits,
+                                         CompletionParams params) {
+  QUORATE_TRY(std::optional<Path> file, kept_request(client.home(), digits));
+  if (!file) {
+    // It would lend this person's name to a request that they have neither made nor read.
+    if (params.credentials.key || params.credentials.token)
+      return usage("the request " + digits + " was not made here, so no evidence is added to it",
+                   "leave --key, --token and --token-command out");
+    QUORATE_TRY(const WaitingRequest waiting, find_waiting(client, digits));
+    if (waiting.loaded.request.evidence.empty())
+      return rejection("unknown_request", "nobody has asked for the request " + digits);
+    file = pending_file(client, waiting.loaded.request);
+    QUORATE_CHECK(home::write_request(*file, waiting.loaded.request, home::Existing::replace));
+  }
+  params.file = *file;
+  QUORATE_TRY(LoadedRequest loaded, load_request(params.file));
+  if (const std::optional<PendingTarget> target = remembered_target(params.file)) {
+    const bool is_file_named = params.signed_file.has_value();
+    const bool is_output_named = params.written.output.has_value();
+    const bool is_of_release = is_release(loaded.statement.kind);
+    if (is_of_release && !is_file_named) params.signed_file = target->file;
+    if (!is_of_release && !is_output_named) params.written.output = target->file;
+    if (!is_file_named && !is_output_named && target->overwrite == Overwrite::yes)
+      params.is_forced = true;
+  }
+  return complete_request(client, params, std::move(loaded));
 }
 
 }  // namespace quorate::operations

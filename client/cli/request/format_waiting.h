@@ -1,0 +1,17 @@
+// Formats the requests that wait at the nodes, and an approver's answers to them.
+
+#pragma once
+
+#include "client/cli/base/console.h"
+#include "client/operations/requests/waiting.h"
+
+namespace quorate::cli {
+
+Json json_of(const letters::Summary& summary);
+// `request`, `nodes` and `other_nodes`
+Json json_of(const Delivered& delivered);
+
+// Two lines for each request, and what to type next.
+std::string format_waiting(const std::vector<letters::Summary>& requests, std::uint64_t now_s);
+
+}  // namespace quorate::cli
