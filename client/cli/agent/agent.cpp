@@ -9,6 +9,8 @@
 #include "client/home/request_file.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/certificate_options.h"
+#include "client/operations/certificates/usual_names.h"
+#include "client/operations/signing/default_root.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "crypto/base/system_entropy.h"
@@ -24,7 +26,7 @@ struct AgentArguments {
   std::string profile;
   std::string key_id;
   std::vector<std::string> principals;
-  std::string validity = "+1h";
+  std::string validity;
   std::vector<std::string> options;
   std::string hosts;
   std::vector<std::string> signing_roots;
@@ -43,6 +45,7 @@ struct AgentJobs {
   ssh::CertificateFields login = {};    // without its times
   std::uint64_t login_lasts_s = 0;
   std::string login_profile = {};
+  bool follows_successor = false;                    // nobody named the root for logins
   std::map<std::string, std::string> profiles = {};  // by the roots of --sign
 };
 
@@ -81,7 +84,11 @@ CommandResult<statement::Statement> statement_of_job(const AgentJobs& jobs,
 
 CommandResult<agent::JobEnd> run_job(Client& client, const AgentJobs& jobs,
                                      const agent::MakeRequest& job) {
-  QUORATE_TRY(const ceremony::EpochRecord record, client.root(job.root));
+  QUORATE_TRY(ceremony::EpochRecord record, client.root(job.root));
+  if (jobs.follows_successor && std::holds_alternative<agent::LoginParams>(job.params)) {
+    QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+    if (auto next = SuccessorLook(client, *quorum, record).finish()) record = *std::move(next);
+  }
   QUORATE_TRY(const statement::Statement statement, statement_of_job(jobs, job, record));
   QUORATE_TRY(const request::Request request, make_request(client, statement, jobs.credentials));
   return agent::JobEnd{agent::Ending::done, "", request::encode(request)};
@@ -187,9 +194,25 @@ CommandResult<std::optional<ceremony::EpochRecord>> root_if_known(Client& client
   return std::nullopt;
 }
 
+// With --sign alone the agent does no logins.
+CommandResult<AgentArguments> with_login_defaults(Client& client, AgentArguments arguments) {
+  const home::Defaults& defaults = client.defaults();
+  if (arguments.root.empty() && !arguments.signing_roots.empty()) return arguments;
+  if (arguments.principals.empty()) {
+    QUORATE_TRY(arguments.principals, usual_principals(defaults));
+    if (arguments.key_id.empty()) arguments.key_id = defaults.name;
+  }
+  if (arguments.root.empty()) {
+    QUORATE_TRY(arguments.root, client.default_root(purpose(statement::Kind::ssh_user)));
+  }
+  const std::string& usual = defaults.ssh_user_validity;
+  const bool is_period = usual.starts_with('+') && parse_period(usual.substr(1));
+  if (arguments.validity.empty()) arguments.validity = is_period ? usual : "+1h";
+  return arguments;
+}
+
 CommandResult<Done> set_up_logins(const AgentArguments& arguments, Client& client,
                                   const ssh::PublicKey& subject, AgentJobs& jobs) {
-  if (arguments.principals.empty()) return usage("--root needs -n: the names to log in as");
   const Result<std::uint64_t> lasts_s =
       parse_period(arguments.validity.substr(arguments.validity.starts_with('+') ? 1 : 0));
   if (!arguments.validity.starts_with('+') || !lasts_s || *lasts_s == 0) {
@@ -251,11 +274,6 @@ CommandResult<std::function<agent::Hosts()>> hosts_from(const std::string& optio
 
 CommandResult<Exit> run_agent(const AgentArguments& arguments, const Common& common,
                               const Console& console) {
-  if (arguments.root.empty() && arguments.signing_roots.empty()) {
-    return usage(
-        "the agent has nothing to do",
-        "name a root for logins with --root, or one that signs for ssh-keygen and git with --sign");
-  }
   if (arguments.credentials.token.file) {
     return usage("an ID token is valid for only one request, so the agent can't use --token",
                  "--token-command fetches one for each");
@@ -273,8 +291,11 @@ CommandResult<Exit> run_agent(const AgentArguments& arguments, const Common& com
     QUORATE_TRY(server, sockets_of(arguments, client));
     QUORATE_TRY(const auto key, key_in_agent(arguments.credentials, client, server.upstream));
     if (key) settings.subject = *key;
-    if (!arguments.root.empty()) {
-      QUORATE_CHECK(set_up_logins(arguments, client, settings.subject_key(), jobs));
+    QUORATE_TRY(const AgentArguments whole, with_login_defaults(client, arguments));
+    settings.login_root = whole.root;
+    jobs.follows_successor = arguments.root.empty();
+    if (!whole.root.empty()) {
+      QUORATE_CHECK(set_up_logins(whole, client, settings.subject_key(), jobs));
     }
     QUORATE_TRY(settings.roots, set_up_roots(arguments, client, jobs));
   }
@@ -295,20 +316,25 @@ CommandResult<Exit> run_agent(const AgentArguments& arguments, const Common& com
 void add_agent(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
       program, "agent", "Run an SSH agent that asks the quorum for certificates and signatures",
-      "  quorate agent --root ssh-users -n alice --socket ~/.ssh/quorate-agent &\n"
+      "  quorate agent --socket ~/.ssh/quorate-agent &\n"
       "  SSH_AUTH_SOCK=~/.ssh/quorate-agent ssh server");
   const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<AgentArguments>();
-  add_text(command, {"--root", "the root that issues your login certificates", "NAME"},
+  add_text(command,
+           {"--root",
+            "the root that issues your login certificates (default, without --sign: the home's)",
+            "NAME"},
            Need::optional, arguments->root);
   add_text(command, {"--profile", "the profile in the nodes' policy, if several apply", "NAME"},
            Need::optional, arguments->profile);
-  add_list(command, {"-n,--principals", "the names to log in as", "A,B,..."}, Need::optional,
-           arguments->principals);
+  add_list(command, {"-n,--principals", "the names to log in as (default: the home's)", "A,B,..."},
+           Need::optional, arguments->principals);
   add_text(command, {"-I,--id", "the key ID that sshd logs (default: the first name of -n)", "ID"},
            Need::optional, arguments->key_id);
-  add_text(command, {"-V,--validity", "how long each certificate lasts", "V"}, Need::optional,
-           arguments->validity);
+  add_text(
+      command,
+      {"-V,--validity", "how long each certificate lasts (default: the home's, else +1h)", "V"},
+      Need::optional, arguments->validity);
   add_repeated(command,
                {"-O,--option", "an option as for `quorate ssh-cert`; may be repeated", "OPTION"},
                arguments->options);

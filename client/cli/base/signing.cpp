@@ -37,24 +37,29 @@ void add_credentials(CLI::App& command, Credentials& credentials) {
            Need::optional, credentials.token.command);
 }
 
-void add_request_params(CLI::App& command, Common& common, Need root, RequestParams& params) {
-  const std::string usual =
-      root == Need::optional ? " (default: the home's, or the only one that fits)" : "";
-  add_text(command, {"--root", "the root to sign with" + usual, "NAME"}, root, params.root);
+void add_request_params(CLI::App& command, Common& common, RequestParams& params) {
+  add_text(
+      command,
+      {"--root", "the root to sign with (default: the home's, or the only one that fits)", "NAME"},
+      Need::optional, params.root);
   add_text(command, {"--profile", "the profile in the nodes' policy, if several apply", "NAME"},
            Need::optional, params.profile);
   add_credentials(command, params.credentials);
   add_recording(command, common);
   add_path(command, {"--save", "write the request to this file, and send nothing", "FILE"},
            params.save);
-  add_text(command,
-           {"--life",
-            "how long the request stays valid (default: 1h, or 24h with --save; at most 7d)", "P"},
-           Need::optional, params.life);
+  add_text(
+      command,
+      {"--life",
+       "how long the request stays valid (default: up to 24h, as the profile allows; at most 7d)",
+       "P"},
+      Need::optional, params.life);
   add_flag(command,
            {"--unsigned",
             "with --save: add no key signature or ID token; `quorate request sign` adds it later"},
            params.credentials.is_left_out);
+  add_flag(command, {"--wait", "if the request needs approvals, wait for them"}, params.waits);
+  params.may_need_approvals = true;
 }
 
 }  // namespace quorate::cli

@@ -2,6 +2,7 @@
 
 #include "client/cli/base/signing.h"
 #include "client/operations/releases/sign_files.h"
+#include "client/operations/signing/default_root.h"
 
 namespace quorate::cli {
 namespace {
@@ -25,13 +26,36 @@ Exit print_cache(const Console& console, const std::string& root, const SignedCa
   return cache.failed.empty() ? Exit::done : cache.failed.front().result.error().exit;
 }
 
-CommandResult<Exit> run_sign(const SignParams& params, const Common& common,
-                             const Console& console) {
-  QUORATE_TRY(Client client, Client::open(common, console));
+struct SignArguments {
+  SignParams params;
+  std::vector<std::string> namespaces;  // a list, so that an empty one is not taken for none
+};
+
+CommandResult<Exit> sign_and_print(Client& client, const SignArguments& arguments,
+                                   const RequestParams& request, const Console& console) {
+  SignParams params = arguments.params;
+  params.request = request;
+  const std::string& usual = client.defaults().name_space;
+  if (!arguments.namespaces.empty()) {
+    params.name_space = arguments.namespaces.front();
+  } else if (!usual.empty() && usual != params.name_space) {
+    QUORATE_TRY(const ceremony::EpochRecord root, client.root(request.root));
+    if (root.purpose == purpose(statement::Kind::file)) params.name_space = usual;
+  }
   QUORATE_TRY(const SignedFiles result, sign_files(client, params, print_each(console)));
   if (const auto* cache = std::get_if<SignedCache>(&result))
     return print_cache(console, params.request.root, *cache);
   return print(console, std::get<SigningResult>(result));
+}
+
+CommandResult<Exit> run_sign(const SignArguments& arguments, const Common& common,
+                             const Console& console) {
+  if (arguments.namespaces.size() > 1) return usage("--namespace is given twice");
+  QUORATE_TRY(Client client, Client::open(common, console));
+  return with_root(client, statement::Kind::file, arguments.params.request,
+                   repeat_for(arguments.params.files), [&](const RequestParams& request) {
+                     return sign_and_print(client, arguments, request, console);
+                   });
 }
 
 }  // namespace
@@ -53,17 +77,20 @@ void add_release_options(CLI::App& command, ReleaseOptions& options) {
 void add_sign(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
       program, "sign", "Sign files or a release with a root",
-      "  quorate sign --root files --namespace file release.tar.gz\n"
+      "  quorate sign --wait release.tar.gz\n"
       "  writes release.tar.gz.sig, which `ssh-keygen -Y verify` checks\n"
       "  quorate sign --root archive dists/stable/Release\n"
       "  writes InRelease and Release.gpg if the root has the purpose apt; the purposes git,\n"
       "  sums, rpm, minisign and nix have their own formats");
   const auto common = add_common(command, Nodes::asked);
-  const auto params = std::make_shared<SignParams>();
-  add_request_params(command, *common, Need::required, params->request);
-  add_text(command,
-           {"-n,--namespace", "the namespace of the SSH signature, such as file or git", "NS"},
-           Need::optional, params->name_space);
+  const auto arguments = std::make_shared<SignArguments>();
+  SignParams* const params = &arguments->params;
+  add_request_params(command, *common, params->request);
+  add_repeated(
+      command,
+      {"-n,--namespace",
+       "the namespace of the SSH signature, such as git (default: the home's, else file)", "NS"},
+      arguments->namespaces);
   add_path(command,
            {"-o,--output", "where to write the signature (default: FILE.sig); - is standard output",
             "OUT"},
@@ -85,8 +112,8 @@ void add_sign(CLI::App& program, Chosen& chosen) {
                 {"-U", "for a key in an agent, give --key its .pub file"},
                 {"-O", "the hash is always sha512, and there are no other options"}});
   add_files(command, {"FILE", "the files to sign; - is standard input"}, params->files);
-  choose(command, chosen, common, [params](const Common& all, const Console& console) {
-    return run_sign(*params, all, console);
+  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
+    return run_sign(*arguments, all, console);
   });
 }
 

@@ -2,6 +2,7 @@
 
 #include "client/cli/base/signing.h"
 #include "client/operations/certificates/ssh_certificate.h"
+#include "client/operations/signing/default_root.h"
 
 namespace quorate::cli {
 namespace {
@@ -13,9 +14,15 @@ struct SshCertArguments : SshCertificateParams {
 CommandResult<Exit> run_ssh_cert(const SshCertArguments& arguments, const Common& common,
                                  const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(const SigningResult result,
-              certify_ssh_key_files(client, arguments, arguments.files, print_each(console)));
-  return print(console, result);
+  const auto kind = arguments.is_host ? statement::Kind::ssh_host : statement::Kind::ssh_user;
+  const auto certify = [&](const RequestParams& request) -> CommandResult<Exit> {
+    SshCertArguments params = arguments;
+    params.request = request;
+    QUORATE_TRY(const SigningResult result,
+                certify_ssh_key_files(client, params, params.files, print_each(console)));
+    return print(console, result);
+  };
+  return with_root(client, kind, arguments.request, repeat_for(arguments.files), certify);
 }
 
 // Flags of `ssh-keygen -s` that have another name here, or no use.
@@ -40,25 +47,29 @@ void add_ssh_keygens_flags(CLI::App& command) {
 void add_ssh_cert(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
       program, "ssh-cert", "Issue an SSH certificate for a user or a host",
+      "  quorate ssh-cert                     for your key and name: see `quorate defaults`\n"
+      "  quorate ssh-cert --host              for this server's sshd\n"
       "  quorate ssh-cert --root ssh-users -I alice@laptop -n alice -V +8h ~/.ssh/id_ed25519.pub\n"
       "  writes ~/.ssh/id_ed25519-cert.pub, where ssh finds it");
   const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<SshCertArguments>();
-  add_request_params(command, *common, Need::required, arguments->request);
-  add_text(command, {"-I,--id", "the certificate's key ID, which sshd writes into its log", "ID"},
-           Need::required, arguments->key_id);
+  add_request_params(command, *common, arguments->request);
+  add_text(command,
+           {"-I,--id",
+            "the certificate's key ID, which sshd writes into its log (default: your name)", "ID"},
+           Need::optional, arguments->key_id);
   add_list(command,
            {"-n,--principals",
             "the user names it may log in as, or the host's names; unlike in ssh-keygen, several "
-            "-n add up",
+            "-n add up (default: the home's)",
             "A,B,..."},
-           Need::required, arguments->principals);
+           Need::optional, arguments->principals);
   add_text(command,
            {"-V,--validity",
             "how long it is valid: +8h, +1d, +30m, or FROM:TO with times like -5m, 20261231 and "
-            "202612312359Z",
+            "202612312359Z (default: the home's, else +8h, or +30d for a host)",
             "V"},
-           Need::required, arguments->validity);
+           Need::optional, arguments->validity);
   add_repeated(command,
                {"-O,--option",
                 "an option as in ssh-keygen: clear, no-pty, permit-pty, force-command=..., "
@@ -72,11 +83,14 @@ void add_ssh_cert(CLI::App& program, Chosen& chosen) {
       arguments->output);
   add_flag(command, {"--force", "overwrite the file that --save names"},
            arguments->request.is_forced);
-  add_h_flag(command, "issue a host certificate; without KEY.pub, show this help",
-             arguments->is_host);
+  add_flag(command, {"--host", "issue a host certificate"}, arguments->is_host);
+  add_h_flag(command, "the same as --host; without KEY.pub, show this help", arguments->is_host);
   add_ssh_keygens_flags(command);
-  add_files(command, {"KEY.pub", "the public keys to certify; - is standard input"},
-            arguments->files);
+  add_places(command,
+             {"KEY.pub",
+              "the public keys to certify; - is standard input (default: your own, or with "
+              "--host /etc/ssh/ssh_host_ed25519_key.pub)"},
+             arguments->files);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
     return run_ssh_cert(*arguments, all, console);
   });

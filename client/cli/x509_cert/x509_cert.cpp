@@ -2,8 +2,10 @@
 
 #include "client/cli/base/signing.h"
 #include "client/key_file/passphrase.h"
+#include "client/operations/certificates/usual_names.h"
 #include "client/operations/certificates/x509_output.h"
 #include "client/operations/certificates/x509_renewal.h"
+#include "client/operations/signing/default_root.h"
 #include "client/x509/typed.h"
 #include "crypto/base/printable.h"
 #include "proto/ssh/armour.h"
@@ -124,29 +126,32 @@ CommandResult<key_file::Wiped> new_passphrase(const std::optional<Path>& file,
 }
 
 // The file that the command writes: the request, or the certificate.
-CommandResult<Path> x509_target(const X509Arguments& arguments) {
+CommandResult<Path> x509_target(const X509Arguments& arguments, const x509::Applicant& applicant) {
   const X509Subject& subject = arguments.subject;
   if (arguments.request.save && subject.output)
     return usage("--save writes no certificate", "give -o to `quorate request sign`");
   if (arguments.request.save) return *arguments.request.save;
   if (subject.output) return *subject.output;
+  if (!subject.csr && !applicant.names.empty() && x509::is_host(applicant.names.front()))
+    return Path(applicant.names.front() + ".pem");
   if (!subject.csr)
     return usage("name the certificate's file with -o; its key is written beside it");
   return *subject.csr == "-" ? *subject.csr : Path(*subject.csr).replace_extension(".pem");
 }
 
-CommandResult<Exit> run_issue(const X509Arguments& arguments, const Common& common,
-                              const Console& console) {
-  if (!arguments.before.empty() || !arguments.then.empty() || !arguments.dropped.empty())
-    return usage("--before, --then and --drop are for --renew-in FILE");
-  if (arguments.request.root.empty())
-    return usage("--root is required", "`quorate root list` shows the roots");
-  if (arguments.validity.empty())
-    return usage("-V is required", "-V +90d makes the certificate valid for 90 days");
-  QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(x509::Applicant applicant, read_applicant(arguments.subject));
-  QUORATE_TRY(const Path target, x509_target(arguments));
+bool names_nobody(const X509Subject& subject) {
+  return !subject.csr && !subject.is_issuing && subject.names.empty() && subject.uris.empty() &&
+         subject.upns.empty() && subject.common_name.empty() && subject.whole.empty() &&
+         subject.usage != "client";
+}
+
+CommandResult<Exit> issue_and_print(Client& client, const X509Arguments& arguments,
+                                    x509::Applicant applicant, const Console& console) {
   const X509Subject& subject = arguments.subject;
+  if (names_nobody(subject)) {
+    QUORATE_TRY(applicant.names, usual_host_names(client, arguments.request.root));
+  }
+  QUORATE_TRY(const Path target, x509_target(arguments, applicant));
   QUORATE_CHECK(check_is_no_input(target, {subject.csr, subject.passphrase_file},
                                   arguments.request.credentials));
   const CommandResult<X509Format> format = x509_format_of(target);
@@ -162,6 +167,24 @@ CommandResult<Exit> run_issue(const X509Arguments& arguments, const Common& comm
   QUORATE_TRY(const SigningResult result,
               issue_x509(client, arguments, std::move(applicant), target, new_key));
   return print(console, result);
+}
+
+CommandResult<Exit> run_issue(const X509Arguments& arguments, const Common& common,
+                              const Console& console) {
+  if (!arguments.before.empty() || !arguments.then.empty() || !arguments.dropped.empty())
+    return usage("--before, --then and --drop are for --renew-in FILE");
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const x509::Applicant applicant, read_applicant(arguments.subject));
+  X509Arguments whole = arguments;
+  if (whole.validity.empty()) whole.validity = client.defaults().x509_validity;
+  if (whole.validity.empty()) whole.validity = "+30d";
+  // The passphrase may come from a pipe, which is read once.
+  const Repeat repeat = arguments.subject.passphrase_file ? Repeat::no : Repeat::yes;
+  return with_root(client, statement::Kind::x509, arguments.request, repeat,
+                   [&](const RequestParams& request) {
+                     whole.request = request;
+                     return issue_and_print(client, whole, applicant, console);
+                   });
 }
 
 Exit print_renewal(const Console& console, const Renewal& renewal) {
@@ -251,7 +274,8 @@ void add_x509_subject(CLI::App& command, X509Subject& subject) {
            Need::optional, subject.scope);
   add_path(command,
            {"-o,--output",
-            "where to write it (default: beside the CSR); - is standard output. With NAME.pem, a "
+            "where to write it (default: beside the CSR, or HOST.pem); - is standard output. "
+            "With NAME.pem, a "
             "new key goes to NAME.key. NAME.der, NAME.p7b and NAME.p12 get those formats",
             "OUT"},
            subject.output);
@@ -266,18 +290,19 @@ void add_x509_subject(CLI::App& command, X509Subject& subject) {
 void add_x509_cert(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
       program, "x509-cert", "Issue or renew a TLS certificate",
+      "  quorate x509-cert                    for this server's name: see `quorate defaults`\n"
       "  quorate x509-cert --root tls --name db.corp.example -V +90d -o db.pem\n"
       "  quorate x509-cert --root tls --csr web.csr -V +90d -o web.pem\n"
       "  quorate x509-cert --renew-in web.pem --before 30d --then 'systemctl reload nginx'");
   const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<X509Arguments>();
-  add_request_params(command, *common, Need::optional, arguments->request);
-  add_text(
-      command,
-      {"-V,--validity",
-       "how long it is valid: +90d, +1y, 2030-12-31 (default for a renewal: as long as before)",
-       "V"},
-      Need::optional, arguments->validity);
+  add_request_params(command, *common, arguments->request);
+  add_text(command,
+           {"-V,--validity",
+            "how long it is valid: +90d, +1y, 2030-12-31 (default: the home's, else +30d; "
+            "for a renewal as long as before)",
+            "V"},
+           Need::optional, arguments->validity);
   add_x509_subject(command, arguments->subject);
   add_path(command, {"--renew-in", "renew the certificate in this file, if it is due", "FILE"},
            arguments->renewed_file);

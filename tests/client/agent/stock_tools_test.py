@@ -341,7 +341,7 @@ class Socket(unittest.TestCase):
             run(ANSWERS)
 
     def test_what_cannot_work_is_said_at_the_start(self):
-        for options, words in {"": "nothing to do", "--root ssh-users": "needs -n", "--root files -n a": "purpose",
+        for options, words in {"--root files -n a": "purpose",
                                "--sign trust": "purpose", f"{LOGIN} -V 20401231": "how long",
                                f"{LOGIN} --key only-rsa.pub": "holds its private key", f"{LOGIN} --hosts missing": "missing"}.items():
             self.assertIn(words, run(f"quorate agent --socket agent {options}", 2).stderr)

@@ -199,9 +199,7 @@ TEST_F(SshCert, MinusHIsHelpOnlyWhereItStandsAlone) {
   const Ended help = quorate({"ssh-cert", "-h"});
   EXPECT_EQ(help.exit, 0);
   EXPECT_EQ(help.out, quorate({"ssh-cert", "--help"}).out);
-  const Ended without_root = quorate({"ssh-cert", "-h", "-I", "id", "-n", "db1", key.c_str()});
-  EXPECT_EQ(without_root.exit, 2);
-  EXPECT_THAT(without_root.complaints, HasSubstr("--root is required"));
+  EXPECT_EQ(asked("-h -I id -n db1").type, ssh::CertificateType::host);
 }
 
 }  // namespace
