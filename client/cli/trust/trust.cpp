@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "client/cli/base/signing.h"
+#include "client/operations/base/validity.h"
 #include "client/operations/trust/follow_trust.h"
 #include "client/operations/trust/propose_bundle.h"
+#include "client/operations/trust/renew_bundle.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/describe.h"
 
@@ -142,6 +144,33 @@ CommandResult<Exit> run_sign(const BundleArguments& arguments, const Common& com
   return show_published(bundle, console);
 }
 
+struct RenewArguments {
+  BundleParams signing;
+  std::string life;
+  std::vector<std::string> added;
+};
+
+CommandResult<Exit> run_renew(const RenewArguments& arguments, const Common& common,
+                              const Console& console) {
+  const BundleParams& signing = arguments.signing;
+  RenewBundleParams params{RenewBundleParams::When::always,
+                           {},
+                           arguments.added,
+                           signing.profile,
+                           signing.credentials,
+                           signing.to};
+  if (!arguments.life.empty()) {
+    constexpr std::uint64_t most_days = 3'660;
+    const Result<std::uint64_t> life_s = parse_days(arguments.life, most_days);
+    if (!life_s) return usage("--life: " + life_s.error().message);
+    params.life_s = *life_s;
+  }
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const std::optional<PublishedBundle> bundle, renew_bundle(client, params));
+  QUORATE_INVARIANT(bundle.has_value());
+  return show_published(*bundle, console);
+}
+
 CommandResult<Exit> run_draft(const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const std::string text, draft_bundle(client));
@@ -227,6 +256,19 @@ void add_propose(CLI::App& trust, Chosen& chosen) {
   add_bundle_signing(command, arguments.params);
 }
 
+void add_trust_renew(CLI::App& trust, Chosen& chosen) {
+  CLI::App& command = add_command(
+      trust, "renew", "Sign the next bundle: as the last one, with the roots' present members",
+      "  quorate trust renew\n"
+      "  quorate trust renew --add ssh-users-2");
+  auto& arguments = bind_command(command, chosen, run_renew, Nodes::asked);
+  add_text(command, {"--life", "how long it is valid, such as 90d (default: as the last one)", "P"},
+           Need::optional, arguments.life);
+  add_list(command, {"--add", "roots of this quorum that it should name as well", "A,B,..."},
+           Need::optional, arguments.added);
+  add_bundle_signing(command, arguments.signing);
+}
+
 void add_trust_sign(CLI::App& trust, Chosen& chosen) {
   CLI::App& command =
       add_command(trust, "sign", "Sign a proposed bundle with the roots and keys that you have",
@@ -266,6 +308,7 @@ void add_trust(CLI::App& program, Chosen& chosen) {
   choose(draft, chosen, add_common(draft, Nodes::home), run_draft);
   add_propose(trust, chosen);
   add_trust_sign(trust, chosen);
+  add_trust_renew(trust, chosen);
 }
 
 }  // namespace quorate::cli

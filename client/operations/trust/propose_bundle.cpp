@@ -175,14 +175,14 @@ class PendingBundle {
     const Path& home = client_.home().folder();
     std::vector<Path> keys = {home / "requester", home / "approver", home / "admin"};
     if (params_.credentials.key) keys.insert(keys.begin(), *params_.credentials.key);
-    for (const Result<Path>& usual : {client_.home().requester_key({}),
-                                      client_.home().approver_key({}),
-                                      client_.home().administrator_key({})}) {
+    for (const Result<Path>& usual :
+         {client_.home().requester_key({}), client_.home().approver_key({}),
+          client_.home().administrator_key({})}) {
       if (usual) keys.push_back(*usual);
     }
     for (const Path& key : keys) {
-      const auto line =
-          home::read_file(key.extension() == ".pub" ? key.string() : key.string() + ".pub", text_limit);
+      const auto line = home::read_file(
+          key.extension() == ".pub" ? key.string() : key.string() + ".pub", text_limit);
       if (!line) continue;
       const auto known = ssh::read_key(*line);
       if (!known || *known != *root.key) continue;

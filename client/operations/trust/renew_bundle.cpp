@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/driver/holdings.h"
+#include "client/driver/node_connections.h"
 #include "client/operations/trust/trust_sync.h"
 #include "proto/statement/dsse.h"
 
@@ -78,7 +79,7 @@ bool is_refused_by_all(const CommandError& error) {
   const auto may_have_approved = [](const NodeOutcome& node) {
     const record::Verdict* const verdict = node.verdict ? node.verdict->decided() : nullptr;
     return node.code == "silent" ||
-           (verdict != nullptr && verdict->decision == record::Decision::approved);
+           (verdict != nullptr && verdict->decision == record::Decision::approve);
   };
   return error.code == "refused" && std::ranges::none_of(error.nodes, may_have_approved);
 }
@@ -116,7 +117,8 @@ CommandResult<PublishedBundle> sign_next_bundle(Client& client, const RenewBundl
   if (made || (!is_resumed && is_refused_by_all(made.error()))) {
     std::filesystem::remove(file, ignored);
     if (!made && made.error().next.find(file.string()) != std::string::npos)
-      made.error().next = "have `quorate trust renew` run by somebody whom the nodes' policies allow";
+      made.error().next =
+          "have `quorate trust renew` run by somebody whom the nodes' policies allow";
   }
   return made;
 }
@@ -157,7 +159,9 @@ CommandResult<bool> follow_own_bundles(Client& client) {
 
 CommandResult<std::optional<PublishedBundle>> renew_bundle(Client& client,
                                                            const RenewBundleParams& params) {
-  client.follow_pinned();
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_CHECK(client.learn_roots(
+      driver::describe(*quorum, client.options().timeout(), driver::Patience::first_failure)));
   QUORATE_CHECK(follow_own_bundles(client));
   std::optional<PublishedBundle> last;
   for (bool is_resumed = true; is_resumed;) {
@@ -165,8 +169,10 @@ CommandResult<std::optional<PublishedBundle>> renew_bundle(Client& client,
     QUORATE_TRY(const std::vector<EpochRecord> roots, client.roots());
     const auto* const link = held.newest_bundle();
     const statement::BundleContents* const before = link == nullptr ? nullptr : &link->contents;
-    const bool is_current =
-        before != nullptr && before->expires > now_s() && !has_former_members(*before, roots);
+    const auto is_named = [&](const std::string& name) { return before->find(name) != nullptr; };
+    const bool is_current = before != nullptr && before->expires > now_s() &&
+                            !has_former_members(*before, roots) &&
+                            std::ranges::all_of(params.added, is_named);
     if (is_current && params.when == RenewBundleParams::When::outdated) break;
     QUORATE_TRY(last, sign_next_bundle(client, params, before, is_resumed));
     // Where others must sign too, a second bundle would only wait for them again.

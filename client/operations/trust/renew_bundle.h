@@ -3,6 +3,7 @@
 #pragma once
 
 #include "client/operations/trust/propose_bundle.h"
+#include "proto/statement/bundle.h"
 
 namespace quorate::operations {
 
@@ -14,7 +15,8 @@ namespace quorate::operations {
 struct RenewBundleParams {
   enum class When {
     always,
-    // Only if there is none yet, it has expired, or it names other members than a root has.
+    // Only if there is none yet, it has expired, it lacks a root of `added`, or it names other
+    // members than a root has.
     outdated,
   };
   When when = When::always;

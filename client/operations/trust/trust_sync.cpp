@@ -147,9 +147,10 @@ CommandResult<const statement::TrustRoot*> follow_bundle(HeldTrust& held) {
     const Error& error = trusted.error();
     if (error.code == Code::equivocation) return split_error(held, error);
     if (error.code != Code::expired) return rejection(std::string(name(error.code)), error.message);
-    return rejection("bundle_expired", error.message,
-                     "`quorate trust update` fetches the next bundle; if there is none, the people "
-                     "who sign bundles make it with `quorate trust propose`");
+    return rejection(
+        "bundle_expired", error.message,
+        "`quorate trust update` fetches the next bundle; if there is none, the people "
+        "who sign bundles make it with `quorate trust renew` or `quorate trust propose`");
   }
   const statement::BundleContents& bundle = (*trusted)->contents;
   const statement::TrustRoot* const root = bundle.find(bundle.revocation_root);
