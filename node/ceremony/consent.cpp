@@ -57,7 +57,7 @@ Result<Consent> ConsentCheck::own_operator(const ceremony::Id& id, ByteView sign
     return fail(
         Code::operator_missing,
         "its node.toml names no operator: add [[person]] name = \"...\" keys = [\"ssh-ed25519"
-        " ...\"] roles = [\"operator\"], and restart the node");
+        " ...\"] roles = [\"operator\"], and run `quorate-node reload DIR`");
   }
   const std::string advice = "its operator has to accept: quorate root accept " +
                              ceremony::short_id(id) + " --nodes " + config_.name;

@@ -13,6 +13,7 @@ using ceremony::WaitingFile;
 struct AcceptArguments : AcceptParams {
   std::optional<Path> save;
   std::optional<Path> from;
+  bool takes_all = false;
 };
 
 CommandResult<WaitingFile> read_waiting(const Path& path) {
@@ -56,8 +57,30 @@ Exit print_answers(const Console& console, const Client& client, const OperatorR
   return Exit::done;
 }
 
+CommandResult<Exit> run_accept_all(const AcceptArguments& arguments, const Common& common,
+                                   const Console& console) {
+  if (!arguments.ceremony.empty() || arguments.from || arguments.save)
+    return usage("--all takes neither a ceremony's id, nor --from or --save");
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const std::vector<OperatorResult> results, accept_all_ceremonies(client, arguments));
+  if (results.empty())
+    return rejection("not_waiting", "no reshare, deal or import waits at " + joined(common.nodes),
+                     "`quorate status` shows the ceremonies that wait");
+  std::string text;
+  Json ceremonies = Json::array();
+  for (const OperatorResult& result : results) {
+    std::vector<std::string> nodes;
+    for (const StepAnswer& answer : result.answers) nodes.push_back(answer.node);
+    text += ceremony::short_id(result.id) + ": accepted at " + joined(nodes) + "\n";
+    ceremonies.push_back({{"ceremony", to_hex(result.id)}, {"accepted", nodes}});
+  }
+  console.result(text, {{"ceremonies", ceremonies}});
+  return Exit::done;
+}
+
 CommandResult<Exit> run_accept(const AcceptArguments& arguments, const Common& common,
                                const Console& console) {
+  if (arguments.takes_all) return run_accept_all(arguments, common, console);
   if (arguments.ceremony.empty() && !arguments.from)
     return usage("name the ceremony", "`quorate status` shows the ceremonies that wait");
   QUORATE_TRY(Client client, Client::open(common, console));
@@ -89,6 +112,8 @@ void add_root_accept(CLI::App& root, Chosen& chosen) {
       "  quorate root accept 6966e5d1 --nodes alpha --key ~/.ssh/id_ed25519");
   auto& arguments = bind_command(accept, chosen, run_accept, Nodes::asked, usual_timeout_s);
   add_text(accept, id, Need::optional, arguments.ceremony);
+  add_flag(accept, {"--all", "every reshare, deal and import that waits at the nodes of --nodes"},
+           arguments.takes_all);
   add_path(accept, {"--key", "the operator's key (default: `admin` in the home)", "KEY"},
            arguments.key);
   add_path(accept, {"--save", "write the proposal to a file, and send nothing", "FILE"},

@@ -3,6 +3,7 @@
 #include "client/cli/root/format_root.h"
 #include "client/cli/root/root.h"
 #include "client/operations/roots/import.h"
+#include "client/operations/roots/succession.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 
@@ -10,24 +11,46 @@ namespace quorate::cli {
 namespace {
 
 struct CreateArguments : RootParams {
-  std::uint16_t required_threshold = 0;
-  std::string algorithm = "ed25519";
+  std::string algorithm;
+  std::string like;
+  bool waits = false;
 };
 
 struct DealArguments : DealingParams {
   std::string algorithm = "rsa-3072";
 };
 
+CommandResult<Exit> run_create_like(const CreateArguments& arguments, const Common& common,
+                                    const Console& console) {
+  if (!arguments.algorithm.empty())
+    return usage("--like takes the algorithm from the old root", "leave --algorithm out");
+  QUORATE_TRY(Client client, Client::open(common, console));
+  // This must come before the first connection, so a root that is not pinned yet counts as RSA.
+  const Result<EpochRecord> old = client.known_roots().find(arguments.like);
+  if (!old || old->algorithm() == ceremony::Algorithm::rsa) QUORATE_CHECK(protect_secrets(console));
+  QUORATE_TRY(const EpochRecord record,
+              create_root_like(client, arguments, arguments.like,
+                               arguments.waits ? Patience::until_expired : Patience::timeout));
+  const Exit printed = print_root(console, client, record);
+  console.note("next: each operator runs `quorate-node replace-root DIR " + arguments.like + " " +
+               record.root + "`; then `quorate root trust " + record.root +
+               "` prints what verifiers need for both");
+  return printed;
+}
+
 CommandResult<Exit> run_create(const CreateArguments& arguments, const Common& common,
                                const Console& console) {
-  if (arguments.algorithm != "ed25519")
+  if (!arguments.like.empty()) return run_create_like(arguments, common, console);
+  const std::string next = "give --purpose, --threshold and --members, or --like ROOT";
+  if (arguments.purpose.empty()) return usage("--purpose is required", next);
+  if (arguments.members.empty()) return usage("--members is required", next);
+  if (!arguments.threshold) return usage("--threshold is required", next);
+  if (!arguments.algorithm.empty() && arguments.algorithm != "ed25519")
     return usage(
         "only ed25519 keys can be generated as shares, not " + printable(arguments.algorithm),
         "make an RSA root with `quorate root deal`");
-  RootParams params = static_cast<const RootParams&>(arguments);
-  params.threshold = arguments.required_threshold;
   QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(const EpochRecord record, create_root(client, params));
+  QUORATE_TRY(const EpochRecord record, create_root(client, arguments));
   return print_root(console, client, record);
 }
 
@@ -79,13 +102,14 @@ CommandResult<Exit> run_import(const ImportParams& params, const Common& common,
   return Exit::done;
 }
 
-void add_new_root(CLI::App& command, RootParams& params, Need need, const std::string& purposes) {
+void add_new_root(CLI::App& command, RootParams& params, const std::string& purposes) {
   add_text(command, {"NAME", "the new root's name"}, Need::required, params.name);
-  add_text(command, {"--purpose", "the only thing that it will sign: " + purposes, "P"}, need,
-           params.purpose);
+  add_text(command, {"--purpose", "the only thing that it will sign: " + purposes, "P"},
+           Need::optional, params.purpose);
   add_list(command,
            {"--members", "the nodes that get a share, by their names in the roster", "A,B,..."},
-           need, params.members);
+           Need::optional, params.members);
+  add_number(command, {"--threshold", "how many nodes must sign", "T"}, params.threshold, {2, 64});
 }
 
 void add_terms(CLI::App& command, TermsParams& terms) {
@@ -109,8 +133,7 @@ void add_terms(CLI::App& command, TermsParams& terms) {
 }
 
 void add_dealing(CLI::App& command, DealingParams& params, const std::string& purposes) {
-  add_new_root(command, params, Need::optional, purposes);
-  add_number(command, {"--threshold", "how many nodes must sign", "T"}, params.threshold, {2, 64});
+  add_new_root(command, params, purposes);
   add_terms(command, params.terms);
   add_text(command,
            {"--dealer", "deal offline: the key that `quorate dealer` shows, or its file dealer.pub",
@@ -148,17 +171,22 @@ void add_root_create(CLI::App& root, Chosen& chosen) {
   CLI::App& command = add_command(
       root, "create", "Create a root whose key only ever exists as shares",
       "  quorate root create releases --purpose file --algorithm ed25519 --threshold 2 \\\n"
-      "      --members alpha,bravo,charlie");
+      "      --members alpha,bravo,charlie\n"
+      "  quorate root create ssh-users-2 --like ssh-users");
   auto& arguments = bind_command(command, chosen, run_create, Nodes::asked, usual_timeout_s);
-  add_new_root(command, arguments, Need::required,
+  add_new_root(command, arguments,
                "ssh-user-ca, ssh-host-ca, file, access, bundle, revocation, apt, git, sums, rpm, "
                "minisign, nix or x509-ca");
-  add_number(command, {"--threshold", "how many nodes must sign", "T"},
-             arguments.required_threshold, {2, 64});
+  add_text(command,
+           {"--like", "take all that is not given from this root, which the new one is to replace",
+            "ROOT"},
+           Need::optional, arguments.like);
   add_text(command, {"--algorithm", "only ed25519; for RSA, use `quorate root deal`", "A"},
            Need::optional, arguments.algorithm);
   add_terms(command, arguments.terms);
   add_administrators(command, arguments.signers);
+  add_operator_key(command, arguments.signers);
+  add_wait_for_operators(command, arguments.waits);
 }
 
 void add_root_deal(CLI::App& root, Chosen& chosen) {

@@ -2,10 +2,12 @@
 // and quorate root handover, which finishes the last two.
 
 #include "client/operations/roots/reshare.h"
+#include "client/cli/base/signing.h"
 #include "client/cli/root/format_root.h"
 #include "client/cli/root/root.h"
 #include "client/operations/roots/hand_over.h"
 #include "client/operations/roots/refresh.h"
+#include "client/operations/roots/replace_nodes.h"
 #include "platform/text/joined.h"
 
 namespace quorate::cli {
@@ -49,6 +51,78 @@ CommandResult<Exit> run_reshare(const ReshareParams& params, const Common& commo
   return Exit::done;
 }
 
+struct ReshareArguments : ReshareParams {
+  std::optional<std::uint16_t> typed_threshold;
+  std::vector<std::string> replacements;
+  Credentials credentials;
+  bool takes_all = false;
+  bool waits = false;
+  bool skips_bundle = false;
+};
+
+std::string_view state_name(ReplacedNodes::State state) {
+  switch (state) {
+    case ReplacedNodes::State::reshared: return "reshared";
+    case ReplacedNodes::State::done_before: return "done_before";
+    case ReplacedNodes::State::failed: return "failed";
+  }
+  return {};
+}
+
+Exit print_replaced(const Console& console, const Client& client, const ReplacedNodes& done) {
+  std::string text;
+  Json roots = Json::array();
+  std::size_t width = 0;
+  for (const auto& root : done.roots) width = std::max(width, root.record.root.size());
+  for (const auto& [record, state] : done.roots) {
+    text += padded(record.root, width) + "  " +
+            (state == ReplacedNodes::State::failed
+                 ? "NOT FINISHED"
+                 : "any " + std::to_string(record.members.threshold) + " of " +
+                       names_of(client.roster(), identities_of(record.members))) +
+            "\n";
+    roots.push_back(
+        {{"name", record.root}, {"state", state_name(state)}, {"epoch", record.members.epoch}});
+  }
+  if (done.bundle)
+    text += "trust bundle " + std::to_string(*done.bundle) + " names the new members\n";
+  const Json json = {{"roots", roots}, {"bundle", done.bundle ? Json(*done.bundle) : Json()}};
+  if (!done.failure || console.style() == Style::text) console.result(text, json);
+  if (!done.failure) return Exit::done;
+  console.failed(*done.failure, json);
+  return done.failure->exit;
+}
+
+CommandResult<Exit> run_replace(const ReshareArguments& arguments, const Common& common,
+                                const Console& console) {
+  if (arguments.takes_all == !arguments.name.empty())
+    return usage("give either the name of one root, or --all");
+  if (arguments.typed_threshold || !arguments.members.empty())
+    return usage("--replace keeps each root's threshold and its other members",
+                 "leave --threshold and --members out");
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const ReplacedNodes done,
+              replace_nodes(client, {arguments.replacements, arguments.name, arguments.left_behind,
+                                     arguments.signers, arguments.is_without_handover,
+                                     arguments.waits ? Patience::until_expired : Patience::timeout,
+                                     arguments.skips_bundle, arguments.credentials}));
+  return print_replaced(console, client, done);
+}
+
+CommandResult<Exit> run_any_reshare(const ReshareArguments& arguments, const Common& common,
+                                    const Console& console) {
+  if (!arguments.replacements.empty()) return run_replace(arguments, common, console);
+  if (arguments.takes_all || arguments.waits || arguments.skips_bundle)
+    return usage("--all, --wait and --no-bundle need --replace OLD=NEW");
+  const std::string next = "give NAME, --threshold and --members, or --all and --replace OLD=NEW";
+  if (arguments.name.empty()) return usage("NAME is required", next);
+  if (!arguments.typed_threshold) return usage("--threshold is required", next);
+  if (arguments.members.empty()) return usage("--members is required", next);
+  ReshareParams params = static_cast<const ReshareParams&>(arguments);
+  params.threshold = *arguments.typed_threshold;
+  return run_reshare(params, common, console);
+}
+
 struct HandOverArguments {
   std::string name;
 };
@@ -73,9 +147,8 @@ void add_leave_behind(CLI::App& command, std::vector<std::string>& names) {
            Need::optional, names);
 }
 
-ReshareParams& add_reshare_params(CLI::App& command, Chosen& chosen) {
-  auto& params = bind_command(command, chosen, run_reshare, Nodes::asked, usual_timeout_s);
-  add_text(command, {"NAME", "the root"}, Need::required, params.name);
+void add_reshare_params(CLI::App& command, ReshareParams& params, Need name) {
+  add_text(command, {"NAME", "the root"}, name, params.name);
   add_leave_behind(command, params.left_behind);
   add_administrators(command, params.signers);
   add_operator_key(command, params.signers);
@@ -84,7 +157,6 @@ ReshareParams& add_reshare_params(CLI::App& command, Chosen& chosen) {
       {"--without-handover",
        "go on although too few members can tell the new ones what is revoked, released or retired"},
       params.is_without_handover);
-  return params;
 }
 
 }  // namespace
@@ -111,19 +183,36 @@ void add_root_refresh(CLI::App& root, Chosen& chosen) {
 void add_root_reshare(CLI::App& root, Chosen& chosen) {
   CLI::App& reshare = add_command(
       root, "reshare", "Change a root's members or threshold; its key stays the same",
-      "  quorate root reshare releases --threshold 3 --members alpha,bravo,delta,echo,foxtrot");
-  ReshareParams& params = add_reshare_params(reshare, chosen);
-  add_number(reshare, {"--threshold", "how many nodes must sign", "T"}, params.threshold, {2, 64});
+      "  quorate root reshare releases --threshold 3 --members alpha,bravo,delta,echo,foxtrot\n"
+      "  quorate root reshare --all --replace charlie=delta.card --wait");
+  auto& params = bind_command(reshare, chosen, run_any_reshare, Nodes::asked, usual_timeout_s);
+  add_reshare_params(reshare, params, Need::optional);
+  add_number(reshare, {"--threshold", "how many nodes must sign", "T"}, params.typed_threshold,
+             {2, 64});
   add_list(reshare,
            {"--members", "the nodes that get a share, by their names in the roster", "A,B,..."},
-           Need::required, params.members);
+           Need::optional, params.members);
+  add_repeated(reshare,
+               {"--replace",
+                "give a member's place to a node of the roster, or to the node of a card file; may "
+                "be repeated",
+                "OLD=NEW"},
+               params.replacements);
+  add_flag(reshare, {"--all", "with --replace: in every root that has that member"},
+           params.takes_all);
+  add_wait_for_operators(reshare, params.waits);
+  add_flag(reshare, {"--no-bundle", "with --replace: sign no trust bundle for the new members"},
+           params.skips_bundle);
+  add_credentials(reshare, params.credentials);
 
   CLI::App& repair =
       add_command(root, "repair", "Give all members new shares after one has lost its share",
                   "  quorate root repair releases --lost bravo");
+  auto& repaired = bind_command(repair, chosen, run_reshare, Nodes::asked, usual_timeout_s);
+  add_reshare_params(repair, repaired, Need::required);
   add_list(repair,
            {"--lost", "the node without a share; members that do not answer are left out", "NODE"},
-           Need::required, add_reshare_params(repair, chosen).lost);
+           Need::required, repaired.lost);
 
   CLI::App& handover = add_command(
       root, "handover", "Finish a reshare: tell members that wait what the old ones knew",

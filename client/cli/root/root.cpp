@@ -1,4 +1,4 @@
-// quorate root list, quorate root show.
+// quorate root list, quorate root show, quorate root trust.
 
 #include "client/cli/root/root.h"
 
@@ -6,12 +6,10 @@
 
 #include "client/cli/root/format_root.h"
 #include "client/operations/certificates/x509_chain.h"
-#include "client/operations/certificates/x509_root.h"
 #include "client/operations/releases/release_key.h"
 #include "client/operations/roots/status.h"
-#include "client/x509/chain_file.h"
+#include "client/operations/roots/trust_file.h"
 #include "proto/status/life.h"
-#include "proto/x509/build.h"
 
 namespace quorate::cli {
 namespace {
@@ -22,25 +20,11 @@ struct ShowArguments {
   std::string key_name;
 };
 
-// `x509` is never a parent's certificate: people make their trust anchor of it.
-CommandResult<std::string> certificates_of(Client& client, const EpochRecord& record,
-                                           const std::string& format) {
-  QUORATE_CHECK(x509_issuer(record));
-  const driver::Milliseconds timeout = client.options().timeout();
-  if (format != "x509-self-signed") {
-    QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, record, timeout));
-    std::vector<Bytes> all = held ? held->chain.certificates : std::vector<Bytes>();
-    if (!all.empty() && format == "x509") all.resize(1);
-    if (!all.empty()) return x509::pem_of(all);
-    if (!held && client.is_imported(record.root))
-      client.observer().warn(
-          "warning: this is the quorum's self-signed certificate, under which the CA's earlier "
-          "certificates may not verify: `quorate root chain " +
-          record.root + " FILE` takes the real one");
-  }
-  QUORATE_TRY(const HeldCertificate own, fetch_x509_root(client, record, timeout));
-  return x509::pem(x509::certificate_label, own.der);
-}
+struct RootTrustArguments {
+  std::string name;
+  std::string hosts;
+  std::optional<Path> output;
+};
 
 CommandResult<Exit> show_root(const ShowArguments& arguments, const Common& common,
                               const Console& console) {
@@ -98,6 +82,37 @@ CommandResult<Exit> print_roots(const Common& common, const Console& console) {
   return Exit::done;
 }
 
+CommandResult<Exit> run_root_trust(const RootTrustArguments& arguments, const Common& common,
+                                   const Console& console) {
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const TrustFile file, trust_file(client, arguments.name, arguments.hosts));
+  std::vector<std::string> names;
+  for (const EpochRecord& record : file.roots) names.push_back(record.root);
+  std::string text = file.text;
+  if (arguments.output && *arguments.output != "-") {
+    QUORATE_CHECK(
+        home::write_file(Path(".") / *arguments.output, text, 0644, home::Existing::replace));
+    text = arguments.output->string() + " has " + enumerated(names, " and ") + "\n";
+  }
+  console.result(text, {{"roots", names}, {"text", file.text}});
+  return Exit::done;
+}
+
+void add_root_trust(CLI::App& root, Chosen& chosen) {
+  CLI::App& command = add_command(
+      root, "trust", "Print what verifiers must trust: a root, and those before and after it",
+      "  quorate root trust ssh-users -o /etc/ssh/quorate_user_ca.pub\n"
+      "  quorate root trust ssh-hosts --hosts '*.corp.example' -o quorate_known_hosts\n"
+      "  quorate root trust tls -o tls.pem");
+  auto& arguments = bind_command(command, chosen, run_root_trust, Nodes::asked);
+  add_text(command, {"NAME", "the root"}, Need::required, arguments.name);
+  add_text(command,
+           {"--hosts", "ssh-host-ca: the hosts that it may vouch for (default: all)", "PATTERN"},
+           Need::optional, arguments.hosts);
+  add_path(command, {"-o,--output", "replace this file, or leave it as it is on failure", "OUT"},
+           arguments.output);
+}
+
 void add_root_show(CLI::App& root, Chosen& chosen) {
   CLI::App& command =
       add_command(root, "show", "Show a root's public key, members and threshold",
@@ -121,10 +136,10 @@ void add_root_show(CLI::App& root, Chosen& chosen) {
 }  // namespace
 
 void add_administrators(CLI::App& command, Signers& signers) {
-  add_repeated(command,
-               {"--admin-key",
-                "an administrator's key; may be repeated (default: `admin` in the home)", "KEY"},
-               signers.administrator_keys);
+  add_repeated(
+      command,
+      {"--admin-key", "an administrator's key; may be repeated (default: the home's)", "KEY"},
+      signers.administrator_keys);
   add_repeated(
       command,
       {"--admin-signature", "a signature that an administrator made on another machine", "FILE"},
@@ -132,10 +147,16 @@ void add_administrators(CLI::App& command, Signers& signers) {
 }
 
 void add_operator_key(CLI::App& command, Signers& signers) {
-  add_path(command,
-           {"--operator-key",
-            "your key for the nodes that you operate (default: `admin` in the home)", "KEY"},
-           signers.operator_key);
+  add_path(
+      command,
+      {"--operator-key",
+       "your key for the nodes that you operate (default: the home's administrator key)", "KEY"},
+      signers.operator_key);
+}
+
+void add_wait_for_operators(CLI::App& command, bool& waits) {
+  add_flag(command, {"--wait", "keep waiting for the operators to accept, for up to three days"},
+           waits);
 }
 
 void add_root(CLI::App& program, Chosen& chosen) {
@@ -147,6 +168,7 @@ void add_root(CLI::App& program, Chosen& chosen) {
   CLI::App& list = add_command(root, "list", "List the roots", "  quorate root list");
   choose(list, chosen, add_common(list, Nodes::asked), print_roots);
   add_root_show(root, chosen);
+  add_root_trust(root, chosen);
   add_root_certify(root, chosen);
   add_root_chain(root, chosen);
   add_root_import(root, chosen);

@@ -24,5 +24,7 @@ void add_root_retire(CLI::App& root, Chosen& chosen);
 // --admin-key and --admin-signature.
 void add_administrators(CLI::App& command, Signers& signers);
 void add_operator_key(CLI::App& command, Signers& signers);
+// --wait
+void add_wait_for_operators(CLI::App& command, bool& waits);
 
 }  // namespace quorate::cli

@@ -202,7 +202,9 @@ CommandResult<driver::CeremonyEnd> lead_once(Client& client, const CeremonyParam
     QUORATE_TRY(const ceremony::Shown shown,
                 ceremony::show(plan.proposal, {}, known_names(client)));
     client.observer().note(shown.text + "  each node's operator agrees with: quorate root accept " +
-                           ceremony::short_id(shown.id));
+                           ceremony::short_id(shown.id) +
+                           "\n  or, on the node's machine: quorate-node accept DIR " +
+                           ceremony::short_id(shown.id) + " --key KEY");
   }
   if (signs) {
     QUORATE_TRY(plan.administrators,

@@ -20,9 +20,8 @@ bool may_pass(Code code) {
 bool is_over(const OpenCeremony& one) {
   constexpr std::array for_good = {Code::ceremony_ended, Code::epoch_used, Code::base_differs,
                                    Code::rolled_back};
-  return one.failure && std::ranges::any_of(for_good, [&](Code code) {
-           return one.failure->code == name(code);
-         });
+  return one.failure &&
+         std::ranges::any_of(for_good, [&](Code code) { return one.failure->code == name(code); });
 }
 
 void ask_to_open(Client& client, const Survey& survey, const Signers& signers, OpenCeremony& one) {
@@ -112,17 +111,17 @@ void judge_openings(const home::Roster& roster, const std::vector<StepAnswer>& a
   const auto wait_for = [&](const StepAnswer& answer) {
     const Error& why = *answer.refusal;
     ceremony.waits_for.push_back(roster.find(answer.node)->identity);
-    ceremony.reasons.push_back({answer.node, std::string(name(why.code)),
-                                why.code == Code::operator_missing
-                                    ? "its operator has not accepted yet"
-                                    : why.message});
+    ceremony.reasons.push_back(
+        {answer.node, std::string(name(why.code)),
+         why.code == Code::operator_missing ? "its operator has not accepted yet" : why.message});
   };
   std::vector<StepAnswer> refusing;
   std::vector<StepAnswer> leaving;  // that could deal, and don't yet
   std::size_t dealers = 0;
   for (const StepAnswer& answer : answers) {
     const ed25519::Point& node = roster.find(answer.node)->identity;
-    const bool deals = proposal.base.find(node) != nullptr && !ceremony.without_share.contains(node);
+    const bool deals =
+        proposal.base.find(node) != nullptr && !ceremony.without_share.contains(node);
     const bool receives = proposal.target.find(node) != nullptr;
     const bool is_final =
         answer.refusal && (!may_pass(answer.refusal->code) ||
@@ -139,11 +138,12 @@ void judge_openings(const home::Roster& roster, const std::vector<StepAnswer>& a
   }
   if (proposal.kind == ceremony::Kind::reshare && dealers < proposal.base.threshold)
     std::ranges::for_each(leaving, wait_for);
-  ceremony.failure = refusals_of(refusing, "not every member takes the proposal for " + proposal.root);
+  ceremony.failure =
+      refusals_of(refusing, "not every member takes the proposal for " + proposal.root);
   if (!ceremony.failure) return;
-  ceremony.failure->next = is_over(ceremony)
-                               ? "this ceremony can't continue: run the command again to propose a new one"
-                               : "when their operators have corrected that, run the same command again";
+  ceremony.failure->next =
+      is_over(ceremony) ? "this ceremony can't continue: run the command again to propose a new one"
+                        : "when their operators have corrected that, run the same command again";
 }
 
 CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client, const Survey& survey,
@@ -159,8 +159,8 @@ CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client, const S
     opened.push_back({std::move(led.proposal), plan.without_share});
     to_send.push_back(&opened.back());
   }
-  QUORATE_CHECK(sign_and_send(client, survey, signers, std::exchange(asks, {}),
-                              std::exchange(to_send, {})));
+  QUORATE_CHECK(
+      sign_and_send(client, survey, signers, std::exchange(asks, {}), std::exchange(to_send, {})));
   const home::Proposals proposals(client.home());
   for (std::size_t i = 0; i < plans.size(); ++i) {
     if (!is_over(opened[i]) || opened[i].proposal == plans[i].proposal) continue;
@@ -190,12 +190,11 @@ void wait_for_operators(Client& client, const Survey& survey, const Signers& sig
   std::string said;
   for (;;) {
     const std::uint64_t waited_ms = driver::NodeConnections::now_ms() - began_ms;
-    const bool is_last =
-        patience == Patience::timeout
-            ? driver::Milliseconds(waited_ms) >= client.options().timeout()
-            : std::ranges::none_of(opened, [](const OpenCeremony& one) {
-                return one.waits() && now_s() < one.proposal.not_after;
-              });
+    const bool is_last = patience == Patience::timeout
+                             ? driver::Milliseconds(waited_ms) >= client.options().timeout()
+                             : std::ranges::none_of(opened, [](const OpenCeremony& one) {
+                                 return one.waits() && now_s() < one.proposal.not_after;
+                               });
     bool are_held_back = false;
     for (std::size_t i = 0; i < opened.size(); ++i) {
       OpenCeremony& one = opened[i];
@@ -228,8 +227,9 @@ std::optional<CommandError> failure_of(const Client& client,
     if (one.failure && std::ranges::none_of(all, is_alike)) all.push_back(*one.failure);
   }
   if (all.empty()) return std::nullopt;
-  std::ranges::stable_partition(
-      all, [](const CommandError& one) { return one.code != name(Code::operator_missing); });
+  std::stable_partition(all.begin(), all.end(), [](const CommandError& one) {
+    return one.code != name(Code::operator_missing);
+  });
   for (std::size_t i = 1; i < all.size(); ++i) client.observer().explain(all[i]);
   return all.front();
 }

@@ -93,6 +93,12 @@ std::optional<Path> Signers::requester_key() const {
   return administrator_keys.front();
 }
 
+Credentials Signers::credentials(const home::Home& home, Credentials typed) const {
+  if (typed.key || typed.token || home.requester_key({})) return typed;
+  if (const Result<Path> key = home.administrator_key(requester_key())) typed.key = *key;
+  return typed;
+}
+
 CommandResult<std::vector<Bytes>> sign_as_administrators(const Client& client,
                                                          const Signers& signers,
                                                          std::string_view name_space,
@@ -144,7 +150,7 @@ CommandResult<std::vector<Bytes>> sign_ids(const home::Home& home, const std::op
   if (!file) {
     return usage("this needs the key of the node's operator",
                  "pass " + std::string(flag) +
-                     " with the key of a [[person]] who has the role \"operator\" in node.toml");
+                     " with the key that `quorate-node init --operator-key` was given");
   }
   std::vector<Bytes> messages;
   messages.reserve(ids.size());
@@ -164,7 +170,7 @@ CommandResult<Bytes> sign_as_operator(const Client& client, const Signers& signe
 }
 
 std::string administrators_advice(std::string_view name_space, const Path& file) {
-  return "add --admin-key with the key of an administrator, listed under [[person]] in node.toml. "
+  return "add --admin-key with the key of an administrator whom the nodes have admitted. "
          "An administrator on another machine runs `ssh-keygen -Y sign -n " +
          std::string(name_space) + " -f KEY " + file.string() +
          "`; pass the file that it writes with --admin-signature";

@@ -8,12 +8,13 @@
 #include <vector>
 
 #include "client/operations/base/client.h"
+#include "client/operations/signing/request_signature.h"
 #include "proto/ceremony/ask.h"
 
 namespace quorate::operations {
 
 struct Signers {
-  std::vector<std::string> administrator_keys;  // if both lists are empty: the home's default
+  std::vector<std::string> administrator_keys;        // if both lists are empty: the home's default
   std::vector<std::string> administrator_signatures;  // files that were signed on other machines
   std::optional<Path> operator_key;
   // What sign_proposals() has had signed. Nobody is asked for these again.
@@ -21,6 +22,8 @@ struct Signers {
 
   // The key with which the administrator asks for a signature. None: the home's default.
   std::optional<Path> requester_key() const;
+  // `typed`, with that key where neither they nor the home have another way to ask.
+  Credentials credentials(const home::Home& home, Credentials typed) const;
 };
 
 // Has several proposals signed, with one run of ssh-keygen for each key and role, and adds them to

@@ -13,7 +13,8 @@ namespace {
 std::string next_subject(std::string subject) {
   std::size_t end = std::string::npos;
   for (std::size_t begin = 0, at = 0; at <= subject.size(); ++at) {
-    if (at < subject.size() && subject[at] == '\\') ++at;
+    if (at < subject.size() && subject[at] == '\\')
+      ++at;
     else if (at == subject.size() || subject[at] == ',') {
       if (subject.compare(begin, 3, "CN=") == 0) end = at;
       begin = std::min(at + 2, subject.size());
@@ -217,7 +218,8 @@ CommandResult<EpochRecord> create_root_like(Client& client, const RootParams& pa
   QUORATE_TRY(const RootParams like, params_like(params, model, pinned, client.roster()));
   const auto made = std::ranges::find(pinned, like.name, &EpochRecord::root);
   if (made != pinned.end()) {
-    QUORATE_TRY(const Identities members, identities_of(client.roster(), like.members, "--members"));
+    QUORATE_TRY(const Identities members,
+                identities_of(client.roster(), like.members, "--members"));
     if (made->purpose != model.purpose || made->algorithm() != model.algorithm() ||
         !has_members(made->members, like.threshold.value_or(0), members))
       return usage("there is a root " + like.name + " already, which is not like " + old,

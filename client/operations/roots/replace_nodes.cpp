@@ -1,0 +1,281 @@
+#include "client/operations/roots/replace_nodes.h"
+
+#include <algorithm>
+
+#include "client/home/learned.h"
+#include "client/operations/base/roster_changes.h"
+#include "client/operations/roots/certify.h"
+#include "client/operations/roots/reshare.h"
+#include "client/operations/trust/renew_bundle.h"
+#include "crypto/base/printable.h"
+
+namespace quorate::operations {
+namespace {
+
+struct TypedReplacements {
+  std::vector<Replacement> all;
+  std::vector<NodeEntries> files;
+};
+
+// A node that has left may be gone from the roster, and is then shown by the beginning of its key.
+CommandResult<ed25519::Point> typed_leaver(const Client& client, const std::string& typed,
+                                           const std::vector<EpochRecord>& pinned) {
+  if (const home::RosterNode* const node = client.roster().find(typed)) return node->identity;
+  for (const EpochRecord& record : pinned) {
+    for (const ed25519::Point& member : identities_of(record.members)) {
+      if (node_name(client.roster(), member) == typed) return member;
+    }
+  }
+  QUORATE_TRY(const home::Roster written, home::load_roster(client.home().roster()));
+  const home::Learned learned = home::load_learned(client.home(), written);
+  if (const auto found = learned.removed.find(typed); found != learned.removed.end())
+    return found->second;
+  return usage("--replace names \"" + printable(typed) + "\", which is not in the roster",
+               "`quorate root show ROOT` shows a root's members as --replace takes them");
+}
+
+CommandResult<ed25519::Point> typed_newcomer(const Client& client, const std::string& typed,
+                                             std::vector<NodeEntries>& files) {
+  if (const home::RosterNode* const node = client.roster().find(typed)) return node->identity;
+  if (!home::is_there(typed)) {
+    return usage("\"" + printable(typed) + "\" is neither a node of the roster nor a file",
+                 "give the card that `quorate-node card DIR` writes on the new node's machine");
+  }
+  QUORATE_TRY(NodeEntries entries, read_node_entries(typed));
+  if (entries.nodes.size() != 1)
+    return usage(printable(typed) + " must be the card of exactly one node");
+  files.push_back(std::move(entries));
+  return files.back().nodes.front().identity;
+}
+
+CommandResult<TypedReplacements> typed_replacements(const Client& client,
+                                                    const std::vector<std::string>& words,
+                                                    const std::vector<EpochRecord>& pinned) {
+  TypedReplacements typed;
+  std::set<ed25519::Point> named;
+  for (const std::string& word : words) {
+    const std::size_t mark = word.find('=');
+    if (mark == std::string::npos || mark == 0 || mark + 1 == word.size())
+      return usage("--replace takes OLD=NEW, not \"" + printable(word) + "\"",
+                   "such as --replace charlie=delta.card");
+    QUORATE_TRY(const ed25519::Point leaves, typed_leaver(client, word.substr(0, mark), pinned));
+    QUORATE_TRY(const ed25519::Point comes,
+                typed_newcomer(client, word.substr(mark + 1), typed.files));
+    if (!named.insert(leaves).second || !named.insert(comes).second)
+      return usage("--replace names a node twice");
+    typed.all.push_back({leaves, comes});
+  }
+  return typed;
+}
+
+// What the leavers say alone is not heard: they could make up roots to keep the command from ending well.
+std::optional<CommandError> unproven_roots(const Survey& survey,
+                                           const std::vector<EpochRecord>& pinned,
+                                           const std::vector<Replacement>& replacements) {
+  std::set<std::string> names;
+  for (const driver::NodeDescription& answer : survey.answers) {
+    if (!answer.description ||
+        std::ranges::count(replacements, answer.node.identity, &Replacement::leaves) > 0)
+      continue;
+    for (const driver::DescribedRoot& root : answer.description->roots) {
+      const bool has_leaver = std::ranges::any_of(replacements, [&](const Replacement& one) {
+        return root.record.members.find(one.leaves) != nullptr;
+      });
+      if (has_leaver && root.state != "retired" && root.state != "removed" &&
+          std::ranges::count(pinned, root.record.root_id(), &EpochRecord::root_id) == 0)
+        names.insert(root.record.root);
+    }
+  }
+  if (names.empty()) return std::nullopt;
+  return command_error({Code::too_few_nodes,
+                        "too few nodes vouch for these roots, so they keep "
+                        "their members: " +
+                            joined(names)},
+                       "run the same command again when their members answer, or in a home that "
+                       "knows them")
+      .value();
+}
+
+ReshareParams reshare_of(const Client& client, const ReplaceParams& params,
+                         const RootsToChange::Root& root) {
+  ReshareParams one;
+  one.name = root.record.root;
+  one.threshold = root.record.members.threshold;
+  for (const ed25519::Point& node : root.members)
+    one.members.push_back(node_name(client.roster(), node));
+  one.left_behind = params.left_behind;
+  one.signers = params.signers;
+  one.is_without_handover = params.is_without_handover;
+  one.is_one_of_several = true;
+  return one;
+}
+
+// The first failure is the command's; the others are shown as well, unless they say the same.
+void report_failure(const Client& client, ReplacedNodes& out, CommandError why) {
+  if (!out.failure) {
+    out.failure = std::move(why);
+  } else if (why.what != out.failure->what) {
+    client.observer().explain(why);
+  }
+}
+
+CommandResult<CeremonyParams> prepare_root(Client& client, const ReplaceParams& params,
+                                           Survey& survey, const RootsToChange::Root& root) {
+  QUORATE_TRY(const ceremony_leader::Base base, find_base(client, survey, root.record.root));
+  return prepare_reshare(client, reshare_of(client, params, root), survey, base);
+}
+
+CommandResult<Done> settle_root(Client& client, const Survey& survey, const EpochRecord& record) {
+  QUORATE_CHECK(settle_reshare(client, survey, record));
+  // The earlier run may have ended between the hand-over and this.
+  if (const CommandResult<Done> published = publish_again(client, record); !published)
+    client.observer().warn("warning: new members may lack the certificate of " + record.root +
+                           ": " + published.error().what);
+  return Done{};
+}
+
+CommandResult<Done> reshare_each(Client& client, ReplaceParams& params, Survey& survey,
+                                 const RootsToChange& wanted, ReplacedNodes& out) {
+  std::vector<CeremonyParams> plans;
+  std::vector<std::size_t> places;  // of each plan in `wanted`, and in `out`
+  for (const RootsToChange::Root& root : wanted.roots) {
+    out.roots.push_back({root.record, ReplacedNodes::State::failed});
+    if (root.is_done) {
+      const CommandResult<Done> settled = settle_root(client, survey, root.record);
+      if (settled) out.roots.back().state = ReplacedNodes::State::done_before;
+      if (!settled) report_failure(client, out, settled.error());
+    } else if (CommandResult<CeremonyParams> plan = prepare_root(client, params, survey, root)) {
+      plans.push_back(*std::move(plan));
+      places.push_back(out.roots.size() - 1);
+    } else {
+      report_failure(client, out, plan.error());
+    }
+  }
+  QUORATE_TRY(std::vector<OpenCeremony> opened,
+              open_ceremonies(client, survey, plans, params.signers));
+  const auto lead = [&](std::size_t index) -> CommandResult<Done> {
+    const std::size_t place = places[index];
+    const ReshareParams one = reshare_of(client, params, wanted.roots[place]);
+    QUORATE_TRY(Reshared done, reshare_root(client, one));
+    client.observer().note(one.name + " is now held by " + joined(one.members));
+    out.roots[place] = {std::move(done.record), ReplacedNodes::State::reshared};
+    return Done{};
+  };
+  wait_for_operators(client, survey, params.signers, opened, params.patience, lead);
+  if (auto failure = failure_of(client, opened)) report_failure(client, out, *std::move(failure));
+  return Done{};
+}
+
+void tell_of_new_members(Client& client, const TypedReplacements& typed) {
+  std::vector<layout::Signed> cards;
+  for (const NodeEntries& file : typed.files)
+    cards.insert(cards.end(), file.cards.begin(), file.cards.end());
+  std::vector<std::string> silent = bring_cards(client, cards);
+  std::vector<std::string> leavers;
+  for (const Replacement& one : typed.all) {
+    const home::RosterNode* const node = client.roster().find(one.leaves);
+    if (node == nullptr) continue;
+    leavers.push_back(node->name);
+    std::erase(silent, node->name);
+  }
+  if (!silent.empty())
+    client.observer().warn("warning: these nodes can't tell clients of the new members yet: " +
+                           joined(silent) + "; run `quorate status` when they answer");
+  if (!leavers.empty()) pull_ledgers_of(client, leavers);
+}
+
+CommandResult<Done> name_members_in_bundle(Client& client, const ReplaceParams& params,
+                                           ReplacedNodes& out) {
+  QUORATE_TRY(const bool has_bundles, follow_own_bundles(client));
+  if (!has_bundles) return Done{};
+  RenewBundleParams renewal;
+  renewal.when = RenewBundleParams::When::outdated;
+  renewal.credentials = params.signers.credentials(client.home(), params.credentials);
+  QUORATE_TRY(const std::optional<PublishedBundle> bundle, renew_bundle(client, renewal));
+  if (bundle) out.bundle = bundle->version;
+  return Done{};
+}
+
+}  // namespace
+
+CommandResult<RootsToChange> roots_to_change(const home::Roster& roster, const Survey& survey,
+                                             const std::vector<EpochRecord>& pinned,
+                                             const std::vector<Replacement>& replacements) {
+  RootsToChange out;
+  std::set<ed25519::Point> used;
+  for (const EpochRecord& record : pinned) {
+    if (is_retired(roster, survey, record)) continue;
+    RootsToChange::Root root{record, identities_of(record.members), true};
+    bool is_concerned = false;
+    for (const Replacement& one : replacements) {
+      const bool has_leaver = record.members.find(one.leaves) != nullptr;
+      const bool has_newcomer = record.members.find(one.comes) != nullptr;
+      if (has_leaver && has_newcomer)
+        return usage(node_name(roster, one.comes) + " is a member of " + record.root +
+                         " already, so it can't take the place of " + node_name(roster, one.leaves),
+                     "`quorate root reshare " + record.root +
+                         " --threshold T --members A,B,...` gives that root any members");
+      if (!has_leaver && !has_newcomer) continue;
+      is_concerned = true;
+      used.insert(one.leaves);
+      root.is_done = root.is_done && !has_leaver;
+      std::ranges::replace(root.members, one.leaves, one.comes);
+    }
+    if (is_concerned) out.roots.push_back(std::move(root));
+  }
+  for (const Replacement& one : replacements) {
+    if (!used.contains(one.leaves))
+      return usage(node_name(roster, one.leaves) + " holds no share that could be replaced",
+                   "`quorate status` shows the roots and their members");
+  }
+  std::stable_partition(out.roots.begin(), out.roots.end(), [](const RootsToChange::Root& root) {
+    return root.record.purpose == "revocation";
+  });
+  return out;
+}
+
+CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params) {
+  if (!client.options().nodes.empty())
+    return usage("--replace can't take --nodes: every member of each root has to be asked");
+  QUORATE_TRY(Survey survey, take_survey(client));
+  QUORATE_CHECK(client.learn_roots(survey.answers));
+  if (!params.root.empty()) QUORATE_CHECK(client.newest_root(params.root, survey.answers));
+  QUORATE_TRY(std::vector<EpochRecord> pinned, client.roots());
+  if (pinned.empty()) {
+    Identities all;
+    for (const driver::NodeDescription& answer : survey.answers)
+      all.push_back(answer.node.identity);
+    QUORATE_CHECK(check_present(client.roster(), survey, all,
+                                "`quorate status` shows which nodes answer, and what is wrong"));
+  }
+  QUORATE_TRY(const TypedReplacements typed,
+              typed_replacements(client, params.replacements, pinned));
+  const bool has_bundle_root = std::ranges::count(pinned, "bundle", &EpochRecord::purpose) > 0;
+  if (!params.root.empty())
+    std::erase_if(pinned, [&](const EpochRecord& one) { return one.root != params.root; });
+  QUORATE_TRY(const RootsToChange wanted,
+              roots_to_change(client.roster(), survey, pinned, typed.all));
+  if (!typed.files.empty()) QUORATE_CHECK(add_nodes(client, {typed.files}));
+  // Learning has brought certificates to nodes that were behind, and the roster may be longer.
+  QUORATE_TRY(survey, take_survey(client));
+
+  ReplacedNodes out;
+  QUORATE_CHECK(reshare_each(client, params, survey, wanted, out));
+  if (params.root.empty()) {
+    if (auto unproven = unproven_roots(survey, pinned, typed.all))
+      report_failure(client, out, *std::move(unproven));
+  }
+  const auto has_succeeded = [](const ReplacedNodes::Root& root) {
+    return root.state != ReplacedNodes::State::failed;
+  };
+  if (std::ranges::any_of(out.roots, has_succeeded)) tell_of_new_members(client, typed);
+  if (out.failure || params.skips_bundle || !has_bundle_root) return out;
+  if (const CommandResult<Done> named = name_members_in_bundle(client, params, out); !named) {
+    out.failure = named.error();
+    out.failure->what =
+        "the roots have their new members, but no trust bundle says so: " + out.failure->what;
+  }
+  return out;
+}
+
+}  // namespace quorate::operations
