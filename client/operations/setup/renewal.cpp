@@ -1,0 +1,72 @@
+#include "client/operations/setup/renewal.h"
+
+#include <algorithm>
+
+#include "client/operations/revocation/krl.h"
+#include "client/operations/revocation/revoke.h"
+#include "client/operations/roots/survey.h"
+#include "client/operations/trust/renew_bundle.h"
+
+namespace quorate::operations {
+
+CommandResult<Done> make_public_folder(const Path& folder) {
+  std::error_code failed;
+  std::filesystem::create_directories(folder, failed);
+  if (!failed) return Done{};
+  return command_error({Code::io, "can't make " + folder.string() + ": " + failed.message()});
+}
+
+CommandResult<std::uint64_t> renew_lists(Client& client, const RenewalParams& params) {
+  RevokeParams renewal{};
+  renewal.signing = {params.root, "", params.credentials};
+  renewal.to = params.to;
+  QUORATE_TRY(const Revocation renewed, revoke(client, renewal));
+  const CommandResult<MadeKrl> krl =
+      make_krl(client, {renewed.root.root, "", params.credentials, params.to, true});
+  if (renewed.failure) return tl::unexpected(*renewed.failure);
+  if (!krl) return tl::unexpected(krl.error());
+  // revoke() only warns of a CRL that this home never had.
+  for (const EpochRecord& record : renewed.outcome.x509_roots) {
+    if (std::ranges::count(renewed.crls, record.root, &WrittenCrl::root) > 0) continue;
+    return rejection(std::string(name(Code::requester_not_allowed)),
+                     "the list and the KRL are signed, but the CRL of " + record.root + " is not",
+                     "have the operators allow it in a profile with statement = \"crl\", and run "
+                     "the same command again");
+  }
+  return krl->number;
+}
+
+CommandResult<Done> prepare_timer(const ClientOptions& options, const Observer& observer,
+                                  const std::optional<NodeEntries>& nodes, const Path& to) {
+  QUORATE_TRY(const home::Home home,
+              home::Home::locate(options.home, home::Environment::of_process()));
+  if (!home::is_there(home.identity()))
+    return usage(home.folder().string() + " is not the home of a timer yet",
+                 "as that folder's owner, run `quorate join timer --timer --home " +
+                     home.folder().string() +
+                     "`, and have each operator admit its card with --group timers");
+  if (nodes) QUORATE_CHECK(add_to_roster(home, {{*nodes}}));
+  if (!home::is_there(home.roster()))
+    return usage("the timer has no roster yet",
+                 "add --from with the folder that `quorate setup roots` wrote");
+  QUORATE_TRY(Client client, Client::open(options, observer));
+  QUORATE_TRY(const Survey survey, take_survey(client));
+  QUORATE_CHECK(client.learn_roots(survey.answers));
+  QUORATE_TRY(const std::vector<EpochRecord> roots, client.roots());
+  if (std::ranges::count(roots, "revocation", &EpochRecord::purpose) == 0) {
+    Identities all;
+    for (const driver::NodeDescription& answer : survey.answers)
+      all.push_back(answer.node.identity);
+    QUORATE_CHECK(check_present(client.roster(), survey, all,
+                                "a node answers the timer once its operator has run `quorate-node "
+                                "admit DIR CARD --group timers`"));
+    return usage("there is no root that signs revocation lists",
+                 "an administrator makes it with `quorate setup roots`");
+  }
+  QUORATE_CHECK(make_public_folder(to));
+  QUORATE_CHECK(follow_own_bundles(client));
+  QUORATE_CHECK(renew_lists(client, {"", {}, to}));
+  return Done{};
+}
+
+}  // namespace quorate::operations
