@@ -1,11 +1,7 @@
 #include "client/audit/texts.h"
 
-#include <unistd.h>
 #include <algorithm>
-#include <cerrno>
 #include <utility>
-
-#include <fcntl.h>
 
 #include "proto/statement/statement.h"
 
@@ -23,13 +19,11 @@ Hash hash_of(const Text& text) {
 
 Result<Texts> Texts::open(const Replica& replica) {
   Texts texts;
-  texts.path_ = replica.texts_file();
   QUORATE_CHECK(replica.read_texts([&](const Text& text, std::uint64_t offset) {
     texts.places_.push_back({hash_of(text), offset, text.text.size()});
   }));
   if (texts.places_.empty()) return texts;
-  texts.file_ = OpenFile(::open(texts.path_.c_str(), O_RDONLY | O_CLOEXEC));
-  if (texts.file_.number() < 0) return cannot("read", texts.path_.string());
+  QUORATE_TRY(texts.file_, home::FileReader::open(replica.texts_file(), 0));
   std::ranges::sort(texts.places_, {}, &Place::hash);
   return texts;
 }
@@ -38,25 +32,12 @@ void Texts::add(const std::vector<Text>& texts) {
   for (const Text& text : texts) added_.insert_or_assign(hash_of(text), text.text);
 }
 
-Result<Bytes> Texts::read(const Place& place) const {
-  Bytes text(place.size);
-  for (std::size_t done = 0; done < text.size();) {
-    const ssize_t got = ::pread(file_.number(), text.data() + done, text.size() - done,
-                                static_cast<off_t>(place.offset + done));
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return cannot("read", path_.string());
-    if (got == 0) return fail(Code::io, path_.string() + " ends too early");
-    done += static_cast<std::size_t>(got);
-  }
-  return text;
-}
-
 const Bytes* Texts::find(const Hash& veil) const {
   if (const auto found = added_.find(veil); found != added_.end()) return &found->second;
   if (const auto found = read_.find(veil); found != read_.end()) return &found->second;
   const auto place = std::ranges::lower_bound(places_, veil, {}, &Place::hash);
   if (place == places_.end() || place->hash != veil) return nullptr;
-  Result<Bytes> text = read(*place);
+  Result<Bytes> text = file_->read_at(place->offset, place->size);
   if (text) return &read_.emplace(veil, *std::move(text)).first->second;
   failure_ = text.error();
   return nullptr;

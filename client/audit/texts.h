@@ -20,7 +20,7 @@
 #include <vector>
 
 #include "client/audit/replica.h"
-#include "platform/open_file/open_file.h"
+#include "client/home/append_file.h"
 
 namespace quorate::audit {
 
@@ -45,11 +45,9 @@ class Texts {
     std::uint64_t offset;
     std::size_t size;
   };
-  Result<Bytes> read(const Place& place) const;
 
   std::map<Hash, Bytes> added_;
-  Path path_;
-  OpenFile file_;
+  std::optional<home::FileReader> file_;  // none without places
   std::deque<Place> places_;  // ascending by hash; a vector would need thrice the room to grow
   mutable std::map<Hash, Bytes> read_;
   mutable std::optional<Error> failure_;

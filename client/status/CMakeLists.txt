@@ -3,4 +3,4 @@ quorate_module(client/status
   SOURCES differences.cpp report.cpp shown.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony quorate::proto_record
          quorate::proto_status quorate::client_home quorate::client_driver quorate::proto_details
-  PRIVATE quorate::client_audit quorate::platform_text)
+  PRIVATE quorate::client_audit quorate::client_coordinator quorate::platform_text)

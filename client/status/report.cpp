@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/coordinator/own_name.h"
 #include "client/driver/updating_roots.h"
 #include "client/home/known_roots.h"
 #include "client/home/seen_ledgers.h"
@@ -265,9 +266,12 @@ SeenHeads see_heads(const home::Home& home, const home::Roster& roster,
   for (const driver::NodeDescription& answer : answers) {
     if (!answer.description || answer.description->checkpoint.empty()) continue;
     const home::RosterNode& node = answer.node;
-    heads.emplace(node.name,
-                  seen.see({node.name, record::origin_of(roster.quorum, node.name), node.identity},
-                           answer.description->checkpoint));
+    heads.emplace(
+        node.name,
+        seen.see({node.name,
+                  record::origin_of(roster.quorum, coordinator::own_name(node.name, node.identity)),
+                  node.identity},
+                 answer.description->checkpoint));
   }
   return heads;
 }

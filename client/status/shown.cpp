@@ -2,6 +2,7 @@
 
 #include "client/audit/cosigning.h"
 #include "client/audit/replica.h"
+#include "client/coordinator/own_name.h"
 #include "client/home/blames.h"
 #include "crypto/base/hex.h"
 
@@ -9,7 +10,9 @@ namespace quorate::status {
 namespace {
 
 audit::Node audited(const home::Roster& roster, const home::RosterNode& node) {
-  return {node.name, record::origin_of(roster.quorum, node.name), node.identity, node.cosigner};
+  return {node.name,
+          record::origin_of(roster.quorum, coordinator::own_name(node.name, node.identity)),
+          node.identity, node.cosigner};
 }
 
 // What does not hold is passed over: `quorate audit verify` says so.

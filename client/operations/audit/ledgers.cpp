@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/coordinator/own_name.h"
 #include "client/operations/audit/ledger_copies.h"
 #include "crypto/base/hex.h"
 #include "proto/record/checkpoint.h"
@@ -10,7 +11,9 @@
 namespace quorate::operations {
 
 audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node) {
-  return {node.name, record::origin_of(roster.quorum, node.name), node.identity, node.cosigner};
+  return {node.name,
+          record::origin_of(roster.quorum, coordinator::own_name(node.name, node.identity)),
+          node.identity, node.cosigner};
 }
 
 CommandResult<std::vector<audit::Replica>> open_replicas(const Client& client) {
