@@ -14,3 +14,8 @@ quorate_test(cores_rsa_signing_test
   SOURCES quorum_fixture.cpp rsa_signing_test.cpp
   LINK quorate::node_core quorate::client_ceremony_leader quorate::client_recording quorate::sim_node quorate::proto_ssh
        quorate::proto_signing)
+
+quorate_test(cores_clients_test
+  SOURCES guests_test.cpp inbox_test.cpp quorum_fixture.cpp reloading_test.cpp
+  LINK quorate::node_core quorate::node_cards quorate::client_ceremony_leader quorate::sim_node quorate::proto_ssh
+       quorate::proto_request quorate::proto_statement quorate_test_provider_key)

@@ -98,9 +98,8 @@ TEST_F(Ledgers, OfACertificateTheAuditorGetsTheStatementAndTheProfile) {
 }
 
 TEST_F(Ledgers, OnlyAuditorsAreShownTheLedger) {
-  const auto stranger = ed25519::SigningKey::draw(world_.entropy);
   const auto answer =
-      world_.hosts[0]->handle(stranger.public_key(), node::History{0, 1, 0}, world_.now());
+      world_.hosts[0]->handle(world_.add_client("plain"), node::History{0, 1, 0}, world_.now());
   EXPECT_EQ(code_of(*answer), Code::requester_not_allowed);
 }
 

@@ -1,6 +1,7 @@
 #include "tests/cores/quorum_fixture.h"
 
 #include "client/ceremony_leader/proposal.h"
+#include "crypto/base/hex.h"
 #include "proto/request/request.h"
 #include "sim/node/events.h"
 
@@ -30,6 +31,17 @@ statement = "revocation"
 life = "24h"
 requester = { groups = ["users"], evidence = "key" }
 )";
+}
+
+ed25519::Point QuorumFixture::add_client(const std::string& name) {
+  const ed25519::Point key = ed25519::SigningKey::draw(entropy).public_key();
+  const std::string entry =
+      "[[client]]\nname = '" + name + "'\nidentity = '" + to_hex(key.bytes()) + "'\n";
+  for (const auto& host : hosts) {
+    const auto loaded = host->reload_all(host->toml() + entry, host->policy(), now());
+    EXPECT_TRUE(loaded.has_value()) << loaded.error().message;
+  }
+  return key;
 }
 
 Bytes QuorumFixture::propose(const std::string& name, const std::string& purpose,

@@ -53,6 +53,18 @@ class Host {
     policy_ = std::move(policy);
     return core().reload(sim::read_policy(policy_, pinned_keys), now);
   }
+  Result<std::vector<std::string>> reload_all(std::string toml, std::string policy,
+                                              const node::Now& now) {
+    const auto read = [&]() -> Result<node::NodeFiles> {
+      QUORATE_TRY(config::NodeConfig config, config::parse(toml, "node.toml"));
+      QUORATE_TRY(node::PolicyFiles files, sim::read_policy(policy, pinned_keys));
+      return node::NodeFiles{std::move(config), std::move(files)};
+    };
+    QUORATE_TRY(std::vector<std::string> needs_restart, core().reload_all(read(), now));
+    toml_ = std::move(toml);
+    policy_ = std::move(policy);
+    return needs_restart;
+  }
   const std::string& policy() const { return policy_; }
   // Nothing: it waits for a provider's keys.
   std::optional<node::Answer> handle(const ed25519::Point& client, node::Ask ask,
@@ -116,6 +128,9 @@ class QuorumFixture {
   node::Answer ask(std::size_t host, node::Ask what) {
     return hosts[host]->handle(desk.public_key(), std::move(what), now()).value();
   }
+
+  // A further client of every node, without roles. It belongs to the person of its name.
+  ed25519::Point add_client(const std::string& name);
 
   Bytes propose(const std::string& name, const std::string& purpose, std::uint16_t threshold);
   // Leads the ceremony with the client's core. nullopt where it failed.

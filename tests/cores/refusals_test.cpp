@@ -191,9 +191,9 @@ TEST_F(Refusals, WhoAsksForPairsWithoutEndHasToWait) {
   const node::Answer busy = world_.ask(0, most);
   ASSERT_EQ(code_of(busy), Code::busy);
   EXPECT_GE(std::get<node::Refused>(busy).refusal.wait_s, 1U);
-  const auto other = ed25519::SigningKey::draw(world_.entropy);
+  const ed25519::Point other = world_.add_client("other");
   EXPECT_TRUE(std::holds_alternative<node::Commitments>(
-      *world_.hosts[0]->handle(other.public_key(), most, world_.now())));
+      *world_.hosts[0]->handle(other, most, world_.now())));
   world_.clock_ms += 1'000;
   EXPECT_TRUE(std::holds_alternative<node::Commitments>(world_.ask(0, most)));
 }
@@ -201,9 +201,9 @@ TEST_F(Refusals, WhoAsksForPairsWithoutEndHasToWait) {
 TEST_F(Refusals, NoncePairOfAnotherClient) {
   const Bytes request = world_.request_for(file(), world_.requester);
   const auto pairs = world_.commitments(*files_, {0, 1});
-  const auto other = ed25519::SigningKey::draw(world_.entropy);
+  const ed25519::Point other = world_.add_client("other");
   const node::Answer answer = *world_.hosts[0]->handle(
-      other.public_key(), node::SignAsk{request, files_->root_id(), 1, pairs}, world_.now());
+      other, node::SignAsk{request, files_->root_id(), 1, pairs}, world_.now());
   EXPECT_EQ(code_of(answer), Code::nonce_unknown);
 }
 
@@ -259,11 +259,10 @@ TEST_F(Refusals, ClockThatFellBehindTheLastRecord) {
 
 TEST_F(Refusals, CeremoniesOnlyForOperatorsAndAdministrators) {
   const Bytes proposal = world_.propose("more", "file", 2);
-  const auto stranger = ed25519::SigningKey::draw(world_.entropy);
+  const ed25519::Point plain = world_.add_client("plain");
   const Bytes word = world_.administrator.sshsig("quorate-proposal", proposal);
-  EXPECT_EQ(code_of(*world_.hosts[0]->handle(stranger.public_key(),
-                                             ceremony::Ask(ceremony::ask::Open{proposal, {word}}),
-                                             world_.now())),
+  EXPECT_EQ(code_of(*world_.hosts[0]->handle(
+                plain, ceremony::Ask(ceremony::ask::Open{proposal, {word}}), world_.now())),
             Code::administrators_missing);
   EXPECT_EQ(code_of(world_.ask(0, ceremony::Ask(ceremony::ask::Open{proposal, {}}))),
             Code::administrators_missing);

@@ -2,6 +2,8 @@
 
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
+#include "proto/wire/details.h"
+#include "proto/wire/letters.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {
@@ -18,6 +20,16 @@ void answer(ByteView input) {
       same(wire::encode(wire::message_of((*pairs)[i])),
            wire::encode(messages[static_cast<int>(i)]));
     }
+  }
+  if (const auto told = wire::decode(answer->description().details())) {
+    QUORATE_INVARIANT(wire::decode(wire::message_of(*told)).value() == *told);
+  } else {
+    refused(told.error(), {Code::malformed, Code::too_large});
+  }
+  if (const auto waiting = wire::decode(answer->letters())) {
+    QUORATE_INVARIANT(wire::decode(wire::message_of(*waiting)).has_value());
+  } else {
+    refused(waiting.error(), {Code::malformed, Code::too_large});
   }
   if (const auto partial = wire::decode(answer->partial().partial())) {
     same(wire::encode(wire::message_of(*partial)), wire::encode(answer->partial().partial()));
