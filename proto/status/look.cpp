@@ -53,8 +53,8 @@ svg .yes { fill: var(--bar); } svg .no { fill: var(--bad); } svg .floor { fill: 
 .rows span { overflow-wrap: anywhere; }
 .late main { opacity: .55; }
 @media (max-width: 40rem) {
-  .rows li { grid-template-columns: 5rem 4.5rem 1fr; }
-  .rows li span:nth-child(4) { grid-column: 2 / -1; }
+  .rows li { grid-template-columns: 5rem 1fr; }
+  .rows li span:nth-child(n+3) { grid-column: 2 / -1; }
 }
 )";
 

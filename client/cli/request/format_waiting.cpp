@@ -55,8 +55,9 @@ std::string format_waiting(const std::vector<letters::Summary>& requests, std::u
   std::string text;
   for (const letters::Summary& one : requests) {
     text += letters::short_id(one.id) + "  " + padded(inbox::name(one.state), 7) + "  " +
-            one.requester.value_or("somebody") + ", " + relative(one.since, now_s) + ", for " +
-            one.root + ": " + one.what + "\n  " + format_answers(one, now_s) + "\n";
+            one.requester.value_or("somebody") + ", " +
+            relative(std::min(one.since, now_s - 1), now_s) + ", for " + one.root + ": " +
+            one.what + "\n  " + format_answers(one, now_s) + "\n";
   }
   const auto has = [&](inbox::State state) {
     return std::ranges::count(requests, state, &letters::Summary::state) > 0;

@@ -33,6 +33,7 @@ std::string formatted(const coordinator::ReportedVerdict& verdict) {
 
 std::string formatted(const NodeOutcome& node) {
   std::string text = node.reason.empty() ? node.code : node.code + ": " + node.reason;
+  if (node.reason.starts_with(node.code + ": ")) text = node.reason;
   const std::string verdict = node.verdict ? formatted(*node.verdict) : "";
   if (!verdict.empty()) text += " (" + verdict + ")";
   if (!node.evidence.empty()) text += "; the proof is in " + node.evidence;

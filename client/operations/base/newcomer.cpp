@@ -20,6 +20,7 @@ CommandError for_newcomer(CommandError error, const driver::Unknown& unknown) {
   const std::string send = std::string("send ") + (is_one ? "its operator" : "their operators") +
                            " the card that `quorate join NAME` prints";
   if (unknown.is_known_elsewhere) {
+    if (error.exit == Exit::too_few && !is_one) error.what = who_does_not + "; " + error.what;
     error.next = who_does_not + ": " + send + (error.next.empty() ? "" : "; also, " + error.next);
     return error;
   }

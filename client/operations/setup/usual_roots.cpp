@@ -263,7 +263,12 @@ CommandResult<SetUpRoots> set_up_roots(Client& client, UsualRootsParams params) 
   if (deals) generated.pop_back();
   QUORATE_CHECK(create_missing(client, survey, params, generated));
   if (!generated.empty()) params.signers.administrator_signatures.clear();  // they were for those
-  if (deals) QUORATE_CHECK(create_missing(client, survey, params, {missing.back()}));
+  if (deals) {
+    // This brings each node its partners' cards, so that its operator sees their names.
+    QUORATE_TRY(survey, take_survey(client));
+    QUORATE_CHECK(client.learn_roots(survey.answers));
+    QUORATE_CHECK(create_missing(client, survey, params, {missing.back()}));
+  }
 
   QUORATE_TRY(survey, take_survey(client));
   for (const RootParams& root : wanted) {

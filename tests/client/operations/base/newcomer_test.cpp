@@ -24,6 +24,11 @@ TEST(ANewcomersError, StaysWhereOtherNodesKnowTheComputer) {
   EXPECT_TRUE(shown.next.ends_with("list them")) << shown.next;
 }
 
+TEST(ANewcomersError, BeginsWithTheOperatorsWhoHaveYetToAdmitThem) {
+  EXPECT_EQ(for_newcomer(root_not_found(), {{"bravo", "charlie"}, true}).what,
+            "bravo, charlie don't know this computer yet; no such root");
+}
+
 TEST(ANewcomersError, OfAnotherCauseIsLeftAlone) {
   EXPECT_EQ(for_newcomer(usage("no such file").value(), {{"alpha", "bravo"}}).what, "no such file");
   EXPECT_EQ(for_newcomer(root_not_found(), {}).what, "no such root");
