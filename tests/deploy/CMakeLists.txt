@@ -7,6 +7,7 @@ foreach(test alerts examples image socket sshd units walkthrough)
   set_tests_properties(deploy_${test}_test PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 300 LABELS "end_to_end;heavy")
 endforeach()
 set_tests_properties(deploy_sshd_test PROPERTIES LABELS end_to_end)
+set_tests_properties(deploy_walkthrough_test PROPERTIES TIMEOUT 1200)  # it deals an RSA key of 3072 bits
 add_test(NAME deploy_notify_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/notify_test.py)
 set_tests_properties(deploy_notify_test PROPERTIES TIMEOUT 120 LABELS end_to_end)
 add_test(NAME deploy_install_test

@@ -136,8 +136,8 @@ class Machine:
                                capture_output=True, text=True, check=False).stdout.split()
         return int(found[0]) if found else None
 
-    def run(self, command, check=True, user="root", stdin=None):
-        """Runs the line with bash, as a person who logged in to the machine."""
+    def words_for(self, command, user="root"):
+        """What runs the line with bash, as a person who logged in to the machine."""
         home = "/root" if user == "root" else f"/home/{user}"
         # A leak checker can't look into a process that forbids others to, unless root runs it.
         line = ["nsenter", "--all", "--target", str(self.pid), "env", "-i", "ASAN_OPTIONS=detect_leaks=0",
@@ -145,8 +145,10 @@ class Machine:
                 f"HOME={home}", f"USER={user}"]
         if user != "root":
             line += ["runuser", "-u", user, "--"]
-        line += ["bash", "-c", f"cd {home} && {command}"]
-        done = subprocess.run(line, capture_output=True, text=True, check=False, input=stdin,
+        return line + ["bash", "-c", f"cd {home} && {command}"]
+
+    def run(self, command, check=True, user="root", stdin=None):
+        done = subprocess.run(self.words_for(command, user), capture_output=True, text=True, check=False, input=stdin,
                               timeout=PATIENCE_S * 2)
         if check and done.returncode != 0:
             raise RuntimeError(f"{self.name}: {command}\nends with {done.returncode}:\n"
