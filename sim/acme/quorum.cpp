@@ -1,11 +1,10 @@
 #include "sim/acme/quorum.h"
 
-#include <deque>
-
 #include "client/ceremony_leader/proposal.h"
 #include "crypto/base/invariant.h"
 #include "proto/x509/subject.h"
 #include "sim/actors/person.h"
+#include "sim/node/at_once.h"
 #include "sim/node/events.h"
 #include "sim/node/files.h"
 
@@ -120,20 +119,11 @@ void Quorum::create_root() {
     plan.names.emplace(party.number, node_name(hosts.at(party.number)));
   }
 
-  // Every member answers at once, so the leader needs no timer.
   const ed25519::Point desk = identity_of(scene_.seed, "desk").public_key();
-  leader::Leader core = leader::Leader::make(std::move(plan)).value();
-  for (std::deque<leader::Event> events{leader::Start{leader::Begin::anew}}; !root_;
-       events.pop_front()) {
-    QUORATE_INVARIANT(!events.empty());
-    for (const leader::Action& action : core.handle(0, events.front())) {
-      if (const auto* send = std::get_if<leader::Send>(&action)) {
-        events.push_back(
-            ceremony_event(send->member, ask_as(hosts.at(send->member), desk, send->ask).value()));
-      }
-      if (const auto* finished = std::get_if<leader::Finished>(&action)) root_ = finished->record;
-    }
-  }
+  const auto carry = [&](const leader::Send& send) {
+    return ceremony_event(send.member, ask_as(hosts.at(send.member), desk, send.ask).value());
+  };
+  root_ = lead_at_once(std::move(plan), carry).value();
 }
 
 void Quorum::start(Host host) {

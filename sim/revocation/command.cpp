@@ -8,6 +8,7 @@
 #include "client/driver/catching_up.h"
 #include "client/driver/connected_nodes.h"
 #include "node/codec/codec.h"
+#include "sim/node/at_once.h"
 #include "sim/revocation/requests.h"
 
 namespace quorate::sim::lists {
@@ -16,7 +17,7 @@ namespace v1 = wire::v1;
 
 namespace {
 
-// Of a coordinator or a search for epochs, by their own clocks.
+// Of a search for epochs, by its own clock.
 constexpr std::uint64_t patience_ms = 10'000;
 
 Step step_of(const v1::Ask& message) {
@@ -44,32 +45,20 @@ Error error_of(const coordinator::Report& report) {
 Result<Bytes> coordinate(Command& command, Quorum& quorum, coordinator::Task task,
                          const Bytes& request) {
   const EpochRecord root = task.record;
-  coordinator::Latencies latencies;
-  QUORATE_TRY(auto core, coordinator::Coordinator::make(std::move(task), latencies));
-  std::deque<coordinator::Event> events{coordinator::Start{}};
-  const auto carry = [&](frost::Identifier index, const v1::Ask& message) {
+  const auto carry = [&](frost::Identifier index, const v1::Ask& message) -> coordinator::Event {
     const auto answer = command.send(quorum.host_of(root.members.find(index)->identity), message);
-    events.push_back(answer ? driver::signing_event(root, index, *answer)
-                            : coordinator::Lost{index, answer.error().message});
+    return answer ? driver::signing_event(root, index, *answer)
+                  : coordinator::Lost{index, answer.error().message};
   };
-  std::optional<std::uint64_t> wake_ms;
-  for (std::uint64_t time_ms = 0;; events.pop_front()) {
-    if (events.empty()) {
-      time_ms = std::max(time_ms, std::exchange(wake_ms, {}).value_or(patience_ms));
-      events.push_back(time_ms < patience_ms ? coordinator::Event(coordinator::Tick{})
-                                             : coordinator::Deadline{});
-    }
-    for (const coordinator::Action& action : core.handle(time_ms, events.front())) {
-      if (const auto* commit = std::get_if<coordinator::AskCommitments>(&action))
-        carry(commit->node, driver::commit_ask(root));
-      if (const auto* sign = std::get_if<coordinator::AskToSign>(&action))
-        carry(sign->node, driver::signing_ask(root, request, *sign));
-      if (const auto* wake = std::get_if<coordinator::WakeAt>(&action)) wake_ms = wake->time_ms;
-      if (const auto* done = std::get_if<coordinator::Finished>(&action)) return done->signature;
-      if (const auto* failed = std::get_if<coordinator::Failed>(&action))
-        return tl::unexpected(error_of(failed->report));
-    }
-  }
+  const Signers signers{[&](const coordinator::AskCommitments& one) {
+                          return carry(one.node, driver::commit_ask(root));
+                        },
+                        [&](const coordinator::AskToSign& one) {
+                          return carry(one.node, driver::signing_ask(root, request, one));
+                        }};
+  auto signature = sign_at_once(std::move(task), signers);
+  if (!signature) return tl::unexpected(error_of(signature.error()));
+  return *std::move(signature);
 }
 
 }  // namespace
