@@ -59,6 +59,12 @@ constexpr std::array properties = {
     Property{"P19",
              "lists live: once all is well, no member waits, and a keeper with an empty home "
              "renews, gets each CRL and revokes"},
+    Property{"P20",
+             "admitted and approved: no signature for somebody whom fewer than t operators admit, "
+             "and none without its approvals"},
+    Property{"P21",
+             "no node's word alone: a client takes no forged card, letter or offer of a login"},
+    Property{"P22", "letters last: what an inbox has acknowledged is there after a crash"},
     Property{"crash", "no run may end the process"},
 };
 
@@ -104,6 +110,7 @@ std::string lines_of_counts(const std::map<std::string, std::uint64_t>& counts) 
 
 std::string shape_of(const RunPlan& plan) {
   if (plan.is_of_acme) return "orders by ACME, and a hostile front end";
+  if (plan.is_of_people) return "people who come and go, and hostile operators";
   if (plan.is_of_revocation) return "revocations and hand-overs";
   std::ostringstream out;
   out << plan.threshold << " of " << plan.nodes << " nodes, " << plan.liars

@@ -95,6 +95,7 @@ struct SwarmCommand {
     if (options.overrides.rsa) words += " --rsa";
     if (options.overrides.revocation) words += " --revocation";
     if (options.overrides.acme) words += " --acme";
+    if (options.overrides.people) words += " --people";
     if (!bug.empty()) words += " --plant " + bug;
     return "what happened there: " + words + "\n";
   }
@@ -164,6 +165,8 @@ void add_run(CLI::App& app, Action& action) {
       "--rsa", [arguments] { arguments->overrides.rsa = true; }, "as for swarm");
   command->add_flag("--revocation", arguments->overrides.revocation, "as for swarm");
   command->add_flag("--acme", arguments->overrides.acme, "as for swarm")->excludes("--revocation");
+  command->add_flag("--people", arguments->overrides.people, "as for swarm")
+      ->excludes("--revocation", "--acme");
   command->add_flag("--twice", arguments->twice,
                     "run it twice, and name the first event that differs");
   command->add_option("--plant", arguments->bug, "with this planted bug");
@@ -199,6 +202,10 @@ void add_swarm(CLI::App& app, Action& action) {
       ->add_flag("--acme", arguments->options.overrides.acme,
                  "order by ACME beside a hostile front end, in runs of their own kind (P15, P16)")
       ->excludes("--requests", "--epochs", "--rsa", "--revocation");
+  command
+      ->add_flag("--people", arguments->options.overrides.people,
+                 "admit, dismiss, approve, log in and move, in runs of their own kind (P20 to P22)")
+      ->excludes("--requests", "--epochs", "--rsa", "--revocation", "--acme");
   command->add_flag("--stop", arguments->options.stops_at_first, "stop at the first failure");
   command->add_option("--plant", arguments->bug, "with this planted bug");
   arguments->progress.add_to(*command);

@@ -75,7 +75,8 @@ struct RunPlan {
   bool has_rsa = false;
   // A run of sim/revocation, which needs nothing of the plan but its seed.
   bool is_of_revocation = false;
-  bool is_of_acme = false;  // the same for sim/acme
+  bool is_of_acme = false;    // the same for sim/acme
+  bool is_of_people = false;  // and for sim/people
 
   // With those that are no members at first.
   std::size_t machines() const { return nodes + (has_epochs ? 2 : 0); }
@@ -101,6 +102,7 @@ struct Overrides {
   std::optional<bool> rsa;  // no seed draws it
   bool revocation = false;  // then no other counts
   bool acme = false;        // nor then
+  bool people = false;      // nor then
 
   bool is_empty() const;
   friend bool operator==(const Overrides&, const Overrides&) = default;

@@ -11,6 +11,7 @@
 #include "sim/run/doorstep.h"
 #include "sim/run/interior.h"
 #include "sim/run/observer.h"
+#include "sim/run/people_runs.h"
 #include "sim/run/revocation_runs.h"
 #include "sim/run/rsa_roots.h"
 #include "sim/run/visits.h"
@@ -468,6 +469,7 @@ RunResult simulate(const RunPlan& plan, const RunOptions& options) {
   begin_run(plan.seed);
   if (plan.is_of_revocation) return simulate_revocations(plan.seed, options);
   if (plan.is_of_acme) return simulate_acme(plan.seed, options);
+  if (plan.is_of_people) return simulate_people(plan.seed, options);
   return Run(plan, options).go();
 }
 
