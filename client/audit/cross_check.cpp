@@ -33,8 +33,9 @@ std::uint64_t distance(std::uint64_t a, std::uint64_t b) { return a > b ? a - b 
 
 class CrossCheck {
  public:
-  CrossCheck(const std::vector<Witness>& witnesses, const std::vector<ceremony::EpochRecord>& roots)
-      : witnesses_(witnesses) {
+  CrossCheck(const std::vector<Witness>& witnesses, const std::vector<ceremony::EpochRecord>& roots,
+             const std::set<ed25519::Point>& retired)
+      : witnesses_(witnesses), retired_(retired) {
     for (const ceremony::EpochRecord& root : roots)
       roots_[root.root_id()].emplace(root.members.epoch, &root);
   }
@@ -149,8 +150,11 @@ class CrossCheck {
                        std::to_string(needed) + " are needed";
     if (!refused.empty()) what += "; " + joined(refused) + " refused it";
     if (!silent.empty()) what += "; there is no record of it at " + joined(silent);
-    find(Kind::too_few_ledgers,
-         what + ": it came to nothing, or a node signed without writing it down", entries);
+    what += ": it came to nothing, or a node signed without writing it down";
+    const auto has_left = [&](const ed25519::Point& node) { return retired_.contains(node); };
+    if (std::ranges::any_of(unread(counts.front(), time_ms), has_left))
+      what += ", or the record is with a retired node whose ledger was not pulled since";
+    find(Kind::too_few_ledgers, std::move(what), entries);
   }
 
   // Without those that approved it, before or afterwards.
@@ -173,19 +177,26 @@ class CrossCheck {
     return refusing;
   }
 
-  // Enough other members' ledgers are not here, or were last pulled before that time.
-  bool may_be_elsewhere(const EpochCount& counted, std::uint64_t time_ms) const {
-    const ceremony::EpochRecord& root = *counted.record;
-    std::size_t open = counted.approved.size();
-    for (const ceremony::Member& member : root.members.members) {
+  // The members that may have an approval which is not here: their ledgers were never pulled, or
+  // last before that time.
+  std::vector<ed25519::Point> unread(const EpochCount& counted, std::uint64_t time_ms) const {
+    std::vector<ed25519::Point> out;
+    for (const ceremony::Member& member : counted.record->members.members) {
       const auto witness = std::ranges::find_if(
           witnesses_, [&](const Witness& other) { return other.node.identity == member.identity; });
       if (witness == witnesses_.end() || (!counted.approved.contains(member.identity) &&
                                           witness->pulled_at_s * 1000 < time_ms + clock_skew_ms)) {
-        ++open;
+        out.push_back(member.identity);
       }
     }
-    return open >= root.members.threshold;
+    return out;
+  }
+
+  // A later pull may bring enough approvals.
+  bool may_be_elsewhere(const EpochCount& counted, std::uint64_t time_ms) const {
+    std::vector<ed25519::Point> open = unread(counted, time_ms);
+    std::erase_if(open, [&](const ed25519::Point& node) { return retired_.contains(node); });
+    return counted.approved.size() + open.size() >= counted.record->members.threshold;
   }
 
   struct Common {
@@ -263,6 +274,7 @@ class CrossCheck {
   }
 
   const std::vector<Witness>& witnesses_;
+  const std::set<ed25519::Point>& retired_;
   std::map<ByteArray<32>, Epochs> roots_;
   CrossReport report_;
 };
@@ -270,8 +282,9 @@ class CrossCheck {
 }  // namespace
 
 CrossReport cross_check(const std::vector<Witness>& witnesses,
-                        const std::vector<ceremony::EpochRecord>& roots) {
-  return CrossCheck(witnesses, roots).run();
+                        const std::vector<ceremony::EpochRecord>& roots,
+                        const std::set<ed25519::Point>& retired) {
+  return CrossCheck(witnesses, roots, retired).run();
 }
 
 }  // namespace quorate::audit

@@ -28,7 +28,7 @@ enum class Kind {
   split,      // it showed others something else
   // Across ledgers.
   two_documents,    // one request, and two things to be signed
-  too_few_ledgers,  // too few approvals to sign, and too few refusals to rule a signature out
+  too_few_ledgers,  // too few approvals to sign, and too few refusals to account for that
   clocks_disagree,  // by more than two minutes
 };
 

@@ -97,7 +97,7 @@ void LedgerCheck::look_at_time(const record::Record& record, ByteView leaf) {
 }
 
 void LedgerCheck::see(const record::Record& record, const record::Verdict& verdict, ByteView leaf) {
-  if (verdict.decision != record::Decision::approve) declined_.requests.insert(verdict.request_id);
+  if (verdict.decision == record::Decision::refuse) declined_.requests.insert(verdict.request_id);
   switch (verdict.decision) {
     case record::Decision::approve: ++counts_.approved; break;
     case record::Decision::refuse: ++counts_.refused; return;

@@ -44,7 +44,7 @@ struct Approved {
 
 // What a ledger says of the requests that its node did not allow.
 struct Declined {
-  std::set<Hash> requests = {};                    // refused, or left waiting for approvals
+  std::set<Hash> requests = {};                    // that it refused
   std::multimap<std::uint64_t, Hash> people = {};  // the veil of whom it knew, from that time on
 };
 

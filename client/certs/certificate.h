@@ -37,8 +37,9 @@ struct Certificate {
   std::uint64_t ends_s = 0;  // the first second in which it is not valid
   bool is_erased = false;    // no ledger kept its statement: `ends_s` is only the latest possible
 
-  std::vector<std::string> ledgers = {};  // that have its approval
-  // They are a threshold. If not, either it was never signed, or a signer's record is missing.
+  std::vector<std::string> ledgers = {};     // that have its approval
+  std::vector<std::string> refused_by = {};  // ledgers that have only a refusal of it
+  // `ledgers` are a threshold. If not, either it was never signed, or a signer's record is missing.
   bool is_confirmed = false;
   State state = State::valid;
   std::string replaced_by = {};  // id() of the renewal that has its first name; also once it ended

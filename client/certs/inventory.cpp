@@ -101,7 +101,9 @@ void Inventory::see(const trust::Ledger& ledger, const record::Record& record) {
   if (latest_end_s < since_s_ || left_out_.contains(id)) return;
   Request& request = requests_[id];
   if (!is_approval) {
-    if (std::ranges::count(request.declined, place) == 0) request.declined.push_back(place);
+    if (verdict->decision == record::Decision::refuse &&
+        std::ranges::count(request.refusals, place) == 0)
+      request.refusals.push_back(place);
     return;
   }
   if (!learn(request, root->second, ledger, record)) {
@@ -159,26 +161,16 @@ Inventory::Support Inventory::support_of(const Id& id, const Request& request,
     const bool has_ended = own != nullptr && request.certificate->ends_s <= now_s_;
     const trust::Coverage::Epoch* const epoch =
         has_ended ? own : coverage.deciding(id.first, named.epoch);
-    best = std::max(best, epoch == nullptr ? Support::too_few : Support::refused);
+    best = std::max(best, Support::too_few);
     if (epoch == nullptr) continue;
     const auto is_member = [&](std::size_t ledger) {
       return epoch->side.find(ledgers_[ledger].identity) != nullptr;
     };
     const auto approved = static_cast<std::size_t>(
         std::ranges::count_if(request.approvals, is_member, &Approval::ledger));
-    const auto refused =
-        static_cast<std::size_t>(std::ranges::count_if(request.declined, [&](std::size_t ledger) {
-          return is_member(ledger) &&
-                 std::ranges::count(request.approvals, ledger, &Approval::ledger) == 0;
-        }));
     const std::size_t threshold = epoch->side.threshold;
     if (approved >= threshold) return Support::threshold;
-    // A copy that is not complete may lack an approval that followed its refusal.
-    if (approved + epoch->unread >= threshold) {
-      best = Support::possible;
-    } else if (epoch->side.members.size() - refused >= threshold) {
-      best = std::max(best, Support::too_few);
-    }
+    if (approved + epoch->unread >= threshold) best = Support::possible;
   }
   return best;
 }
@@ -217,13 +209,16 @@ Listing Inventory::finish(const IsRevoked& is_revoked) {
     std::ranges::stable_sort(one.who, std::greater<>(), [&](const std::string& who) {
       return std::ranges::count(request.approvals, who, &Approval::person);
     });
+    for (const std::size_t ledger : request.refusals) {
+      if (std::ranges::count(request.approvals, ledger, &Approval::ledger) == 0)
+        one.refused_by.push_back(ledgers_[ledger].node);
+    }
     one.is_confirmed = support == Support::threshold;
     one.state = state_of(id, one, is_revoked);
-    // What can't have been signed is no gap, or one node could cause one at will.
+    // What too few approved is no gap, or one node could cause one at will.
     if (one.is_erased && one.state == State::valid && support >= Support::possible)
       ++erased[one.root];
-    (support == Support::refused ? listing.refused : listing.certificates)
-        .push_back(std::move(one));
+    listing.certificates.push_back(std::move(one));
   }
   mark_renewals(listing.certificates, now_s_);
   for (const auto& [root, count] : erased) {

@@ -8,7 +8,8 @@
 //
 // Names and dates come from the statement, whose hash is the request's id, so no node can change them.
 // A node can add an approval to its ledger, or leave one out. Either way fewer than a threshold of
-// ledgers have that certificate, and it is listed as not confirmed.
+// ledgers have that certificate, and it is listed as not confirmed. That holds even if the others
+// recorded refusals, since a node can sign and record a refusal.
 
 #pragma once
 
@@ -25,8 +26,6 @@ namespace quorate::certs {
 
 struct Listing {
   std::vector<Certificate> certificates = {};
-  // Approved by too few, and refused by so many that the others could not have signed.
-  std::vector<Certificate> refused = {};
   std::vector<revocation::Gap> gaps = {};  // where certificates, or their names, may be missing
 };
 
@@ -59,14 +58,14 @@ class Inventory {
   struct Request {
     std::optional<Certificate> certificate = {};  // none until a ledger approves it
     std::vector<Approval> approvals = {};         // one for each ledger
-    std::vector<std::size_t> declined = {};       // ledgers
+    std::vector<std::size_t> refusals = {};       // ledgers
   };
   struct Known {
     std::string node;
     ed25519::Point identity;
   };
   using Id = std::pair<statement::RootId, statement::RequestId>;
-  enum class Support { none, refused, too_few, possible, threshold };
+  enum class Support { none, too_few, possible, threshold };
 
   std::size_t place_of(const trust::Ledger& ledger);
   // False if its statement shows that it is no certificate, or none that is wanted.

@@ -58,6 +58,19 @@ Json json_of_order(const TracedOrder& order) {
   return {{"account", acme::thumb(order.account)}, {"sightings", sightings}};
 }
 
+std::string format_disputed(const std::vector<audit::Disputed>& all) {
+  constexpr std::size_t most_shown = 10;
+  if (all.empty()) return {};
+  std::string out = std::to_string(all.size()) +
+                    (all.size() == 1 ? " request was" : " requests were") +
+                    " approved by some nodes and, by their own word, refused by others\n";
+  for (std::size_t i = 0; i < all.size() && i < most_shown; ++i) {
+    out += "  request " + to_hex(all[i].request_id) + " for " + all[i].root + ": approved by " +
+           joined(all[i].approved_by) + "; refused by " + joined(all[i].refused_by) + "\n";
+  }
+  return all.size() > most_shown ? out + "  --json lists them all\n" : out;
+}
+
 }  // namespace
 
 std::string formatted(const PullReport& report) {
@@ -134,10 +147,7 @@ std::string formatted(const Verification& verification) {
     out += "  request " + to_hex(one.request_id) + " for " + one.root + ": so far in " +
            std::to_string(one.approved) + " of " + std::to_string(one.needed) + "\n";
   }
-  if (!across.refused.empty()) {
-    out += std::to_string(across.refused.size()) +
-           " requests were approved by too few nodes to be signed, and refused by the others\n";
-  }
+  out += format_disputed(across.refused);
   if (across.unknown_roots > 0) {
     out += std::to_string(across.unknown_roots) +
            " requests are of roots that are not pinned here: `quorate root list` pins them\n";
@@ -181,7 +191,7 @@ Json json_of(const Verification& verification) {
                          {"needed", one.needed}});
   }
   Json refused = Json::array();
-  for (const audit::Unsigned& one : verification.across.refused) {
+  for (const audit::Disputed& one : verification.across.refused) {
     refused.push_back({{"request", to_hex(one.request_id)},
                        {"root", one.root},
                        {"approved_by", one.approved_by},

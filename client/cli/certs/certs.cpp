@@ -30,18 +30,13 @@ std::string summary_of(const std::vector<certs::Certificate>& shown, const certs
   return std::to_string(count) + (count == 1 ? " certificate\n" : " certificates\n");
 }
 
-std::string remarks_on(const std::vector<certs::Certificate>& shown, std::size_t refused,
-                       std::size_t lapsed) {
+std::string remarks_on(const std::vector<certs::Certificate>& shown, std::size_t lapsed) {
   std::string out;
   const auto unconfirmed = std::ranges::count(shown, false, &certs::Certificate::is_confirmed);
   if (unconfirmed > 0) {
     out += "? marks " + std::to_string(unconfirmed) +
            " that fewer ledgers have than it takes to sign: never signed, or a signer's record is "
            "missing. `quorate audit verify` says more\n";
-  }
-  if (refused > 0) {
-    out += std::to_string(refused) +
-           " more were approved by too few nodes and refused by the others: --json lists them\n";
   }
   if (lapsed > 0) {
     out += std::to_string(lapsed) +
@@ -93,20 +88,18 @@ CommandResult<Exit> run_certs(const CertsArguments& arguments, const Common& com
            gap.root != filter.root;
   });
   const std::vector<certs::Certificate> shown = select(listing.certificates, filter, now);
-  const std::vector<certs::Certificate> refused = select(listing.refused, filter, now);
   const std::size_t lapsed = count_lapsed(listing.certificates, filter, now);
   const bool is_complete = listing.gaps.empty();
   std::string words;
   Json json;
   if (console.style() == Style::json) {
     json = {{"certificates", json_of(shown)},
-            {"refused", json_of(refused)},
             {"lapsed", lapsed},
             {"complete", is_complete},
             {"gaps", gaps_json(listing.gaps)}};
   } else {
     words = formatted(shown) + (is_complete ? summary_of(shown, filter) : "") +
-            remarks_on(shown, refused.size(), filter.takes_all ? 0 : lapsed);
+            remarks_on(shown, filter.takes_all ? 0 : lapsed);
   }
   if (is_complete || console.style() == Style::text) console.result(words, json);
   if (is_complete) return Exit::done;

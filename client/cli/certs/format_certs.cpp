@@ -62,7 +62,8 @@ Json json_of(const std::vector<certs::Certificate>& certificates) {
                     {"replaced_by", or_null(one.replaced_by)},
                     {"request", to_hex(one.request_id)},
                     {"confirmed", one.is_confirmed},
-                    {"ledgers", one.ledgers}});
+                    {"ledgers", one.ledgers},
+                    {"refused_by", one.refused_by}});
   }
   return list;
 }

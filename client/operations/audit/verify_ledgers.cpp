@@ -30,7 +30,11 @@ class Verifying {
         QUORATE_CHECK(verify(replica));
       }
     }
-    out_.across = audit::cross_check(witnesses_, roots);
+    std::set<ed25519::Point> retired;
+    for (const home::RosterNode& node : client_.roster().nodes) {
+      if (node.is_retired) retired.insert(node.identity);
+    }
+    out_.across = audit::cross_check(witnesses_, roots, retired);
     for (const audit::Replica& replica : replicas) {
       // Without it the finding stands all the same.
       if (const Status added = audit::add_receipts(replica, out_.across.findings); !added) continue;

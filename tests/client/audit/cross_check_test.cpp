@@ -34,7 +34,7 @@ class CrossCheckTest : public ::testing::Test {
     }
     std::vector<ceremony::EpochRecord> records = later;
     records.push_back(record);
-    return cross_check(witnesses, records);
+    return cross_check(witnesses, records, retired);
   }
   void reshare(std::uint64_t epoch, const std::vector<const Ledger*>& members) {
     later.push_back(testing::root_of(members));
@@ -81,6 +81,7 @@ class CrossCheckTest : public ::testing::Test {
   std::uint64_t pulled_at_s = noon_ms / 1000 + 24UL * 3600;
   std::map<Hash, Bytes> texts;
   const Ledger* not_pulled = nullptr;
+  std::set<ed25519::Point> retired;
 };
 
 std::vector<Kind> kinds(const CrossReport& report) {
@@ -262,6 +263,24 @@ TEST_F(CrossCheckTest, OperatorsWhoAcceptHoursApartHaveNoWrongClocks) {
     bravo.add(record::Ceremony{hash_of(6), event, 5, hash_of(7)}, noon_ms + 3 * hour_ms);
   }
   EXPECT_THAT(run().findings, IsEmpty());
+}
+
+TEST_F(CrossCheckTest, WaitingForApprovalsIsNoRefusal) {
+  record::Verdict waits = testing::an_approval(request, root());
+  waits.decision = record::Decision::pending;
+  waits.code = static_cast<std::uint16_t>(Code::approval_missing);
+  for (Ledger* ledger : {&alpha, &bravo, &charlie}) ledger->add(waits, noon_ms);
+  alpha.approve(request, root(), noon_ms + 1000);
+  EXPECT_THAT(kinds(run()), ElementsAre(Kind::too_few_ledgers));
+}
+
+TEST_F(CrossCheckTest, DoesNotWaitForTheLedgerOfARetiredNode) {
+  alpha.approve(request, root(), noon_ms);
+  not_pulled = &charlie;
+  retired.insert(charlie.node().identity);
+  const CrossReport report = run();
+  ASSERT_THAT(kinds(report), ElementsAre(Kind::too_few_ledgers));
+  EXPECT_THAT(report.findings[0].what, HasSubstr("retired node"));
 }
 
 }  // namespace

@@ -124,15 +124,25 @@ TEST_F(InventoryTest, CountsServersThatEndedWithoutARenewal) {
   EXPECT_EQ(count_lapsed(listing(ending).certificates, ending, today), 0u);
 }
 
-TEST_F(InventoryTest, SetsApartWhatTheOthersRefused) {
+TEST_F(InventoryTest, KeepsAsUncertainWhatTheOthersSayTheyRefused) {
   const test::Asked asked = quorum.ask_ssh();
   quorum.alpha.approve(asked, {"bob"});
   ASSERT_THAT(listing().certificates, SizeIs(1));
   EXPECT_FALSE(listing().certificates[0].is_confirmed);
   for (test::Node* node : {&quorum.bravo, &quorum.charlie})
     node->approve(asked, {"bob"}).decision = record::Decision::refuse;
-  EXPECT_THAT(listing().certificates, IsEmpty());
-  EXPECT_THAT(listing().refused, SizeIs(1));
+  ASSERT_THAT(listing().certificates, SizeIs(1));
+  EXPECT_FALSE(listing().certificates[0].is_confirmed);
+  EXPECT_THAT(listing().certificates[0].refused_by, ElementsAre("bravo", "charlie"));
+}
+
+TEST_F(InventoryTest, WaitingForApprovalsIsNoRefusal) {
+  const test::Asked asked = quorum.ask_ssh();
+  quorum.alpha.approve(asked, {"bob"});
+  for (test::Node* node : {&quorum.bravo, &quorum.charlie})
+    node->approve(asked, {"bob"}).decision = record::Decision::pending;
+  ASSERT_THAT(listing().certificates, SizeIs(1));
+  EXPECT_THAT(listing().certificates[0].refused_by, IsEmpty());
 }
 
 TEST_F(InventoryTest, IsIncompleteWithTooFewLedgers) {
