@@ -10,9 +10,13 @@ namespace quorate::roster {
 
 enum class Retired { left_out, kept };  // an auditor needs them
 
-// Text that home::parse_roster() accepts. A node has the address at which it last answered. A learned
-// node whose address or key another node has too stands in a comment only: the newcomer learns it from
-// its card.
-std::string hand_out(const home::Roster& written, const home::Learned& learned, Retired retired);
+// Text that home::parse_roster() accepts. A node has the address at which it last answered. Whoever
+// stands in a roster has a vote, so a learned node that never had one is named in a comment only. So is
+// a learned node that shares its address or key with a retired one. The newcomer learns both from cards.
+//
+// Fails with `configuration`, and names both, if two nodes with votes have the same address or key:
+// with one left out, too few would be a majority.
+[[nodiscard]] Result<std::string> hand_out(const home::Roster& written,
+                                           const home::Learned& learned, Retired retired);
 
 }  // namespace quorate::roster

@@ -110,8 +110,13 @@ CommandResult<Exit> run_roster_show(const bool& shows_all, const Common& common,
   const Result<home::Roster> written = home::load_roster(home.roster());
   if (!written) return command_error(written.error(), "`quorate roster add FILE` makes a roster");
   const home::Learned learned = home::load_learned(home, *written);
-  const std::string text = roster::hand_out(
+  const Result<std::string> handed = roster::hand_out(
       *written, learned, shows_all ? roster::Retired::kept : roster::Retired::left_out);
+  if (!handed)
+    return command_error(
+        handed.error(),
+        "ask their operators which is right; `quorate roster remove` takes the other out");
+  const std::string& text = *handed;
   Json nodes = Json::array();
   const home::Roster whole = home::merged(*written, learned);
   for (const home::RosterNode& node : whole.nodes) {

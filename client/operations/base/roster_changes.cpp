@@ -6,6 +6,7 @@
 #include "client/driver/roster_keeper.h"
 #include "client/home/learned.h"
 #include "client/roster/follow.h"
+#include "platform/text/joined.h"
 #include "platform/text/utf8.h"
 #include "proto/card/node_card.h"
 #include "proto/layout/reader.h"
@@ -72,21 +73,11 @@ class RosterEdit {
 
   const std::string& quorum() const { return written_.quorum; }
   home::Roster roster() const { return home::merged(written_, learned_); }
+  bool is_new() const { return text_.empty(); }
+  bool has_written(const RosterNode& node) const { return written_.find(node.identity) != nullptr; }
 
   CommandResult<Done> add(const RosterNode& node, Clash clash, const std::string& file) {
-    const home::Roster before = roster();
-    for (const RosterNode& other : before.nodes) {
-      const std::string_view shared = shared_by(node, other);
-      if (other.identity == node.identity || shared.empty()) continue;
-      // Its address and its cosigner are only its own word, and must keep nobody out.
-      if (other.is_learned && shared != "name") continue;
-      if (clash == Clash::refuse) {
-        return usage(file + ": " + node.name + " has the " + std::string(shared) + " of " +
-                         other.name + ", which is another node of the roster",
-                     "if it takes that node's place, use `quorate roster add --replace`");
-      }
-      remove(other);
-    }
+    QUORATE_CHECK(make_room(node, clash, file));
     const auto old = std::ranges::find(written_.nodes, node.identity, &RosterNode::identity);
     if (old == written_.nodes.end()) {
       written_.nodes.push_back(node);
@@ -118,16 +109,23 @@ class RosterEdit {
 
   // More than half of roster.toml can vouch for a new root. Were nodes only ever taken out of it,
   // while their successors are learned, that would in the end be one node.
-  void write_down_voters() {
+  CommandResult<Done> write_down_voters() {
     const home::Roster now = roster();
     for (const RosterNode& node : now.nodes) {
-      const auto clashes = [&](const RosterNode& other) { return !shared_by(node, other).empty(); };
-      if (!node.is_learned || !node.has_vote || std::ranges::any_of(written_.nodes, clashes))
-        continue;
+      if (!node.is_learned || !node.has_vote) continue;
+      for (const RosterNode& other : written_.nodes) {
+        const std::string_view shared = shared_by(node, other);
+        if (shared.empty()) continue;
+        return usage(
+            node.name + " and " + other.name + " have the same " + std::string(shared) +
+                ", so the roster can't hold both",
+            "ask their operators which is right, and remove the other in the same command");
+      }
       written_.nodes.push_back(
           {node.name, node.operator_name, node.address, node.identity, node.cosigner});
       changes_.push_back({What::added, written_.nodes.back()});
     }
+    return Done{};
   }
 
   CommandResult<std::vector<RosterChange>> store() {
@@ -151,6 +149,35 @@ class RosterEdit {
  private:
   explicit RosterEdit(home::Home home) : home_(std::move(home)) {}
 
+  // Name, address and cosigner are only the entry's word, so they must not win it more than one place.
+  CommandResult<Done> make_room(const RosterNode& node, Clash clash, const std::string& file) {
+    const home::Roster before = roster();
+    std::vector<const RosterNode*> displaced;
+    std::vector<std::string> clashes;
+    for (const RosterNode& other : before.nodes) {
+      const std::string_view shared = shared_by(node, other);
+      if (other.identity == node.identity || shared.empty()) continue;
+      // Its address and its cosigner are only its own word, and must keep nobody out.
+      if (other.is_learned && shared != "name") continue;
+      displaced.push_back(&other);
+      clashes.push_back("the " + std::string(shared) + " of " + other.name);
+    }
+    if (displaced.empty()) return Done{};
+    const std::string what = file + ": " + node.name + " has " + enumerated(clashes, " and ");
+    const std::string advice =
+        "ask its operator why; if those nodes have left, `quorate roster remove` takes them out";
+    if (displaced.size() > 1) return usage(what + ", and can replace only one node", advice);
+    const RosterNode* const own = before.find(node.identity);
+    if (own != nullptr && (!own->is_learned || (own->has_vote && !displaced.front()->is_retired)))
+      return usage(what + ", but is in the roster already, as " + own->name, advice);
+    if (clash == Clash::refuse) {
+      return usage(what + ", which is another node of the roster",
+                   "if it takes that node's place, use `quorate roster add --replace`");
+    }
+    remove(*displaced.front());
+    return Done{};
+  }
+
   home::Home home_;
   std::string text_;  // empty: there is no roster yet
   home::Roster written_;
@@ -172,6 +199,19 @@ CommandResult<RosterEdit> edit_for(const home::Home& home, const RosterAddition&
   return RosterEdit::make(home, quorum);
 }
 
+// Each node is a vote, and what one operator sends must not bring him several.
+CommandResult<Done> check_one_newcomer(const RosterEdit& edit, const RosterAddition& addition,
+                                       const NodeEntries& entries) {
+  if (entries.is_roster || (edit.is_new() && addition.entries.size() == 1)) return Done{};
+  std::vector<std::string> newcomers;
+  for (const RosterNode& node : entries.nodes) {
+    if (!edit.has_written(node)) newcomers.push_back(node.name);
+  }
+  if (newcomers.size() <= 1) return Done{};
+  return usage(entries.file + " would add several nodes: " + joined(newcomers),
+               "if you expect them all, give each node's card in a file of its own");
+}
+
 }  // namespace
 
 CommandResult<NodeEntries> read_node_entries(const Path& file) {
@@ -181,8 +221,10 @@ CommandResult<NodeEntries> read_node_entries(const Path& file) {
   Result<settings::Section> top = settings::Section::parse(*text, shown);
   // Before the cards, since a roster may have had cards appended to it.
   if (top && (top->has("version") || top->has("quorum"))) {
+    if (file.extension() == ".card")
+      return usage(shown + " is a roster, and no node's card", "ask for the node's card again");
     QUORATE_TRY(home::Roster whole, home::parse_roster(*text, shown));
-    return NodeEntries{shown, std::move(whole.quorum), std::move(whole.nodes)};
+    return NodeEntries{shown, std::move(whole.quorum), std::move(whole.nodes), {}, true};
   }
   // Of a person's card too, so that the message says what it is.
   if (card::is_node_card(*text) || text->find("-----BEGIN ") != std::string::npos)
@@ -215,6 +257,7 @@ CommandResult<std::vector<RosterChange>> add_to_roster(const home::Home& home,
   std::vector<RosterNode> given;
   for (const NodeEntries& entries : addition.entries) {
     QUORATE_CHECK(check_quorum(entries.quorum, entries.file));
+    QUORATE_CHECK(check_one_newcomer(edit, addition, entries));
     for (const RosterNode& node : entries.nodes) {
       if (std::ranges::count(given, node) > 0) continue;
       for (const RosterNode& other : given) {
@@ -249,7 +292,7 @@ CommandResult<std::vector<RosterChange>> remove_from_roster(const home::Home& ho
     }
     edit.remove(*node);
   }
-  edit.write_down_voters();
+  QUORATE_CHECK(edit.write_down_voters());
   return edit.store();
 }
 

@@ -22,6 +22,7 @@ struct NodeEntries {
   std::string quorum;  // empty: the file does not say
   std::vector<home::RosterNode> nodes;
   std::vector<layout::Signed> cards{};  // verified; of those nodes that came with one
+  bool is_roster = false;  // a whole one, which speaks for the quorum and not for one node
 };
 
 // Takes a node's card, a roster, or text with [[node]] entries such as `quorate-node init` prints.
@@ -47,6 +48,8 @@ struct RosterChange {
 
 // Writes all or nothing, makes the roster if there is none, and keeps its comments. Another address
 // for the same node is no clash. Fails with `usage` for a clash, and for another quorum's card.
+// An entry replaces at most one node. A file that is no roster brings at most one new node, unless it
+// alone makes a new roster.
 [[nodiscard]] CommandResult<std::vector<RosterChange>> add_to_roster(
     const home::Home& home, const RosterAddition& addition);
 // The same for a client that is open: its roster() has the nodes afterwards, and it connects to them.
@@ -54,6 +57,7 @@ struct RosterChange {
                                                                  const RosterAddition& addition);
 
 // Also forgets what was learned of them. They are not learned again; add_to_roster() takes them.
+// Learned nodes that have a vote are written down; fails with `usage` if one clashes with another node.
 [[nodiscard]] CommandResult<std::vector<RosterChange>> remove_from_roster(
     const home::Home& home, const std::vector<std::string>& names);
 

@@ -170,9 +170,10 @@ CommandResult<Done> write_hand_out(Client& client, const std::string& domain, Se
     return home::write_file(out.files.back().path, text, 0644, home::Existing::replace);
   };
   QUORATE_TRY(const home::Roster written, home::load_roster(client.home().roster()));
-  QUORATE_CHECK(write("roster.toml", "for `quorate join NAME --roster`",
-                      roster::hand_out(written, home::load_learned(client.home(), written),
-                                       roster::Retired::left_out)));
+  QUORATE_TRY(const std::string handed,
+              roster::hand_out(written, home::load_learned(client.home(), written),
+                               roster::Retired::left_out));
+  QUORATE_CHECK(write("roster.toml", "for `quorate join NAME --roster`", handed));
   for (const SetUpRoots::Root& root : out.roots) {
     const UsualRoot& usual = *std::ranges::find(usual_table, root.record.root, &UsualRoot::name);
     if (usual.file.empty()) continue;
@@ -197,7 +198,8 @@ CommandResult<std::vector<RootParams>> usual_roots(const UsualRootsParams& param
   }
   RootParams shared{"", "", params.threshold, params.members, params.signers};
   for (const home::RosterNode& node : roster.nodes) {
-    if (params.members.empty() && !node.is_retired) shared.members.push_back(node.name);
+    if (params.members.empty() && !node.is_retired && node.has_vote)
+      shared.members.push_back(node.name);
   }
   QUORATE_CHECK(identities_of(roster, shared.members, "--members"));
   const std::size_t count = shared.members.size();

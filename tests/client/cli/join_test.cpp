@@ -104,5 +104,38 @@ TEST_F(MakingAHome, RemovingOldNodesLeavesNoSingleNodeAMajority) {
   EXPECT_FALSE(home::load_roster(own).value().is_majority({key(alpha)}));
 }
 
+TEST_F(MakingAHome, ACardReplacesAtMostOneNode) {
+  ASSERT_EQ(in_home({"roster", "add", roster_file()}).exit, 0);
+  cards[delta].name = cards[charlie].name = "alpha";
+  cards[delta].address = cards[bravo].address;
+  EXPECT_THAT(in_home({"roster", "add", card_file(delta), "--replace"}).complaints,
+              ::testing::HasSubstr("the name of alpha and the address of bravo"));
+  EXPECT_EQ(in_home({"roster", "add", card_file(charlie), "--replace"}).exit, 2);
+  EXPECT_EQ(stored(), written);
+}
+
+TEST_F(MakingAHome, OneOperatorsFileBringsOneNode) {
+  const auto two = scratch.write("delta.card", card_text(delta) + card_text(echo));
+  EXPECT_EQ(in_home({"roster", "add", card_file(alpha), two}).exit, 2);
+  EXPECT_EQ(in_home({"roster", "add", scratch.write("a.card", home::format(written))}).exit, 2);
+  ASSERT_EQ(in_home({"roster", "add", roster_file()}).exit, 0);
+  EXPECT_EQ(in_home({"roster", "add", two}).exit, 2);
+  EXPECT_EQ(stored(), written);
+}
+
+TEST_F(MakingAHome, ALearnedNodeKeepsNoOtherOutByClaimingItsAddress) {
+  ASSERT_EQ(in_home({"roster", "add", roster_file()}).exit, 0);
+  cards[delta].address = cards[echo].address;
+  home::Learned learned{"demo", {}, {key(alpha)}, {key(delta), key(echo)}};
+  for (const Who who : {delta, echo})
+    learned.entries.push_back({roster::node_of(cards[who]), now, true});
+  ASSERT_TRUE(home::save_learned(own, learned).has_value());
+  EXPECT_EQ(in_home({"roster", "remove", "alpha", "bravo", "charlie"}).exit, 2);
+  EXPECT_EQ(stored(), written);
+  EXPECT_EQ(in_home({"roster", "show"}).exit, 2);
+  EXPECT_EQ(in_home({"roster", "remove", "delta"}).exit, 0);
+  EXPECT_NE(stored().find("echo"), nullptr);
+}
+
 }  // namespace
 }  // namespace quorate::cli

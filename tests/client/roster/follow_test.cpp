@@ -138,18 +138,35 @@ TEST_F(FollowingCards, ANodeIsBroughtOnlyTheNewerCardsOfItsFellowMembers) {
 TEST_F(FollowingCards, ANewcomersRosterHasTheNewMemberAndNotTheRetiredOne) {
   replace_charlie();
   const auto handed = [&](Retired retired) {
-    return home::parse_roster(hand_out(written, learned, retired), "roster.toml").value();
+    return home::parse_roster(hand_out(written, learned, retired).value(), "roster.toml").value();
   };
   EXPECT_EQ(handed(Retired::left_out).nodes,
             (std::vector{node_of(cards[alpha]), node_of(cards[bravo]), node_of(cards[delta])}));
   EXPECT_EQ(handed(Retired::kept).nodes.size(), 4U);
 }
 
-TEST_F(FollowingCards, AMemberThatClaimsAnothersAddressDoesNotSpoilANewcomersRoster) {
+TEST_F(FollowingCards, NoRosterIsHandedOutWhileTwoVotersClaimOneAddress) {
   cards[delta].address = cards[alpha].address;
   replace_charlie();
-  const auto handed = home::parse_roster(hand_out(written, learned, Retired::kept), "roster.toml");
-  EXPECT_EQ(handed.value(), written);
+  const Result<std::string> handed = hand_out(written, learned, Retired::left_out);
+  ASSERT_FALSE(handed.has_value());
+  EXPECT_TRUE(handed.error().message.starts_with("alpha and delta"));
+}
+
+TEST_F(FollowingCards, ANodeMayHaveTheAddressOfTheOneItReplaced) {
+  cards[delta].address = cards[charlie].address;
+  replace_charlie();
+  const auto handed = [&](Retired retired) {
+    return home::parse_roster(hand_out(written, learned, retired).value(), "roster.toml").value();
+  };
+  EXPECT_NE(handed(Retired::left_out).find("delta"), nullptr);
+  EXPECT_EQ(handed(Retired::kept), written);
+}
+
+TEST_F(FollowingCards, ANewcomersRosterGivesNoVoteToAMemberThatHasNone) {
+  ASSERT_NE(learn(second, {says(alpha, second, {delta})}).find("delta"), nullptr);
+  const std::string handed = hand_out(written, learned, Retired::left_out).value();
+  EXPECT_EQ(home::parse_roster(handed, "roster.toml").value(), written);
 }
 
 }  // namespace

@@ -23,6 +23,12 @@ TEST_F(UsualRoots, AreHeldByAMajorityOfTheNodesThatHaveNotLeft) {
   EXPECT_EQ(joined(roots.back().terms.scope), "corp.example");
 }
 
+TEST_F(UsualRoots, AreNotHeldByALearnedNodeWithoutAVote) {
+  roster_.nodes[3].is_learned = true;
+  roster_.nodes[3].has_vote = false;
+  EXPECT_EQ(joined(usual_roots(params_, roster_).value().front().members), "alpha, bravo, charlie");
+}
+
 TEST_F(UsualRoots, CanBeLeftOutUnlessRevocationNeedsThem) {
   params_.without = {"tls", "releases"};
   EXPECT_EQ(usual_roots(params_, roster_).value().size(), 4U);
