@@ -254,6 +254,7 @@ void RosterKeeper::tell_links(NodeConnections& quorum, const home::Roster& roste
       found_.insert(node.identity);
       continue;
     }
+    (*link)->rename(node.name);
     const home::Address address = node.moved_to.value_or(node.address);
     if (address == (*link)->node().address || (*link)->node().moved_to == address) continue;
     (*link)->move_to(address);

@@ -32,7 +32,7 @@ void ask_to_open(Client& client, const Survey& survey, const Signers& signers, O
       nodes.push_back(node);
   }
   const auto answers = ask_step(client, nodes, signers.made.at(id(one.proposal)));
-  if (answers) return judge_openings(client.roster(), *answers, one);
+  if (answers) return judge_openings(*answers, one);
   one.failure = answers.error();
 }
 
@@ -103,14 +103,13 @@ void give_up_waiting(const Client& client, std::vector<OpenCeremony>& opened) {
 
 }  // namespace
 
-void judge_openings(const home::Roster& roster, const std::vector<StepAnswer>& answers,
-                    OpenCeremony& ceremony) {
+void judge_openings(const std::vector<StepAnswer>& answers, OpenCeremony& ceremony) {
   const ceremony::Proposal& proposal = ceremony.proposal;
   ceremony.waits_for.clear();
   ceremony.reasons.clear();
   const auto wait_for = [&](const StepAnswer& answer) {
     const Error& why = *answer.refusal;
-    ceremony.waits_for.push_back(roster.find(answer.node)->identity);
+    ceremony.waits_for.push_back(*answer.identity);
     ceremony.reasons.push_back(
         {answer.node, std::string(name(why.code)),
          why.code == Code::operator_missing ? "its operator has not accepted yet" : why.message});
@@ -119,7 +118,8 @@ void judge_openings(const home::Roster& roster, const std::vector<StepAnswer>& a
   std::vector<StepAnswer> leaving;  // that could deal, and don't yet
   std::size_t dealers = 0;
   for (const StepAnswer& answer : answers) {
-    const ed25519::Point& node = roster.find(answer.node)->identity;
+    QUORATE_INVARIANT(answer.identity.has_value());
+    const ed25519::Point& node = *answer.identity;
     const bool deals =
         proposal.base.find(node) != nullptr && !ceremony.without_share.contains(node);
     const bool receives = proposal.target.find(node) != nullptr;

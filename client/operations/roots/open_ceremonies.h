@@ -35,8 +35,7 @@ struct OpenCeremony {
 
 // Fills in `waits_for`, `reasons` and `failure` from the nodes' answers to `open`. A node that leaves
 // is waited for only if too few of the others can deal.
-void judge_openings(const home::Roster& roster, const std::vector<StepAnswer>& answers,
-                    OpenCeremony& ceremony);
+void judge_openings(const std::vector<StepAnswer>& answers, OpenCeremony& ceremony);
 
 enum class Patience {
   timeout,        // the client's

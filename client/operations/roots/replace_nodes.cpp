@@ -1,6 +1,7 @@
 #include "client/operations/roots/replace_nodes.h"
 
 #include <algorithm>
+#include <map>
 
 #include "client/home/learned.h"
 #include "client/operations/base/roster_changes.h"
@@ -68,29 +69,16 @@ CommandResult<TypedReplacements> typed_replacements(const Client& client,
   return typed;
 }
 
-// What the leavers say alone is not heard: they could make up roots to keep the command from ending well.
-std::optional<CommandError> unproven_roots(const Survey& survey,
-                                           const std::vector<EpochRecord>& pinned,
-                                           const std::vector<Replacement>& replacements) {
-  std::set<std::string> names;
-  for (const driver::NodeDescription& answer : survey.answers) {
-    if (!answer.description ||
-        std::ranges::count(replacements, answer.node.identity, &Replacement::leaves) > 0)
-      continue;
-    for (const driver::DescribedRoot& root : answer.description->roots) {
-      const bool has_leaver = std::ranges::any_of(replacements, [&](const Replacement& one) {
-        return root.record.members.find(one.leaves) != nullptr;
-      });
-      if (has_leaver && root.state != "retired" && root.state != "removed" &&
-          std::ranges::count(pinned, root.record.root_id(), &EpochRecord::root_id) == 0)
-        names.insert(root.record.root);
-    }
-  }
-  if (names.empty()) return std::nullopt;
+std::optional<CommandError> failure_of_unproven(const Client& client, const UnprovenRoots& roots) {
+  if (!roots.doubtful.empty())
+    client.observer().warn(
+        "warning: each of these roots is known only to the node named with it, and keeps its "
+        "members: " +
+        joined(roots.doubtful));
+  if (roots.likely.empty()) return std::nullopt;
   return command_error({Code::too_few_nodes,
-                        "too few nodes vouch for these roots, so they keep "
-                        "their members: " +
-                            joined(names)},
+                        "too few nodes vouch for these roots, so they keep their members: " +
+                            joined(roots.likely)},
                        "run the same command again when their members answer, or in a home that "
                        "knows them")
       .value();
@@ -234,6 +222,44 @@ CommandResult<RootsToChange> roots_to_change(const home::Roster& roster, const S
   return out;
 }
 
+UnprovenRoots unproven_roots(const home::Roster& roster, const Survey& survey,
+                             const std::vector<EpochRecord>& pinned,
+                             const std::vector<Replacement>& replacements) {
+  const auto leaves = [&](const ed25519::Point& node) {
+    return std::ranges::count(replacements, node, &Replacement::leaves) > 0;
+  };
+  const auto is_silent = [&](const ed25519::Point& node) {
+    const home::RosterNode* const known = roster.find(node);
+    return known != nullptr && !known->is_retired && !leaves(node) && survey.of(node) == nullptr;
+  };
+  const auto is_unproven = [&](const driver::DescribedRoot& root) {
+    return root.state != "retired" && root.state != "removed" &&
+           std::ranges::any_of(identities_of(root.record.members), leaves) &&
+           std::ranges::count(pinned, root.record.root_id(), &EpochRecord::root_id) == 0;
+  };
+  std::map<ByteArray<32>, std::set<ed25519::Point>> describing;
+  for (const auto& [node, said] : survey.answers) {
+    if (!said) continue;
+    for (const driver::DescribedRoot& root : said->roots) {
+      if (is_unproven(root)) describing[root.record.root_id()].insert(node.identity);
+    }
+  }
+  UnprovenRoots out;
+  for (const auto& [node, said] : survey.answers) {
+    if (!said || leaves(node.identity)) continue;
+    for (const driver::DescribedRoot& root : said->roots) {
+      if (!is_unproven(root)) continue;
+      if (describing[root.record.root_id()].size() > 1 ||
+          std::ranges::any_of(identities_of(root.record.members), is_silent)) {
+        out.likely.insert(root.record.root);
+      } else {
+        out.doubtful.insert(root.record.root + " (" + node.name + ")");
+      }
+    }
+  }
+  return out;
+}
+
 CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params) {
   if (!client.options().nodes.empty())
     return usage("--replace can't take --nodes: every member of each root has to be asked");
@@ -261,19 +287,21 @@ CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params)
 
   ReplacedNodes out;
   QUORATE_CHECK(reshare_each(client, params, survey, wanted, out));
-  if (params.root.empty()) {
-    if (auto unproven = unproven_roots(survey, pinned, typed.all))
-      report_failure(client, out, *std::move(unproven));
-  }
   const auto has_succeeded = [](const ReplacedNodes::Root& root) {
     return root.state != ReplacedNodes::State::failed;
   };
   if (std::ranges::any_of(out.roots, has_succeeded)) tell_of_new_members(client, typed);
-  if (out.failure || params.skips_bundle || !has_bundle_root) return out;
-  if (const CommandResult<Done> named = name_members_in_bundle(client, params, out); !named) {
-    out.failure = named.error();
-    out.failure->what =
-        "the roots have their new members, but no trust bundle says so: " + out.failure->what;
+  if (!out.failure && !params.skips_bundle && has_bundle_root) {
+    if (const CommandResult<Done> named = name_members_in_bundle(client, params, out); !named) {
+      out.failure = named.error();
+      out.failure->what =
+          "the roots have their new members, but no trust bundle says so: " + out.failure->what;
+    }
+  }
+  if (params.root.empty()) {
+    const UnprovenRoots unproven = unproven_roots(client.roster(), survey, pinned, typed.all);
+    if (auto failure = failure_of_unproven(client, unproven))
+      report_failure(client, out, *std::move(failure));
   }
   return out;
 }

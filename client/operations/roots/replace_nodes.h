@@ -27,6 +27,16 @@ struct RootsToChange {
     const home::Roster& roster, const Survey& survey, const std::vector<EpochRecord>& pinned,
     const std::vector<Replacement>& replacements);
 
+// Roots that nodes describe with a leaver as a member, and that are not pinned.
+struct UnprovenRoots {
+  std::set<std::string> likely;    // two nodes describe it, or another of its members is silent
+  std::set<std::string> doubtful;  // `ROOT (NODE)`: one node's word, which may be made up
+};
+// What only the leavers describe is not heard at all. Asks nothing.
+UnprovenRoots unproven_roots(const home::Roster& roster, const Survey& survey,
+                             const std::vector<EpochRecord>& pinned,
+                             const std::vector<Replacement>& replacements);
+
 struct ReplaceParams {
   std::vector<std::string> replacements;  // OLD=NEW; NEW is a name in the roster, or a card's file
   std::string root;                       // empty: all

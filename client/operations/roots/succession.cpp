@@ -94,10 +94,34 @@ CommandResult<EpochRecord> deal_when_accepted(Client& client, DealingParams para
   return client.root(params.name);
 }
 
-tl::unexpected<CommandError> successor_in_doubt(const home::Roster& roster, const Survey& survey,
-                                                const EpochRecord& record) {
+struct Acknowledged {
+  std::size_t naming = 0;
+  std::size_t silent = 0;
+};
+
+// Of the members of `heir`: how many say that it replaces `old`, and how many did not answer.
+Acknowledged count_acknowledging(const Survey& survey, const EpochRecord& heir,
+                                 const EpochRecord& old) {
+  const auto says_so = [&](const details::Successor& one) {
+    return one.root == old.root && one.by == heir.root && one.id == heir.root_id();
+  };
+  Acknowledged out;
+  for (const ceremony::Member& member : heir.members.members) {
+    const driver::Description* const said = survey.of(member.identity);
+    if (said == nullptr) {
+      ++out.silent;
+    } else if (said->details && std::ranges::any_of(said->details->successors, says_so)) {
+      ++out.naming;
+    }
+  }
+  return out;
+}
+
+tl::unexpected<CommandError> members_are_silent(const home::Roster& roster, const Survey& survey,
+                                                const EpochRecord& record,
+                                                const std::string& whether) {
   CommandError why{Exit::too_few, std::string(name(Code::too_few_nodes)),
-                   "too few members of " + record.root + " say whether it has a successor",
+                   "too few members of " + record.root + " say whether " + whether,
                    "try again when they answer; `quorate root show " + record.root +
                        " --format F` prints that root alone"};
   for (const ed25519::Point& node : identities_of(record.members)) {
@@ -147,7 +171,7 @@ CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
   for (;;) {
     const EpochRecord& last = line.back();
     const NamedSuccessor next = succession_of(survey, last);
-    if (next.is_in_doubt) return successor_in_doubt(roster, survey, last);
+    if (next.is_in_doubt) return members_are_silent(roster, survey, last, "it has a successor");
     if (!next.agreed || has(next.agreed->by)) break;
     const auto found = std::ranges::find(pinned, next.agreed->by, &EpochRecord::root);
     if (found == pinned.end())
@@ -167,9 +191,18 @@ CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
       const NamedSuccessor next = succession_of(survey, other);
       if (next.is_in_doubt && std::ranges::any_of(next.named, has) &&
           !is_retired(roster, survey, other))
-        return successor_in_doubt(roster, survey, other);
-      if (next.agreed && std::ranges::count(line, next.agreed->id, &EpochRecord::root_id) > 0)
+        return members_are_silent(roster, survey, other, "it has a successor");
+      if (!next.agreed) continue;
+      const auto heir = std::ranges::find(line, next.agreed->id, &EpochRecord::root_id);
+      if (heir == line.end()) continue;
+      // Else whoever holds any root of this purpose could have verifiers trust it as well.
+      const Acknowledged count = count_acknowledging(survey, *heir, other);
+      if (count.naming >= heir->members.threshold) {
         line.insert(line.begin(), other);
+      } else if (count.naming + count.silent >= heir->members.threshold &&
+                 !is_retired(roster, survey, other)) {
+        return members_are_silent(roster, survey, *heir, "it replaces " + other.root);
+      }
     }
   }
   std::erase_if(line, [&](const EpochRecord& one) { return is_retired(roster, survey, one); });

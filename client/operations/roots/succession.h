@@ -28,6 +28,7 @@ NamedSuccessor succession_of(const Survey& survey, const EpochRecord& record);
 // The roots among `pinned` whose signatures count in the place of `record`, oldest first: its
 // predecessors, itself and its successors, as far as they are not retired. Fails with exit code 3 if
 // the answer depends on members that are silent, since a file that lacks a root locks people out.
+// A predecessor counts only if a threshold of its successor's members name it too.
 [[nodiscard]] CommandResult<std::vector<EpochRecord>> trusted_with(
     const home::Roster& roster, const Survey& survey, const std::vector<EpochRecord>& pinned,
     const EpochRecord& record);

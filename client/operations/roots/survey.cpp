@@ -195,7 +195,7 @@ CommandResult<std::vector<StepAnswer>> ask_step(Client& client, const Identities
     driver::Link* const link = quorum->find(node);
     if (link == nullptr) continue;
     questions.push_back({link, driver::ceremony_ask(ask)});
-    out.push_back({link->node().name});
+    out.push_back({.node = link->node().name, .identity = node});
   }
   if (out.empty()) return out;
   // An HSM may take a minute to make the key of a ceremony.

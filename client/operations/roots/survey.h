@@ -66,6 +66,7 @@ struct StepAnswer {
   std::optional<ceremony::Certificate> known{};
   std::string state{};
   std::vector<layout::Signed> evidence{};
+  std::optional<ed25519::Point> identity{};  // of a node that was asked; its name may change
 };
 // Sends one step of a ceremony to those of the nodes that this client is connected to.
 [[nodiscard]] CommandResult<std::vector<StepAnswer>> ask_step(Client& client,

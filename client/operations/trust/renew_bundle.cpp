@@ -5,6 +5,7 @@
 #include "client/driver/holdings.h"
 #include "client/driver/node_connections.h"
 #include "client/operations/trust/trust_sync.h"
+#include "platform/text/joined.h"
 #include "proto/statement/dsse.h"
 
 namespace quorate::operations {
@@ -29,17 +30,19 @@ bool is_signed_by_own_root(const attestation::Envelope& envelope,
   return false;
 }
 
-// The hash to begin with; none if no node holds a bundle.
+// The hash to begin with; none if no node holds a bundle, or too few a foreign one to be believed.
 CommandResult<std::optional<statement::Hash>> find_own_bundle(Client& client) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(const std::vector<EpochRecord> known, client.roots());
   std::optional<statement::Hash> found;
   std::uint64_t newest = 0;
-  std::string holder;
+  std::set<ed25519::Point> holders;
+  std::vector<std::string> names;
   for (const auto& [node, holding] : driver::ask_what_is_held(
            *quorum, {std::string(statement::bundle_type)}, client.options().timeout())) {
     if (!holding || !holding->envelope) continue;
-    holder = node.name;
+    holders.insert(node.identity);
+    names.push_back(node.name);
     const auto contents = statement::parse_bundle(holding->envelope->payload);
     if (!contents || contents->version <= newest ||
         !is_signed_by_own_root(*holding->envelope, *contents, known))
@@ -47,8 +50,14 @@ CommandResult<std::optional<statement::Hash>> find_own_bundle(Client& client) {
     newest = contents->version;
     found = statement::bundle_hash(holding->envelope->payload);
   }
-  if (found || holder.empty()) return found;
-  return usage(holder + " holds a trust bundle that no root of this quorum has signed",
+  if (found || holders.empty()) return found;
+  const std::string what = joined(names) + (names.size() == 1 ? " holds" : " hold") +
+                           " a trust bundle that no root of this quorum has signed";
+  if (!client.roster().is_majority(holders) && !could_sign_bundles(holders, known)) {
+    client.observer().warn("warning: " + what);
+    return found;
+  }
+  return usage(what,
                "get its hash from somebody who follows it, and run `quorate trust init --sha256 "
                "HASH`");
 }
@@ -124,6 +133,15 @@ CommandResult<PublishedBundle> sign_next_bundle(Client& client, const RenewBundl
 }
 
 }  // namespace
+
+bool could_sign_bundles(const std::set<ed25519::Point>& nodes,
+                        const std::vector<EpochRecord>& roots) {
+  const auto is_among = [&](const ceremony::Member& one) { return nodes.contains(one.identity); };
+  return std::ranges::any_of(roots, [&](const EpochRecord& root) {
+    return root.purpose == "bundle" &&
+           std::ranges::count_if(root.members.members, is_among) >= root.members.threshold;
+  });
+}
 
 bool has_former_members(const statement::BundleContents& bundle,
                         const std::vector<EpochRecord>& roots) {

@@ -9,7 +9,8 @@ namespace quorate::operations {
 
 // Brings the home's chain of bundles up to date, and returns whether there is one. A home without a
 // chain begins with the newest bundle at the nodes that a pinned root of purpose `bundle` has signed.
-// Fails with `usage` if the nodes hold only bundles that no such root has signed.
+// Fails with `usage` if the nodes hold only bundles that no such root has signed, and they are a majority
+// of the roster or could sign bundles. Of fewer it only warns.
 [[nodiscard]] CommandResult<bool> follow_own_bundles(Client& client);
 
 struct RenewBundleParams {
@@ -33,6 +34,10 @@ struct RenewBundleParams {
 // propose_bundle() does.
 [[nodiscard]] CommandResult<std::optional<PublishedBundle>> renew_bundle(
     Client& client, const RenewBundleParams& params);
+
+// Whether the nodes are a threshold of the members of a root of purpose `bundle`.
+bool could_sign_bundles(const std::set<ed25519::Point>& nodes,
+                        const std::vector<ceremony::EpochRecord>& roots);
 
 // Whether the bundle names other members or another threshold than one of these roots has.
 bool has_former_members(const statement::BundleContents& bundle,

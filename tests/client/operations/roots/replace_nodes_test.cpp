@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "client/operations/trust/renew_bundle.h"
 #include "tests/client/operations/roots/four_nodes.h"
 
 namespace quorate::operations {
@@ -22,11 +23,12 @@ class ReplaceNodes : public FourNodes {
                      without_share};
     std::vector<StepAnswer> answers;
     for (const home::RosterNode& asked : roster_.nodes) {
-      answers.push_back({asked.name});
+      // Under a name that the roster lacks, as when a node was renamed after it was connected.
+      answers.push_back({.node = asked.name + "2", .identity = asked.identity});
       if (refusals.contains(asked.name))
         answers.back().refusal = Error{refusals.at(asked.name), "no"};
     }
-    judge_openings(roster_, answers, one);
+    judge_openings(answers, one);
     return one;
   }
 };
@@ -68,6 +70,25 @@ TEST_F(ReplaceNodes, DoesNotWaitWhereANewMemberRefusesForGood) {
       judged({{"alpha", Code::operator_missing}, {"delta", Code::administrators_missing}});
   EXPECT_FALSE(one.waits());
   EXPECT_EQ(one.failure.value().code, "administrators_missing");
+}
+
+TEST_F(ReplaceNodes, ARootThatOneNodeAloneDescribesFailsNothingWhileItsMembersAnswer) {
+  const EpochRecord unknown = root("unknown", "file");
+  const auto found = [&] { return unproven_roots(roster_, survey_, {}, {{node(2), node(3)}}); };
+  survey_.answers[0].description->roots.push_back({{}, unknown, "active"});
+  stop(2);
+  EXPECT_TRUE(found().likely.empty());
+  EXPECT_EQ(joined(found().doubtful), "unknown (alpha)");
+  survey_.answers[1].description->roots.push_back({{}, unknown, "active"});
+  EXPECT_EQ(joined(found().likely), "unknown");
+  stop(1);
+  EXPECT_EQ(joined(found().likely), "unknown");
+}
+
+TEST_F(ReplaceNodes, OneNodeWithAForeignBundleDoesNotSpeakForTheBundleRoot) {
+  const std::vector roots = {root("trust", "bundle"), root("files", "file", {0, 2, 3})};
+  EXPECT_FALSE(could_sign_bundles({node(0), node(3)}, roots));
+  EXPECT_TRUE(could_sign_bundles({node(0), node(1)}, roots));
 }
 
 }  // namespace

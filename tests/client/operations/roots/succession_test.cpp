@@ -88,5 +88,16 @@ TEST_F(RootSuccession, EachVerifierGetsItsOwnFormAndAPatternAddsNoKey) {
   EXPECT_FALSE(trust_lines({root("archive", "apt")}, "archive", ""));
 }
 
+TEST_F(RootSuccession, TheMembersOfAnotherRootCannotDeclareItAPredecessor) {
+  old_ = root("lab", "ssh-host-ca", {1, 2, 3});
+  name_successor(2);
+  name_successor(3);
+  EXPECT_EQ(trusted(new_), "hosts-2");
+  name_successor(0);
+  EXPECT_EQ(trusted(new_), "lab, hosts-2");
+  stop(0);
+  EXPECT_EQ(trusted(new_), "too_few_nodes");
+}
+
 }  // namespace
 }  // namespace quorate::operations
