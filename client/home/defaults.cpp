@@ -31,7 +31,7 @@ struct DefaultRow {
 };
 
 // clang-format off
-constexpr std::array<DefaultRow, 16> default_rows = {{
+constexpr std::array<DefaultRow, 15> default_rows = {{
   {"name", &Defaults::name, "your name at the nodes"},
   {"key", &Defaults::key, "the SSH key that signs your requests"},
   {"admin_key", &Defaults::admin_key, "the SSH key that signs what only an administrator may ask"},
@@ -41,7 +41,6 @@ constexpr std::array<DefaultRow, 16> default_rows = {{
   {"x509_root", &Defaults::x509_root, "the root for X.509 certificates", "x509-ca"},
   {"sign_root", &Defaults::sign_root, "the root for `quorate sign`", "file"},
   {"revocation_root", &Defaults::revocation_root, "the root for revocation lists", "revocation"},
-  {"trust_root", &Defaults::trust_root, "the root for trust bundles", "bundle"},
   {"principals", &Defaults::principals, "the principals of SSH user certificates"},
   {"host_principals", &Defaults::host_principals, "the principals of SSH host certificates"},
   {"ssh_user_validity", &Defaults::ssh_user_validity, "how long SSH user certificates last, as in +8h"},

@@ -32,7 +32,6 @@ struct Defaults {
   std::string x509_root{};
   std::string sign_root{};
   std::string revocation_root{};
-  std::string trust_root{};
   std::vector<std::string> principals{};       // of user certificates; else `name`
   std::vector<std::string> host_principals{};  // of host certificates
   std::string ssh_user_validity{};             // each as -V takes it
@@ -44,7 +43,7 @@ struct Defaults {
 };
 
 // The key that names the default root of a purpose: `ssh_user_root` for ssh-user-ca, `sign_root` for
-// file, `trust_root` for bundle. Empty for a purpose that has none.
+// file. Empty for a purpose that has none.
 std::string_view root_key(std::string_view purpose);
 
 struct DefaultKey {

@@ -106,6 +106,15 @@ Result<details::Login> agreed_offer(const std::vector<Offered>& offers, const st
   return what_a_threshold_allows(agreed.front());
 }
 
+std::string agreed_person(const std::vector<std::string>& names, std::size_t threshold) {
+  std::set<std::string> agreed;
+  for (const std::string& one : names) {
+    if (!one.empty() && static_cast<std::size_t>(std::ranges::count(names, one)) >= threshold)
+      agreed.insert(one);
+  }
+  return agreed.size() == 1 ? *agreed.begin() : "";
+}
+
 Result<Names> names_for(const details::Login& offer, std::string_view token,
                         const std::string& person) {
   QUORATE_TRY(oidc::Token parsed, oidc::Token::parse(token));

@@ -31,6 +31,10 @@ struct Offered {
 [[nodiscard]] Result<details::Login> agreed_offer(const std::vector<Offered>& offers,
                                                   const std::string& issuer);
 
+// The name that a threshold of a root's members give the caller; empty if there is no such name, or
+// more than one. `names` has one entry for each member that answered.
+std::string agreed_person(const std::vector<std::string>& names, std::size_t threshold);
+
 // What goes into the certificate.
 struct Names {
   std::string principal;

@@ -32,7 +32,7 @@ constexpr std::size_t lies_limit = 8;
 std::string in_one_line(const CommandError& error) {
   std::string line = error.what;
   for (const operations::NodeOutcome& node : error.nodes)
-    line += "; " + node.node + ": " + node.code + ": " + node.reason;
+    line += "; " + node.node + ": " + operations::formatted(node);
   return printable(error.next.empty() ? line : line + "; " + error.next);
 }
 

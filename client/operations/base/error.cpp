@@ -23,6 +23,14 @@ std::string advice(Code code) {
   return {};
 }
 
+// The code `answered` stands for two things that people must tell apart.
+std::string words_for_code(const NodeOutcome& node) {
+  if (node.code != coordinator::name(coordinator::Conduct::answered)) return node.code;
+  const record::Verdict* const verdict = node.verdict ? node.verdict->decided() : nullptr;
+  if (verdict != nullptr && verdict->decision == record::Decision::approve) return "approved";
+  return "reachable, but gave no verdict on the request";
+}
+
 }  // namespace
 
 std::string formatted(const coordinator::ReportedVerdict& verdict) {
@@ -32,7 +40,8 @@ std::string formatted(const coordinator::ReportedVerdict& verdict) {
 }
 
 std::string formatted(const NodeOutcome& node) {
-  std::string text = node.reason.empty() ? node.code : node.code + ": " + node.reason;
+  std::string text =
+      node.reason.empty() ? words_for_code(node) : words_for_code(node) + ": " + node.reason;
   if (node.reason.starts_with(node.code + ": ")) text = node.reason;
   const std::string verdict = node.verdict ? formatted(*node.verdict) : "";
   if (!verdict.empty()) text += " (" + verdict + ")";

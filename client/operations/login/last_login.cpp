@@ -12,6 +12,11 @@ home::Path last_login_file(const home::Home& home) { return home.folder() / "log
 
 }  // namespace
 
+LastLogin for_issuer(LastLogin last, const std::string& issuer) {
+  if (last.issuer == issuer) return last;
+  return {.provider = std::move(last.provider), .issuer = issuer, .names = std::move(last.names)};
+}
+
 Result<LastLogin> load_last_login(const home::Home& home) {
   const home::Path path = last_login_file(home);
   LastLogin last;
@@ -19,6 +24,7 @@ Result<LastLogin> load_last_login(const home::Home& home) {
   QUORATE_TRY(const std::string text, home::read_file(path, last_login_limit));
   QUORATE_TRY(settings::Section file, settings::Section::parse(text, path.string()));
   QUORATE_TRY(last.provider, file.text_or("provider", ""));
+  QUORATE_TRY(last.issuer, file.text_or("issuer", ""));
   QUORATE_TRY(last.names.principal, file.text_or("user", ""));
   QUORATE_TRY(last.names.key_id, file.text_or("key_id", ""));
   QUORATE_TRY(last.access.ca_file, file.text_or("ca_file", ""));
@@ -39,6 +45,7 @@ Status store_last_login(const home::Home& home, const LastLogin& last) {
     if (!value.empty()) text += key + " = " + settings::in_quotes(value) + "\n";
   };
   add("provider", last.provider);
+  add("issuer", last.issuer);
   add("user", last.names.principal);
   add("key_id", last.names.key_id);
   add("ca_file", last.access.ca_file);

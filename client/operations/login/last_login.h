@@ -13,10 +13,15 @@ namespace quorate::operations {
 
 struct LastLogin {
   std::string provider{};  // as the person chose it; empty: the nodes' only one
+  std::string issuer{};    // the provider that was used: `access` and the device flow are its own
   login::Names names{};
   ProviderAccess access{};
   bool has_useless_device_flow = false;  // its tokens lack the nonce
 };
+
+// What still holds if `issuer` is the provider now: what was given for one, above all its secret, never
+// goes to another.
+LastLogin for_issuer(LastLogin last, const std::string& issuer);
 
 // Nothing is set where there is no file. Fails with `configuration`.
 [[nodiscard]] Result<LastLogin> load_last_login(const home::Home& home);

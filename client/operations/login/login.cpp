@@ -52,11 +52,9 @@ CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& prov
   QUORATE_CHECK(client.learn_roots(answers));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   std::vector<login::Offered> offers;
-  std::string person;
   for (const driver::NodeDescription& answer : answers) {
     if (!answer.description || !answer.description->details) continue;
     const details::Details& said = *answer.description->details;
-    if (person.empty()) person = said.caller.person;
     for (const details::Login& offer : said.logins) {
       const auto root = std::ranges::find(roots, offer.root, &ceremony::EpochRecord::root);
       const bool is_member =
@@ -70,7 +68,13 @@ CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& prov
   QUORATE_TRY(const std::optional<ceremony::EpochRecord> successor,
               agreed_successor(client, named, answers));
   if (successor) offer->root = successor->root;
-  return AgreedLogin{*std::move(offer), std::move(person)};
+  const ceremony::Side& signers = successor ? successor->members : named.members;
+  std::vector<std::string> names;
+  for (const auto& [node, said] : answers) {
+    if (said && said->details && signers.find(node.identity) != nullptr)
+      names.push_back(said->details->caller.person);
+  }
+  return AgreedLogin{*std::move(offer), login::agreed_person(names, signers.threshold)};
 }
 
 std::string local_account() {
@@ -84,13 +88,17 @@ CommandResult<LastLogin> settings_for(const home::Home& home, const LoginParams&
   if (!params.user.empty() && params.user != last.names.principal) last.names = {params.user, ""};
   if (last.names.principal.empty()) last.names.principal = local_account();
   if (last.names.key_id.empty()) last.names.key_id = last.names.principal;
+  return last;
+}
+
+void settle_access(LastLogin& last, const std::string& issuer, const LoginParams& params) {
+  last = for_issuer(std::move(last), issuer);
   if (params.ca_file) {
     std::error_code ignored;
     last.access.ca_file = std::filesystem::absolute(*params.ca_file, ignored).string();
   }
   if (!params.client_secret.empty()) last.access.client_secret = params.client_secret;
   last.access.port = params.port.value_or(last.access.port);
-  return last;
 }
 
 // The private key's file.
@@ -217,6 +225,7 @@ CommandResult<LoggedIn> log_in(const LoginParams& params, const Observer& observ
     QUORATE_TRY(key, key_for(client, params));
     wanted = certificate_for(client, agreed.offer, params);
   }
+  settle_access(last, agreed.offer.issuer, params);
   QUORATE_TRY(const ProviderTrip trip, ProviderTrip::open(agreed.offer, last.access, observer));
   QUORATE_TRY(Signed certificate,
               LoginAttempt(params, agreed, trip, last, observer).certify(std::move(wanted), key));

@@ -4,7 +4,7 @@ quorate_test(client_cli_test
     revocation_targets_test.cpp format_root_test.cpp run_test.cpp saved_request.cpp status_test.cpp token_test.cpp
     read_artifact_test.cpp several_files_test.cpp ssh_cert_test.cpp validity_test.cpp verify_test.cpp
     join_test.cpp ../operations/base/newcomer_test.cpp ../operations/base/successor_test.cpp
-    ../operations/roots/reshare_test.cpp
+    ../operations/base/error_test.cpp ../operations/login/last_login_test.cpp ../operations/roots/reshare_test.cpp
     ../operations/roots/replace_nodes_test.cpp ../operations/roots/succession_test.cpp ../operations/setup/setup_test.cpp
-  LINK quorate::client_roster
+  LINK quorate::client_login quorate::client_operations_login quorate::client_operations_trust quorate::client_roster
        quorate::client_cli quorate::client_cli_request quorate::client_doctor quorate::client_operations_roots quorate::client_operations_setup quorate::proto_ssh_keygen quorate::proto_signing quorate_test_gateway_fixture)

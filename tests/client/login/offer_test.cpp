@@ -77,5 +77,11 @@ TEST(LoginOffer, TheNamesComeFromTheToken) {
               ::testing::HasSubstr("email_verified"));
 }
 
+TEST(LoginOffer, OneNodeDoesNotChooseTheCallersName) {
+  EXPECT_EQ(agreed_person({"mallory", "bob", "bob"}, 2), "bob");
+  EXPECT_EQ(agreed_person({"mallory", "", ""}, 2), "");
+  EXPECT_EQ(agreed_person({"mallory", "mallory", "bob", "bob"}, 2), "");
+}
+
 }  // namespace
 }  // namespace quorate::login

@@ -1,0 +1,20 @@
+#include "client/operations/base/error.h"
+
+#include <gtest/gtest.h>
+
+namespace quorate::operations {
+namespace {
+
+TEST(NodeOutcomes, SayWhetherANodeThatAnsweredHasApproved) {
+  NodeOutcome node{"alpha", "answered", ""};
+  EXPECT_EQ(formatted(node), "reachable, but gave no verdict on the request");
+  record::Verdict verdict{};
+  verdict.decision = record::Decision::approve;
+  record::Record written{};
+  written.body = verdict;
+  node.verdict = coordinator::ReportedVerdict{{}, written, {}, ""};
+  EXPECT_EQ(formatted(node), "approved");
+}
+
+}  // namespace
+}  // namespace quorate::operations
