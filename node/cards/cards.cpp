@@ -95,6 +95,15 @@ Status Cards::take(std::span<const layout::Signed> brought,
 
 std::vector<card::NodeCard> Cards::of_others() const { return contents_of(others_); }
 
+std::vector<layout::Signed> Cards::own_and(const std::set<ed25519::Point>& nodes) const {
+  std::vector<layout::Signed> out;
+  if (own_) out.push_back(*own_);
+  for (const auto& [identity, one] : others_) {
+    if (nodes.contains(identity)) out.push_back(one.signed_card);
+  }
+  return out;
+}
+
 std::vector<layout::Signed> Cards::all() const {
   std::vector<layout::Signed> out;
   if (own_) out.push_back(*own_);

@@ -5,6 +5,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -50,6 +51,7 @@ class Cards {
   const std::optional<layout::Signed>& own() const { return own_; }
   std::vector<card::NodeCard> of_others() const;
   std::vector<layout::Signed> all() const;  // the own first
+  std::vector<layout::Signed> own_and(const std::set<ed25519::Point>& nodes) const;
 
  private:
   store::Store& store_;

@@ -9,8 +9,8 @@ namespace quorate::node {
 Answer Core::answer(const ed25519::Point& client, const CeremonyAsk& ask, const Now& now) {
   const config::Client* known = parts_.config.find_client(client);
   // Under its own key the program hands in what the operator gave it at the node's machine.
-  const bool may_lead = known != nullptr ? known->roles.contains(config::ClientRole::operator_)
-                                         : client == parts_.identity.public_key();
+  const bool may_lead = client == parts_.identity.public_key() ||
+                        (known != nullptr && known->roles.contains(config::ClientRole::operator_));
   const bool fetches = std::holds_alternative<ceremony::ask::Fetch>(ask);
   const bool activates = std::holds_alternative<ceremony::ask::Activate>(ask);
   if (!may_lead) {

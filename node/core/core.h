@@ -159,6 +159,9 @@ class Core {
   const config::NodeConfig& config() const { return config_; }
   // Who may connect, as a copy for other threads. Take a new one after each reload.
   Admission admission() const;
+  // Refuses what a guest has no pass for, as handle() would, and changes nothing. So the program can
+  // keep such asks out of its counters and its recording.
+  [[nodiscard]] Answered<Done> may_ask(const Asked& asked, const Now& now) const;
 
   // The requests that have begun to wait for approvals since the last call, without their bytes.
   // Each is returned once, after it is durable. All texts are printable ASCII.

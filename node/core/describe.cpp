@@ -27,7 +27,8 @@ details::Details Core::details_for(const ed25519::Point& client) const {
   details::Details told{
       {config_.name}, policy_.profile_digests(), {}, policy_.logins(), successors()};
   bool sees_members = true;  // the node itself
-  if (const config::Client* known = config_.find_client(client)) {
+  const config::Client* known = config_.find_client(client);
+  if (known != nullptr && client != parts_.identity.public_key()) {
     told.caller.client = known->name;
     for (const config::ClientRole role : known->roles) told.caller.roles.emplace_back(name(role));
     std::ranges::sort(told.caller.roles);

@@ -2,10 +2,12 @@
 // is written for it, it gets no nonce, and it counts against no limit that others share.
 
 #include <algorithm>
+#include <set>
 
 #include "node/core/judge.h"
 #include "node/core/limits.h"
 #include "proto/layout/sha256.h"
+#include "proto/statement/guest_nonce.h"
 
 namespace quorate::node {
 
@@ -36,7 +38,7 @@ bool Core::is_guest(const Point& client) const {
   return config_.find_client(client) == nullptr && client != parts_.identity.public_key();
 }
 
-Answered<Done> Core::admit(const Asked& asked, const Now& now) {
+Answered<Done> Core::may_ask(const Asked& asked, const Now& now) const {
   if (!is_guest(asked.client)) return Done{};
   if (!policy_.admits_guests()) return refuse_guest("takes no guests");
   // A client that can't read details would not learn that it is a guest.
@@ -48,22 +50,28 @@ Answered<Done> Core::admit(const Asked& asked, const Now& now) {
     return refuse_guest("lets a guest only log in: run `quorate login`");
 
   const auto* commit = std::get_if<Commit>(&asked.ask);
-  if (commit != nullptr && commit->root == pass->root) {
-    if (!passes_.count_pairs(*pass, ticks(now))) return guest_is_hasty("ask for commitments");
-    return Done{};
-  }
   const auto* sign = std::get_if<SignAsk>(&asked.ask);
-  if (sign != nullptr && sign->root == pass->root &&
-      layout::sha256({sign->request}) == pass->request) {
-    if (!passes_.count_signing(*pass, ticks(now))) return guest_is_hasty("ask for signatures");
-    return Done{};
-  }
   const auto* step = std::get_if<CeremonyAsk>(&asked.ask);
-  if (step != nullptr && std::holds_alternative<ceremony::ask::Fetch>(*step)) {
-    if (!passes_.count_fetch(*pass, ticks(now))) return guest_is_hasty("ask for certificates");
+  if ((commit != nullptr && commit->root == pass->root) ||
+      (sign != nullptr && sign->root == pass->root &&
+       layout::sha256({sign->request}) == pass->request) ||
+      (step != nullptr && std::holds_alternative<ceremony::ask::Fetch>(*step)))
     return Done{};
-  }
   return refuse_guest("a guest's pass is good only for the request that it came with");
+}
+
+Answered<Done> Core::admit(const Asked& asked, const Now& now) {
+  if (!is_guest(asked.client)) return Done{};
+  if (Answered<Done> allowed = may_ask(asked, now); !allowed) return allowed;
+  const GuestPass* pass = passes_.find(asked.client, ticks(now));
+  if (pass == nullptr) return Done{};  // the ask needs none
+  if (std::holds_alternative<Commit>(asked.ask) && !passes_.count_pairs(*pass, ticks(now)))
+    return guest_is_hasty("ask for commitments");
+  if (std::holds_alternative<SignAsk>(asked.ask) && !passes_.count_signing(*pass, ticks(now)))
+    return guest_is_hasty("ask for signatures");
+  if (std::holds_alternative<CeremonyAsk>(asked.ask) && !passes_.count_fetch(*pass, ticks(now)))
+    return guest_is_hasty("ask for certificates");
+  return Done{};
 }
 
 std::optional<Answer> Core::answer_visit(const Point& client, const Visit& ask, const Now& now) {
@@ -85,6 +93,10 @@ Answered<GuestPass> Core::judge_visit(const Point& client, const Visit& ask, con
   QUORATE_TRY(const statement::Statement asked, statement::parse(shown.statement));
   if (plain_kind(asked.kind) != statement::Kind::ssh_user)
     return refuse_guest("a guest may ask only for an SSH user certificate");
+  // The refusal of a taken serial comes before the token is verified, and would tell what was issued.
+  if (asked.chosen) return refuse_guest("a guest may not choose a serial");
+  if (statement::guest_nonce(asked.nonce, client) != asked.nonce)
+    return refuse_guest("a guest's request must be made for the key that brings it");
   const auto root = roots_.find(asked.root_id);
   if (root == roots_.end() || !is_for_logins(root->second.record.root))
     return refuse(Code::unknown_root, "this node offers no login with that root");
@@ -131,8 +143,11 @@ Description Core::describe_to_guest(const Describe& ask, const Now& now) const {
   out.operator_name = config_.operator_name;
   out.custody_state = name(parts_.custody.health().state);
   out.health.time_s = now.wall_ms / 1000;
+  std::set<Point> members;
   for (const auto& [id, root] : roots_) {
     if (!is_for_logins(root.record.root)) continue;
+    for (const ceremony::Member& member : root.record.members.members)
+      members.insert(member.identity);
     RootLine line = line_of(root, time_s(now));
     line.life.old_clients.clear();
     line.life.turned_away.clear();
@@ -142,7 +157,7 @@ Description Core::describe_to_guest(const Describe& ask, const Now& now) const {
   std::erase_if(told.successors,
                 [this](const details::Successor& one) { return !is_for_logins(one.root); });
   out.details = std::move(told);
-  if (ask.with_cards) out.cards = cards_.all();
+  if (ask.with_cards) out.cards = cards_.own_and(members);
   return out;
 }
 

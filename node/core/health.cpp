@@ -100,7 +100,7 @@ std::optional<health::Fault> Core::fault_of_crl(const ceremony::EpochRecord& rec
   const std::string& root = record.root;
   const bool has_profile =
       std::ranges::any_of(policy_.contents().profiles, [&](const policy::Profile& profile) {
-        return profile.root == root && profile.kind == statement::Kind::crl;
+        return profile.judges_for(root) && profile.kind == statement::Kind::crl;
       });
   if (!has_profile) {
     return health::Fault{"no_crl_profile", root,
@@ -127,7 +127,7 @@ std::optional<health::Fault> Core::fault_of_root(const ceremony::EpochRecord& re
   bool has_profile = false;
   bool needs_fresh_list = true;
   for (const policy::Profile& profile : policy_.contents().profiles) {
-    if (profile.root != root || !fits_purpose(profile.kind, record.purpose)) continue;
+    if (!profile.judges_for(root) || !fits_purpose(profile.kind, record.purpose)) continue;
     has_profile = true;
     needs_fresh_list = needs_fresh_list && profile.needs_fresh_list;
   }

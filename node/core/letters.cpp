@@ -25,10 +25,15 @@ Bytes without_approvals(request::Request request) {
   return request::encode(request);
 }
 
-// As far as there is room.
-void add_approvals(request::Request& request, const std::vector<KeptApproval>& approvals) {
-  for (const KeptApproval& one : approvals)
-    (void)request::add(request, {request::approval, one.evidence});
+// As far as there is room. Whether the request then has all of them.
+bool add_approvals(request::Request& request, const std::vector<KeptApproval>& approvals) {
+  bool has_all = true;
+  for (const KeptApproval& one : approvals) {
+    const request::Evidence evidence{request::approval, one.evidence};
+    if (std::ranges::count(request.evidence, evidence) == 0 && !request::add(request, evidence))
+      has_all = false;
+  }
+  return has_all;
 }
 
 bool has_approved(const std::vector<KeptApproval>& approvals, const std::string& person) {
@@ -123,9 +128,12 @@ Answered<Done> Core::take_letter(const Point& client, request::Request brought, 
   QUORATE_TRY(const statement::Statement asked, statement::parse(brought.statement));
   const std::vector<request::Evidence> own_evidence = brought.evidence;
   const KeptLetter* before = inbox_.find(statement::request_id(brought.statement));
+  std::vector<KeptApproval> standing;
   if (before != nullptr) {
-    QUORATE_TRY(const auto standing, standing_approvals(*before, time_s(now)));
-    add_approvals(brought, standing);
+    QUORATE_TRY(standing, standing_approvals(*before, time_s(now)));
+    // Otherwise anybody could crowd out the approvals of others.
+    if (!add_approvals(brought, standing))
+      return refuse(Code::too_large, "that request has no room for the approvals that wait here");
   }
   Answered<Judged> result = judge_unsigned(client, request::encode(brought), asked.root_id, now);
   if (!result) return tl::unexpected(std::move(result).error());
@@ -140,6 +148,12 @@ Answered<Done> Core::take_letter(const Point& client, request::Request brought, 
 
   std::vector<KeptApproval> approvals = approvals_to_keep(judged, time_s(now));
   if (before == nullptr && judged.status && approvals.empty()) return Done{};  // it needs none
+  // A rule counts only as many as it needs. One that ends in a second must not displace one that lasts.
+  QUORATE_TRY(const auto able, approvers_under(judged.decision.profile_name));
+  for (KeptApproval& one : standing) {
+    if (!has_approved(approvals, one.person) && std::ranges::count(able, one.person) > 0)
+      approvals.push_back(std::move(one));
+  }
   const auto is_in_vain = [&](const request::Approver& one) {
     return !has_approved(approvals, one.person) &&
            std::ranges::count(own_evidence, judged.request.evidence[one.evidence]) > 0;
@@ -292,9 +306,9 @@ Result<inbox::Letter> Core::letter_of(const KeptLetter& kept,
 Result<std::vector<inbox::Letter>> Core::letters_for(const Point& client, ByteView id,
                                                      const Now& now) {
   const config::Client* known = config_.find_client(client);
-  const bool sees_all = known == nullptr ? client == parts_.identity.public_key()
-                                         : known->roles.contains(ClientRole::operator_) ||
-                                               known->roles.contains(ClientRole::auditor);
+  const bool sees_all = client == parts_.identity.public_key() ||
+                        (known != nullptr && (known->roles.contains(ClientRole::operator_) ||
+                                              known->roles.contains(ClientRole::auditor)));
   const std::string person = known != nullptr ? known->person : "";
   const std::uint64_t now_s = time_s(now);
   std::map<std::string, std::vector<std::string>> approvers;  // by profile

@@ -27,15 +27,26 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
   std::vector<const server::Worker::Asked*> formatted;  // of the wire
   std::vector<std::size_t> places;
   bool has_ceremony = false;
+  bool has_cards = false;
   std::vector<Result<Ask>> all(asks.size());
   threads_->spread(asks.size(), [&](std::size_t begin, std::size_t end) {
     for (std::size_t i = begin; i < end; ++i) all[i] = decode(asks[i].ask);
   });
   for (std::size_t i = 0; i < asks.size(); ++i) {
     Result<Ask>& ask = all[i];
+    if (ask && asks[i].is_guest) {
+      Answered<Done> allowed =
+          core_->may_ask({asks[i].client, *ask, asks[i].protocol}, read_clocks());
+      if (!allowed) {
+        answers[i] = encode(Answer(Refused{std::move(allowed).error()}));
+        continue;
+      }
+    }
     if (ask && acme_.takes(asks[i], *ask, i)) continue;
     if (ask) {
       if (!asks[i].is_guest && std::holds_alternative<CeremonyAsk>(*ask)) has_ceremony = true;
+      const auto* const brought = std::get_if<CardsAsk>(&*ask);
+      if (brought != nullptr && !brought->cards.empty()) has_cards = true;
       decoded.push_back({asks[i].client, *std::move(ask), asks[i].protocol});
       formatted.push_back(&asks[i]);
       places.push_back(i);
@@ -53,8 +64,9 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
   for (const RsaWork& work : deferred)
     answer_later(*rsa_, work, worker_->take_reply(places[work.place]));
   recorder_.answers(said, now);
+  // A newcomer's card comes after the proposal, and gives `accept` its name.
+  if (has_ceremony || has_cards) show_waiting();
   if (has_ceremony) {
-    show_waiting();
     const std::vector<Bytes> roots = root_records();
     for (const Bytes& record : roots) status_page_.know(record);
     if (recorder_.is_on()) recorder_.roots(roots, now);

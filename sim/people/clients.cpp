@@ -191,8 +191,10 @@ bool Clients::log_in(const std::string& guest) {
   if (!offer) return end_attempt(guest, false);
   oracle_.check_offer(*offer);
   const login::Names names = login::names_for(*offer, token_of(guest, "none"), "").value();
-  statement::Statement wanted = statement::parse(
-      certificate_statement(guest, offer->profile, names.principal, offer->validity_s)).value();
+  statement::Statement wanted =
+      statement::parse(
+          certificate_statement(guest, offer->profile, names.principal, offer->validity_s))
+          .value();
   wanted.nonce = statement::guest_nonce(wanted.nonce, quorum_.person(guest).key.public_key());
   const Bytes asked = statement::encode(wanted);
   const std::string token = token_of(guest, statement::token_nonce(wanted));

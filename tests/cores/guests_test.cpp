@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "proto/statement/guest_nonce.h"
 #include "proto/statement/to_be_signed.h"
 #include "tests/cores/quorum_fixture.h"
 #include "tests/support/provider_key.h"
@@ -58,6 +59,7 @@ force_command = "forbidden"
                  const std::string& profile = "login") {
     statement::Statement asked = world_.certificate_statement(*users_);
     asked.profile = profile;
+    asked.nonce = statement::guest_nonce(asked.nonce, guest_);
     const nlohmann::json claims = {{"iss", "https://id.example"},
                                    {"aud", "quorate"},
                                    {"sub", subject},
@@ -147,9 +149,9 @@ TEST_F(Guests, ARefusalSaysWhy) {
 
 TEST_F(Guests, StrangersLeaveNoRecordAndKeepNobodyOut) {
   const std::uint64_t before = host().records();
-  const Bytes outsider = login_by("sam", "sales");
   for (int i = 0; i < 100; ++i) {
     guest_ = new_key();
+    const Bytes outsider = login_by("sam", "sales");
     ASSERT_FALSE(visits(outsider));
     ASSERT_EQ(code_of(ask(node::SignAsk{outsider, users_->root_id(), 1, {}})),
               Code::requester_not_allowed);
@@ -169,6 +171,59 @@ TEST_F(Guests, OnePersonGainsNoNoncesByNewKeys) {
   EXPECT_EQ(code_of(commit()), Code::busy);
   ASSERT_TRUE(visits(login_by("erin")));
   EXPECT_TRUE(std::holds_alternative<node::Commitments>(commit()));
+}
+
+TEST_F(Guests, WhoeverHasSeenARequestCantVisitWithIt) {
+  const Bytes shown = login_by("dana");
+  ASSERT_TRUE(visits(shown));
+  const ed25519::Point dana = guest_;
+  for (std::size_t i = 0; i < node::Passes::given_a_minute; ++i) {
+    guest_ = new_key();
+    EXPECT_FALSE(visits(shown));
+  }
+  guest_ = dana;
+  EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(sign(shown)));
+}
+
+TEST_F(Guests, CantTryWhichSerialsAreTaken) {
+  request::Request shown = request::decode(login_by("dana")).value();
+  statement::Statement asked = statement::parse(shown.statement).value();
+  asked.kind = statement::Kind::ssh_user_chosen;
+  asked.chosen = statement::ChosenSerial{{}, 7};
+  shown.statement = statement::encode(asked);
+  const node::Answer answer = ask(node::Visit{request::encode(shown)});
+  EXPECT_THAT(std::get<node::Refused>(answer).refusal.error.message, HasSubstr("choose a serial"));
+}
+
+TEST_F(Guests, GetNoCardsOfNodesThatTheLoginDoesNotNeed) {
+  const card::NodeCard other{"test",
+                             "bravo",
+                             "bob",
+                             {"bravo.example", 7},
+                             {},
+                             world_.hosts[1]->identity(),
+                             world_.desk.public_key(),
+                             world_.now_s()};
+  world_.ask(0, node::CardsAsk{{card::sign(other, world_.hosts[1]->signing_key()).value()}});
+  const auto cards = [&] {
+    const node::Describe in_full{.with_details = true, .with_cards = true};
+    return std::get<node::Description>(ask(in_full)).cards.size();
+  };
+  EXPECT_EQ(cards(), 2U);
+  std::string text = host().policy();
+  const std::string_view login = "name = 'login'\nroot = \"";
+  text.insert(text.find(login) + login.size(), "other-");
+  ASSERT_TRUE(host().reload(text, world_.now()));
+  EXPECT_EQ(cards(), 1U);
+}
+
+TEST_F(Guests, TheProgramLearnsBeforehandWhatNoPassCovers) {
+  const Bytes shown = login_by("dana");
+  const node::Asked signing{guest_, node::SignAsk{shown, users_->root_id(), 1, {}}};
+  EXPECT_FALSE(host().core().may_ask(signing, world_.now()));
+  ASSERT_TRUE(visits(shown));
+  EXPECT_TRUE(host().core().may_ask(signing, world_.now()));
+  EXPECT_FALSE(host().core().may_ask({guest_, node::Look{}}, world_.now()));
 }
 
 }  // namespace

@@ -79,6 +79,32 @@ TEST_F(Inboxes, ARequestGoesFromWaitingToSignedAcrossARestart) {
   EXPECT_EQ(letter().state, State::signed_);
 }
 
+TEST_F(Inboxes, NobodyCrowdsOutTheApprovalOfAnother) {
+  wait_for_approvals();
+  bring(approved_by(world_.carol));
+  request::Request full = bare_;
+  for (std::uint64_t lasts_s = 1000;; ++lasts_s) {
+    const request::Request one = request::decode(approved_by(world_.dave, lasts_s)).value();
+    const auto approval =
+        std::ranges::find(one.evidence, request::approval, &request::Evidence::type);
+    if (!request::add(full, *approval)) break;
+  }
+  EXPECT_EQ(code_of(bring(request::encode(full))), Code::too_large);
+  sign(request::encode(full));
+  EXPECT_THAT(letter().approved_by, ElementsAre("carol"));
+}
+
+TEST_F(Inboxes, AShortApprovalDisplacesNoneThatLasts) {
+  std::string policy = host().policy();
+  policy.replace(policy.find("count = 2"), 9, "count = 1");
+  ASSERT_TRUE(host().reload(policy, world_.now()));
+  wait_for_approvals();
+  bring(approved_by(world_.carol));
+  bring(approved_by(world_.dave, 1));
+  world_.clock_ms += 2000;
+  EXPECT_THAT(letter().approved_by, ElementsAre("carol"));
+}
+
 TEST_F(Inboxes, ANewLetterIsAnnouncedOnce) {
   wait_for_approvals();
   wait_for_approvals();

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "crypto/base/hex.h"
 #include "node/cards/cards.h"
 #include "tests/cores/quorum_fixture.h"
 
@@ -121,6 +122,28 @@ TEST_F(Reloading, NoOtherCardIsKept) {
   forged.signature = card_by(world_.carol.key, 4, world_.now_s()).signature;
   EXPECT_EQ(code_of(bring(forged)), Code::malformed);
   EXPECT_THAT(known_ports(), IsEmpty());
+}
+
+TEST_F(Reloading, AClientWithTheNodesOwnKeyTakesNothingFromItsOperator) {
+  const std::string client =
+      "\n[[client]]\nname = 'mallory'\nidentity = '" + to_hex(host().identity().bytes()) + "'\n";
+  const node::Ask step = node::CeremonyAsk{ceremony::ask::Reject{}};
+  const auto before = code_of(ask(host().identity(), step));
+  ASSERT_TRUE(host().reload_all(host().toml() + client, host().policy(), world_.now()));
+  EXPECT_EQ(code_of(ask(host().identity(), step)), before);
+  EXPECT_NE(details_for(host().identity()).caller.client, "mallory");
+}
+
+TEST_F(Reloading, ARootWithOnlyTheProfilesOfTheOneItReplacesHasNoFault) {
+  ASSERT_TRUE(world_.create_root("files-2", "file"));
+  const auto lacks_profile = [&] {
+    const auto told = std::get<node::Description>(ask(host().identity(), node::Describe{}));
+    return health::refusing(told.health.faults, "files-2") != nullptr;
+  };
+  ASSERT_TRUE(lacks_profile());
+  ASSERT_TRUE(host().reload(host().policy() + "[[successor]]\nroot = 'files'\nby = 'files-2'\n",
+                            world_.now()));
+  EXPECT_FALSE(lacks_profile());
 }
 
 }  // namespace

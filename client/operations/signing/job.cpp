@@ -5,6 +5,7 @@
 #include "client/operations/signing/default_root.h"
 #include "client/operations/signing/pending.h"
 #include "client/operations/signing/request_life.h"
+#include "client/operations/signing/visiting.h"
 
 namespace quorate::operations {
 namespace {
@@ -130,6 +131,7 @@ CommandResult<SigningResult> sign_or_save(Client& client, const ceremony::EpochR
   SigningJob timed = job;
   for (;;) {
     life.set(timed);
+    if (params.credentials.visits) QUORATE_CHECK(bind_to_client(client, timed.statement));
     CommandResult<Signature> outcome = sign_job(client, record, params, timed);
     if (life.shorten(timed, outcome)) continue;
     if (is_pending(outcome)) {

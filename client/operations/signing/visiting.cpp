@@ -3,11 +3,23 @@
 #include <algorithm>
 
 #include "client/driver/visit.h"
+#include "client/home/identity.h"
 #include "client/operations/signing/failure.h"
 #include "client/operations/signing/inboxes.h"
 #include "crypto/base/printable.h"
+#include "crypto/base/system_entropy.h"
+#include "proto/statement/guest_nonce.h"
 
 namespace quorate::operations {
+
+// It opens no connection: a guest's would be closed before the person is back from the provider.
+Status bind_to_client(const Client& client, statement::Statement& statement) {
+  SystemEntropy entropy;
+  QUORATE_TRY(const ed25519::SigningKey identity,
+              home::load_or_create_identity(client.home().identity(), entropy));
+  statement.nonce = statement::guest_nonce(statement.nonce, identity.public_key());
+  return Done{};
+}
 
 CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord& root,
                                     const request::Request& request) {
