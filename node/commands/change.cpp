@@ -59,22 +59,28 @@ Result<Trial> try_change(const fs::path& directory, const Planner& planner) {
 // A reload takes all files, so the operator should know if there is more in them.
 void mention_other_edits(const fs::path& directory) {
   const auto report = folder::read_reload_report(directory).value_or(std::nullopt);
-  if (!report || !folder::is_running(report->process)) return;
+  if (!report || report->count == 0 || !folder::is_running(report->process)) return;
   const Result<folder::Folder> now = folder::load(directory);
   if (now && now->digest != report->digest)
     std::cout
         << "note: the node's files have earlier changes, which come into force with this one\n";
 }
 
-// The first report after the signal. None: the node has ended, or says nothing.
+// The first report after the signal, or that of a node which still waits to start. None: the node has
+// ended, or says nothing.
 Result<std::optional<folder::ReloadReport>> ask_to_reload(const fs::path& directory,
                                                           const NodeProcess& node) {
   const std::optional<folder::ReloadReport> before = report_of(directory, node);
   QUORATE_CHECK(node.wake());
+  const auto began = std::chrono::steady_clock::now();
+  const auto has_waited = [&](int seconds) {
+    return std::chrono::steady_clock::now() >= began + std::chrono::seconds(seconds);
+  };
   // A smart card may keep a node busy for a minute. One without a report is not serving at all.
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(before ? 90 : 30);
-  while (std::chrono::steady_clock::now() < deadline && !node.has_ended()) {
-    if (auto report = report_of(directory, node); report && report != before) return report;
+  while (!has_waited(before ? 90 : 30) && !node.has_ended()) {
+    auto report = report_of(directory, node);
+    // The signal also has it try its HSM again, which may be all that it needs.
+    if (report && (report->count == 0 ? has_waited(3) : report != before)) return report;
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
   return std::optional<folder::ReloadReport>();
@@ -111,10 +117,16 @@ Result<Reloaded> reload_files(const fs::path& directory, const folder::Folder& w
     QUORATE_TRY(const auto report, ask_to_reload(directory, **node));
     if (!report) {
       why =
-          "the node does not answer. Read its log: it may be waiting for its HSM, or be of an "
-          "older release and need a restart";
+          "the node does not answer. Read its log: it may be of an older release, and need a "
+          "restart";
       if ((*node)->has_ended()) continue;
       break;
+    }
+    if (report->count == 0) {
+      std::cout << name
+                << " serves nobody yet: it waits for its HSM or its clock, and its log says which. "
+                   "It reads the files when it starts.\n";
+      return Reloaded{State::stopped};
     }
     if (report->error.empty() && report->digest == wanted.digest) {
       std::cout << "In force at " << name << ".\n";

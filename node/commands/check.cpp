@@ -98,7 +98,7 @@ Findings look_over(const fs::path& directory, const folder::Folder& files) {
 }
 
 struct Standing {
-  std::string word;  // in-force, behind, stopped, unknown
+  std::string word;  // in-force, behind, starting, stopped, unknown
   std::string sentence;
   std::vector<std::string> needs_restart{};
 };
@@ -111,9 +111,10 @@ Standing standing_of(const fs::path& directory, const folder::Folder& files) {
   const auto report = folder::read_reload_report(directory).value_or(std::nullopt);
   if (!report || report->process.id != (*node)->pid()) {
     return {"unknown",
-            "The node runs, and has not said which files it has. It may be waiting for its HSM, or "
-            "be of an older release."};
+            "The node runs, and has not said which files it has. It may be of an older release."};
   }
+  if (report->count == 0)
+    return {"starting", "The node waits for its HSM or its clock, and reads them when it starts."};
   if (report->digest == files.digest)
     return {"in-force", "The running node has them in force.", report->needs_restart};
   return {"behind",

@@ -31,6 +31,7 @@ struct Arguments {
   std::vector<std::string> words;  // admit: cards and names; dismiss: names; notify: the program
   std::vector<std::string> groups, roles;  // admit, dismiss
   bool adds = false, replaces = false;     // admit
+  bool allows_system_account = false;      // admit
   std::vector<std::string> keys, clients;  // dismiss
   std::string person;                      // people
   bool restarts_later = false;             // reload

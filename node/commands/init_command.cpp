@@ -58,7 +58,7 @@ Result<bool> agrees_to_adopt(const InitArguments& arguments, const setup::Export
   std::ostream& out = arguments.as_json ? std::cerr : std::cout;
   out << arguments.adopt << " says that it comes from " << adopted.node << " of the quorum "
       << adopted.quorum << ". It is not signed: judge it by what it allows.\n\n"
-      << setup::adoption_in_words(files.folder);
+      << setup::adoption_in_words(files.folder, adopted);
   if (adopted.quorum != arguments.options.quorum)
     out << "warning: the new node is of another quorum, " << arguments.options.quorum << "\n";
   out << std::endl;
@@ -157,7 +157,7 @@ Result<int> run_init(const InitArguments& arguments) {
     QUORATE_TRY(const bool agrees, agrees_to_adopt(arguments, *adopted, files));
     if (!agrees) return exit_refused;
   }
-  QUORATE_CHECK(become_owner(options.directory));
+  QUORATE_CHECK(become_owner(options.directory, IfAbsent::make));
   if (!options.beginning.on_waiting.empty())
     QUORATE_CHECK(check_program(options.directory, options.beginning.on_waiting.front()));
   QUORATE_TRY(const Initialized done, init(options));

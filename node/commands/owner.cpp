@@ -7,10 +7,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdio>
 #include <cstdlib>
+#include <deque>
 #include <optional>
+#include <vector>
 
 #include "node/custody/memory.h"
 #include "node/program/system.h"
@@ -28,20 +31,87 @@ constexpr std::size_t deputy_limit = std::size_t{64} * 1024 * 1024;
 constexpr char is_whole = '+';
 constexpr char has_failed = '-';
 
-std::optional<struct stat> other_owner(const fs::path& directory) {
-  if (::geteuid() != 0) return std::nullopt;
-  std::error_code ignored;
-  fs::path place = fs::absolute(directory, ignored);
-  struct stat status {};
-  bool is_above = false;
-  while (::stat(place.c_str(), &status) != 0) {
-    if (!place.has_relative_path()) return std::nullopt;
-    place = place.parent_path();
-    is_above = true;
+struct PathStep {
+  fs::path place;
+  struct stat status;
+};
+
+// Each folder and link that leads to the directory, from the top, as far as they exist.
+struct Way {
+  std::vector<PathStep> steps;
+  fs::path absent;  // the first that does not
+};
+
+Result<Way> way_to(const fs::path& directory) {
+  constexpr int most_links = 40;
+  std::error_code failed;
+  const fs::path whole = fs::absolute(directory, failed);
+  if (failed) return fail(Code::io, "can't find the folder `" + directory.string() + "`");
+  std::deque<fs::path> rest(whole.begin(), whole.end());
+  Way way;
+  fs::path place;
+  for (int links = 0; !rest.empty();) {
+    const fs::path part = std::move(rest.front());
+    rest.pop_front();
+    if (part.empty()) continue;
+    const fs::path next = part == "." ? place : part == ".." ? place.parent_path() : place / part;
+    struct stat status {};
+    if (::lstat(next.c_str(), &status) != 0) {
+      // It would lead back to folders that were not looked at.
+      if (std::ranges::count(rest, fs::path("..")) > 0) return cannot("find", next.string());
+      way.absent = next;
+      break;
+    }
+    way.steps.push_back({next, status});
+    if (!S_ISLNK(status.st_mode)) {
+      place = next;
+      continue;
+    }
+    const fs::path target = place / fs::read_symlink(next, failed);
+    if (failed || ++links > most_links)
+      return fail(Code::io, "can't follow the link " + next.string());
+    rest.insert(rest.begin(), target.begin(), target.end());
   }
-  // A folder like /tmp says nothing about whose a new folder in it is.
-  if (status.st_uid == 0 || (is_above && (status.st_mode & S_ISVTX) != 0)) return std::nullopt;
-  return status;
+  if (way.steps.empty()) return cannot("find", directory.string());
+  return way;
+}
+
+bool is_shared(const struct stat& status) {
+  return S_ISDIR(status.st_mode) && ((status.st_mode & S_IWOTH) != 0 ||
+                                     ((status.st_mode & S_IWGRP) != 0 && status.st_gid != 0));
+}
+
+// The folder's files choose a library to load and a program to run. So nobody but the user that the
+// command runs as may be able to put another folder in its place.
+Result<std::optional<struct stat>> other_owner(const fs::path& directory) {
+  if (::geteuid() != 0) return std::optional<struct stat>();
+  QUORATE_TRY(const Way way, way_to(directory));
+  const struct stat& folder = way.steps.back().status;
+  for (const PathStep& step : way.steps) {
+    const bool is_strangers = step.status.st_uid != 0 && step.status.st_uid != folder.st_uid;
+    // In a folder like /tmp, others can add entries, and can't replace root's.
+    const bool keeps_entries =
+        (step.status.st_mode & S_ISVTX) != 0 && (&step != &way.steps.back() || !way.absent.empty());
+    if (!is_strangers && (folder.st_uid != 0 || !is_shared(step.status) || keeps_entries)) continue;
+    return fail(Code::io,
+                "root does not work on " + directory.string() + ", because " + step.place.string() +
+                    (is_strangers ? " belongs to another user" : " can be written by others") +
+                    ". Give the node's folder to the user that the node runs as, and run "
+                    "the command as that user");
+  }
+  return folder.st_uid == 0 ? std::nullopt : std::optional(folder);
+}
+
+// Where everybody can make the absent folder, somebody else might do so after it was looked for.
+Status claim_if_shared(const fs::path& directory, IfAbsent if_absent) {
+  if (::geteuid() != 0) return Done{};
+  QUORATE_TRY(const Way way, way_to(directory));
+  const struct stat& above = way.steps.back().status;
+  if (way.absent.empty() || above.st_uid != 0 || !is_shared(above)) return Done{};
+  if (if_absent == IfAbsent::fail)
+    return fail(Code::io, "there is no folder " + way.absent.string());
+  if (::mkdir(way.absent.c_str(), 0700) != 0) return cannot("make", way.absent.string());
+  return Done{};
 }
 
 // With its length in front, so that a part is never taken for the whole.
@@ -97,8 +167,9 @@ Result<Bytes> write_output(const std::string& file, ByteView content) {
 
 }  // namespace
 
-Status become_owner(const fs::path& directory) {
-  const std::optional<struct stat> folder = other_owner(directory);
+Status become_owner(const fs::path& directory, IfAbsent if_absent) {
+  QUORATE_CHECK(claim_if_shared(directory, if_absent));
+  QUORATE_TRY(const std::optional<struct stat> folder, other_owner(directory));
   if (!folder) return Done{};
   const uid_t user = folder->st_uid;
   passwd entry{};
@@ -126,7 +197,8 @@ Status become_owner(const fs::path& directory) {
 }
 
 Result<Deputy> Deputy::start(const fs::path& directory, Job job) {
-  if (!other_owner(directory)) return Deputy(std::move(job), -1, OpenFile());
+  QUORATE_TRY(const std::optional<struct stat> folder, other_owner(directory));
+  if (!folder) return Deputy(std::move(job), -1, OpenFile());
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
     return cannot("start", "a helper process");

@@ -22,9 +22,14 @@
 
 namespace quorate::node {
 
+// For a directory that is absent from a folder like /tmp.
+enum class IfAbsent { fail, make };
+
 // For good, with that user's groups and no others. Does nothing unless root runs the command and the
-// folder is another user's. A folder that is absent goes by the nearest one above it. Fails with `io`.
-[[nodiscard]] Status become_owner(const std::filesystem::path& directory);
+// folder is another user's. A folder that is absent goes by the nearest one above it. Fails with `io`,
+// also if a third user could replace a folder or link on the way to it.
+[[nodiscard]] Status become_owner(const std::filesystem::path& directory,
+                                  IfAbsent if_absent = IfAbsent::fail);
 
 // One job that needs the caller's own rights after become_owner(): signing with root's key, or writing
 // into root's folder. A child process keeps those rights, and can do nothing but that job, once. Where

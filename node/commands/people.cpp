@@ -11,6 +11,7 @@
 #include "node/commands/owner.h"
 #include "node/policy/profile.h"
 #include "node/policy/words/format.h"
+#include "node/program/card_file.h"
 #include "node/program/system.h"
 #include "node/setup/people_changes.h"
 #include "node/setup/people_words.h"
@@ -49,6 +50,20 @@ std::string advice_on_groups(const folder::Folder& then, const std::string& name
     groups.push_back(group.name);
   if (!entry.groups.empty() || !entry.roles.empty() || groups.empty()) return {};
   return "note: to change that, add --group with one of " + joined(groups) + "\n";
+}
+
+// A card proves no possession, and a node's identity is public.
+Status check_not_the_node(const fs::path& directory, const std::vector<card::PersonCard>& cards) {
+  const Result<card::SignedNodeCard> own = card::parse_node_card(
+      read_text(directory / card_file, Pipes::refused, card::file_limit).value_or(""));
+  for (const card::PersonCard& one : cards) {
+    if (own && one.identity == own->card.identity)
+      return fail(
+          Code::usage,
+          "the card of " + one.name +
+              " names this node's own key as its client; `quorate join` makes no such card");
+  }
+  return Done{};
 }
 
 // Words of the command line that are no card, and may be somebody's name: with why they are no card.
@@ -153,6 +168,7 @@ Result<int> admit_people(const Arguments& arguments) {
   setup::Admission admission;
   if (arguments.adds) admission.second_card = setup::SecondCard::add;
   if (arguments.replaces) admission.second_card = setup::SecondCard::replace;
+  admission.allows_system_account = arguments.allows_system_account;
   MaybeNames maybe_names;
   for (const std::string& word : arguments.words) {
     Result<card::PersonCard> read = read_person_card(word);
@@ -164,6 +180,7 @@ Result<int> admit_people(const Arguments& arguments) {
     }
   }
   QUORATE_CHECK(become_owner(arguments.directory));
+  QUORATE_CHECK(check_not_the_node(arguments.directory, admission.cards));
   const auto planner = [&](const folder::Folder& now) {
     return plan_admission(arguments, admission, maybe_names, now);
   };

@@ -31,7 +31,7 @@ bool is_running(const Process& process);
 
 struct ReloadReport {
   Process process{};
-  std::uint64_t count = 0;  // of this process's attempts: 1 at its start
+  std::uint64_t count = 0;  // of this process's attempts: 1 at its start, 0 while it waits to start
   std::uint64_t at_ms = 0;  // unix time of the last
   ByteArray<32> digest{};  // Folder::digest of the files in force: after an error, the earlier ones
   std::string error{};     // why the last attempt changed nothing; empty if it succeeded

@@ -59,6 +59,8 @@ Status RunningNode::run() {
   custody::pkcs11::use_softhsm_configuration(directory);
   QUORATE_TRY(store_, store::Store::open(directory / "node.db"));
   const PidFile pid(directory / "pid");
+  // Tells commands that the files are yet to be read. If it can't be written, the next report says so.
+  (void)folder::write_reload_report(directory, {folder::this_process()});
   watch_signals();
   QUORATE_CHECK(open_custody());
   if (is_stopping_) return Done{};

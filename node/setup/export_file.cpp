@@ -12,6 +12,7 @@
 #include "platform/text/saved.h"
 #include "platform/text/split.h"
 #include "proto/layout/reader.h"
+#include "proto/layout/sha256.h"
 
 namespace quorate::setup {
 
@@ -253,9 +254,21 @@ Result<folder::Texts> issuer_files(const Export& exported, const policy::Policy&
   return files;
 }
 
-std::string adoption_in_words(const folder::Folder& folder) {
+std::string adoption_in_words(const folder::Folder& folder, const Export& exported) {
   const policy::Policy& policy = folder.policy.policy;
-  std::string words = policy::formatted(policy) + "\n" + people_table(everybody(folder)) + "\n";
+  const std::vector<PersonEntry> people = everybody(folder);
+  std::string words = policy::formatted(policy) + "\n" + people_table(people) + "\n";
+  for (const PersonEntry& one : people) words += proofs_in_words(folder, one);
+  for (const config::Client& client : folder.config.clients) {
+    if (!client.person.empty()) continue;
+    words += "nobody's\n  client   " + to_hex(client.identity.bytes());
+    for (const config::ClientRole role : client.roles) words.append(" ").append(config::name(role));
+    words += "\n";
+  }
+  words +=
+      "Whoever has one of these is that person. Compare them with the people's own cards, or with\n"
+      "`quorate-node people DIR NAME` at another operator's node than the one that exported "
+      "them.\n\n";
   for (const oidc::Issuer& issuer : policy.issuers()) {
     words += "The node believes ID tokens from " + printable(issuer.identifier) + " (" +
              issuer.name + ")";
@@ -263,6 +276,13 @@ std::string adoption_in_words(const folder::Folder& folder) {
     if (!issuer.ca_file.empty()) words += ", under the CAs in " + printable(issuer.ca_file);
     if (policy.admits_guests_of(issuer.name)) words += ", and lets ANY client connect to log in";
     words += ".\n";
+    for (const ByIssuer* files : {&exported.pinned_keys, &exported.certificates}) {
+      const auto file = files->find(issuer.name);
+      if (file == files->end()) continue;
+      words += std::string("  SHA-256 of the ") +
+               (files == &exported.pinned_keys ? "keys  " : "CAs  ") +
+               to_hex(layout::sha256({bytes_of(file->second)})) + "\n";
+    }
   }
   for (const details::Successor& step : policy.successors())
     words += "Every profile of the root " + step.root + " also holds for " + step.by + ".\n";
@@ -273,6 +293,10 @@ std::string adoption_in_words(const folder::Folder& folder) {
   if (config.refresh_every_s > 0) {
     words += "Shares are refreshed without an administrator after " +
              duration_text(config.refresh_every_s) + ".\n";
+  }
+  for (const PersonEntry& one : people) {
+    if (const auto account = system_account(folder, one.name, one.groups))
+      words += "warning: " + one.name + " could log in to the system account " + *account + "\n";
   }
   for (const std::string& warning : policy::warnings(policy)) words += "warning: " + warning + "\n";
   return words;

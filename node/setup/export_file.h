@@ -52,6 +52,6 @@ std::string format(const Export& exported);
                                                  const policy::Policy& policy);
 
 // All that a node with these files would sign, and for whom: whole lines.
-std::string adoption_in_words(const folder::Folder& folder);
+std::string adoption_in_words(const folder::Folder& folder, const Export& exported);
 
 }  // namespace quorate::setup

@@ -126,6 +126,39 @@ Status grant(const Grants& grants, PersonFile& person) {
   return Done{};
 }
 
+// A card's author chooses its name. A second card gets the account too.
+Status check_account(const folder::Folder& now, const PersonFile& person) {
+  std::vector<std::string> groups = now.policy.policy.groups_of(person.name);
+  for (const PersonFile::Word& group : person.groups) groups.push_back(group.text);
+  const std::optional<std::string> account = system_account(now, person.name, groups);
+  if (!account) return Done{};
+  return fail(Code::usage, "under the name " + person.name +
+                               ", they could log in to the system account " + *account +
+                               " on every server. Have them join under another name. If you do "
+                               "mean it, use `quorate-node admit` with --system-account");
+}
+
+// Each person has a file. After a crash between two of them, the key would be in both.
+Status check_nothing_moves(const folder::Folder& now, const std::vector<card::PersonCard>& cards) {
+  for (const card::PersonCard& other : cards) {
+    const PersonFile* holder = now.person(other.name);
+    if (holder == nullptr) continue;
+    const auto is_held = [&](const ssh::PublicKey& key) {
+      return std::ranges::count(holder->keys, key, &PersonFile::Key::key) > 0;
+    };
+    for (const card::PersonCard& card : cards) {
+      if (card.name == other.name) continue;
+      if (std::ranges::any_of(card.keys, is_held) ||
+          std::ranges::count(holder->clients, card.identity, &PersonFile::Client::identity) > 0) {
+        return fail(Code::usage, "the card of " + card.name + " has a key or client of " +
+                                     other.name + ". Use two commands, and take it from " +
+                                     other.name + " first");
+      }
+    }
+  }
+  return Done{};
+}
+
 // An unchanged person keeps the file, with the comments that somebody wrote into it.
 void note_change(const folder::Folder& now, const PersonFile& person, folder::Changes& changes) {
   const PersonFile* before = now.person(person.name);
@@ -243,6 +276,7 @@ Result<Grants> grants_as_typed(const folder::Folder& now, const std::vector<std:
 }
 
 Result<Admitted> admit(const folder::Folder& now, const Admission& admission) {
+  QUORATE_CHECK(check_nothing_moves(now, admission.cards));
   Admitted out;
   std::map<std::string, PersonFile> people;
   std::map<std::string, const card::PersonCard*> seen;
@@ -288,6 +322,8 @@ Result<Admitted> admit(const folder::Folder& now, const Admission& admission) {
   for (auto& [name, person] : people) {
     QUORATE_CHECK(grant(admission.grants, person));
     note_change(now, person, out.changes);
+    if (!admission.allows_system_account && out.changes.contains(folder::person_path(name)))
+      QUORATE_CHECK(check_account(now, person));
     out.people.push_back(name);
   }
   return out;

@@ -34,6 +34,7 @@ struct Admission {
   std::vector<std::string> names{};  // of people who were admitted before
   Grants grants{};
   SecondCard second_card = SecondCard::refuse;
+  bool allows_system_account = false;  // a name like root, where the name is the account
 };
 
 struct Admitted {

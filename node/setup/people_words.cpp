@@ -5,6 +5,8 @@
 #include <set>
 
 #include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
+#include "node/policy/profile.h"
 #include "node/policy/words/format.h"
 #include "platform/text/joined.h"
 
@@ -23,6 +25,15 @@ constexpr std::array<RoleMeaning, 5> role_meanings = {{
     {"auditor", "reads this node's whole ledger"},
     {"acme", "brings orders as an ACME front end"},
 }};
+
+// Of Linux distributions, cloud images and common services.
+constexpr auto system_accounts = std::to_array<std::string_view>(
+    {"root",      "toor",    "admin",       "administrator", "adm",        "daemon", "bin",
+     "sys",       "sync",    "operator",    "backup",        "nobody",     "sshd",   "www-data",
+     "apache",    "nginx",   "postgres",    "mysql",         "git",        "deploy", "ansible",
+     "jenkins",   "docker",  "ubuntu",      "debian",        "centos",     "fedora", "rocky",
+     "almalinux", "core",    "ec2-user",    "azureuser",     "cloud-user", "opc",    "pi",
+     "vagrant",   "quorate", "quorate-node"});
 
 std::string counted_words(const std::vector<std::string>& words, const std::string& noun) {
   if (words.empty()) return "no " + noun;
@@ -101,6 +112,27 @@ std::string rights_in_words(const folder::Folder& folder, const std::string& nam
     words.append("  ").append(role.word).append(": ").append(role.meaning) += '\n';
   }
   return words + policy::formatted(policy::rights_of(folder.policy.policy, name), name);
+}
+
+std::optional<std::string> system_account(const folder::Folder& folder, const std::string& name,
+                                          const std::vector<std::string>& groups) {
+  for (const std::string& account : policy::accounts_by_name(folder.policy.policy, name, groups)) {
+    if (std::ranges::count(system_accounts, std::string_view(account)) > 0) return account;
+  }
+  return std::nullopt;
+}
+
+std::string proofs_in_words(const folder::Folder& folder, const PersonEntry& entry) {
+  std::string words = entry.name + "\n";
+  for (const std::string& key : entry.keys) words += "  key      " + key + "\n";
+  for (const std::string& client : entry.clients) words += "  client   " + client + "\n";
+  if (const policy::Person* person = folder.policy.policy.contents().person(entry.name)) {
+    for (const policy::Subject& one : person->subjects)
+      words += "  subject  " + printable(one.subject) + " at " + one.issuer + "\n";
+    for (const std::string& account : person->accounts)
+      words += "  acme     " + printable(account) + "\n";
+  }
+  return words;
 }
 
 std::string people_table(const std::vector<PersonEntry>& people) {

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -37,6 +38,11 @@ std::string short_identity(const ed25519::Point& identity);
 std::string groups_and_roles(const PersonEntry& entry);
 // Groups, what each role means, and what the person could ask for and approve: whole lines.
 std::string rights_in_words(const folder::Folder& folder, const std::string& name);
+// The usual account of a system, such as root, that this name gives a member of the groups.
+std::optional<std::string> system_account(const folder::Folder& folder, const std::string& name,
+                                          const std::vector<std::string>& groups);
+// All that proves somebody to be this person, in full: whole lines.
+std::string proofs_in_words(const folder::Folder& folder, const PersonEntry& entry);
 // A heading, and a line for each.
 std::string people_table(const std::vector<PersonEntry>& people);
 

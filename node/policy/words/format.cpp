@@ -3,6 +3,7 @@
 #include <set>
 
 #include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
 #include "node/policy/acme_rules.h"
 #include "node/policy/rules.h"
 #include "platform/text/calendar.h"
@@ -21,7 +22,8 @@ std::string whom(const ClaimRule& rule, const Contents& contents) {
       (contents.names_people(rule.issuer) ? "anyone with a token of " : "any job of ") +
       rule.issuer + " whose";
   for (const ClaimTest& test : rule.tests) {
-    out += (&test == &rule.tests.front() ? " " : " and ") + test.claim + " is " + test.value;
+    out += (&test == &rule.tests.front() ? " " : " and ") + printable(test.claim) + " is " +
+           test.value;
   }
   return out;
 }

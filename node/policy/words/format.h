@@ -38,6 +38,10 @@ Rights rights_of(const Policy& policy, const std::string& person);
 // Lines that end with a line feed.
 std::string formatted(const Rights& rights, const std::string& person);
 
+// The accounts that a member of these groups could log in to, and that are made of their name.
+std::vector<std::string> accounts_by_name(const Policy& policy, const std::string& person,
+                                          const std::vector<std::string>& groups);
+
 // The commented file that `quorate-node init` writes: it loads, and allows nothing.
 std::string initial_text();
 

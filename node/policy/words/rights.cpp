@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <nlohmann/json.hpp>
+
 #include "node/policy/rules.h"
 #include "node/policy/selection.h"
 #include "node/policy/words/format.h"
@@ -89,6 +91,22 @@ Rights rights_of(const Policy& policy, const std::string& person) {
       rights.approves.push_back(subject_of(profile));
   }
   return rights;
+}
+
+std::vector<std::string> accounts_by_name(const Policy& policy, const std::string& person,
+                                          const std::vector<std::string>& groups) {
+  std::vector<std::string> accounts;
+  for (const Profile& profile : policy.contents().profiles) {
+    if (profile.kind != statement::Kind::ssh_user || !profile.rules ||
+        std::ranges::find_first_of(profile.groups, groups) == profile.groups.end())
+      continue;
+    const nlohmann::json rules = profile.rules->to_json();
+    for (const std::string& principal : rules.value("principals", std::vector<std::string>())) {
+      if (std::string account = with_name(principal, person); account != principal)
+        accounts.push_back(std::move(account));
+    }
+  }
+  return accounts;
 }
 
 std::string formatted(const Rights& rights, const std::string& person) {

@@ -1,5 +1,6 @@
 """The operator's commands of quorate-node, on real nodes. Takes the folder of the programs."""
 
+import base64
 import json
 import os
 import pwd
@@ -70,6 +71,15 @@ class OneNode(Nodes):
         self.assertIn("nothing was changed", self.at("alpha", "admit", "eve.card --yes", 2).stderr)
         self.assertFalse((self.alpha / "people.d/eve.toml").exists())
 
+    def test_a_card_with_the_nodes_own_key_changes_nothing(self):
+        identity = json.loads(self.init("bravo", "--json").stdout)["identity"]
+        begin, end = "-----BEGIN QUORATE CARD-----\n", "\n-----END QUORATE CARD-----\n"
+        body = base64.b64decode((self.q.folder / "alice.card").read_text().split(begin)[1].split(end)[0])
+        body = body.replace(bytes.fromhex(self.people("alpha")["alice"]["clients"][0]), bytes.fromhex(identity))
+        (self.q.folder / "odd.card").write_text(begin + base64.encodebytes(body).decode().strip() + end)
+        self.assertIn("this node's own key", self.at("bravo", "admit", "odd.card --yes", 2).stderr)
+        self.assertNotIn("alice", self.people("bravo"))
+
     def test_dismiss_tells_a_second_run_from_a_mistyped_name(self):
         self.join("bob")
         self.at("alpha", "admit", "bob.card --group engineers --yes")
@@ -78,6 +88,20 @@ class OneNode(Nodes):
         self.assertNotIn("bob", self.people("alpha"))
         self.assertEqual(self.state("alpha"), "in-force")
         self.assertIn("dismissed before", self.at("alpha", "dismiss", "bob").stdout)
+
+    def test_a_node_that_waits_for_its_keys_is_said_to_read_the_files_later(self):
+        self.join("bob")
+        (self.alpha / "passphrase").rename(self.alpha / "elsewhere")
+        node = subprocess.Popen([self.q.programs / "quorate-node", "run", self.alpha], text=True, env=self.q.environment,
+                                stderr=subprocess.PIPE)
+        self.q.running["alpha"] = node
+        self.assertTrue(any("custody: " in line for line in node.stderr))
+        self.assertIn("serves nobody yet", self.at("alpha", "admit", "bob.card --group engineers --yes").stdout)
+        self.assertEqual(self.state("alpha"), "starting")
+        (self.alpha / "elsewhere").rename(self.alpha / "passphrase")
+        self.at("alpha", "reload")
+        self.assertTrue(any("listening on" in line for line in node.stderr))
+        self.assertEqual(self.state("alpha"), "in-force")
 
     def test_check_finds_a_mistake_in_node_toml_and_the_node_keeps_its_files(self):
         self.q.start("alpha")
@@ -156,6 +180,17 @@ class AsRoot(Nodes):
         self.at("alpha", "export", "-o acme.export")
         self.assertEqual({path.stat().st_uid for path in self.q.node("alpha").rglob("*")}, {nobody.pw_uid})
         self.assertEqual([(self.q.folder / file).stat().st_uid for file in ("alpha.card", "acme.export")], [0, 0])
+
+    def test_root_refuses_a_folder_that_another_user_could_have_put_there(self):
+        nobody = pwd.getpwnam("nobody")
+        self.init("alpha")
+        self.q.run("ln -s q/nodes/alpha own && quorate-node card own")
+        self.q.run(f"mkdir theirs && ln -s ../q/nodes/alpha theirs/alpha && chown -h {nobody.pw_uid} theirs theirs/alpha")
+        self.assertIn("belongs to another user", self.q.run("quorate-node card theirs/alpha", 2).stderr)
+        self.q.run("chmod 1777 q/nodes && quorate-node card own")
+        for change in ("chmod 1777 q/nodes/alpha", "chmod 700 q/nodes/alpha; chmod 0777 q/nodes"):
+            self.q.run(change)
+            self.assertIn("can be written by others", self.at("alpha", "card", exit=2).stderr)
 
 
 class Ceremonies(Nodes):

@@ -1,3 +1,3 @@
 quorate_test(node_setup_test
   SOURCES export_test.cpp people_test.cpp texts_test.cpp
-  LINK quorate::node_setup quorate::node_policy_words)
+  LINK quorate::node_setup quorate::node_policy_words quorate::proto_layout)

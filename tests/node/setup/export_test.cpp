@@ -1,5 +1,6 @@
 #include "crypto/base/hex.h"
 #include "node/setup/drop_ins.h"
+#include "proto/layout/sha256.h"
 #include "tests/node/setup/example.h"
 
 namespace quorate::setup::example {
@@ -30,7 +31,11 @@ TEST(Export, TheNewNodeHasTheSamePolicyAndNothingOfTheOldMachine) {
   EXPECT_EQ(delta.policy.policy.group_digests(), old.policy.policy.group_digests());
   EXPECT_EQ(entry_of(delta, "alice").roles, entry_of(old, "alice").roles);
   EXPECT_EQ(entry_of(delta, "desk").roles, Words{"auditor"});
-  EXPECT_TRUE(has(adoption_in_words(delta), "engineer-ssh"));
+  const std::string screen = adoption_in_words(delta, {});
+  EXPECT_TRUE(has(screen, "engineer-ssh"));
+  EXPECT_TRUE(has(screen, key(1).fingerprint()));
+  EXPECT_TRUE(has(screen, to_hex(point(1).bytes())));
+  EXPECT_TRUE(has(screen, to_hex(point(8).bytes())));
 }
 
 TEST(Export, AHostileOneCanNeitherNameAnOperatorNorSetUpTheMachine) {
@@ -64,6 +69,8 @@ TEST(Export, AnIssuersCaFileTravelsWithoutItsPrivateKey) {
   EXPECT_FALSE(has(format(exported), "BBBB"));
   EXPECT_EQ(must(delta_adopting(format(exported))).issuer_files,
             (folder::Texts{{login_ca_path, pem}}));
+  EXPECT_TRUE(has(adoption_in_words(must(delta_adopting(format(exported))).folder, exported),
+                  to_hex(layout::sha256({bytes_of(pem)}))));
 
   std::string& text = exported.texts.at(login_path);
   text.replace(text.find(login_ca_path), 0, "../");
@@ -73,6 +80,24 @@ TEST(Export, AnIssuersCaFileTravelsWithoutItsPrivateKey) {
 TEST(Export, OneThatWasCutShortIsRefused) {
   const std::string text = format(must(export_of(alpha(), {})));
   EXPECT_TRUE(has(refusal(delta_adopting(text.substr(0, text.rfind("[[file]]")))), "cut short"));
+}
+
+TEST(Export, TheNameOfAClaimCantRewriteTheScreen) {
+  const LoginSettings login{"https://id.example", "quorate", {"groups=eng"}, {"corp.example"}, {}};
+  const std::string text = must(login_text(login)) + R"(
+[[group]]
+name = "odd"
+oidc = [{ issuer = "login", claims = { "a\u001b[2J" = "b" } }]
+[[profile]]
+name = "harmless"
+root = "notes"
+statement = "file"
+requester = { groups = ["odd"], evidence = "oidc" }
+file = { namespaces = ["file"] }
+)";
+  const std::string screen = adoption_in_words(changed(alpha(), {{login_path, text}}), {});
+  EXPECT_TRUE(has(screen, "[2J"));
+  EXPECT_FALSE(has(screen, "\x1b"));
 }
 
 }  // namespace

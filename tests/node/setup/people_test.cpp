@@ -133,5 +133,23 @@ TEST(Dismiss, SomebodyWrittenByHandIsNamedByFileAndLine) {
   EXPECT_TRUE(has(refusal(admit(now, {{card_of("dora", 7)}})), "policy.d/old.toml:3"));
 }
 
+TEST(Admit, ANameThatWouldBeASystemAccountTakesTheOperatorsWord) {
+  Admission admission{{card_of("root", 4)}, {}, {{"engineers"}}};
+  EXPECT_TRUE(has(refusal(admit(alpha(), admission)), "--system-account"));
+  const folder::Folder as_server = with(alpha(), card_of("root", 4), {"servers"});
+  EXPECT_TRUE(has(refusal(admit(as_server, {{}, {"root"}, {{"engineers"}}})), "--system-account"));
+  admission.allows_system_account = true;
+  EXPECT_TRUE(admit(alpha(), admission));
+  Beginning beginning = usual();
+  beginning.admins = {card_of("ubuntu", 1)};
+  EXPECT_TRUE(has(refusal(first_files(node_called("alpha", "olga"), beginning)), "system account"));
+}
+
+TEST(Admit, OneCommandMovesNoKeyBetweenPeople) {
+  const folder::Folder now = with(alpha(), card_of("bob", 4), {});
+  const Admission moving{{card_of("alice", 4), card_of("bob", 5)}, {}, {}, SecondCard::replace};
+  EXPECT_TRUE(has(refusal(admit(now, moving)), "two commands"));
+}
+
 }  // namespace
 }  // namespace quorate::setup::example

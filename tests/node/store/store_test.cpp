@@ -6,6 +6,8 @@
 
 #include <gtest/gtest.h>
 
+#include "node/store/letters.h"
+#include "node/store/node_cards.h"
 #include "tests/support/temporary_folder.h"
 
 namespace quorate::store {
@@ -51,6 +53,18 @@ class StoreTest : public ::testing::Test {
   TemporaryFolder folder_;
   std::unique_ptr<Store> store_;
 };
+
+TEST_F(StoreTest, OneFromBeforeLettersAndCardsOpensAndGetsTheirTables) {
+  const Bytes fact = {1, 2, 3};
+  ASSERT_TRUE(store_->put_fact("kept", fact));
+  ASSERT_TRUE(store_->database().run("DROP TABLE letter"));
+  ASSERT_TRUE(store_->database().run("DROP TABLE node_card"));
+  reopen();
+  ASSERT_TRUE(store_);
+  EXPECT_EQ(store_->fact("kept").value(), fact);
+  EXPECT_TRUE(letter_notes(store_->database()));
+  EXPECT_TRUE(node_cards(store_->database()));
+}
 
 TEST_F(StoreTest, FileIsTheOwnersOnly) {
   struct stat status {};
