@@ -11,5 +11,5 @@ quorate_module(node/commands
 
 quorate_program(quorate-node
   SOURCES main.cpp
-  LINK quorate::node_commands quorate::platform_command_line quorate_version nlohmann_json::nlohmann_json CLI11::CLI11
-       sodium)
+  LINK quorate::node_commands quorate::platform_command_line quorate::platform_text quorate_version
+       nlohmann_json::nlohmann_json CLI11::CLI11 sodium)

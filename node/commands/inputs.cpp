@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "node/program/system.h"
+#include "platform/text/printable_lines.h"
 #include "platform/text/split.h"
 #include "platform/text/utf8.h"
 
@@ -79,7 +80,7 @@ Result<bool> is_confirmed(std::ostream& out, const std::string& what) {
 
 void tell(const std::string& text) {
   std::cout << std::flush;
-  std::cerr << "quorate-node: " << text << "\n";
+  std::cerr << "quorate-node: " << printable_lines(text) << "\n";
 }
 
 }  // namespace quorate::node

@@ -19,6 +19,7 @@
 #include "node/custody/memory.h"
 #include "node/program/run.h"
 #include "platform/command_line/parse.h"
+#include "platform/text/printable_lines.h"
 #include "version.h"
 
 namespace {
@@ -37,7 +38,8 @@ constexpr int exit_internal = 70;
 
 // If standard error is closed, only the exit code can report the failure.
 void complain(const char* what) {
-  static_cast<void>(std::fprintf(stderr, "quorate-node: %s\n", what));
+  static_cast<void>(
+      std::fprintf(stderr, "quorate-node: %s\n", quorate::printable_lines(what).c_str()));
 }
 
 int report(const Error& error) {

@@ -81,24 +81,22 @@ bool is_shared(const struct stat& status) {
                                      ((status.st_mode & S_IWGRP) != 0 && status.st_gid != 0));
 }
 
-// The folder's files choose a library to load and a program to run. So nobody but the user that the
-// command runs as may be able to put another folder in its place.
+// The folder's files choose a library to load and a program to run. So nobody may be able to lead a
+// command that stays root to files of their own. Root's folder may well stand in somebody's home.
 Result<std::optional<struct stat>> other_owner(const fs::path& directory) {
   if (::geteuid() != 0) return std::optional<struct stat>();
   QUORATE_TRY(const Way way, way_to(directory));
   const struct stat& folder = way.steps.back().status;
+  const auto refusal = [&](const PathStep& step, const char* cause) {
+    return fail(Code::io, "root does not work on " + directory.string() + ", because " +
+                              step.place.string() + cause);
+  };
   for (const PathStep& step : way.steps) {
-    const bool is_strangers = step.status.st_uid != 0 && step.status.st_uid != folder.st_uid;
-    // In a folder like /tmp, others can add entries, and can't replace root's.
-    const bool keeps_entries =
-        (step.status.st_mode & S_ISVTX) != 0 && (&step != &way.steps.back() || !way.absent.empty());
-    if (!is_strangers && (folder.st_uid != 0 || !is_shared(step.status) || keeps_entries)) continue;
-    return fail(Code::io,
-                "root does not work on " + directory.string() + ", because " + step.place.string() +
-                    (is_strangers ? " belongs to another user" : " can be written by others") +
-                    ". Give the node's folder to the user that the node runs as, and run "
-                    "the command as that user");
+    if (S_ISLNK(step.status.st_mode) && step.status.st_uid != 0 && folder.st_uid == 0)
+      return refusal(step, " is a link that belongs to another user: name the folder itself");
   }
+  if (folder.st_uid == 0 && way.absent.empty() && is_shared(folder))
+    return refusal(way.steps.back(), " can be written by others: run `chmod go-w` on it");
   return folder.st_uid == 0 ? std::nullopt : std::optional(folder);
 }
 

@@ -8,6 +8,8 @@
 #include <istream>
 #include <system_error>
 
+#include "platform/text/utf8.h"
+
 namespace quorate {
 namespace {
 
@@ -44,7 +46,7 @@ void OpenFile::close_now() {
 
 tl::unexpected<Error> cannot(std::string_view verb, const std::string& file) {
   const std::string why = std::generic_category().message(errno);
-  return fail(Code::io, "can't " + std::string(verb) + " " + file + ": " + why);
+  return fail(Code::io, "can't " + std::string(verb) + " " + utf8::printable(file) + ": " + why);
 }
 
 Result<std::string> read_all(const OpenFile& file, const std::string& name, std::size_t limit) {

@@ -71,6 +71,11 @@ class LintNames(unittest.TestCase):
         self.assertEqual(self.found({"node/core/a.cpp": same, "node/store/c.cpp": same,
                                      "node/store/CMakeLists.txt": "quorate_module(node/store SOURCES c.cpp)\n"}), "")
 
+    def test_finds_a_type_that_two_modules_define(self):
+        same = "namespace quorate::node {\nstruct Params {\n  int size;\n};\n}\n"
+        self.assertEqual(self.found({"node/core/a.h": same, "node/store/c.h": same}),
+                         "node/store/c.h:2: the type `quorate::node::Params` is also defined in node/core/a.h:2\n")
+
 
 if __name__ == "__main__":
     unittest.main()

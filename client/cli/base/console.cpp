@@ -11,6 +11,7 @@
 
 #include "client/cli/base/format_verdict.h"
 #include "client/operations/base/newcomer.h"
+#include "platform/text/printable_lines.h"
 
 namespace quorate::cli {
 namespace {
@@ -46,9 +47,10 @@ Console::Console(Style style, ShowProgress progress)
 void Console::show_problems_on_terminal() { copies_problems_ = isatty(STDERR_FILENO) != 1; }
 
 void Console::write_problem(std::string_view text) const {
-  write(stderr, text);
+  const std::string shown = printable_lines(text);
+  write(stderr, shown);
   // With `in`, so that no file is made where there is no such device.
-  if (copies_problems_) std::ofstream("/dev/tty", std::ios::in | std::ios::out) << text;
+  if (copies_problems_) std::ofstream("/dev/tty", std::ios::in | std::ios::out) << shown;
 }
 
 void Console::result(std::string_view words, const Json& json) const {

@@ -16,7 +16,7 @@ CommandResult<Done> make_public_folder(const Path& folder) {
   return command_error({Code::io, "can't make " + folder.string() + ": " + failed.message()});
 }
 
-CommandResult<std::uint64_t> renew_lists(Client& client, const RenewalParams& params) {
+CommandResult<std::uint64_t> renew_lists(Client& client, const ListRenewalParams& params) {
   RevokeParams renewal{};
   renewal.signing = {params.root, "", params.credentials};
   renewal.to = params.to;

@@ -187,10 +187,9 @@ class AsRoot(Nodes):
         self.q.run("ln -s q/nodes/alpha own && quorate-node card own")
         self.q.run(f"mkdir theirs && ln -s ../q/nodes/alpha theirs/alpha && chown -h {nobody.pw_uid} theirs theirs/alpha")
         self.assertIn("belongs to another user", self.q.run("quorate-node card theirs/alpha", 2).stderr)
-        self.q.run("chmod 1777 q/nodes && quorate-node card own")
-        for change in ("chmod 1777 q/nodes/alpha", "chmod 700 q/nodes/alpha; chmod 0777 q/nodes"):
-            self.q.run(change)
-            self.assertIn("can be written by others", self.at("alpha", "card", exit=2).stderr)
+        self.q.run(f"chmod 0777 q/nodes && chown {nobody.pw_uid} q && quorate-node card own")
+        self.q.run("chmod 1777 q/nodes/alpha")
+        self.assertIn("can be written by others", self.at("alpha", "card", exit=2).stderr)
 
 
 class Ceremonies(Nodes):
