@@ -91,7 +91,7 @@ def try_packages(root: str, packages: str) -> None:
         shutil.copy(package, debian.path("/root"))
     debian.run("cd /root && apt-get install -qq -y ./quorate*.deb")
     debian.run("for unit in quorate-gateway.service quorate-acme.service quorate-prober@alpha.socket "
-               "quorate-renew.timer quorate-krl.timer quorate-refresh.timer; do "
+               "quorate-renew.timer quorate-krl.timer quorate-refresh.timer quorate-ssh-host.timer; do "
                '[ "$(systemctl is-enabled $unit)" = disabled ]; done')
     debian.run(lines_to_try(), user="alice")
     try_private_ca(debian)

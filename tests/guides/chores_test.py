@@ -131,8 +131,12 @@ def the_server_gets_certificates(c):
     with chore(c, "its certificates, sshd and renewals", "1 command for each certificate", ours=2, others=9):
         c.type_page("docs/how-to/add-a-server.md", "Get a host certificate", "Set up sshd", "Get a TLS certificate")
     visit_web(c)
-    c.run("web", c.path("web", "etc/cron.d/quorate-host").read_text().split(" root ", 1)[1])
-    expect("systemctl reload ssh", (c.home("web") / "asked-of-the-system").read_text())
+    certificate, asked = c.path("web", "etc/ssh/ssh_host_ed25519_key-cert.pub"), c.home("web") / "asked-of-the-system"
+    first = certificate.read_text()
+    asked.write_text("")
+    c.run_service("web", "quorate-ssh-host")
+    assert certificate.read_text() != first, "the timer has left the old host certificate"
+    expect("systemctl try-reload-or-restart ssh.service", asked.read_text())
     refused = c.run("web", "quorate x509-cert --home /var/lib/quorate-tls --name mail.corp.example -o mail.pem", 1)
     expect("name_not_allowed", refused.stderr)
 

@@ -26,7 +26,7 @@ from terminal import PATIENCE_S, Terminal
 
 ALICE = "alice@desk"
 OPERATORS = ("alpha", "bravo", "charlie")
-FOLDERS = ("etc/quorate", "etc/cron.d", "etc/prometheus", "etc/ssh/sshd_config.d", "var/lib/quorate", "tmp")
+FOLDERS = ("etc/quorate", "etc/prometheus", "etc/ssh/sshd_config.d", "var/lib/quorate", "tmp")
 ELSEWHERE = re.compile(r"(?<![\w./~-])/(?:usr/bin/(?=quorate)|usr/libexec/quorate/|(?:etc|var/lib|home)/)"
                        r"|(?<![\w.])[a-z]+\.example:\d+|https://trust\.corp\.example")
 # Only writes down what a program asks of the system, so that nothing reaches the real one.
