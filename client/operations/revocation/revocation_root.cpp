@@ -21,17 +21,20 @@ CommandResult<std::vector<ceremony::EpochRecord>> revocation_roots(const Client&
 
 CommandResult<ceremony::EpochRecord> choose_list_root(Client& client, const home::HeldTrust& held) {
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, revocation_roots(client));
+  // Before the default: verifiers read the list that the bundle names, and nothing moves a default.
+  if (const auto* const link = held.newest_bundle()) {
+    const auto id = link->contents.find(link->contents.revocation_root)->root_id();
+    const auto named = std::ranges::find(roots, *id, &ceremony::EpochRecord::root_id);
+    if (named != roots.end()) return *named;
+  }
+  if (const std::string usual = client.defaults().revocation_root; !usual.empty())
+    return client.root(usual);
   if (roots.empty()) {
     return usage("there is no root that signs revocation lists",
                  "`quorate root create revocations --purpose revocation --help` shows how to make "
                  "one; the nodes' policies need a profile for it (docs/reference/policy.md)");
   }
   if (roots.size() == 1) return roots.front();
-  if (const auto* const link = held.newest_bundle()) {
-    const auto id = link->contents.find(link->contents.revocation_root)->root_id();
-    const auto named = std::ranges::find(roots, *id, &ceremony::EpochRecord::root_id);
-    if (named != roots.end()) return *named;
-  }
   std::string names;
   for (const ceremony::EpochRecord& record : roots) names += " " + record.root;
   return usage("several roots sign revocation lists:" + names,
@@ -61,20 +64,19 @@ CommandResult<ceremony::EpochRecord> follow_revocation_root(Client& client, home
 }  // namespace
 
 CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named) {
-  const std::string name = named.empty() ? client.defaults().revocation_root : named;
   QUORATE_TRY(home::HeldTrust opened, home::HeldTrust::open(client.home()));
   auto held = std::make_unique<home::HeldTrust>(std::move(opened));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, revocation_roots(client));
   // Somebody else's new revocation root must not make a timer ask which one is meant.
   std::optional<ceremony::EpochRecord> record;
-  if (!known.empty() || !name.empty()) {
-    QUORATE_TRY(record, follow_revocation_root(client, *held, name));
+  if (!known.empty() || !named.empty()) {
+    QUORATE_TRY(record, follow_revocation_root(client, *held, named));
   }
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   driver::ConnectedNodes connected(*quorum, client.options().timeout());
   std::vector<driver::NodeDescription> answers;
   QUORATE_CHECK(client.survey(connected, &answers));
-  QUORATE_TRY(record, follow_revocation_root(client, *held, record ? record->root : name));
+  QUORATE_TRY(record, follow_revocation_root(client, *held, record ? record->root : named));
   QUORATE_TRY(revocation::ListRoots roots, known_list_roots(client, *held));
   roots.emplace(record->root_id(), record->public_key());
   QUORATE_TRY(auto lists, HomeLists::open(client, *held, std::move(roots)));

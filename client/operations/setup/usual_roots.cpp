@@ -155,6 +155,7 @@ CommandResult<Done> sign_first_bundle(Client& client, const Credentials& credent
 CommandResult<Done> set_default_roots(const Client& client, const SetUpRoots& out) {
   std::vector<home::DefaultChange> changes;
   for (const SetUpRoots::Root& root : out.roots) {
+    if (root.record.purpose == "revocation") continue;  // the bundle names it
     const std::string key(home::root_key(root.record.purpose));
     if (!key.empty() && value_of(client.defaults(), key).empty())
       changes.push_back({key, root.record.root});
