@@ -39,6 +39,13 @@ void ask_to_open(Client& client, const Survey& survey, const Signers& signers, O
 CommandResult<Done> sign_and_send(Client& client, const Survey& survey, Signers& signers,
                                   std::vector<ceremony::ask::Open> asks,
                                   const std::vector<OpenCeremony*>& ceremonies) {
+  // The administrator's key may also be an operator's, so this can be a node's consent.
+  for (const OpenCeremony* one : ceremonies) {
+    if (!one->proposal.needs_operators()) continue;
+    QUORATE_TRY(const ceremony::Shown shown,
+                ceremony::show(encode(one->proposal), {}, known_names(client)));
+    client.observer().note(shown.text);
+  }
   QUORATE_CHECK(sign_proposals(client, signers, std::move(asks)));
   const home::Proposals proposals(client.home());
   for (const OpenCeremony* one : ceremonies)

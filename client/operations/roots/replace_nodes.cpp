@@ -8,6 +8,7 @@
 #include "client/operations/roots/certify.h"
 #include "client/operations/roots/reshare.h"
 #include "client/operations/trust/renew_bundle.h"
+#include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 
 namespace quorate::operations {
@@ -67,6 +68,17 @@ CommandResult<TypedReplacements> typed_replacements(const Client& client,
     typed.all.push_back({leaves, comes});
   }
   return typed;
+}
+
+CommandResult<Done> add_newcomers(Client& client, const TypedReplacements& typed) {
+  if (typed.files.empty()) return Done{};
+  QUORATE_TRY(const std::vector<RosterChange> changes, add_nodes(client, {typed.files}));
+  for (const auto& [what, node] : changes) {
+    if (what == RosterChange::What::unchanged) continue;
+    client.observer().note("the roster now has " + node.name + " at " + node.address.text() +
+                           ", identity " + to_hex(node.identity.bytes()));
+  }
+  return Done{};
 }
 
 std::optional<CommandError> failure_of_unproven(const Client& client, const UnprovenRoots& roots) {
@@ -281,7 +293,7 @@ CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params)
     std::erase_if(pinned, [&](const EpochRecord& one) { return one.root != params.root; });
   QUORATE_TRY(const RootsToChange wanted,
               roots_to_change(client.roster(), survey, pinned, typed.all));
-  if (!typed.files.empty()) QUORATE_CHECK(add_nodes(client, {typed.files}));
+  QUORATE_CHECK(add_newcomers(client, typed));
   // Learning has brought certificates to nodes that were behind, and the roster may be longer.
   QUORATE_TRY(survey, take_survey(client));
 
