@@ -81,7 +81,7 @@ void check_home(const Facts& facts, Checks& out) {
   if (!facts.roster.is_there) {
     out.push_back({Level::problem, "no_roster",
                    "the home has no roster.toml, so no node can be asked; an administrator has one",
-                   "quorate roster add roster.toml", you});
+                   "quorate roster add --whole roster.toml", you});
   } else if (!facts.roster.problem.empty()) {
     out.push_back(
         {Level::problem, "roster_invalid", facts.roster.problem, edit_command(facts.roster), you});

@@ -14,6 +14,7 @@ namespace {
 struct RosterAddArguments {
   std::vector<std::string> files;
   bool replaces = false;
+  bool is_whole = false;
   std::string quorum;
 };
 
@@ -70,8 +71,10 @@ CommandResult<Exit> run_roster_add(const RosterAddArguments& arguments, const Co
                                    const Console& console) {
   QUORATE_TRY(const home::Home home,
               home::Home::locate(common.home, home::Environment::of_process()));
-  RosterAddition addition{
-      {}, arguments.replaces ? Clash::replace : Clash::refuse, arguments.quorum};
+  RosterAddition addition{{},
+                          arguments.replaces ? Clash::replace : Clash::refuse,
+                          arguments.quorum,
+                          arguments.is_whole};
   for (const std::string& file : arguments.files) {
     QUORATE_TRY(NodeEntries entries, read_node_entries(file));
     addition.entries.push_back(std::move(entries));
@@ -142,6 +145,7 @@ void add_roster(CLI::App& program, Chosen& chosen) {
             arguments.files);
   add_flag(adding, {"--replace", "remove a node that has the name, address or key of a new one"},
            arguments.replaces);
+  add_flag(adding, {"--whole", "let a roster add or change several nodes"}, arguments.is_whole);
   add_text(adding, {"--quorum", "the quorum's name, for a new roster made without cards", "NAME"},
            Need::optional, arguments.quorum);
 

@@ -74,7 +74,7 @@ class RosterEdit {
   const std::string& quorum() const { return written_.quorum; }
   home::Roster roster() const { return home::merged(written_, learned_); }
   bool is_new() const { return text_.empty(); }
-  bool has_written(const RosterNode& node) const { return written_.find(node.identity) != nullptr; }
+  const RosterNode* written(const RosterNode& node) const { return written_.find(node.identity); }
 
   CommandResult<Done> add(const RosterNode& node, Clash clash, const std::string& file) {
     QUORATE_CHECK(make_room(node, clash, file));
@@ -199,17 +199,23 @@ CommandResult<RosterEdit> edit_for(const home::Home& home, const RosterAddition&
   return RosterEdit::make(home, quorum);
 }
 
-// Each node is a vote, and what one operator sends must not bring him several.
-CommandResult<Done> check_one_newcomer(const RosterEdit& edit, const RosterAddition& addition,
-                                       const NodeEntries& entries) {
-  if (entries.is_roster || (edit.is_new() && addition.entries.size() == 1)) return Done{};
-  std::vector<std::string> newcomers;
+// Each node is a vote, and what one operator sends must not bring him several, nor speak for others.
+// Anybody can write a file that looks like a roster.
+CommandResult<Done> check_one_change(const RosterEdit& edit, const RosterAddition& addition,
+                                     const NodeEntries& entries) {
+  if (entries.is_roster && addition.trusts_rosters) return Done{};
+  if (edit.is_new() && addition.entries.size() == 1) return Done{};
+  std::vector<std::string> changed;
   for (const RosterNode& node : entries.nodes) {
-    if (!edit.has_written(node)) newcomers.push_back(node.name);
+    const RosterNode* const old = edit.written(node);
+    if (old == nullptr || (entries.cards.empty() && *old != node)) changed.push_back(node.name);
   }
-  if (newcomers.size() <= 1) return Done{};
-  return usage(entries.file + " would add several nodes: " + joined(newcomers),
-               "if you expect them all, give each node's card in a file of its own");
+  if (changed.size() <= 1) return Done{};
+  return usage(entries.file + " would add or change several nodes: " + joined(changed),
+               entries.is_roster
+                   ? "if it is a roster from your administrator, and not one operator's card, use "
+                     "`quorate roster add --whole`"
+                   : "if you expect them all, give each node's card in a file of its own");
 }
 
 }  // namespace
@@ -257,7 +263,7 @@ CommandResult<std::vector<RosterChange>> add_to_roster(const home::Home& home,
   std::vector<RosterNode> given;
   for (const NodeEntries& entries : addition.entries) {
     QUORATE_CHECK(check_quorum(entries.quorum, entries.file));
-    QUORATE_CHECK(check_one_newcomer(edit, addition, entries));
+    QUORATE_CHECK(check_one_change(edit, addition, entries));
     for (const RosterNode& node : entries.nodes) {
       if (std::ranges::count(given, node) > 0) continue;
       for (const RosterNode& other : given) {

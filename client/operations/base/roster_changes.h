@@ -37,7 +37,8 @@ enum class Clash {
 struct RosterAddition {
   std::vector<NodeEntries> entries;
   Clash clash = Clash::refuse;
-  std::string quorum{};  // for a new roster, where no entry says it
+  std::string quorum{};         // for a new roster, where no entry says it
+  bool trusts_rosters = false;  // a whole roster may add or change several nodes
 };
 
 struct RosterChange {
@@ -48,8 +49,8 @@ struct RosterChange {
 
 // Writes all or nothing, makes the roster if there is none, and keeps its comments. Another address
 // for the same node is no clash. Fails with `usage` for a clash, and for another quorum's card.
-// An entry replaces at most one node. A file that is no roster brings at most one new node, unless it
-// alone makes a new roster.
+// An entry replaces at most one node. A file adds or changes at most one node, unless it alone makes a
+// new roster, or is a roster that is trusted. Changes that the nodes' own cards make don't count.
 [[nodiscard]] CommandResult<std::vector<RosterChange>> add_to_roster(
     const home::Home& home, const RosterAddition& addition);
 // The same for a client that is open: its roster() has the nodes afterwards, and it connects to them.

@@ -61,6 +61,7 @@ CommandResult<ssh::PublicKey> public_half_of(const Path& key) {
 CommandResult<MadeHome> make_home(const HomeParams& params) {
   QUORATE_TRY(home::Home home, home::Home::locate(params.home, home::Environment::of_process()));
   RosterAddition addition;
+  addition.trusts_rosters = !home::is_there(home.roster());
   for (const Path& file : params.roster) {
     QUORATE_TRY(NodeEntries entries, read_node_entries(file));
     addition.entries.push_back(std::move(entries));

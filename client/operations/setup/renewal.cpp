@@ -45,7 +45,7 @@ CommandResult<Done> prepare_timer(const ClientOptions& options, const Observer& 
                  "as that folder's owner, run `quorate join timer --timer --home " +
                      home.folder().string() +
                      "`, and have each operator admit its card with --group timers");
-  if (nodes) QUORATE_CHECK(add_to_roster(home, {{*nodes}}));
+  if (nodes) QUORATE_CHECK(add_to_roster(home, {.entries = {*nodes}, .trusts_rosters = true}));
   if (!home::is_there(home.roster()))
     return usage("the timer has no roster yet",
                  "add --from with the folder that `quorate setup roots` wrote");

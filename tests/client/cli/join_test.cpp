@@ -123,6 +123,27 @@ TEST_F(MakingAHome, OneOperatorsFileBringsOneNode) {
   EXPECT_EQ(stored(), written);
 }
 
+TEST_F(MakingAHome, ANewcomersFileMovesNoOtherNode) {
+  ASSERT_EQ(in_home({"roster", "add", roster_file()}).exit, 0);
+  home::Roster sent = written;
+  sent.nodes.front().address.port = 7300;
+  sent.nodes.push_back(roster::node_of(cards[delta]));
+  const std::string text = home::format(sent);
+  for (const auto& file : {scratch.write("delta.card", text.substr(text.find("\n[[node]]"))),
+                           scratch.write("delta.txt", text)})
+    EXPECT_THAT(in_home({"roster", "add", file}).complaints,
+                ::testing::HasSubstr("several nodes: alpha"));
+  EXPECT_EQ(stored(), written);
+}
+
+TEST_F(MakingAHome, ARosterBringsSeveralNodesOnlyWithWhole) {
+  ASSERT_EQ(in_home({"roster", "add", roster_file()}).exit, 0);
+  for (const Who who : {delta, echo}) written.nodes.push_back(roster::node_of(cards[who]));
+  EXPECT_EQ(in_home({"roster", "add", roster_file()}).exit, 2);
+  EXPECT_EQ(in_home({"roster", "add", "--whole", roster_file()}).exit, 0);
+  EXPECT_EQ(stored(), written);
+}
+
 TEST_F(MakingAHome, ALearnedNodeKeepsNoOtherOutByClaimingItsAddress) {
   ASSERT_EQ(in_home({"roster", "add", roster_file()}).exit, 0);
   cards[delta].address = cards[echo].address;
