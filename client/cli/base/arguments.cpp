@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "client/cli/base/typed_empty.h"
 #include "platform/open_file/open_file.h"
 #include "proto/ssh_keygen/ssh_keygen.h"
 
@@ -130,6 +131,22 @@ void add_h_flag(CLI::App& command, const std::string& what, bool& value) {
         if (!value) throw CLI::CallForHelp();
       },
       what);
+}
+
+std::shared_ptr<const std::set<std::string>> watch_for_empty(
+    CLI::App& command, const std::vector<std::string>& flags) {
+  const auto empty = std::make_shared<std::set<std::string>>();
+  for (const std::string& flag : flags) {
+    command.get_option(flag)->each([empty, flag](const std::string& value) {
+      if (value.empty()) empty->insert(flag);
+    });
+  }
+  return empty;
+}
+
+CommandResult<Done> refuse_empty(const std::set<std::string>& flags) {
+  if (flags.empty()) return Done{};
+  return usage(*flags.begin() + " is empty", "give it a value, or leave it out for the default");
 }
 
 void add_foreign_flags(CLI::App& command, const std::vector<ForeignFlag>& flags) {

@@ -1,6 +1,7 @@
 #include "client/cli/sign/sign.h"
 
 #include "client/cli/base/signing.h"
+#include "client/cli/base/typed_empty.h"
 #include "client/operations/releases/sign_files.h"
 #include "client/operations/signing/default_root.h"
 
@@ -112,9 +113,12 @@ void add_sign(CLI::App& program, Chosen& chosen) {
                 {"-U", "for a key in an agent, give --key its .pub file"},
                 {"-O", "the hash is always sha512, and there are no other options"}});
   add_files(command, {"FILE", "the files to sign; - is standard input"}, params->files);
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return run_sign(*arguments, all, console);
-  });
+  const auto empty = watch_for_empty(command, {"--root"});
+  choose(command, chosen, common,
+         [arguments, empty](const Common& all, const Console& console) -> CommandResult<Exit> {
+           QUORATE_CHECK(refuse_empty(*empty));
+           return run_sign(*arguments, all, console);
+         });
 }
 
 }  // namespace quorate::cli

@@ -1,6 +1,7 @@
 #include "client/cli/ssh_cert/ssh_cert.h"
 
 #include "client/cli/base/signing.h"
+#include "client/cli/base/typed_empty.h"
 #include "client/operations/certificates/ssh_certificate.h"
 #include "client/operations/signing/default_root.h"
 
@@ -91,9 +92,15 @@ void add_ssh_cert(CLI::App& program, Chosen& chosen) {
               "the public keys to certify; - is standard input (default: your own, or with "
               "--host /etc/ssh/ssh_host_ed25519_key.pub)"},
              arguments->files);
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return run_ssh_cert(*arguments, all, console);
-  });
+  const auto empty = watch_for_empty(command, {"--root", "-V"});
+  const auto empty_id = watch_for_empty(command, {"-I"});
+  choose(command, chosen, common,
+         [arguments, empty, empty_id](const Common& all,
+                                      const Console& console) -> CommandResult<Exit> {
+           QUORATE_CHECK(refuse_empty(*empty));
+           arguments->wants_no_key_id = !empty_id->empty();
+           return run_ssh_cert(*arguments, all, console);
+         });
 }
 
 }  // namespace quorate::cli

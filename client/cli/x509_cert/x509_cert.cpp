@@ -1,6 +1,7 @@
 #include "client/cli/x509_cert/x509_cert.h"
 
 #include "client/cli/base/signing.h"
+#include "client/cli/base/typed_empty.h"
 #include "client/key_file/passphrase.h"
 #include "client/operations/certificates/usual_names.h"
 #include "client/operations/certificates/x509_output.h"
@@ -320,9 +321,13 @@ void add_x509_cert(CLI::App& program, Chosen& chosen) {
       arguments->dropped);
   add_flag(command, {"--force", "overwrite the certificate or request, never a key"},
            arguments->request.is_forced);
-  choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
-    return (arguments->renewed_file ? run_renewal : run_issue)(*arguments, all, console);
-  });
+  const auto empty = watch_for_empty(command, {"--root", "-V"});
+  choose(command, chosen, common,
+         [arguments, empty](const Common& all, const Console& console) -> CommandResult<Exit> {
+           // A renewal takes both from the certificate, not from the home.
+           if (!arguments->renewed_file) QUORATE_CHECK(refuse_empty(*empty));
+           return (arguments->renewed_file ? run_renewal : run_issue)(*arguments, all, console);
+         });
 }
 
 }  // namespace quorate::cli

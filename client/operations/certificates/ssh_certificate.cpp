@@ -48,7 +48,7 @@ CommandResult<SshCertificateParams> with_defaults(Client& client, SshCertificate
   if (params.principals.empty()) {
     QUORATE_TRY(params.principals, is_host ? usual_host_names(client) : usual_principals(defaults));
   }
-  if (params.key_id.empty())
+  if (params.key_id.empty() && !params.wants_no_key_id)
     params.key_id = is_host || defaults.name.empty() ? params.principals.front() : defaults.name;
   if (params.validity.empty())
     params.validity = is_host ? defaults.ssh_host_validity : defaults.ssh_user_validity;

@@ -16,6 +16,7 @@ struct SshCertificateParams {
   std::vector<std::string> options = {};  // as in certificate_options.h
   bool is_host = false;                   // fail unless the root is one for hosts
   std::optional<Path> output = {};
+  bool wants_no_key_id = false;  // an empty `key_id` stays empty
 };
 
 // Certifies one key. Without `params.output` no file is written: the result holds the certificate.

@@ -68,6 +68,17 @@ TEST_F(Daily, AnOptionGoesBeforeADefaultAndADefaultBeforeWhatIsUsual) {
   EXPECT_EQ(std::get<statement::SshCertificate>(typed.body).valid_before - typed.not_before, 3600U);
 }
 
+TEST_F(Daily, AnEmptyValueIsNotTakenForTheDefault) {
+  folder.write("defaults.toml", "name = \"bob\"\n");
+  EXPECT_THAT(try_saving({"sign", "--root", "", key.c_str()}).complaints,
+              HasSubstr("--root is empty"));
+  for (const char* command : {"ssh-cert", "x509-cert"}) {
+    EXPECT_THAT(try_saving({command, "--root", ""}).complaints, HasSubstr("--root is empty"));
+    EXPECT_THAT(try_saving({command, "-V", ""}).complaints, HasSubstr("-V is empty"));
+  }
+  EXPECT_EQ(std::get<statement::SshCertificate>(saved_by({"ssh-cert", "-I", ""}).body).key_id, "");
+}
+
 TEST_F(Daily, AHostGetsTheRootAndTheNamesForHosts) {
   folder.write("defaults.toml", "name = \"web\"\nhost_principals = [\"web.corp.example\"]\n");
   const statement::Statement asked = saved_by({"ssh-cert", "--host", key.c_str()});
