@@ -107,9 +107,19 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
   std::vector<home::DefaultChange> changes = {{"name", who}};
   if (!defaults.key || params.key) changes.push_back({"key", named});
   // An administrator's key that its owner has set apart stays.
-  const bool had_one_key = !defaults.admin_key || defaults.admin_key == defaults.key;
-  if (params.is_administrator || (is_administrator && params.key && had_one_key))
+  const Result<Path> former = home.administrator_key({});
+  const bool has_none = !defaults.admin_key && !former;
+  const bool had_one_key = has_none || (defaults.admin_key && defaults.admin_key == defaults.key);
+  std::error_code ignored;
+  if (params.is_administrator ? has_none || params.key
+                              : is_administrator && params.key && had_one_key) {
     changes.push_back({"admin_key", named});
+  } else if (params.is_administrator && former &&
+             !std::filesystem::equivalent(*former, named, ignored)) {
+    observer.warn("warning: the card has the key " + named +
+                  ", but this home goes on signing proposals with " + former->string() +
+                  "; `quorate defaults admin_key=KEY` changes that");
+  }
   QUORATE_TRY(const home::Defaults stored, set_defaults(home, std::move(changes)));
   if (last != made_card) {
     QUORATE_CHECK(

@@ -49,6 +49,14 @@ TEST_F(MakingAHome, AnAdministratorsKeyAlsoSignsProposals) {
   EXPECT_EQ(own.administrator_key({}).value(), file);
 }
 
+TEST_F(MakingAHome, AnAdministratorsKeyThatIsSetApartStays) {
+  ASSERT_EQ(in_home({"join", "alice", "--server"}).exit, 0);
+  const std::filesystem::path apart = own.folder() / "admin";
+  std::filesystem::copy_file(own.folder() / "requester", apart);
+  EXPECT_THAT(in_home({"join", "--admin"}).complaints, ::testing::HasSubstr("admin_key="));
+  EXPECT_EQ(own.administrator_key({}).value(), apart);
+}
+
 TEST_F(MakingAHome, ACardIsNotWrittenOverAnotherFile) {
   const std::filesystem::path file = scratch.write("precious", "a key");
   EXPECT_EQ(in_home({"join", "wiki", "--server", "-o", file}).exit, 2);
