@@ -122,19 +122,25 @@ Result<Reloaded> reload_files(const fs::path& directory, const folder::Folder& w
       if ((*node)->has_ended()) continue;
       break;
     }
-    if (report->count == 0) {
-      std::cout << name
-                << " serves nobody yet: it waits for its HSM or its clock, and its log says which. "
-                   "It reads the files when it starts.\n";
-      return Reloaded{State::stopped};
-    }
+    const bool is_waiting = report->count == 0;
     if (report->error.empty() && report->digest == wanted.digest) {
-      std::cout << "In force at " << name << ".\n";
+      if (is_waiting) {
+        std::cout
+            << name
+            << " serves nobody yet: it waits for its HSM or its clock, and its log says which. "
+               "It reads the files when it starts.\n";
+      } else {
+        std::cout << "In force at " << name << ".\n";
+      }
       if (!report->needs_restart.empty()) {
         std::cout << "Only a restart of the node takes these changes in node.toml: "
                   << utf8::printable(joined(report->needs_restart)) << ".\n";
       }
-      return Reloaded{State::in_force, report->needs_restart};
+      return Reloaded{is_waiting ? State::stopped : State::in_force, report->needs_restart};
+    }
+    if (is_waiting) {
+      why = "the node is still starting, and has not looked at them. Read its log";
+      continue;
     }
     why = report->error.empty()
               ? "somebody edited them meanwhile. See that they are as you want them"

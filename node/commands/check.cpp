@@ -114,7 +114,8 @@ Standing standing_of(const fs::path& directory, const folder::Folder& files) {
             "The node runs, and has not said which files it has. It may be of an older release."};
   }
   if (report->count == 0)
-    return {"starting", "The node waits for its HSM or its clock, and reads them when it starts."};
+    return {"starting", "The node waits for its HSM or its clock, and reads them when it starts.",
+            report->needs_restart};
   if (report->digest == files.digest)
     return {"in-force", "The running node has them in force.", report->needs_restart};
   return {"behind",

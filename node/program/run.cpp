@@ -42,6 +42,15 @@ void allow_enough_sockets() {
   (void)::setrlimit(RLIMIT_NOFILE, &limit);  // where it is forbidden, the limit is the operator's
 }
 
+// A node that waits reads its files again when it starts, but keeps what only a restart changes.
+void report_while_waiting(const fs::path& directory, const config::NodeConfig& first) {
+  const Result<folder::Folder> read = folder::load(directory);
+  if (!read) return;
+  (void)folder::write_reload_report(directory,
+                                    {folder::this_process(), 0, 0, read->digest, "",
+                                     config::apply_changes(first, read->config).needs_restart});
+}
+
 }  // namespace
 
 RunningNode::RunningNode(const RunOptions& options)
@@ -60,7 +69,7 @@ Status RunningNode::run() {
   QUORATE_TRY(store_, store::Store::open(directory / "node.db"));
   const PidFile pid(directory / "pid");
   // Tells commands that the files are yet to be read. If it can't be written, the next report says so.
-  (void)folder::write_reload_report(directory, {folder::this_process()});
+  (void)folder::write_reload_report(directory, {folder::this_process(), 0, 0, first.digest});
   watch_signals();
   QUORATE_CHECK(open_custody());
   if (is_stopping_) return Done{};
@@ -262,7 +271,11 @@ void RunningNode::watch_signals() {
     if (signal == SIGHUP) {
       spdlog::info("SIGHUP: reading the node's files again, and trying custody again");
       if (custody_) custody_->retry_now();
-      if (worker_) reload();
+      if (worker_) {
+        reload();
+      } else {
+        report_while_waiting(options_.directory, config_);
+      }
       watch_signals();
       return;
     }
