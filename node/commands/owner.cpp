@@ -81,8 +81,17 @@ bool is_shared(const struct stat& status) {
                                      ((status.st_mode & S_IWGRP) != 0 && status.st_gid != 0));
 }
 
-// The folder's files choose a library to load and a program to run. So nobody may be able to lead a
-// command that stays root to files of their own. Root's folder may well stand in somebody's home.
+// Whose node it is, where root made it in a folder that was there before.
+bool has_database_of_root(const Way& way) {
+  struct stat status {};
+  return way.absent.empty() &&
+         ::lstat((way.steps.back().place / "node.db").c_str(), &status) == 0 &&
+         S_ISREG(status.st_mode) && status.st_uid == 0;
+}
+
+// The folder's files choose a library to load and a program to run. A command that stays root trusts
+// the owners of the folder and of those above it, who can swap it. It refuses only other users' links,
+// and a folder that others can write to.
 Result<std::optional<struct stat>> other_owner(const fs::path& directory) {
   if (::geteuid() != 0) return std::optional<struct stat>();
   QUORATE_TRY(const Way way, way_to(directory));
@@ -91,13 +100,17 @@ Result<std::optional<struct stat>> other_owner(const fs::path& directory) {
     return fail(Code::io, "root does not work on " + directory.string() + ", because " +
                               step.place.string() + cause);
   };
+  if (folder.st_uid != 0 && !has_database_of_root(way)) return std::optional(folder);
   for (const PathStep& step : way.steps) {
-    if (S_ISLNK(step.status.st_mode) && step.status.st_uid != 0 && folder.st_uid == 0)
+    if (S_ISLNK(step.status.st_mode) && step.status.st_uid != 0 &&
+        step.status.st_uid != folder.st_uid)
       return refusal(step, " is a link that belongs to another user: name the folder itself");
   }
-  if (folder.st_uid == 0 && way.absent.empty() && is_shared(folder))
+  // A user's folder can often be written by that user's own group.
+  const bool is_open = folder.st_uid == 0 ? is_shared(folder) : (folder.st_mode & S_IWOTH) != 0;
+  if (way.absent.empty() && is_open)
     return refusal(way.steps.back(), " can be written by others: run `chmod go-w` on it");
-  return folder.st_uid == 0 ? std::nullopt : std::optional(folder);
+  return std::optional<struct stat>();
 }
 
 // Where everybody can make the absent folder, somebody else might do so after it was looked for.

@@ -26,8 +26,9 @@ namespace quorate::node {
 enum class IfAbsent { fail, make };
 
 // For good, with that user's groups and no others. Does nothing unless root runs the command and the
-// folder is another user's. A folder that is absent goes by the nearest one above it. Fails with `io`,
-// also if the folder is root's, and others can write to it or own a link on the way to it.
+// folder is another user's, and has no node.db of root's. A folder that is absent goes by the nearest
+// one above it. Fails with `io`, also if the command stays root, and others can write to the folder or
+// own a link on the way to it.
 [[nodiscard]] Status become_owner(const std::filesystem::path& directory,
                                   IfAbsent if_absent = IfAbsent::fail);
 

@@ -185,6 +185,12 @@ class AsRoot(Nodes):
         self.assertEqual({path.stat().st_uid for path in self.q.node("alpha").rglob("*")}, {nobody.pw_uid})
         self.assertEqual([(self.q.folder / file).stat().st_uid for file in ("alpha.card", "acme.export")], [0, 0])
 
+    def test_a_node_of_roots_in_another_users_folder_stays_roots(self):
+        self.init("alpha")
+        os.chown(self.q.node("alpha"), pwd.getpwnam("nobody").pw_uid, -1)
+        self.q.start("alpha")
+        self.assertIn("In force", self.at("alpha", "reload").stdout)
+
     def test_root_refuses_a_folder_that_another_user_could_have_put_there(self):
         nobody = pwd.getpwnam("nobody")
         self.init("alpha")
