@@ -48,12 +48,12 @@ void add_request_params(CLI::App& command, Common& common, RequestParams& params
   add_recording(command, common);
   add_path(command, {"--save", "write the request to this file, and send nothing", "FILE"},
            params.save);
-  add_text(
-      command,
-      {"--life",
-       "how long the request stays valid (default: up to 24h, as the profile allows; at most 7d)",
-       "P"},
-      Need::optional, params.life);
+  add_text(command,
+           {"--life",
+            "how long the request stays valid (default: 1h; up to 24h with --wait or --save, or if "
+            "the home has a name; at most 7d)",
+            "P"},
+           Need::optional, params.life);
   add_flag(command,
            {"--unsigned",
             "with --save: add no key signature or ID token; `quorate request sign` adds it later"},

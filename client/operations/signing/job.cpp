@@ -28,7 +28,8 @@ CommandResult<Signed> finish_job(const Client& client, const ceremony::EpochReco
                    job.overwrite);
 }
 
-// Gives jobs the life that request_life.h describes.
+// Gives jobs the life that request_life.h describes. A home without a name is an older one, whose
+// scripts count on the hour, unless they wait.
 class JobLife {
  public:
   JobLife(const Client& client, const RequestParams& params)
@@ -36,6 +37,7 @@ class JobLife {
         params_(params),
         // An ID token in a file is good for one request, and a recording is of one attempt.
         is_ours_(params.may_need_approvals && params.life.empty() &&
+                 (params.waits || !client.defaults().name.empty()) &&
                  !params.credentials.token.file && !client.options().record) {}
 
   void set(SigningJob& job) {
