@@ -161,7 +161,8 @@ Result<int> run_init(const InitArguments& arguments) {
   if (!options.beginning.on_waiting.empty())
     QUORATE_CHECK(check_program(options.directory, options.beginning.on_waiting.front()));
   QUORATE_TRY(const Initialized done, init(options));
-  if (!arguments.card.empty()) {
+  // The JSON object has the card, and must be alone on standard output.
+  if (!arguments.card.empty() && !(arguments.as_json && arguments.card == "-")) {
     if (const Result<Bytes> written = output.run(bytes_of(done.card)); !written) {
       return fail(Code::io, written.error().message +
                                 "; the node is made, and `quorate-node card " +

@@ -80,6 +80,11 @@ class OneNode(Nodes):
         self.assertIn("this node's own key", self.at("bravo", "admit", "odd.card --yes", 2).stderr)
         self.assertNotIn("alice", self.people("bravo"))
 
+    def test_init_prints_nothing_but_json_if_asked_for_it(self):
+        made = self.q.run(f"quorate-node init q/nodes/bravo --name bravo --quorum acme --operator bob --listen {free_address()} "
+                          "--custody file --card - --json")
+        self.assertIn("-----BEGIN", json.loads(made.stdout)["card"])
+
     def test_dismiss_tells_a_second_run_from_a_mistyped_name(self):
         self.join("bob")
         self.at("alpha", "admit", "bob.card --group engineers --yes")
