@@ -69,6 +69,15 @@ class Failures(Case):
                 self.site.verify(client.finalize(order).chain, name)
                 self.assertNotIn(victim, self.q.running)
 
+    def test_orders_reach_a_node_that_has_moved(self):
+        front, directory, address = self.q.running["front"], self.q.node("bravo"), "127.0.0.1:8445"
+        self.q.kill("bravo")
+        self.q.run(f"quorate-node move {directory} --address {address} --listen {address}")
+        self.q.start("bravo")
+        self.q.run(f"quorate-node card {directory} -o bravo.card && quorate roster add bravo.card")
+        self.bring_back()
+        self.assertIs(self.q.running["front"], front)
+
     def test_the_second_root_issues_while_the_first_quorum_is_stopped(self):
         name, client = "either.corp.example", self.site.client()
 

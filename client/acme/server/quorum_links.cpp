@@ -58,18 +58,13 @@ QuorumLinks::QuorumLinks(Connections quick, Connections slow, std::string quorum
       stamps_(*quick_),
       looks_(*slow_) {}
 
-void QuorumLinks::learn(HomeNews& news) {
-  for (const home::RosterNode& node : news.roster.nodes) {
-    const driver::Link* const link = quick_->find(node.identity);
-    if (link == nullptr) {
-      quick_->add(node);
-      slow_->add(node);
-    } else if (link->node().address != node.address) {
-      news.seen.extras.causes.push_back(
-          {status::Weight::worn, node.name + " has a new address: restart the front end"});
-      for (KeptRoot& kept : news.roots) {
-        for (Member& member : kept.root.members)
-          member.answers = member.answers && member.key != node.identity.bytes();
+void QuorumLinks::learn(const HomeNews& news) {
+  for (driver::NodeConnections* const quorum : {quick_.get(), slow_.get()}) {
+    for (const home::RosterNode& node : news.roster.nodes) {
+      if (driver::Link* const link = quorum->find(node.identity)) {
+        link->move_to(node.moved_to.value_or(node.address));
+      } else {
+        quorum->add(node);
       }
     }
   }

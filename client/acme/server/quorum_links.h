@@ -27,8 +27,8 @@ class QuorumLinks {
                                                                  const std::filesystem::path& home,
                                                                  Listener listener);
 
-  // Orders go to the address that a node had first, so it marks one that has moved as not answering.
-  void learn(HomeNews& news);
+  // Takes the roots, the new nodes and the new addresses that the home's keeper has found.
+  void learn(const HomeNews& news);
   void perform(const AskStamp& ask);
   void perform(const AskLook& ask);
   void perform(AskSignature ask);
