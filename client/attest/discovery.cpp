@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/driver/roster_keeper.h"
 #include "client/driver/updating_roots.h"
 #include "proto/statement/statement.h"
 
@@ -11,7 +12,18 @@ using driver::NodeDescription;
 using Type = attestation::TrustRoot::Type;
 
 struct Discovery::Asked {
+  Asked(boost::asio::io_context& io, std::shared_ptr<const QuorumHome> its_home)
+      : loop(io), home(std::move(its_home)), again(io) {}
+
+  void take_roster() {
+    if (keeper && keeper->roster() != home->roster) home = home->with(keeper->roster());
+  }
+
+  boost::asio::io_context& loop;
   std::shared_ptr<const QuorumHome> home;
+  driver::Timer again;
+  bool is_asked_again = false;
+  std::shared_ptr<driver::RosterKeeper> keeper;  // none while the roster can't be read
   std::unique_ptr<driver::NodeConnections> quorum;
   std::optional<driver::Round> round;
   std::optional<driver::UpdatingRoots> updating;
@@ -143,36 +155,58 @@ Discovery::Discovery(boost::asio::io_context& loop, QuorumHomes homes, attestati
                      driver::Milliseconds timeout, std::function<void(Found)> found)
     : policy_(std::move(policy)), found_(std::move(found)), turn_(loop) {
   for (auto& home : homes) {
-    auto asked = std::make_unique<Asked>();
-    asked->home = std::move(home);
-    auto quorum =
-        driver::NodeConnections::make(loop, asked->home->identity, asked->home->roster.nodes);
-    if (quorum) {
-      asked->quorum = *std::move(quorum);
-      asked->round.emplace(*asked->quorum, driver::describe_questions(*asked->quorum),
-                           driver::Round::Terms{timeout, driver::Patience::first_failure},
-                           [this, timeout, &one = *asked](const driver::Answers& answers) {
-                             update(one, driver::descriptions(*one.quorum, answers), timeout);
-                           });
-    } else {
-      asked->updated.emplace();
-    }
-    asked_.push_back(std::move(asked));
+    Asked& one = *asked_.emplace_back(std::make_unique<Asked>(loop, std::move(home)));
+    // What the keeper has to say shows in `missing`, if it matters.
+    one.keeper = driver::RosterKeeper::open(
+                     one.home->folder, {[](const std::string&) {}, [](const driver::Unknown&) {}})
+                     .value_or(nullptr);
+    one.take_roster();
+    ask(one, timeout);
   }
   turn_.after(driver::Milliseconds(0), [this] { conclude(); });
 }
 
 Discovery::~Discovery() = default;
 
+// On new links: that of a node which has moved would still show the failure at its old address.
+void Discovery::ask(Asked& one, driver::Milliseconds timeout) {
+  one.updating.reset();
+  one.round.reset();
+  auto quorum = driver::NodeConnections::make(one.loop, one.home->identity, one.home->roster.nodes);
+  if (!quorum) {
+    one.updated.emplace();
+    return turn_.after(driver::Milliseconds(0), [this] { conclude(); });
+  }
+  one.quorum = *std::move(quorum);
+  one.quorum->keep_roster(one.keeper);
+  one.round.emplace(*one.quorum, driver::describe_questions(*one.quorum),
+                    driver::Round::Terms{timeout, driver::Patience::first_failure},
+                    [this, timeout, &one](const driver::Answers& answers) {
+                      update(one, driver::descriptions(*one.quorum, answers), timeout);
+                    });
+}
+
 void Discovery::update(Asked& one, std::vector<NodeDescription> answers,
                        driver::Milliseconds timeout) {
   driver::UpdatingRoots::Terms terms{one.home->roots, one.home->roster, timeout,
                                      driver::NewRoots::leave_unpinned, signs_access};
   one.updating.emplace(*one.quorum, std::move(terms), std::move(answers),
-                       [this, &one](driver::UpdatedRoots updated) {
-                         one.updated = std::move(updated);
-                         turn_.after(driver::Milliseconds(0), [this] { conclude(); });
+                       [this, timeout, &one](driver::UpdatedRoots updated) {
+                         learn(one, std::move(updated), timeout);
                        });
+}
+
+void Discovery::learn(Asked& one, driver::UpdatedRoots updated, driver::Milliseconds timeout) {
+  if (one.keeper) {
+    one.keeper->learn(*one.quorum);
+    one.take_roster();
+    if (!one.keeper->take_found().empty() && !std::exchange(one.is_asked_again, true)) {
+      // By another turn of the loop, since what calls here goes then.
+      return one.again.after(driver::Milliseconds(0), [this, timeout, &one] { ask(one, timeout); });
+    }
+  }
+  one.updated = std::move(updated);
+  turn_.after(driver::Milliseconds(0), [this] { conclude(); });
 }
 
 void Discovery::conclude() {

@@ -7,6 +7,9 @@
 //   });
 //
 // A root is found by its key, whatever the policy and the quorum call it.
+//
+// Each Discovery reads the homes' rosters again, and has them follow the nodes' cards. Where that shows
+// the way to a node, it asks that quorum once more. The sources have the rosters as they are afterwards.
 
 #pragma once
 
@@ -59,8 +62,10 @@ class Discovery {
  private:
   struct Asked;  // one quorum
 
+  void ask(Asked& one, driver::Milliseconds timeout);
   void update(Asked& one, std::vector<driver::NodeDescription> answers,
               driver::Milliseconds timeout);
+  void learn(Asked& one, driver::UpdatedRoots updated, driver::Milliseconds timeout);
   void conclude();
 
   attestation::Policy policy_;

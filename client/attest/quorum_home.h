@@ -22,10 +22,14 @@ struct QuorumHome {
                                                                       std::string name,
                                                                       Entropy& entropy);
 
+  // The same quorum, after its roster has changed.
+  std::shared_ptr<const QuorumHome> with(home::Roster newer) const;
+
   std::string name;
   home::Roster roster;
   ed25519::SigningKey identity;
   home::KnownRoots roots;
+  home::Home folder;
 };
 
 }  // namespace quorate::attest

@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include <list>
 #include <nlohmann/json.hpp>
 
 #include "tests/end_to_end/dev_quorum.h"
@@ -26,6 +27,7 @@ class Login : public DevQuorum {
     provider_->allow("bob", "quorate");
     site_port_ = free_port();
     gateway_port_ = free_port();
+    status_port_ = free_port();
     provider_->send_people_back_to(site() + "/quorate/callback");
     const Ended other = run("quorate dev up --dir e --custody file && quorate dev down --dir e");
     if (other.exit != 0) throw std::runtime_error("the other quorum: " + shown(other));
@@ -34,6 +36,7 @@ class Login : public DevQuorum {
     }
     set_policy({"alpha", "bravo", "charlie"}, node_policy());
     write_gateway();
+    run("cp -r d/client watched && cp -r d/client desk");
     run("mkdir -p html && echo '<h1>The wiki</h1>' >html/page.html");
     nginx_line_ = nginx_site(shell(), {site_port_, free_port()});
   }
@@ -92,7 +95,8 @@ class Login : public DevQuorum {
             "\"\nclient_id = \"quorate\"\npublic_client = true\nalgorithms = [\"ES256\"]\n"
             "person = [{ name = \"alice\", subject = \"" +
             alice_ + "\" }]\nsites = [\"" + site() +
-            "\"]\nquorums = [\"d/client\", \"e/client\"]\n");
+            "\"]\nquorums = [\"d/client\", \"e/client\"]\n\n[status]\nlisten = \"127.0.0.1:" +
+            status_port_ + "\"\nquorums = [\"watched\"]\nevery = \"1s\"\n");
   }
 
   // Steps of script/browser, in one browser that knew nobody before.
@@ -114,6 +118,7 @@ class Login : public DevQuorum {
   static std::string alice_;
   static std::string site_port_;
   static std::string gateway_port_;
+  static std::string status_port_;
   static std::vector<std::string> nginx_line_;
   std::optional<Server> gateway_;
   std::optional<Server> nginx_;
@@ -122,6 +127,7 @@ std::unique_ptr<Provider> Login::provider_;
 std::string Login::alice_;
 std::string Login::site_port_;
 std::string Login::gateway_port_;
+std::string Login::status_port_;
 std::vector<std::string> Login::nginx_line_;
 
 TEST_F(Login, APersonGetsToThePageAndOutAgain) {
@@ -156,6 +162,33 @@ TEST_F(Login, AQuorumThatIsDownIsNamed) {
   EXPECT_EQ(seen.exit, 0) << shown(seen) << logs();
   EXPECT_THAT(seen.out, HasSubstr("eu vouches for you"));
   EXPECT_THAT(seen.out, HasSubstr("us can\u2019t be reached"));
+}
+
+// `quorate dev up` would not find these nodes again.
+class LoginAfterMoves : public Login {};
+
+// The cards are carried by a home that the gateway does not use.
+TEST_F(LoginAfterMoves, LoginsAndTheStatusPageFollowWithoutARestart) {
+  std::list<Server> moved;
+  for (const char* name : {"bravo", "charlie"}) {
+    const std::string port = free_port();
+    const std::string set = "n=" + node(name).string() + " a=127.0.0.1:" + port + "; ";
+    stop_node(name);
+    const Ended written = run(set + "quorate-node move $n --address $a --listen $a");
+    ASSERT_EQ(written.exit, 0) << shown(written);
+    moved.emplace_back(
+        shell(),
+        std::vector<std::string>{places::programs() + "/quorate-node", "run", node(name).string()},
+        port, std::string(name) + ".log");
+    const Ended carried =
+        run(set + "quorate-node card $n -o $n.card && quorate roster add $n.card --home desk");
+    ASSERT_EQ(carried.exit, 0) << shown(carried);
+  }
+  const Ended seen = browse(log_in_as("alice") + "wait The wiki\n");
+  EXPECT_EQ(seen.exit, 0) << shown(seen) << logs();
+  const Ended all_up = until(0, "test $(curl -sS http://127.0.0.1:" + status_port_ +
+                                    "/metrics | grep -c '^quorate_node_up{.* 1$') = 3");
+  EXPECT_EQ(all_up.exit, 0) << shown(all_up) << logs();
 }
 
 }  // namespace

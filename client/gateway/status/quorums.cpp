@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "client/driver/node_connections.h"
+#include "client/driver/roster_keeper.h"
 #include "client/driver/updating_roots.h"
 #include "client/home/identity.h"
-#include "client/home/learned.h"
 #include "client/status/report.h"
 #include "client/status/shown.h"
 #include "crypto/base/system_entropy.h"
@@ -13,32 +13,44 @@
 namespace quorate::gateway {
 namespace {
 
-constexpr std::chrono::seconds patience(3);  // stopping may take twice as long
+constexpr std::chrono::seconds patience(3);  // stopping may take a few times as long
+
+// The page shows a member that the roster lacks, and a node that turns the gateway away.
+Result<std::shared_ptr<driver::RosterKeeper>> open_keeper(const home::Home& home) {
+  return driver::RosterKeeper::open(home,
+                                    {[](const std::string&) {}, [](const driver::Unknown&) {}});
+}
 
 }  // namespace
 
 struct Quorums::Watched {
   home::Home home;
-  home::Roster roster;
-  std::unique_ptr<driver::NodeConnections> quorum;
+  ed25519::SigningKey identity;
+  std::shared_ptr<driver::RosterKeeper> keeper;
 
   static Result<std::unique_ptr<Watched>> open(const home::Path& folder) {
     const home::Home home(folder);
-    QUORATE_TRY(home::Roster roster, home::load_roster(home));
+    QUORATE_TRY(auto keeper, open_keeper(home));
     SystemEntropy entropy;
-    QUORATE_TRY(const ed25519::SigningKey identity,
+    QUORATE_TRY(ed25519::SigningKey identity,
                 home::load_or_create_identity(home.identity(), entropy));
-    QUORATE_TRY(auto quorum, driver::NodeConnections::make(identity, roster.nodes));
-    return std::make_unique<Watched>(Watched{home, std::move(roster), std::move(quorum)});
+    return std::make_unique<Watched>(Watched{home, std::move(identity), std::move(keeper)});
   }
 
-  void look(status::Overview& seen) const {
-    const driver::UpdatedRoots found = status::look_at(*quorum, home, roster, patience);
+  // Each look reads the roster and connects anew, as a command does: no loop runs between looks.
+  // While the roster can't be read, the last one serves.
+  void look(status::Overview& seen) {
+    if (auto newer = open_keeper(home)) keeper = *std::move(newer);
+    const auto quorum = driver::NodeConnections::make(identity, keeper->roster().nodes);
+    if (!quorum) return;
+    (*quorum)->keep_roster(keeper);
+    const driver::UpdatedRoots found = status::look_at(**quorum, home, keeper->roster(), patience);
+    const home::Roster& roster = keeper->roster();  // with what that has learned
     const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
     // What can't be read of the home is left out: the nodes' own words still count.
     const auto blames = status::blames_of(home, roster);
     const status::StatusReport report = status::judge(
-        quorum->identity(), roster, found, static_cast<std::uint64_t>(now),
+        identity.public_key(), roster, found, static_cast<std::uint64_t>(now),
         status::see_heads(home, roster, found.answers), blames.value_or(status::BlameFiles{}));
     status::show(report, home, roster, seen);
   }

@@ -1,8 +1,8 @@
 // What a gateway's page says of the quorums behind the roots: asks their nodes now and then, on a
 // thread of its own, because a page must not wait for a node that does not answer.
 //
-// Each quorum is a client home. Who cosigned a ledger stands there since the last `quorate audit
-// pull`.
+// Each quorum is a client home, whose roster follows the cards of the members of its pinned roots.
+// Who cosigned a ledger stands there since the last `quorate audit pull`.
 
 #pragma once
 
