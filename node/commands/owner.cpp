@@ -82,11 +82,13 @@ bool is_shared(const struct stat& status) {
 }
 
 // Whose node it is, where root made it in a folder that was there before.
-bool has_database_of_root(const Way& way) {
-  struct stat status {};
-  return way.absent.empty() &&
-         ::lstat((way.steps.back().place / "node.db").c_str(), &status) == 0 &&
-         S_ISREG(status.st_mode) && status.st_uid == 0;
+bool has_files_of_root(const Way& way) {
+  const auto is_roots = [&](const char* file) {
+    struct stat status {};
+    return ::lstat((way.steps.back().place / file).c_str(), &status) == 0 &&
+           S_ISREG(status.st_mode) && status.st_uid == 0;
+  };
+  return way.absent.empty() && is_roots("node.db") && is_roots("node.toml");
 }
 
 // The folder's files choose a library to load and a program to run. A command that stays root trusts
@@ -100,7 +102,7 @@ Result<std::optional<struct stat>> other_owner(const fs::path& directory) {
     return fail(Code::io, "root does not work on " + directory.string() + ", because " +
                               step.place.string() + cause);
   };
-  if (folder.st_uid != 0 && !has_database_of_root(way)) return std::optional(folder);
+  if (folder.st_uid != 0 && !has_files_of_root(way)) return std::optional(folder);
   for (const PathStep& step : way.steps) {
     if (S_ISLNK(step.status.st_mode) && step.status.st_uid != 0 &&
         step.status.st_uid != folder.st_uid)

@@ -114,8 +114,7 @@ void add_root_accept(CLI::App& root, Chosen& chosen) {
   add_text(accept, id, Need::optional, arguments.ceremony);
   add_flag(accept, {"--all", "every reshare, deal and import that waits at the nodes of --nodes"},
            arguments.takes_all);
-  add_path(accept, {"--key", "the operator's key (default: `admin` in the home)", "KEY"},
-           arguments.key);
+  add_path(accept, {"--key", "the operator's key (default: the home's)", "KEY"}, arguments.key);
   add_path(accept, {"--save", "write the proposal to a file, and send nothing", "FILE"},
            arguments.save);
   add_path(accept, {"--from", "read the proposal from such a file", "FILE"}, arguments.from);
@@ -128,10 +127,9 @@ void add_root_accept(CLI::App& root, Chosen& chosen) {
                                  "  quorate root reject 6966e5d1 --key ~/.ssh/id_ed25519");
   AcceptParams& params = bind_command(reject, chosen, run_reject, Nodes::asked);
   add_text(reject, id, Need::required, params.ceremony);
-  add_path(
-      reject,
-      {"--key", "an administrator's or the operator's key (default: `admin` in the home)", "KEY"},
-      params.key);
+  add_path(reject,
+           {"--key", "an administrator's or the operator's key (default: the home's)", "KEY"},
+           params.key);
 }
 
 }  // namespace quorate::cli

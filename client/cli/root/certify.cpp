@@ -55,7 +55,7 @@ void add_root_certify(CLI::App& root, Chosen& chosen) {
   add_text(command,
            {"--revoke", "OpenPGP: revoke the key as superseded, compromised or retired", "WHY"},
            Need::optional, params.reason, {"superseded", "compromised", "retired"});
-  add_path(command, {"--admin-key", "an administrator's key (default: `admin` in the home)", "KEY"},
+  add_path(command, {"--admin-key", "an administrator's key (default: the home's)", "KEY"},
            params.administrator_key);
   add_path(command,
            {"-o,--output", "write the certificate to this file, and publish nothing", "OUT"},

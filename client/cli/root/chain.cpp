@@ -58,8 +58,7 @@ CommandResult<Exit> run_root_chain(const RootChainArguments& arguments, const Co
 
 void add_root_and_administrator(CLI::App& command, std::string& name, std::optional<Path>& key) {
   add_text(command, {"NAME", "a root of purpose x509-ca"}, Need::required, name);
-  add_path(command, {"--admin-key", "an administrator's key (default: `admin` in the home)", "KEY"},
-           key);
+  add_path(command, {"--admin-key", "an administrator's key (default: the home's)", "KEY"}, key);
 }
 
 }  // namespace
