@@ -26,7 +26,7 @@ namespace quorate::node {
 enum class IfAbsent { fail, make };
 
 // For good, with that user's groups and no others. Does nothing unless root runs the command and the
-// folder is another user's, and has no node.db of root's. A folder that is absent goes by the nearest
+// folder is another user's, and its files are not root's. A folder that is absent goes by the nearest
 // one above it. Fails with `io`, also if the command stays root, and others can write to the folder or
 // own a link on the way to it.
 [[nodiscard]] Status become_owner(const std::filesystem::path& directory,
