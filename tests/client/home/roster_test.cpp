@@ -51,7 +51,8 @@ std::string with(const std::string& old_text, const std::string& new_text) {
 
 TEST(Roster, MeansTheSameHoweverItWasSaved) {
   testing::expect_same_from_others(two_nodes(), testing::Blanks::matter, [](const auto& text) {
-    return testing::meaning(parse_roster(text, "roster.toml"), format);
+    return testing::meaning(parse_roster(text, "roster.toml"),
+                            [](const Roster& read) { return format(read); });
   });
 }
 
