@@ -13,7 +13,8 @@ namespace quorate::inbox {
 
 inline constexpr std::size_t most_letters = 256;
 inline constexpr std::size_t most_names = 256;  // in each list of a letter
-inline constexpr std::size_t longest_reason = 256;  // as typed; escapes may make it four times as long
+inline constexpr std::size_t longest_reason =
+    256;  // as typed; escapes may make it four times as long
 
 enum class State { waiting, ready, signed_ };  // ready: enough people have approved
 // `waiting`, `ready`, `signed`

@@ -1,5 +1,6 @@
 // What a certificate may do, to nodes that were away, restored, or lied to.
 
+#include "crypto/base/hex.h"
 #include "tests/cores/epochs_fixture.h"
 
 namespace quorate::testing {
@@ -55,7 +56,11 @@ TEST_F(Certificates, ShownToOneMemberOnlyAnyClientBringsItToTheOthers) {
   EXPECT_EQ(signing(next, {0, 1}), "epoch_behind");
 
   clock_ms += 40 * day_ms;
-  desk = ed25519::SigningKey::draw(entropy);  // without any role
+  desk = ed25519::SigningKey::draw(entropy);
+  const std::string without_any_role =
+      "[[client]]\nname = 'plain'\nidentity = '" + to_hex(desk.public_key().bytes()) + "'\n";
+  for (const auto& host : hosts)
+    ASSERT_TRUE(host->reload_all(host->toml() + without_any_role, host->policy(), now()));
   const auto fetched = std::get<node::CeremonyAnswer>(ask(0, asks::Fetch{next.transcript}));
   EXPECT_EQ(step(1, asks::Activate{std::get<ceremony::Certificate>(fetched)}), "active");
   EXPECT_EQ(signing(next, {0, 1}), "signed");

@@ -164,7 +164,7 @@ TEST_F(Guests, StrangersLeaveNoRecordAndKeepNobodyOut) {
 
 TEST_F(Guests, OnePersonGainsNoNoncesByNewKeys) {
   ASSERT_TRUE(visits(login_by("dana")));
-  for (std::size_t pairs = 0; pairs < node::Passes::pairs_of_a_person;)
+  for (std::size_t pairs = 0; pairs < node::Passes::pairs_of_a_person; world_.clock_ms += 100)
     pairs += std::get<node::Commitments>(commit()).pairs.size();
   guest_ = new_key();
   ASSERT_TRUE(visits(login_by("dana")));

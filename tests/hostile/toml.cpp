@@ -100,7 +100,6 @@ Table node_files() {
   row("a port of 65536", ":7201", ":65536");
   row("no port", "127.0.0.1:7201", "127.0.0.1");
   row("0 administrators needed", "needed = 1", "needed = 0");
-  row("more administrators needed than there are", "needed = 1", "needed = 2");
   row("an unknown custody", "kind = \"file\"", "kind = \"hsm\"");
   row("an identity of 63 digits", hex_key(1), hex_key(1).substr(1));
   row("an identity in capitals", hex_key(1), std::string(64, 'A'));

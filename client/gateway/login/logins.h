@@ -25,10 +25,10 @@
 #include <variant>
 #include <vector>
 
-#include "client/login/code_flow.h"
 #include "client/gateway/login/provider.h"
 #include "client/gateway/login/sessions.h"
 #include "client/gateway/login/settings.h"
+#include "client/login/code_flow.h"
 #include "proto/subject/identity.h"
 
 namespace quorate::login {

@@ -76,7 +76,7 @@ TEST_F(Daily, AnEmptyValueIsNotTakenForTheDefault) {
     EXPECT_THAT(try_saving({command, "--root", ""}).complaints, HasSubstr("--root is empty"));
     EXPECT_THAT(try_saving({command, "-V", ""}).complaints, HasSubstr("-V is empty"));
   }
-  EXPECT_EQ(std::get<statement::SshCertificate>(saved_by({"ssh-cert", "-I", ""}).body).key_id, "");
+  EXPECT_THAT(try_saving({"ssh-cert", "-I", ""}).complaints, HasSubstr("the key id is empty"));
 }
 
 TEST_F(Daily, AHostGetsTheRootAndTheNamesForHosts) {

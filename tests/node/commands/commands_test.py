@@ -102,7 +102,7 @@ class OneNode(Nodes):
         self.q.running["alpha"] = node
         self.assertTrue(any("custody: " in line for line in node.stderr))
         self.assertIn("serves nobody yet", self.at("alpha", "admit", "bob.card --group engineers --yes").stdout)
-        self.assertEqual(self.state("alpha"), "starting")
+        self.assertEqual(json.loads(self.at("alpha", "check", "--json", exit=2).stdout)["state"], "starting")
         before = (self.alpha / "node.toml").read_text()
         (self.alpha / "node.toml").write_text(before.replace(tomllib.loads(before)["listen"], "127.0.0.1:1"))
         self.assertIn("node.toml: listen", self.at("alpha", "reload", exit=1).stdout)
