@@ -20,7 +20,7 @@ void node_folder(ByteView input) {
                          {"policy.d/more.toml", std::string(rest)},
                          {path, std::string(bob)}};
   const Result<folder::Folder> read = folder::parse(texts);
-  if (!read) return refused(read.error(), {Code::configuration});
+  if (!read) return refused_files(read.error());
   texts[path] = folder::format(*read->person("bob"));
   if (texts[path].size() > folder::person_file_limit) return;
   const Result<folder::Folder> again = folder::parse(texts);

@@ -33,6 +33,12 @@ inline void refused_file(const Error& error, std::string_view file) {
   QUORATE_INVARIANT(error.message.size() > file.size() + 2);
 }
 
+// Of several such files that are judged together.
+inline void refused_files(const Error& error) {
+  QUORATE_INVARIANT(error.code == Code::configuration || error.code == Code::usage);
+  QUORATE_INVARIANT(!error.message.empty());
+}
+
 // What reaches a terminal can't move its cursor.
 inline void printable(std::string_view text) {
   for (const char c : text) QUORATE_INVARIANT(c >= 0x20 && c <= 0x7e);
