@@ -26,7 +26,8 @@ struct AgentArguments {
   std::string profile;
   std::string key_id;
   std::vector<std::string> principals;
-  std::string validity;
+  // Not the home's: the agent fetches a new certificate whenever one is needed.
+  std::string validity = "+1h";
   std::vector<std::string> options;
   std::string hosts;
   std::vector<std::string> signing_roots;
@@ -205,9 +206,6 @@ CommandResult<AgentArguments> with_login_defaults(Client& client, AgentArguments
   if (arguments.root.empty()) {
     QUORATE_TRY(arguments.root, client.default_root(purpose(statement::Kind::ssh_user)));
   }
-  const std::string& usual = defaults.ssh_user_validity;
-  const bool is_period = usual.starts_with('+') && parse_period(usual.substr(1));
-  if (arguments.validity.empty()) arguments.validity = is_period ? usual : "+1h";
   return arguments;
 }
 
@@ -331,10 +329,8 @@ void add_agent(CLI::App& program, Chosen& chosen) {
            Need::optional, arguments->principals);
   add_text(command, {"-I,--id", "the key ID that sshd logs (default: the first name of -n)", "ID"},
            Need::optional, arguments->key_id);
-  add_text(
-      command,
-      {"-V,--validity", "how long each certificate lasts (default: the home's, else +1h)", "V"},
-      Need::optional, arguments->validity);
+  add_text(command, {"-V,--validity", "how long each certificate lasts", "V"}, Need::optional,
+           arguments->validity);
   add_repeated(command,
                {"-O,--option", "an option as for `quorate ssh-cert`; may be repeated", "OPTION"},
                arguments->options);
