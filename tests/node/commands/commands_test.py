@@ -9,6 +9,7 @@ import subprocess
 import sys
 import tomllib
 import unittest
+import unittest.mock
 
 from local_quorum import Quorum
 
@@ -176,6 +177,11 @@ class OneNode(Nodes):
 
 @unittest.skipUnless(os.geteuid() == 0, "only root can become another user")
 class AsRoot(Nodes):
+    def setUp(self):
+        # Another user must be able to reach the folder, and $TMPDIR may be root's alone.
+        with unittest.mock.patch("tempfile.tempdir", "/tmp"):
+            super().setUp()
+
     def test_the_nodes_files_are_its_users_and_the_callers_files_are_roots(self):
         nobody = pwd.getpwnam("nobody")
         # LeakSanitizer can't look into a process that is locked down and not root's.
