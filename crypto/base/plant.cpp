@@ -90,6 +90,15 @@ constexpr auto all = std::to_array<Named>({
     {Bug::resolved_twice, "resolved_twice"},
     {Bug::caa_fails_open, "caa_fails_open"},
     {Bug::revoker_unchecked, "revoker_unchecked"},
+    {Bug::serials_survive_rollback, "serials_survive_rollback"},
+    {Bug::prunes_by_clock, "prunes_by_clock"},
+    {Bug::horizon_forgotten, "horizon_forgotten"},
+    {Bug::segment_not_synced, "segment_not_synced"},
+    {Bug::rows_deleted_first, "rows_deleted_first"},
+    {Bug::convicts_unsigned, "convicts_unsigned"},
+    {Bug::unchecked_path, "unchecked_path"},
+    {Bug::blames_by_named_r, "blames_by_named_r"},
+    {Bug::refuser_left_out, "refuser_left_out"},
     {Bug::canary, "canary"},
 });
 

@@ -100,6 +100,15 @@ enum class Bug {
   resolved_twice,
   caa_fails_open,
   revoker_unchecked,
+  serials_survive_rollback,
+  prunes_by_clock,
+  horizon_forgotten,
+  segment_not_synced,
+  rows_deleted_first,
+  convicts_unsigned,
+  unchecked_path,
+  blames_by_named_r,
+  refuser_left_out,
   canary,  // a property that fails after an hour of virtual time
 };
 
