@@ -23,9 +23,15 @@ foreach(program quorate-node quorate-load)
   set_target_properties(${program}-single-key PROPERTIES OUTPUT_NAME ${program} RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin/single-key)
 endforeach()
 
-# Keys and ledgers for `script/bench scale`.
-quorate_program(quorate-grow SOURCES grow.cpp LINK quorate::node_program quorate::node_custody_pkcs11 sodium)
-set_target_properties(quorate-grow PROPERTIES EXCLUDE_FROM_ALL ON)
+# Fills nodes with verdicts, for script/bench and script/valgrind.
+quorate_program(quorate-grow SOURCES grow.cpp
+  LINK quorate::node_program quorate::node_custody_pkcs11 quorate::node_journal quorate::node_ledger quorate::node_trust
+       quorate::node_verdicts sodium)
+target_include_directories(quorate-grow PRIVATE ${PROJECT_SOURCE_DIR})
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+add_test(NAME bench_grown_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/grown_test.py ${PROJECT_BINARY_DIR}/bin)
+set_tests_properties(bench_grown_test PROPERTIES TIMEOUT 900 LABELS "end_to_end;heavy"
+  ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/lifecycle)
 
 # Built by `script/test --all`, so that they keep compiling.
-quorate_only_with_heavy_tests(quorate-bench quorate-gateway-site)
+quorate_only_with_heavy_tests(quorate-bench quorate-gateway-site quorate-grow)

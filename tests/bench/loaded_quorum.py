@@ -1,22 +1,38 @@
 """A quorum of real processes with SoftHSM tokens, and quorate-load against it."""
 
+import concurrent.futures
 import contextlib
 import dataclasses
 import json
 import os
 import pathlib
+import shutil
+import sqlite3
 import subprocess
+import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from local_quorum import Quorum
 
 WARM_UP_S = 2
+PEOPLE = 1000
+CLIENTS = 4
+BYTES_A_VERDICT = 1000
 
 
 def processor_s(pid: int) -> float:
     fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def peak_mb(pid: int) -> int:
+    return int(pathlib.Path(f"/proc/{pid}/status").read_text().split("VmHWM:")[1].split()[0]) // 1024
+
+
+def need_room(folder: pathlib.Path, size: float) -> None:
+    if (free := shutil.disk_usage(folder).free) < size:
+        sys.exit(f"this needs {size / 1e9:.0f} GB in {folder}, which has {free / 1e9:.0f}; TMPDIR may name another disk")
 
 
 @dataclasses.dataclass
@@ -25,6 +41,8 @@ class Figures:
     syncs: float  # a second, of all nodes
     waits_ms: list[float]  # ascending
     cost_us: dict[str, float]  # processor time a signature, by process
+    peak_mb: dict[str, int]
+    brief: float  # the share of signatures whose answers all were
 
     def wait_ms(self, share: float) -> float:
         return self.waits_ms[int(share * len(self.waits_ms))]
@@ -32,43 +50,96 @@ class Figures:
     def nodes_us(self) -> float:
         return sum(self.cost_us.values()) - self.cost_us["client"]
 
+    def costs(self) -> str:
+        """And how busy they kept the processors."""
+        busy = sum(self.cost_us.values()) * self.rate / 1e6 / len(os.sched_getaffinity(0))
+        return ", ".join(f"{name} {us:.0f}" for name, us in self.cost_us.items()) + f"; {busy:.0%} busy"
+
+
+def measure_load(words: Sequence[object], servers: dict[str, int], seconds: float) -> Figures:
+    """Runs quorate-load or step_load against these processes."""
+    with subprocess.Popen([str(word) for word in words], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as load:
+        assert load.stdin and load.stdout and load.stdout.readline() == "ready\n"
+        pids = servers | {"client": load.pid}
+        time.sleep(WARM_UP_S)
+        print(file=load.stdin, flush=True)
+        before = {name: processor_s(pid) for name, pid in pids.items()}
+        time.sleep(seconds)
+        used = {name: processor_s(pid) - before[name] for name, pid in pids.items()}
+        load.stdin.close()
+        said = json.loads(load.stdout.readline())
+    assert said["failed"] == 0, f"{said['failed']} requests failed"
+    count = len(said["waits_ms"])
+    return Figures(1000 * count / said["ms"], 1000 * said.get("syncs", 0) / said["ms"], sorted(said["waits_ms"]),
+                   {name: 1e6 * spent / count for name, spent in used.items()},
+                   {name: peak_mb(pid) for name, pid in servers.items()}, said.get("brief", 0) / count)
+
 
 class LoadedQuorum(Quorum):
-    def prepare(self, threshold: int, nodes: int) -> None:
-        """Leaves the nodes stopped."""
-        self.make(nodes, threshold)
-        keys = {f"load-{i}": key for i, key in enumerate(self.run("quorate-load").stdout.splitlines())}
-        self.add_requesters(keys)
+    def prepare(self, threshold: int, nodes: int, verdicts: int = 0, filled: Sequence[str] = ()) -> None:
+        """With so many verdicts at each node, or at those that are named. Leaves the nodes stopped."""
+        need_room(self.folder, verdicts * BYTES_A_VERDICT * (len(filled) or nodes))
+        with self.in_the_past(int(self.run(f"quorate-grow --seconds {verdicts}").stdout) + 3600 if verdicts else 0):
+            self.make(nodes, threshold)
+            self.admit(PEOPLE, CLIENTS)
+            self.start(*self.names())  # the ledgers name the people before their verdicts
+            self.kill(*self.names())
+        if verdicts:
+            self.grow(verdicts, filled or self.names())
 
-    def add_requesters(self, keys: dict[str, str]) -> None:
-        people = "".join(f'\n[[person]]\nname = "{name}"\nkeys = ["{key}"]' for name, key in keys.items())
-        self.edit("policy.toml", lambda text: text.replace('members = [', f"members = [{json.dumps(list(keys))[1:-1]}, ", 1) + people)
+    @contextlib.contextmanager
+    def in_the_past(self, seconds: int) -> Iterator[None]:
+        """A ledger's times must not go back, so a quorum is made before the verdicts that it is given."""
+        usual = self.environment
+        if seconds:
+            (self.folder / "clock").write_text(str(-seconds))
+            shim = (self.programs / "../tests/lifecycle/libquorate_moved_clock.so").resolve(strict=True)
+            self.environment = usual | {"LD_PRELOAD": str(shim), "QUORATE_TEST_CLOCK": str(self.folder / "clock")}
+        yield
+        self.environment = usual
+
+    def grow(self, verdicts: int, names: Sequence[str]) -> None:
+        end = int(time.time())
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(lambda name: self.run(f"quorate-grow {self.node(name)} {verdicts} {PEOPLE} {end}", timeout_s=None), names))
+        os.sync()
+
+    def admit(self, people: int, clients: int) -> None:
+        """Those of quorate-load."""
+        keys = {f"load-{i}": key for i, key in enumerate(self.run(f"quorate-load --people {people}").stdout.splitlines())}
+        persons = "".join(f'\n[[person]]\nname = "{name}"\nkeys = ["{key}"]' for name, key in keys.items())
+        self.edit("policy.toml", lambda text: text.replace('members = [', f"members = [{json.dumps(list(keys))[1:-1]}, ", 1) + persons)
+        identities = self.run(f"quorate-load --clients {clients}").stdout.split()
+        entries = "".join(f'\n[[client]]\nname = "load-{i}"\nidentity = "{key}"' for i, key in enumerate(identities))
+        self.edit("node.toml", lambda text: text + entries)
+
+    def select(self, name: str, sql: str) -> list[tuple]:
+        """From the database of a stopped node."""
+        with contextlib.closing(sqlite3.connect(self.node(name) / "node.db")) as database:
+            return database.execute(sql).fetchall()
+
+    def oldest_answer(self, name: str) -> int:
+        """Its leaf, which pruning raises; 0 in a release that prunes nothing."""
+        has_table = self.select(name, "SELECT 1 FROM sqlite_master WHERE name = 'answer'")
+        return (self.select(name, "SELECT min(leaf) FROM answer")[0][0] or 0) if has_table else 0
+
+    def load(self, root: str, rate: int, answers: str, programs: pathlib.Path | None = None) -> list[object]:
+        return [(programs or self.programs) / "quorate-load", self.home, root, rate, "--people", PEOPLE, "--answers", answers]
 
     @contextlib.contextmanager
     def flood(self, root: str) -> Iterator[None]:
-        with subprocess.Popen([self.programs / "quorate-load", self.home, root, "0"], stdin=subprocess.PIPE,
-                              stdout=subprocess.PIPE, text=True) as load:
+        with subprocess.Popen(map(str, self.load(root, 0, "full")), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as load:
             assert load.stdout and load.stdout.readline() == "ready\n"
             yield
             assert json.loads(load.communicate()[0])["failed"] == 0
 
-    def measure(self, root: str, seconds: float, rate: int = 0, programs: pathlib.Path | None = None, flooded: str = "") -> Figures:
-        """At that rate, or as fast as it goes; perhaps while another root is flooded."""
-        self.start(*self.names(), programs=programs)
-        words = [(programs or self.programs) / "quorate-load", self.home, root, str(rate)]
-        beside = self.flood(flooded) if flooded else contextlib.nullcontext()
-        with beside, subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as load:
-            assert load.stdin and load.stdout and load.stdout.readline() == "ready\n"
-            pids = {name: process.pid for name, process in self.running.items()} | {"client": load.pid}
-            time.sleep(WARM_UP_S)
-            print(file=load.stdin, flush=True)
-            before = {name: processor_s(pid) for name, pid in pids.items()}
-            time.sleep(seconds)
-            load.stdin.close()
-            said = json.loads(load.stdout.readline())
-            used = {name: processor_s(pid) - before[name] for name, pid in pids.items()}
-        self.kill(*self.names())
-        assert said["failed"] == 0, f"{said['failed']} requests failed"
-        count = len(said["waits_ms"])
-        return Figures(1000 * count / said["ms"], 1000 * said["syncs"] / said["ms"], sorted(said["waits_ms"]),
-                       {name: 1e6 * spent / count for name, spent in used.items()})
+    def measure(self, root: str, seconds: float, rate: int = 0, programs: pathlib.Path | None = None, flooded: str = "",
+                answers: str = "brief", names: Sequence[str] = ()) -> Figures:
+        """At that rate, or as fast as it goes; perhaps while another root is flooded, or of some nodes only."""
+        names = names or self.names()
+        self.start(*names, programs=programs)
+        words = [*self.load(root, rate, answers, programs), "--clients", CLIENTS, "--nodes", ",".join(names)]
+        with self.flood(flooded) if flooded else contextlib.nullcontext():
+            figures = measure_load(words, {name: process.pid for name, process in self.running.items()}, seconds)
+        self.kill(*names)
+        return figures

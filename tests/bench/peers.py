@@ -1,6 +1,7 @@
-"""peers.py PROGRAMS SECONDS: `script/bench peers`. The peers are built once, in build/peers."""
+"""`script/bench peers`. The peers are built once, in build/peers."""
 
 import collections
+import contextlib
 import json
 import os
 import pathlib
@@ -8,14 +9,21 @@ import shutil
 import socket
 import statistics
 import subprocess
-import sys
 import tempfile
 import time
 
-from go_programs import BUILT, SOURCES, build, step_ca
-from loaded_quorum import LoadedQuorum
+from go_programs import BUILT, SOURCES, build, step_ca, step_ca_database
+from loaded_quorum import Figures, LoadedQuorum, measure_load
+from options import folder, parser_of
 
-PROGRAMS = pathlib.Path(sys.argv[1]).resolve()
+parser = parser_of("peers", 1_000_000)
+parser.add_argument("--rounds", type=int, default=3)
+parser.add_argument("--no-frost", action="store_true")
+parser.add_argument("--beside", type=folder)
+OPTIONS = parser.parse_args()
+PROGRAMS = OPTIONS.programs
+# The second is as many as quorate-load has under way. The better of the two is what ours is compared with.
+STEP_CA_CONNECTIONS = (32, 120)
 
 
 def output(*words: object) -> str:
@@ -38,45 +46,85 @@ def compare_frost() -> None:
         print(f"{name:29}{us:5.0f} us ({s:.2f} S, {v:.2f} V), frost-ed25519 {peer_us:4.0f} us: {us / peer_us:.2f} of its time", flush=True)
 
 
-def step_ca_rate() -> float:
+class StepCa(tempfile.TemporaryDirectory):
     """With its usual database and log, and an Ed25519 key in a file."""
-    with tempfile.TemporaryDirectory() as folder, open(f"{folder}/log", "w") as log:
+
+    def __enter__(self) -> "StepCa":
+        self.folder, self.load = pathlib.Path(self.name), build("step_load", "step_token")
         subprocess.run("""set -e; new='openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'
             $new -subj /CN=root -keyout root.key -out root.pem
             $new -subj /CN=issuing -keyout ca.key -out ca.pem -CA root.pem -CAkey root.key
-            openssl genpkey -algorithm ed25519 -out ssh.key""", shell=True, check=True, cwd=folder, stderr=log)
+            openssl genpkey -algorithm ed25519 -out ssh.key""", shell=True, check=True, cwd=self.folder, capture_output=True)
+        shutil.copytree(step_ca_database(OPTIONS.verdicts), self.folder / "db")
+        os.sync()
+        return self
+
+    def measure(self, connections: int) -> Figures:
         with socket.create_server(("127.0.0.1", 0)) as free:
-            port = free.getsockname()[1]
-        key = {"kty": "OKP", "crv": "Ed25519", "kid": "load", "x": output(BUILT / "step_load").strip()}
-        pathlib.Path(folder, "ca.json").write_text(json.dumps({
-            "root": "root.pem", "crt": "ca.pem", "key": "ca.key", "address": f"127.0.0.1:{port}", "dnsNames": ["127.0.0.1"],
+            address = f"127.0.0.1:{free.getsockname()[1]}"
+        key = {"kty": "OKP", "crv": "Ed25519", "kid": "load", "x": output(self.load).strip()}
+        (self.folder / "ca.json").write_text(json.dumps({
+            "root": "root.pem", "crt": "ca.pem", "key": "ca.key", "address": address, "dnsNames": ["127.0.0.1"],
             "ssh": {"userKey": "ssh.key"}, "logger": {"format": "text"}, "db": {"type": "badgerv2", "dataSource": "db"},
             "authority": {"provisioners": [{"type": "JWK", "name": "load", "key": key, "claims": {"enableSSHCA": True}}]}}))
-        with subprocess.Popen([step_ca(), "ca.json"], cwd=folder, stdout=log, stderr=log,
-                              env=os.environ | {"STEPPATH": folder}) as ca:
+        with open(self.folder / "log", "w") as log, subprocess.Popen([step_ca(), "ca.json"], cwd=self.folder, stdout=log, stderr=log,
+                                                                     env=os.environ | {"STEPPATH": self.name}) as ca:
             try:
                 while "Serving HTTPS" not in (said := pathlib.Path(log.name).read_text()):
                     assert ca.poll() is None, said
                     time.sleep(0.1)
-                return float(output(BUILT / "step_load", f"https://127.0.0.1:{port}", f"{folder}/root.pem", sys.argv[2]))
+                words = [self.load, f"https://{address}", self.folder / "root.pem", connections]
+                return measure_load(words, {"step-ca": ca.pid}, OPTIONS.seconds)
             finally:
-                ca.kill()
+                ca.terminate()  # it closes its database, which the next round goes on with
 
 
-def our_rate() -> float:
-    with LoadedQuorum(PROGRAMS) as quorum:
-        quorum.prepare(2, 3)
-        return float(quorum.measure("ssh-users", float(sys.argv[2])).rate)
+def median_round(rounds: list[Figures]) -> Figures:
+    return sorted(rounds, key=lambda one: one.rate)[len(rounds) // 2]
+
+
+def report(theirs: dict[str, list[Figures]], peaks: dict[str, list[Figures]], halves: dict[str, list[Figures]]) -> None:
+    best = max(median_round(rounds).rate for rounds in theirs.values())
+    print(f"SSH certificates with {OPTIONS.verdicts} behind them, the median of {OPTIONS.rounds} rounds:")
+    for title, rounds in (theirs | peaks).items():
+        most = median_round(rounds)
+        print(f"{title}: {most.rate:.0f} a second, {most.rate / best:.2f} times step-ca's best")
+        print(f"  processor us a certificate: {most.costs()}; {max(most.peak_mb.values())} MB")
+        if title in halves:
+            p50, p99, brief = map(statistics.median, zip(*((one.wait_ms(0.5), one.wait_ms(0.99), one.brief) for one in halves[title])))
+            print(f"  {most.brief:.0%} brief, {most.syncs:.0f} commits a second; at half of that load {brief:.0%} brief, "
+                  f"p50 {p50:.1f} ms, p99 {p99:.1f} ms")
 
 
 def compare_step_ca() -> None:
-    build("step_load")
-    theirs, ours = map(statistics.median, zip(*[(step_ca_rate(), our_rate()) for _ in range(3)]))
-    print(f"SSH certificates a second: 2 of 3 {ours:.0f}, step-ca {theirs:.0f}: {ours / theirs:.2f} times its rate")
+    theirs, peaks, halves = (collections.defaultdict(list) for _ in range(3))
+    with contextlib.ExitStack() as stack:
+        peer = stack.enter_context(StepCa())
+
+        def full_quorum(programs: pathlib.Path) -> LoadedQuorum:
+            quorum = stack.enter_context(LoadedQuorum(programs))
+            quorum.prepare(2, 3, OPTIONS.verdicts)
+            return quorum
+
+        ours = full_quorum(PROGRAMS)
+        rows = {f"2 of 3, {answers} answers": (ours, answers) for answers in ("brief", "full")}
+        if OPTIONS.beside:
+            rows[f"2 of 3, full answers, {OPTIONS.beside}"] = (full_quorum(OPTIONS.beside), "full")
+        oldest = ours.oldest_answer("alpha")
+        for number in range(1, OPTIONS.rounds + 1):
+            for connections in STEP_CA_CONNECTIONS:
+                theirs[title := f"step-ca, {connections} connections"].append(most := peer.measure(connections))
+                print(f"round {number}, {title}: {most.rate:.0f} a second", flush=True)
+            for title, (quorum, answers) in rows.items():
+                peaks[title].append(most := quorum.measure("ssh-users", OPTIONS.seconds, answers=answers))
+                halves[title].append(half := quorum.measure("ssh-users", OPTIONS.seconds, int(most.rate / 2), answers=answers))
+                print(f"round {number}, {title}: {most.rate:.0f} a second, p99 {half.wait_ms(0.99):.1f} ms at half of that", flush=True)
+        report(theirs, peaks, halves)
+        print(f"alpha pruned {ours.oldest_answer('alpha') - oldest} verdicts meanwhile")
 
 
-for tool, peer, compare in (("cargo", "frost-ed25519", compare_frost), ("go", "step-ca", compare_step_ca)):
-    if shutil.which(tool):
+for tool, name, compare in (("cargo", "frost-ed25519", compare_frost), ("go", "step-ca", compare_step_ca)):
+    if not shutil.which(tool):
+        print(f"{name} is left out: there is no {tool} in PATH")
+    elif compare is not compare_frost or not OPTIONS.no_frost:
         compare()
-    else:
-        print(f"{peer} is left out: there is no {tool} in PATH")

@@ -1,51 +1,107 @@
-"""scale.py PROGRAMS RECORDS: `script/bench scale`. A tenth of the size first, so that growth shows."""
+"""`script/bench scale`. With a hundredth and a tenth of the size too, so that growth shows."""
 
-import os
+import contextlib
 import pathlib
-import re
+import signal
+import statistics
 import subprocess
-import sys
+import tempfile
 import time
 
-from loaded_quorum import LoadedQuorum
+from loaded_quorum import BYTES_A_VERDICT, LoadedQuorum, need_room, peak_mb
+from options import parser_of
+
+parser = parser_of("scale", 10_000_000)
+parser.set_defaults(seconds=5)
+OPTIONS = parser.parse_args()
+FILLED = ("alpha", "bravo")  # enough to sign; a third would take half as much room again
+BYTES_A_COPIED_RECORD = 800
+ROUNDS = 3
 
 
-def cost(quorum: LoadedQuorum, line: str, exit: int = 0) -> None:
-    said = quorum.run(f"/usr/bin/time -f '%e %M' {line} >/dev/null", exit, timeout_s=None).stderr
-    seconds, kib = said.splitlines()[-1].split()
-    print(f"  {line}: {seconds} s, {int(kib) // 1024} MB" + (f"; {said.splitlines()[0]}" if exit else ""), flush=True)
+def cost(quorum: LoadedQuorum, line: str, title: str = "") -> str:
+    """Returns what it printed. One that fails is shown with its reason, so that the other figures of a long run are not lost."""
+    done = quorum.run(f"/usr/bin/time -o cost -f '%e %M' {line}", None, timeout_s=None)
+    seconds, kib = (quorum.folder / "cost").read_text().splitlines()[-1].split()
+    failure = f"; FAILED with {done.returncode}: {(done.stderr + done.stdout)[:500]}" if done.returncode else ""
+    print(f"  {title or line}: {seconds} s, {int(kib) // 1024} MB{failure}", flush=True)
+    return done.stdout
 
 
-def at_size(records: int) -> None:
-    people, clients, lists = records // 100, records // 1000, min(records // 1_000_000, 10)
-    print(f"{records} records at alpha, {people} people, {clients} clients, {400 * lists} revoked", flush=True)
-    with LoadedQuorum(sys.argv[1]) as quorum:
-        quorum.prepare(2, 3)
-        quorum.start(*quorum.names())
-        quorum.run("echo >file; quorate sign --root files --nodes alpha,bravo file")
-        for number in range(lists):
-            quorum.run(f"quorate revoke --yes --until 30d $(seq -f serial:ssh-users:{number + 1}%03.0f 400)")
-        quorum.kill(*quorum.names())
-        keys = [line.split(" ", 1) for line in quorum.run(f"quorate-grow {people}").stdout.splitlines()]
-        quorum.add_requesters({f"person-{i}": key[1] for i, key in enumerate(keys)})
-        entries = "".join(f'\n[[client]]\nname = "client-{i}"\nidentity = "{key[0]}"' for i, key in enumerate(keys[:clients]))
-        quorum.edit("node.toml", lambda text: text + entries)
-        subprocess.run([quorum.programs / "quorate-grow", str(records), quorum.node("alpha")], check=True)
-        os.sync()
+def start_alpha(quorum: LoadedQuorum) -> None:
+    began = time.monotonic()
+    quorum.start("alpha")
+    print(f"  a node's start: {time.monotonic() - began:.2f} s, {peak_mb(quorum.running['alpha'].pid)} MB", flush=True)
 
-        began = time.monotonic()
-        quorum.start("alpha")
-        held = re.findall(r"VmRSS:\s*(\d+)", pathlib.Path(f"/proc/{quorum.running['alpha'].pid}/status").read_text())[0]
-        print(f"  a node's start: {time.monotonic() - began:.2f} s, {int(held) // 1024} MB")
+
+def compare_rates(quorums: dict[int, LoadedQuorum]) -> None:
+    oldest = {size: quorum.oldest_answer("alpha") for size, quorum in quorums.items()}
+    rounds = [{size: quorum.measure("ssh-users", OPTIONS.seconds, names=FILLED) for size, quorum in quorums.items()} for _ in range(ROUNDS)]
+    rates = {size: statistics.median(one[size].rate for one in rounds) for size in quorums}
+    for size, quorum in quorums.items():
+        each = ", ".join(f"{one[size].rate:.0f}" for one in rounds)
+        memory = max(max(one[size].peak_mb.values()) for one in rounds)
+        print(f"{size} verdicts: {rates[size]:.0f} certificates a second ({each}), {rates[size] / rates[min(quorums)]:.2f} of the first; "
+              f"a node has at most {memory} MB, and pruned {quorum.oldest_answer('alpha') - oldest[size]}", flush=True)
+
+
+def kill_a_pull(quorum: LoadedQuorum) -> None:
+    """That of bravo, when it has half of what alpha's copy has."""
+    half = (quorum.home / "audit/alpha.leaves").stat().st_size // 2
+    copy = quorum.home / "audit/bravo.leaves"
+    with subprocess.Popen([quorum.programs / "quorate", "audit", "pull", "--nodes", "bravo"], env=quorum.environment,
+                          stdout=subprocess.DEVNULL) as pull:
+        while pull.poll() is None and not (copy.exists() and copy.stat().st_size >= half):
+            time.sleep(0.01)
+        pull.kill()
+    assert pull.returncode == -signal.SIGKILL, "the pull ended before it could be killed"
+
+
+def audit(size: int, quorum: LoadedQuorum) -> None:
+    print(f"{size} verdicts at each of two nodes, {(quorum.node('alpha') / 'node.db').stat().st_size / size:.0f} bytes each:")
+    start_alpha(quorum)
+    quorum.start("bravo", "charlie")
+    quorum.run("ssh-keygen -q -t ed25519 -N '' -f key && quorate ssh-cert --root ssh-users -I me -n alice -V +1h key.pub")
+    cost(quorum, "quorate audit pull --nodes alpha", "the first pull of one ledger")
+    kill_a_pull(quorum)
+    cost(quorum, "quorate audit pull --nodes bravo", "the rest of a pull that was killed halfway")
+    for line in ("quorate audit pull", "quorate audit verify", "quorate audit trace key-cert.pub", "quorate certs >/dev/null"):
+        cost(quorum, line)
+    print(f"    {len(cost(quorum, 'quorate certs --who load-7').splitlines())} lines")
+    cost(quorum, "quorate revoke --yes load-7")
+    print(f"    the list then has {len(quorum.run('quorate revoke --list').stdout.splitlines())} lines")
+    print(f"  the node that was pulled had at most {peak_mb(quorum.running['alpha'].pid)} MB")
+
+
+def crowded(people: int, clients: int) -> None:
+    print(f"{people} people and {clients} clients, without verdicts:")
+    with LoadedQuorum(OPTIONS.programs) as quorum:
+        quorum.make(3)
+        quorum.admit(people, clients)
+        start_alpha(quorum)
         quorum.start("bravo", "charlie")
-        for line in ("quorate-node policy check q/nodes/alpha", "quorate status", "quorate sign --root files --nodes alpha,bravo -o - file",
-                     "quorate audit pull", "quorate audit verify", "quorate audit trace file.sig"):
+        quorum.run("echo >file")
+        for line in ("quorate-node policy check q/nodes/alpha", "quorate status", "quorate sign --root files file"):
             cost(quorum, line)
-        cost(quorum, "quorate revoke --yes --until 30d $(seq -f serial:ssh-users:%.0f 50000)", 1)
-        quorum.kill(*quorum.names())
-        most = quorum.measure("ssh-users", 5)
-        print(f"  {most.rate:.0f} certificates a second, {most.nodes_us():.0f} us of the nodes each")
 
 
-at_size(int(sys.argv[2]) // 10)
-at_size(int(sys.argv[2]))
+def main() -> None:
+    sizes = [OPTIONS.verdicts // 100, OPTIONS.verdicts // 10, OPTIONS.verdicts]
+    room = len(FILLED) * OPTIONS.verdicts * (BYTES_A_VERDICT + BYTES_A_COPIED_RECORD)
+    print(f"This takes up to {room / 1e9:.0f} GB in {tempfile.gettempdir()}.", flush=True)
+    need_room(pathlib.Path(tempfile.gettempdir()), room)
+    with contextlib.ExitStack() as everything:
+        stacks = {size: everything.enter_context(contextlib.ExitStack()) for size in sizes}
+        quorums = {size: stacks[size].enter_context(LoadedQuorum(OPTIONS.programs)) for size in sizes}
+        for size, quorum in quorums.items():
+            began = time.monotonic()
+            quorum.prepare(2, 3, size, FILLED)
+            print(f"{size} verdicts were written in {time.monotonic() - began:.0f} s", flush=True)
+        compare_rates(quorums)
+        for size, quorum in quorums.items():
+            with stacks[size]:  # its room is free for the next one's copies
+                audit(size, quorum)
+    crowded(OPTIONS.verdicts // 100, max(OPTIONS.verdicts // 1000, 2))
+
+
+main()

@@ -1,7 +1,7 @@
 # A root's life with real processes and SoftHSM tokens. `script/bench lifecycle` has the long forms.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 quorate_program(quorate-load SOURCES load.cpp
-  LINK quorate::client_driver quorate::proto_request quorate::proto_statement quorate::proto_ssh sodium)
+  LINK quorate::client_driver quorate::platform_text quorate::proto_request quorate::proto_statement quorate::proto_ssh sodium)
 target_include_directories(quorate-load PRIVATE ${PROJECT_SOURCE_DIR})
 quorate_program(quorate-stolen-share SOURCES stolen_share.cpp
   LINK quorate::node_program quorate::node_custody_pkcs11 sodium)

@@ -1,8 +1,14 @@
 // quorate-load HOME ROOT RATE: asks for RATE signatures a second, whether or not the earlier ones have
 // come, until standard input ends; with RATE 0, for the next as soon as a lane is free. A request that
 // fails is asked again, twice. Says `ready` after the first signature, and at the end its figures as
-// JSON: of all, or since a byte came on standard input. Without arguments it prints the keys that it
-// asks with. Never installed.
+// JSON: of all, or since a byte came on standard input. Never installed.
+//
+//   --people N            so many take turns to ask, and not 100
+//   --clients N           so many clients, 2 at least, in place of the home's identity
+//   --nodes A,B           no others are asked
+//   --answers brief|full  whether nodes may answer briefly, as they may unless told
+//
+// Without HOME it prints the keys that it asks with: those of the clients if any are named, else the people's.
 
 #include <poll.h>
 #include <sodium.h>
@@ -10,7 +16,6 @@
 
 #include <algorithm>
 #include <boost/asio/executor_work_guard.hpp>
-#include <boost/asio/post.hpp>
 #include <ctime>
 #include <deque>
 #include <iostream>
@@ -19,11 +24,10 @@
 #include "client/driver/signing.h"
 #include "client/home/identity.h"
 #include "client/home/known_roots.h"
-#include "crypto/base/system_entropy.h"
-#include "proto/request/request.h"
+#include "crypto/base/hex.h"
+#include "platform/text/split.h"
 #include "proto/statement/to_be_signed.h"
-#include "tests/support/person.h"
-#include "tests/support/seeded_entropy.h"
+#include "tests/lifecycle/load_requests.h"
 
 namespace quorate::testing {
 namespace {
@@ -35,28 +39,41 @@ using Clock = std::chrono::steady_clock;
 // Nodes allow a connection 64 asks at once, a client 128, and a person 100 a second.
 constexpr std::size_t lanes = 120;
 constexpr std::size_t rsa_lanes = 32;  // all that they allow a client of an RSA root
-constexpr std::size_t connections = 2;
-constexpr std::size_t people = 100;
+constexpr std::size_t connections_of_one_client = 2;
 constexpr int most_attempts = 3;
+// At a given rate, about so many signatures a second are verified a second time.
+constexpr std::uint64_t verified_again = 200;
 
-Person person(std::size_t lane) {
-  SeededEntropy entropy(lane);
-  return {ed25519::SigningKey::draw(entropy)};
-}
+struct Options {
+  std::vector<std::string> words;  // HOME ROOT RATE
+  std::size_t people = 100;
+  std::size_t clients = 0;
+  std::string nodes;
+  bool may_be_brief = true;
+};
 
 class Load {
  public:
-  Load(const home::Home& home, const std::string& root, std::uint64_t rate)
+  Load(const home::Home& home, const Options& options)
       : roster_(home::load_roster(home.roster()).value()),
-        root_(home::KnownRoots(home).find(root).value()),
-        rate_(rate) {
-    const ed25519::SigningKey identity = home::load_identity(home.identity()).value();
-    for (auto& quorum : quorums_)
-      quorum = NodeConnections::make(loop_, identity, roster_.nodes).value();
-    for (std::size_t i = 0; i < people; ++i) people_.push_back(person(i));
+        root_(home::KnownRoots(home).find(options.words[1]).value()),
+        root_key_(root_.public_key()),
+        rate_(std::stoul(options.words[2])),
+        people_(load_people(options.people)) {
+    randombytes_buf(&series_, sizeof series_);
+    const auto named = split(options.nodes, ',');
+    std::erase_if(roster_.nodes, [&](const home::RosterNode& node) {
+      return !options.nodes.empty() && std::ranges::find(named, node.name) == named.end();
+    });
+    for (std::size_t i = 0; i < std::max(options.clients, connections_of_one_client); ++i) {
+      const ed25519::SigningKey identity =
+          options.clients == 0 ? home::load_identity(home.identity()).value() : load_client(i);
+      quorums_.push_back(NodeConnections::make(loop_, identity, roster_.nodes).value());
+      if (!options.may_be_brief) quorums_.back()->never_ask_briefly();
+    }
     const std::size_t count = root_.signs_in_sessions() ? lanes : rsa_lanes;
     for (std::size_t i = 0; i < count; ++i)
-      free_.push_back(&lanes_.emplace_back(Lane{quorums_[i * connections / count].get()}));
+      free_.push_back(&lanes_.emplace_back(Lane{quorums_[i % quorums_.size()].get()}));
   }
 
   void run() {
@@ -86,6 +103,7 @@ class Load {
                                  ms_between(figures_.began, rate_ == 0 ? Clock::now() : *end)},
                                 {"failed", figures_.failed},
                                 {"retried", figures_.retried},
+                                {"brief", figures_.brief},
                                 {"syncs", figures_.checkpoints.size()},
                                 {"waits_ms", figures_.waits_ms}}
               << "\n";
@@ -94,11 +112,11 @@ class Load {
  private:
   struct Lane {
     NodeConnections* quorum;
-    const Person* who = nullptr;
     std::unique_ptr<driver::Signing> signing{};
     Clock::time_point due{};
     int attempts = 0;
-    Bytes statement{};
+    statement::RequestId id{};
+    Bytes request{};
     Bytes message{};
   };
   struct Figures {
@@ -108,6 +126,7 @@ class Load {
         checkpoints;  // each is one commit of a node
     std::uint64_t failed = 0;
     std::uint64_t retried = 0;
+    std::uint64_t brief = 0;  // signatures whose answers all were
   };
 
   static double ms_between(Clock::time_point from, Clock::time_point to) {
@@ -124,65 +143,40 @@ class Load {
   }
 
   void take_next(Clock::time_point due) {
-    Lane& lane = *free_.back();
-    free_.pop_back();
-    lane.who = &people_[asked_++ % people];
-    const auto now = static_cast<std::uint64_t>(std::time(nullptr));
-    statement::Statement asked{statement::Kind::file,
-                               root_.root_id(),
-                               root_.root,
-                               "",
-                               {},
-                               now - 60,
-                               now + 600,
-                               statement::File{"file", {}, 5, "load"}};
-    SystemEntropy().fill(asked.nonce);
-    SystemEntropy().fill(std::get<statement::File>(asked.body).sha512);
-    if (root_.purpose == "ssh-user-ca") {
-      asked.kind = statement::Kind::ssh_user;
-      statement::SshCertificate fields{};
-      fields.type = ssh::CertificateType::user;
-      fields.subject = ssh::PublicKey::of(lane.who->key.public_key()).blob();
-      fields.key_id = "load";
-      fields.principals = {"alice"};
-      fields.valid_after = now - 60;
-      fields.valid_before = now + 3600;
-      asked.body = fields;
-    } else if (root_.purpose == "x509-ca") {
-      asked.kind = statement::Kind::x509;
-      asked.body = x509::Leaf{{ssh::PublicKey::of(lane.who->key.public_key()).blob(), {}, ""},
-                              {x509::parse_name("load.corp.example").value()},
-                              {now - 60, now + 3600}};
-    }
-    lane.statement = statement::encode(asked);
-    lane.message = statement::to_be_signed(asked, root_.public_key(), root_.terms).value();
+    // The lane that has been free longest, so that all clients take turns at a low rate too.
+    Lane& lane = *free_.front();
+    free_.pop_front();
+    const LoadPerson& who = people_[asked_ % people_.size()];
+    const statement::Statement asked =
+        load_statement(root_, who, counted_nonce(series_, asked_++),
+                       static_cast<std::uint64_t>(std::time(nullptr)));
+    const request::Request request = who.request(statement::encode(asked));
+    lane.id = statement::request_id(request.statement);
+    lane.request = request::encode(request);
+    lane.message = statement::to_be_signed(asked, root_key_, root_.terms).value();
     lane.due = due;
     lane.attempts = 0;
-
     ask(lane);
   }
 
   void ask(Lane& lane) {
-    const request::Request request{
-        lane.statement,
-        {{request::requester, lane.who->sshsig("quorate-request", lane.statement)}}};
     lane.signing = std::make_unique<driver::Signing>(*lane.quorum, root_);
-    const auto ended = [this, &lane](driver::SigningEnd end) {
-      boost::asio::post(loop_, [this, &lane, end = std::move(end)] { conclude(lane, end); });
-    };
+    coordinator::Task task{root_, roster_.quorum, lane.signing->names(), lane.id, lane.message};
+    task.verdicts = coordinator::Verdicts::kept_here;
     lane.signing
-        ->begin({root_, roster_.quorum, lane.signing->names(),
-                 statement::request_id(lane.statement), lane.message},
-                request::encode(request), std::chrono::seconds(30), ended)
+        ->begin(std::move(task), lane.request, std::chrono::seconds(30),
+                [this, &lane](const driver::SigningEnd& end) { conclude(lane, end); })
         .value();
   }
 
   void conclude(Lane& lane, const driver::SigningEnd& end) {
     lane.signing.reset();
     if (const auto* finished = std::get_if<coordinator::Finished>(&end)) {
-      QUORATE_INVARIANT(rate_ == 0 || !root_.signs_in_sessions() ||
-                        ed25519::verifies(root_.group_key(), lane.message,
-                                          finished->signature));  // a second time
+      if (rate_ != 0 && root_.signs_in_sessions() &&
+          figures_.waits_ms.size() % std::max<std::uint64_t>(1, rate_ / verified_again) == 0) {
+        QUORATE_INVARIANT(ed25519::verifies(root_.group_key(), lane.message, finished->signature));
+      }
+      if (finished->is_brief) ++figures_.brief;
       if (!std::exchange(is_ready_, true)) std::cout << "ready" << std::endl;
       figures_.waits_ms.push_back(ms_between(lane.due, Clock::now()));
       for (const coordinator::NodeReport& node : finished->nodes) {
@@ -206,26 +200,58 @@ class Load {
   boost::asio::io_context loop_;
   home::Roster roster_;
   ceremony::EpochRecord root_;
+  ssh::PublicKey root_key_;
   std::uint64_t rate_;
-  std::array<std::unique_ptr<NodeConnections>, connections> quorums_;
-  std::vector<Person> people_;
+  std::vector<LoadPerson> people_;
+  std::vector<std::unique_ptr<NodeConnections>> quorums_;
   std::deque<Lane> lanes_;
-  std::vector<Lane*> free_;
+  std::deque<Lane*> free_;
+  std::uint64_t series_ = 0;  // of nonces
   std::uint64_t asked_ = 0;
   bool is_ready_ = false;
   Figures figures_;
 };
+
+std::optional<Options> read_options(const std::vector<std::string>& words) {
+  Options options;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const std::string& word = words[i];
+    if (!word.starts_with("--")) {
+      options.words.push_back(word);
+      continue;
+    }
+    if (++i == words.size()) return std::nullopt;
+    if (word == "--people") {
+      options.people = std::stoul(words[i]);
+    } else if (word == "--clients") {
+      options.clients = std::stoul(words[i]);
+    } else if (word == "--nodes") {
+      options.nodes = words[i];
+    } else if (word == "--answers" && (words[i] == "brief" || words[i] == "full")) {
+      options.may_be_brief = words[i] == "brief";
+    } else {
+      return std::nullopt;
+    }
+  }
+  if (options.people == 0 || options.clients == 1) return std::nullopt;
+  if (!options.words.empty() && options.words.size() != 3) return std::nullopt;
+  return options;
+}
 
 }  // namespace
 }  // namespace quorate::testing
 
 int main(int argc, char** argv) {  // NOLINT(bugprone-exception-escape): the test has failed then
   namespace testing = quorate::testing;
-  if (sodium_init() < 0) return 2;
-  if (argc == 4) {
-    testing::Load(quorate::home::Home(argv[1]), argv[2], std::stoul(argv[3])).run();
-    return 0;
+  const auto options = testing::read_options({argv + 1, argv + argc});
+  if (!options || sodium_init() < 0) return 2;
+  if (!options->words.empty()) {
+    testing::Load(quorate::home::Home(options->words[0]), *options).run();
+  } else if (options->clients > 0) {
+    for (std::size_t i = 0; i < options->clients; ++i)
+      std::cout << quorate::to_hex(testing::load_client(i).public_key().bytes()) << "\n";
+  } else {
+    for (const testing::LoadPerson& one : testing::load_people(options->people))
+      std::cout << one.person.line("load") << "\n";
   }
-  for (std::size_t lane = 0; lane < testing::people; ++lane)
-    std::cout << testing::person(lane).line("load") << "\n";
 }

@@ -1,53 +1,35 @@
-// step_load URL ROOT.PEM SECONDS asks step-ca for SSH user certificates over 32 connections, each with a token of its
-// own, and prints how many came in a second. Without arguments it prints the provisioner's public key.
+// step_load URL ROOT.PEM CONNECTIONS asks step-ca for SSH user certificates, each with a token of its own, until standard
+// input ends. As quorate-load does, it says `ready` after the first, and at the end its figures since a byte came on
+// standard input. Without arguments it prints the provisioner's public key.
 package main
 
 import (
 	"bytes"
-	"crypto/ed25519"
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"io"
 	"log"
 	"net/http"
 	"os"
-	"sync/atomic"
+	"strconv"
+	"sync"
 	"time"
 )
 
-type object = map[string]any
-
-var (
-	key    = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
-	public = key.Public().(ed25519.PublicKey)
-	encode = base64.RawURLEncoding.EncodeToString
-)
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		log.Fatal(err)
-	}
-	return value
-}
-
 func ask(client *http.Client, url string) {
-	now, id := time.Now().Unix(), make([]byte, 16)
-	must(rand.Read(id))
-	wish := object{"certType": "user", "keyID": "load", "principals": []string{"alice"}}
-	claims := object{"iss": "load", "sub": "load", "aud": url, "iat": now, "exp": now + 300, "jti": encode(id), "step": object{"ssh": wish}}
-	signed := encode([]byte(`{"alg":"EdDSA","kid":"load"}`)) + "." + encode(must(json.Marshal(claims)))
-	wish["ott"] = signed + "." + encode(ed25519.Sign(key, []byte(signed)))
-	wish["publicKey"] = append([]byte("\x00\x00\x00\x0bssh-ed25519\x00\x00\x00\x20"), public...)
-	answer := must(client.Post(url, "application/json", bytes.NewReader(must(json.Marshal(wish)))))
+	request := wish()
+	_, request["ott"] = token(url)
+	request["publicKey"] = append([]byte("\x00\x00\x00\x0bssh-ed25519\x00\x00\x00\x20"), public...)
+	answer := must(client.Post(url, "application/json", bytes.NewReader(must(json.Marshal(request)))))
 	defer answer.Body.Close()
 	if body := must(io.ReadAll(answer.Body)); answer.StatusCode != http.StatusCreated {
 		log.Fatalf("%s: %s", answer.Status, body)
 	}
 }
+
+func msSince(then time.Time) float64 { return 1000 * time.Since(then).Seconds() }
 
 func main() {
 	if len(os.Args) != 4 {
@@ -56,19 +38,32 @@ func main() {
 	}
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(must(os.ReadFile(os.Args[2])))
-	var done atomic.Int64
-	for i := 0; i < 32; i++ {
+	var (
+		ready sync.Once
+		lock  sync.Mutex
+		waits []float64
+	)
+	for left := must(strconv.Atoi(os.Args[3])); left > 0; left-- {
 		go func() {
 			client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}}
 			for {
+				asked := time.Now()
 				ask(client, os.Args[1]+"/1.0/ssh/sign")
-				done.Add(1)
+				ready.Do(func() { fmt.Println("ready") })
+				lock.Lock()
+				waits = append(waits, msSince(asked))
+				lock.Unlock()
 			}
 		}()
 	}
-	time.Sleep(2 * time.Second)
-	done.Store(0)
-	began := time.Now()
-	time.Sleep(must(time.ParseDuration(os.Args[3] + "s")))
-	fmt.Println(float64(done.Load()) / time.Since(began).Seconds())
+	for began := time.Now(); ; began = time.Now() {
+		_, ended := os.Stdin.Read(make([]byte, 1))
+		lock.Lock()
+		if ended != nil {
+			check(json.NewEncoder(os.Stdout).Encode(object{"ms": msSince(began), "failed": 0, "waits_ms": waits}))
+			return
+		}
+		waits = nil
+		lock.Unlock()
+	}
 }
