@@ -5,6 +5,7 @@
 #include "crypto/base/probe.h"
 #include "node/core/limits.h"
 #include "node/core/planted.h"
+#include "node/migration/migration.h"
 #include "proto/record/checkpoint.h"
 #include "proto/signing/limits.h"
 #include "version.h"
@@ -21,6 +22,7 @@ Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::He
       ledger_(std::move(ledger)),
       cosigner_(parts.store, ledger_->origin()),
       journal_(*ledger_, parts.identity, parts.entropy, latest_ms),
+      verdicts_(parts.store, *ledger_, journal_, parts.identity),
       held_trust_(std::move(held_trust)),
       ceremonies_(config_, parts.identity, parts.store, parts.custody, journal_, held_trust_),
       handovers_(parts.identity, parts.store, held_trust_, ceremonies_),
@@ -75,6 +77,8 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
   QUORATE_CHECK(core->cards_.load());
   core->cards_.describe_self(core->config_, now.wall_ms / 1000);
   QUORATE_TRY(store::Transaction transaction, parts.store.begin());
+  QUORATE_CHECK(migration::upgrade(parts.store, found.size, std::min(latest, now.wall_ms)));
+  QUORATE_CHECK(parts.store.verdicts().serials().load());
   QUORATE_CHECK(core->journal_.start(
       {std::string(version), core->policy_.policies(), found.size, found.root}, now.wall_ms));
   QUORATE_CHECK(core->record_people(core->policy_.people_json(), core->policy_.people_json(), now));
@@ -134,6 +138,7 @@ std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, con
   (void)load_roots(now);  // find_root() refuses while it fails
   Batch batch;
   batch.deferred = deferred;
+  decode_commitments(batch, asks);
   for (std::size_t place = 0; place < asks.size(); ++place) {
     const Point& client = asks[place].client;
     if (const Answered<Done> admitted = admit(asks[place], now); !admitted) {
@@ -180,7 +185,7 @@ std::optional<Commitments> Core::fresh_commitments(const Root& root, const Point
       QUORATE_SOMETIMES("core: no fresh pairs"))
     return std::nullopt;
   auto pairs = parts_.custody.frost_nonces(root.share_ref(), client.bytes(), fresh_pairs,
-                                           now.clocks, custody::GivesWay::old);
+                                           clocks_for_pairs(now), custody::GivesWay::old);
   // Without them the client asks again; an answer that is ready must not be lost for their sake.
   if (!pairs) return std::nullopt;
   return Commitments{root.record.root_id(), root.record.members.epoch,
@@ -204,7 +209,8 @@ Answer Core::answer(const Point& client, const Commit& ask, const Now& now) {
   }
   const std::uint32_t count =
       is_guest(client) ? std::min(ask.count, Passes::pairs_at_once) : ask.count;
-  auto pairs = parts_.custody.frost_nonces((*root)->share_ref(), client.bytes(), count, now.clocks);
+  auto pairs = parts_.custody.frost_nonces((*root)->share_ref(), client.bytes(), count,
+                                           clocks_for_pairs(now));
   if (!pairs) return refused(refusal(pairs.error()));
   QUORATE_IF_PLANTED(nonces_on_disk, Planted::save_nonces(*this));
   return Commitments{ask.root, ask.epoch, parts_.custody.nonce_boot_id(), std::move(*pairs)};

@@ -42,6 +42,7 @@
 #include "node/store/seen_clients.h"
 #include "node/store/store.h"
 #include "node/trust/held_trust.h"
+#include "node/verdicts/stored_verdicts.h"
 #include "proto/card/node_card.h"
 #include "proto/layout/protocol.h"
 #include "proto/oidc/providers.h"
@@ -111,7 +112,8 @@ class Core {
  public:
   static constexpr std::size_t fresh_pairs = 2;  // that come with each answer
 
-  // Reads what the store holds, ends what expired, and records the start. Fails with `io`, with
+  // Reads what the store holds, takes it to the newest layout (node/migration/migration.h), ends what
+  // expired, and records the start. Fails with `io`, with
   // `ledger_rewritten`, with `configuration` for pinned keys that are broken, and with
   // `clock_behind` unless the operator accepted the clock.
   [[nodiscard]] static Result<std::unique_ptr<Core>> start(const Parts& parts, PolicyFiles policy,
@@ -192,6 +194,7 @@ class Core {
     std::map<std::pair<store::SeenClient::Why, ByteArray<32>>, store::SeenClient> seen{};
   };
   struct Judged;  // judge.h
+  struct Session;
   struct Entry;
   struct Batch;
   struct Planted;  // planted.h
@@ -321,15 +324,18 @@ class Core {
   // sign.cpp: the order of docs/reference/protocol.md.
   void begin_signing(Batch& batch, std::size_t place, const ed25519::Point& client,
                      const SignAsk& ask, const Now& now, Slots& slots);
-  [[nodiscard]] Status check_session(const Root& root, const ed25519::Point& client,
-                                     const SignAsk& ask, const Now& now);
+  void decode_commitments(Batch& batch, std::span<const Asked> asks);
+  [[nodiscard]] Result<Session> check_session(const Root& root, const ed25519::Point& client,
+                                              Result<std::vector<frost::Commitment>> commitments,
+                                              const Now& now);
+  custody::Clocks clocks_for_pairs(const Now& now) const;
   [[nodiscard]] Answered<Done> check_limits(const Entry& entry, const Now& now);
   void commit_batch(Batch& batch, const Now& now, Slots& slots);
   void refuse_batch(Batch& batch, const Refused& answer, Slots& slots);
   void answer_durable(Batch& batch, const Now& now, Slots& slots);
   Refused refused_by(const Judged& judged) const;
-  Refused refused_after_approval(const Entry& entry, const Error& error, const Now& now);
-  void sign_partials(std::span<const Entry* const> entries, const Now& now, Slots& slots);
+  Refused refused_after_approval(Entry& entry, const Error& error, const Now& now);
+  void sign_partials(std::span<Entry* const> entries, const Now& now, Slots& slots);
 
   // sign_rsa.cpp
   void sign_rsa(const Batch& batch, const Entry& entry, Slots& slots) const;
@@ -358,7 +364,6 @@ class Core {
   [[nodiscard]] Status check_not_revoked(const std::string& person,
                                          const std::optional<ssh::PublicKey>& key = std::nullopt);
   [[nodiscard]] Result<Bytes> to_be_signed(const Judged& judged);
-  [[nodiscard]] Result<bool> was_charged(const Judged& judged);
 
   // protected_entries.cpp
   // To each entry, what it is.
@@ -399,11 +404,10 @@ class Core {
   // verdict.cpp
   [[nodiscard]] Status write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms,
                                      const Now& now);
-  [[nodiscard]] Status write_new_verdict(Entry& entry, store::VerdictRow row, const Now& now);
-  [[nodiscard]] Status renew_approval(store::VerdictRow before, const store::VerdictRow& now);
+  [[nodiscard]] Status write_new_verdict(Entry& entry, std::uint64_t revocation, const Now& now);
+  [[nodiscard]] Status renew_approval(StoredVerdict before, const Judged& judged);
   [[nodiscard]] Status apply_approval(const Entry& entry, std::uint64_t time_ms);
-  [[nodiscard]] Result<std::optional<store::VerdictRow>> written_before(
-      const Judged& judged, const store::VerdictRow& row);
+  static const StoredVerdict* written_before(const Judged& judged, std::uint64_t revocation);
   [[nodiscard]] bool may_record(const Judged& judged, const Now& now);
   [[nodiscard]] Status flush_refusals(const Now& now);
 
@@ -412,6 +416,7 @@ class Core {
   std::unique_ptr<ledger::Ledger> ledger_;
   ledger::Cosigner cosigner_;
   Journal journal_;
+  StoredVerdicts verdicts_;
   trust::HeldTrust held_trust_;
   Ceremonies ceremonies_;
   HandOvers handovers_;

@@ -22,6 +22,12 @@ namespace {
 
 bool is_certificate(Kind kind) { return kind == Kind::ssh_user || kind == Kind::ssh_host; }
 
+bool has_approval_for(const std::vector<StoredVerdict>& verdicts, const std::string& person) {
+  return std::ranges::any_of(verdicts, [&](const StoredVerdict& one) {
+    return one.is_approval() && one.person == person;
+  });
+}
+
 // Nobody is asked to approve what would be refused anyway: these come last of all.
 bool is_about_approvals(const Status& status) {
   if (status) return false;
@@ -129,12 +135,18 @@ Status Core::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
   QUORATE_CHECK(check_fits_root(asked, root.record));
   QUORATE_CHECK(statement::check_time(asked, time_ms / 1000));
   QUORATE_CHECK(statement::check_life(asked));
-  if (!ask.first.empty()) return judge_first_signature(judged, root, ask.first);
+  if (!ask.first.empty()) {
+    QUORATE_CHECK(judge_first_signature(judged, root, ask.first));
+    QUORATE_TRY(judged.earlier_of_first,
+                verdicts_.of_request(asked.not_after, judged.statement_id));
+  }
+  QUORATE_TRY(judged.earlier, verdicts_.of_request(asked.not_after, judged.request_id));
   if (!is_certificate(plain_kind(asked.kind))) return Done{};
   judged.serial = serial_of(asked, judged.request_id);
+  if (std::ranges::any_of(judged.earlier, &StoredVerdict::is_approval)) return Done{};
   QUORATE_TRY(const auto holder,
-              parts_.store.verdicts().holder_of_serial(asked.root_id, *judged.serial));
-  if (holder && *holder != judged.request_id) {
+              parts_.store.verdicts().serials().holder(asked.root_id, *judged.serial));
+  if (holder && holder->request_id != judged.request_id) {
     return fail(Code::serial_taken, std::string("another request has this serial already; ") +
                                         (asked.chosen ? "choose another" : "ask anew"));
   }
@@ -145,16 +157,16 @@ Status Core::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
 // their own expiry any more.
 Status Core::identify_requester(Judged& judged, const Time& time) {
   const Statement& asked = *judged.statement;
-  QUORATE_TRY(const auto listed, parts_.store.verdicts().listed(judged.statement_id));
   const oidc::Verifier tokens(
       providers_, {time.wall_ms / 1000, time.monotonic_ms},
       [this](const std::string& issuer, const std::string& subject) {
         return policy_.person_of_token(issuer, subject);
       },
       [&](std::string_view token) {
-        const auto found = listed.find(evidence_id(judged.statement_id, bytes_of(token)));
-        return found != listed.end() &&
-               is_vouched(parts_.identity.public_key(), {found->first, found->second});
+        const ListedEvidence wanted{evidence_id(judged.statement_id, bytes_of(token)), true};
+        return std::ranges::any_of(
+            judged.first.empty() ? judged.earlier : judged.earlier_of_first,
+            [&](const StoredVerdict& one) { return std::ranges::count(one.listed, wanted) > 0; });
       });
   const PeopleOfLists of_lists(policy_, parts_.config.people);
   const request::People& people =
@@ -186,14 +198,16 @@ Status Core::judge_into(Judged& judged, const Root& root, const SignAsk& ask, co
   if (is_root_certificate(asked.kind)) return judge_self_signature(judged, root, time.wall_ms);
   QUORATE_CHECK(find_stored_approval(judged, time.wall_ms));
   if (judged.stored_approval) {
-    judged.decision.profile = judged.stored_approval->profile;
+    judged.decision.profile = judged.stored_approval->verdict.profile;
     QUORATE_CHECK(held_trust_.may_sign(asked));
     QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
     if (QUORATE_PLANTED(extra_byte)) judged.to_be_signed.push_back(0);
     QUORATE_REACHED("core: standing verdict used again");
     return Done{};
   }
-  QUORATE_TRY(judged.was_approved, was_charged(judged));
+  // minisign's two signatures count as one.
+  judged.was_approved = has_approval_for(judged.earlier, judged.requester->person) ||
+                        has_approval_for(judged.earlier_of_first, judged.requester->person);
   if (asked.kind == Kind::revocation) return judge_list(judged, time.wall_ms);
   QUORATE_CHECK(judge_policy(judged, time.wall_ms, policy::ListAdds::nothing));
   if (judged.decision.status || is_about_approvals(judged.decision.status)) {
@@ -223,12 +237,13 @@ Status Core::find_stored_approval(Judged& judged, std::uint64_t time_ms) {
   QUORATE_TRY(judged.lists, held_trust_.heeded());
   // A name may have got other content since, and have become final: such a request is judged anew.
   if (has_names(judged.statement->kind)) return Done{};
-  QUORATE_TRY(auto row,
-              parts_.store.verdicts().stored_approval(judged.request_id, judged.requester->person,
-                                                      policy_.file_hash(), judged.lists));
-  if (!row || row->stands_until <= time_ms / 1000) return Done{};
-  QUORATE_CHECK(check_vouched(parts_.identity.public_key(), *row));
-  judged.stored_approval = std::move(row);
+  const auto newest =
+      std::find_if(judged.earlier.rbegin(), judged.earlier.rend(), [&](const StoredVerdict& one) {
+        return one.is_approval() && one.person == judged.requester->person &&
+               one.policy_file == policy_.file_hash() && one.lists == judged.lists;
+      });
+  if (newest != judged.earlier.rend() && newest->stands_until > time_ms / 1000)
+    judged.stored_approval = *newest;
   return Done{};
 }
 
@@ -264,6 +279,8 @@ Status Core::judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdd
 }
 
 Result<bool> Core::is_revoked(const std::string& person, const std::optional<ssh::PublicKey>& key) {
+  QUORATE_TRY(const layout::Hash lists, held_trust_.heeded());
+  if (lists == layout::Hash{}) return false;
   QUORATE_TRY(const bool by_name,
               held_trust_.is_revoked(statement::RevocationType::person, person));
   if (by_name || !key) return by_name;
@@ -275,14 +292,6 @@ Status Core::check_not_revoked(const std::string& person,
   QUORATE_TRY(const bool revoked, is_revoked(person, key));
   if (!revoked) return Done{};
   return fail(Code::revoked, person + " is on the revocation list, by name or by key");
-}
-
-// minisign's two signatures count as one.
-Result<bool> Core::was_charged(const Judged& judged) {
-  const std::string& person = judged.requester->person;
-  QUORATE_TRY(const bool was, parts_.store.verdicts().was_approved(judged.request_id, person));
-  if (was || judged.first.empty()) return was;
-  return parts_.store.verdicts().was_approved(judged.statement_id, person);
 }
 
 Result<Bytes> Core::to_be_signed(const Judged& judged) {

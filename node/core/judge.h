@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "node/core/core.h"
-#include "node/core/stored_approval.h"
 #include "proto/record/signed_verdict.h"
 #include "proto/request/judgement.h"
 #include "proto/request/request.h"
@@ -30,12 +29,16 @@ struct Core::Judged {
   layout::Hash request_id{};    // of the verdict: the same, but for minisign's second signature
   Bytes first;                  // of that
   std::optional<statement::Statement> statement;
+  // What this node has decided before, for whomever, the oldest first: of the request, and where that is
+  // minisign's second signature, of the first.
+  std::vector<StoredVerdict> earlier;
+  std::vector<StoredVerdict> earlier_of_first;
   std::optional<std::uint64_t> serial;          // of SSH certificates
   std::optional<request::Judgement> requester;  // once evidence of type 1, 3 or 5 has held
   policy::Decision decision{};
   bool was_approved = false;  // before, under whatever policy: it was charged then
   // The approval that was written for this request before, and stands.
-  std::optional<store::VerdictRow> stored_approval{};
+  std::optional<StoredVerdict> stored_approval{};
   Bytes to_be_signed;  // once nothing but approvals could be missing
   Status status;       // Done: approved
 
@@ -46,6 +49,7 @@ struct Core::Judged {
     if (status) return record::Decision::approve;
     return is_pending() ? record::Decision::pending : record::Decision::refuse;
   }
+  std::uint16_t code() const { return status ? std::uint16_t{0} : number(status.error().code); }
 
   bool waits_for_provider() const {
     return !status && status.error().code == Code::provider_pending;
@@ -53,13 +57,17 @@ struct Core::Judged {
   std::uint32_t wait_s = 0;  // of `rate_limited` and `busy`
 
   layout::Hash lists{};  // the revocation lists that it was judged by
-  // Of what held, once the requester is known.
-  std::vector<const request::Evidence*> evidence_that_held() const;
 
-  // Once a verdict is written, or was found written.
+  // Once a verdict is written, or was found written. Its signature is zeros until Journal::sign().
   std::optional<record::SignedVerdict> verdict{};
   std::uint64_t leaf = 0;
   ByteArray<16> reason_salt{};
+};
+
+// Commitments that fit the root, and hold an unused pair of this node. An RSA root has none.
+struct Core::Session {
+  std::optional<frost::Package> package{};  // still without its message
+  std::uint64_t made_s = 0;
 };
 
 // One that has a verdict, on its way to its answer.
@@ -70,6 +78,8 @@ struct Core::Entry {
   const Root& root;
   Judged judged;
   bool spends = false;  // its commitment, in the verdict's transaction
+  std::uint64_t made_s = 0;  // when the pool made that pair
+  std::optional<frost::Package> package{};  // of an Ed25519 root, until its partial is ordered
 
   const frost::Commitment& own() const;  // check_session() saw that it is there
 };
@@ -80,6 +90,8 @@ struct Core::Batch {
   std::optional<store::Transaction> transaction;
   std::vector<Entry> entries;
   std::vector<RsaWork>* deferred = nullptr;
+  // Of each request for a signature, at its place among the asks.
+  std::vector<Result<std::vector<frost::Commitment>>> commitments;
 
   void end() {
     entries.clear();

@@ -20,6 +20,7 @@ void Core::Planted::commit_batch(Core& core, Batch& batch, const Now& now, Slots
   for (Entry& entry : batch.entries) {
     Refused answer = core.refused(refusal(durable.error()));
     if (!entry.judged.verdict->receipt.empty()) {
+      core.journal_.sign(*entry.judged.verdict);
       answer.verdict = record::encode(*entry.judged.verdict);
     }
     slots[entry.place] = std::move(answer);

@@ -24,6 +24,7 @@ class Veiler {
     return hash;
   }
   const std::vector<store::VeiledText>& texts() const { return texts_; }
+  std::vector<store::VeiledText> take() && { return std::move(texts_); }
 
  private:
   Entropy& entropy_;

@@ -14,27 +14,29 @@ using record::Decision;
 
 namespace {
 
-// Who stands behind each piece of evidence that held, by its place in the request.
-std::map<std::size_t, std::string> persons_of(const request::Judgement& judgement) {
-  std::map<std::size_t, std::string> persons;
-  for (const request::Requester& item : judgement.requesters) {
-    persons.emplace(item.evidence, item.person);
-  }
-  for (const request::Approver& item : judgement.approvers) {
-    persons.emplace(item.evidence, item.person);
-  }
-  return persons;
+struct HeldEvidence {
+  std::size_t place;  // in the request
+  const std::string* person;
+};
+
+// Who stands behind each piece of evidence that held, in the request's order.
+std::vector<HeldEvidence> evidence_that_held(const request::Judgement& judgement) {
+  std::vector<HeldEvidence> held;
+  held.reserve(judgement.requesters.size() + judgement.approvers.size());
+  const auto add = [&](const auto& item) {
+    const auto at = std::ranges::lower_bound(held, item.evidence, {}, &HeldEvidence::place);
+    if (at == held.end() || at->place != item.evidence)
+      held.insert(at, HeldEvidence{item.evidence, &item.person});
+  };
+  for (const request::Requester& item : judgement.requesters) add(item);
+  for (const request::Approver& item : judgement.approvers) add(item);
+  return held;
 }
 
-std::vector<record::SeenEvidence> seen(const request::Request& request,
-                                       const request::Judgement& judgement, Veiler& veiler) {
-  std::vector<record::SeenEvidence> out;
-  for (const auto& [place, person] : persons_of(judgement)) {
-    const request::Evidence& evidence = request.evidence[place];
-    const record::Hash data = veiler.veil(evidence.data);
-    out.push_back({record::type_in_verdict(evidence.type), data, veiler.veil(bytes_of(person))});
-  }
-  return out;
+bool is_listed(const std::vector<StoredVerdict>& verdicts, const layout::Hash& id) {
+  return std::ranges::any_of(verdicts, [&](const StoredVerdict& one) {
+    return std::ranges::count(one.listed, id, &ListedEvidence::id) > 0;
+  });
 }
 
 // As long as every approval that counted, and not longer than the statement.
@@ -48,14 +50,6 @@ std::uint64_t stands_until(const statement::Statement& asked, const request::Jud
 }
 
 }  // namespace
-
-std::vector<const request::Evidence*> Core::Judged::evidence_that_held() const {
-  std::vector<const request::Evidence*> out;
-  for (const auto& [place, person] : persons_of(*requester)) {
-    out.push_back(&request.evidence[place]);
-  }
-  return out;
-}
 
 bool Core::may_record(const Judged& judged, const Now& now) {
   if (judged.outcome() == Decision::approve) return true;
@@ -71,127 +65,119 @@ bool Core::may_record(const Judged& judged, const Now& now) {
   return judged.is_pending() || all_refusals_.count({}, limits::refusals_a_minute, ticks(now));
 }
 
-// The verdict of this very outcome, if it was written before.
-Result<std::optional<store::VerdictRow>> Core::written_before(const Judged& judged,
-                                                              const store::VerdictRow& row) {
-  if (judged.stored_approval) return judged.stored_approval;
-  // A front end can cause new lists, and would have all its evidence stored again after each one.
-  if (judged.status && judged.way == policy::Way::finalize)
-    return parts_.store.verdicts().same_approval(row);
-  if (!judged.is_pending()) return parts_.store.verdicts().same(row);
-  // Another approval has come since: that is written, so that it need not be brought again fresh.
-  QUORATE_TRY(const auto listed, parts_.store.verdicts().listed(row.request_id));
-  for (const request::Evidence* item : judged.evidence_that_held()) {
-    if (!listed.contains(evidence_id(row.request_id, item->data))) {
-      return std::optional<store::VerdictRow>();
+// The newest verdict of this very outcome. Each is written once, but for pending ones, which are written
+// again when they list evidence that none before them listed.
+const StoredVerdict* Core::written_before(const Judged& judged, std::uint64_t revocation) {
+  if (judged.stored_approval) return &*judged.stored_approval;
+  if (!judged.requester || judged.earlier.empty()) return nullptr;
+  if (judged.is_pending()) {
+    // Another approval has come since: that is written, so that it need not be brought again fresh.
+    for (const HeldEvidence& held : evidence_that_held(*judged.requester)) {
+      const Bytes& data = judged.request.evidence[held.place].data;
+      if (!is_listed(judged.earlier, evidence_id(judged.request_id, data))) return nullptr;
     }
   }
-  return parts_.store.verdicts().same(row);
+  // A front end can cause new lists, and would have all its evidence stored again after each one.
+  const bool is_under_any_list = judged.status && judged.way == policy::Way::finalize;
+  const auto newest =
+      std::find_if(judged.earlier.rbegin(), judged.earlier.rend(), [&](const StoredVerdict& one) {
+        return one.person == judged.requester->person && one.verdict.decision == judged.outcome() &&
+               one.verdict.code == judged.code() &&
+               one.verdict.profile == judged.decision.profile &&
+               (is_under_any_list || one.verdict.revocation == revocation);
+      });
+  return newest == judged.earlier.rend() ? nullptr : &*newest;
 }
 
 Status Core::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, const Now& now) {
   Judged& judged = entry.judged;
-  store::VerdictRow row;
-  row.request_id = judged.request_id;
-  row.decision = static_cast<std::uint8_t>(judged.outcome());
-  row.code = judged.status ? std::uint16_t{0} : number(judged.status.error().code);
-  row.profile = judged.decision.profile;
-  QUORATE_TRY(row.revocation, held_trust_.revocation());
-  row.policy_file = policy_.file_hash();
-  if (judged.requester) row.person = judged.requester->person;
-  row.lists = judged.lists;
-  if (judged.status) {
-    row.stands_until = stands_until(*judged.statement, *judged.requester, judged.decision);
-  }
-
-  std::optional<store::VerdictRow> before;
-  if (judged.requester) {
-    QUORATE_TRY(before, written_before(judged, row));
-  }
-  if (!before && !may_record(judged, now)) return Done{};
+  QUORATE_TRY(const std::uint64_t revocation, held_trust_.revocation());
+  const StoredVerdict* const before = written_before(judged, revocation);
+  if (before == nullptr && !may_record(judged, now)) return Done{};
+  if (before != nullptr) QUORATE_CHECK(verdicts_.check_in_ledger(*before));
   if (!batch.transaction) {
     QUORATE_TRY(store::Transaction transaction, parts_.store.begin());
     batch.transaction.emplace(std::move(transaction));
   }
   // First of all, so that a commitment that was spent before leaves nothing half-written behind.
   if (entry.spends) {
-    QUORATE_CHECK(parts_.store.verdicts().spend(entry.own().hiding.bytes()));
+    QUORATE_CHECK(parts_.store.verdicts().spend(entry.made_s, entry.own().hiding.bytes()));
   }
   if (judged.status) QUORATE_CHECK(apply_approval(entry, time_ms));
-  if (!before) return write_new_verdict(entry, std::move(row), now);
-  if (judged.status && !judged.stored_approval) QUORATE_CHECK(renew_approval(*before, row));
-  judged.verdict = record::SignedVerdict{before->record, before->signature, {}};
+  if (before == nullptr) return write_new_verdict(entry, revocation, now);
+  if (judged.status && !judged.stored_approval) QUORATE_CHECK(renew_approval(*before, judged));
+  judged.verdict = record::SignedVerdict{before->record, {}, {}};
   judged.leaf = before->leaf;
   judged.reason_salt = before->reason_salt;
   return Done{};
 }
 
-Status Core::write_new_verdict(Entry& entry, store::VerdictRow row, const Now& now) {
+Status Core::write_new_verdict(Entry& entry, std::uint64_t revocation, const Now& now) {
   Judged& judged = entry.judged;
-  const Root& root = entry.root;
-  Veiler veiler(parts_.entropy);
-  record::Verdict verdict{judged.request_id,
-                          root.record.root_id(),
-                          root.record.members.epoch,
-                          static_cast<std::uint8_t>(judged.statement->kind),
-                          judged.outcome(),
-                          row.code,
-                          {},
-                          row.profile,
-                          row.revocation,
-                          judged.statement->not_after,
-                          {},
-                          {}};
-  if (judged.outcome() != Decision::refuse) {
-    verdict.document = layout::document(judged.to_be_signed);
-  }
-  if (!judged.status) {
+  const statement::Statement& asked = *judged.statement;
+  StoredVerdict stored;
+  stored.person = judged.requester->person;
+  stored.policy_file = policy_.file_hash();
+  stored.lists = judged.lists;
+  record::Verdict& verdict = stored.verdict;
+  verdict.request_id = judged.request_id;
+  verdict.root_id = entry.root.record.root_id();
+  verdict.epoch = entry.root.record.members.epoch;
+  verdict.kind = static_cast<std::uint8_t>(asked.kind);
+  verdict.decision = judged.outcome();
+  verdict.code = judged.code();
+  verdict.profile = judged.decision.profile;
+  verdict.revocation = revocation;
+  verdict.not_after = asked.not_after;
+  const bool is_refusal = verdict.decision == Decision::refuse;
+  if (!is_refusal) verdict.document = layout::document(judged.to_be_signed);
+
+  Veiler veiler(journal_.salts());
+  if (judged.status) {
+    stored.stands_until = stands_until(asked, *judged.requester, judged.decision);
+  } else {
     verdict.reason = veiler.veil(bytes_of(judged.status.error().message));
-    row.reason_salt = veiler.texts().back().salt;
+    stored.reason_salt = veiler.texts().back().salt;
   }
-  verdict.evidence = seen(judged.request, *judged.requester, veiler);
-  QUORATE_TRY(const Journal::Written written, journal_.verdict(verdict, now.wall_ms));
-  row.record = written.verdict.record;
-  row.signature = written.verdict.signature;
-  row.leaf = written.leaf;
-  if (judged.status) row.vouched = vouch(parts_.identity, row);
-  std::vector<store::VeiledText> texts = veiler.texts();
-  // Whoever revokes its holder has to know how long it lasts, and for which key it is.
-  if (judged.status && validity_of(*judged.statement)) {
+  for (const HeldEvidence& held : evidence_that_held(*judged.requester)) {
+    const request::Evidence& evidence = judged.request.evidence[held.place];
+    const record::Hash data = veiler.veil(evidence.data);
+    verdict.evidence.push_back(
+        {record::type_in_verdict(evidence.type), data, veiler.veil(bytes_of(*held.person))});
+    if (is_refusal) continue;
+    stored.listed.push_back(
+        {evidence_id(judged.request_id, evidence.data), evidence.type == request::oidc});
+  }
+  std::vector<store::VeiledText> texts = std::move(veiler).take();
+
+  std::optional<store::Serials::Certificate> certificate;
+  if (const auto validity = validity_of(asked); validity && judged.status) {
+    // Whoever revokes its holder has to know how long it lasts, and for which key it is.
     texts.push_back({judged.request_id, {}, judged.request.statement});
+    if (judged.serial)
+      certificate =
+          store::Serials::Certificate{verdict.root_id, *judged.serial, validity->valid_before};
   }
-  QUORATE_CHECK(parts_.store.verdicts().put(row, texts));
-  if (judged.outcome() != Decision::refuse) {
-    std::vector<store::ListedEvidence> listed;
-    for (const request::Evidence* item : judged.evidence_that_held()) {
-      listed.push_back(listed_evidence(parts_.identity, row.request_id, *item));
-    }
-    QUORATE_CHECK(parts_.store.verdicts().list(row.request_id, listed));
-  }
-  judged.verdict = written.verdict;
-  judged.leaf = written.leaf;
-  judged.reason_salt = row.reason_salt;
+  QUORATE_CHECK(verdicts_.write(stored, texts, certificate, now.wall_ms));
+  judged.verdict = record::SignedVerdict{std::move(stored.record), {}, {}};
+  judged.leaf = stored.leaf;
+  judged.reason_salt = stored.reason_salt;
   return Done{};
 }
 
 // The same approval came out under another policy file or other lists.
-Status Core::renew_approval(store::VerdictRow before, const store::VerdictRow& now) {
+Status Core::renew_approval(StoredVerdict before, const Judged& judged) {
   QUORATE_REACHED("core: approval came out again under another policy or lists");
-  before.policy_file = now.policy_file;
-  before.lists = now.lists;
-  before.stands_until = now.stands_until;
-  before.vouched = vouch(parts_.identity, before);
-  return parts_.store.verdicts().renew(before);
+  before.policy_file = policy_.file_hash();
+  before.lists = judged.lists;
+  before.stands_until = stands_until(*judged.statement, *judged.requester, judged.decision);
+  return verdicts_.renew(before);
 }
 
-// What an approval changes beside the ledger: its serial is taken, a list, bundle or release is remembered,
-// and the limits are charged.
+// What an approval changes beside its verdict: a list, bundle or release is remembered, and the limits
+// are charged.
 Status Core::apply_approval(const Entry& entry, std::uint64_t time_ms) {
   const Judged& judged = entry.judged;
-  if (judged.serial) {
-    QUORATE_CHECK(parts_.store.verdicts().take_serial(entry.root.record.root_id(), *judged.serial,
-                                                      judged.request_id));
-  }
   QUORATE_CHECK(held_trust_.remember(*judged.statement));
   QUORATE_CHECK(remember_release(judged, time_ms));
   if (judged.stored_approval || judged.was_approved) return Done{};

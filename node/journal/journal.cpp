@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <ctime>
 
+#include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
+#include "proto/layout/labelled.h"
 
 namespace quorate::node {
 
@@ -22,7 +24,7 @@ Result<std::uint64_t> Journal::judging_time_ms(std::uint64_t clock_ms) const {
 
 Result<std::uint64_t> Journal::append(ByteView record, std::uint64_t clock_ms) {
   record::Salt salt;
-  entropy_.fill(salt);
+  salts_.fill(salt);
   QUORATE_TRY(const std::uint64_t leaf, ledger_.append(salt, record));
   latest_ms_ = std::max(latest_ms_, clock_ms);
   return leaf;
@@ -58,10 +60,14 @@ Status Journal::people(const record::People& people, std::uint64_t clock_ms) {
 }
 
 Result<Journal::Written> Journal::verdict(const record::Verdict& verdict, std::uint64_t clock_ms) {
-  const record::Record entry{identity_.public_key().bytes(), clock_ms, verdict};
-  record::SignedVerdict signed_verdict = record::sign_verdict(entry, identity_);
-  QUORATE_TRY(const std::uint64_t leaf, append(signed_verdict.record, clock_ms));
-  return Written{std::move(signed_verdict), leaf};
+  Bytes bytes = record::encode(record::Record{identity_.public_key().bytes(), clock_ms, verdict});
+  QUORATE_TRY(const std::uint64_t leaf, append(bytes, clock_ms));
+  return Written{std::move(bytes), leaf};
+}
+
+void Journal::sign(record::SignedVerdict& verdict) const {
+  QUORATE_INVARIANT(!verdict.receipt.empty());
+  verdict.signature = layout::sign(identity_, record::verdict_label, verdict.record);
 }
 
 Result<Bytes> Journal::receipt(std::uint64_t leaf, ledger::Ledger::RangeRoots* read) {

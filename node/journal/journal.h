@@ -7,6 +7,7 @@
 //   QUORATE_CHECK(journal.seal());                                                 // once
 //   QUORATE_CHECK(transaction.commit());
 //   QUORATE_TRY(signed_verdict.receipt, journal.receipt(written.leaf));            // n times
+//   journal.sign(signed_verdict);                                                  // n times
 
 #pragma once
 
@@ -14,6 +15,7 @@
 #include "crypto/base/result.h"
 #include "crypto/ed25519/signing_key.h"
 #include "node/ledger/ledger.h"
+#include "node/ledger/salts.h"
 #include "proto/record/record.h"
 #include "proto/record/signed_verdict.h"
 #include "proto/statement/statement.h"
@@ -29,7 +31,7 @@ class Journal {
   // operator vouched for an earlier clock.
   Journal(ledger::Ledger& ledger, const ed25519::SigningKey& identity, Entropy& entropy,
           std::uint64_t latest_ms)
-      : ledger_(ledger), identity_(identity), entropy_(entropy), latest_ms_(latest_ms) {}
+      : ledger_(ledger), identity_(identity), salts_(entropy), latest_ms_(latest_ms) {}
 
   // The time to judge by. Fails with `clock_behind`.
   [[nodiscard]] Result<std::uint64_t> judging_time_ms(std::uint64_t clock_ms) const;
@@ -42,21 +44,28 @@ class Journal {
   [[nodiscard]] Status refusals(const record::Refusals& refusals, std::uint64_t clock_ms);
   [[nodiscard]] Status people(const record::People& people, std::uint64_t clock_ms);
 
-  // A verdict as it goes to the client, still without its receipt: what is signed is what is
-  // logged.
+  // What is logged is what is signed later.
   struct Written {
-    record::SignedVerdict verdict;
+    Bytes record;
     std::uint64_t leaf;  // its index, for receipt(); a verdict found again has it in its row
   };
   [[nodiscard]] Result<Written> verdict(const record::Verdict& verdict, std::uint64_t clock_ms);
 
   // Once before each commit of a transaction that any of these wrote into: one signature over all
   // of them. Nothing where nothing was written.
-  [[nodiscard]] Status seal() { return ledger_.seal(identity_); }
+  [[nodiscard]] Status seal() {
+    salts_.forget();
+    return ledger_.seal(identity_);
+  }
+  // For the veils of a record that is about to be written.
+  Entropy& salts() { return salts_; }
 
   // An encoded record::Receipt. After the commit only: what is not durable does not leave.
   [[nodiscard]] Result<Bytes> receipt(std::uint64_t leaf,
                                       ledger::Ledger::RangeRoots* read = nullptr);
+  // Signs a verdict that is about to be answered. It has its receipt: the node signs only what it found
+  // to lead to its checkpoint. May run on any thread.
+  void sign(record::SignedVerdict& verdict) const;
 
  private:
   [[nodiscard]] Result<std::uint64_t> append(ByteView record, std::uint64_t clock_ms);
@@ -64,7 +73,7 @@ class Journal {
 
   ledger::Ledger& ledger_;
   const ed25519::SigningKey& identity_;
-  Entropy& entropy_;
+  ledger::Salts salts_;
   std::uint64_t latest_ms_;
 };
 

@@ -4,6 +4,7 @@
 #include "crypto/base/hex.h"
 #include "node/ledger/ledger.h"
 #include "node/ledger/rows.h"
+#include "node/store/verdicts.h"
 
 namespace quorate::ledger {
 namespace {
@@ -98,27 +99,18 @@ Status Ledger::check(std::uint64_t from, const Progress& progress) {
 // Cutting leaves off, with the hashes over them, would fit an older checkpoint. What the node
 // stored beside them speaks against it.
 Status Ledger::check_end(std::uint64_t size) {
-  QUORATE_TRY(store::Query query, database_.query("SELECT max(leaf) FROM verdict"));
-  QUORATE_TRY(const bool has_row, query.step());
-  if (!has_row || query.is_null(0) || as_number(query.integer(0)) < size) return Done{};
-  return rewritten("a stored verdict is that of leaf " + std::to_string(query.integer(0)) +
+  QUORATE_TRY(const auto highest, store::Verdicts(database_).highest_leaf());
+  if (!highest || *highest < size) return Done{};
+  return rewritten("a stored verdict is that of leaf " + std::to_string(as_row(*highest)) +
                    ", and the last checkpoint is over " + std::to_string(size));
 }
 
 Status Ledger::check_verdicts(std::uint64_t size) {
   QUORATE_CHECK(check_end(size));
-  QUORATE_TRY(store::Query query, database_.query("SELECT leaf, record FROM verdict"));
-  for (;;) {
-    QUORATE_TRY(const bool has_row, query.step());
-    if (!has_row) return Done{};
-    const auto index = as_number(query.integer(0));
-    if (index >= size) return rewritten("a stored verdict names no leaf");
-    QUORATE_TRY(const record::Leaf stands, leaf(index));
-    if (stands.record_bytes != query.blob(1)) {
-      return rewritten("the stored verdict of leaf " + std::to_string(index) +
-                       " is not the one that stands there");
-    }
-  }
+  return store::Verdicts(database_).check_all(size, [&](std::uint64_t index) -> Result<Bytes> {
+    QUORATE_TRY(record::Leaf stands, leaf(index));
+    return std::move(stands.record_bytes);
+  });
 }
 
 Status Ledger::check_cosigned() {

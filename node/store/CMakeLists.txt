@@ -1,6 +1,7 @@
 # What a node must not forget, in one SQLite file with full durability: ceremonies, roots, verdicts,
 # spent commitments, and the rows that the ledger is made of.
 quorate_module(node/store
-  SOURCES buckets.cpp ceremonies.cpp consents.cpp handovers.cpp letters.cpp marks.cpp newest_verdicts.cpp node_cards.cpp releases.cpp
-          retirements.cpp roots.cpp seen_clients.cpp server_certificates.cpp store.cpp verdicts.cpp
-  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_layout quorate::platform_sqlite)
+  SOURCES buckets.cpp ceremonies.cpp consents.cpp handovers.cpp horizon.cpp letters.cpp marks.cpp newest_verdicts.cpp node_cards.cpp
+          releases.cpp retirements.cpp roots.cpp seen_clients.cpp serials.cpp server_certificates.cpp store.cpp texts.cpp verdicts.cpp
+  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_layout quorate::platform_sqlite
+  PRIVATE quorate::proto_record)

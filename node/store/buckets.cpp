@@ -1,6 +1,7 @@
 #include "node/store/buckets.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "crypto/base/invariant.h"
 
@@ -80,10 +81,16 @@ Status Buckets::take(const std::string& name, const Rate& rate, std::uint64_t no
                       .bind(5, static_cast<std::int64_t>(full_ms))
                       .run());
   }
+  // Once in a transaction, and then for all that were taken since.
+  to_forget_ += forgotten_at_once;
+  if (forgot_in_ == database_.begun()) return Done{};
+  forgot_in_ = database_.begun();
   QUORATE_TRY(Query query,
               database_.query("DELETE FROM bucket WHERE name IN "
                               "(SELECT name FROM bucket WHERE full_ms <= ?1 LIMIT ?2)"));
-  return query.bind(1, static_cast<std::int64_t>(now_ms)).bind(2, forgotten_at_once).run();
+  return query.bind(1, static_cast<std::int64_t>(now_ms))
+      .bind(2, std::exchange(to_forget_, 0))
+      .run();
 }
 
 }  // namespace quorate::store

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "crypto/base/result.h"
@@ -43,6 +44,8 @@ class Buckets {
   [[nodiscard]] Result<Row> read(const std::string& name, const Rate& rate, std::uint64_t now_ms);
 
   Database& database_;
+  std::int64_t to_forget_ = 0;
+  std::optional<std::uint64_t> forgot_in_;  // Database::begun()
 };
 
 }  // namespace quorate::store

@@ -10,7 +10,7 @@
 namespace quorate::store {
 
 template <std::size_t n>
-Result<ByteArray<n>> exactly(const Bytes& bytes) {
+Result<ByteArray<n>> exactly(ByteView bytes) {
   if (bytes.size() != n) return fail(Code::io, "a row of the node's database has a wrong size");
   ByteArray<n> out;
   std::copy(bytes.begin(), bytes.end(), out.begin());

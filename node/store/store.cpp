@@ -8,6 +8,8 @@ namespace {
 
 constexpr std::int64_t layout_version = 2;
 constexpr std::int64_t layout_with_epochs = 3;
+// In the newest layout: there, whatever it says, where the way back leads to layout 3.
+constexpr std::string_view barred_fact = "needs-layout-3";
 
 constexpr const char* tables = R"(
 CREATE TABLE fact (name TEXT PRIMARY KEY, value BLOB NOT NULL) STRICT;
@@ -176,21 +178,12 @@ Result<std::unique_ptr<Store>> Store::open(const std::filesystem::path& file, Fi
 
 Status Store::create_tables() {
   QUORATE_TRY(Transaction transaction, begin());
-  std::int64_t version = 0;
-  {
-    QUORATE_TRY(Query query, database_->query("PRAGMA user_version"));
-    QUORATE_TRY(const bool has_row, query.step());
-    QUORATE_INVARIANT(has_row);
-    version = query.integer(0);
-  }
-  if (version == layout_version || version == layout_with_epochs) {
+  QUORATE_TRY(const std::int64_t version, layout_number());
+  if (version >= layout_version && version <= newest_layout) {
     QUORATE_CHECK(check_tables(tables));
     if (version == layout_version) QUORATE_CHECK(add_tables_of_epochs());
     QUORATE_CHECK(check_tables(tables_of_epochs));
-    QUORATE_CHECK(add_tables(tables_of_releases));
-    QUORATE_CHECK(add_tables(tables_of_x509));
-    QUORATE_CHECK(add_tables(tables_of_handovers));
-    QUORATE_CHECK(add_tables(tables_of_letters_and_cards));
+    QUORATE_CHECK(add_later_tables());
     return transaction.commit();
   }
   if (version != 0) {
@@ -202,12 +195,18 @@ Status Store::create_tables() {
   }
   QUORATE_CHECK(Buckets::create(*database_));
   QUORATE_CHECK(add_tables_of_epochs());
-  QUORATE_CHECK(add_tables(tables_of_releases));
-  QUORATE_CHECK(add_tables(tables_of_x509));
-  QUORATE_CHECK(add_tables(tables_of_handovers));
-  QUORATE_CHECK(add_tables(tables_of_letters_and_cards));
+  QUORATE_CHECK(add_later_tables());
   QUORATE_CHECK(database_->run("PRAGMA user_version = 2"));
   return transaction.commit();
+}
+
+Status Store::add_later_tables() {
+  for (const char* sql :
+       {tables_of_releases, tables_of_x509, tables_of_handovers, tables_of_letters_and_cards,
+        tables_of_verdicts, tables_of_serials, tables_of_texts}) {
+    QUORATE_CHECK(add_tables(sql));
+  }
+  return Done{};
 }
 
 Status Store::add_tables_of_epochs() {
@@ -238,7 +237,29 @@ Status Store::add_tables(std::string_view sql) {
   return Done{};
 }
 
-Status Store::bar_older_releases() { return database_->run("PRAGMA user_version = 3"); }
+Result<std::int64_t> Store::layout_number() {
+  QUORATE_TRY(Query query, database_->query("PRAGMA user_version"));
+  QUORATE_TRY(const bool has_row, query.step());
+  QUORATE_INVARIANT(has_row);
+  return query.integer(0);
+}
+
+Status Store::bar_older_releases() {
+  QUORATE_TRY(const std::int64_t version, layout_number());
+  if (version == newest_layout) return put_fact(barred_fact, {});
+  return database_->run("PRAGMA user_version = 3");
+}
+
+Status Store::enter_newest_layout() {
+  QUORATE_TRY(const std::int64_t version, layout_number());
+  if (version == layout_with_epochs) QUORATE_CHECK(put_fact(barred_fact, {}));
+  return database_->run("PRAGMA user_version = 4");
+}
+
+Status Store::leave_newest_layout() {
+  QUORATE_TRY(const std::optional<Bytes> is_barred, fact(barred_fact));
+  return database_->run(is_barred ? "PRAGMA user_version = 3" : "PRAGMA user_version = 2");
+}
 
 // SQLite keeps the text of each statement that made a table. Our own SQL must not meet others.
 Status Store::check_tables(std::string_view sql) {

@@ -22,6 +22,7 @@
 #include "node/store/releases.h"
 #include "node/store/retirements.h"
 #include "node/store/roots.h"
+#include "node/store/texts.h"
 #include "node/store/verdicts.h"
 #include "platform/sqlite/database.h"
 
@@ -62,9 +63,20 @@ class Store {
   Marks marks() { return Marks(*database_); }
   Releases releases() { return Releases(*database_); }
   Retirements retirements() { return Retirements(*database_); }
+  Texts texts() { return Texts(*database_); }
+
+  // Which releases open the file: one that does not know the number refuses. open() makes the tables of
+  // all layouts and leaves the number as it is; node/migration moves the rows.
+  //   2, 3   verdicts under random keys. The oldest releases know only 2
+  //   4      verdicts in order of time
+  static constexpr std::int64_t newest_layout = 4;
+  [[nodiscard]] Result<std::int64_t> layout_number();
+  // For node/migration, in its transactions. The way back leads to the lowest that the data allows.
+  [[nodiscard]] Status enter_newest_layout();
+  [[nodiscard]] Status leave_newest_layout();
 
   // In the transaction that first writes more than the creation of a root: a release that knows no
-  // more would misread it, and does not open the file from then on. Until then the node can go back.
+  // more would misread it, and does not open the file from then on, not even after a downgrade.
   [[nodiscard]] Status bar_older_releases();
 
   // What `init` writes once: the sealed identity, the canary, the name.
@@ -78,6 +90,7 @@ class Store {
   explicit Store(std::unique_ptr<Database> database);
   [[nodiscard]] Status create_tables();
   [[nodiscard]] Status add_tables_of_epochs();
+  [[nodiscard]] Status add_later_tables();
   [[nodiscard]] Status add_tables(std::string_view sql);  // or checks them, where one is there
   [[nodiscard]] Status check_tables(std::string_view sql);
 

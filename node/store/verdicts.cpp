@@ -1,221 +1,263 @@
 #include "node/store/verdicts.h"
 
+#include <algorithm>
+
 #include "crypto/base/plant.h"
-#include "node/store/exactly.h"
+#include "node/store/columns.h"
+#include "node/store/read_rows.h"
+#include "proto/record/record.h"
 
 namespace quorate::store {
 namespace {
 
-constexpr const char* verdict_columns =
-    "SELECT request_id, decision, code, profile, revocation, policy_file, record, signature,"
-    " reason_salt, person, leaf, lists, stands_until, vouched FROM verdict ";
+// Deleting a row of the old table `verdict` changes a page of an index that lies anywhere.
+constexpr std::size_t weight_of_old_verdict = 8;
 
-Result<std::optional<VerdictRow>> read_one(Query& query) {
-  QUORATE_TRY(const bool has_row, query.step());
-  if (!has_row) return std::optional<VerdictRow>();
-  VerdictRow row;
-  QUORATE_TRY(row.request_id, exactly<32>(query.blob(0)));
-  row.decision = static_cast<std::uint8_t>(query.integer(1));
-  row.code = static_cast<std::uint16_t>(query.integer(2));
-  QUORATE_TRY(row.profile, exactly<32>(query.blob(3)));
-  row.revocation = static_cast<std::uint64_t>(query.integer(4));
-  QUORATE_TRY(row.policy_file, exactly<32>(query.blob(5)));
-  row.record = query.blob(6);
-  QUORATE_TRY(row.signature, exactly<64>(query.blob(7)));
-  QUORATE_TRY(row.reason_salt, exactly<16>(query.blob(8)));
-  row.person = query.text(9);
-  row.leaf = static_cast<std::uint64_t>(query.integer(10));
-  QUORATE_TRY(row.lists, exactly<32>(query.blob(11)));
-  row.stands_until = static_cast<std::uint64_t>(query.integer(12));
-  QUORATE_TRY(row.vouched, exactly<64>(query.blob(13)));
-  return std::optional<VerdictRow>(std::move(row));
+std::int64_t key_of_request(const Hash& request_id) {
+  std::uint64_t key = 0;
+  for (std::size_t i = 0; i < sizeof key; ++i) key = key << 8 | request_id[i];
+  return as_bits(key);
 }
 
-// SQLite's integers are signed; the bits are what counts.
-std::int64_t bits(std::uint64_t value) { return static_cast<std::int64_t>(value); }
+tl::unexpected<Error> answer_rewritten(std::uint64_t leaf, const char* what) {
+  return fail(Code::ledger_rewritten,
+              "this node's ledger was rewritten: the stored verdict of leaf " +
+                  std::to_string(leaf) + " " + what);
+}
+
+template <std::size_t n>
+bool read_fixed_column(const Query& row, int column, ByteArray<n>& out) {
+  const ByteView bytes = row.view(column);
+  if (bytes.size() != n) return false;
+  std::copy(bytes.begin(), bytes.end(), out.begin());
+  return true;
+}
+
+Query& bind_answer(Query& query, std::uint64_t leaf, const AnswerRow& row) {
+  query.bind(1, as_bits(leaf)).bind(2, row.person).bind(3, row.policy_file).bind(4, row.lists);
+  query.bind(5, as_bits(row.stands_until)).bind(6, row.reason_salt).bind(7, row.listed);
+  return query.bind(8, row.proof);
+}
+
+// Says how many rows it deleted.
+Result<std::size_t> delete_by_number(Database& database, const char* sql, std::int64_t number) {
+  QUORATE_TRY(Query query, database.query(sql));
+  QUORATE_CHECK(query.bind(1, number).run());
+  return static_cast<std::size_t>(database.changes());
+}
+
+Result<bool> has_any_row(Database& database, const char* sql) {
+  QUORATE_TRY(Query query, database.query(sql));
+  return query.step();
+}
 
 }  // namespace
 
-Result<std::optional<VerdictRow>> Verdicts::same(const VerdictRow& row) {
-  QUORATE_TRY(Query query, database_.query((std::string(verdict_columns) +
-                                            "WHERE request_id = ?1 AND profile = ?2 AND"
-                                            " revocation = ?3 AND decision = ?4 AND"
-                                            " code = ?5 AND person = ?6"
-                                            " ORDER BY number DESC LIMIT 1")
-                                               .c_str()));
-  query.bind(1, row.request_id)
-      .bind(2, row.profile)
-      .bind(3, bits(row.revocation))
-      .bind(4, std::int64_t{row.decision})
-      .bind(5, std::int64_t{row.code})
-      .bind(6, row.person);
-  return read_one(query);
+Result<std::vector<std::uint64_t>> Verdicts::leaves_of(std::uint64_t not_after,
+                                                       const Hash& request_id) {
+  QUORATE_TRY(Query query, database_.query("SELECT leaf FROM asked WHERE not_after = ?1 AND"
+                                           " request = ?2 ORDER BY leaf"));
+  query.bind(1, as_time(not_after)).bind(2, key_of_request(request_id));
+  return read_rows<std::uint64_t>(query, [](const Query& row) -> Result<std::uint64_t> {
+    return static_cast<std::uint64_t>(row.integer(0));
+  });
 }
 
-Result<std::optional<VerdictRow>> Verdicts::same_approval(const VerdictRow& row) {
-  QUORATE_TRY(Query query, database_.query((std::string(verdict_columns) +
-                                            "WHERE request_id = ?1 AND person = ?2 AND"
-                                            " profile = ?3 AND decision = 1"
-                                            " ORDER BY number DESC LIMIT 1")
-                                               .c_str()));
-  query.bind(1, row.request_id).bind(2, row.person).bind(3, row.profile);
-  return read_one(query);
-}
-
-Result<std::optional<VerdictRow>> Verdicts::stored_approval(const Hash& request_id,
-                                                            const std::string& person,
-                                                            const Hash& policy_file,
-                                                            const Hash& lists) {
-  QUORATE_TRY(Query query, database_.query((std::string(verdict_columns) +
-                                            "WHERE request_id = ?1 AND person = ?2 AND"
-                                            " policy_file = ?3 AND lists = ?4 AND"
-                                            " decision = 1 ORDER BY number DESC LIMIT 1")
-                                               .c_str()));
-  query.bind(1, request_id).bind(2, person).bind(3, policy_file).bind(4, lists);
-  return read_one(query);
-}
-
-Result<bool> Verdicts::was_approved(const Hash& request_id, const std::string& person) {
-  QUORATE_TRY(Query query, database_.query("SELECT 1 FROM verdict WHERE request_id = ?1 AND"
-                                           " person = ?2 AND decision = 1 LIMIT 1"));
-  return query.bind(1, request_id).bind(2, person).step();
-}
-
-Result<std::map<Hash, ByteArray<64>>> Verdicts::listed(const Hash& request_id) {
+Result<AnswerRow> Verdicts::answer(std::uint64_t leaf) {
   QUORATE_TRY(Query query,
-              database_.query("SELECT evidence, vouched FROM listed WHERE request_id = ?1"));
-  query.bind(1, request_id);
-  std::map<Hash, ByteArray<64>> found;
-  for (;;) {
-    QUORATE_TRY(const bool has_row, query.step());
-    if (!has_row) return found;
-    QUORATE_TRY(const Hash evidence, exactly<32>(query.blob(0)));
-    QUORATE_TRY(found[evidence], exactly<64>(query.blob(1)));
+              database_.query("SELECT person, policy_file, lists, stands_until,"
+                              " reason_salt, listed, proof FROM answer WHERE leaf = ?1"));
+  QUORATE_TRY(const bool has_row, query.bind(1, as_bits(leaf)).step());
+  if (!has_row) return answer_rewritten(leaf, "is missing");
+  AnswerRow row;
+  if (!read_fixed_column(query, 1, row.policy_file) || !read_fixed_column(query, 2, row.lists) ||
+      !read_fixed_column(query, 4, row.reason_salt)) {
+    return answer_rewritten(leaf, "has a column of a wrong size");
   }
+  row.person = query.text(0);
+  row.stands_until = static_cast<std::uint64_t>(query.integer(3));
+  row.listed = query.blob(5);
+  row.proof = query.blob(6);
+  return row;
 }
 
-Status Verdicts::list(const Hash& request_id, std::span<const ListedEvidence> evidence) {
-  for (const ListedEvidence& one : evidence) {
-    QUORATE_TRY(Query query, database_.query("INSERT INTO listed (request_id, evidence, vouched)"
-                                             " VALUES (?1, ?2, ?3) ON CONFLICT DO NOTHING"));
-    QUORATE_CHECK(query.bind(1, request_id).bind(2, one.id).bind(3, one.vouched).run());
-  }
-  return Done{};
-}
-
-Status Verdicts::renew(const VerdictRow& row) {
-  QUORATE_TRY(Query query, database_.query("UPDATE verdict SET policy_file = ?2, lists = ?3,"
-                                           " stands_until = ?4, vouched = ?5 WHERE leaf = ?1"));
-  return query.bind(1, bits(row.leaf))
-      .bind(2, row.policy_file)
-      .bind(3, row.lists)
-      .bind(4, bits(row.stands_until))
-      .bind(5, row.vouched)
-      .run();
-}
-
-Status Verdicts::put(const VerdictRow& row, const std::vector<VeiledText>& texts) {
+Status Verdicts::put(std::uint64_t not_after, const Hash& request_id, std::uint64_t leaf,
+                     const AnswerRow& row) {
+  QUORATE_TRY(Query asked,
+              database_.query("INSERT INTO asked (not_after, request, leaf) VALUES (?1, ?2, ?3)"));
+  asked.bind(1, as_time(not_after)).bind(2, key_of_request(request_id));
+  QUORATE_CHECK(asked.bind(3, as_bits(leaf)).run());
   QUORATE_TRY(
       Query query,
-      database_.query("INSERT INTO verdict (request_id, decision, code, profile,"
-                      " revocation, policy_file, record, signature, reason_salt, person, leaf,"
-                      " lists, stands_until, vouched)"
-                      " VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14)"));
-  query.bind(1, row.request_id)
-      .bind(2, std::int64_t{row.decision})
-      .bind(3, std::int64_t{row.code})
-      .bind(4, row.profile)
-      .bind(5, bits(row.revocation))
-      .bind(6, row.policy_file)
-      .bind(7, row.record)
-      .bind(8, row.signature)
-      .bind(9, row.reason_salt)
-      .bind(10, row.person)
-      .bind(11, bits(row.leaf))
-      .bind(12, row.lists)
-      .bind(13, bits(row.stands_until))
-      .bind(14, row.vouched);
-  QUORATE_CHECK(query.run());
-  return keep_texts(texts);
+      database_.query("INSERT INTO answer (leaf, person, policy_file, lists, stands_until,"
+                      " reason_salt, listed, proof) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)"));
+  return bind_answer(query, leaf, row).run();
 }
 
-Status Verdicts::keep_texts(const std::vector<VeiledText>& texts) {
-  for (const VeiledText& text : texts) {
-    QUORATE_TRY(Query insert,
-                database_.query("INSERT INTO veiled (veil, salt, text) VALUES (?1, ?2, ?3)"
-                                " ON CONFLICT (veil) DO NOTHING"));
-    QUORATE_CHECK(insert.bind(1, text.veil).bind(2, text.salt).bind(3, text.text).run());
+Status Verdicts::renew(std::uint64_t leaf, const AnswerRow& row) {
+  QUORATE_TRY(Query query, database_.query("UPDATE answer SET person = ?2, policy_file = ?3,"
+                                           " lists = ?4, stands_until = ?5, reason_salt = ?6,"
+                                           " listed = ?7, proof = ?8 WHERE leaf = ?1"));
+  return bind_answer(query, leaf, row).run();
+}
+
+Status Verdicts::spend(std::uint64_t made_s, const ByteArray<32>& hiding) {
+  // Both bugs are in the pool of nonces, and this table would hide them.
+  if (QUORATE_PLANTED(nonce_kept_after_use) || QUORATE_PLANTED(nonces_on_disk)) return Done{};
+  QUORATE_TRY(Query insert, database_.query("INSERT INTO spent_nonce (made, hiding) VALUES (?1, ?2)"
+                                            " ON CONFLICT DO NOTHING"));
+  QUORATE_CHECK(insert.bind(1, as_time(made_s)).bind(2, hiding).run());
+  if (database_.changes() == 1) return Done{};
+  return fail(Code::nonce_spent,
+              "this commitment was spent before: was this machine resumed from a snapshot?");
+}
+
+Status Verdicts::note_pruned(std::int64_t leaf) {
+  QUORATE_TRY(
+      Query query,
+      database_.query("INSERT INTO pruned (number, leaf) VALUES (1, ?1) ON CONFLICT (number)"
+                      " DO UPDATE SET leaf = ?1 WHERE pruned.leaf < ?1"));
+  return query.bind(1, leaf).run();
+}
+
+Result<std::size_t> Verdicts::prune_answers(std::uint64_t before_s, std::size_t most) {
+  using Key = std::array<std::int64_t, 3>;
+  QUORATE_TRY(Query due,
+              database_.query("SELECT not_after, request, leaf FROM asked WHERE"
+                              " not_after < ?1 ORDER BY not_after, request, leaf LIMIT ?2"));
+  due.bind(1, as_time(before_s)).bind(2, as_time(most));
+  const auto read = [](const Query& row) -> Result<Key> {
+    return Key{row.integer(0), row.integer(1), row.integer(2)};
+  };
+  QUORATE_TRY(const std::vector<Key> keys, read_rows<Key>(due, read));
+  if (keys.empty()) return std::size_t{0};
+  std::int64_t highest = -1;
+  QUORATE_TRY(Query answers, database_.query("DELETE FROM answer WHERE leaf = ?1"));
+  for (const Key& key : keys) {
+    QUORATE_CHECK(answers.bind(1, key[2]).run());
+    if (database_.changes() > 0) highest = std::max(highest, key[2]);
+    answers.reset();
   }
-  return Done{};
+  QUORATE_TRY(Query asked, database_.query("DELETE FROM asked WHERE (not_after, request, leaf) <="
+                                           " (?1, ?2, ?3)"));
+  const Key& last = keys.back();
+  QUORATE_CHECK(asked.bind(1, last[0]).bind(2, last[1]).bind(3, last[2]).run());
+  if (highest >= 0) QUORATE_CHECK(note_pruned(highest));
+  return keys.size();
 }
 
-Result<std::vector<VeiledText>> Verdicts::texts(std::span<const Hash> veils) {
-  std::vector<VeiledText> found;
-  QUORATE_TRY(Query query, database_.query("SELECT salt, text FROM veiled WHERE veil = ?1"));
-  for (const Hash& veil : veils) {
-    query.bind(1, veil);
-    QUORATE_TRY(const bool has_row, query.step());
-    if (has_row) {
-      VeiledText text{veil, {}, query.blob(1)};
-      QUORATE_TRY(text.salt, exactly<16>(query.blob(0)));
-      found.push_back(std::move(text));
-    }
-    query.reset();
+Result<std::size_t> Verdicts::prune_nonces(std::uint64_t before_s, std::size_t most) {
+  QUORATE_TRY(Query query,
+              database_.query("DELETE FROM spent_nonce WHERE (made, hiding) IN (SELECT made, hiding"
+                              " FROM spent_nonce WHERE made < ?1 ORDER BY made, hiding LIMIT ?2)"));
+  QUORATE_CHECK(query.bind(1, as_time(before_s)).bind(2, as_time(most)).run());
+  return static_cast<std::size_t>(database_.changes());
+}
+
+// The migration has copied what is needed. No pair outlives the process that made it.
+Result<bool> Verdicts::prune_old_tables(std::size_t most) {
+  QUORATE_TRY(const bool has_spent, has_any_row(database_, "SELECT 1 FROM spent LIMIT 1"));
+  if (has_spent) {
+    QUORATE_CHECK(delete_by_number(
+        database_,
+        "DELETE FROM spent WHERE hiding IN (SELECT hiding FROM spent ORDER BY hiding LIMIT ?1)",
+        as_time(most)));
+    return true;
   }
-  return found;
+  QUORATE_TRY(const bool has_listed, has_any_row(database_, "SELECT 1 FROM listed LIMIT 1"));
+  if (has_listed) {
+    QUORATE_CHECK(delete_by_number(database_,
+                                   "DELETE FROM listed WHERE (request_id, evidence) IN (SELECT"
+                                   " request_id, evidence FROM listed ORDER BY 1, 2 LIMIT ?1)",
+                                   as_time(most)));
+    return true;
+  }
+  QUORATE_TRY(Query due, database_.query("SELECT max(leaf) FROM (SELECT leaf FROM verdict ORDER BY"
+                                         " leaf LIMIT ?1) AS oldest"));
+  QUORATE_TRY(const bool has_row, due.bind(1, as_time(most / weight_of_old_verdict + 1)).step());
+  if (!has_row || due.is_null(0)) return false;
+  const std::int64_t highest = due.integer(0);
+  due.reset();
+  QUORATE_CHECK(delete_by_number(database_, "DELETE FROM verdict WHERE leaf <= ?1", highest));
+  QUORATE_CHECK(note_pruned(highest));
+  return true;
 }
 
-Result<bool> Verdicts::erase_text(const Hash& veil) {
-  QUORATE_TRY(Query query, database_.query("DELETE FROM veiled WHERE veil = ?1 RETURNING 1"));
-  QUORATE_TRY(const bool was_there, query.bind(1, veil).step());
-  return was_there;
+// Each table that grows has its part of every slice, so that none waits for another's backlog.
+Result<bool> Verdicts::prune(std::uint64_t horizon_s, std::size_t most_rows) {
+  const std::size_t most = std::max<std::size_t>(most_rows / 3, 1);
+  const std::uint64_t before_s = horizon_s - std::min(horizon_s, kept_s);
+  QUORATE_TRY(const std::size_t answers, prune_answers(before_s, most));
+  QUORATE_TRY(const std::size_t nonces, prune_nonces(before_s, most));
+  QUORATE_TRY(const std::size_t freed, serials_.prune(horizon_s, most));
+  if (std::max({answers, nonces, freed}) == most) return true;
+  return prune_old_tables(std::max(most_rows, 3 * most) - answers - nonces - freed);
 }
 
 Result<std::size_t> Verdicts::erase_of_leaf(std::uint64_t leaf) {
-  QUORATE_TRY(Query unlist, database_.query("DELETE FROM listed WHERE request_id IN"
-                                            " (SELECT request_id FROM verdict WHERE leaf = ?1)"));
-  QUORATE_CHECK(unlist.bind(1, bits(leaf)).run());
-  QUORATE_TRY(Query query, database_.query("DELETE FROM verdict WHERE leaf = ?1 RETURNING 1"));
-  query.bind(1, bits(leaf));
-  std::size_t erased = 0;
-  for (;;) {
-    QUORATE_TRY(const bool has_row, query.step());
-    if (!has_row) return erased;
-    ++erased;
+  const std::int64_t number = as_bits(leaf);
+  QUORATE_TRY(Query old, database_.query("SELECT request_id FROM verdict WHERE leaf = ?1"));
+  QUORATE_TRY(const bool was_old, old.bind(1, number).step());
+  if (was_old) {
+    QUORATE_TRY(Query unlist, database_.query("DELETE FROM listed WHERE request_id = ?1"));
+    unlist.bind(1, old.view(0));
+    old.reset();
+    QUORATE_CHECK(unlist.run());
+    QUORATE_CHECK(delete_by_number(database_, "DELETE FROM verdict WHERE leaf = ?1", number));
   }
+  QUORATE_TRY(const std::size_t erased,
+              delete_by_number(database_, "DELETE FROM answer WHERE leaf = ?1", number));
+  if (erased == 0) return std::size_t{was_old ? 1U : 0U};
+
+  // A leaf that has gone to the archive is long over, and pruning takes its row of `asked`.
+  QUORATE_TRY(Query stands, database_.query("SELECT data FROM leaf WHERE number = ?1"));
+  QUORATE_TRY(const bool has_leaf, stands.bind(1, number).step());
+  if (!has_leaf) return erased;
+  const auto decoded = record::decode_leaf(stands.view(0));
+  const auto* verdict = decoded ? std::get_if<record::Verdict>(&decoded->record.body) : nullptr;
+  if (verdict == nullptr) return erased;
+  QUORATE_TRY(Query asked, database_.query("DELETE FROM asked WHERE not_after = ?1 AND"
+                                           " request = ?2 AND leaf = ?3"));
+  asked.bind(1, as_time(verdict->not_after)).bind(2, key_of_request(verdict->request_id));
+  QUORATE_CHECK(asked.bind(3, number).run());
+  return erased;
 }
 
-Result<std::optional<Hash>> Verdicts::holder_of_serial(const ByteArray<32>& root_id,
-                                                       std::uint64_t serial) {
-  QUORATE_TRY(Query query, database_.query("SELECT request_id FROM serial WHERE root_id = ?1 AND"
-                                           " serial = ?2"));
-  query.bind(1, root_id).bind(2, bits(serial));
+Result<std::optional<std::uint64_t>> Verdicts::highest_leaf() {
+  QUORATE_TRY(
+      Query query,
+      database_.query("SELECT max(leaf) FROM (SELECT max(leaf) AS leaf FROM answer UNION ALL"
+                      " SELECT max(leaf) FROM verdict UNION ALL SELECT leaf FROM pruned)"
+                      " AS each_table"));
   QUORATE_TRY(const bool has_row, query.step());
-  if (!has_row) return std::optional<Hash>();
-  QUORATE_TRY(const Hash holder, exactly<32>(query.blob(0)));
-  return std::optional<Hash>(holder);
+  if (!has_row || query.is_null(0)) return std::optional<std::uint64_t>();
+  return std::optional<std::uint64_t>(static_cast<std::uint64_t>(query.integer(0)));
 }
 
-Status Verdicts::take_serial(const ByteArray<32>& root_id, std::uint64_t serial,
-                             const Hash& request_id) {
-  QUORATE_TRY(Query query,
-              database_.query("INSERT INTO serial (root_id, serial, request_id)"
-                              " VALUES (?1, ?2, ?3) ON CONFLICT (root_id, serial) DO NOTHING"));
-  return query.bind(1, root_id).bind(2, bits(serial)).bind(3, request_id).run();
-}
-
-Status Verdicts::spend(const ByteArray<32>& hiding) {
-  // Both bugs are in the pool of nonces, and this table would hide them.
-  if (QUORATE_PLANTED(nonce_kept_after_use) || QUORATE_PLANTED(nonces_on_disk)) return Done{};
-  QUORATE_TRY(Query find, database_.query("SELECT 1 FROM spent WHERE hiding = ?1"));
-  QUORATE_TRY(const bool was_spent, find.bind(1, hiding).step());
-  if (was_spent) {
-    return fail(Code::nonce_spent,
-                "this commitment was spent before: was this machine resumed"
-                " from a snapshot?");
+Status Verdicts::check_all(std::uint64_t size, const RecordOf& record_of) {
+  QUORATE_TRY(Query old, database_.query("SELECT leaf, record FROM verdict"));
+  for (;;) {
+    QUORATE_TRY(const bool has_row, old.step());
+    if (!has_row) break;
+    const auto leaf = static_cast<std::uint64_t>(old.integer(0));
+    if (leaf >= size) return answer_rewritten(leaf, "names no leaf");
+    QUORATE_TRY(const Bytes stands, record_of(leaf));
+    if (stands != old.blob(1)) return answer_rewritten(leaf, "is not the one that stands there");
   }
-  QUORATE_TRY(Query insert, database_.query("INSERT INTO spent (hiding) VALUES (?1)"));
-  return insert.bind(1, hiding).run();
+  QUORATE_TRY(Query answers, database_.query("SELECT leaf FROM answer"));
+  for (;;) {
+    QUORATE_TRY(const bool has_row, answers.step());
+    if (!has_row) return Done{};
+    const auto leaf = static_cast<std::uint64_t>(answers.integer(0));
+    if (leaf >= size) return answer_rewritten(leaf, "names no leaf");
+    QUORATE_TRY(const Bytes stands, record_of(leaf));
+    const auto decoded = record::decode(stands);
+    const auto* verdict = decoded ? std::get_if<record::Verdict>(&decoded->body) : nullptr;
+    if (verdict == nullptr) return answer_rewritten(leaf, "is not the one that stands there");
+    QUORATE_TRY(const auto leaves, leaves_of(verdict->not_after, verdict->request_id));
+    if (!std::binary_search(leaves.begin(), leaves.end(), leaf))
+      return answer_rewritten(leaf, "is not found by the request that stands there");
+  }
 }
 
 }  // namespace quorate::store

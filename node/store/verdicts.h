@@ -1,17 +1,27 @@
-// What a node decided, with what only it may know beside: which policy it was decided under, and
-// the texts behind the veils. And what it may never do twice: give one serial to two requests,
-// spend one commitment twice.
+// What a node must know of a request that comes again, beside the records in its ledger. And what it
+// may never do twice: spend one commitment, give one serial to two requests (serials.h).
+//
+// The rows lie in order of time, so that those of a batch share a page, and what is over is one range
+// to delete. Whoever judges a request has its `not_after`, which stands in front of its key:
+//
+//   asked        not_after, the first 8 bytes of the request id, leaf
+//   answer       by leaf: who asked, under which policy file and lists, the evidence that it lists
+//   spent_nonce  the second at which the pair was made, its hiding commitment
+//
+// Nothing here tells whether the node wrote a row: node/verdicts does. The tables `verdict`, `listed`
+// and `spent` are those of layouts 2 and 3. They are only emptied here; node/migration fills them.
+// What writes does so inside a transaction of the caller's.
 
 #pragma once
 
-#include <map>
+#include <functional>
 #include <optional>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "node/store/serials.h"
 #include "platform/sqlite/database.h"
 #include "proto/layout/labelled.h"
 
@@ -19,86 +29,82 @@ namespace quorate::store {
 
 using layout::Hash;
 
-struct VerdictRow {
-  Hash request_id{};
-  std::string person;         // who asked: another person's request has a verdict of its own
-  std::uint8_t decision = 0;  // as in the record
-  std::uint16_t code = 0;
-  Hash profile{};
-  std::uint64_t revocation = 0;
-  Hash policy_file{};  // SHA-256 of the file that the node's policy was read from
-  Bytes record;
-  ByteArray<64> signature{};
-  ByteArray<16> reason_salt{};
-  std::uint64_t leaf = 0;  // the record's place in the ledger
+// Beside those of serials.h, in every layout.
+inline constexpr const char* tables_of_verdicts = R"(
+CREATE TABLE asked (
+  not_after INTEGER, request INTEGER, leaf INTEGER,
+  PRIMARY KEY (not_after, request, leaf)) STRICT, WITHOUT ROWID;
+CREATE TABLE answer (
+  leaf INTEGER PRIMARY KEY, person TEXT NOT NULL, policy_file BLOB NOT NULL, lists BLOB NOT NULL,
+  stands_until INTEGER NOT NULL, reason_salt BLOB NOT NULL, listed BLOB NOT NULL,
+  proof BLOB NOT NULL) STRICT;
+CREATE TABLE spent_nonce (
+  made INTEGER, hiding BLOB, PRIMARY KEY (made, hiding)) STRICT, WITHOUT ROWID;
+CREATE TABLE pruned (number INTEGER PRIMARY KEY CHECK (number = 1), leaf INTEGER NOT NULL) STRICT;
+)";
 
-  // Of approvals, which are used again: under which revocation lists, until when (unix seconds),
-  // and the node's own word for all of this row, so that nobody adds one who only has the file.
+// All columns but the leaf.
+struct AnswerRow {
+  std::string person;  // who asked: another person's request has a verdict of its own
+  Hash policy_file{};  // SHA-256 of the file that the node's policy was read from
+  // Of approvals, which are used again: under which revocation lists, and until when (unix seconds).
   Hash lists{};
   std::uint64_t stands_until = 0;
-  ByteArray<64> vouched{};
-};
-
-// A piece of evidence that a pending or approving verdict lists; for a token, which is not judged
-// for its time again, with the node's own word.
-struct ListedEvidence {
-  Hash id{};
-  ByteArray<64> vouched{};
-};
-
-// What a veil in a record covers. Erasable: no row refers to it. Where the record has the text's own
-// hash, that stands in the place of the veil, and the salt is zeros.
-struct VeiledText {
-  Hash veil{};
-  ByteArray<16> salt{};
-  Bytes text;
+  ByteArray<16> reason_salt{};
+  Bytes listed;  // the evidence of a pending or approving verdict
+  Bytes proof;   // that this node wrote all of that for the leaf's record
 };
 
 class Verdicts {
  public:
-  explicit Verdicts(Database& database) : database_(database) {}
+  // How long rows outlast their request or pair.
+  static constexpr std::uint64_t kept_s = 86'400;
 
-  // The newest verdict of this very outcome: each is written once, but for pending ones, which are
-  // written again when they list evidence that none before them listed.
-  [[nodiscard]] Result<std::optional<VerdictRow>> same(const VerdictRow& row);
-  // The newest approval of this request, person and profile, under any revocation list.
-  [[nodiscard]] Result<std::optional<VerdictRow>> same_approval(const VerdictRow& row);
-  // The newest approval that this person's request has under this very policy file and these lists.
-  [[nodiscard]] Result<std::optional<VerdictRow>> stored_approval(const Hash& request_id,
-                                                                  const std::string& person,
-                                                                  const Hash& policy_file,
-                                                                  const Hash& lists);
-  // Whether it has one under any.
-  [[nodiscard]] Result<bool> was_approved(const Hash& request_id, const std::string& person);
-  // The evidence that the pending and approving verdicts of a request list, by ids of the caller's.
-  [[nodiscard]] Result<std::map<Hash, ByteArray<64>>> listed(const Hash& request_id);
-  // What these veils cover, where it was not erased; in their order.
-  [[nodiscard]] Result<std::vector<VeiledText>> texts(std::span<const Hash> veils);
-  // All below inside a transaction of the caller's.
-  [[nodiscard]] Status put(const VerdictRow& row, const std::vector<VeiledText>& texts);
-  [[nodiscard]] Status keep_texts(const std::vector<VeiledText>& texts);
-  // The same verdict came out under a changed policy file, or other lists: what is beside the
-  // record is as in `row` now.
-  [[nodiscard]] Status renew(const VerdictRow& row);
-  [[nodiscard]] Status list(const Hash& request_id, std::span<const ListedEvidence> evidence);
+  explicit Verdicts(Database& database) : database_(database), serials_(database) {}
 
-  // Whether there was a text.
-  [[nodiscard]] Result<bool> erase_text(const Hash& veil);
-  // The stored answers whose record is this leaf: how many there were.
+  Serials& serials() { return serials_; }
+
+  // The leaves of this request's verdicts, the oldest first. One may be of another request whose id
+  // begins alike.
+  [[nodiscard]] Result<std::vector<std::uint64_t>> leaves_of(std::uint64_t not_after,
+                                                             const Hash& request_id);
+  // Of one of those. Fails with `ledger_rewritten` where it is missing, or a column has a size that the
+  // node never writes.
+  [[nodiscard]] Result<AnswerRow> answer(std::uint64_t leaf);
+
+  [[nodiscard]] Status put(std::uint64_t not_after, const Hash& request_id, std::uint64_t leaf,
+                           const AnswerRow& row);
+  // Writes over the answer of a leaf that was put().
+  [[nodiscard]] Status renew(std::uint64_t leaf, const AnswerRow& row);
+
+  // `made_s` is what the pool noted with the pair. Fails with `nonce_spent` where the commitment was
+  // written before: a machine resumed from an image of its memory, whose disk did not go back with it.
+  [[nodiscard]] Status spend(std::uint64_t made_s, const ByteArray<32>& hiding);
+
+  // Deletes about `most_rows` of what is over by the horizon, serials too, and of what stands in the
+  // tables of older layouts. True: more may be left. Writes nothing where nothing is due. Only after
+  // the migration.
+  [[nodiscard]] Result<bool> prune(std::uint64_t horizon_s, std::size_t most_rows);
+  // Whether this leaf had a stored answer, in any layout: 1 or 0.
   [[nodiscard]] Result<std::size_t> erase_of_leaf(std::uint64_t leaf);
 
-  // Which request has this serial under this root, if any.
-  [[nodiscard]] Result<std::optional<Hash>> holder_of_serial(const ByteArray<32>& root_id,
-                                                             std::uint64_t serial);
-  [[nodiscard]] Status take_serial(const ByteArray<32>& root_id, std::uint64_t serial,
-                                   const Hash& request_id);
-
-  // Fails with `nonce_spent` where the commitment was written before: a machine resumed from an
-  // image of its memory, whose disk did not go back with it.
-  [[nodiscard]] Status spend(const ByteArray<32>& hiding);
+  // The highest leaf that a stored answer names, or a pruned one named: the ledger is longer.
+  [[nodiscard]] Result<std::optional<std::uint64_t>> highest_leaf();
+  // For `ledger verify`, which has no key: each stored answer is that of a verdict among the first
+  // `size` leaves, and is found by its request. `record_of` gives the record in a leaf. Fails with
+  // `ledger_rewritten`, `io`, and as `record_of` does.
+  using RecordOf = std::function<Result<Bytes>(std::uint64_t leaf)>;
+  [[nodiscard]] Status check_all(std::uint64_t size, const RecordOf& record_of);
 
  private:
+  // These two say how many rows they deleted.
+  [[nodiscard]] Result<std::size_t> prune_answers(std::uint64_t before_s, std::size_t most);
+  [[nodiscard]] Result<std::size_t> prune_nonces(std::uint64_t before_s, std::size_t most);
+  [[nodiscard]] Result<bool> prune_old_tables(std::size_t most);  // as prune()
+  [[nodiscard]] Status note_pruned(std::int64_t leaf);
+
   Database& database_;
+  Serials serials_;
 };
 
 }  // namespace quorate::store

@@ -172,8 +172,8 @@ Result<std::optional<NewestList>> HeldTrust::counting_list() {
 }
 
 Result<std::uint64_t> HeldTrust::revocation() {
-  QUORATE_TRY(const std::optional<NewestList> list, counting_list());
-  return list ? list->number : 0;
+  QUORATE_TRY(const Summary* const known, summary());
+  return known->counting ? known->counting->number : 0;
 }
 
 Result<References> HeldTrust::references() {
@@ -193,8 +193,8 @@ Result<References> HeldTrust::references() {
 }
 
 Result<bool> HeldTrust::list_is_stale(std::uint64_t now_s) {
-  QUORATE_TRY(const std::optional<NewestList> list, counting_list());
-  return list && now_s >= list->next_update;
+  QUORATE_TRY(const Summary* const known, summary());
+  return known->counting && now_s >= known->counting->next_update;
 }
 
 Result<bool> HeldTrust::is_revoked(RevocationType type, std::string_view value) {
@@ -228,6 +228,8 @@ Result<BundleState> HeldTrust::bundle_state() {
 
 Status HeldTrust::check_revoked(const Statement& statement,
                                 const statement::RequestId& request_id) {
+  QUORATE_TRY(const Hash lists, heeded());
+  if (lists == Hash{}) return Done{};
   struct Mentioned {
     RevocationType type;
     std::string value;

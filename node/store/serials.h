@@ -1,0 +1,93 @@
+// No serial serves two SSH certificates of one root.
+//
+// A serial that could be chosen stands in the table `serial` for ever, with its request. One that is
+// derived has a random place in any index, which would cost each verdict a page. So it is written to
+// `live`, in the order in which certificates end, and is looked up in memory, where it takes about
+// seven bytes. Memory is bounded: while it is full, derived serials go into `serial`, too.
+//
+// What writes does so inside a transaction of the caller's. What that rolls back was never there.
+
+#pragma once
+
+#include <array>
+#include <map>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "crypto/base/bytes.h"
+#include "crypto/base/result.h"
+#include "platform/sqlite/database.h"
+
+namespace quorate::store {
+
+inline constexpr const char* tables_of_serials = R"(
+CREATE TABLE live (
+  valid_before INTEGER, leaf INTEGER, root_id BLOB NOT NULL, serial INTEGER NOT NULL,
+  PRIMARY KEY (valid_before, leaf)) STRICT, WITHOUT ROWID;
+)";
+
+class Serials {
+ public:
+  using Id = ByteArray<32>;
+  // How long a row of `live` outlasts its certificate: longer than its request can come again.
+  static constexpr std::uint64_t kept_s = std::uint64_t{8} * 86'400;
+  static constexpr std::uint64_t first_derived = std::uint64_t{1} << 48;
+
+  explicit Serials(Database& database, std::size_t most_in_memory = 10'500'000)
+      : database_(database), most_in_memory_(most_in_memory) {}
+
+  // Reads `live`, which the first of the other calls would do otherwise.
+  [[nodiscard]] Status load();
+
+  struct Holder {
+    std::optional<Id> request_id;  // memory does not know it
+  };
+  [[nodiscard]] Result<std::optional<Holder>> holder(const Id& root_id, std::uint64_t serial);
+
+  struct Certificate {
+    Id root_id;
+    std::uint64_t serial;
+    std::uint64_t valid_before;
+  };
+  // For the approval of this request, in this leaf. A serial that is taken stays with its holder.
+  [[nodiscard]] Status take(const Certificate& certificate, const Id& request_id,
+                            std::uint64_t leaf);
+  [[nodiscard]] Status take_for_ever(const Id& root_id, std::uint64_t serial, const Id& request_id);
+
+  // Frees up to `most` of those that are over by the horizon, and says how many.
+  [[nodiscard]] Result<std::size_t> prune(std::uint64_t horizon_s, std::size_t most);
+
+ private:
+  // The two highest bytes of a serial choose a bucket, which holds the other six, sorted.
+  using Rest = ByteArray<6>;
+  using Bucket = std::vector<Rest>;
+  using Set = std::array<std::unique_ptr<std::array<Bucket, 256>>, 256>;
+
+  struct Row {
+    std::int64_t valid_before;
+    std::int64_t leaf;
+    Id root_id;
+    std::uint64_t serial;
+  };
+
+  Bucket& bucket_of(const Id& root_id, std::uint64_t serial);
+  bool is_live(const Id& root_id, std::uint64_t serial) const;
+  void set_live(const Row& row, bool is_there);
+  // Before every use of the memory.
+  [[nodiscard]] Status settle();
+
+  Database& database_;
+  std::size_t most_in_memory_;
+  bool is_loaded_ = false;
+  bool has_derived_for_ever_ = false;  // else no derived one is looked for in `serial`
+  std::map<Id, Set> live_;             // by root
+  std::size_t size_ = 0;
+  // Rows written or deleted in a transaction that is not known to be committed. After a roll-back only
+  // these are read again: clients can cause one, and reading all would take seconds.
+  std::vector<Row> unsure_;
+  std::uint64_t begun_ = 0;  // the database's counts at the last settle()
+  std::uint64_t rolled_back_ = 0;
+};
+
+}  // namespace quorate::store
