@@ -71,6 +71,8 @@ inline constexpr int exit_refused = 1;
 [[nodiscard]] Result<int> free_list(const Arguments& arguments);
 [[nodiscard]] Result<int> trust_list(const Arguments& arguments);
 [[nodiscard]] Result<int> forget_list(const Arguments& arguments);
+// ledger.cpp: the node must be stopped, and the HSM is needed.
+[[nodiscard]] Result<int> downgrade_database(const Arguments& arguments);
 // policy.cpp: these need neither the HSM nor the database, so the node may be running.
 [[nodiscard]] Result<int> check_policy(const Arguments& arguments);
 [[nodiscard]] Result<int> explain_policy(const Arguments& arguments);

@@ -6,9 +6,12 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
+#include "crypto/base/system_entropy.h"
 #include "node/commands/commands.h"
+#include "node/custody/pkcs11/softhsm.h"
 #include "node/ledger/erasure.h"
 #include "node/ledger/ledger.h"
+#include "node/migration/migration.h"
 #include "node/program/clocks.h"
 #include "node/program/keys.h"
 #include "node/program/system.h"
@@ -112,6 +115,40 @@ Result<int> erase_ledger(const Arguments& arguments) {
                     static_cast<unsigned long long>(erased.records), arguments.before.c_str(),
                     static_cast<unsigned long long>(erased.texts),
                     static_cast<unsigned long long>(erased.verdicts));
+  return 0;
+}
+
+Result<int> downgrade_database(const Arguments& arguments) {
+  const fs::path directory = arguments.directory;
+  QUORATE_TRY(const config::NodeConfig config, read_config(directory));
+  QUORATE_TRY(const Opened opened, open_directory(directory));
+  store::Store& store = *opened.store;
+  QUORATE_TRY(const std::int64_t before, store.layout_number());
+  std::uint64_t verdicts = 0;
+  if (before == store::Store::newest_layout) {
+    custody::pkcs11::use_softhsm_configuration(directory);
+    QUORATE_TRY(const auto backend, open_backend(directory, config.custody, store, {}));
+    SystemEntropy entropy;
+    custody::Custody custody(*backend, entropy);
+    QUORATE_TRY(const Keys keys, open_keys(custody, store));
+    QUORATE_TRY(const auto ledger,
+                ledger::Ledger::open(store.database(), opened.origin, keys.identity.public_key()));
+    QUORATE_TRY(verdicts, migration::downgrade(store, *ledger, keys.identity, Reporter()));
+  }
+  QUORATE_TRY(const std::int64_t now, store.layout_number());
+  if (arguments.as_json) {
+    const json said{{"result", now == before ? "unchanged" : "downgraded"},
+                    {"layout", now},
+                    {"verdicts", verdicts}};
+    (void)std::puts(said.dump().c_str());
+  } else if (now == before) {
+    std::cout << "the database of " << opened.origin << " has layout " << now
+              << " already; nothing was changed\n";
+  } else {
+    std::cout << "the database of " << opened.origin << " has layout " << now << " again, with "
+              << verdicts << " stored answers\n"
+              << "Start the older release now: `run` of this one would migrate it again.\n";
+  }
   return 0;
 }
 

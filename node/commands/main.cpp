@@ -160,6 +160,20 @@ void add_ledger(CLI::App& app, Commands& all) {
       "Example:\n  quorate-node ledger erase /var/lib/quorate/alpha --before 2026-01-01");
 }
 
+void add_database(CLI::App& app, Commands& all) {
+  CLI::App* database = add_group(app, "database", "Prepare a stopped node for an older release");
+  CLI::App* downgrade =
+      all.add(database, "downgrade", "Write the database in the layout that older releases read",
+              of_stopped, as_owner<quorate::node::downgrade_database>);
+  all.add_json(downgrade);
+  downgrade->footer(
+      "`run` migrates the database, and older releases refuse it from then on. This is the only "
+      "way "
+      "back: never restore a copy. It needs the HSM, and changes all or nothing. It refuses once "
+      "the archive has a segment.\n"
+      "Example:\n  quorate-node database downgrade /var/lib/quorate/alpha");
+}
+
 void add_trust(CLI::App& app, Commands& all) {
   CLI::App* bundle =
       add_group(app, "bundle", "Recover from a failed trust bundle, or choose the first one");
@@ -249,7 +263,7 @@ void add_policy(CLI::App& app, Commands& all) {
 
 // A command with --json prints its errors as JSON too.
 int report_failure(const CLI::App& app, const Error& error, bool as_json) {
-  const bool is_ledger = app.got_subcommand("ledger");
+  const bool is_ledger = app.got_subcommand("ledger") || app.got_subcommand("database");
   const bool is_rewritten = is_ledger && error.code == Code::ledger_rewritten;
   if (as_json && !app.got_subcommand("custody")) {
     const nlohmann::json failure{{"result", is_rewritten ? "rewritten" : "failed"},
@@ -278,6 +292,7 @@ int quorate_node(int argc, char** argv) {
   add_operator_commands(app, all);
   add_custody(app, all);
   add_ledger(app, all);
+  add_database(app, all);
   add_trust(app, all);
   add_list(app, all);
   add_policy(app, all);
