@@ -206,8 +206,10 @@ PublicKey PublicKey::of_rsa_root(ByteView modulus) {
 
 std::string PublicKey::line(std::string_view comment) const { return to_line(blob_, comment); }
 
-std::string PublicKey::fingerprint() const {
-  return "SHA256:" + to_base64_unpadded(layout::sha256({blob_}));
+std::string PublicKey::fingerprint() const { return fingerprint_of_blob(blob_); }
+
+std::string PublicKey::fingerprint_of_blob(ByteView blob) {
+  return "SHA256:" + to_base64_unpadded(layout::sha256({blob}));
 }
 
 std::optional<ByteArray<32>> PublicKey::ed25519_point() const {

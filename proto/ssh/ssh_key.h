@@ -54,6 +54,8 @@ class PublicKey {
   const Bytes& blob() const { return blob_; }
   std::string line(std::string_view comment) const;
   std::string fingerprint() const;  // "SHA256:" and 43 characters, as ssh-keygen -l shows it
+  // The same without parse(), whose test of the key takes far longer than the hash.
+  static std::string fingerprint_of_blob(ByteView blob);
   // The 32 bytes of a plain Ed25519 key (which is a root's id); FIDO keys have none.
   std::optional<ByteArray<32>> ed25519_point() const;
   // What a FIDO key was made for, "ssh:" and what follows; empty for other kinds.
