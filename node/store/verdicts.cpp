@@ -147,11 +147,19 @@ Result<std::size_t> Verdicts::prune_answers(std::uint64_t before_s, std::size_t 
 }
 
 Result<std::size_t> Verdicts::prune_nonces(std::uint64_t before_s, std::size_t most) {
+  QUORATE_TRY(Query due, database_.query("SELECT made, hiding FROM spent_nonce WHERE made < ?1"
+                                         " ORDER BY made, hiding LIMIT ?2"));
+  due.bind(1, as_time(before_s)).bind(2, as_time(most));
+  using Key = std::pair<std::int64_t, Bytes>;
+  const auto read = [](const Query& row) -> Result<Key> {
+    return Key(row.integer(0), row.blob(1));
+  };
+  QUORATE_TRY(const std::vector<Key> keys, read_rows<Key>(due, read));
+  if (keys.empty()) return std::size_t{0};
   QUORATE_TRY(Query query,
-              database_.query("DELETE FROM spent_nonce WHERE (made, hiding) IN (SELECT made, hiding"
-                              " FROM spent_nonce WHERE made < ?1 ORDER BY made, hiding LIMIT ?2)"));
-  QUORATE_CHECK(query.bind(1, as_time(before_s)).bind(2, as_time(most)).run());
-  return static_cast<std::size_t>(database_.changes());
+              database_.query("DELETE FROM spent_nonce WHERE (made, hiding) <= (?1, ?2)"));
+  QUORATE_CHECK(query.bind(1, keys.back().first).bind(2, keys.back().second).run());
+  return keys.size();
 }
 
 // The migration has copied what is needed. No pair outlives the process that made it.

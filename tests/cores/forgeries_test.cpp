@@ -13,43 +13,79 @@ class Forgeries : public ::testing::Test {
     auto made = world_.create_root("releases", "file");
     ASSERT_TRUE(made);
     releases_ = std::move(made);
+    files_ = world_.create_root("files", "file");
+    ASSERT_TRUE(files_);
     request_ = world_.request_for(world_.file_statement(*releases_), world_.requester);
     ASSERT_EQ(code_of(ask()), Code::approval_missing);
   }
   node::Answer ask() { return world_.sign_with(0, *releases_, request_); }
-  void edit(const char* sql) {
-    ASSERT_TRUE(world_.hosts[0]->store().database().run(sql).has_value());
+  void edit(const std::string& sql) {
+    ASSERT_TRUE(world_.hosts[0]->store().database().run(sql.c_str()).has_value());
+  }
+  // Its verdict is the last leaf.
+  Bytes approved_request() {
+    Bytes allowed = world_.request_for(world_.file_statement(*files_), world_.requester);
+    EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(world_.sign_with(0, *files_, allowed)));
+    return allowed;
+  }
+  static void expect_nothing_signed(const node::Answer& answer) {
+    ASSERT_EQ(code_of(answer), Code::ledger_unavailable);
+    EXPECT_TRUE(std::get<node::Refused>(answer).verdict.empty());
   }
 
   QuorumFixture world_;
   std::optional<ceremony::EpochRecord> releases_;
+  std::optional<ceremony::EpochRecord> files_;
   Bytes request_;
 };
 
 TEST_F(Forgeries, PendingVerdictTurnedIntoAnApproval) {
-  edit("UPDATE verdict SET decision = 1, code = 0, stands_until = 9000000000");
-  EXPECT_EQ(code_of(ask()), Code::ledger_unavailable);
-}
-
-TEST_F(Forgeries, ApprovalMovedToAnotherRequest) {
-  auto files = world_.create_root("files", "file");
-  ASSERT_TRUE(files);
-  const Bytes allowed = world_.request_for(world_.file_statement(*files), world_.requester);
-  ASSERT_TRUE(std::holds_alternative<node::PartialAnswer>(world_.sign_with(0, *files, allowed)));
-  // The request that waits gets the approval of the one that needed nobody.
+  // The node's own approval of another request takes the place of the record and of the row.
+  approved_request();
   edit(
-      "UPDATE verdict SET request_id = (SELECT request_id FROM verdict WHERE decision = 3)"
-      " WHERE decision = 1");
-  EXPECT_EQ(code_of(ask()), Code::ledger_unavailable);
+      "UPDATE leaf SET data = (SELECT data FROM leaf ORDER BY number DESC LIMIT 1)"
+      " WHERE number = (SELECT min(leaf) FROM answer)");
+  edit(
+      "REPLACE INTO answer SELECT (SELECT min(leaf) FROM answer), person, policy_file, lists,"
+      " stands_until, reason_salt, listed, proof FROM answer ORDER BY leaf DESC LIMIT 1");
+  expect_nothing_signed(ask());
 }
 
-TEST_F(Forgeries, ApprovalKeptAliveBeyondItsTime) {
-  auto files = world_.create_root("files", "file");
-  ASSERT_TRUE(files);
-  const Bytes allowed = world_.request_for(world_.file_statement(*files), world_.requester);
-  ASSERT_TRUE(std::holds_alternative<node::PartialAnswer>(world_.sign_with(0, *files, allowed)));
-  edit("UPDATE verdict SET stands_until = 9000000000 WHERE decision = 1");
-  EXPECT_EQ(code_of(world_.sign_with(0, *files, allowed)), Code::ledger_unavailable);
+TEST_F(Forgeries, ApprovalMovedToAnotherRequestIsNotTakenForIt) {
+  approved_request();
+  edit("UPDATE OR IGNORE asked SET leaf = (SELECT max(leaf) FROM answer)");
+  EXPECT_EQ(code_of(ask()), Code::approval_missing);
+}
+
+TEST_F(Forgeries, AnyEditedColumnOfAnAnswerYieldsNoSignature) {
+  for (const std::string change :
+       {"leaf = leaf + 1000", "person = 'carol'", "policy_file = zeroblob(32)", "policy_file = x''",
+        "lists = policy_file", "stands_until = 9000000000", "reason_salt = substr(proof, 1, 16)",
+        "listed = x''", "listed = CAST(substr(listed, 1, 32) || x'01' AS BLOB)",
+        "proof = zeroblob(32)", "proof = x''", "listed = x'', proof = zeroblob(128)"}) {
+    SCOPED_TRACE(change);
+    const Bytes allowed = approved_request();
+    edit("UPDATE answer SET " + change + " WHERE leaf = (SELECT max(number) FROM leaf)");
+    expect_nothing_signed(world_.sign_with(0, *files_, allowed));
+  }
+}
+
+TEST_F(Forgeries, AnEditedLeafYieldsNoSignature) {
+  std::vector<std::pair<Bytes, std::uint64_t>> approved;
+  for (int i = 0; i < 3; ++i) {
+    Bytes allowed = approved_request();
+    approved.emplace_back(std::move(allowed), world_.hosts[0]->records() - 1);
+  }
+  // In the record the time and the request id; then the salt, which no MAC covers.
+  for (const int place : {57, 80, 1}) {
+    SCOPED_TRACE(place);
+    const auto [allowed, leaf] = approved.back();
+    approved.pop_back();
+    edit("UPDATE leaf SET data = CAST(substr(data, 1, " + std::to_string(place - 1) +
+         ") || x'ffee' || substr(data, " + std::to_string(place + 2) +
+         ") AS BLOB) WHERE number = " + std::to_string(leaf));
+    expect_nothing_signed(world_.sign_with(0, *files_, allowed));
+  }
 }
 
 TEST_F(Forgeries, ClientThatBringsNobodysEvidenceIsHeldOff) {

@@ -52,7 +52,7 @@ set_tests_properties(lifecycle_health_test PROPERTIES LABELS "end_to_end;heavy")
 # Earlier releases beside this one. Without their programs, in $QUORATE_SHARED/compat, these are skipped.
 foreach(commit ea80cfe 607dda6)
   foreach(custody file pkcs11)
-    foreach(test upgrade upgrade_x509)
+    foreach(test upgrade upgrade_database upgrade_x509)
       set(name lifecycle_${test}_${commit}_${custody}_test)
       add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}_test.py
         ${PROJECT_BINARY_DIR}/bin ${commit} ${custody})

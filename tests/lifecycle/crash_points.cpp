@@ -1,7 +1,8 @@
 // Preloaded into a node or a leader, this kills it at the crash point whose number is in
 // $QUORATE_TEST_CRASH_AT, counted from 1. There is one before and one after each durable write of a
 // ceremony: a node's transaction, a key that its SoftHSM makes or destroys, a sync of the leader's.
-// What signing writes meanwhile is not counted, so the numbers are the same under any load.
+// What signing writes meanwhile is not counted, so the numbers are the same under any load. A migration
+// and a downgrade have one before and one after their transaction, too.
 //
 // With $QUORATE_TEST_CRASH_WIDELY there are more: around a node's transaction that takes a revocation
 // list or ends a hand-over, and before all that the leader sends, since it writes nothing of either.
@@ -51,7 +52,8 @@ bool is_front_end() { return std::string_view(program_invocation_short_name) == 
 
 bool is_counted_write(std::string_view sql) {
   if (is_front_end()) return sql.starts_with("INSERT");
-  if (sql.starts_with("INSERT INTO ceremony")) return true;
+  if (sql.starts_with("INSERT INTO ceremony") || sql.starts_with("PRAGMA user_version = "))
+    return true;
   return crashes_widely() &&
          (sql.starts_with("INSERT INTO holding_list ") || sql.starts_with("UPDATE handover"));
 }

@@ -252,6 +252,8 @@ class Chains(Case):
 class EarlierRelease(Case):
     def test_a_root_that_it_imported_gets_its_certificate_and_its_programs_go_on(self):
         q.kill(*q.names())
+        for name in q.names():
+            q.run(f"quorate-node database downgrade {q.node(name)}")
         q.start(*q.names(), programs=old)
         # That release's reader of key files is not among its stored programs.
         sh(f"ln -s {q.programs}/../libexec .")

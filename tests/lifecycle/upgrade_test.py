@@ -25,11 +25,17 @@ def keep_signing(quorum, program, home, is_over):
     return count
 
 
+def downgrade(quorum, name):
+    quorum.run(f"quorate-node database downgrade q/nodes/{name}")
+
+
 def upgrade_node(quorum, old, name):
     if speaks_only_first_protocol(COMMIT):
         assert "older release" in quorum.run("quorate root refresh files", exit=3).stderr
     for turn, programs in enumerate((None, old, None)):  # the operator may go back, and forward again
         quorum.kill(name)
+        if programs:
+            downgrade(quorum, name)
         quorum.start(name, programs=programs)
         quorum.create(f"by-new-{name}-{turn}", 2, EVERYBODY)
     quorum.run(f"{old}/quorate root create old-{name} --purpose file --algorithm ed25519 --threshold 2 --members {EVERYBODY}")
@@ -64,6 +70,7 @@ def refresh_leaves_old_release_behind(quorum, old, key):
     quorum.run("rm old/roots/files")
     quorum.signs("files", key, "--home old", old / "quorate")
     quorum.kill("alpha")
+    downgrade(quorum, "alpha")
     assert "layout 3" in quorum.run(f"{old}/quorate-node run q/nodes/alpha", exit=2).stderr
     quorum.start("alpha")
 
@@ -72,6 +79,7 @@ def old_release_follows_refreshes(quorum, old, key):
     old_client_uses_imported_root(quorum, old)
     quorum.run("quorate root refresh files")
     quorum.kill("alpha")
+    downgrade(quorum, "alpha")
     quorum.start("alpha", programs=old)  # with a share that the new release stored
     quorum.signs("files", key, "--home old --nodes alpha,bravo", old / "quorate")
     for leader in ("quorate", f"{old}/quorate"):

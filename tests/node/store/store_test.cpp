@@ -34,15 +34,6 @@ class StoreTest : public ::testing::Test {
     row.receive_keys = {6};
     return row;
   }
-  static VerdictRow verdict(std::uint8_t id) {
-    VerdictRow row;
-    row.request_id.fill(id);
-    row.person = "alice";
-    row.decision = 1;
-    row.policy_file.fill(7);
-    row.record = {1, 2};
-    return row;
-  }
   void commit(const std::function<Status()>& work) {
     auto transaction = store_->begin();
     ASSERT_TRUE(transaction.has_value());
@@ -132,39 +123,24 @@ TEST_F(StoreTest, CountsOpenCeremoniesOnly) {
   EXPECT_EQ(open.in_all, 2u);
 }
 
-TEST_F(StoreTest, CommitmentIsSpentOnceEvenAfterARestart) {
-  const ByteArray<32> hiding{1, 2, 3};
-  commit([&] { return store_->verdicts().spend(hiding); });
+TEST_F(StoreTest, TheLayoutIsNeverLoweredButByTheWayBack) {
+  EXPECT_EQ(store_->layout_number().value(), 2);
+  commit([&] { return store_->enter_newest_layout(); });
+  commit([&] { return store_->leave_newest_layout(); });
+  EXPECT_EQ(store_->layout_number().value(), 2);
+  commit([&] { return store_->enter_newest_layout(); });
+  commit([&] { return store_->bar_older_releases(); });
   reopen();
-  const Status again = store_->verdicts().spend(hiding);
-  ASSERT_FALSE(again.has_value());
-  EXPECT_EQ(again.error().code, Code::nonce_spent);
+  EXPECT_EQ(store_->layout_number().value(), 4);
+  commit([&] { return store_->leave_newest_layout(); });
+  EXPECT_EQ(store_->layout_number().value(), 3);
 }
 
-TEST_F(StoreTest, SerialBelongsToTheFirstRequest) {
-  const ByteArray<32> root{1};
-  const layout::Hash first{1};
-  const layout::Hash second{2};
-  constexpr std::uint64_t serial = 0xffff'ffff'ffff'fffe;  // above what SQLite's integers hold
-  commit([&] { return store_->verdicts().take_serial(root, serial, first); });
-  commit([&] { return store_->verdicts().take_serial(root, serial, second); });
-  EXPECT_EQ(store_->verdicts().holder_of_serial(root, serial).value(), first);
-  EXPECT_FALSE(store_->verdicts().holder_of_serial(root, serial - 1).value().has_value());
-}
-
-TEST_F(StoreTest, VerdictIsFoundAgainForTheSamePersonAndOutcomeOnly) {
-  const VerdictRow row = verdict(1);
-  commit([&] { return store_->verdicts().put(row, {}); });
-  EXPECT_TRUE(store_->verdicts().same(row).value().has_value());
-  VerdictRow other = row;
-  other.person = "mallory";
-  EXPECT_FALSE(store_->verdicts().same(other).value().has_value());
-  other = row;
-  other.revocation = 1;
-  EXPECT_FALSE(store_->verdicts().same(other).value().has_value());
-  other = row;
-  other.code = 300;
-  EXPECT_FALSE(store_->verdicts().same(other).value().has_value());
+TEST_F(StoreTest, OneThatBarredTheOldestReleasesStillDoesAfterTheWayBack) {
+  commit([&] { return store_->bar_older_releases(); });
+  commit([&] { return store_->enter_newest_layout(); });
+  commit([&] { return store_->leave_newest_layout(); });
+  EXPECT_EQ(store_->layout_number().value(), 3);
 }
 
 TEST(Database, FullDiskFailsTheTransactionAndLosesNothing) {
