@@ -3,34 +3,42 @@
 namespace quorate::node {
 
 bool Attempts::count(ByteView key, std::size_t limit, std::uint64_t now_ms, std::size_t amount) {
-  Bytes name(key.begin(), key.end());
-  Recent& recent = recent_[name];
-  by_latest_.erase({recent.latest_ms(), name});
-  while (!recent.all.empty() && recent.all.front().time_ms + window_ms_ <= now_ms) {
-    recent.sum -= recent.all.front().amount;
-    recent.all.pop_front();
+  if (amount > limit) return false;
+  const Place* const known = by_key_.find(text_of(key));
+  const Place recent = known != nullptr ? *known : remember(key);
+  std::vector<Counted>& all = recent->all;
+  while (recent->over < all.size() && all[recent->over].time_ms + window_ms_ <= now_ms)
+    recent->sum -= all[recent->over++].amount;
+  if (recent->sum + amount > limit) return false;
+  if (2 * recent->over > all.size()) {
+    all.erase(all.begin(), all.begin() + static_cast<std::ptrdiff_t>(recent->over));
+    recent->over = 0;
   }
-  const bool may = recent.sum + amount <= limit;
-  if (may) {
-    recent.all.push_back({now_ms, amount});
-    recent.sum += amount;
-  }
-  by_latest_.emplace(recent.latest_ms(), std::move(name));
-  if (recent_.size() > most_keys_) {
-    recent_.erase(by_latest_.begin()->second);
-    by_latest_.erase(by_latest_.begin());
-  }
-  return may;
+  all.push_back({now_ms, amount});
+  recent->sum += amount;
+  by_latest_.splice(by_latest_.end(), by_latest_, recent);
+  return true;
 }
 
 bool Attempts::is_full(ByteView key, std::size_t limit, std::uint64_t now_ms) const {
-  const auto found = recent_.find(Bytes(key.begin(), key.end()));
-  if (found == recent_.end()) return false;
-  std::size_t sum = 0;
-  for (const Counted& one : found->second.all) {
-    if (one.time_ms + window_ms_ > now_ms) sum += one.amount;
-  }
+  const Place* const known = by_key_.find(text_of(key));
+  if (known == nullptr) return false;
+  const Recent& recent = **known;
+  std::size_t sum = recent.sum;
+  for (std::size_t i = recent.over;
+       i < recent.all.size() && recent.all[i].time_ms + window_ms_ <= now_ms; ++i)
+    sum -= recent.all[i].amount;
   return sum >= limit;
+}
+
+Attempts::Place Attempts::remember(ByteView key) {
+  if (!by_latest_.empty() && by_latest_.size() >= most_keys_) {
+    by_key_.erase(by_latest_.front().key);
+    by_latest_.pop_front();
+  }
+  const Place place = by_latest_.insert(by_latest_.end(), Recent{std::string(text_of(key))});
+  by_key_.add(place->key, place);
+  return place;
 }
 
 }  // namespace quorate::node

@@ -4,11 +4,11 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
-#include <map>
-#include <set>
+#include <list>
+#include <string>
 
 #include "crypto/base/bytes.h"
+#include "crypto/base/hash_table.h"
 
 namespace quorate::node {
 
@@ -18,6 +18,11 @@ class Attempts {
   // forgotten.
   Attempts(std::uint64_t window_ms, std::size_t most_keys)
       : window_ms_(window_ms), most_keys_(most_keys) {}
+  Attempts(const Attempts&) = delete;
+  Attempts& operator=(const Attempts&) = delete;
+  Attempts(Attempts&&) = default;
+  Attempts& operator=(Attempts&&) = default;
+  ~Attempts() = default;
 
   // Whether `limit` were counted within the window.
   [[nodiscard]] bool is_full(ByteView key, std::size_t limit, std::uint64_t now_ms) const;
@@ -33,16 +38,19 @@ class Attempts {
     std::size_t amount;
   };
   struct Recent {
-    std::deque<Counted> all;
-    std::size_t sum = 0;
-
-    std::uint64_t latest_ms() const { return all.empty() ? 0 : all.back().time_ms; }
+    std::string key;
+    std::vector<Counted> all{};  // the oldest first
+    std::size_t over = 0;        // how many of them have left the window
+    std::size_t sum = 0;         // of the others
   };
+  using Place = std::list<Recent>::iterator;
+
+  Place remember(ByteView key);
 
   std::uint64_t window_ms_;
   std::size_t most_keys_;
-  std::map<Bytes, Recent> recent_;
-  std::set<std::pair<std::uint64_t, Bytes>> by_latest_;
+  std::list<Recent> by_latest_;                // whoever was quiet longest comes first
+  HashTable<std::string_view, Place> by_key_;  // the keys lie in the list
 };
 
 }  // namespace quorate::node

@@ -11,7 +11,9 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
+#include "crypto/base/hash_table.h"
 #include "crypto/base/plant.h"
+#include "crypto/base/system_entropy.h"
 #include "node/commands/commands.h"
 #include "node/commands/init_command.h"
 #include "node/commands/operator_options.h"
@@ -328,6 +330,8 @@ int main(int argc, char** argv) {
     complain("can't initialize libsodium");
     return exit_internal;
   }
+  quorate::SystemEntropy entropy;
+  quorate::draw_key_of_hash_tables(entropy);
   // Before anything secret is read, and whatever the command is.
   if (const auto locked = quorate::custody::lock_down_process(); !locked) {
     complain(locked.error().message.c_str());
