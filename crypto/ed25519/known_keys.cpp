@@ -1,31 +1,89 @@
 #include "crypto/ed25519/known_keys.h"
 
-#include <map>
-#include <string>
+#include <algorithm>
+
+#include "crypto/base/hash_table.h"
 
 namespace quorate::ed25519 {
 
 namespace {
 
-// At most 8 MiB a thread. Beyond, all are forgotten: those in use are soon back.
-constexpr std::size_t most_known_keys = 256;
+// At most 36 MiB a thread, and only where so many keys come again and again.
+constexpr std::size_t most_known_keys = 4096;
+constexpr std::size_t most_large_tables = 128;
 // A table costs what it saves in so many verifications.
-constexpr unsigned uses_before_table = 4;
+constexpr unsigned uses_before_small_table = 3;
+constexpr unsigned uses_before_large_table = 63;
 
 struct KnownKey {
   vartime::Decoded negative;
-  unsigned uses = 0;
+  unsigned uses = 0;  // of late; counted up to one more than a large table needs
+  bool has_large_table = false;
   std::shared_ptr<const vartime::Table> table{};
 };
 
-KnownKey* known_key(const vartime::Encoding& key) {
-  thread_local std::map<std::string, KnownKey, std::less<>> known;
-  if (const auto found = known.find(text_of(key)); found != known.end()) return &found->second;
-  std::optional<vartime::Decoded> point = vartime::fastest_curve().decode(key);
-  if (!point || vartime::fastest_curve().has_small_order(*point)) return nullptr;
-  point->encoding[31] ^= 0x80;
-  if (known.size() == most_known_keys) known.clear();
-  return &known.emplace(text_of(key), KnownKey{*point}).first->second;
+std::optional<vartime::Decoded> decode_usable(const vartime::Encoding& key) {
+  const std::optional<vartime::Decoded> point = vartime::fastest_curve().decode(key);
+  if (!point || vartime::fastest_curve().has_small_order(*point)) return std::nullopt;
+  return point;
+}
+
+class KnownKeys {
+ public:
+  // Null where the key is not usable.
+  const KnownKey* use(const vartime::Encoding& key) {
+    KnownKey* known = keys_.find(key);
+    if (known == nullptr) {
+      std::optional<vartime::Decoded> point = decode_usable(key);
+      if (!point) return nullptr;
+      point->encoding[31] ^= 0x80;
+      if (keys_.size() == most_known_keys) forget_rare_ones();
+      known = keys_.add(key, {*point});
+    }
+    known->uses = std::min(known->uses, uses_before_large_table) + 1;
+    const vartime::Curve& curve = vartime::fastest_curve();
+    if (known->uses > uses_before_large_table && !known->has_large_table &&
+        large_tables_ < most_large_tables) {
+      known->table = curve.table_of(known->negative, vartime::TableSize::large);
+      known->has_large_table = true;
+      ++large_tables_;
+    } else if (known->uses > uses_before_small_table && !known->table) {
+      known->table = curve.table_of(known->negative, vartime::TableSize::small);
+    }
+    return known;
+  }
+
+  // Most keys that are only looked at are those of certificates, and never come again once theirs is
+  // made. They have a few places of their own, and displace no key that verifies.
+  bool is_usable(const vartime::Encoding& key) {
+    std::optional<vartime::Encoding>& place = usable_[key[0]];
+    if (place == key || keys_.find(key) != nullptr) return true;
+    if (!decode_usable(key)) return false;
+    place = key;
+    return true;
+  }
+
+ private:
+  // A flood of keys that come once leaves those in use where they are.
+  void forget_rare_ones() {
+    while (keys_.size() > most_known_keys / 4 * 3) {
+      keys_.erase_if([this](KnownKey& known) {
+        known.uses /= 2;
+        if (known.uses == 0 && known.has_large_table) --large_tables_;
+        return known.uses == 0;
+      });
+    }
+  }
+
+  HashTable<vartime::Encoding, KnownKey> keys_;
+  std::size_t large_tables_ = 0;
+  std::vector<std::optional<vartime::Encoding>> usable_ =  // by their first byte
+      std::vector<std::optional<vartime::Encoding>>(256);
+};
+
+KnownKeys& keys_of_this_thread() {
+  thread_local KnownKeys keys;
+  return keys;
 }
 
 }  // namespace
@@ -37,19 +95,19 @@ vartime::Term base_term(const ByteArray<32>& scalar) {
     four_fifths[0] = 0x58;
     return *vartime::fastest_curve().decode(four_fifths);
   }();
-  static const auto table = vartime::fastest_curve().table_of(base);
+  static const auto table = vartime::fastest_curve().table_of(base, vartime::TableSize::large);
   return {scalar, base, table.get()};
 }
 
 std::optional<vartime::Term> minus_key_term(const ByteArray<32>& scalar,
                                             const vartime::Encoding& key) {
-  KnownKey* const known = known_key(key);
+  const KnownKey* const known = keys_of_this_thread().use(key);
   if (known == nullptr) return std::nullopt;
-  if (!known->table && ++known->uses > uses_before_table)
-    known->table = vartime::fastest_curve().table_of(known->negative);
   return vartime::Term{scalar, known->negative, known->table.get()};
 }
 
-bool is_known_as_usable(const vartime::Encoding& key) { return known_key(key) != nullptr; }
+bool is_known_as_usable(const vartime::Encoding& key) {
+  return keys_of_this_thread().is_usable(key);
+}
 
 }  // namespace quorate::ed25519

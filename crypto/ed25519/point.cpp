@@ -42,4 +42,11 @@ Point Point::base_times(const SecretScalar& scalar) {
   return point;
 }
 
+void Point::prepare_for_sums(std::span<Point> points) {
+  std::vector<vartime::Decoded> decoded(points.size());
+  for (std::size_t i = 0; i < points.size(); ++i) decoded[i].encoding = points[i].bytes_;
+  QUORATE_INVARIANT(vartime::fastest_curve().find_each_x(decoded));
+  for (std::size_t i = 0; i < points.size(); ++i) points[i].x_ = decoded[i].x;
+}
+
 }  // namespace quorate::ed25519

@@ -20,6 +20,9 @@ class Point {
   // scalar·B in constant time. The scalar is not zero: SecretScalar::draw() never gives zero, and
   // whoever computes one checks is_zero() first.
   static Point base_times(const SecretScalar& scalar);
+  // A PublicSum must decode each point that base_times() made. This does it beforehand, for several in
+  // half of the time.
+  static void prepare_for_sums(std::span<Point> points);
 
   const ByteArray<32>& bytes() const { return bytes_; }
 

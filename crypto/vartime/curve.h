@@ -18,8 +18,9 @@ struct Decoded {
   ByteArray<32> x;
 };
 
-// Multiples of a point that stays: with them a product takes 16 doublings and not 253. 32 KiB.
+// Multiples of a point that stays: with them a product takes 32 doublings (8 KiB) or 16 (32 KiB), and not 253.
 struct Table;
+enum class TableSize { small, large };
 
 struct Term {
   ByteArray<32> scalar;  // little-endian, below 2^253
@@ -35,8 +36,10 @@ class Curve {
   virtual std::optional<Decoded> decode(const Encoding& encoding) const = 0;
   // Fills in each x. False unless all are canonical and of order L. Four are hardly dearer than one.
   virtual bool decode_prime_order(std::span<Decoded> points) const = 0;
+  // The same at a third of the cost, for points that are known to be of order L. False where one has no x.
+  virtual bool find_each_x(std::span<Decoded> points) const = 0;
   virtual bool has_small_order(const Decoded& point) const = 0;
-  virtual std::shared_ptr<const Table> table_of(const Decoded& point) const = 0;
+  virtual std::shared_ptr<const Table> table_of(const Decoded& point, TableSize size) const = 0;
   // Right for points of any order.
   virtual Decoded sum(std::span<const Term> terms) const = 0;
 

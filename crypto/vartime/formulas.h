@@ -57,19 +57,35 @@ class Formulas final : public Curve, Field {
     return true;
   }
 
+  bool find_each_x(std::span<Decoded> points) const override {
+    std::vector<Element> aboves(points.size());
+    std::vector<Element> boths(points.size());
+    for (std::size_t i = 0; i < points.size(); ++i) {
+      const Element yy = square(y_of(points[i].encoding));
+      aboves[i] = sub(yy, one);
+      boths[i] = times(aboves[i], add(times(d, yy), one));
+    }
+    std::vector<Element> roots = powers(boths);
+    for (std::size_t i = 0; i < points.size(); ++i) {
+      if (!make_inverse_root(roots[i], boths[i])) return false;
+      points[i].x = signed_as(points[i].encoding, times(aboves[i], roots[i]));
+    }
+    return true;
+  }
+
   bool has_small_order(const Decoded& point) const override {
     Extended multiple = extended(point);
     double_up(multiple, 2);
     return multiple.x == zero;  // of order 1 or 2
   }
 
-  std::shared_ptr<const Table> table_of(const Decoded& point) const override {
-    auto table = std::make_shared<Table>();
+  std::shared_ptr<const Table> table_of(const Decoded& point, TableSize size) const override {
+    auto table = std::make_shared<Table>(size);
     const std::span<Addend> all(table->rows);
     Extended shifted = extended(point);
-    for (std::size_t at = 0; at < all.size(); at += Table::multiples) {
-      odd_multiples(shifted, all.subspan(at, Table::multiples));
-      double_up(shifted, Table::stride);
+    for (std::size_t at = 0; at < all.size(); at += table->multiples) {
+      odd_multiples(shifted, all.subspan(at, table->multiples));
+      double_up(shifted, table->stride);
     }
     // One inversion for all.
     std::vector<Element> before = {one};

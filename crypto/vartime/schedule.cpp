@@ -40,12 +40,14 @@ void each_digit(const ByteArray<32>& scalar, std::size_t multiples, Take take) {
 }
 
 [[gnu::flatten]] void Schedule::add(const ByteArray<32>& scalar, const Table& table) {
-  each_digit(scalar, Table::multiples, [&](unsigned at, std::size_t which, bool is_negative) {
-    const Addend& addend = table.rows[at / Table::stride * Table::multiples + which];
+  const int stride_bits = std::countr_zero(table.stride);
+  each_digit(scalar, table.multiples, [&](unsigned at, std::size_t which, bool is_negative) {
+    const Addend& addend = table.rows[(at >> stride_bits) * table.multiples + which];
     __builtin_prefetch(&addend.sum);
     __builtin_prefetch(&addend.t);
-    steps.emplace_back() = {&addend, first[at % Table::stride], is_negative, true};
-    first[at % Table::stride] = static_cast<std::uint32_t>(steps.size() - 1);
+    std::uint32_t& first_here = first[at & (table.stride - 1)];
+    steps.emplace_back() = {&addend, first_here, is_negative, true};
+    first_here = static_cast<std::uint32_t>(steps.size() - 1);
   });
 }
 

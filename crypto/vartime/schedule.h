@@ -13,10 +13,15 @@ struct Addend {
 };
 
 struct Table {
-  static constexpr std::size_t stride = 16;  // bits
-  static constexpr std::size_t multiples = 16;
+  explicit Table(TableSize size)
+      : stride(size == TableSize::large ? 16 : 32),
+        multiples(size == TableSize::large ? 16 : 8),
+        rows(256 / stride * multiples) {}
+
+  std::size_t stride;  // bits; a power of two
+  std::size_t multiples;
   // 2^(stride·row) times 1, 3, 5, ..., with Z = 1.
-  std::array<Addend, 256 / stride * multiples> rows;
+  std::vector<Addend> rows;
 };
 
 struct Schedule {

@@ -38,4 +38,6 @@ Point Point::base_times(const SecretScalar& scalar) {
   return point;
 }
 
+void Point::prepare_for_sums(std::span<Point> /*points*/) {}
+
 }  // namespace quorate::ed25519

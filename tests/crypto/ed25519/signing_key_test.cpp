@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "crypto/ed25519/foreign_key.h"
 #include "tests/support/known_answers.h"
 #include "tests/support/seeded_entropy.h"
 
@@ -50,6 +51,23 @@ TEST(SigningKey, SignaturesHaveSixtyFourBytes) {
   EXPECT_FALSE(verifies(key.public_key(), {}, longer));
   EXPECT_FALSE(verifies(key.public_key(), {}, ByteView(signature).first(63)));
   EXPECT_FALSE(verifies(key.public_key(), {}, {}));
+}
+
+// Often enough for no table, a small one and a large one; and again after more keys than are remembered.
+TEST(SigningKey, IsJudgedAlikeHoweverOftenItCameAndHoweverManyCameBetween) {
+  const SigningKey key = any_key(1);
+  const Signature signature = key.sign(bytes_of("message"));
+  for (int round = 0; round < 2; ++round) {
+    for (int use = 0; use < 40; ++use) {
+      ASSERT_TRUE(verifies(key.public_key(), bytes_of("message"), signature)) << use;
+      ASSERT_FALSE(verifies(key.public_key(), bytes_of("massage"), signature)) << use;
+    }
+    // Half of all encodings are points.
+    for (unsigned i = 0; round == 0 && i < 9000; ++i) {
+      const ByteArray<32> other{static_cast<std::uint8_t>(i), static_cast<std::uint8_t>(i >> 8), 1};
+      ASSERT_FALSE(verifies_for(other, {}, Signature{}));
+    }
+  }
 }
 
 }  // namespace

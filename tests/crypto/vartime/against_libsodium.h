@@ -72,15 +72,21 @@ inline bool sums_alike(const vartime::Curve& curve, ByteView input) {
     const unsigned torsion = input[64] < 64 ? input[64] % 8 : 0;
     const auto point = curve.decode(sodium_point(logarithm, torsion));
     if (!point || curve.has_small_order(*point) != (logarithm == Bytes32{})) return false;
+    const auto size = input[64] % 2 == 0 ? vartime::TableSize::small : vartime::TableSize::large;
     terms.push_back(
         {scalar, *point,
-         input[64] % 7 == 1 ? tables.emplace_back(curve.table_of(*point)).get() : nullptr});
+         input[64] % 7 == 1 ? tables.emplace_back(curve.table_of(*point, size)).get() : nullptr});
     points.push_back({point->encoding, {}});
     total = sodium_multiply_add(scalar, logarithm, total);
     total_torsion += torsion * scalar[0];
     are_of_prime_order &= torsion == 0 && logarithm != Bytes32{};
   }
+  std::vector<vartime::Decoded> trusted = points;
   if (curve.decode_prime_order(points) != are_of_prime_order) return false;
+  if (are_of_prime_order &&
+      (!curve.find_each_x(trusted) ||
+       !std::ranges::equal(trusted, points, {}, &vartime::Decoded::x, &vartime::Decoded::x)))
+    return false;
   for (std::size_t i = 0; are_of_prime_order && i < terms.size(); ++i) terms[i].point = points[i];
   const vartime::Decoded sum = curve.sum(terms);
   return sum.encoding == sodium_point(total, total_torsion) &&
