@@ -21,9 +21,7 @@ Bytes labelled(std::string_view label, ByteView body) {
 }  // namespace
 
 Hash hash(std::string_view label, std::initializer_list<ByteView> parts) {
-  Bytes message = labelled(label, {});
-  for (const ByteView part : parts) append(message, part);
-  return sha256({message});
+  return sha256({bytes_of(prefix), bytes_of(label), bytes_of(end_of_label)}, parts);
 }
 
 Hash document(ByteView to_be_signed) { return hash("tbs", to_be_signed); }

@@ -28,5 +28,7 @@ inline constexpr std::string_view cards_feature = "cards";
 inline constexpr std::string_view inbox_feature = "inbox";
 // The ask `visit`.
 inline constexpr std::string_view guests_feature = "guests";
+// `brief` in a request for a signature.
+inline constexpr std::string_view brief_feature = "brief";
 
 }  // namespace quorate::layout

@@ -1,5 +1,6 @@
 #include "proto/layout/writer.h"
 
+#include <algorithm>
 #include <limits>
 
 #include "crypto/base/invariant.h"
@@ -8,36 +9,26 @@
 namespace quorate::layout {
 namespace {
 
+// Most of what is written fits, and growing from one byte would allocate eight times.
+constexpr std::size_t first_capacity = 192;
+
 template <typename Integer>
-void big_endian(Bytes& out, Integer value) {
-  for (int shift = 8 * (static_cast<int>(sizeof value) - 1); shift >= 0; shift -= 8) {
-    out.push_back(static_cast<std::uint8_t>(value >> shift));
-  }
+ByteArray<sizeof(Integer)> big_endian(Integer value) {
+  ByteArray<sizeof(Integer)> out{};
+  for (std::size_t i = 0; i < out.size(); ++i)
+    out[i] = static_cast<std::uint8_t>(value >> (8 * (out.size() - 1 - i)));
+  return out;
 }
 
 }  // namespace
 
-Writer& Writer::u8(std::uint8_t value) {
-  out_.push_back(value);
-  return *this;
-}
-
-Writer& Writer::u16(std::uint16_t value) {
-  big_endian(out_, value);
-  return *this;
-}
-
-Writer& Writer::u32(std::uint32_t value) {
-  big_endian(out_, value);
-  return *this;
-}
-
-Writer& Writer::u64(std::uint64_t value) {
-  big_endian(out_, value);
-  return *this;
-}
+Writer& Writer::u8(std::uint8_t value) { return raw(big_endian(value)); }
+Writer& Writer::u16(std::uint16_t value) { return raw(big_endian(value)); }
+Writer& Writer::u32(std::uint32_t value) { return raw(big_endian(value)); }
+Writer& Writer::u64(std::uint64_t value) { return raw(big_endian(value)); }
 
 Writer& Writer::raw(ByteView bytes) {
+  if (out_.capacity() == 0) out_.reserve(std::max(first_capacity, bytes.size()));
   append(out_, bytes);
   return *this;
 }

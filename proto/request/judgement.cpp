@@ -148,6 +148,7 @@ Status judge_tokens(const Gathered& gathered, std::string_view nonce, const Toke
 // 222.
 Status check_bindings(const std::vector<Approver>& approvers, const Request& request,
                       const statement::Statement& statement) {
+  if (approvers.empty()) return Done{};
   const statement::RequestId id = statement::request_id(request.statement);
   for (const Approver& approver : approvers) {
     if (!is_bound(approver.approval.request_id, id) ||

@@ -5,6 +5,7 @@
 #include <sodium.h>
 
 #include "crypto/base/invariant.h"
+#include "crypto/base/sha512.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/ssh_buffer.h"
 #include "proto/ssh/ssh_certificate.h"
@@ -143,8 +144,7 @@ Result<Verification> verify(const Sshsig& sshsig, std::string_view expected_name
 
 Result<Verification> verify_signature(const Sshsig& sshsig, ByteView message) {
   QUORATE_CHECK(check_hash(sshsig.hash));
-  ByteArray<crypto_hash_sha512_BYTES> digest;
-  crypto_hash_sha512(digest.data(), message.data(), message.size());
+  const ByteArray<64> digest = public_sha512({message});
   Result<Verification> verification =
       verify(sshsig.key, sshsig.signature, signed_data(sshsig.name_space, digest), Touch::reported);
   if (!verification && verification.error().code == Code::malformed) {
