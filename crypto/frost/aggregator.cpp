@@ -49,6 +49,18 @@ bool check(const Partial& partial, const Package& package, const Point& verifica
   return holds(partial, package, factors, c, verification_share);
 }
 
+std::optional<Signature> aggregate_with(const ByteArray<32>& named_r,
+                                        std::span<const Partial> partials, const Point& group_key,
+                                        ByteView message) {
+  Scalar z;
+  for (const Partial& partial : partials) z = z + partial.value;
+  Signature signature;
+  std::copy(named_r.begin(), named_r.end(), signature.begin());
+  std::copy(z.bytes().begin(), z.bytes().end(), signature.begin() + 32);
+  if (!ed25519::verifies(group_key, message, signature)) return std::nullopt;
+  return signature;
+}
+
 tl::expected<Signature, AggregateFault> aggregate(const std::vector<Partial>& partials,
                                                   const Package& package,
                                                   const VerificationShares& verification_shares) {
@@ -66,13 +78,9 @@ tl::expected<Signature, AggregateFault> aggregate(const std::vector<Partial>& pa
   const BindingFactors factors = binding_factors(package);
   const Result<Point> commitment = group_commitment(package, factors);
   if (!commitment) return tl::unexpected(AggregateFault{commitment.error(), {}});
-  Scalar z;
-  for (const Partial& partial : partials) z = z + partial.value;
-
-  Signature signature;
-  std::copy(commitment->bytes().begin(), commitment->bytes().end(), signature.begin());
-  std::copy(z.bytes().begin(), z.bytes().end(), signature.begin() + 32);
-  if (ed25519::verifies(package.group_key(), package.message(), signature)) return signature;
+  if (const auto signature =
+          aggregate_with(commitment->bytes(), partials, package.group_key(), package.message()))
+    return *signature;
 
   // The sum of the partials' equations is the verification equation, so at least one fails where
   // key and verification shares belong together.

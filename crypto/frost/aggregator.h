@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "crypto/ed25519/signing_key.h"
@@ -35,5 +36,13 @@ struct AggregateFault {
 [[nodiscard]] tl::expected<ed25519::Signature, AggregateFault> aggregate(
     const std::vector<Partial>& partials, const Package& package,
     const VerificationShares& verification_shares);
+
+// The same with an R that the signers named, which saves computing it: R and the sum of the partials,
+// if the ordinary algorithm accepts that as this key's signature of this message. If it does not, that
+// says nothing about any partial, and aggregate() decides.
+[[nodiscard]] std::optional<ed25519::Signature> aggregate_with(const ByteArray<32>& named_r,
+                                                               std::span<const Partial> partials,
+                                                               const ed25519::Point& group_key,
+                                                               ByteView message);
 
 }  // namespace quorate::frost

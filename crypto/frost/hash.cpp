@@ -1,6 +1,6 @@
 #include "crypto/frost/hash.h"
 
-#include <string>
+#include <string_view>
 
 #include <sodium.h>
 
@@ -10,15 +10,14 @@
 namespace quorate::frost {
 namespace {
 
-constexpr std::string_view context = "FROST-ED25519-SHA512-v1";
-
-constexpr std::string_view label(Domain domain) {
+// The context string, and the label of the domain.
+constexpr std::string_view prefix_of(Domain domain) {
   switch (domain) {
-    case Domain::rho: return "rho";
-    case Domain::nonce: return "nonce";
-    case Domain::msg: return "msg";
-    case Domain::com: return "com";
-    case Domain::dkg: return "dkg";
+    case Domain::rho: return "FROST-ED25519-SHA512-v1rho";
+    case Domain::nonce: return "FROST-ED25519-SHA512-v1nonce";
+    case Domain::msg: return "FROST-ED25519-SHA512-v1msg";
+    case Domain::com: return "FROST-ED25519-SHA512-v1com";
+    case Domain::dkg: return "FROST-ED25519-SHA512-v1dkg";
   }
   QUORATE_INVARIANT(false);
 }
@@ -47,10 +46,9 @@ class Sha512 {
 
 ByteArray<64> hash(Domain domain, std::initializer_list<ByteView> parts) {
   if (domain == Domain::rho || domain == Domain::msg || domain == Domain::com)
-    return public_sha512(parts, bytes_of(std::string(context).append(label(domain))));
+    return public_sha512(parts, bytes_of(prefix_of(domain)));
   Sha512 sha;
-  sha.update(context);
-  sha.update(label(domain));
+  sha.update(prefix_of(domain));
   for (ByteView part : parts) sha.update(part);
   return sha.finish();
 }

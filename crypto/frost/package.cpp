@@ -17,6 +17,7 @@ namespace {
 // RFC 9591 section 4.3, encode_group_commitment_list.
 Bytes encode_commitments(const Package& package) {
   Bytes out;
+  out.reserve(3 * sizeof(ByteArray<32>) * package.commitments().size());
   for (const Commitment& commitment : package.commitments()) {
     append(out, Scalar::of(commitment.signer.number()).bytes());
     append(out, commitment.hiding.bytes());

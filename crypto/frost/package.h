@@ -41,6 +41,9 @@ class Package {
   [[nodiscard]] static Result<Package> make(const Quorum& quorum, Bytes message,
                                             std::vector<Commitment> chosen);
 
+  // For a signer, who checks the commitments before it knows what it will sign.
+  void set_message(Bytes message) { message_ = std::move(message); }
+
   Epoch epoch() const { return epoch_; }
   const ed25519::Point& group_key() const { return group_key_; }
   const Bytes& message() const { return message_; }

@@ -69,8 +69,7 @@ Result<Conviction> judge_frost(const WrongPartial& evidence) {
   if (sender == nullptr || package.find(body.partial.signer) == nullptr) {
     return fail(Code::wrong_participants, "the partial signature is by nobody of this session");
   }
-  if (!layout::verifies(sender->identity, signing::partial_label, evidence.partial.body,
-                        evidence.partial.signature)) {
+  if (!signing::is_signed_by(sender->identity, evidence.partial, evidence.slice)) {
     return fail(Code::signature_invalid, "the partial signature is not signed by its sender");
   }
   QUORATE_TRY(const frost::VerificationShares shares, evidence.record.verification_shares());

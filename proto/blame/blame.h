@@ -22,6 +22,7 @@
 #include "proto/ceremony/certificate.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/layout/labelled.h"
+#include "proto/signing/brief.h"
 
 namespace quorate::blame {
 
@@ -34,6 +35,8 @@ struct WrongPartial {
   // Of an RSA root, which has no commitments: the proof that fails, or a second, different partial.
   // None where `partial` holds a number that can't be one.
   std::optional<layout::Signed> proof = {};
+  // Of a brief answer, which only Ed25519 roots give: `partial` then has this slice's signature.
+  std::optional<signing::PlaceInSlice> slice = {};
 
   friend bool operator==(const WrongPartial&, const WrongPartial&) = default;
 };

@@ -12,6 +12,8 @@ namespace {
 constexpr std::string_view armour_label = "QUORATE BLAME";
 constexpr std::uint8_t version = 1;
 constexpr std::size_t most_members = 64;
+// The other kinds are the numbers of the algorithms.
+constexpr std::uint8_t kind_of_brief_answer = 0x81;
 
 // How long the parts of the evidence may be, by the kind that it names: its root's algorithm.
 struct PartLimits {
@@ -49,15 +51,35 @@ Result<layout::Signed> read_signed(layout::Reader& in, std::size_t limit) {
   return layout::Signed{Bytes(body.begin(), body.end()), signature};
 }
 
+void put(layout::Writer& out, const signing::PlaceInSlice& slice) {
+  out.u32(slice.size).raw(slice.root).u32(slice.place).count(slice.path.size());
+  for (const layout::Hash& hash : slice.path) out.raw(hash);
+}
+
+Result<signing::PlaceInSlice> read_slice(layout::Reader& in) {
+  signing::PlaceInSlice slice{};
+  QUORATE_TRY(slice.size, in.u32("the slice's size"));
+  QUORATE_TRY(slice.root, in.array<32>("the slice's root"));
+  QUORATE_TRY(slice.place, in.u32("the place in the slice"));
+  QUORATE_TRY(const std::uint16_t hashes, in.count(signing::slice_path_limit, "the slice's path"));
+  slice.path.resize(hashes);
+  for (layout::Hash& hash : slice.path) {
+    QUORATE_TRY(hash, in.array<32>("the slice's path"));
+  }
+  return slice;
+}
+
 }  // namespace
 
 Bytes encode(const WrongPartial& evidence) {
   layout::Writer out;
-  out.u8(version).u8(static_cast<std::uint8_t>(evidence.record.algorithm()));
+  out.u8(version).u8(evidence.slice ? kind_of_brief_answer
+                                    : static_cast<std::uint8_t>(evidence.record.algorithm()));
   out.blob(ceremony::encode(evidence.record)).blob(evidence.to_be_signed);
   if (evidence.record.signs_in_sessions()) out.count(evidence.commitments.size());
   for (const frost::Commitment& commitment : evidence.commitments) put(out, commitment);
   out.blob(evidence.partial.body).raw(evidence.partial.signature);
+  if (evidence.slice) put(out, *evidence.slice);
   if (!evidence.record.signs_in_sessions()) {
     const layout::Signed proof = evidence.proof.value_or(layout::Signed{});
     out.blob(proof.body).raw(proof.signature);
@@ -71,13 +93,15 @@ Result<WrongPartial> decode(ByteView bytes) {
   layout::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t found_version, in.u8("version"));
   QUORATE_TRY(const std::uint8_t kind, in.u8("kind"));
-  const std::optional<PartLimits> limits = limits_of(ceremony::Algorithm{kind});
+  const ceremony::Algorithm algorithm =
+      kind == kind_of_brief_answer ? ceremony::Algorithm::ed25519 : ceremony::Algorithm{kind};
+  const std::optional<PartLimits> limits = limits_of(algorithm);
   if (found_version != version || !limits) {
     return fail(Code::malformed, "this evidence is of a version or kind that is not known here");
   }
   QUORATE_TRY(const ByteView record_bytes, in.blob(limits->record, "epoch record"));
   QUORATE_TRY(ceremony::EpochRecord record, ceremony::decode_epoch_record(record_bytes));
-  if (record.algorithm() != ceremony::Algorithm{kind})
+  if (record.algorithm() != algorithm)
     return fail(Code::malformed, "the kind of this evidence does not fit its root's algorithm");
   QUORATE_TRY(const ByteView to_be_signed, in.blob(to_be_signed_limit, "signed bytes"));
   QUORATE_TRY(const std::uint16_t count, record.signs_in_sessions()
@@ -89,6 +113,10 @@ Result<WrongPartial> decode(ByteView bytes) {
     commitments.push_back(commitment);
   }
   QUORATE_TRY(layout::Signed partial, read_signed(in, limits->body));
+  std::optional<signing::PlaceInSlice> slice;
+  if (kind == kind_of_brief_answer) {
+    QUORATE_TRY(slice, read_slice(in));
+  }
   std::optional<layout::Signed> proof;
   if (!record.signs_in_sessions()) {
     QUORATE_TRY(proof, read_signed(in, limits->body));
@@ -106,7 +134,8 @@ Result<WrongPartial> decode(ByteView bytes) {
   QUORATE_CHECK(in.finish("the evidence"));
   return WrongPartial{std::move(record),      Bytes(to_be_signed.begin(), to_be_signed.end()),
                       std::move(commitments), std::move(partial),
-                      std::move(certificate), std::move(proof)};
+                      std::move(certificate), std::move(proof),
+                      std::move(slice)};
 }
 
 std::string armour(const WrongPartial& evidence) {

@@ -11,18 +11,24 @@ namespace quorate::record {
 
 namespace {
 
-// All receipts of a batch have the same note: each node's last is not verified again.
+// All receipts of a batch have the same note: a node's last few are not verified again. A few,
+// since the answers on several connections overtake each other.
 Result<Checkpoint> open_note_once(const std::string& note, std::string_view origin,
                                   const ed25519::Point& identity) {
   constexpr std::size_t most_nodes = 256;
-  thread_local std::map<ed25519::Point, std::pair<std::string, Checkpoint>> last;
+  constexpr std::size_t most_notes = 4;
+  using Opened = std::vector<std::pair<std::string, Checkpoint>>;  // the newest first
+  thread_local std::map<ed25519::Point, Opened> last;
   if (const auto found = last.find(identity); found != last.end()) {
-    const auto& [its_note, checkpoint] = found->second;
-    if (its_note == note && checkpoint.origin == origin) return checkpoint;
+    for (const auto& [its_note, checkpoint] : found->second) {
+      if (its_note == note && checkpoint.origin == origin) return checkpoint;
+    }
   }
   QUORATE_TRY(Checkpoint checkpoint, open_note(note, origin, identity));
   if (last.size() == most_nodes) last.clear();
-  last.insert_or_assign(identity, std::pair(note, checkpoint));
+  Opened& opened = last[identity];
+  if (opened.size() == most_notes) opened.pop_back();
+  opened.emplace(opened.begin(), note, checkpoint);
   return checkpoint;
 }
 
@@ -45,6 +51,7 @@ Result<Receipt> decode_receipt(ByteView receipt) {
   QUORATE_TRY(out.index, in.u64("the receipt's index"));
   QUORATE_TRY(out.size, in.u64("the receipt's size"));
   QUORATE_TRY(const std::uint16_t hashes, in.count(path_limit, "the inclusion path"));
+  out.path.reserve(hashes);
   for (std::uint16_t i = 0; i < hashes; ++i) {
     QUORATE_TRY(const Hash hash, in.array<32>("the inclusion path"));
     out.path.push_back(hash);

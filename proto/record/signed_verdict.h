@@ -8,6 +8,7 @@
 
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "crypto/base/result.h"
@@ -16,6 +17,8 @@
 #include "proto/record/record.h"
 
 namespace quorate::record {
+
+inline constexpr std::string_view verdict_label = "verdict";
 
 struct SignedVerdict {
   Bytes record;
@@ -53,5 +56,20 @@ enum class Receipts { required, optional };
 //   receipt_invalid    the receipt is missing where it is required, or does not hold
 [[nodiscard]] Result<Verdict> check(const SignedVerdict& verdict, const Asked& asked,
                                     Receipts receipts);
+
+// A receipt proves all that the signature does. So whoever keeps an approval to itself may skip the
+// signature, which a brief answer does not even have. Whoever hands it on may not: others look at it.
+enum class Use { handed_on, kept };
+
+struct OpenedVerdict {
+  SignedVerdict as_sent;
+  Record record;  // its body is a Verdict
+  std::optional<Receipt> receipt;
+};
+
+// decode_signed_verdict() and check() in one, with their errors. With Use::kept the signature of an
+// approval that has a receipt is not looked at.
+[[nodiscard]] Result<OpenedVerdict> open_verdict(ByteView bytes, const Asked& asked,
+                                                 Receipts receipts, Use use);
 
 }  // namespace quorate::record

@@ -6,16 +6,19 @@
 namespace quorate::signing {
 
 layout::Hash session(const ByteArray<32>& root_id, const frost::Package& package) {
+  return session(root_id, package.epoch(), layout::document(package.message()),
+                 frost::encoded(package.commitments()));
+}
+
+layout::Hash session(const ByteArray<32>& root_id, frost::Epoch epoch, const layout::Hash& document,
+                     std::span<const frost::EncodedCommitment> commitments) {
   layout::Writer writer;
   writer.raw(root_id)
-      .u64(static_cast<std::uint64_t>(package.epoch()))
-      .raw(layout::document(package.message()))
-      .count(package.commitments().size());  // a package holds exactly t
-  for (const frost::Commitment& commitment : package.commitments()) {
-    writer.u16(commitment.signer.number())
-        .raw(commitment.hiding.bytes())
-        .raw(commitment.binding.bytes());
-  }
+      .u64(static_cast<std::uint64_t>(epoch))
+      .raw(document)
+      .count(commitments.size());
+  for (const frost::EncodedCommitment& commitment : commitments)
+    writer.u16(commitment.signer.number()).raw(commitment.hiding).raw(commitment.binding);
   return layout::hash("session", writer.bytes());
 }
 

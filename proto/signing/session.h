@@ -12,6 +12,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "crypto/frost/encoded.h"
 #include "crypto/frost/package.h"
 #include "crypto/frost/signer.h"
 #include "proto/layout/labelled.h"
@@ -21,6 +22,10 @@ namespace quorate::signing {
 inline constexpr std::string_view partial_label = "partial";
 
 layout::Hash session(const ByteArray<32>& root_id, const frost::Package& package);
+// The same without decoding a point. `document` is layout::document() of the signed bytes; the
+// commitments are exactly t, ascending.
+layout::Hash session(const ByteArray<32>& root_id, frost::Epoch epoch, const layout::Hash& document,
+                     std::span<const frost::EncodedCommitment> commitments);
 
 struct PartialBody {
   layout::Hash session;

@@ -18,5 +18,5 @@ target_link_libraries(quorate_messages PUBLIC protobuf::libprotobuf $<TARGET_NAM
 quorate_module(proto/wire
   SOURCES ceremony.cpp convert.cpp decode.cpp details.cpp downgrade.cpp fitting.cpp frame.cpp health.cpp letters.cpp shape.cpp
   PUBLIC quorate::crypto_base quorate::crypto_frost quorate::proto_ceremony quorate::proto_details quorate::proto_health
-         quorate::proto_inbox quorate::proto_layout quorate_messages
+         quorate::proto_inbox quorate::proto_layout quorate::proto_signing quorate_messages
   PRIVATE quorate::platform_text)

@@ -7,29 +7,49 @@
 namespace quorate::wire {
 namespace {
 
-// All points together, which is quicker.
-template <typename Messages>
-Result<std::vector<frost::Commitment>> decode_commitments(const Messages& messages) {
-  std::vector<frost::Identifier> signers;
-  std::vector<ByteView> encoded;
-  for (const v1::Commitment& message : messages) {
-    QUORATE_TRY(const frost::Identifier signer, frost::Identifier::make(message.participant()));
-    signers.push_back(signer);
-    encoded.insert(encoded.end(), {view(message.hiding()), view(message.binding())});
-  }
-  QUORATE_TRY(const std::vector<ed25519::Point> points, ed25519::Point::parse_all(encoded));
-  std::vector<frost::Commitment> out;
-  out.reserve(signers.size());
-  for (std::size_t i = 0; i < signers.size(); ++i)
-    out.push_back({signers[i], points[2 * i], points[2 * i + 1]});
+Result<ByteArray<32>> read_32_bytes(ByteView bytes, std::string_view what) {
+  ByteArray<32> out;
+  if (bytes.size() != out.size()) return fail(Code::malformed, std::string(what) + " has 32 bytes");
+  std::copy(bytes.begin(), bytes.end(), out.begin());
   return out;
+}
+
+Result<frost::EncodedCommitment> read_commitment(const v1::Commitment& message) {
+  QUORATE_TRY(const frost::Identifier signer, frost::Identifier::make(message.participant()));
+  QUORATE_TRY(const ByteArray<32> hiding, read_32_bytes(view(message.hiding()), "a point"));
+  QUORATE_TRY(const ByteArray<32> binding, read_32_bytes(view(message.binding()), "a point"));
+  return frost::EncodedCommitment{signer, hiding, binding};
 }
 
 }  // namespace
 
 Result<frost::Commitment> decode(const v1::Commitment& message) {
-  QUORATE_TRY(const auto one, decode_commitments(std::span(&message, 1)));
-  return one.front();
+  QUORATE_TRY(const frost::EncodedCommitment commitment, read_commitment(message));
+  return frost::decoded(commitment);
+}
+
+Result<std::vector<frost::EncodedCommitment>> still_encoded(
+    const google::protobuf::RepeatedPtrField<v1::Commitment>& messages) {
+  std::vector<frost::EncodedCommitment> out;
+  out.reserve(static_cast<std::size_t>(messages.size()));
+  for (const v1::Commitment& message : messages) {
+    QUORATE_TRY(const frost::EncodedCommitment commitment, read_commitment(message));
+    out.push_back(commitment);
+  }
+  return out;
+}
+
+Result<signing::Brief> decode(const v1::Brief& message) {
+  const ByteView path = view(message.path());
+  if (path.size() % 32 != 0 || path.size() / 32 > signing::slice_path_limit)
+    return fail(Code::malformed, "a slice's path has at most 32 hashes of 32 bytes");
+  signing::Brief out{{message.size(), {}, message.place(), {}}, {}};
+  QUORATE_TRY(out.slice.root, read_32_bytes(view(message.root()), "a slice's root"));
+  QUORATE_TRY(out.named_r, read_32_bytes(view(message.named_r()), "a named R"));
+  out.slice.path.resize(path.size() / 32);
+  for (std::size_t i = 0; i < out.slice.path.size(); ++i)
+    std::ranges::copy(path.subspan(32 * i, 32), out.slice.path[i].begin());
+  return out;
 }
 
 Result<layout::Signed> decode(const v1::Signed& message) {
@@ -46,7 +66,8 @@ Result<layout::Signed> decode(const v1::Signed& message) {
 
 Result<std::vector<frost::Commitment>> decode(
     const google::protobuf::RepeatedPtrField<v1::Commitment>& messages) {
-  return decode_commitments(messages);
+  QUORATE_TRY(const auto commitments, still_encoded(messages));
+  return frost::decoded(commitments);
 }
 
 Result<std::vector<layout::Signed>> decode(
@@ -58,18 +79,37 @@ Result<std::vector<layout::Signed>> decode(
   return out;
 }
 
+void put(v1::Commitment& message, const frost::EncodedCommitment& commitment) {
+  message.set_participant(commitment.signer.number());
+  message.set_hiding(field(commitment.hiding));
+  message.set_binding(field(commitment.binding));
+}
+
+void put(v1::Signed& message, const layout::Signed& signed_body) {
+  message.set_body(field(signed_body.body));
+  message.set_signature(field(signed_body.signature));
+}
+
+void put(v1::Brief& message, const signing::Brief& brief) {
+  message.set_size(brief.slice.size);
+  message.set_root(field(brief.slice.root));
+  message.set_place(brief.slice.place);
+  std::string path;
+  path.reserve(32 * brief.slice.path.size());
+  for (const layout::Hash& hash : brief.slice.path) path += text_of(hash);
+  message.set_path(std::move(path));
+  message.set_named_r(field(brief.named_r));
+}
+
 v1::Commitment message_of(const frost::Commitment& commitment) {
   v1::Commitment out;
-  out.set_participant(commitment.signer.number());
-  out.set_hiding(field(commitment.hiding.bytes()));
-  out.set_binding(field(commitment.binding.bytes()));
+  put(out, frost::encoded(commitment));
   return out;
 }
 
 v1::Signed message_of(const layout::Signed& signed_body) {
   v1::Signed out;
-  out.set_body(field(signed_body.body));
-  out.set_signature(field(signed_body.signature));
+  put(out, signed_body);
   return out;
 }
 

@@ -8,8 +8,10 @@
 #include <vector>
 
 #include "crypto/base/result.h"
+#include "crypto/frost/encoded.h"
 #include "crypto/frost/package.h"
 #include "proto/layout/labelled.h"
+#include "proto/signing/brief.h"
 #include "proto/wire/quorate.pb.h"
 
 namespace quorate::wire {
@@ -22,6 +24,17 @@ namespace quorate::wire {
     const google::protobuf::RepeatedPtrField<v1::Commitment>& messages);
 [[nodiscard]] Result<std::vector<layout::Signed>> decode(
     const google::protobuf::RepeatedPtrField<v1::Signed>& messages);
+
+// Refuse wrong lengths with `malformed`, and a participant as decode() does. Whether a half is a
+// point, or a path leads anywhere, they leave open.
+[[nodiscard]] Result<std::vector<frost::EncodedCommitment>> still_encoded(
+    const google::protobuf::RepeatedPtrField<v1::Commitment>& messages);
+[[nodiscard]] Result<signing::Brief> decode(const v1::Brief& message);
+
+// Into a message that stands in its place already, which saves making it twice.
+void put(v1::Commitment& message, const frost::EncodedCommitment& commitment);
+void put(v1::Signed& message, const layout::Signed& signed_body);
+void put(v1::Brief& message, const signing::Brief& brief);
 
 v1::Commitment message_of(const frost::Commitment& commitment);
 v1::Signed message_of(const layout::Signed& signed_body);

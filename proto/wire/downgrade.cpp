@@ -73,4 +73,8 @@ void downgrade(v1::Answer& answer, layout::Protocol protocol) {
   if (protocol < layout::Protocol::v2) downgrade_to_first(answer);
 }
 
+void downgrade(v1::Ask& ask, layout::Protocol protocol) {
+  if (protocol < layout::Protocol::v3 && ask.has_sign()) ask.mutable_sign()->clear_brief();
+}
+
 }  // namespace quorate::wire

@@ -38,14 +38,19 @@ Result<std::optional<Bytes>> FrameReader::next() {
 }
 
 Result<Bytes> frame(ByteView message) {
-  QUORATE_CHECK(check_length(message.size()));
   Bytes out;
-  out.reserve(header_size + message.size());
+  QUORATE_CHECK(append_frame(out, message));
+  return out;
+}
+
+Status append_frame(Bytes& out, ByteView message) {
+  QUORATE_CHECK(check_length(message.size()));
+  if (out.empty()) out.reserve(header_size + message.size());
   for (std::size_t shift = 8 * header_size; shift > 0; shift -= 8) {
     out.push_back(static_cast<std::uint8_t>(message.size() >> (shift - 8)));
   }
   append(out, message);
-  return out;
+  return Done{};
 }
 
 }  // namespace quorate::wire

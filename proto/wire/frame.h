@@ -45,5 +45,7 @@ class FrameReader {
 // The message with its length in front. Refuses an empty one (`malformed`) and one above the limit
 // (`too_large`).
 [[nodiscard]] Result<Bytes> frame(ByteView message);
+// The same, behind what `out` holds. Where it fails, `out` is as it was.
+[[nodiscard]] Status append_frame(Bytes& out, ByteView message);
 
 }  // namespace quorate::wire

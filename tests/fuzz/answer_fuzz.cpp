@@ -31,6 +31,15 @@ void answer(ByteView input) {
   } else {
     refused(waiting.error(), {Code::malformed, Code::too_large});
   }
+  if (const auto brief = wire::decode(answer->partial().brief())) {
+    wire::v1::Brief again;
+    wire::put(again, *brief);
+    same(wire::encode(again), wire::encode(answer->partial().brief()));
+    // No path leads from a leaf to a root that the fuzzer could find.
+    QUORATE_INVARIANT(!signing::is_in_slice(input, brief->slice));
+  } else {
+    refused(brief.error(), {Code::malformed});
+  }
   if (const auto partial = wire::decode(answer->partial().partial())) {
     same(wire::encode(wire::message_of(*partial)), wire::encode(answer->partial().partial()));
   }

@@ -80,5 +80,28 @@ TEST(Blame, ProvesNothingWhenAnyByteIsAltered) {
   }
 }
 
+// The same partial, as the second of a slice of three.
+WrongPartial in_a_slice(const Lie& made) {
+  WrongPartial evidence = made.evidence;
+  const std::vector<Bytes> bodies = {{1}, evidence.partial.body, {3}};
+  const signing::SignedSlice slice = signing::sign_slice(made.whole.identities[made.liar], bodies);
+  evidence.partial.signature = slice.signature;
+  evidence.slice = slice.places[1];
+  return evidence;
+}
+
+TEST(Blame, ConvictsByABriefAnswerAndFramesNobodyByOne) {
+  const Lie made = lie();
+  const WrongPartial evidence = in_a_slice(made);
+  EXPECT_EQ(encode(evidence)[1], 0x81);
+  EXPECT_EQ(decode_armour(armour(evidence)).value(), evidence);
+  EXPECT_EQ(prove(evidence).value().liar.index, made.whole.index(made.liar));
+
+  WrongPartial framed = in_a_slice(lie(Said::right));
+  EXPECT_EQ(why_not(framed), Code::partial_invalid);
+  framed.partial.body = evidence.partial.body;  // a wrong z under an honest slice's signature
+  EXPECT_EQ(why_not(framed), Code::signature_invalid);
+}
+
 }  // namespace
 }  // namespace quorate::blame

@@ -189,5 +189,25 @@ TEST(SignedVerdictDeathTest, IsNotSignedForAnotherNodeNorOverAnythingButAVerdict
   EXPECT_DEATH(sign_verdict(stop, judge()), "Verdict");
 }
 
+TEST(SignedVerdict, NeedsNoSignatureOnlyAsAnApprovalWithAGoodReceiptThatIsKept) {
+  const auto why_not = [](SignedVerdict verdict, Use use) {
+    verdict.signature = {};
+    const auto opened = open_verdict(encode(verdict), asked(), Receipts::optional, use);
+    return opened ? std::nullopt : std::optional(opened.error().code);
+  };
+  EXPECT_EQ(why_not(with_receipt(), Use::kept), std::nullopt);
+  EXPECT_EQ(why_not(with_receipt(), Use::handed_on), Code::signature_invalid);
+  EXPECT_EQ(why_not(sign_verdict(recorded(an_approval()), judge()), Use::kept),
+            Code::signature_invalid);
+
+  Receipt astray = receipt_of(with_receipt());
+  astray.path[0][0] ^= 1;
+  EXPECT_EQ(why_not(with(astray), Use::kept), Code::receipt_invalid);
+
+  SignedVerdict refusal = sign_verdict(recorded(a_refusal()), judge());
+  refusal.receipt = encode(receipt_of(refusal));
+  EXPECT_EQ(why_not(refusal, Use::kept), Code::signature_invalid);
+}
+
 }  // namespace
 }  // namespace quorate::record

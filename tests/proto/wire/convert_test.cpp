@@ -75,5 +75,27 @@ TEST(Convert, AListIsRefusedForOneOfItsItemsAndKeepsItsOrder) {
   EXPECT_FALSE(decode(request.commitments()).has_value());
 }
 
+TEST(Convert, LeavesOpenWhetherAnEncodedCommitmentHasPoints) {
+  v1::Commitments message;
+  *message.add_pairs() = commitment_message();
+  message.mutable_pairs(0)->set_binding(std::string(32, '\0'));
+  EXPECT_FALSE(frost::decoded(still_encoded(message.pairs()).value()).has_value());
+  message.mutable_pairs(0)->set_binding(std::string(31, '\0'));
+  EXPECT_EQ(still_encoded(message.pairs()).error().code, Code::malformed);
+}
+
+TEST(Convert, WhatABriefAnswerHasIsTheSameAfterTheJourneyOrRefusedForItsLength) {
+  const signing::Brief brief{{3, {1}, 2, {layout::Hash{4}, layout::Hash{5}}}, {6}};
+  v1::Brief message;
+  put(message, brief);
+  EXPECT_EQ(decode(message).value(), brief);
+  std::vector<v1::Brief> wrong(4, message);
+  wrong[0].clear_root();
+  wrong[1].mutable_named_r()->push_back('x');
+  wrong[2].mutable_path()->pop_back();
+  wrong[3].set_path(std::string(std::size_t{33} * 32, 'x'));
+  for (const v1::Brief& one : wrong) EXPECT_EQ(decode(one).error().code, Code::malformed);
+}
+
 }  // namespace
 }  // namespace quorate::wire

@@ -65,5 +65,14 @@ TEST(Downgrade, OnlyTheThirdProtocolHearsOfFeaturesAndHandOvers) {
   EXPECT_EQ(answer.SerializeAsString(), known.SerializeAsString());
 }
 
+TEST(Downgrade, LetsOnlyTheThirdProtocolAskForBriefAnswers) {
+  for (const Protocol protocol : {Protocol::v1, Protocol::v2, Protocol::v3}) {
+    v1::Ask ask;
+    ask.mutable_sign()->set_brief(1);
+    downgrade(ask, protocol);
+    EXPECT_EQ(ask.sign().brief(), protocol == Protocol::v3 ? 1U : 0U);
+  }
+}
+
 }  // namespace
 }  // namespace quorate::wire
