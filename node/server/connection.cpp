@@ -95,6 +95,7 @@ void Connection::hand_over(wire::v1::Ask ask, std::size_t size) {
     on_answer(id, refusal(stopping));
     return;
   }
+  wire::downgrade(ask, stream_->protocol());
   service_.ask(
       {client_, stream_->protocol(), is_guest()}, std::move(ask),
       [weak = weak_from_this(), executor = io_.get_executor(), id](wire::v1::Answer answer) {

@@ -88,7 +88,8 @@ void Stream::on_handshake(ErrorCode failed) {
     }
     return;
   }
-  restart_idle();
+  last_frame_ = Clock::now();
+  watch_idleness();
   std::exchange(handshake_done_, {})(Done{});
 }
 
@@ -99,36 +100,50 @@ void Stream::read_frame(std::function<void(Result<Bytes>)> done) {
   read_done_ = std::move(done);
   if (end_) {
     answer_read(tl::unexpected(*end_));
-  } else if (!deliver_frame()) {
+    return;
+  }
+  if (is_delivering_) return;  // deliver_frames() goes on by itself
+  if (frames_.is_inside_frame()) {
+    asio::post(tls_.get_executor(), [self = shared_from_this()] { self->deliver_frames(); });
+  } else {
     read_some();
   }
 }
 
-// Whether there was one, or will never be one again.
-bool Stream::deliver_frame() {
-  Result<std::optional<Bytes>> next = frames_.next();
-  if (next) {
-    const std::size_t framed = *next ? length_size + (*next)->size() : undelivered_;
-    if (*next) undelivered_ -= framed;
-    if (framed > length_size + longest_message_) {
-      next = fail(Code::too_large,
-                  "a frame of more than " + std::to_string(longest_message_) + " bytes");
-    }
+Result<std::optional<Bytes>> Stream::next_frame() {
+  QUORATE_TRY(std::optional<Bytes> next, frames_.next());
+  const std::size_t framed = next ? length_size + next->size() : undelivered_;
+  if (next) undelivered_ -= framed;
+  if (framed > length_size + longest_message_) {
+    return fail(Code::too_large,
+                "a frame of more than " + std::to_string(longest_message_) + " bytes");
   }
-  if (next && !*next) return false;
-  reading_.cancel();
-  is_frame_timed_ = false;
-  if (next) {
-    restart_idle();
-    answer_read(**std::move(next));
-  } else {
-    answer_read(tl::unexpected(std::move(next).error()));
-  }
-  return true;
+  return next;
 }
 
-// By way of the queue, so that no caller is called back inside its own call, and a peer that sends
-// a thousand frames at once does not nest a thousand calls.
+// All that have come, for as long as the reader asks for the next: those of one TLS record at most.
+// In a loop, so that a peer that sends a thousand frames at once does not nest a thousand calls.
+void Stream::deliver_frames() {
+  const Clock::time_point now = Clock::now();
+  is_delivering_ = true;
+  while (read_done_ && !end_) {
+    Result<std::optional<Bytes>> next = next_frame();
+    if (next && !*next) {
+      read_some();
+      break;
+    }
+    if (std::exchange(is_frame_timed_, false)) reading_.cancel();
+    if (!next) {
+      answer_read(tl::unexpected(std::move(next).error()));
+      break;
+    }
+    last_frame_ = now;
+    std::exchange(read_done_, {})(**std::move(next));
+  }
+  is_delivering_ = false;
+}
+
+// By way of the queue, so that no caller is called back inside its own call.
 void Stream::answer_read(Result<Bytes> result) {
   asio::post(tls_.get_executor(), [self = shared_from_this(), done = std::exchange(read_done_, {}),
                                    result = std::move(result)] { done(result); });
@@ -158,46 +173,46 @@ void Stream::on_read(ErrorCode failed, std::size_t size) {
   }
   frames_.feed(ByteView(chunk_).first(size));
   undelivered_ += size;
-  if (!deliver_frame()) read_some();
+  deliver_frames();
 }
 
 // ---- Writing
 
 Status Stream::write_frame(ByteView message, std::function<void()> written) {
   if (end_) return tl::unexpected(*end_);
-  QUORATE_TRY(Bytes frame, wire::frame(message));
-  outgoing_.push_back({std::move(frame), std::move(written)});
-  if (!is_writing_) write_next();
+  if (!outgoing_.empty() &&
+      outgoing_.back().frames.size() + length_size + message.size() <= chunk_size) {
+    QUORATE_CHECK(wire::append_frame(outgoing_.back().frames, message));
+  } else {
+    QUORATE_TRY(Bytes frame, wire::frame(message));
+    outgoing_.push_back({std::move(frame), {}});
+  }
+  if (written) outgoing_.back().written.push_back(std::move(written));
+  if (!std::exchange(is_writing_, true)) {
+    is_write_posted_ = true;
+    asio::post(tls_.get_executor(), [self = shared_from_this()] { self->begin_writing(); });
+  }
   return Done{};
+}
+
+void Stream::begin_writing() {
+  if (std::exchange(is_write_posted_, false) && !is_socket_closed_) write_next();
 }
 
 void Stream::write_next() {
   is_writing_ = true;
   Outgoing next = std::move(outgoing_.front());
   outgoing_.pop_front();
-  // What waits behind it goes into the same TLS record and system call.
-  std::vector<std::function<void()>> told = {std::move(next.written)};
-  for (; !outgoing_.empty() && next.frame.size() + outgoing_.front().frame.size() <= chunk_size;
-       outgoing_.pop_front()) {
-    append(next.frame, outgoing_.front().frame);
-    told.push_back(std::move(outgoing_.front().written));
-  }
-  next.written = [told = std::move(told)] {
-    for (const auto& written : told) {
-      if (written) written();
-    }
-  };
-  arm(writing_, deadlines_.frame, [this] {
-    end({Code::timed_out, "the peer did not take a frame in time"});
-  });
-  const auto bytes = asio::buffer(next.frame);
-  // The handler owns the frame: the operation may look at it even after the socket was closed.
+  write_began_ = Clock::now();
+  if (!is_writing_watched_) watch_writing();
+  const auto bytes = asio::buffer(next.frames);
+  // The handler owns the frames: the operation may look at them even after the socket was closed.
   asio::async_write(tls_, bytes,
                     [self = shared_from_this(), next = std::move(next)](
-                        ErrorCode failed, std::size_t) { self->on_written(failed, next.written); });
+                        ErrorCode failed, std::size_t) { self->on_written(failed, next); });
 }
 
-void Stream::on_written(ErrorCode failed, const std::function<void()>& written) {
+void Stream::on_written(ErrorCode failed, const Outgoing& sent) {
   if (is_socket_closed_) return;
   if (failed) {
     // Why the peer hung up may still wait to be read (an alert). So the reader reports, if there
@@ -210,19 +225,21 @@ void Stream::on_written(ErrorCode failed, const std::function<void()>& written) 
     return;
   }
   is_writing_ = false;
-  writing_.cancel();
-  if (!end_) restart_idle();
+  last_frame_ = Clock::now();
   if (!outgoing_.empty()) {
     write_next();
   } else if (end_) {
     say_goodbye();
   }
-  if (written) written();
+  for (const auto& written : sent.written) written();
 }
 
 // ---- The end
 
-void Stream::close(Error why) { end(std::move(why)); }
+void Stream::close(Error why) {
+  begin_writing();  // what was queued in this very turn leaves, if the socket takes it at once
+  end(std::move(why));
+}
 
 void Stream::close_after_writing(Error why) {
   QUORATE_INVARIANT(!handshake_done_);
@@ -290,14 +307,25 @@ void Stream::end(Error why) {
 
 // ---- Deadlines and reasons
 
-void Stream::restart_idle() {
-  arm(idle_, deadlines_.idle, [this] {
+void Stream::watch_idleness() {
+  arm(idle_, last_frame_ + deadlines_.idle - Clock::now(), [this] {
+    if (end_) return;
+    if (Clock::now() < last_frame_ + deadlines_.idle) return watch_idleness();
     end({Code::timed_out, "the connection was idle for too long"});
   });
 }
 
-void Stream::arm(asio::steady_timer& timer, Deadlines::Duration after,
-                 std::function<void()> expired) {
+void Stream::watch_writing() {
+  is_writing_watched_ = true;
+  arm(writing_, write_began_ + deadlines_.frame - Clock::now(), [this] {
+    is_writing_watched_ = false;
+    if (!is_writing_ || is_write_posted_) return;
+    if (Clock::now() < write_began_ + deadlines_.frame) return watch_writing();
+    end({Code::timed_out, "the peer did not take a frame in time"});
+  });
+}
+
+void Stream::arm(asio::steady_timer& timer, Clock::duration after, std::function<void()> expired) {
   timer.expires_after(after);
   timer.async_wait(
       [self = shared_from_this(), &timer, expired = std::move(expired)](ErrorCode cancelled) {

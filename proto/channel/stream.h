@@ -33,6 +33,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <vector>
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
@@ -57,6 +58,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
 
   void handshake(std::function<void(Status)> done);
   void read_frame(std::function<void(Result<Bytes>)> done);
+  // Frames that are queued in one turn of the io_context leave together, in one TLS record where they fit.
   // `written` says that the frame has been handed to the operating system; it is dropped uncalled
   // when the connection ends before. Refuses what no frame holds: `malformed`, `too_large`.
   [[nodiscard]] Status write_frame(ByteView message, std::function<void()> written = {});
@@ -81,9 +83,11 @@ class Stream : public std::enable_shared_from_this<Stream> {
  private:
   using Tcp = boost::asio::ip::tcp;
   using ErrorCode = boost::system::error_code;
+  using Clock = boost::asio::steady_timer::clock_type;
+  // What one write takes.
   struct Outgoing {
-    Bytes frame;
-    std::function<void()> written;
+    Bytes frames;
+    std::vector<std::function<void()>> written;
   };
   // Room for one TLS record.
   static constexpr std::size_t chunk_size = 16'384;
@@ -92,20 +96,22 @@ class Stream : public std::enable_shared_from_this<Stream> {
 
   Status judge_handshake(ErrorCode failed);
   void on_handshake(ErrorCode failed);
-  bool deliver_frame();
+  Result<std::optional<Bytes>> next_frame();
+  void deliver_frames();
   void answer_read(Result<Bytes> result);
   void read_some();
   void on_read(ErrorCode failed, std::size_t size);
+  void begin_writing();
   void write_next();
-  void on_written(ErrorCode failed, const std::function<void()>& written);
+  void on_written(ErrorCode failed, const Outgoing& sent);
   void say_goodbye();
   void linger();
   void close_socket();
   void end(Error why);
-  void restart_idle();
+  void watch_idleness();
+  void watch_writing();
   Error explain(ErrorCode failed) const;
-  void arm(boost::asio::steady_timer& timer, Deadlines::Duration after,
-           std::function<void()> expired);
+  void arm(boost::asio::steady_timer& timer, Clock::duration after, std::function<void()> expired);
 
   Side side_;
   ed25519::Point identity_;
@@ -116,6 +122,10 @@ class Stream : public std::enable_shared_from_this<Stream> {
   boost::asio::steady_timer reading_;  // the deadline of the handshake, then of incoming frames
   boost::asio::steady_timer writing_;  // of outgoing frames, then of the goodbye
   boost::asio::steady_timer idle_;
+  // Setting a timer costs a system call. So these two are only noted, and looked at when theirs ends.
+  Clock::time_point last_frame_;
+  Clock::time_point write_began_;
+  bool is_writing_watched_ = false;
 
   std::function<void(Status)> handshake_done_;
   std::function<void(Result<Bytes>)> read_done_;
@@ -124,9 +134,11 @@ class Stream : public std::enable_shared_from_this<Stream> {
   std::size_t undelivered_ = 0;  // bytes in `frames_`
   std::array<std::uint8_t, chunk_size> chunk_{};
   bool is_frame_timed_ = false;
+  bool is_delivering_ = false;
   std::deque<Outgoing> outgoing_;
   bool is_writing_ = false;
-  std::optional<Error> end_;  // why nothing goes on
+  bool is_write_posted_ = false;  // and has not begun
+  std::optional<Error> end_;      // why nothing goes on
   bool is_socket_closed_ = false;
   std::function<void(const Error&)> closed_;
 };

@@ -3,7 +3,9 @@
 #include "proto/channel/stream.h"
 
 #include <gtest/gtest.h>
+#include <algorithm>
 #include <boost/asio/steady_timer.hpp>
+#include <utility>
 
 #include "crypto/base/plant.h"
 #include "tests/proto/channel/loopback.h"
@@ -116,6 +118,35 @@ TEST_F(OpenChannel, CarriesFramesInOrderAndSaysWhenTheyAreSent) {
   }
   ASSERT_TRUE(run_until(io_, [&] { return written.size() == 3; }));
   EXPECT_EQ(written, (std::vector<int>{0, 1, 2}));
+}
+
+TEST_F(OpenChannel, WritesTheFramesOfOneTurnTogetherAndDeliversThemWithoutNesting) {
+  open();
+  std::size_t written = 0;
+  for (std::uint8_t i = 0; i < 100; ++i)
+    ASSERT_TRUE(client_->write_frame(Bytes{i}, [&] { ++written; }));
+  Bytes came;
+  bool is_inside = false;
+  std::function<void()> read = [&] {
+    node_->read_frame([&](const Result<Bytes>& frame) {
+      EXPECT_FALSE(std::exchange(is_inside, true));
+      came.push_back(frame.value().at(0));
+      if (came.size() < 100) read();
+      is_inside = false;
+    });
+  };
+  ASSERT_TRUE(run_until(io_, [&] { return written > 0; }));
+  EXPECT_EQ(written, 100U);
+  read();
+  ASSERT_TRUE(run_until(io_, [&] { return came.size() == 100; }));
+  EXPECT_TRUE(std::ranges::is_sorted(came));
+}
+
+TEST_F(OpenChannel, SendsAFrameThatWasQueuedJustBeforeItIsClosed) {
+  open();
+  ASSERT_TRUE(client_->write_frame(Bytes{5}));
+  client_->close({Code::unreachable, "enough"});
+  EXPECT_EQ(next(*node_), Bytes{5});
 }
 
 TEST_F(OpenChannel, RefusesToWriteWhatNoFrameHolds) {
