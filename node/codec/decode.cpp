@@ -147,10 +147,11 @@ Result<Ask> decode(const v1::Ask& message) {
       const v1::SignRequest& sign = message.sign();
       QUORATE_CHECK(check_count(sign.commitments_size(), most_commitments, "commitments"));
       if (sign.proof() > 1) return fail(Code::malformed, "`proof` is 0 or 1");
+      if (sign.brief() > 1) return fail(Code::malformed, "`brief` is 0 or 1");
       QUORATE_TRY(const RootId root, id(sign.root(), "a root id"));
       return Ask(SignAsk{wire::copied(sign.request()), root, sign.epoch(),
-                         wire::decode(sign.commitments()), wire::copied(sign.first()),
-                         sign.proof() == 1});
+                         wire::still_encoded(sign.commitments()), wire::copied(sign.first()),
+                         sign.proof() == 1, sign.brief() == 1});
     }
     case v1::Ask::kCeremony: {
       QUORATE_TRY(CeremonyAsk step, decode_ceremony(message.ceremony()));

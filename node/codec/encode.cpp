@@ -18,15 +18,12 @@ void put(google::protobuf::RepeatedPtrField<v1::Signed>& field,
   for (const Signed& message : messages) *field.Add() = wire::message_of(message);
 }
 
-v1::Commitments message_of(const Commitments& commitments) {
-  v1::Commitments message;
+void put(v1::Commitments& message, const Commitments& commitments) {
   message.set_root(wire::field(commitments.root));
   message.set_epoch(commitments.epoch);
   message.set_boot(wire::field(commitments.boot));
-  for (const frost::Commitment& pair : commitments.pairs) {
-    *message.add_pairs() = wire::message_of(pair);
-  }
-  return message;
+  for (const frost::Commitment& pair : commitments.pairs)
+    wire::put(*message.add_pairs(), frost::encoded(pair));
 }
 
 void put(v1::AccessTerms& message, const AccessTerms& terms) {
@@ -69,7 +66,7 @@ void put(v1::Answer& answer, const Description& description) {
   for (const auto& waiting : description.waiting)
     *message.add_waiting() = wire::message_of(waiting);
   for (const std::string_view feature :
-       {layout::acme_feature, layout::batches_feature, layout::cards_feature,
+       {layout::acme_feature, layout::batches_feature, layout::brief_feature, layout::cards_feature,
         layout::details_feature, layout::guests_feature, layout::inbox_feature,
         layout::openpgp_rsa_feature, layout::revocation_feature}) {
     message.add_features(std::string(feature));
@@ -92,15 +89,16 @@ void put(v1::Answer& answer, const KnownCards& known) {
 void put(v1::Answer& answer, const Pass& pass) { answer.mutable_pass()->set_lasts_s(pass.lasts_s); }
 
 void put(v1::Answer& answer, const Commitments& commitments) {
-  *answer.mutable_commitments() = message_of(commitments);
+  put(*answer.mutable_commitments(), commitments);
 }
 
 void put(v1::Answer& answer, const PartialAnswer& partial) {
   v1::Partial& message = *answer.mutable_partial();
-  *message.mutable_partial() = wire::message_of(partial.partial);
+  wire::put(*message.mutable_partial(), partial.partial);
   message.set_verdict(wire::field(partial.verdict));
-  if (partial.fresh) *message.mutable_fresh() = message_of(*partial.fresh);
+  if (partial.fresh) put(*message.mutable_fresh(), *partial.fresh);
   if (partial.proof) *message.mutable_proof() = wire::message_of(*partial.proof);
+  if (partial.brief) wire::put(*message.mutable_brief(), *partial.brief);
 }
 
 void put(v1::Answer& answer, const CeremonyAnswer& result) {
@@ -188,7 +186,7 @@ void put(v1::Answer& answer, const Refused& refused) {
     message.set_salt(wire::field(refused.salt));
     message.set_verdict(wire::field(refused.verdict));
   }
-  if (refused.fresh) *message.mutable_fresh() = message_of(*refused.fresh);
+  if (refused.fresh) put(*message.mutable_fresh(), *refused.fresh);
 }
 
 }  // namespace

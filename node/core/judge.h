@@ -77,8 +77,8 @@ struct Core::Entry {
   const SignAsk& ask;
   const Root& root;
   Judged judged;
-  bool spends = false;  // its commitment, in the verdict's transaction
-  std::uint64_t made_s = 0;  // when the pool made that pair
+  bool spends = false;                      // its commitment, in the verdict's transaction
+  std::uint64_t made_s = 0;                 // when the pool made that pair
   std::optional<frost::Package> package{};  // of an Ed25519 root, until its partial is ordered
 
   const frost::Commitment& own() const;  // check_session() saw that it is there

@@ -11,6 +11,7 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
+#include "crypto/frost/encoded.h"
 #include "crypto/frost/package.h"
 #include "node/ceremony/ceremonies.h"
 #include "node/handover/handovers.h"
@@ -23,6 +24,7 @@
 #include "proto/details/details.h"
 #include "proto/health/health.h"
 #include "proto/inbox/letter.h"
+#include "proto/signing/brief.h"
 #include "proto/x509/chain.h"
 
 namespace quorate::node {
@@ -49,9 +51,11 @@ struct SignAsk {
   RootId root;
   std::uint64_t epoch;
   // What does not decode is answered in its turn, after the epoch: docs/reference/protocol.md, "Verdict".
-  Result<std::vector<frost::Commitment>> commitments;
+  // Whether they are points, the core finds out for a whole batch at once.
+  Result<std::vector<frost::EncodedCommitment>> commitments;
   Bytes first{};             // minisign's first signature, where the second is asked for
   bool wants_proof = false;  // of an RSA partial
+  bool is_brief = false;     // a brief answer will do
 };
 
 // The steps of a ceremony.
@@ -189,6 +193,8 @@ struct PartialAnswer {
   Bytes verdict;  // signed verdict
   std::optional<Commitments> fresh;
   std::optional<layout::Signed> proof{};  // of an RSA partial
+  // With this, `partial` has the signature of its slice, and the verdict has none.
+  std::optional<signing::Brief> brief{};
 };
 
 struct Refused {

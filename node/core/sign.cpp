@@ -2,6 +2,7 @@
 // then and only then the nonce. What comes together shares the disk's sync.
 
 #include <algorithm>
+#include <utility>
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
@@ -14,6 +15,24 @@ namespace quorate::node {
 
 using ed25519::Point;
 
+namespace {
+
+// One signature for all, and each gets its place under it.
+void sign_as_one_slice(const ed25519::SigningKey& identity,
+                       std::span<PartialAnswer* const> answers) {
+  if (answers.empty()) return;
+  std::vector<Bytes> bodies;
+  bodies.reserve(answers.size());
+  for (PartialAnswer* answer : answers) bodies.push_back(std::move(answer->partial.body));
+  signing::SignedSlice slice = signing::sign_slice(identity, bodies);
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    answers[i]->partial = {std::move(bodies[i]), slice.signature};
+    answers[i]->brief->slice = std::move(slice.places[i]);
+  }
+}
+
+}  // namespace
+
 std::string as_reason(std::string message) {
   if (message.size() > record::reason_limit) message.resize(record::reason_limit);
   std::replace_if(
@@ -22,36 +41,62 @@ std::string as_reason(std::string message) {
 }
 
 const frost::Commitment& Core::Entry::own() const {
-  for (const frost::Commitment& commitment : *ask.commitments) {
-    if (commitment.signer == root.share->holder) return commitment;
-  }
-  QUORATE_INVARIANT(false);
+  const frost::Commitment* const found = package ? package->find(root.share->holder) : nullptr;
+  QUORATE_INVARIANT(found != nullptr);
+  return *found;
 }
 
-Status Core::check_session(const Root& root, const Point& client, const SignAsk& ask,
-                           const Now& now) {
-  if (!ask.commitments) {
-    return fail(Code::commitments_malformed, ask.commitments.error().message);
+custody::Clocks Core::clocks_for_pairs(const Now& now) const {
+  return {now.clocks.monotonic_ms, now.clocks.wall_minus_boot_ms, time_s(now)};
+}
+
+// Points are decoded twice as fast where many are, so this is done before any ask has its turn.
+void Core::decode_commitments(Batch& batch, std::span<const Asked> asks) {
+  std::vector<custody::EncodedSession> sessions;
+  std::vector<std::size_t> places;
+  batch.commitments.resize(asks.size());
+  for (std::size_t place = 0; place < asks.size(); ++place) {
+    const auto* const ask = std::get_if<SignAsk>(&asks[place].ask);
+    if (ask == nullptr) continue;
+    if (!ask->commitments) {
+      batch.commitments[place] = tl::unexpected(ask->commitments.error());
+    } else if (!ask->commitments->empty()) {
+      sessions.push_back(
+          {{ask->root, frost::Epoch{ask->epoch}, asks[place].client.bytes()}, *ask->commitments});
+      places.push_back(place);
+    }
   }
+  if (sessions.empty()) return;
+  parts_.spread(sessions.size(), [&](std::size_t begin, std::size_t end) {
+    auto decoded = parts_.custody.decode_sessions(std::span(sessions).subspan(begin, end - begin));
+    for (std::size_t i = begin; i < end; ++i)
+      batch.commitments[places[i]] = std::move(decoded[i - begin]);
+  });
+}
+
+Result<Core::Session> Core::check_session(const Root& root, const Point& client,
+                                          Result<std::vector<frost::Commitment>> commitments,
+                                          const Now& now) {
+  if (!commitments) return fail(Code::commitments_malformed, commitments.error().message);
   if (!root.record.signs_in_sessions()) {
-    if (ask.commitments->empty()) return Done{};
+    if (commitments->empty()) return Session{};
     return fail(Code::commitments_malformed, "an RSA root signs without commitments");
   }
-  // Exactly t, ascending, members only: before the pool or anything costly is touched.
-  const auto package = frost::Package::make(*root.quorum, {}, *ask.commitments);
+  // Exactly t, ascending, members only: before anything is judged or spent.
+  auto package = frost::Package::make(*root.quorum, {}, *std::move(commitments));
   if (!package) return fail(Code::commitments_malformed, package.error().message);
   const frost::Commitment* own = package->find(root.share->holder);
   if (own == nullptr) {
     return fail(Code::commitments_malformed, "this session is not for this node");
   }
-  const Status known = parts_.custody.check_nonce(root.record.root_id(), root.quorum->epoch,
-                                                  client.bytes(), *own, now.clocks);
-  if (!known) {
+  const Result<std::uint64_t> made_s = parts_.custody.check_nonce(
+      root.record.root_id(), root.quorum->epoch, client.bytes(), *own, now.clocks);
+  if (!made_s) {
     return fail(Code::nonce_unknown,
                 "this node does not hold that commitment unused: it was used,"
                 " is too old, or is from before a restart");
   }
-  return Done{};
+  return Session{*std::move(package), *made_s};
 }
 
 void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, const SignAsk& ask,
@@ -62,7 +107,8 @@ void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, c
     return;
   }
   const Root& root = **found;
-  if (const Status session = check_session(root, client, ask, now); !session) {
+  Result<Session> session = check_session(root, client, std::move(batch.commitments[place]), now);
+  if (!session) {
     Refused answer = refused(refusal(session.error()));
     answer.fresh = fresh_commitments(root, client, now);
     slots[place] = std::move(answer);
@@ -82,6 +128,8 @@ void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, c
     return;
   }
   Entry entry{place, client, ask, root, judge(root, client, ask, {*time_ms, ticks(now)})};
+  entry.made_s = session->made_s;
+  entry.package = std::move(session->package);
   Judged& judged = entry.judged;
   judged.is_of_guest = is_guest(client);
   if (judged.waits_for_provider()) {
@@ -128,8 +176,9 @@ void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, c
 }
 
 Answered<Done> Core::check_limits(const Entry& entry, const Now& now) {
-  Bytes session_key(entry.judged.request_id.begin(), entry.judged.request_id.end());
-  append(session_key, entry.client.bytes());
+  ByteArray<64> session_key;
+  std::ranges::copy(entry.judged.request_id, session_key.begin());
+  std::ranges::copy(entry.client.bytes(), session_key.begin() + 32);
   const ceremony::Side& quorum = entry.root.record.members;
   const std::size_t most_sessions = 5 * quorum.members.size() - quorum.threshold + 1;
   if (!sessions_.count(session_key, most_sessions, ticks(now))) {
@@ -180,7 +229,7 @@ Refused Core::refused_by(const Judged& judged) const {
 }
 
 void Core::answer_durable(Batch& batch, const Now& now, Slots& slots) {
-  std::map<RootId, std::vector<const Entry*>> approved;
+  std::map<RootId, std::vector<Entry*>> approved;
   ledger::Ledger::RangeRoots read;
   for (Entry& entry : batch.entries) {
     Judged& judged = entry.judged;
@@ -191,6 +240,7 @@ void Core::answer_durable(Batch& batch, const Now& now, Slots& slots) {
     }
     judged.verdict->receipt = *std::move(receipt);
     if (!judged.status) {
+      journal_.sign(*judged.verdict);
       slots[entry.place] = refused_by(judged);
     } else if (entry.root.record.signs_in_sessions() && !entry.spends) {
       QUORATE_REACHED("core: token away when the verdict was written");
@@ -199,14 +249,17 @@ void Core::answer_durable(Batch& batch, const Now& now, Slots& slots) {
     } else {
       switch (entry.root.record.algorithm()) {
         case ceremony::Algorithm::ed25519: approved[entry.ask.root].push_back(&entry); break;
-        case ceremony::Algorithm::rsa: sign_rsa(batch, entry, slots);
+        case ceremony::Algorithm::rsa:
+          journal_.sign(*judged.verdict);
+          sign_rsa(batch, entry, slots);
       }
     }
   }
   for (const auto& [root, entries] : approved) sign_partials(entries, now, slots);
 }
 
-Refused Core::refused_after_approval(const Entry& entry, const Error& error, const Now& now) {
+Refused Core::refused_after_approval(Entry& entry, const Error& error, const Now& now) {
+  journal_.sign(*entry.judged.verdict);
   Refused answer = refused(refusal(error));
   answer.verdict = record::encode(*entry.judged.verdict);
   if (answer.refusal.error.code == Code::nonce_unknown)
@@ -215,33 +268,41 @@ Refused Core::refused_after_approval(const Entry& entry, const Error& error, con
 }
 
 // All of one root.
-void Core::sign_partials(std::span<const Entry* const> entries, const Now& now, Slots& slots) {
+void Core::sign_partials(std::span<Entry* const> entries, const Now& now, Slots& slots) {
   const Root& root = entries.front()->root;
   std::vector<custody::PartialOrder> orders;
   orders.reserve(entries.size());
-  for (const Entry* entry : entries) {
-    auto package =
-        frost::Package::make(*root.quorum, entry->judged.to_be_signed, *entry->ask.commitments);
-    QUORATE_INVARIANT(package.has_value());  // check_session() made the same
+  for (Entry* entry : entries) {
+    entry->package->set_message(entry->judged.to_be_signed);
     orders.push_back(
-        {entry->client.bytes(), *std::move(package),
+        {entry->client.bytes(), *std::exchange(entry->package, std::nullopt),
          is_guest(entry->client) || QUORATE_SOMETIMES("core: no fresh pairs") ? 0 : fresh_pairs});
   }
-  auto made = parts_.custody.frost_partials(root.share_ref(), orders, now.clocks, parts_.spread);
+  auto made =
+      parts_.custody.frost_partials(root.share_ref(), orders, clocks_for_pairs(now), parts_.spread);
   const ByteArray<16> boot = parts_.custody.nonce_boot_id();
+  const RootId root_id = root.record.root_id();
   parts_.spread(entries.size(), [&](std::size_t begin, std::size_t end) {
+    std::vector<PartialAnswer*> brief;
     for (std::size_t i = begin; i < end; ++i) {
       if (!made[i]) continue;
-      const Bytes body = signing::encode(
-          {signing::session(root.record.root_id(), orders[i].package), made[i]->partial});
-      PartialAnswer answer{{body, layout::sign(parts_.identity, signing::partial_label, body)},
-                           record::encode(*entries[i]->judged.verdict),
-                           {}};
+      Entry& entry = *entries[i];
+      auto& answer = std::get<PartialAnswer>(slots[entry.place].emplace(PartialAnswer{}));
+      answer.partial.body =
+          signing::encode({signing::session(root_id, orders[i].package), made[i]->partial});
+      if (entry.ask.is_brief) {
+        answer.brief = signing::Brief{{}, made[i]->group_commitment};
+        brief.push_back(&answer);
+      } else {
+        answer.partial.signature =
+            layout::sign(parts_.identity, signing::partial_label, answer.partial.body);
+        journal_.sign(*entry.judged.verdict);
+      }
+      answer.verdict = record::encode(*entry.judged.verdict);
       if (!made[i]->fresh.empty())
-        answer.fresh = {root.record.root_id(), root.record.members.epoch, boot,
-                        std::move(made[i]->fresh)};
-      slots[entries[i]->place] = std::move(answer);
+        answer.fresh = {root_id, root.record.members.epoch, boot, std::move(made[i]->fresh)};
     }
+    sign_as_one_slice(parts_.identity, brief);
   });
   for (std::size_t i = 0; i < entries.size(); ++i) {
     if (!made[i])

@@ -135,8 +135,9 @@ Result<std::vector<Commitment>> Custody::frost_nonces(const ShareRef& share, con
                     [&] { return frost::NoncePair::generate(opened, entropy_); });
 }
 
-Status Custody::check_nonce(const RootId& root, frost::Epoch epoch, const PeerKey& peer,
-                            const Commitment& commitment, const Clocks& clocks) {
+Result<std::uint64_t> Custody::check_nonce(const RootId& root, frost::Epoch epoch,
+                                           const PeerKey& peer, const Commitment& commitment,
+                                           const Clocks& clocks) {
   const std::lock_guard lock(pool_mutex_);
   return pool_.check({root, epoch, peer}, commitment, clocks);
 }

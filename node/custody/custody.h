@@ -15,8 +15,8 @@
 //   frost_nonces(...)        ahead of time
 //   frost_partials(...)      after the verdict is durable
 //
-// An RSA root (docs/reference/protocol-rsa.md): receive_keys() for one dealer, rsa_random(), rsa_accept(); and
-// rsa_partial() after the verdict is durable.
+// An RSA root (docs/reference/protocol-rsa.md): receive_keys() for one dealer, rsa_random(), rsa_accept(),
+// rsa_keep(); and rsa_partials() after the verdict is durable.
 //
 // All calls may be made from several threads; each may block as long as the backend's deadline.
 // Outside `ready` a backend refuses at once with the code of its state (token_absent, pin_refused,
@@ -120,6 +120,11 @@ struct Accusation {
   ByteArray<32> receive_secret;
 };
 
+struct EncodedSession {
+  NonceOwner owner;
+  std::span<const frost::EncodedCommitment> commitments;
+};
+
 struct PartialOrder {
   PeerKey peer;
   frost::Package package;
@@ -128,6 +133,7 @@ struct PartialOrder {
 struct MadePartial {
   frost::Partial partial;
   std::vector<frost::Commitment> fresh;
+  ByteArray<32> group_commitment{};  // R
 };
 
 // As ShareRef. It owns its bytes, since partials are computed on other threads than the store's.
@@ -148,6 +154,14 @@ struct RsaDeal {
   const rsa::Sharing& sharing;
   ByteView envelope;  // this node's
   ByteView sealed_receive_keys;
+};
+
+// A new share that was checked against its verification key. It is sealed under the key of its
+// ceremony, so making one leaves nothing in the token, and it is noise once the ceremony is over.
+struct RsaDraft {
+  CeremonyId ceremony;
+  RsaShareRef share;
+  bool may_be_resident;
 };
 
 struct RsaCandidate {
@@ -208,9 +222,17 @@ class Custody {
       GivesWay which = GivesWay::oldest);
 
   // Whether this peer's unused pairs hold exactly these halves: asked before costly work, and
-  // answered again by frost_partials(). Fails with nonce_spent, commitment_mismatch.
-  [[nodiscard]] Status check_nonce(const RootId& root, frost::Epoch epoch, const PeerKey& peer,
-                                   const frost::Commitment& commitment, const Clocks& clocks);
+  // answered again by frost_partials(). Gives the `time_s` at which the pair was made. Fails with
+  // nonce_spent, commitment_mismatch.
+  [[nodiscard]] Result<std::uint64_t> check_nonce(const RootId& root, frost::Epoch epoch,
+                                                  const PeerKey& peer,
+                                                  const frost::Commitment& commitment,
+                                                  const Clocks& clocks);
+
+  // The commitments of each session as points, or why one of them is none. Those of this node's own
+  // pairs come from the pool. All others are decoded together, each with its own test of order.
+  [[nodiscard]] std::vector<Result<std::vector<frost::Commitment>>> decode_sessions(
+      std::span<const EncodedSession> sessions);
 
   // For each order a partial signature, with the pair that its package carries for this holder.
   // The share is opened first, and only then is the pair taken: when the token is away, the nonce
@@ -227,25 +249,32 @@ class Custody {
   [[nodiscard]] Result<ByteArray<32>> rsa_random(const CeremonyId& ceremony,
                                                  ByteView sealed_receive_keys);
 
-  // Opens the envelope, checks the share against its verification key, keeps it under a new share key,
-  // and checks what was kept. rsa::check_sharing() is the caller's. Fails with `deal_invalid`.
-  [[nodiscard]] Result<RsaCandidate> rsa_accept(const RsaDeal& deal);
+  // Opens the envelope and checks the share against its verification key. rsa::check_sharing() is the
+  // caller's. Fails with `deal_invalid`.
+  [[nodiscard]] Result<RsaDraft> rsa_accept(const RsaDeal& deal);
+
+  // Keeps the share under a new share key, and compares what was kept with what was checked. It is the
+  // one step of an RSA ceremony that changes the token, and the only one without long arithmetic.
+  [[nodiscard]] Result<RsaCandidate> rsa_keep(const RsaDraft& draft);
 
   // A refresh or reshare, as frost_deal(), frost_check() and frost_combine(). A share that lies inside
   // the token takes no part: `key_not_allowed`.
   [[nodiscard]] Result<rsa::SubDeal> rsa_deal(const DealOrder& order, const RsaShareRef& share);
   [[nodiscard]] Result<std::optional<Accusation>> rsa_check_deals(const RsaCombineOrder& order);
-  [[nodiscard]] Result<RsaCandidate> rsa_combine(const RsaCombineOrder& order,
-                                                 const rsa::Sharing& next);
+  [[nodiscard]] Result<RsaDraft> rsa_combine(const RsaCombineOrder& order,
+                                             const rsa::Sharing& next);
 
   // That the share opens and gives its verification key. What is wrong shows in share_problem().
   [[nodiscard]] Status rsa_check(const RsaShareRef& share);
 
-  // The partial signature of these bytes, by PKCS#1 v1.5 with SHA-256. Takes milliseconds. Fails with
-  // `token_suspect` where the result does not pass its check.
-  [[nodiscard]] Result<Bytes> rsa_partial(const RsaShareRef& share, ByteView to_be_signed);
+  // The partial signature of each of these, by PKCS#1 v1.5 with SHA-256. Takes milliseconds for each.
+  // One unsealing and one check serve all, and all fail with `token_suspect` where that check does.
+  [[nodiscard]] Result<std::vector<Bytes>> rsa_partials(const RsaShareRef& share,
+                                                        std::span<const ByteView> to_be_signed);
+  // Whether this share was found to lie inside the token, where its partials share no work.
+  bool is_known_resident(const KeyId& key) const;
 
-  // The same with its proof, which was verified here. A resident share gives none.
+  // One partial with its proof, which was verified here. A resident share gives none.
   [[nodiscard]] Result<ProvenPartial> rsa_prove(const RsaShareRef& share, ByteView to_be_signed,
                                                 ByteView context);
 
@@ -288,8 +317,7 @@ class Custody {
   // rsa.cpp
   struct SubShares;
   [[nodiscard]] Result<SubShares> open_sub_shares(const RsaCombineOrder& order);
-  [[nodiscard]] Result<RsaCandidate> keep_rsa_share(RsaShareRef kept, const rsa::Share& share,
-                                                    ResidentShares* token);
+  [[nodiscard]] Result<RsaDraft> seal_draft(RsaDraft draft, const rsa::Share& share);
   [[nodiscard]] Result<rsa::Share> open_for_dealing(const RsaShareRef& share);
   [[nodiscard]] Result<GuardedMemory> open_rsa_share(const RsaShareRef& share);
   [[nodiscard]] Result<Bytes> raise_in_token(const RsaShareRef& share, ByteView base);

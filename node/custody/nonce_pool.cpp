@@ -41,8 +41,8 @@ void NoncePool::watch(const Clocks& clocks) {
     drop_all();
     wall_minus_boot_ms_ = clocks.wall_minus_boot_ms;
   }
-  while (!by_age_.empty() && clocks.monotonic_ms - by_age_.begin()->first >= limits_.lifetime_ms)
-    erase(by_age_.begin()->second);
+  while (!by_age_.empty() && clocks.monotonic_ms - by_age_.front().made_ms >= limits_.lifetime_ms)
+    erase(by_age_.begin());
 }
 
 std::size_t NoncePool::held(const NonceOwner& owner) const {
@@ -60,9 +60,8 @@ std::size_t NoncePool::yielding(const NonceOwner& owner, std::size_t most, Gives
   const auto own = by_owner_.find(owner);
   if (own == by_owner_.end() || which == GivesWay::oldest) return held(owner);
   std::size_t old = 0;
-  for (const auto& [number, hiding] : own->second) {
-    if (old == most || clocks.monotonic_ms - by_hiding_.at(hiding).made_ms < limits_.youth_ms)
-      break;
+  for (const Place& entry : own->second) {
+    if (old == most || clocks.monotonic_ms - entry->made_ms < limits_.youth_ms) break;
     ++old;
   }
   return old;
@@ -88,50 +87,58 @@ Result<std::vector<Commitment>> NoncePool::fill(const NonceOwner& owner, std::si
   QUORATE_TRY(const std::size_t most, room(owner, wanted, which, clocks));
   const std::size_t limit = most_for(owner);
   if (yielding(owner, 1, GivesWay::old, clocks) > 0 && QUORATE_SOMETIMES("pool: evicts early")) {
-    erase(by_owner_.at(owner).begin()->second);
+    erase(by_owner_.at(owner).front());
   }
   while (limit < held(owner) + most || free_slots_.size() < most) {
     QUORATE_REACHED("pool: pair evicted");
-    erase(by_owner_.at(owner).begin()->second);
+    erase(by_owner_.at(owner).front());
   }
 
   std::vector<Commitment> made;
   made.reserve(most);
   while (made.size() < most) {
     const NoncePair* pair = new (place_of(free_slots_.back())) NoncePair(make());
-    enter(owner, clocks.monotonic_ms);
+    enter(owner, clocks.monotonic_ms, clocks.time_s);
     made.push_back(pair->commitment());
   }
   return made;
 }
 
-Result<const NoncePool::Entry*> NoncePool::find(const NonceOwner& owner,
-                                                const Commitment& commitment,
-                                                const Clocks& clocks) {
+Result<NoncePool::Place> NoncePool::find(const NonceOwner& owner, const Commitment& commitment,
+                                         const Clocks& clocks) {
   watch(clocks);
-  const auto found = by_hiding_.find(commitment.hiding.bytes());
+  const Place* const found = by_hiding_.find(commitment.hiding.bytes());
   // Another peer's pair is treated like one that never was: it is none of this peer's business.
-  if (found == by_hiding_.end() || found->second.owner != owner) {
+  if (found == nullptr || (*found)->owner != owner) {
     return fail(Code::nonce_spent, "this nonce was used, has expired, or was never given out");
   }
-  if (pair_in(found->second.slot).commitment() != commitment) {
+  if (pair_in((*found)->slot).commitment() != commitment) {
     return fail(Code::commitment_mismatch, "the nonce has another binding commitment or signer");
   }
-  return &found->second;
+  return *found;
 }
 
-Status NoncePool::check(const NonceOwner& owner, const Commitment& commitment,
-                        const Clocks& clocks) {
-  QUORATE_CHECK(find(owner, commitment, clocks));
-  return Done{};
+Result<std::uint64_t> NoncePool::check(const NonceOwner& owner, const Commitment& commitment,
+                                       const Clocks& clocks) {
+  QUORATE_TRY(const Place entry, find(owner, commitment, clocks));
+  return entry->made_s;
+}
+
+std::optional<Commitment> NoncePool::recognise(const NonceOwner& owner,
+                                               const frost::EncodedCommitment& commitment) {
+  const Place* const found = by_hiding_.find(commitment.hiding);
+  if (found == nullptr || (*found)->owner != owner) return std::nullopt;
+  const Commitment& own = pair_in((*found)->slot).commitment();
+  if (frost::encoded(own) != commitment) return std::nullopt;
+  return own;
 }
 
 Result<NoncePair> NoncePool::take(const NonceOwner& owner, const Commitment& commitment,
                                   const Clocks& clocks) {
-  QUORATE_TRY(const Entry* const entry, find(owner, commitment, clocks));
+  QUORATE_TRY(const Place entry, find(owner, commitment, clocks));
   QUORATE_IF_PLANTED(nonce_kept_after_use, return Planted::take_a_copy(*this, commitment, clocks));
   Result<NoncePair> pair(std::move(pair_in(entry->slot)));
-  erase(commitment.hiding.bytes());
+  erase(entry);
   return pair;
 }
 
@@ -156,37 +163,40 @@ NoncePair& NoncePool::pair_in(std::size_t slot) {
   return *std::launder(reinterpret_cast<NoncePair*>(place_of(slot)));
 }
 
-void NoncePool::enter(const NonceOwner& owner, std::int64_t made_ms) {
+void NoncePool::enter(const NonceOwner& owner, std::int64_t made_ms, std::uint64_t made_s) {
   const std::size_t slot = free_slots_.back();
   free_slots_.pop_back();
-  const Hiding& hiding = pair_in(slot).commitment().hiding.bytes();
+  const Place entry = by_age_.insert(after_all_until(made_ms), Entry{slot, owner, made_ms, made_s});
   // Two equal ones mean a generator that repeats itself, and that would cost the key.
-  QUORATE_INVARIANT(by_hiding_.emplace(hiding, Entry{slot, owner, made_ms, ++made_}).second);
-  by_owner_[owner].emplace(made_, hiding);
-  by_age_.emplace(made_ms, hiding);
+  QUORATE_INVARIANT(by_hiding_.add(pair_in(slot).commitment().hiding.bytes(), entry) != nullptr);
+  std::list<Place>& own = by_owner_[owner];
+  entry->among_owners = own.insert(own.end(), entry);
 }
 
-void NoncePool::erase(Hiding hiding) {
-  const auto found = by_hiding_.find(hiding);
-  QUORATE_INVARIANT(found != by_hiding_.end());
-  const std::size_t slot = found->second.slot;
+NoncePool::Place NoncePool::after_all_until(std::int64_t made_ms) {
+  Place place = by_age_.end();
+  while (place != by_age_.begin() && std::prev(place)->made_ms > made_ms) --place;
+  return place;
+}
+
+void NoncePool::erase(Place entry) {
+  const std::size_t slot = entry->slot;
+  by_hiding_.erase(pair_in(slot).commitment().hiding.bytes());  // a move takes only the secrets
   pair_in(slot).~NoncePair();
   sodium_memzero(place_of(slot), sizeof(NoncePair));
   free_slots_.push_back(slot);
 
-  const auto own = by_owner_.find(found->second.owner);
-  own->second.erase(found->second.number);
-  by_age_.erase({found->second.made_ms, hiding});
+  const auto own = by_owner_.find(entry->owner);
+  own->second.erase(entry->among_owners);
   if (own->second.empty()) by_owner_.erase(own);
-  by_hiding_.erase(found);
+  by_age_.erase(entry);
 }
 
 void NoncePool::drop_where(const std::function<bool(const Entry&)>& condition) {
-  std::vector<Hiding> dropped;
-  for (const auto& [hiding, entry] : by_hiding_) {
-    if (condition(entry)) dropped.push_back(hiding);
+  for (Place next = by_age_.begin(); next != by_age_.end();) {
+    const Place entry = next++;
+    if (condition(*entry)) erase(entry);
   }
-  for (const Hiding& hiding : dropped) erase(hiding);
 }
 
 }  // namespace quorate::custody

@@ -12,14 +12,16 @@
 #pragma once
 
 #include <functional>
+#include <list>
 #include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/entropy.h"
+#include "crypto/base/hash_table.h"
 #include "crypto/base/result.h"
+#include "crypto/frost/encoded.h"
 #include "crypto/frost/identifier.h"
 #include "crypto/frost/package.h"
 #include "crypto/frost/signer.h"
@@ -31,10 +33,11 @@ namespace quorate::custody {
 using RootId = ByteArray<32>;
 using PeerKey = ByteArray<32>;  // the identity key of the channel's other end
 
-// Two readings, taken together by the driver.
+// Readings that were taken together.
 struct Clocks {
   std::int64_t monotonic_ms;        // never goes back
   std::int64_t wall_minus_boot_ms;  // CLOCK_REALTIME - CLOCK_BOOTTIME
+  std::uint64_t time_s = 0;         // only noted with the pairs that are made; the core sets it
 };
 
 // A pair is good for one root, one epoch and one peer.
@@ -86,11 +89,17 @@ class NoncePool {
                                                             std::size_t wanted, GivesWay which,
                                                             const Clocks& clocks, const Make& make);
 
-  // Whether this owner has an unused pair with exactly these halves. Fails with
+  // Whether this owner has an unused pair with exactly these halves; and if so, the `time_s` at which
+  // it was made. Fails with
   //   nonce_spent          no pair begins with this hiding commitment: used, dropped, or never ours
   //   commitment_mismatch  one does, and its binding commitment or signer is another
-  [[nodiscard]] Status check(const NonceOwner& owner, const frost::Commitment& commitment,
-                             const Clocks& clocks);
+  [[nodiscard]] Result<std::uint64_t> check(const NonceOwner& owner,
+                                            const frost::Commitment& commitment,
+                                            const Clocks& clocks);
+  // The points of this owner's pair with exactly these bytes, which need no test of their order. That
+  // does not say that the pair may still be used.
+  std::optional<frost::Commitment> recognise(const NonceOwner& owner,
+                                             const frost::EncodedCommitment& commitment);
   // The pair leaves the pool for good, whatever becomes of it. Fails as check() does.
   [[nodiscard]] Result<frost::NoncePair> take(const NonceOwner& owner,
                                               const frost::Commitment& commitment,
@@ -109,11 +118,14 @@ class NoncePool {
  private:
   friend class NoncePoolProbe;  // the tests look at the slab after a wipe
 
+  struct Entry;
+  using Place = std::list<Entry>::iterator;
   struct Entry {
     std::size_t slot;
     NonceOwner owner;
     std::int64_t made_ms;
-    std::uint64_t number;  // in the order of their making
+    std::uint64_t made_s;
+    std::list<Place>::iterator among_owners{};
   };
   using Hiding = ByteArray<32>;
 
@@ -123,11 +135,13 @@ class NoncePool {
                        const Clocks& clocks) const;
   std::uint8_t* place_of(std::size_t slot);
   frost::NoncePair& pair_in(std::size_t slot);
-  void enter(const NonceOwner& owner, std::int64_t made_ms);  // the pair in the last free slot
-  void erase(Hiding hiding);
+  // The pair in the last free slot.
+  void enter(const NonceOwner& owner, std::int64_t made_ms, std::uint64_t made_s);
+  Place after_all_until(std::int64_t made_ms);  // in `by_age_`
+  void erase(Place entry);
   void drop_where(const std::function<bool(const Entry&)>& condition);
-  Result<const Entry*> find(const NonceOwner& owner, const frost::Commitment& commitment,
-                            const Clocks& clocks);
+  Result<Place> find(const NonceOwner& owner, const frost::Commitment& commitment,
+                     const Clocks& clocks);
 
   NonceLimits limits_;
   Entropy& entropy_;
@@ -135,10 +149,9 @@ class NoncePool {
   std::optional<std::int64_t> wall_minus_boot_ms_;
   GuardedMemory slab_;
   std::vector<std::size_t> free_slots_;
-  std::map<Hiding, Entry> by_hiding_;
-  std::map<NonceOwner, std::map<std::uint64_t, Hiding>> by_owner_;  // by number
-  std::set<std::pair<std::int64_t, Hiding>> by_age_;
-  std::uint64_t made_ = 0;
+  std::list<Entry> by_age_;  // the oldest first
+  HashTable<Hiding, Place> by_hiding_;
+  std::map<NonceOwner, std::list<Place>> by_owner_;  // in the order of their making
 };
 
 }  // namespace quorate::custody

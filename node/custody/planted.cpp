@@ -16,10 +16,13 @@ using frost::NoncePair;
 
 NoncePair NoncePool::Planted::take_a_copy(NoncePool& pool, const frost::Commitment& commitment,
                                           const Clocks& clocks) {
-  Entry& entry = pool.by_hiding_.at(commitment.hiding.bytes());
-  pool.by_age_.erase({entry.made_ms, commitment.hiding.bytes()});
-  entry.made_ms = std::min(entry.made_ms, clocks.monotonic_ms + 1000 - pool.limits_.lifetime_ms);
-  pool.by_age_.emplace(entry.made_ms, commitment.hiding.bytes());
+  const Place found = *pool.by_hiding_.find(commitment.hiding.bytes());
+  Entry& entry = *found;
+  const std::int64_t made_ms = clocks.monotonic_ms + 1000 - pool.limits_.lifetime_ms;
+  if (made_ms < entry.made_ms) {
+    pool.by_age_.splice(pool.after_all_until(made_ms), pool.by_age_, found);
+    entry.made_ms = made_ms;
+  }
   std::uint8_t* place = pool.place_of(entry.slot);
   Bytes bytes(place, place + sizeof(NoncePair));
   NoncePair pair(std::move(pool.pair_in(entry.slot)));
@@ -31,10 +34,10 @@ NoncePair NoncePool::Planted::take_a_copy(NoncePool& pool, const frost::Commitme
 Bytes NoncePool::Planted::image(NoncePool& pool) {
   layout::Writer out;
   out.raw(pool.boot_id_).u64(pool.by_hiding_.size());
-  for (const auto& [hiding, entry] : pool.by_hiding_) {
+  for (const Entry& entry : pool.by_age_) {
     const NonceOwner& owner = entry.owner;
     out.raw(owner.root).u64(static_cast<std::uint64_t>(owner.epoch)).raw(owner.peer);
-    out.u64(static_cast<std::uint64_t>(entry.made_ms));
+    out.u64(static_cast<std::uint64_t>(entry.made_ms)).u64(entry.made_s);
     out.raw(ByteView(pool.place_of(entry.slot), sizeof(NoncePair)));
   }
   return std::move(out).bytes();
@@ -50,9 +53,10 @@ void NoncePool::Planted::restore(NoncePool& pool, ByteView image) {
     owner.epoch = frost::Epoch{in.u64("epoch").value()};
     owner.peer = in.array<32>("peer").value();
     const auto made_ms = static_cast<std::int64_t>(in.u64("time").value());
+    const std::uint64_t made_s = in.u64("second").value();
     const ByteView pair = in.raw(sizeof(NoncePair), "pair").value();
     std::copy(pair.begin(), pair.end(), pool.place_of(pool.free_slots_.back()));
-    pool.enter(owner, made_ms);
+    pool.enter(owner, made_ms, made_s);
   }
 }
 

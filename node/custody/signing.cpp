@@ -11,6 +11,54 @@
 
 namespace quorate::custody {
 
+std::vector<Result<std::vector<frost::Commitment>>> Custody::decode_sessions(
+    std::span<const EncodedSession> sessions) {
+  std::vector<bool> is_own;  // of all commitments, in their order
+  std::vector<ed25519::Point> own;
+  std::vector<frost::EncodedCommitment> foreign;
+  {
+    const std::lock_guard lock(pool_mutex_);
+    for (const EncodedSession& session : sessions) {
+      for (const frost::EncodedCommitment& commitment : session.commitments) {
+        const std::optional<frost::Commitment> known = pool_.recognise(session.owner, commitment);
+        is_own.push_back(known.has_value());
+        if (known) {
+          own.push_back(known->hiding);
+          own.push_back(known->binding);
+        } else {
+          foreign.push_back(commitment);
+        }
+      }
+    }
+  }
+  std::vector<Result<std::vector<frost::Commitment>>> out;
+  out.reserve(sessions.size());
+  const Result<std::vector<frost::Commitment>> others = frost::decoded(foreign);
+  if (!others) {  // one by one, so that a bad point spoils only its own session
+    for (const EncodedSession& session : sessions)
+      out.push_back(frost::decoded(session.commitments));
+    return out;
+  }
+  ed25519::Point::prepare_for_sums(own);
+  auto next_is_own = is_own.begin();
+  auto next_own = own.begin();
+  auto next_other = others->begin();
+  for (const EncodedSession& session : sessions) {
+    std::vector<frost::Commitment> commitments;
+    commitments.reserve(session.commitments.size());
+    for (const frost::EncodedCommitment& commitment : session.commitments) {
+      if (*next_is_own++) {
+        commitments.push_back({commitment.signer, next_own[0], next_own[1]});
+        next_own += 2;
+      } else {
+        commitments.push_back(*next_other++);
+      }
+    }
+    out.emplace_back(std::move(commitments));
+  }
+  return out;
+}
+
 Status Custody::check_order(const ShareRef& share, const PartialOrder& order,
                             const Clocks& clocks) {
   QUORATE_INVARIANT(order.package.group_key() ==
@@ -20,7 +68,8 @@ Status Custody::check_order(const ShareRef& share, const PartialOrder& order,
   const frost::Commitment* own = order.package.find(share.holder);
   if (own == nullptr)
     return fail(Code::unknown_participant, "the package does not ask this member to sign");
-  return check_nonce(share.root, share.epoch, order.peer, *own, clocks);
+  QUORATE_CHECK(check_nonce(share.root, share.epoch, order.peer, *own, clocks));
+  return Done{};
 }
 
 Result<frost::Response> Custody::respond(const frost::Share& share, const NonceOwner& owner,
@@ -73,9 +122,11 @@ std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
   spread(sound.size(), [&](std::size_t begin, std::size_t end) {
     const auto slice = std::span(sound).subspan(begin, end - begin);
     std::vector<frost::Response> responses;
+    responses.reserve(slice.size());
     for (const std::size_t i : slice) {
       if (const auto response = respond(*opened, owner_of(i), orders[i].package, clocks)) {
-        out[i] = MadePartial{responses.emplace_back(*response).partial, {}};
+        out[i] = MadePartial{
+            responses.emplace_back(*response).partial, {}, response->group_commitment.bytes()};
       } else {
         out[i].error() = response.error();
       }

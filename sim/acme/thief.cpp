@@ -166,7 +166,8 @@ bool Thief::have_signed(Filled filled) {
     }
     if (session.size() < signers.size()) continue;
     const Quorum::Reply reply = around_.quorum.ask(
-        host, Caller::thief, node::SignAsk{bytes, root.root_id(), root.members.epoch, session});
+        host, Caller::thief,
+        node::SignAsk{bytes, root.root_id(), root.members.epoch, frost::encoded(session)});
     if (reply && std::holds_alternative<node::PartialAnswer>(*reply)) return true;
   }
   return false;

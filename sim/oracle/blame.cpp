@@ -111,7 +111,7 @@ std::vector<std::string> unfounded(const Proposal& proposal,
 }
 
 std::optional<std::string> find_broken_list(const frost::Quorum& quorum,
-                                            const std::vector<frost::Commitment>& list) {
+                                            const std::vector<frost::EncodedCommitment>& list) {
   if (list.size() != quorum.threshold) return "there are not exactly t signers";
   for (std::size_t i = 0; i < list.size(); ++i) {
     const bool is_member = std::find(quorum.members.begin(), quorum.members.end(),
@@ -120,13 +120,13 @@ std::optional<std::string> find_broken_list(const frost::Quorum& quorum,
     if (i > 0 && !(list[i - 1].signer < list[i].signer)) {
       return "the signers are not in ascending order";
     }
-    for (const ed25519::Point& point : {list[i].hiding, list[i].binding}) {
+    for (const ByteArray<32>& point : {list[i].hiding, list[i].binding}) {
       // Neither the curve's identity nor the transparent group's, where 1 is the generator.
       const ByteArray<32> one{1};
       const auto generator =
           ed25519::PublicSum().add_base_product(ed25519::Scalar::of(1)).value_vartime();
       const bool is_transparent = generator && generator->bytes() == one;
-      if (point.bytes() == (is_transparent ? ByteArray<32>{} : one)) {
+      if (point == (is_transparent ? ByteArray<32>{} : one)) {
         return "a commitment is the identity";
       }
     }

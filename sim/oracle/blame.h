@@ -10,6 +10,7 @@
 
 #include "client/ceremony_leader/leader.h"
 #include "client/coordinator/report.h"
+#include "crypto/frost/encoded.h"
 
 namespace quorate::sim {
 
@@ -28,6 +29,6 @@ std::vector<std::string> unfounded(const ceremony::Proposal& proposal,
 // Whether an honest node may have signed in this session: a list of exactly t members, ascending
 // and all different, with no commitment that is the identity of its group. What is wrong with it.
 std::optional<std::string> find_broken_list(const frost::Quorum& quorum,
-                                            const std::vector<frost::Commitment>& list);
+                                            const std::vector<frost::EncodedCommitment>& list);
 
 }  // namespace quorate::sim

@@ -142,7 +142,7 @@ void EpochPromises::check_answer(NodeHost& node, const node::Ask& ask, const nod
   Seen& seen = seen_[node.name()];
   if (const auto* given = std::get_if<node::Commitments>(&answer)) {
     for (const frost::Commitment& pair : given->pairs)
-      seen.pairs.emplace(pair.hiding, given->epoch);
+      seen.pairs.emplace(pair.hiding.bytes(), given->epoch);
   } else if (const auto* partial = std::get_if<node::PartialAnswer>(&answer)) {
     const auto body = signing::decode_partial(partial->partial.body);
     if (body) check_signing(node, std::get<node::SignAsk>(ask), body->partial.signer);
@@ -162,7 +162,7 @@ void EpochPromises::check_signing(NodeHost& node, const node::SignAsk& ask,
                                   frost::Identifier signer) {
   const Seen& seen = seen_[node.name()];
   const Time now = node.world().queue.now();
-  for (const frost::Commitment& pair : *ask.commitments) {
+  for (const frost::EncodedCommitment& pair : *ask.commitments) {
     const auto own = seen.pairs.find(pair.hiding);
     if (own == seen.pairs.end() || own->second == ask.epoch || pair.signer != signer) continue;
     violate("P7", now, node.name() + " signed with a nonce pair of another epoch");

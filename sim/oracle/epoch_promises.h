@@ -71,7 +71,7 @@ class EpochPromises : public Promises {
   struct Seen {
     std::map<std::string, Stored> roots;
     std::set<custody::KeyId> keys;                     // that its token ever had
-    std::map<ed25519::Point, std::uint64_t> pairs;     // hiding commitment -> epoch
+    std::map<ByteArray<32>, std::uint64_t> pairs;      // hiding commitment -> epoch
     std::map<std::string, std::uint64_t> timed_until;  // of the last timed refresh, by root
     std::set<ceremony::Id> opened;
     std::set<Bytes> forgotten;                      // proposals

@@ -123,10 +123,9 @@ void Promises::check_nonce(NodeHost& node, const node::SignAsk& ask,
                            const node::PartialAnswer& answer) {
   const auto body = signing::decode_partial(answer.partial.body);
   if (!body || !ask.commitments) return;
-  for (const frost::Commitment& commitment : *ask.commitments) {
+  for (const frost::EncodedCommitment& commitment : *ask.commitments) {
     if (commitment.signer != body->partial.signer) continue;
-    const auto [used, is_new] =
-        nodes_[&node].spent.emplace(commitment.hiding.bytes(), body->session);
+    const auto [used, is_new] = nodes_[&node].spent.emplace(commitment.hiding, body->session);
     if (!is_new) {
       violate("P4", node.world().queue.now(),
               node.name() + " used a nonce pair " +

@@ -122,7 +122,9 @@ std::optional<std::string> Secrecy::learn(const ed25519::Point& node, const node
     return one.members.epoch == ask.epoch && one.members.find(node) != nullptr;
   });
   if (record == known.epochs.end()) return std::nullopt;
-  const auto package = frost::Package::make(record->quorum(), *message, *ask.commitments);
+  const auto commitments = frost::decoded(*ask.commitments);
+  if (!commitments) return std::nullopt;
+  const auto package = frost::Package::make(record->quorum(), *message, *commitments);
   const ceremony::Member* signer = record->members.find(body->partial.signer);
   if (!package || signer == nullptr || holds(signer->identity, record->transcript))
     return std::nullopt;

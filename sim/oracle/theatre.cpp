@@ -162,10 +162,10 @@ Digest session_of(const node::SignAsk& ask, const Digest& document) {
   put_number(input, ask.epoch, 8);
   append(input, document);
   put_number(input, ask.commitments->size(), 2);
-  for (const frost::Commitment& commitment : *ask.commitments) {
+  for (const frost::EncodedCommitment& commitment : *ask.commitments) {
     put_number(input, commitment.signer.number(), 2);
-    append(input, commitment.hiding.bytes());
-    append(input, commitment.binding.bytes());
+    append(input, commitment.hiding);
+    append(input, commitment.binding);
   }
   return labelled("session", input);
 }

@@ -157,8 +157,8 @@ class NodeReplay {
   NodeProcess process_;
   node::Now latest_;
   std::set<Bytes> installed_;
-  std::map<Point, frost::Commitment> pairs_;  // by the recorded hiding commitment
-  std::set<Point> unmatched_;                 // those that no pair stands in for
+  std::map<ByteArray<32>, frost::EncodedCommitment> pairs_;  // by the recorded hiding commitment
+  std::set<ByteArray<32>> unmatched_;                        // those that no pair stands in for
   bool has_retirement_ = false;
   bool has_lost_passes_ = false;
 };
@@ -268,7 +268,7 @@ Result<std::optional<node::Ask>> NodeReplay::playable(ByteView bytes) {
   }
   has_retirement_ = has_retirement_ || step != nullptr;
   if (auto* sign = std::get_if<node::SignAsk>(&ask); sign != nullptr && sign->commitments) {
-    for (frost::Commitment& commitment : *sign->commitments) {
+    for (frost::EncodedCommitment& commitment : *sign->commitments) {
       const auto own = pairs_.find(commitment.hiding);
       if (own != pairs_.end() && own->second.signer == commitment.signer) commitment = own->second;
     }
@@ -333,7 +333,7 @@ std::string_view NodeReplay::why_not_judged(const node::Ask& ask, const AnswerLi
            line.code == number(Code::unknown_root);
   };
   if (follows_a_step && (is_of_epochs(then) || is_of_epochs(now))) {
-    for (const frost::Commitment& pair : then.fresh) unmatched_.insert(pair.hiding);
+    for (const frost::Commitment& pair : then.fresh) unmatched_.insert(pair.hiding.bytes());
     return "the epoch changed within this batch";
   }
   const auto* sign = std::get_if<node::SignAsk>(&ask);
@@ -359,7 +359,7 @@ std::string_view NodeReplay::why_not_judged(const node::Ask& ask, const AnswerLi
 void NodeReplay::learn(const AnswerLine& then, const AnswerLine& now) {
   const std::size_t count = std::min(then.fresh.size(), now.fresh.size());
   for (std::size_t i = 0; i < count; ++i)
-    pairs_.insert_or_assign(then.fresh[i].hiding, now.fresh[i]);
+    pairs_.insert_or_assign(then.fresh[i].hiding.bytes(), frost::encoded(now.fresh[i]));
 }
 
 void NodeReplay::compare(std::size_t entry, const std::string& who, const AnswerLine& then,

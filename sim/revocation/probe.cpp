@@ -36,7 +36,8 @@ bool Oracle::would_approve(Host host, const EpochRecord& root, const Bytes& requ
     }
   }
   const auto answer = quorum_.ask(
-      host, "intruder", node::SignAsk{request, root.root_id(), root.members.epoch, session});
+      host, "intruder",
+      node::SignAsk{request, root.root_id(), root.members.epoch, frost::encoded(session)});
   return answer && std::holds_alternative<node::PartialAnswer>(*answer);
 }
 

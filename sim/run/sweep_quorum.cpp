@@ -206,8 +206,8 @@ bool SweepQuorum::try_to_sign(const Request& request, std::size_t one, std::size
   for (const auto& [i, pair] : pairs) commitments.push_back(pair);
   bool have_all = true;
   for (const auto& [i, pair] : pairs) {
-    const auto answer =
-        ask(i, node::SignAsk{request.bytes, request.root.root_id(), epoch, commitments});
+    const auto answer = ask(i, node::SignAsk{request.bytes, request.root.root_id(), epoch,
+                                             frost::encoded(commitments)});
     const auto* partial = answer ? std::get_if<node::PartialAnswer>(&*answer) : nullptr;
     if (partial != nullptr) acknowledge(i, pair, *partial);
     have_all = have_all && partial != nullptr;

@@ -2,7 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include "crypto/frost/aggregator.h"
 #include "proto/record/signed_verdict.h"
+#include "proto/signing/session.h"
+#include "proto/statement/to_be_signed.h"
 #include "tests/cores/quorum_fixture.h"
 
 namespace quorate::testing {
@@ -17,7 +20,8 @@ class Batches : public ::testing::Test {
   }
   node::Asked ask(const Bytes& request) {
     return {world_.desk.public_key(),
-            node::SignAsk{request, files_->root_id(), 1, world_.commitments(*files_, {0, 1})}};
+            node::SignAsk{request, files_->root_id(), 1,
+                          frost::encoded(world_.commitments(*files_, {0, 1}))}};
   }
   node::Asked new_ask() {
     return ask(world_.request_for(world_.file_statement(*files_), world_.requester));
@@ -73,6 +77,71 @@ TEST_F(Batches, OneCommitmentServesOneOfThem) {
   EXPECT_TRUE(is_signed(answers[0]));
   EXPECT_EQ(code_of(*answers[1]), Code::nonce_unknown);
   EXPECT_TRUE(is_signed(answers[2]));
+}
+
+TEST_F(Batches, APointOutsideTheGroupRefusesOnlyItsOwnAsk) {
+  std::vector<node::Asked> asks = {new_ask(), new_ask(), new_ask(), new_ask()};
+  const node::Asked unspoiled = asks[1];
+  // Of mixed order: the negative of both coordinates, which adds the point of order 2.
+  ByteArray<32>& foreign = std::get<node::SignAsk>(asks[1].ask).commitments->back().binding;
+  const unsigned sign = foreign[31] & 0x80U;
+  unsigned borrow = 0;
+  for (std::size_t i = 0; i < foreign.size(); ++i) {
+    const unsigned of_p = i == 0 ? 0xed : i == 31 ? 0x7f : 0xff;
+    const unsigned rest = of_p - (i == 31 ? foreign[i] - sign : foreign[i]) - borrow;
+    borrow = rest >> 31;
+    foreign[i] = static_cast<std::uint8_t>(i == 31 ? rest | (sign ^ 0x80U) : rest);
+  }
+  std::get<node::SignAsk>(asks[2].ask).commitments->front().binding = {1};  // in its own pair
+  const auto answers = hand_over(asks);
+  EXPECT_TRUE(is_signed(answers[0]));
+  EXPECT_EQ(code_of(*answers[1]), Code::commitments_malformed);
+  EXPECT_EQ(code_of(*answers[2]), Code::commitments_malformed);
+  EXPECT_TRUE(is_signed(answers[3]));
+  EXPECT_TRUE(is_signed(hand_over({unspoiled})[0])) << "its pair was not spent";
+}
+
+TEST_F(Batches, BriefAnswersShareOneSignatureAndNameR) {
+  const statement::Statement first = world_.file_statement(*files_);
+  std::vector<node::Asked> asks = {ask(world_.request_for(first, world_.requester)), new_ask(),
+                                   new_ask()};
+  for (const std::size_t i : {0U, 2U}) std::get<node::SignAsk>(asks[i].ask).is_brief = true;
+  std::vector<frost::Partial> partials;
+  std::vector<ByteArray<32>> named;
+  for (const std::size_t host : {0U, 1U}) {
+    const ed25519::Point& identity = world_.hosts[host]->identity();
+    const auto answers = world_.hosts[host]->core().handle(asks, world_.now());
+    for (std::size_t i = 0; i < asks.size(); ++i) {
+      ASSERT_TRUE(is_signed(answers[i]));
+      const auto& answer = std::get<node::PartialAnswer>(*answers[i]);
+      ASSERT_EQ(answer.brief.has_value(), i != 1);
+      const auto slice = answer.brief ? std::optional(answer.brief->slice) : std::nullopt;
+      EXPECT_TRUE(signing::is_signed_by(identity, answer.partial, slice));
+      EXPECT_TRUE(!slice || slice->size == 2);
+      const auto verdict = record::decode_signed_verdict(answer.verdict).value();
+      EXPECT_FALSE(verdict.receipt.empty());
+      EXPECT_EQ(verdict.signature == ed25519::Signature{}, answer.brief.has_value());
+    }
+    const auto& answer = std::get<node::PartialAnswer>(*answers[0]);
+    partials.push_back(signing::decode_partial(answer.partial.body)->partial);
+    named.push_back(answer.brief->named_r);
+  }
+  EXPECT_EQ(named[0], named[1]);
+  const Bytes message = statement::to_be_signed(first, files_->public_key(), files_->terms).value();
+  EXPECT_TRUE(frost::aggregate_with(named[0], partials, files_->group_key(), message));
+  named[0][0] ^= 1;
+  EXPECT_FALSE(frost::aggregate_with(named[0], partials, files_->group_key(), message));
+}
+
+TEST_F(Batches, ARefusalIsSignedAlsoWhereABriefAnswerWouldDo) {
+  statement::Statement asked = world_.file_statement(*files_);
+  asked.profile = "unheard-of";
+  node::Asked brief = ask(world_.request_for(asked, world_.requester));
+  std::get<node::SignAsk>(brief.ask).is_brief = true;
+  const auto refused = std::get<node::Refused>(*hand_over({brief})[0]);
+  const auto verdict = record::decode_signed_verdict(refused.verdict).value();
+  EXPECT_TRUE(layout::verifies(world_.hosts[0]->identity(), record::verdict_label, verdict.record,
+                               verdict.signature));
 }
 
 TEST_F(Batches, TheSameRequestTwiceHasOneVerdict) {

@@ -83,7 +83,7 @@ force_command = "forbidden"
   node::Answer sign(const Bytes& bytes) {
     const std::vector<frost::Commitment> pairs = {std::get<node::Commitments>(commit()).pairs.at(0),
                                                   world_.commitments(*users_, {1}).at(0)};
-    return ask(node::SignAsk{bytes, users_->root_id(), 1, pairs});
+    return ask(node::SignAsk{bytes, users_->root_id(), 1, frost::encoded(pairs)});
   }
   Host& host() { return *world_.hosts[0]; }
 

@@ -148,7 +148,8 @@ class QuorumFixture {
                                              const std::vector<std::size_t>& chosen);
   node::Answer sign(std::size_t host, const ceremony::EpochRecord& root, const Bytes& request,
                     const std::vector<frost::Commitment>& commitments) {
-    return ask(host, node::SignAsk{request, root.root_id(), root.members.epoch, commitments});
+    return ask(host, node::SignAsk{request, root.root_id(), root.members.epoch,
+                                   frost::encoded(commitments)});
   }
   // One node's whole answer to a request, with fresh commitments of it and the next host.
   node::Answer sign_with(std::size_t host, const ceremony::EpochRecord& root,

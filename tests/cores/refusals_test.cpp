@@ -203,7 +203,7 @@ TEST_F(Refusals, NoncePairOfAnotherClient) {
   const auto pairs = world_.commitments(*files_, {0, 1});
   const ed25519::Point other = world_.add_client("other");
   const node::Answer answer = *world_.hosts[0]->handle(
-      other, node::SignAsk{request, files_->root_id(), 1, pairs}, world_.now());
+      other, node::SignAsk{request, files_->root_id(), 1, frost::encoded(pairs)}, world_.now());
   EXPECT_EQ(code_of(answer), Code::nonce_unknown);
 }
 
@@ -232,11 +232,13 @@ TEST_F(Refusals, SessionsOfOneRequestAreLimited) {
 TEST_F(Refusals, EpochsThatAreNotTheNodes) {
   const Bytes request = world_.request_for(file(), world_.requester);
   const auto pairs = world_.commitments(*files_, {0, 1});
-  const auto behind = world_.ask(0, node::SignAsk{request, files_->root_id(), 2, pairs});
+  const auto behind =
+      world_.ask(0, node::SignAsk{request, files_->root_id(), 2, frost::encoded(pairs)});
   EXPECT_EQ(code_of(behind), Code::epoch_behind);
   EXPECT_EQ(std::get<node::Refused>(behind).refusal.epoch, 1u);
-  EXPECT_EQ(code_of(world_.ask(0, node::SignAsk{request, files_->root_id(), 0, pairs})),
-            Code::epoch_ahead);
+  EXPECT_EQ(
+      code_of(world_.ask(0, node::SignAsk{request, files_->root_id(), 0, frost::encoded(pairs)})),
+      Code::epoch_ahead);
 }
 
 TEST_F(Refusals, TokenThatIsAwayCostsNoNonceAndLeavesItsVerdict) {

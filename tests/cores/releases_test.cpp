@@ -42,7 +42,7 @@ class Releasing : public ::testing::Test {
   }
   node::SignAsk sign_ask(const statement::Statement& asked, Bytes first = {}) {
     return {world_.request_for(asked, world_.requester), root_->root_id(), 1,
-            world_.commitments(*root_, {0, 1}), std::move(first)};
+            frost::encoded(world_.commitments(*root_, {0, 1})), std::move(first)};
   }
   // `signed`, or the reason up to its colon.
   static std::string word_of(const node::Answer& answer) {

@@ -66,7 +66,7 @@ TEST_F(Reloading, AClientThatIsGoneIsRefusedAndLosesItsNonces) {
   EXPECT_EQ(code_of(ask(bob, commit)), Code::requester_not_allowed);
   ASSERT_TRUE(host().reload_all(with, host().policy(), world_.now()));
   const Bytes bytes = world_.request_for(world_.file_statement(*files_), world_.requester);
-  EXPECT_EQ(code_of(ask(bob, node::SignAsk{bytes, files_->root_id(), 1, pairs})),
+  EXPECT_EQ(code_of(ask(bob, node::SignAsk{bytes, files_->root_id(), 1, frost::encoded(pairs)})),
             Code::nonce_unknown);
 }
 

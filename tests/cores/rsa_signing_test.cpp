@@ -264,7 +264,7 @@ TEST_F(RsaSigning, ANodeHasNoCommitmentsAndCountsEachAskAsASession) {
   EXPECT_EQ(code_of(world_->ask(0, node::Commit{ask_.root, 1, 1})), Code::commitments_malformed);
   node::SignAsk disguised = ask_;  // it would pass the queue for RSA uncounted
   const ed25519::Point& any = world_->desk.public_key();
-  disguised.commitments->push_back({task_.names.begin()->first, any, any});
+  disguised.commitments->push_back({task_.names.begin()->first, any.bytes(), any.bytes()});
   EXPECT_EQ(code_of(world_->ask(0, disguised)), Code::commitments_malformed);
   const auto first = std::get<node::PartialAnswer>(world_->ask(0, ask_));
   for (int i = 1; i < 9; ++i)

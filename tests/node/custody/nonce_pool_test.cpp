@@ -84,6 +84,24 @@ TEST(NoncePool, RefusesAnotherBindingCommitmentAndKeepsThePair) {
   EXPECT_TRUE(test.pool.take(owner(1, 1, 1), made[0], test.now));
 }
 
+TEST(NoncePool, RemembersTheSecondInWhichAPairWasMade) {
+  Pool test;
+  test.now.time_s = 77;
+  const auto made = test.fill(owner(1, 1, 1), 1).value();
+  test.now.time_s = 99;
+  EXPECT_EQ(test.pool.check(owner(1, 1, 1), made[0], test.now).value(), 77U);
+}
+
+TEST(NoncePool, RecognisesOnlyTheVeryBytesOfAPeersOwnPair) {
+  Pool test;
+  const auto made = test.fill(owner(1, 1, 1), 1).value();
+  frost::EncodedCommitment bytes = frost::encoded(made[0]);
+  EXPECT_EQ(test.pool.recognise(owner(1, 1, 1), bytes), made[0]);
+  EXPECT_FALSE(test.pool.recognise(owner(1, 1, 2), bytes));
+  bytes.binding[0] ^= 1;
+  EXPECT_FALSE(test.pool.recognise(owner(1, 1, 1), bytes));
+}
+
 TEST(NoncePool, LeavesNothingInItsMemory) {
   Pool test(NonceLimits{.whole_pool = 8, .per_peer = 8});
   const auto is_wiped = [&] {
