@@ -7,7 +7,7 @@ import sys
 import loaded_quorum
 from loaded_quorum import LoadedQuorum
 
-GROWN = 300
+GROWN = 500
 SIGNERS = ("alpha", "bravo")
 loaded_quorum.PEOPLE = 10  # their names are all of one length
 

@@ -58,7 +58,7 @@ def kill_a_pull(quorum: LoadedQuorum) -> None:
 
 
 def audit(size: int, quorum: LoadedQuorum) -> None:
-    print(f"{size} verdicts at each of two nodes, {(quorum.node('alpha') / 'node.db').stat().st_size / size:.0f} bytes each:")
+    print(f"{size} verdicts at each of two nodes, whose database has {(quorum.node('alpha') / 'node.db').stat().st_size / 1e9:.2f} GB:")
     start_alpha(quorum)
     quorum.start("bravo", "charlie")
     quorum.run("ssh-keygen -q -t ed25519 -N '' -f key && quorate ssh-cert --root ssh-users -I me -n alice -V +1h key.pub")
