@@ -20,7 +20,11 @@ Result<Holding> Core::held_statement(const Point& client, const Held& ask) {
   QUORATE_TRY(const layout::Hash id, in.array<32>("the request id"));
   QUORATE_CHECK(in.finish("the request id"));
   QUORATE_TRY(auto kept, parts_.store.releases().find_statement(id));
-  if (!kept) return Holding{};
+  if (!kept) {
+    QUORATE_TRY(std::optional<Bytes> archived, ledger_->archived_statement(id));
+    if (!archived) return Holding{};
+    kept = store::KeptStatement{*std::move(archived), {}};
+  }
   Publish envelope{ask.type, std::move(kept->statement), {}};
   if (!kept->first.empty()) envelope.signatures.push_back(std::move(kept->first));
   return Holding{1, 1, std::move(envelope)};
@@ -32,7 +36,8 @@ Answer Core::answer(const Point& client, const History& ask, const Now& /*now*/)
   if (!history) return refused(refusal(history.error()));
   HistoryAnswer shown{
       std::move(history->leaves), std::move(history->note), std::move(history->consistency), {}};
-  for (store::VeiledText& text : history->texts) {
+  shown.texts.reserve(history->texts.size());
+  for (store::Text& text : history->texts) {
     shown.texts.push_back({text.salt, std::move(text.text)});
   }
   return shown;

@@ -81,8 +81,9 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
   QUORATE_CHECK(parts.store.verdicts().serials().load());
   QUORATE_CHECK(core->journal_.start(
       {std::string(version), core->policy_.policies(), found.size, found.root}, now.wall_ms));
-  QUORATE_CHECK(core->record_people(core->policy_.people_json(), core->policy_.people_json(), now));
-  QUORATE_CHECK(core->keep_profiles(core->policy_));
+  QUORATE_CHECK(core->record_people(core->policy_.people_json(), core->policy_.people_json(),
+                                    found.size, now));
+  QUORATE_CHECK(core->keep_profiles(core->policy_, found.size));
   QUORATE_CHECK(core->journal_.seal());
   QUORATE_CHECK(transaction.commit());
   // What expired meanwhile ends after the start: nothing stands between a stop and what the start

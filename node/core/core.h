@@ -204,9 +204,10 @@ class Core {
        std::uint64_t latest_ms);
 
   [[nodiscard]] Status take_policy(Result<PolicyFiles> files, const Now& now);
+  // `from`: the first leaf under which those before them are no longer in force.
   [[nodiscard]] Status record_people(const std::string& before, const std::string& now_json,
-                                     const Now& now);
-  [[nodiscard]] Status keep_profiles(const policy::Policy& policy);
+                                     std::uint64_t from, const Now& now);
+  [[nodiscard]] Status keep_profiles(const policy::Policy& policy, std::uint64_t from);
 
   void expire_ceremonies(const Now& now);
   Answer answer(const ed25519::Point& client, const Describe& ask, const Now& now);

@@ -6,22 +6,35 @@
 
 namespace quorate::node {
 
-Status Core::record_people(const std::string& before, const std::string& now_json, const Now& now) {
-  Veiler veiler(parts_.entropy);
-  const record::Hash veiled_before = veiler.veil(bytes_of(before));
-  const record::Hash veiled_now = veiler.veil(bytes_of(now_json));
-  QUORATE_CHECK(journal_.people({veiled_before, veiled_now}, now.wall_ms));
-  return parts_.store.verdicts().keep_texts(veiler.texts());
+// The veil in force is used again, so that a start does not store all people once more.
+Status Core::record_people(const std::string& before, const std::string& now_json,
+                           std::uint64_t from, const Now& now) {
+  store::Texts texts(parts_.store.database());
+  Veiler veiler(journal_.salts());
+  QUORATE_TRY(std::optional<store::VeiledText> in_force, texts.people_in_force());
+  const auto keep = [&](const std::string& people) -> Result<record::Hash> {
+    if (!in_force || text_of(in_force->text) != people ||
+        record::veil(in_force->salt, in_force->text) != in_force->veil) {
+      veiler.veil(bytes_of(people));
+      in_force = veiler.texts().back();
+      QUORATE_CHECK(texts.keep_shared(store::Texts::Shared::people, {&*in_force, 1}, from));
+    }
+    return in_force->veil;
+  };
+  QUORATE_TRY(const record::Hash veiled_before, keep(before));
+  QUORATE_TRY(const record::Hash veiled_now, keep(now_json));
+  return journal_.people({veiled_before, veiled_now}, now.wall_ms);
 }
 
 // Verdicts have a profile's hash.
-Status Core::keep_profiles(const policy::Policy& policy) {
+Status Core::keep_profiles(const policy::Policy& policy, std::uint64_t from) {
   std::vector<store::VeiledText> texts;
   for (const std::string& json : policy.certificate_profiles()) {
     const ByteView bytes = bytes_of(json);
     texts.push_back({record::profile_hash(bytes), {}, Bytes(bytes.begin(), bytes.end())});
   }
-  return parts_.store.verdicts().keep_texts(texts);
+  return store::Texts(parts_.store.database())
+      .keep_shared(store::Texts::Shared::profiles, texts, from);
 }
 
 Status Core::reload(Result<PolicyFiles> files, const Now& now) {
@@ -56,9 +69,12 @@ Status Core::take_policy(Result<PolicyFiles> files, const Now& now) {
     QUORATE_CHECK(journal_.policy_change({policy_.policies(), next.policies()}, now.wall_ms));
   }
   if (next.people_json() != policy_.people_json()) {
-    QUORATE_CHECK(record_people(policy_.people_json(), next.people_json(), now));
+    QUORATE_TRY(const ledger::Tree tree, ledger_->tree());
+    // The record of the change is the last that needs the people before it.
+    QUORATE_CHECK(record_people(policy_.people_json(), next.people_json(), tree.size + 1, now));
   }
-  QUORATE_CHECK(keep_profiles(next));
+  QUORATE_TRY(const ledger::Tree recorded, ledger_->tree());
+  QUORATE_CHECK(keep_profiles(next, recorded.size));
   QUORATE_CHECK(journal_.seal());
   // Keys that are pinned and broken refuse the whole policy, before anything of it is written.
   QUORATE_CHECK(providers_.configure(files->issuers, files->pinned_keys));

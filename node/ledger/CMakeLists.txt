@@ -1,6 +1,6 @@
 # What the node did, in a tree that only grows: leaves, checkpoints, receipts, proofs; the checkpoints
 # of others that it cosigns; and the forgetting of what stands behind veils.
 quorate_module(node/ledger
-  SOURCES check.cpp cosigner.cpp erasure.cpp ledger.cpp origins.cpp proofs.cpp
-  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_record quorate::node_store
-  PRIVATE quorate::proto_layout)
+  SOURCES aging.cpp archiving.cpp check.cpp cosigner.cpp erasure.cpp history.cpp ledger.cpp origins.cpp proofs.cpp veils.cpp
+  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_record quorate::node_store quorate::node_archive
+  PRIVATE quorate::proto_layout quorate::proto_statement)

@@ -126,9 +126,44 @@ Status Ledger::check_cosigned() {
   }
 }
 
+// The archive compares what it reads with the segment's root. That must lead up to the hashes from
+// which check() goes on.
+Status Ledger::check_segment(const archive::Extent& extent, std::uint64_t number) {
+  QUORATE_CHECK(archive_.check_presence(number));
+  const auto check_leaf = [&](std::uint64_t index, ByteView /*leaf*/,
+                              const record::Record& record) -> Result<bool> {
+    if (record.node != identity_.bytes()) {
+      return rewritten(leaves_named(0, index) + " is not a record of this node");
+    }
+    QUORATE_CHECK(archived_texts(index, record));
+    return true;
+  };
+  QUORATE_CHECK(read(number << extent.level, (number + 1) << extent.level, check_leaf));
+  QUORATE_CHECK(archive_.check_places(number));
+  for (unsigned level = extent.level; (number & 1) != 0; ++level, number >>= 1) {
+    QUORATE_TRY(const Hash left, subtree(level, number - 1));
+    QUORATE_TRY(const Hash right, subtree(level, number));
+    QUORATE_TRY(const Hash stored, subtree(level + 1, number >> 1));
+    const Hash hash = record::node_hash(left, right);
+    if (stored != hash) {
+      return rewritten(leaves_named(level + 1, number >> 1) + " hash to " + to_hex(hash) +
+                       ", and " + to_hex(stored) + " was stored when they were written");
+    }
+  }
+  return Done{};
+}
+
 Status Ledger::verify_all(const Progress& progress) {
-  QUORATE_CHECK(check(0, progress));
   QUORATE_TRY(const Memory* memory, memory_now());
+  QUORATE_TRY(const archive::Extent archived, archive_.extent());
+  archive_.forget_read();
+  for (std::uint64_t number = 0; number < archived.segments; ++number) {
+    QUORATE_CHECK(check_segment(archived, number));
+    progress((number + 1) << archived.level, memory->sealed);
+  }
+  QUORATE_CHECK(check(archived.leaves(), [&](std::uint64_t done, std::uint64_t all) {
+    progress(archived.leaves() + done, archived.leaves() + all);
+  }));
   QUORATE_CHECK(check_verdicts(memory->sealed));
   return check_cosigned();
 }

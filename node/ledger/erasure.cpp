@@ -2,12 +2,13 @@
 
 #include <algorithm>
 
+#include "node/archive/writers.h"
 #include "node/ledger/veils.h"
 
 namespace quorate::ledger {
 namespace {
 
-constexpr std::uint64_t leaves_between_words = 65'536;
+constexpr std::uint64_t leaves_of_transaction = 65'536;
 
 // Stored answers, and tokens that stood for them, are needed while the statement can come again.
 bool is_over(const record::Record& record, std::uint64_t now_ms) {
@@ -15,66 +16,168 @@ bool is_over(const record::Record& record, std::uint64_t now_ms) {
   return verdict == nullptr || verdict->not_after <= now_ms / 1000;
 }
 
-Status erase_one(store::Store& store, std::uint64_t index, const record::Record& record,
-                 Erased& erased) {
-  store::Verdicts& verdicts = store.verdicts();
-  for (const record::Hash& veil : veils(record)) {
-    QUORATE_TRY(const bool was_there, verdicts.erase_text(veil));
-    if (was_there) ++erased.texts;
+// One run of erase().
+class Eraser {
+ public:
+  Eraser(store::Store& store, Ledger& ledger, std::uint64_t before_ms, std::uint64_t now_ms)
+      : store_(store),
+        ledger_(ledger),
+        archive_(ledger.archive()),
+        texts_(store.database()),
+        before_ms_(before_ms),
+        now_ms_(now_ms) {}
+
+  Result<Erased> run(const Progress& progress) {
+    QUORATE_TRY(const Tree tree, ledger_.tree());
+    QUORATE_TRY(archived_, archive_.extent());
+    QUORATE_TRY(veiled_, texts_.mark(store::Texts::Mark::veiled));
+    QUORATE_TRY(erased_before_, texts_.mark(store::Texts::Mark::erased));
+    archive_.forget_read();
+    for (std::uint64_t number = 0; number < archived_.segments; ++number) {
+      QUORATE_CHECK(archive_.check_presence(number));
+    }
+    for (std::uint64_t number = 0; number < archived_.segments; ++number) {
+      QUORATE_TRY(const archive::Segment segment, archive_.segment(archived_.level, number));
+      QUORATE_TRY(const std::vector<bool> goes, erase_rows(segment.first(), segment.end()));
+      QUORATE_CHECK(erase_in_file(segment, goes));
+      progress(segment.end(), tree.size);
+    }
+    for (std::uint64_t from = archived_.leaves(); from < tree.size;) {
+      const std::uint64_t to = std::min(from + leaves_of_transaction, tree.size);
+      QUORATE_CHECK(erase_rows(from, to));
+      from = to;
+      if (to < tree.size) progress(to, tree.size);
+    }
+    QUORATE_CHECK(erase_shared(tree.size));
+    QUORATE_CHECK(archive_.sweep());
+    // An earlier run may have failed just before this.
+    if (archived_.segments > 0) {
+      QUORATE_CHECK(archive_.folder().files->settle_folder(archive_.folder().path));
+    }
+    progress(tree.size, tree.size);
+    return erased_;
+  }
+
+ private:
+  struct Stretch {
+    std::uint64_t from;
+    std::uint64_t to;
+  };
+
+  // Says for each leaf whether its texts go.
+  Result<std::vector<bool>> erase_rows(std::uint64_t from, std::uint64_t to) {
+    std::vector<bool> goes;
+    const auto visit = [&](std::uint64_t index, ByteView /*leaf*/,
+                           const record::Record& record) -> Result<bool> {
+      const bool is_old = record.time_ms < before_ms_ && is_over(record, now_ms_);
+      if (is_old) QUORATE_CHECK(erase_one(index, record));
+      goes.push_back(is_old || index < erased_before_);
+      if (goes.back()) return true;
+      if (kept_.empty() || kept_.back().to != index) kept_.push_back({index, index});
+      ++kept_.back().to;
+      return true;
+    };
+    QUORATE_TRY(store::Transaction transaction, store_.begin());
+    QUORATE_CHECK(ledger_.read(from, to, visit));
+    QUORATE_CHECK(transaction.commit());
+    return goes;
+  }
+
+  Status erase_one(std::uint64_t index, const record::Record& record) {
+    QUORATE_CHECK(erase_beside(store_, index, record, index < veiled_, erased_));
+    const auto* verdict = std::get_if<record::Verdict>(&record.body);
+    if (verdict == nullptr) return Done{};
+    QUORATE_TRY(const std::uint64_t texts, texts_.erase(index, index + 1));
+    // Rows that were copied to the archive are counted there.
+    if (index >= archived_.leaves()) erased_.texts += texts;
+    if (index >= veiled_) return Done{};
+    // Profiles name people, too, and `veiled` does not know how long one was in force.
+    QUORATE_TRY(const bool had_profile, texts_.erase_veiled(verdict->profile));
+    if (had_profile) ++erased_.texts;
+    return Done{};
+  }
+
+  Status erase_in_file(const archive::Segment& segment, const std::vector<bool>& goes) {
+    bool has_some = false;
+    for (std::uint64_t index = segment.first(); index < segment.end(); ++index) {
+      if (!goes[index - segment.first()]) continue;
+      QUORATE_TRY(const std::vector<store::Text> texts, archive_.texts(index));
+      has_some = has_some || !texts.empty();
+      if (index >= erased_before_) erased_.texts += texts.size();
+    }
+    if (!has_some) return Done{};
+    QUORATE_TRY(auto writer, archive::TextsWriter::create(archive_.folder(), segment));
+    const Status written = write_without(segment, goes, writer);
+    archive_.forget_read();
+    if (!written) writer.abandon();
+    if (!written || writer.has_texts()) return written;
+    QUORATE_TRY(store::Transaction transaction, store_.begin());
+    QUORATE_CHECK(archive_.set_erased(segment.number, segment.size()));
+    QUORATE_CHECK(transaction.commit());
+    return archive_.remove_texts(segment.number);
+  }
+
+  Status write_without(const archive::Segment& segment, const std::vector<bool>& goes,
+                       archive::TextsWriter& writer) {
+    for (std::uint64_t index = segment.first(); index < segment.end(); ++index) {
+      std::vector<store::Text> texts;
+      if (!goes[index - segment.first()]) {
+        QUORATE_TRY(texts, archive_.texts(index));
+      }
+      QUORATE_CHECK(writer.add(texts));
+    }
+    return writer.finish();
+  }
+
+  // Those of today stand there again once the node starts.
+  Status erase_shared(std::uint64_t size) {
+    QUORATE_TRY(store::Transaction transaction, store_.begin());
+    QUORATE_TRY(const std::vector<store::Texts::InForce> shared, texts_.shared());
+    for (const store::Texts::InForce& text : shared) {
+      const auto kept = std::ranges::upper_bound(kept_, text.since, {}, &Stretch::to);
+      if (kept != kept_.end() && kept->from < text.until.value_or(size)) continue;
+      QUORATE_CHECK(texts_.erase_shared(text.hash));
+      ++erased_.texts;
+    }
+    return transaction.commit();
+  }
+
+  store::Store& store_;
+  Ledger& ledger_;
+  archive::Archive& archive_;
+  store::Texts texts_;
+  std::uint64_t before_ms_;
+  std::uint64_t now_ms_;
+  archive::Extent archived_;
+  std::uint64_t veiled_ = 0;
+  std::uint64_t erased_before_ = 0;
+  std::vector<Stretch> kept_;  // of leaves that keep their texts, ascending
+  Erased erased_;
+};
+
+}  // namespace
+
+Status erase_beside(store::Store& store, std::uint64_t index, const record::Record& record,
+                    bool may_be_veiled, Erased& erased) {
+  if (may_be_veiled) {
+    for (const record::Hash& veil : veils(record)) {
+      QUORATE_TRY(const bool was_there, store::Texts(store.database()).erase_veiled(veil));
+      if (was_there) ++erased.texts;
+    }
   }
   if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
-    // Profiles name people, too. Those of today stand there again once the node starts.
-    QUORATE_TRY(const bool had_profile, verdicts.erase_text(verdict->profile));
-    if (had_profile) ++erased.texts;
     QUORATE_TRY(const bool had_statement, store.releases().erase_statement(verdict->request_id));
     if (had_statement) ++erased.texts;
-    QUORATE_TRY(const std::size_t rows, verdicts.erase_of_leaf(index));
+    QUORATE_TRY(const std::size_t rows, store.verdicts().erase_of_leaf(index));
     erased.verdicts += rows;
   }
   ++erased.records;
   return Done{};
 }
 
-}  // namespace
-
-std::vector<record::Hash> veils(const record::Record& record) {
-  std::vector<record::Hash> found;
-  const auto add = [&](const record::Hash& veil) {
-    const bool is_none = veil == record::Hash{};
-    if (!is_none && std::find(found.begin(), found.end(), veil) == found.end()) {
-      found.push_back(veil);
-    }
-  };
-  if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
-    add(verdict->reason);
-    for (const record::SeenEvidence& seen : verdict->evidence) {
-      add(seen.data);
-      add(seen.person);
-    }
-    // Last: what stands behind veils is what everybody looks for.
-    if (verdict->decision == record::Decision::approve) add(verdict->request_id);
-  } else if (const auto* people = std::get_if<record::People>(&record.body)) {
-    add(people->before);
-    add(people->now);
-  }
-  return found;
-}
-
 Result<Erased> erase(store::Store& store, Ledger& ledger, std::uint64_t before_ms,
                      std::uint64_t now_ms, const Progress& progress) {
-  Erased erased;
-  QUORATE_TRY(store::Transaction transaction, store.begin());
-  QUORATE_TRY(const Tree tree, ledger.tree());
-  for (std::uint64_t index = 0; index < tree.size; ++index) {
-    QUORATE_TRY(const record::Leaf leaf, ledger.leaf(index));
-    if (leaf.record.time_ms < before_ms && is_over(leaf.record, now_ms)) {
-      QUORATE_CHECK(erase_one(store, index, leaf.record, erased));
-    }
-    if ((index + 1) % leaves_between_words == 0) progress(index + 1, tree.size);
-  }
-  QUORATE_CHECK(transaction.commit());
-  progress(tree.size, tree.size);
-  return erased;
+  return Eraser(store, ledger, before_ms, now_ms).run(progress);
 }
 
 }  // namespace quorate::ledger

@@ -1,64 +1,68 @@
 #include "node/ledger/ledger.h"
 
 #include <algorithm>
-#include <set>
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 #include "node/ledger/rows.h"
-#include "node/ledger/veils.h"
 
 namespace quorate::ledger {
 namespace {
 
-// Of protobuf, for a field in an answer and for the message around two of them.
-constexpr std::size_t frame_of_field = 6;
-constexpr std::size_t fields_of_text = 3;
-constexpr std::size_t frame_of_answer = 64;
-
-// What an answer may still hold.
-class Room {
- public:
-  bool take(std::size_t bytes, std::size_t fields) {
-    const std::size_t size = bytes + fields * frame_of_field;
-    if (size > bytes_ || fields > fields_) return false;
-    bytes_ -= size;
-    fields_ -= fields;
-    return true;
-  }
-
- private:
-  std::size_t bytes_ = Ledger::history_bytes - frame_of_answer;
-  std::size_t fields_ = Ledger::history_fields;
-};
-
-bool take_text(Room& room, const store::VeiledText& text) {
-  return room.take(text.salt.size() + text.text.size(), fields_of_text);
-}
-
-// Whole, or not at all.
-bool take_leaf(Room& room, ByteView leaf, const std::vector<store::VeiledText>& texts) {
-  Room trial = room;
-  if (!trial.take(leaf.size(), 1)) return false;
-  for (const store::VeiledText& text : texts) {
-    if (!take_text(trial, text)) return false;
-  }
-  room = trial;
-  return true;
-}
+// A transaction with more leaves keeps the hashes of its last ones.
+constexpr std::size_t most_newest_leaves = 4096;
 
 }  // namespace
 
-Hash Ledger::Edge::root() const {
+Hash Ledger::Edge::root(std::array<Hash, 64>* tails) const {
   std::optional<Hash> reached;
-  for (unsigned level = 0; level < peaks.size(); ++level) {
+  for (unsigned level = 0; level < peaks.size() && (size >> level) != 0; ++level) {
+    if (tails != nullptr && reached) (*tails)[level] = *reached;
     if (((size >> level) & 1) == 0) continue;
     reached = reached ? record::node_hash(peaks[level], *reached) : peaks[level];
   }
   return reached ? *reached : record::tree_root({});
 }
+
+void Ledger::Newest::begin_at(const Edge& edge) {
+  before = edge;
+  salts.clear();
+  leaves.clear();
+  subtrees.clear();
+}
+
+// At each level the sibling is missing, or cut short by the tree's end, or complete. A complete one
+// was completed by one of these leaves, or else it was a peak before them.
+std::vector<Hash> Ledger::Newest::path(std::uint64_t index) const {
+  const std::uint64_t size = before.size + leaves.size();
+  const auto levels = static_cast<unsigned>(std::bit_width(size - 1));
+  std::vector<Hash> siblings;
+  siblings.reserve(levels);
+  for (unsigned level = 0; level < levels; ++level) {
+    const std::uint64_t sibling = (index >> level) ^ 1;
+    const std::uint64_t end = (sibling + 1) << level;
+    if ((sibling << level) >= size) continue;
+    if (end > size) {
+      siblings.push_back(tails[level]);
+    } else if (end <= before.size) {
+      siblings.push_back(before.peaks[level]);
+    } else if (level == 0) {
+      siblings.push_back(leaves[sibling - before.size]);
+    } else {
+      siblings.push_back(subtrees[row_of(level, sibling) - subtrees_of(before.size)]);
+    }
+  }
+  return siblings;
+}
+
+Ledger::Ledger(store::Database& database, std::string origin, const ed25519::Point& identity)
+    : database_(database),
+      origin_(std::move(origin)),
+      identity_(identity),
+      archive_(database,
+               [this](unsigned level, std::uint64_t number) { return subtree(level, number); }) {}
 
 Result<std::unique_ptr<Ledger>> Ledger::open(store::Database& database, std::string origin,
                                              const ed25519::Point& identity) {
@@ -69,7 +73,13 @@ Result<std::unique_ptr<Ledger>> Ledger::open(store::Database& database, std::str
   const std::uint64_t from = size <= checked_at_start
                                  ? 0
                                  : (size - checked_at_start) / checked_at_start * checked_at_start;
-  QUORATE_CHECK(ledger->check(from, [](std::uint64_t, std::uint64_t) {}));
+  QUORATE_TRY(const archive::Extent archived, ledger->archive_.extent());
+  if (archived.segments > 0 && archived.leaves() >= size) {
+    return rewritten("its archive has " + std::to_string(archived.leaves()) +
+                     " leaves, and the last checkpoint is over " + std::to_string(size));
+  }
+  QUORATE_CHECK(
+      ledger->check(std::max(from, archived.leaves()), [](std::uint64_t, std::uint64_t) {}));
   QUORATE_CHECK(ledger->check_end(size));
   return ledger;
 }
@@ -124,20 +134,30 @@ Result<std::uint64_t> Ledger::append(const record::Salt& salt, ByteView record) 
   QUORATE_INVARIANT(memory->sealed == index || unsealed_is_of_ == database_.begun());
   unsealed_is_of_ = database_.begun();
 
+  Newest& newest = memory->newest;
+  if (memory->sealed == index || newest.leaves.size() >= most_newest_leaves) {
+    newest.begin_at(memory->edge);
+  }
+  // An append that failed may have left some.
+  newest.subtrees.resize(subtrees_of(index) - subtrees_of(newest.before.size));
+
   const Bytes data = record::leaf(salt, record);
   QUORATE_TRY(store::Query insert,
               database_.query("INSERT INTO leaf (number, data) VALUES (?1, ?2)"));
-  QUORATE_CHECK(insert.bind(1, as_row(index)).bind(2, data).run());
-  QUORATE_TRY(store::Query insert_subtree,
-              database_.query("INSERT INTO subtree (number, hash) VALUES (?1, ?2)"));
-  Hash hash = record::leaf_hash(data);
+  QUORATE_CHECK(insert.bind(1, as_row(index)).bind_view(2, data).run());
+  const Hash of_leaf = record::leaf_hash(data);
+  Hash hash = of_leaf;
   unsigned level = 0;
   for (; ((index >> level) & 1) != 0; ++level) {
     hash = record::node_hash(memory->edge.peaks[level], hash);
     const std::uint64_t row = row_of(level + 1, index >> (level + 1));
-    QUORATE_CHECK(insert_subtree.bind(1, as_row(row)).bind(2, hash).run());
-    insert_subtree.reset();
+    QUORATE_TRY(store::Query insert_subtree,
+                database_.query("INSERT INTO subtree (number, hash) VALUES (?1, ?2)"));
+    QUORATE_CHECK(insert_subtree.bind(1, as_row(row)).bind_view(2, hash).run());
+    newest.subtrees.push_back(hash);
   }
+  newest.salts.push_back(salt);
+  newest.leaves.push_back(of_leaf);
   memory->edge.peaks[level] = hash;
   ++memory->edge.size;
   return index;
@@ -147,8 +167,8 @@ Status Ledger::seal(const ed25519::SigningKey& identity) {
   QUORATE_INVARIANT(database_.is_in_transaction() && identity.public_key() == identity_);
   QUORATE_TRY(Memory * memory, memory_now());
   if (memory->sealed == memory->edge.size) return Done{};
-  std::string note =
-      record::sign_note({origin_, {memory->edge.size, memory->edge.root()}}, identity);
+  const Hash root = memory->edge.root(&memory->newest.tails);
+  std::string note = record::sign_note({origin_, {memory->edge.size, root}}, identity);
   QUORATE_TRY(store::Query put, database_.query("INSERT INTO checkpoint (number, note) VALUES (1,"
                                                 " ?1) ON CONFLICT (number) DO UPDATE SET note ="
                                                 " ?1"));
@@ -191,56 +211,19 @@ Result<record::Receipt> Ledger::receipt(std::uint64_t index, RangeRoots* read) {
   QUORATE_INVARIANT(may_show());
   QUORATE_TRY(const Memory* memory, memory_now());
   QUORATE_INVARIANT(index < memory->sealed && memory->sealed == memory->edge.size);
+  if (const Newest& newest = memory->newest; newest.has(index)) {
+    return record::Receipt{newest.salts[index - newest.before.size], index, memory->sealed,
+                           newest.path(index), memory->note};
+  }
   QUORATE_TRY(const Bytes bytes, leaf_bytes(index));
-  QUORATE_TRY(const std::vector<Hash> path, inclusion_path(index, memory->sealed, read));
+  QUORATE_TRY(std::vector<Hash> path, inclusion_path(index, memory->sealed, read));
   const Tree tree{memory->sealed, memory->edge.root()};
   if (!record::includes(tree, index, record::leaf_hash(bytes), path)) {
     return rewritten(leaves_named(0, index) + " does not lead to the last checkpoint");
   }
-  record::Receipt receipt{{}, index, memory->sealed, path, memory->note};
+  record::Receipt receipt{{}, index, memory->sealed, std::move(path), memory->note};
   std::copy_n(bytes.begin(), receipt.salt.size(), receipt.salt.begin());
   return receipt;
-}
-
-Result<History> Ledger::history(std::uint64_t from, std::uint64_t count,
-                                std::uint64_t consistent_with) {
-  QUORATE_INVARIANT(may_show());
-  QUORATE_TRY(const Memory* memory, memory_now());
-  const std::uint64_t size = memory->sealed;
-  History history;
-  history.note = memory->note;
-  if (consistent_with > 0 && consistent_with < size) {
-    QUORATE_TRY(history.consistency, consistency_path(consistent_with, size));
-  }
-  Room room;
-  QUORATE_INVARIANT(
-      room.take(history.note.size(), 1) &&
-      room.take(history.consistency.size() * sizeof(Hash), history.consistency.size()));
-  const std::uint64_t first = std::min(from, size);
-  const std::uint64_t most = QUORATE_SOMETIMES("ledger: one leaf at a time") ? 1 : history_leaves;
-  const std::uint64_t to = first + std::min({count, most, size - first});
-  store::Verdicts verdicts(database_);
-  std::set<Hash> profiles;  // each goes along once
-  for (std::uint64_t index = first; index < to; ++index) {
-    QUORATE_TRY(Bytes bytes, leaf_bytes(index));
-    const auto decoded = record::decode_leaf(bytes);
-    if (!decoded) return rewritten(leaves_named(0, index) + " is not a record of this node");
-    std::vector<Hash> wanted = veils(decoded->record);
-    const auto* verdict = std::get_if<record::Verdict>(&decoded->record.body);
-    if (verdict != nullptr && profiles.insert(verdict->profile).second) {
-      wanted.push_back(verdict->profile);
-    }
-    QUORATE_TRY(std::vector<store::VeiledText> texts, verdicts.texts(wanted));
-    if (!take_leaf(room, bytes, texts)) {
-      if (!history.leaves.empty()) return history;
-      // Alone it would be asked for again for ever: what is too long stays behind its veil.
-      QUORATE_INVARIANT(room.take(bytes.size(), 1));
-      std::erase_if(texts, [&](const store::VeiledText& text) { return !take_text(room, text); });
-    }
-    history.leaves.push_back(std::move(bytes));
-    std::move(texts.begin(), texts.end(), std::back_inserter(history.texts));
-  }
-  return history;
 }
 
 }  // namespace quorate::ledger

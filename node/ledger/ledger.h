@@ -15,7 +15,11 @@
 //
 // What is stored: each leaf; the hash of each complete subtree of two or more leaves, in the order
 // in which they were completed; the newest checkpoint. Nothing but the checkpoint is ever written
-// over. A proof reads O(log n) rows, an append none, and memory does not grow with the ledger.
+// over. A proof reads O(log n) rows; an append reads none, and neither does a receipt for a leaf of
+// the newest transaction. Memory does not grow with the ledger.
+//
+// The oldest leaves, and the lower hashes over them, may have moved to the archive (aging.h). All
+// calls read there too, and fail with `io` where they need a file that is missing or damaged.
 
 #pragma once
 
@@ -29,6 +33,8 @@
 
 #include "crypto/base/result.h"
 #include "crypto/ed25519/signing_key.h"
+#include "node/archive/archive.h"
+#include "node/store/texts.h"
 #include "node/store/verdicts.h"
 #include "platform/sqlite/database.h"
 #include "proto/record/merkle.h"
@@ -43,9 +49,9 @@ using record::Tree;
 // A piece of a ledger, as an auditor copies it.
 struct History {
   std::vector<Bytes> leaves;
-  std::string note;                      // the newest checkpoint
-  std::vector<Hash> consistency;         // to it, from the size that was asked for
-  std::vector<store::VeiledText> texts;  // behind the veils of these leaves, where not erased
+  std::string note;                // the newest checkpoint
+  std::vector<Hash> consistency;   // to it, from the size that was asked for
+  std::vector<store::Text> texts;  // behind the veils of these leaves, where not erased
 };
 
 // How many of how many leaves are checked.
@@ -69,7 +75,11 @@ class Ledger {
                                                             std::string origin,
                                                             const ed25519::Point& identity);
 
+  Ledger(const Ledger&) = delete;
+  Ledger& operator=(const Ledger&) = delete;
+
   const std::string& origin() const { return origin_; }
+  archive::Archive& archive() { return archive_; }
 
   // --- writing: inside a transaction of the caller's
 
@@ -84,6 +94,13 @@ class Ledger {
   // Of the leaves appended so far, those of an open transaction among them.
   [[nodiscard]] Result<Tree> tree();
   [[nodiscard]] Result<record::Leaf> leaf(std::uint64_t index);
+  // The leaves [from, to), which exist, in their order, until `visit` says false. It reads no other
+  // leaves meanwhile.
+  using Visit =
+      std::function<Result<bool>(std::uint64_t index, ByteView leaf, const record::Record& record)>;
+  [[nodiscard]] Status read(std::uint64_t from, std::uint64_t to, const Visit& visit);
+  // The statement of an approved certificate whose leaf is in the archive, unless it was erased.
+  [[nodiscard]] Result<std::optional<Bytes>> archived_statement(const Hash& request_id);
   // The time that the last record carries; 0 where there is none. Not the largest of all: one
   // record made while the clock was wrong would stand in the way of every later start.
   [[nodiscard]] Result<std::uint64_t> last_record_ms();
@@ -96,6 +113,7 @@ class Ledger {
   using RangeRoots = std::map<std::pair<std::uint64_t, std::uint64_t>, Hash>;
   // That leaf `index` stands in the newest checkpoint. The leaf exists; otherwise that is our own
   // mistake. Fails with `ledger_rewritten` where what is stored does not lead to the checkpoint.
+  // For the newest leaves it reads nothing: so it does not vouch for what leaf() has read.
   [[nodiscard]] Result<record::Receipt> receipt(std::uint64_t index, RangeRoots* read = nullptr);
   // Leaves [from, from + count), as many as fit. No proof for a `consistent_with` of 0, nor for one
   // beyond the ledger's end: then the checkpoint itself tells the auditor that leaves are gone.
@@ -108,7 +126,7 @@ class Ledger {
   [[nodiscard]] Result<std::vector<Hash>> consistency_path(std::uint64_t earlier,
                                                            std::uint64_t size);
 
-  // Every leaf, every stored hash, the checkpoint; whether each stored verdict is the one in its
+  // Every leaf, every stored hash, the checkpoint, the archive; whether each stored verdict is the one in its
   // leaf; and the checkpoints of others that were cosigned. Fails as open() does. In O(n) time, and
   // memory that does not grow.
   [[nodiscard]] Status verify_all(const Progress& progress);
@@ -120,17 +138,34 @@ class Ledger {
     std::uint64_t size = 0;
     std::array<Hash, 64> peaks{};
 
-    Hash root() const;
+    // `tails` gets, for each level, the root over the peaks below it.
+    Hash root(std::array<Hash, 64>* tails = nullptr) const;
+  };
+  // The newest leaves, with all that append() hashed for them. Together with the edge before them
+  // that is every hash of their paths.
+  struct Newest {
+    Edge before;
+    std::vector<record::Salt> salts;
+    std::vector<Hash> leaves;
+    std::vector<Hash> subtrees;    // in the order of their rows
+    std::array<Hash, 64> tails{};  // when sealed: as Edge::root() gives them
+
+    void begin_at(const Edge& edge);
+    bool has(std::uint64_t index) const {
+      return index >= before.size && index - before.size < leaves.size();
+    }
+    std::vector<Hash> path(std::uint64_t index) const;
   };
   struct Memory {
     Edge edge;
+    Newest newest;
     std::string note;
     std::uint64_t sealed = 0;  // leaves under the note
   };
   class Check;
+  class TextsOf;
 
-  Ledger(store::Database& database, std::string origin, const ed25519::Point& identity)
-      : database_(database), origin_(std::move(origin)), identity_(identity) {}
+  Ledger(store::Database& database, std::string origin, const ed25519::Point& identity);
 
   // What is not durable does not leave.
   bool may_show() const;
@@ -142,6 +177,11 @@ class Ledger {
   [[nodiscard]] Status check_end(std::uint64_t size);
   [[nodiscard]] Status check_verdicts(std::uint64_t size);
   [[nodiscard]] Status check_cosigned();
+  [[nodiscard]] Status check_segment(const archive::Extent& extent, std::uint64_t number);
+
+  // Each is what a veil of the record covers.
+  [[nodiscard]] Result<std::vector<store::Text>> archived_texts(std::uint64_t index,
+                                                                const record::Record& record);
 
   [[nodiscard]] Result<Bytes> leaf_bytes(std::uint64_t index);
   // Root of the complete subtree over the leaves [number << level, (number + 1) << level).
@@ -153,6 +193,7 @@ class Ledger {
   store::Database& database_;
   std::string origin_;
   ed25519::Point identity_;
+  archive::Archive archive_;
   std::optional<Memory> memory_;
   std::uint64_t memory_is_of_ = 0;    // the database's count of roll-backs when it was read
   std::uint64_t unsealed_is_of_ = 0;  // the transaction that holds leaves without a checkpoint

@@ -30,6 +30,11 @@ Result<Hash> hash_in(const store::Query& row, int column, const std::string& wha
 }
 
 Result<Bytes> Ledger::leaf_bytes(std::uint64_t index) {
+  QUORATE_TRY(const archive::Extent archived, archive_.extent());
+  if (index < archived.leaves()) {
+    QUORATE_TRY(const ByteView leaf, archive_.leaf(index));
+    return Bytes(leaf.begin(), leaf.end());
+  }
   QUORATE_TRY(store::Query query, database_.query("SELECT data FROM leaf WHERE number = ?1"));
   QUORATE_TRY(const bool has_row, query.bind(1, as_row(index)).step());
   if (!has_row) return rewritten(leaves_named(0, index) + " is missing");
@@ -40,6 +45,10 @@ Result<Hash> Ledger::subtree(unsigned level, std::uint64_t number) {
   if (level == 0) {
     QUORATE_TRY(const Bytes leaf, leaf_bytes(number));
     return record::leaf_hash(leaf);
+  }
+  QUORATE_TRY(const archive::Extent archived, archive_.extent());
+  if (level < archived.level && (number << level) < archived.leaves()) {
+    return archive_.subtree(level, number);
   }
   QUORATE_TRY(store::Query query, database_.query("SELECT hash FROM subtree WHERE number = ?1"));
   QUORATE_TRY(const bool has_row, query.bind(1, as_row(row_of(level, number))).step());

@@ -9,6 +9,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <bit>
 #include <cstdint>
 #include <string>
@@ -16,6 +17,7 @@
 #include "crypto/base/result.h"
 #include "platform/sqlite/database.h"
 #include "proto/record/merkle.h"
+#include "proto/record/veil.h"
 
 namespace quorate::ledger {
 
@@ -34,6 +36,11 @@ constexpr std::uint64_t row_of(unsigned level, std::uint64_t number) {
 // SQLite's integers are signed; ours are far below.
 inline std::int64_t as_row(std::uint64_t number) { return static_cast<std::int64_t>(number); }
 inline std::uint64_t as_number(std::int64_t row) { return static_cast<std::uint64_t>(row); }
+
+// What follows a leaf's salt; nothing where the leaf is too short.
+inline ByteView record_in(ByteView leaf) {
+  return leaf.subspan(std::min(leaf.size(), sizeof(record::Salt)));
+}
 
 inline tl::unexpected<Error> rewritten(const std::string& what) {
   return fail(Code::ledger_rewritten, "this node's ledger was rewritten: " + what);

@@ -5,11 +5,18 @@
 
 #include <vector>
 
+#include "node/store/texts.h"
 #include "proto/record/record.h"
 
 namespace quorate::ledger {
 
 // Each once, in the record's order.
 std::vector<record::Hash> veils(const record::Record& record);
+
+// Of a verdict's own text: its veil, or the request id of a statement.
+record::Hash veil_of(const store::Text& text);
+
+// Takes away the texts that the record does not stand for, and says how many they were.
+std::size_t drop_strange_texts(const record::Record& record, std::vector<store::Text>& texts);
 
 }  // namespace quorate::ledger

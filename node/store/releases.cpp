@@ -1,6 +1,7 @@
 #include "node/store/releases.h"
 
 #include "node/store/read_rows.h"
+#include "node/store/texts.h"
 #include "proto/layout/labelled.h"
 
 namespace quorate::store {
@@ -51,8 +52,10 @@ Result<std::optional<KeptStatement>> Releases::find_statement(const Id& request)
           "SELECT statement, first FROM kept_statement WHERE request_id = ?1"
           " UNION ALL SELECT text, x'' FROM veiled WHERE veil = ?1 AND salt = zeroblob(16)"));
   QUORATE_TRY(const bool has_row, query.bind(1, request).step());
-  if (!has_row) return std::nullopt;
-  return KeptStatement{query.blob(0), query.blob(1)};
+  if (has_row) return KeptStatement{query.blob(0), query.blob(1)};
+  QUORATE_TRY(std::optional<Bytes> statement, Texts(database_).statement(request));
+  if (!statement) return std::nullopt;
+  return KeptStatement{*std::move(statement), {}};
 }
 
 Status Releases::put_statement(const Id& request, const KeptStatement& kept) {

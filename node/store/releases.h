@@ -38,7 +38,7 @@ class Releases {
   // Ascending.
   [[nodiscard]] Result<std::vector<std::pair<std::string, ReleasedName>>> names(const Id& root);
 
-  // Also those of certificates, which stand among the veiled texts.
+  // Also those of certificates, which stand among the texts; but not those in the archive.
   [[nodiscard]] Result<std::optional<KeptStatement>> find_statement(const Id& request);
   [[nodiscard]] Status put_statement(const Id& request, const KeptStatement& kept);
   // Whether there was one.

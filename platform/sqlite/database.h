@@ -6,8 +6,8 @@
 // anew. What this process still sees is all there is, and it writes that to a new file, with a new
 // name (generations.h), before anything else is done. Until that has worked every call fails.
 //
-// That holds for every sync, also for those that no statement of ours asks for: SQLite empties its
-// log into the database after some commits, and by default drops what fails there.
+// That holds for every sync, also for those that no statement of ours asks for: the log is emptied
+// into the database after some commits, and SQLite by default drops what fails there.
 //
 // Durable means measured to be: write-ahead log, synchronous=FULL, exclusive locking, and no claim
 // that the disk never damages a sector's neighbours (psow=0). Each setting is read back, because
@@ -15,12 +15,14 @@
 
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <filesystem>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
@@ -37,7 +39,9 @@ class Database;
 class Query {
  public:
   Query(Query&& other) noexcept
-      : database_(other.database_), statement_(std::exchange(other.statement_, nullptr)) {}
+      : database_(other.database_),
+        statement_(std::exchange(other.statement_, nullptr)),
+        place_(other.place_) {}
   Query& operator=(Query&&) = delete;
   Query(const Query&) = delete;
   Query& operator=(const Query&) = delete;
@@ -47,6 +51,10 @@ class Query {
   Query& bind(int parameter, std::string_view text);
   Query& bind(int parameter, std::int64_t integer);
   Query& bind_null(int parameter);
+  // Without a copy, which is worth it from some hundred bytes on. The bytes must stay as they are
+  // until the last step() with them has returned.
+  Query& bind_view(int parameter, ByteView blob);
+  Query& bind_view(int parameter, Bytes&& blob) = delete;
 
   // Whether there is a (further) row. Fails with `io`.
   [[nodiscard]] Result<bool> step();
@@ -56,17 +64,20 @@ class Query {
   void reset();
 
   Bytes blob(int column) const;
+  // Without a copy: good until the next step() or reset(), or the end of the query.
+  ByteView view(int column) const;
   std::string text(int column) const;
   std::int64_t integer(int column) const;
   bool is_null(int column) const;
 
  private:
   friend class Database;
-  Query(Database& database, sqlite3_stmt* statement)
-      : database_(&database), statement_(statement) {}
+  Query(Database& database, sqlite3_stmt* statement, sqlite3_stmt*& place)
+      : database_(&database), statement_(statement), place_(&place) {}
 
   Database* database_;
   sqlite3_stmt* statement_;
+  sqlite3_stmt** place_;  // where it waits for its next use; gone once the database has moved
 };
 
 class Database {
@@ -79,6 +90,10 @@ class Database {
   ~Database();
   Database(const Database&) = delete;
   Database& operator=(const Database&) = delete;
+
+  // For those who keep files of their own beside it.
+  Files& files() const { return files_; }
+  std::filesystem::path folder() const { return file_.parent_path(); }
 
   // The SQL is ours, so a mistake in it ends the process; what fails is the disk: `io`. The
   // prepared statement is kept for the next query of the same text, so no text may be made of
@@ -95,6 +110,18 @@ class Database {
   [[nodiscard]] Status begin();
   [[nodiscard]] Status commit();
   void roll_back();
+
+  // A commit empties the log when that has `long_log_pages`, which takes several times as long as
+  // the commit itself. Who has answers waiting calls postpone_emptying() once, and empty_log() after
+  // they have left. Commits then step in only at four times that length.
+  static constexpr int long_log_pages = 1000;
+  void postpone_emptying() { most_pages_in_log_ = 4 * long_log_pages; }
+  // If the log has at least so many pages. A disk that fails here poisons the file, and this fails
+  // with `io` if the copy does too. Not within a transaction.
+  [[nodiscard]] Status empty_log(int least_pages);
+
+  // Of the pages that are in use. The file may be larger: it never shrinks.
+  [[nodiscard]] Result<std::uint64_t> size_bytes();
 
   // Tries again to leave a poisoned file, as begin() does: before reading, where nothing is about
   // to be written. Does nothing where all is well.
@@ -120,6 +147,10 @@ class Database {
   // those who keep in memory what a transaction wrote.
   std::uint64_t begun() const { return begun_; }
   std::uint64_t rolled_back() const { return rolled_back_; }
+  // How many rows the last INSERT, UPDATE or DELETE changed.
+  std::uint64_t changes() const;
+  // The same for all of them, committed or not. Compare two readings within one transaction.
+  std::uint64_t total_changes() const;
 
  private:
   friend class Query;
@@ -134,10 +165,11 @@ class Database {
   [[nodiscard]] Status configure();
 
   [[nodiscard]] Result<Query> prepare(const char* sql);
-  void give_back(sqlite3_stmt* statement);
+  void give_back(sqlite3_stmt* statement, sqlite3_stmt** place);
   // Takes the place of SQLite's own way to empty the log.
   void watch_log();
-  static int on_commit(void* database, sqlite3* handle, const char* schema, int frames);
+  static int on_commit(void* database, sqlite3* handle, const char* schema, int pages);
+  void move_log_into_file();
   void close();
   // Goes on with the file that the other one has open.
   void take_over(Database& opened);
@@ -150,7 +182,12 @@ class Database {
   std::filesystem::path file_;  // the first generation's name
   Files& files_;
   sqlite3* handle_;
-  std::map<std::string, sqlite3_stmt*, std::less<>> idle_;  // prepared, and not in use
+  using Idle = std::map<std::string, sqlite3_stmt*, std::less<>>;
+  Idle idle_;  // by their text: prepared, and not in use; null while they are
+  // By the address of the text, which nearly always is a literal. Only a hint: texts are compared.
+  std::array<Idle::value_type*, 509> recent_{};
+  int pages_in_log_ = 0;
+  int most_pages_in_log_ = long_log_pages;
   bool is_open_ = false;
   std::uint64_t begun_ = 0;
   std::uint64_t rolled_back_ = 0;

@@ -1,8 +1,12 @@
 #include "platform/sqlite/files.h"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
+
+#include <cerrno>
+#include <system_error>
 
 namespace quorate::store {
 namespace {
@@ -17,6 +21,63 @@ Status sync(const fs::path& path, int flags) {
   if (!is_durable) return fail(Code::io, "can't make " + path.string() + " durable");
   return Done{};
 }
+
+tl::unexpected<Error> failed_on(const fs::path& path) {
+  const int number = errno;
+  return fail(Code::io, path.string() + ": " + std::generic_category().message(number));
+}
+
+class RealFile final : public File {
+ public:
+  RealFile(fs::path path, int descriptor) : path_(std::move(path)), descriptor_(descriptor) {}
+  RealFile(const RealFile&) = delete;
+  RealFile& operator=(const RealFile&) = delete;
+  ~RealFile() override { (void)::close(descriptor_); }
+
+  Status measure() {
+    struct stat about {};
+    if (::fstat(descriptor_, &about) != 0) return failed_on(path_);
+    if (!S_ISREG(about.st_mode)) return fail(Code::io, path_.string() + ": not a plain file");
+    size_ = static_cast<std::uint64_t>(about.st_size);
+    return Done{};
+  }
+
+  std::uint64_t size() const override { return size_; }
+
+  Status read_at(std::uint64_t offset, std::span<std::uint8_t> out) override {
+    while (!out.empty()) {
+      const ssize_t got = ::pread(descriptor_, out.data(), out.size(), static_cast<off_t>(offset));
+      if (got < 0 && errno == EINTR) continue;
+      if (got < 0) return failed_on(path_);
+      if (got == 0) return fail(Code::io, path_.string() + ": it ends early");
+      offset += static_cast<std::uint64_t>(got);
+      out = out.subspan(static_cast<std::size_t>(got));
+    }
+    return Done{};
+  }
+
+  Status write_at(std::uint64_t offset, ByteView bytes) override {
+    while (!bytes.empty()) {
+      const ssize_t put =
+          ::pwrite(descriptor_, bytes.data(), bytes.size(), static_cast<off_t>(offset));
+      if (put < 0 && errno == EINTR) continue;
+      if (put <= 0) return failed_on(path_);
+      offset += static_cast<std::uint64_t>(put);
+      bytes = bytes.subspan(static_cast<std::size_t>(put));
+    }
+    return Done{};
+  }
+
+  Status sync() override {
+    if (::fsync(descriptor_) != 0) return failed_on(path_);
+    return Done{};
+  }
+
+ private:
+  fs::path path_;
+  int descriptor_;
+  std::uint64_t size_ = 0;
+};
 
 class RealFiles final : public Files {
  public:
@@ -50,6 +111,22 @@ class RealFiles final : public Files {
   void remove(const fs::path& file) override {
     std::error_code ignored;
     fs::remove(file, ignored);
+  }
+
+  Result<std::unique_ptr<File>> open(const fs::path& file, Access access) override {
+    // A pipe in its place must not make us wait.
+    const int flags = (access == Access::read ? O_RDONLY : O_RDWR) | O_CLOEXEC | O_NONBLOCK;
+    const int descriptor = ::open(file.c_str(), flags);
+    if (descriptor < 0) return failed_on(file);
+    auto opened = std::make_unique<RealFile>(file, descriptor);
+    QUORATE_CHECK(opened->measure());
+    return std::unique_ptr<File>(std::move(opened));
+  }
+
+  Status settle_folder(const fs::path& folder) override {
+    if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) return failed_on(folder);
+    QUORATE_CHECK(sync(folder, O_RDONLY | O_DIRECTORY));
+    return sync(folder.has_parent_path() ? folder.parent_path() : ".", O_RDONLY | O_DIRECTORY);
   }
 
   Status check_room(const fs::path& folder, std::uintmax_t bytes) override {

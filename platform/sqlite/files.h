@@ -5,12 +5,29 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
+#include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 
 namespace quorate::store {
+
+// A plain file that is open. Everything fails with `io`.
+class File {
+ public:
+  virtual ~File() = default;
+
+  // When it was opened.
+  virtual std::uint64_t size() const = 0;
+  // All of `out`, or it fails.
+  [[nodiscard]] virtual Status read_at(std::uint64_t offset, std::span<std::uint8_t> out) = 0;
+  [[nodiscard]] virtual Status write_at(std::uint64_t offset, ByteView bytes) = 0;
+  // Once this has failed nobody knows what the file holds, whatever later calls say.
+  [[nodiscard]] virtual Status sync() = 0;
+};
 
 class Files {
  public:
@@ -26,6 +43,14 @@ class Files {
                                             const std::filesystem::path& file) = 0;
   // Where there is one. What can't be removed is tried again at the next start.
   virtual void remove(const std::filesystem::path& file) = 0;
+
+  // A file that is there; it dies before this object. Fails with `io`.
+  enum class Access { read, write };
+  [[nodiscard]] virtual Result<std::unique_ptr<File>> open(const std::filesystem::path& file,
+                                                           Access access) = 0;
+  // Makes the folder where there is none, with mode 0700. Afterwards its own name and the names in it
+  // are durable. Fails with `io`.
+  [[nodiscard]] virtual Status settle_folder(const std::filesystem::path& folder) = 0;
 
   // Fails with `io` where the folder's file system is read-only, or has less than so many bytes
   // free. Where that can't be told, the next write tells.

@@ -285,4 +285,48 @@ Status Disk::name_durably(const std::filesystem::path& written, const std::files
 
 void Disk::remove(const std::filesystem::path& file) { (void)unlink(file.string()); }
 
+// It is dead once its name is gone or the machine has started again.
+class Disk::PlainFile final : public store::File {
+ public:
+  PlainFile(Disk& disk, std::string name, Inode inode)
+      : disk_(disk),
+        name_(std::move(name)),
+        inode_(inode),
+        boot_(disk.boots_),
+        size_(disk.size_of(inode)) {}
+
+  std::uint64_t size() const override { return size_; }
+  Status read_at(std::uint64_t offset, std::span<std::uint8_t> out) override {
+    return as_status(is_alive() && disk_.read_at(inode_, offset, out) == out.size());
+  }
+  Status write_at(std::uint64_t offset, ByteView bytes) override {
+    return as_status(is_alive() && disk_.write_at(inode_, offset, bytes) == Outcome::well);
+  }
+  Status sync() override {
+    return as_status(is_alive() && disk_.sync_inode(inode_) == Outcome::well);
+  }
+
+ private:
+  bool is_alive() const { return boot_ == disk_.boots_ && disk_.find(name_) == inode_; }
+  Status as_status(bool went_well) const {
+    if (!went_well) return failed(name_);
+    return Done{};
+  }
+
+  Disk& disk_;
+  std::string name_;
+  Inode inode_;
+  std::uint64_t boot_;
+  std::uint64_t size_;
+};
+
+Result<std::unique_ptr<store::File>> Disk::open(const std::filesystem::path& file,
+                                                Access /*access*/) {
+  const std::optional<Inode> inode = find(file.string());
+  if (!inode || is_down_) return failed(file.string());
+  return std::unique_ptr<store::File>(std::make_unique<PlainFile>(*this, file.string(), *inode));
+}
+
+Status Disk::settle_folder(const std::filesystem::path& /*folder*/) { return sync_folder(); }
+
 }  // namespace quorate::sim

@@ -141,11 +141,16 @@ class Disk final : public store::Files {
   [[nodiscard]] Status name_durably(const std::filesystem::path& written,
                                     const std::filesystem::path& file) override;
   void remove(const std::filesystem::path& file) override;
+  // A file in another folder than `/` is one with a longer name, and all names are synced together.
+  [[nodiscard]] Result<std::unique_ptr<store::File>> open(const std::filesystem::path& file,
+                                                          Access access) override;
+  [[nodiscard]] Status settle_folder(const std::filesystem::path& folder) override;
   const char* sqlite_vfs() const override;
 
  private:
   friend class SqliteFile;
   struct Vfs;
+  class PlainFile;
 
   using Inode = std::uint64_t;
   enum class Outcome { well, failed, full };

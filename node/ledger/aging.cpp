@@ -1,0 +1,230 @@
+// Indexing and erasing. archiving.cpp moves segments.
+
+#include "node/ledger/aging.h"
+
+#include <algorithm>
+
+#include "crypto/base/invariant.h"
+#include "crypto/base/probe.h"
+#include "node/ledger/erasure.h"
+
+namespace quorate::ledger {
+namespace {
+
+using Mark = store::Texts::Mark;
+
+constexpr std::uint64_t one_day_ms = store::Verdicts::kept_s * 1000;
+// Rows of `veiled` lie anywhere: each costs a page.
+constexpr std::uint64_t veiled_of_slice = 64;
+
+// A clock that is set back by a day may bring it to life again, and it must not be charged twice. A
+// refusal charges nothing, and its `not_after` may be any.
+bool may_come_again(const record::Record& record, std::uint64_t horizon_ms) {
+  const auto* verdict = std::get_if<record::Verdict>(&record.body);
+  if (verdict == nullptr || verdict->decision == record::Decision::refuse) return false;
+  return horizon_ms < one_day_ms || verdict->not_after >= (horizon_ms - one_day_ms) / 1000;
+}
+
+}  // namespace
+
+Aging::Aging(store::Store& store, Ledger& ledger, SegmentShape shape)
+    : store_(store),
+      ledger_(ledger),
+      archive_(ledger.archive()),
+      texts_(store.database()),
+      shape_(shape) {
+  QUORATE_INVARIANT(shape.level >= archive::least_level && shape.level <= archive::most_level &&
+                    shape.newest_kept > 0);
+}
+
+Result<bool> Aging::advance(Frontier& frontier, std::uint64_t from, std::uint64_t to,
+                            std::uint64_t horizon_ms) {
+  if (frontier.old < from) frontier.old = frontier.next = from;
+  if (frontier.next >= to || horizon_ms <= frontier.age_ms) return false;
+  const std::uint64_t end = std::min(to, frontier.next + leaves_of_slice);
+  const auto look = [&](std::uint64_t index, ByteView /*leaf*/,
+                        const record::Record& record) -> Result<bool> {
+    if (record.time_ms <= horizon_ms + one_day_ms) {
+      const bool is_young = record.time_ms >= horizon_ms - frontier.age_ms;
+      if (is_young || may_come_again(record, horizon_ms)) return false;
+      frontier.old = index + 1;
+    }
+    frontier.next = index + 1;
+    return true;
+  };
+  QUORATE_CHECK(ledger_.read(frontier.next, end, look));
+  return frontier.next == end && end < to;
+}
+
+Status Aging::sweep_once() {
+  if (is_swept_ || moving_ || rewriting_) return Done{};
+  QUORATE_CHECK(archive_.sweep());
+  is_swept_ = true;
+  return Done{};
+}
+
+// --- `found`
+
+Result<bool> Aging::index_some() {
+  QUORATE_TRY(const std::uint64_t first, texts_.mark(Mark::found));
+  QUORATE_TRY(const Tree tree, ledger_.tree());
+  if (first + store::Texts::leaves_of_run <= tree.size) {
+    Result<bool> is_more = index_run(first);
+    if (!is_more) indexing_.reset();
+    return is_more;
+  }
+  QUORATE_TRY(const bool has_idle, texts_.has_idle_found());
+  if (!has_idle) return false;
+  QUORATE_TRY(store::Transaction transaction, store_.begin());
+  QUORATE_CHECK(texts_.drop_idle_found(2 * leaves_of_slice));
+  QUORATE_CHECK(transaction.commit());
+  return true;
+}
+
+// All rows are read before any is written, so that they are written in the order of their keys.
+Result<bool> Aging::index_run(std::uint64_t first) {
+  if (!indexing_) indexing_ = Indexing{};
+  Indexing& run = *indexing_;
+  if (run.read < store::Texts::leaves_of_run) {
+    const std::uint64_t from = first + run.read;
+    run.read += 2 * leaves_of_slice;
+    QUORATE_TRY(const auto rows, texts_.statements_in(from, first + run.read));
+    run.rows.insert(run.rows.end(), rows.begin(), rows.end());
+    if (run.read == store::Texts::leaves_of_run) std::sort(run.rows.begin(), run.rows.end());
+    return true;
+  }
+  const std::size_t rows =
+      std::min<std::size_t>(run.rows.size() - run.written, 2 * leaves_of_slice);
+  QUORATE_TRY(store::Transaction transaction, store_.begin());
+  QUORATE_CHECK(texts_.put_found(std::span(run.rows).subspan(run.written, rows)));
+  run.written += rows;
+  if (run.written == run.rows.size()) {
+    QUORATE_CHECK(texts_.set_mark(Mark::found, first + store::Texts::leaves_of_run));
+    indexing_.reset();
+  }
+  QUORATE_CHECK(transaction.commit());
+  return true;
+}
+
+// --- `keep_texts`
+
+Result<bool> Aging::erase_some(std::uint64_t horizon_ms, std::uint64_t keep_ms) {
+  QUORATE_CHECK(sweep_once());
+  if (rewriting_) return erase_files(horizon_ms);
+  QUORATE_TRY(const bool has_more_rows, erase_rows(horizon_ms, keep_ms));
+  if (has_more_rows) return true;
+  QUORATE_TRY(const bool has_more_leftovers, erase_leftovers());
+  if (has_more_leftovers) return true;
+  return erase_files(horizon_ms);
+}
+
+Result<bool> Aging::erase_rows(std::uint64_t horizon_ms, std::uint64_t keep_ms) {
+  QUORATE_TRY(const std::uint64_t from, texts_.mark(Mark::erased));
+  QUORATE_TRY(const std::uint64_t veiled, texts_.mark(Mark::veiled));
+  QUORATE_TRY(const Tree tree, ledger_.tree());
+  if (to_erase_.age_ms != keep_ms) to_erase_ = {from, from, keep_ms};
+  bool is_more = true;
+  if (to_erase_.old <= from) {
+    QUORATE_TRY(is_more, advance(to_erase_, from, tree.size, horizon_ms));
+  }
+  const std::uint64_t to =
+      std::min(to_erase_.old, from + (from < veiled ? veiled_of_slice : leaves_of_slice));
+  if (to <= from) return is_more;
+  QUORATE_REACHED("ledger: texts erased by their age");
+  Erased erased;
+  const auto erase_one = [&](std::uint64_t index, ByteView /*leaf*/,
+                             const record::Record& record) -> Result<bool> {
+    QUORATE_CHECK(erase_beside(store_, index, record, index < veiled, erased));
+    return true;
+  };
+  QUORATE_TRY(store::Transaction transaction, store_.begin());
+  QUORATE_CHECK(ledger_.read(from, to, erase_one));
+  QUORATE_CHECK(texts_.erase(from, to));
+  QUORATE_CHECK(texts_.set_mark(Mark::erased, to));
+  QUORATE_CHECK(transaction.commit());
+  return is_more || to < to_erase_.old;
+}
+
+// What no leaf that keeps its texts needs any more: shared texts, and the profiles in `veiled`.
+Result<bool> Aging::erase_leftovers() {
+  QUORATE_TRY(const std::uint64_t erased, texts_.mark(Mark::erased));
+  if (leftovers_erased_at_ == erased) return false;
+  QUORATE_TRY(const std::uint64_t veiled, texts_.mark(Mark::veiled));
+  QUORATE_TRY(const bool has_veiled, erased < veiled ? Result<bool>(false) : texts_.has_veiled());
+  QUORATE_TRY(std::vector<store::Texts::InForce> over, texts_.shared());
+  std::erase_if(over, [&](const auto& text) { return !text.until || *text.until > erased; });
+  if (!has_veiled && over.empty()) {
+    leftovers_erased_at_ = erased;
+    return false;
+  }
+  QUORATE_TRY(store::Transaction transaction, store_.begin());
+  if (has_veiled) QUORATE_CHECK(texts_.erase_any_veiled(veiled_of_slice));
+  if (!over.empty()) QUORATE_CHECK(texts_.erase_shared(over.front().hash));
+  QUORATE_CHECK(transaction.commit());
+  return true;
+}
+
+// The files follow the mark. Nobody is shown what they still have before it, and it does not matter
+// how far the mark had come when a file was written.
+Result<bool> Aging::erase_files(std::uint64_t horizon_ms) {
+  if (rewriting_) {
+    const Status written = rewrite_slice();
+    if (written) return true;
+    if (rewriting_) rewriting_->texts.abandon();
+    rewriting_.reset();
+    rewritten_ms_.reset();
+    return tl::unexpected(written.error());
+  }
+  QUORATE_TRY(const std::uint64_t mark, texts_.mark(Mark::erased));
+  QUORATE_TRY(const archive::Extent archived, archive_.extent());
+  for (std::uint64_t seen = 0; seen < leaves_of_slice; ++seen, ++first_with_texts_) {
+    if (first_with_texts_ >= archived.segments) return false;
+    QUORATE_TRY(const archive::Segment segment,
+                archive_.segment(archived.level, first_with_texts_));
+    QUORATE_TRY(const std::uint64_t erased, archive_.erased(segment.number));
+    if (erased >= segment.size()) continue;
+    if (mark <= segment.first() + erased) return false;
+    if (mark >= segment.end()) {
+      QUORATE_CHECK(note_erased(segment, segment.size()));
+      return true;
+    }
+    if (rewritten_ms_ && horizon_ms < *rewritten_ms_ + one_day_ms) return false;
+    QUORATE_TRY(auto writer, archive::TextsWriter::create(archive_.folder(), segment));
+    rewriting_.emplace(Rewriting{segment, std::move(writer), mark - segment.first()});
+    rewritten_ms_ = horizon_ms;
+    break;
+  }
+  return true;
+}
+
+Status Aging::rewrite_slice() {
+  Rewriting& work = *rewriting_;
+  const archive::Segment segment = work.segment;
+  for (const std::uint64_t end = std::min(work.done + leaves_of_slice, segment.size());
+       work.done < end; ++work.done) {
+    std::vector<store::Text> texts;
+    if (work.done >= work.erased) {
+      QUORATE_TRY(texts, archive_.texts(segment.first() + work.done));
+    }
+    QUORATE_CHECK(work.texts.add(texts));
+  }
+  if (work.done < segment.size()) return Done{};
+  QUORATE_REACHED("archive: texts written anew");
+  archive_.forget_read();
+  QUORATE_CHECK(work.texts.finish());
+  const std::uint64_t erased = work.texts.has_texts() ? work.erased : segment.size();
+  rewriting_.reset();
+  return note_erased(segment, erased);
+}
+
+Status Aging::note_erased(const archive::Segment& segment, std::uint64_t leaves) {
+  QUORATE_TRY(store::Transaction transaction, store_.begin());
+  QUORATE_CHECK(archive_.set_erased(segment.number, leaves));
+  QUORATE_CHECK(transaction.commit());
+  if (leaves < segment.size()) return Done{};
+  Status removed = archive_.remove_texts(segment.number);
+  if (!removed) is_swept_ = false;
+  return removed;
+}
+
+}  // namespace quorate::ledger

@@ -1,0 +1,209 @@
+// Leaves and their texts in order, from the database and the archive alike.
+
+#include <algorithm>
+#include <set>
+
+#include "crypto/base/invariant.h"
+#include "crypto/base/probe.h"
+#include "node/ledger/ledger.h"
+#include "node/ledger/rows.h"
+#include "node/ledger/veils.h"
+
+namespace quorate::ledger {
+namespace {
+
+// Of protobuf, for a field in an answer and for the message around two of them.
+constexpr std::size_t frame_of_field = 6;
+constexpr std::size_t fields_of_text = 3;
+constexpr std::size_t frame_of_answer = 64;
+
+// What an answer may still hold.
+class Room {
+ public:
+  bool take(std::size_t bytes, std::size_t fields) {
+    const std::size_t size = bytes + fields * frame_of_field;
+    if (size > bytes_ || fields > fields_) return false;
+    bytes_ -= size;
+    fields_ -= fields;
+    return true;
+  }
+
+ private:
+  std::size_t bytes_ = Ledger::history_bytes - frame_of_answer;
+  std::size_t fields_ = Ledger::history_fields;
+};
+
+bool take_text(Room& room, const store::Text& text) {
+  return room.take(text.salt.size() + text.text.size(), fields_of_text);
+}
+
+// Whole, or not at all.
+bool take_leaf(Room& room, ByteView leaf, const std::vector<store::Text>& texts) {
+  Room trial = room;
+  if (!trial.take(leaf.size(), 1)) return false;
+  for (const store::Text& text : texts) {
+    if (!take_text(trial, text)) return false;
+  }
+  room = trial;
+  return true;
+}
+
+Result<bool> visit_decoded(std::uint64_t index, ByteView leaf, const Ledger::Visit& visit) {
+  const Result<record::Record> decoded = record::decode(record_in(leaf));
+  if (!decoded) return rewritten(leaves_named(0, index) + " is not a record of this node");
+  return visit(index, leaf, *decoded);
+}
+
+}  // namespace
+
+// The texts that go along with the leaves of one answer.
+class Ledger::TextsOf {
+ public:
+  static Result<TextsOf> begin(Ledger& ledger, std::uint64_t first) {
+    store::Texts texts(ledger.database_);
+    QUORATE_TRY(store::Texts::Range rows, texts.range(first));
+    TextsOf begun(ledger, std::move(rows));
+    QUORATE_TRY(const archive::Extent archived, ledger.archive_.extent());
+    begun.archived_ = archived.leaves();
+    QUORATE_TRY(begun.veiled_, texts.mark(store::Texts::Mark::veiled));
+    QUORATE_TRY(begun.erased_, texts.mark(store::Texts::Mark::erased));
+    return begun;
+  }
+
+  Result<std::vector<store::Text>> next(std::uint64_t index, const record::Record& record) {
+    std::vector<store::Text> texts;
+    if (const auto* people = std::get_if<record::People>(&record.body)) {
+      QUORATE_CHECK(add_once(people->before, texts));
+      QUORATE_CHECK(add_once(people->now, texts));
+    } else if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
+      QUORATE_TRY(texts, own(index, record));
+      QUORATE_CHECK(add_once(verdict->profile, texts));
+    }
+    return texts;
+  }
+
+ private:
+  TextsOf(Ledger& ledger, store::Texts::Range rows) : ledger_(ledger), rows_(std::move(rows)) {}
+
+  Result<std::vector<store::Text>> own(std::uint64_t index, const record::Record& record) {
+    std::vector<store::Text> texts;
+    // A file of the archive may have them for another day.
+    if (index < erased_) return texts;
+    QUORATE_TRY(texts, index < archived_ ? ledger_.archived_texts(index, record) : rows_.of(index));
+    if (texts.empty() && index < veiled_) {
+      for (const Hash& veil : veils(record)) QUORATE_CHECK(add(veil, texts));
+    }
+    return texts;
+  }
+  Status add(const Hash& veil, std::vector<store::Text>& texts) {
+    QUORATE_TRY(std::optional<store::Text> text, store::Texts(ledger_.database_).find(veil));
+    if (text) texts.push_back(*std::move(text));
+    return Done{};
+  }
+  Status add_once(const Hash& veil, std::vector<store::Text>& texts) {
+    if (!shared_.insert(veil).second) return Done{};
+    return add(veil, texts);
+  }
+
+  Ledger& ledger_;
+  store::Texts::Range rows_;
+  // The first leaves that are not so.
+  std::uint64_t archived_ = 0;
+  std::uint64_t veiled_ = 0;
+  std::uint64_t erased_ = 0;
+  std::set<Hash> shared_;
+};
+
+Status Ledger::read(std::uint64_t from, std::uint64_t to, const Visit& visit) {
+  QUORATE_TRY(const archive::Extent archived, archive_.extent());
+  std::uint64_t index = from;
+  for (; index < std::min(to, archived.leaves()); ++index) {
+    QUORATE_TRY(const ByteView leaf, archive_.leaf(index));
+    QUORATE_TRY(const bool goes_on, visit_decoded(index, leaf, visit));
+    if (!goes_on) return Done{};
+  }
+  if (index >= to) return Done{};
+  QUORATE_TRY(store::Query rows,
+              database_.query("SELECT number, data FROM leaf WHERE number >= ?1 ORDER BY number"));
+  rows.bind(1, as_row(index));
+  for (; index < to; ++index) {
+    QUORATE_TRY(const bool has_row, rows.step());
+    if (!has_row || rows.integer(0) != as_row(index)) {
+      return rewritten(leaves_named(0, index) + " is missing");
+    }
+    QUORATE_TRY(const bool goes_on, visit_decoded(index, rows.view(1), visit));
+    if (!goes_on) break;
+  }
+  return Done{};
+}
+
+Result<std::vector<store::Text>> Ledger::archived_texts(std::uint64_t index,
+                                                        const record::Record& record) {
+  QUORATE_TRY(std::vector<store::Text> texts, archive_.texts(index));
+  if (drop_strange_texts(record, texts) > 0) return archive_.wrong_text(index);
+  return texts;
+}
+
+Result<std::optional<Bytes>> Ledger::archived_statement(const Hash& request_id) {
+  QUORATE_TRY(const std::uint64_t erased, store::Texts(database_).mark(store::Texts::Mark::erased));
+  const auto look_in = [&](std::uint64_t segment) -> Result<std::optional<Bytes>> {
+    QUORATE_TRY(const std::vector<std::uint64_t> places, archive_.places_of(request_id, segment));
+    for (const std::uint64_t index : places) {
+      if (index < erased) continue;
+      QUORATE_TRY(std::vector<store::Text> texts, archive_.texts(index));
+      for (store::Text& text : texts) {
+        if (text.salt == record::Salt{} && veil_of(text) == request_id) {
+          return std::optional<Bytes>(std::move(text.text));
+        }
+      }
+    }
+    return std::optional<Bytes>();
+  };
+  QUORATE_TRY(const std::vector<std::uint64_t> segments, archive_.segments_with_texts());
+  // That there is none can be said only where every segment could be read.
+  Result<std::optional<Bytes>> otherwise = std::optional<Bytes>();
+  for (const std::uint64_t segment : segments) {
+    Result<std::optional<Bytes>> found = look_in(segment);
+    if (found && found->has_value()) return found;
+    if (!found) otherwise = std::move(found);
+  }
+  return otherwise;
+}
+
+Result<History> Ledger::history(std::uint64_t from, std::uint64_t count,
+                                std::uint64_t consistent_with) {
+  QUORATE_INVARIANT(may_show());
+  QUORATE_TRY(const Memory* memory, memory_now());
+  const std::uint64_t size = memory->sealed;
+  History history;
+  history.note = memory->note;
+  if (consistent_with > 0 && consistent_with < size) {
+    QUORATE_TRY(history.consistency, consistency_path(consistent_with, size));
+  }
+  Room room;
+  QUORATE_INVARIANT(
+      room.take(history.note.size(), 1) &&
+      room.take(history.consistency.size() * sizeof(Hash), history.consistency.size()));
+  const std::uint64_t first = std::min(from, size);
+  const std::uint64_t most = QUORATE_SOMETIMES("ledger: one leaf at a time") ? 1 : history_leaves;
+  const std::uint64_t to = first + std::min({count, most, size - first});
+  history.leaves.reserve(to - first);
+  QUORATE_TRY(TextsOf texts_of, TextsOf::begin(*this, first));
+  const auto take = [&](std::uint64_t index, ByteView leaf,
+                        const record::Record& record) -> Result<bool> {
+    QUORATE_TRY(std::vector<store::Text> texts, texts_of.next(index, record));
+    if (!take_leaf(room, leaf, texts)) {
+      if (!history.leaves.empty()) return false;
+      // Alone it would be asked for again for ever: what is too long stays behind its veil.
+      QUORATE_INVARIANT(room.take(leaf.size(), 1));
+      std::erase_if(texts, [&](const store::Text& text) { return !take_text(room, text); });
+    }
+    history.leaves.emplace_back(leaf.begin(), leaf.end());
+    std::ranges::move(texts, std::back_inserter(history.texts));
+    return true;
+  };
+  QUORATE_CHECK(read(first, to, take));
+  return history;
+}
+
+}  // namespace quorate::ledger

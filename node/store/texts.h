@@ -1,0 +1,158 @@
+// What stands behind the veils of a node's records. All of it can be erased: no row refers to it.
+//
+//   text          by leaf: a verdict's salts and texts, and the statement of an approved certificate
+//   shared_text   by hash: profiles and people, with the leaves under which each was in force
+//   found         by run of 65,536 leaves and the first bytes of a request id: where a statement is
+//   veiled        by veil: all texts of the leaves from before layout 4
+//
+// A verdict writes one row at the end of `text`. `found` is written later and in order, a run at a
+// time (node/ledger/aging.h); leaves that it does not cover yet are scanned.
+//
+// Writes are inside a transaction of the caller's. Everything fails with `io`.
+
+#pragma once
+
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "crypto/base/bytes.h"
+#include "crypto/base/result.h"
+#include "platform/sqlite/database.h"
+#include "proto/layout/labelled.h"
+
+namespace quorate::store {
+
+using layout::Hash;
+
+// For Store::create_tables. `segment` is node/archive's.
+inline constexpr const char* tables_of_texts = R"(
+CREATE TABLE text (leaf INTEGER PRIMARY KEY, request_id BLOB NOT NULL, texts BLOB NOT NULL) STRICT;
+CREATE TABLE shared_text (
+  number INTEGER PRIMARY KEY, hash BLOB NOT NULL UNIQUE, since INTEGER NOT NULL, until INTEGER,
+  salt BLOB NOT NULL, text BLOB NOT NULL) STRICT;
+CREATE TABLE found (
+  run INTEGER, id INTEGER, leaf INTEGER, PRIMARY KEY (run, id, leaf)) STRICT, WITHOUT ROWID;
+CREATE TABLE text_mark (mark INTEGER PRIMARY KEY, leaf INTEGER NOT NULL) STRICT;
+CREATE TABLE segment (
+  number INTEGER PRIMARY KEY, level INTEGER NOT NULL, erased INTEGER NOT NULL) STRICT;
+)";
+
+// As an auditor gets it. Where the record has the text's own hash, the salt is zeros.
+struct Text {
+  ByteArray<16> salt{};
+  Bytes text;
+
+  friend bool operator==(const Text&, const Text&) = default;
+};
+
+// With what stands for it in the record: its veil, or its own hash.
+struct VeiledText {
+  Hash veil{};
+  ByteArray<16> salt{};
+  Bytes text;
+};
+
+// The texts of one leaf as they are stored: raw16 salt ‖ u32 length ‖ text, for each.
+Bytes encode_texts(std::span<const Text> texts);
+[[nodiscard]] Result<std::vector<Text>> decode_texts(ByteView stored);
+
+// What `found` keeps of a request id: its first 8 bytes.
+std::int64_t short_id(const Hash& request_id);
+
+class Texts {
+ public:
+  static constexpr std::uint64_t leaves_of_run = 65'536;
+
+  explicit Texts(Database& database) : database_(database) {}
+
+  // --- the texts of one verdict
+
+  // In the record's order. One without a salt is the statement, and its `veil` the request id.
+  [[nodiscard]] Status keep(std::uint64_t leaf, std::span<const VeiledText> texts);
+
+  // Reads the rows of `text` in their order.
+  class Range {
+   public:
+    // None where the leaf has none. The leaves that are asked for ascend.
+    [[nodiscard]] Result<std::vector<Text>> of(std::uint64_t leaf);
+
+   private:
+    friend class Texts;
+    explicit Range(Query query) : query_(std::move(query)) {}
+    Query query_;
+    std::optional<std::uint64_t> at_;  // the leaf of the query's row; the largest number at the end
+  };
+  [[nodiscard]] Result<Range> range(std::uint64_t from);
+
+  // Of the leaves [from, to). Returns how many texts there were.
+  [[nodiscard]] Result<std::uint64_t> erase(std::uint64_t from, std::uint64_t to);
+
+  // --- profiles and people
+
+  enum class Shared { profiles, people };  // people have a salt
+  // These take the place of the others of their kind, from leaf `from` on. The leaf before may
+  // name both.
+  [[nodiscard]] Status keep_shared(Shared kind, std::span<const VeiledText> texts,
+                                   std::uint64_t from);
+  [[nodiscard]] Result<std::optional<VeiledText>> people_in_force();
+  // A shared text, or any text of a leaf from before layout 4.
+  [[nodiscard]] Result<std::optional<Text>> find(const Hash& veil);
+
+  struct InForce {
+    Hash hash;
+    std::uint64_t since;
+    std::optional<std::uint64_t> until;  // the leaves [since, until); nothing: still today
+  };
+  [[nodiscard]] Result<std::vector<InForce>> shared();
+  [[nodiscard]] Status erase_shared(const Hash& hash);
+
+  // --- statements by their request id
+
+  // Of an approved certificate, unless it is erased or in the archive.
+  [[nodiscard]] Result<std::optional<Bytes>> statement(const Hash& request_id);
+
+  struct Found {
+    std::int64_t id;  // short_id()
+    std::uint64_t leaf;
+
+    friend auto operator<=>(const Found&, const Found&) = default;
+  };
+  // Those of the leaves [from, to).
+  [[nodiscard]] Result<std::vector<Found>> statements_in(std::uint64_t from, std::uint64_t to);
+  // Rows that are there stay as they are.
+  [[nodiscard]] Status put_found(std::span<const Found> rows);
+  // The runs before the first row of `text` are of no use: whether there are some, and dropping them.
+  [[nodiscard]] Result<bool> has_idle_found();
+  [[nodiscard]] Status drop_idle_found(std::uint64_t most_rows);
+
+  // --- how far things have come, each as the first leaf that it does not hold for
+
+  enum class Mark {
+    veiled = 1,  // their texts may be in `veiled`: all, until the migration
+    found = 2,   // `found` covers them
+    erased = 3,  // `keep_texts` has erased them
+  };
+  [[nodiscard]] Result<std::uint64_t> mark(Mark mark);
+  [[nodiscard]] Status set_mark(Mark mark, std::uint64_t leaf);
+
+  // --- before layout 4
+
+  // Whether there was such a text in `veiled`.
+  [[nodiscard]] Result<bool> erase_veiled(const Hash& veil);
+  [[nodiscard]] Result<bool> has_veiled();
+  [[nodiscard]] Status erase_any_veiled(std::uint64_t most_rows);
+
+  // The migration: the leaves so far keep their texts in `veiled`.
+  [[nodiscard]] Status begin_at(std::uint64_t ledger_size);
+  // The downgrade: moves all texts to `veiled`, and empties the tables above. Fails with `usage`
+  // once the archive has a segment.
+  [[nodiscard]] Status write_back();
+
+ private:
+  [[nodiscard]] Status put_veiled(const Hash& veil, const Text& text);
+
+  Database& database_;
+};
+
+}  // namespace quorate::store
