@@ -2,6 +2,8 @@
 
 #include <sqlite3.h>
 
+#include <cstring>
+
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
@@ -16,8 +18,21 @@ tl::unexpected<Error> failed(sqlite3* database, std::string_view what) {
   return fail(Code::io, std::string(what) + ": " + sqlite3_errmsg(database));
 }
 
-// As SQLite's own default has it.
-constexpr int most_frames_in_log = 1000;
+// For its statistics SQLite takes a lock at each allocation. This works only before its first use
+// in the process; too late, it is only slower.
+void turn_off_statistics() {
+  static const int code = sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
+  static_cast<void>(code);
+}
+
+// A null pointer would bind NULL, and an empty blob is not NULL.
+void bind_blob(sqlite3_stmt* statement, int parameter, ByteView blob,
+               sqlite3_destructor_type keeping) {
+  static constexpr std::uint8_t nothing = 0;
+  const void* data = blob.empty() ? &nothing : blob.data();
+  QUORATE_INVARIANT(sqlite3_bind_blob64(statement, parameter, data, blob.size(), keeping) ==
+                    SQLITE_OK);
+}
 
 bool is_disk_failure(int code) {
   const int primary = code & 0xff;
@@ -48,15 +63,16 @@ std::string escaped(const std::filesystem::path& file) {
 }  // namespace
 
 Query::~Query() {
-  if (statement_ != nullptr) database_->give_back(statement_);
+  if (statement_ != nullptr) database_->give_back(statement_, place_);
 }
 
 Query& Query::bind(int parameter, ByteView blob) {
-  // A null pointer would bind NULL, and an empty blob is not NULL.
-  static constexpr std::uint8_t nothing = 0;
-  const void* data = blob.empty() ? &nothing : blob.data();
-  QUORATE_INVARIANT(
-      sqlite3_bind_blob64(statement_, parameter, data, blob.size(), SQLITE_TRANSIENT) == SQLITE_OK);
+  bind_blob(statement_, parameter, blob, SQLITE_TRANSIENT);
+  return *this;
+}
+
+Query& Query::bind_view(int parameter, ByteView blob) {
+  bind_blob(statement_, parameter, blob, SQLITE_STATIC);
   return *this;
 }
 
@@ -96,13 +112,18 @@ Status Query::run() {
 
 void Query::reset() { sqlite3_reset(statement_); }
 
-Bytes Query::blob(int column) const {
+ByteView Query::view(int column) const {
   const auto* data = static_cast<const std::uint8_t*>(sqlite3_column_blob(statement_, column));
   const auto size = static_cast<std::size_t>(sqlite3_column_bytes(statement_, column));
-  return data == nullptr ? Bytes() : Bytes(data, data + size);
+  return data == nullptr ? ByteView() : ByteView(data, size);
 }
 
-std::string Query::text(int column) const { return std::string(text_of(blob(column))); }
+Bytes Query::blob(int column) const {
+  const ByteView bytes = view(column);
+  return Bytes(bytes.begin(), bytes.end());
+}
+
+std::string Query::text(int column) const { return std::string(text_of(view(column))); }
 
 std::int64_t Query::integer(int column) const { return sqlite3_column_int64(statement_, column); }
 
@@ -119,6 +140,7 @@ Result<std::unique_ptr<Database>> Database::open_exactly(const std::filesystem::
                                                          Files& files) {
   // Made by us before SQLite opens it, so that there is no moment in which others may read it.
   QUORATE_CHECK(files.create_private(file));
+  turn_off_statistics();
   sqlite3* handle = nullptr;
   const std::string uri = "file:" + escaped(file) + "?psow=0";
   const int code = sqlite3_open_v2(uri.c_str(), &handle,
@@ -139,20 +161,52 @@ Database::~Database() { close(); }
 void Database::watch_log() { sqlite3_wal_hook(handle_, on_commit, this); }
 
 // After each commit, which stands whatever comes of this.
-int Database::on_commit(void* database, sqlite3* handle, const char* schema, int frames) {
-  if (frames < most_frames_in_log) return SQLITE_OK;
-  const int code =
-      sqlite3_wal_checkpoint_v2(handle, schema, SQLITE_CHECKPOINT_PASSIVE, nullptr, nullptr);
-  if (is_disk_failure(code)) {
-    static_cast<Database*>(database)->poison(std::string("emptying the log: ") +
-                                             sqlite3_errstr(code));
-  }
+int Database::on_commit(void* database, sqlite3* /*handle*/, const char* /*schema*/, int pages) {
+  Database& self = *static_cast<Database*>(database);
+  self.pages_in_log_ = pages;
+  if (pages >= self.most_pages_in_log_) self.move_log_into_file();
   return SQLITE_OK;
+}
+
+// Where the disk is only full, the log stays as it is, and the next commit tells its length again.
+void Database::move_log_into_file() {
+  pages_in_log_ = 0;
+  const int code =
+      sqlite3_wal_checkpoint_v2(handle_, "main", SQLITE_CHECKPOINT_PASSIVE, nullptr, nullptr);
+  if (is_disk_failure(code)) poison(std::string("emptying the log: ") + sqlite3_errstr(code));
+}
+
+Status Database::empty_log(int least_pages) {
+  QUORATE_INVARIANT(!is_open_);
+  if (poison_ || pages_in_log_ == 0 || pages_in_log_ < least_pages) return Done{};
+  move_log_into_file();
+  return poison_ ? move() : Status(Done{});
+}
+
+Result<std::uint64_t> Database::size_bytes() {
+  const auto number = [this](const char* pragma) -> Result<std::uint64_t> {
+    QUORATE_TRY(Query answer, query(pragma));
+    QUORATE_TRY(const bool has_row, answer.step());
+    return has_row ? static_cast<std::uint64_t>(answer.integer(0)) : std::uint64_t{0};
+  };
+  QUORATE_TRY(const std::uint64_t pages, number("PRAGMA page_count"));
+  QUORATE_TRY(const std::uint64_t unused, number("PRAGMA freelist_count"));
+  QUORATE_TRY(const std::uint64_t page_bytes, number("PRAGMA page_size"));
+  return (pages - unused) * page_bytes;
+}
+
+std::uint64_t Database::changes() const {
+  return static_cast<std::uint64_t>(sqlite3_changes64(handle_));
+}
+
+std::uint64_t Database::total_changes() const {
+  return static_cast<std::uint64_t>(sqlite3_total_changes64(handle_));
 }
 
 void Database::close() {
   for (const auto& [sql, statement] : idle_) sqlite3_finalize(statement);
   idle_.clear();
+  recent_ = {};
   // Queries that are still in hand keep what they need of it.
   sqlite3_close_v2(handle_);
 }
@@ -175,7 +229,7 @@ Status Database::configure() {
   // Deleted rows are overwritten: sealed blobs of ended epochs need not linger.
   QUORATE_CHECK(settle("PRAGMA secure_delete=ON", "1"));
   QUORATE_CHECK(run("PRAGMA foreign_keys=ON"));
-  // A verdict changes seven pages that lie anywhere. SQLite's 2 MiB do not hold those of one batch.
+  // SQLite's 2 MiB do not hold the inner pages of large tables, nor all that a batch may change.
   QUORATE_CHECK(run("PRAGMA cache_size=-32768"));
   int powersafe = -1;
   sqlite3_file_control(handle_, "main", SQLITE_FCNTL_POWERSAFE_OVERWRITE, &powersafe);
@@ -204,30 +258,31 @@ Result<Query> Database::query(const char* sql) {
 }
 
 Result<Query> Database::prepare(const char* sql) {
-  if (const auto idle = idle_.find(std::string_view(sql));
-      idle != idle_.end() && idle->second != nullptr) {
-    return Query(*this, std::exchange(idle->second, nullptr));  // its place waits for it
+  Idle::value_type*& known = recent_[reinterpret_cast<std::uintptr_t>(sql) % recent_.size()];
+  if (known == nullptr || std::strcmp(known->first.c_str(), sql) != 0) {
+    auto found = idle_.find(std::string_view(sql));
+    if (found == idle_.end()) found = idle_.emplace(sql, nullptr).first;
+    known = &*found;
   }
+  sqlite3_stmt*& place = known->second;
+  if (place != nullptr) return Query(*this, std::exchange(place, nullptr), place);
   sqlite3_stmt* statement = nullptr;
   const int code =
       sqlite3_prepare_v3(handle_, sql, -1, SQLITE_PREPARE_PERSISTENT, &statement, nullptr);
   QUORATE_INVARIANT(code != SQLITE_ERROR && code != SQLITE_MISUSE);  // our own SQL
   if (code != SQLITE_OK) return failed(handle_, "the node's database");
-  return Query(*this, statement);
+  return Query(*this, statement, place);
 }
 
 // Reset, so that it holds no lock; and without its parameters, which may be sealed keys.
-void Database::give_back(sqlite3_stmt* statement) {
+void Database::give_back(sqlite3_stmt* statement, sqlite3_stmt** place) {
   if (sqlite3_db_handle(statement) != handle_) {
     sqlite3_finalize(statement);  // of a generation that was left meanwhile
     return;
   }
   sqlite3_reset(statement);
   sqlite3_clear_bindings(statement);
-  const std::string_view sql = sqlite3_sql(statement);
-  auto place = idle_.find(sql);
-  if (place == idle_.end()) place = idle_.emplace(sql, nullptr).first;
-  if (!QUORATE_SOMETIMES("database: statement dropped")) std::swap(place->second, statement);
+  if (!QUORATE_SOMETIMES("database: statement dropped")) std::swap(*place, statement);
   sqlite3_finalize(statement);  // none, unless the same text was in use twice
 }
 
@@ -313,6 +368,7 @@ void Database::alarm(std::string what) {
 void Database::take_over(Database& opened) {
   handle_ = std::exchange(opened.handle_, nullptr);
   idle_ = std::exchange(opened.idle_, {});
+  pages_in_log_ = opened.pages_in_log_;
   watch_log();
 }
 
