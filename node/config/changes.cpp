@@ -43,6 +43,8 @@ Applied apply_changes(const NodeConfig& running, NodeConfig wanted) {
   next.administrators_needed = wanted.administrators_needed;
   next.refresh_every_s = wanted.refresh_every_s;
   next.retire_wait_s = wanted.retire_wait_s;
+  next.keep_texts_s = wanted.keep_texts_s;
+  next.archive_after_s = wanted.archive_after_s;
   next.clients = std::move(wanted.clients);
   next.client_places = std::move(wanted.client_places);
   next.people = std::move(wanted.people);

@@ -67,6 +67,24 @@ std::string place_of(const Section& section, std::string_view key, const std::st
   return file + ":" + std::to_string(section.line_of(key));
 }
 
+Status read_ages(Section& section, const std::string& file, NodeConfig& config) {
+  constexpr std::uint64_t day_s = 86'400;
+  QUORATE_TRY(config.archive_after_s, section.duration_s_or("archive_after", 0));
+  // A request lives for seven days, and its answer is kept a day longer.
+  if (config.archive_after_s != 0 && config.archive_after_s < 9 * day_s)
+    return section.expected("archive_after", "a duration of at least \"9d\"");
+  QUORATE_TRY(config.keep_texts_s, section.duration_s_or("keep_texts", 0));
+  if (config.keep_texts_s == 0) return Done{};
+  if (config.keep_texts_s < day_s)
+    return section.expected("keep_texts", "a duration of at least \"1d\"");
+  if (config.keep_texts_s < 374 * day_s) {
+    config.warnings.push_back(place_of(section, "keep_texts", file) +
+                              ": `keep_texts` is below 374 days, so `quorate revoke PERSON` will "
+                              "miss certificates that outlive their texts");
+  }
+  return Done{};
+}
+
 Result<std::optional<WebSettings>> read_web(Section& file) {
   if (!file.has("web")) return std::optional<WebSettings>();
   QUORATE_TRY(Section section, file.section("web"));
@@ -210,6 +228,7 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file,
   config.administrators_needed = static_cast<std::size_t>(needed);
   QUORATE_TRY(config.refresh_every_s, section.duration_s_or("refresh_every", 0));
   QUORATE_TRY(config.retire_wait_s, section.duration_s_or("retire_wait", config.retire_wait_s));
+  QUORATE_CHECK(read_ages(section, file, config));
   if (section.has("threads")) {
     QUORATE_TRY(const std::int64_t threads, section.integer("threads", 1, 64));
     config.threads = static_cast<std::size_t>(threads);
