@@ -61,6 +61,9 @@ void add_plant([[maybe_unused]] CLI::App& run, [[maybe_unused]] RunOptions& opti
         options.planted = *bug;
       },
       "Run with this planted bug (docs/explanation/simulation.md), on a loopback address only");
+  run.add_flag("--small-segments", options.has_small_segments,
+               "For tests: archive 16 records at a time")
+      ->group("");
 #endif
 }
 
@@ -69,7 +72,8 @@ void add_run(CLI::App& app, RunOptions& options, bool& accept_clock) {
       app.add_subcommand("run", "Run the node in the foreground, logging to standard error");
   run->add_option("DIR", options.directory, "The node's directory")->required();
   run->add_flag("--accept-clock", accept_clock,
-                "Start even though the clock is behind the last ledger record");
+                "Start even though the clock is behind the last ledger record, or the time by "
+                "which the node has pruned");
   run->add_option_function<std::string>(
          "--wait",
          [&options](const std::string& word) {

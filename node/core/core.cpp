@@ -17,12 +17,13 @@ using ed25519::Point;
 Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::HeldTrust held_trust,
            std::uint64_t latest_ms)
     : config_(parts.config),
-      parts_{config_,       parts.identity, parts.cosigner, parts.store,
-             parts.custody, parts.entropy,  parts.spread,   parts.list_limits},
+      parts_{config_,       parts.identity, parts.cosigner,    parts.store,   parts.custody,
+             parts.entropy, parts.spread,   parts.list_limits, parts.segments},
       ledger_(std::move(ledger)),
       cosigner_(parts.store, ledger_->origin()),
       journal_(*ledger_, parts.identity, parts.entropy, latest_ms),
       verdicts_(parts.store, *ledger_, journal_, parts.identity),
+      upkeep_(parts.store, *ledger_, parts.segments),
       held_trust_(std::move(held_trust)),
       ceremonies_(config_, parts.identity, parts.store, parts.custody, journal_, held_trust_),
       handovers_(parts.identity, parts.store, held_trust_, ceremonies_),
@@ -62,6 +63,10 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
   const bool is_vouched = word == ClockWord::given;
   std::unique_ptr<Core> core(
       new Core(parts, std::move(ledger), std::move(held_trust), is_vouched ? 0 : latest));
+  const Upkeep::Time moment{now.wall_ms, now.clocks.monotonic_ms};
+  QUORATE_CHECK(
+      core->upkeep_.load(moment, is_vouched ? Upkeep::Vouched::yes : Upkeep::Vouched::no));
+  core->journal_.set_horizon_ms(core->upkeep_.horizon_ms());
   if (const auto time = core->journal_.judging_time_ms(now.wall_ms); !time) {
     return fail(time.error().code,
                 time.error().message + ", or vouch for it once with --accept-clock");
@@ -79,6 +84,7 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
   QUORATE_TRY(store::Transaction transaction, parts.store.begin());
   QUORATE_CHECK(migration::upgrade(parts.store, found.size, std::min(latest, now.wall_ms)));
   QUORATE_CHECK(parts.store.verdicts().serials().load());
+  QUORATE_CHECK(core->upkeep_.begin(moment));
   QUORATE_CHECK(core->journal_.start(
       {std::string(version), core->policy_.policies(), found.size, found.root}, now.wall_ms));
   QUORATE_CHECK(core->record_people(core->policy_.people_json(), core->policy_.people_json(),
@@ -86,6 +92,8 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
   QUORATE_CHECK(core->keep_profiles(core->policy_, found.size));
   QUORATE_CHECK(core->journal_.seal());
   QUORATE_CHECK(transaction.commit());
+  if (auto warning = core->upkeep_.warning_of_lowering())
+    core->alarms_.push_back(*std::move(warning));
   // What expired meanwhile ends after the start: nothing stands between a stop and what the start
   // found.
   QUORATE_CHECK(core->ceremonies_.tidy(now.wall_ms));
@@ -105,14 +113,24 @@ std::vector<std::string> Core::take_alarms() {
 Status Core::stop(const Now& now) {
   QUORATE_CHECK(flush_refusals(now));
   QUORATE_TRY(store::Transaction transaction, parts_.store.begin());
+  QUORATE_CHECK(upkeep_.keep());
   QUORATE_CHECK(journal_.stop(now.wall_ms));
   QUORATE_CHECK(journal_.seal());
   return transaction.commit();
 }
 
+bool Core::tidy_up(const Now& now) {
+  const bool is_more_due = upkeep_.work({now.wall_ms, now.clocks.monotonic_ms},
+                                        {config_.keep_texts_s, config_.archive_after_s});
+  journal_.set_horizon_ms(upkeep_.horizon_ms());
+  return is_more_due;
+}
+
 std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, const Now& now,
-                                                std::vector<RsaWork>* deferred) {
+                                                std::vector<RsaWork>* deferred,
+                                                std::vector<PutOff>* put_off) {
   Slots slots(asks.size());
+  upkeep_.count_asks(asks.size());
   ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
   held_trust_.set_time(time_s(now));
   handovers_.tidy(time_s(now));
@@ -156,6 +174,14 @@ std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, con
           } else if constexpr (std::is_same_v<What, InboxAsk>) {
             commit_batch(batch, now, slots);
             slots[place] = answer_inbox(client, ask, now);
+          } else if constexpr (std::is_same_v<What, CeremonyAsk>) {
+            commit_batch(batch, now, slots);
+            std::optional<Errand> errand;
+            slots[place] = answer(client, ask, now, put_off != nullptr ? &errand : nullptr);
+            if (put_off != nullptr && errand) {
+              slots[place].reset();
+              put_off->push_back({place, *std::move(errand)});
+            }
           } else if constexpr (std::is_same_v<What, SignAsk>) {
             begin_signing(batch, place, client, ask, now, slots);
             if (QUORATE_SOMETIMES("core: batch of one")) commit_batch(batch, now, slots);

@@ -32,7 +32,9 @@
 #include "node/config/config.h"
 #include "node/core/admission.h"
 #include "node/core/message.h"
+#include "node/core/rsa_work.h"
 #include "node/custody/custody.h"
+#include "node/errands/errands.h"
 #include "node/guests/passes.h"
 #include "node/inbox/inbox.h"
 #include "node/journal/journal.h"
@@ -42,6 +44,7 @@
 #include "node/store/seen_clients.h"
 #include "node/store/store.h"
 #include "node/trust/held_trust.h"
+#include "node/upkeep/upkeep.h"
 #include "node/verdicts/stored_verdicts.h"
 #include "proto/card/node_card.h"
 #include "proto/layout/protocol.h"
@@ -73,6 +76,7 @@ struct Parts {
   Entropy& entropy;
   custody::Spread spread = custody::in_one_piece;
   revocation::Limits list_limits{};
+  ledger::SegmentShape segments{};
 };
 
 // The node's policy; its issuers, with paths that do not depend on where the process runs; and the
@@ -98,14 +102,13 @@ struct Asked {
 
 Answer answer_of(const EndedLook& ended);
 
-// An RSA partial whose verdict is durable. compute() takes milliseconds, may run on any thread, and
-// needs only the custody and the identity of the core's Parts.
-struct RsaWork {
+// A step of an RSA ceremony that waits for its arithmetic.
+struct PutOff {
   std::size_t place;  // among the asks
-  std::function<Answer()> compute;
+  Errand errand;
 };
 
-// Whether the operator vouches for a clock that is behind the last record.
+// Whether the operator vouches for a clock that is behind the last record, or the horizon.
 enum class ClockWord { none, given };
 
 class Core {
@@ -129,9 +132,18 @@ class Core {
   // Nothing in the place of a Look: it is under way, and ends in take_look_actions(). Do not ask again.
   //
   // With `deferred`, RSA partials are left to the caller, and a PartialAnswer with the verdict alone
-  // stands in the place of each.
+  // stands in the place of each. With `put_off`, long arithmetic of ceremonies is, too: nothing
+  // stands in the place of such a step; ask again after its errand (node/errands/errands.h).
   std::vector<std::optional<Answer>> handle(std::span<const Asked> asks, const Now& now,
-                                            std::vector<RsaWork>* deferred = nullptr);
+                                            std::vector<RsaWork>* deferred = nullptr,
+                                            std::vector<PutOff>* put_off = nullptr);
+  // For a long CRL or KRL, which handle() would otherwise build itself. It changes no answer.
+  std::optional<Errand> errand_before(const Ask& ask);
+
+  // One slice of pruning, erasing or archiving, if any is due. True: more is due. Call it after
+  // batches, and at least once a minute.
+  bool tidy_up(const Now& now);
+  Upkeep::Figures storage() { return upkeep_.figures(); }
 
   // As handle(), for one Stamp or Look. It leaves out what time alone brings, which may write.
   std::optional<Answer> handle_acme(const Asked& asked, const Now& now);
@@ -212,7 +224,8 @@ class Core {
   void expire_ceremonies(const Now& now);
   Answer answer(const ed25519::Point& client, const Describe& ask, const Now& now);
   Answer answer(const ed25519::Point& client, const Commit& ask, const Now& now);
-  Answer answer(const ed25519::Point& client, const CeremonyAsk& ask, const Now& now);
+  Answer answer(const ed25519::Point& client, const CeremonyAsk& ask, const Now& now,
+                std::optional<Errand>* errand);
   Answer answer(const ed25519::Point& client, const History& ask, const Now& now);
   Answer answer(const ed25519::Point& client, const Cosign& ask, const Now& now);
 
@@ -339,7 +352,7 @@ class Core {
   void sign_partials(std::span<Entry* const> entries, const Now& now, Slots& slots);
 
   // sign_rsa.cpp
-  void sign_rsa(const Batch& batch, const Entry& entry, Slots& slots) const;
+  void sign_rsa(const Batch& batch, std::span<Entry* const> entries, Slots& slots) const;
 
   // judge.cpp
   struct Time {
@@ -418,6 +431,7 @@ class Core {
   ledger::Cosigner cosigner_;
   Journal journal_;
   StoredVerdicts verdicts_;
+  Upkeep upkeep_;
   trust::HeldTrust held_trust_;
   Ceremonies ceremonies_;
   HandOvers handovers_;

@@ -33,6 +33,10 @@ class Journal {
           std::uint64_t latest_ms)
       : ledger_(ledger), identity_(identity), salts_(entropy), latest_ms_(latest_ms) {}
 
+  // Requests that had ended a day before this time may be forgotten (node/upkeep/upkeep.h). A clock
+  // that is further behind would bring them to life.
+  void set_horizon_ms(std::uint64_t horizon_ms) { horizon_ms_ = horizon_ms; }
+
   // The time to judge by. Fails with `clock_behind`.
   [[nodiscard]] Result<std::uint64_t> judging_time_ms(std::uint64_t clock_ms) const;
 
@@ -75,6 +79,7 @@ class Journal {
   const ed25519::SigningKey& identity_;
   ledger::Salts salts_;
   std::uint64_t latest_ms_;
+  std::uint64_t horizon_ms_ = 0;
 };
 
 }  // namespace quorate::node

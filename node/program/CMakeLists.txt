@@ -1,8 +1,8 @@
 # quorate-node: the process around the core. Clocks, signals, files and the socket are at home here,
 # and nothing is decided.
 quorate_module(node/program
-  SOURCES acme_driver.cpp addresses.cpp card_file.cpp clocks.cpp health_watch.cpp init.cpp keys.cpp notifying.cpp page_server.cpp recorder.cpp reloading.cpp rsa_signer.cpp run.cpp running_node.cpp system.cpp test_modes.cpp waiting_folder.cpp
-  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::node_config quorate::node_core quorate::node_custody
+  SOURCES acme_driver.cpp addresses.cpp card_file.cpp clocks.cpp health_watch.cpp init.cpp keys.cpp notifying.cpp page_server.cpp recorder.cpp reloading.cpp rsa_signer.cpp run.cpp running_node.cpp system.cpp test_modes.cpp upkeep_driver.cpp waiting_folder.cpp
+  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::node_config quorate::node_core quorate::node_custody quorate::node_errands
          quorate::node_recording quorate::node_server quorate::node_store quorate::node_status quorate::proto_recording
          quorate::platform_open_file quorate::platform_settings
          quorate::node_folder quorate::node_notify quorate::node_setup quorate::node_policy quorate::platform_text quorate::proto_card quorate::proto_ceremony quorate::proto_inbox quorate::proto_status

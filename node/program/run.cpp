@@ -146,8 +146,8 @@ Status RunningNode::start_core() {
   const auto spread = [this](std::size_t count, const auto& work) {
     threads_->spread(count, work);
   };
-  const Parts parts{config_,   keys_->identity, keys_->cosigner, *store_,
-                    *custody_, entropy_,        spread};
+  Parts parts{config_, keys_->identity, keys_->cosigner, *store_, *custody_, entropy_, spread};
+  if (options_.has_small_segments) parts.segments = {.level = 4, .newest_kept = 16};
   const ClockWord word =
       options_.accept_clock == AcceptClock::yes ? ClockWord::given : ClockWord::none;
   // Once more: the node may have waited long for its token or its clock.
@@ -170,6 +170,7 @@ Status RunningNode::start_core() {
                              root_records()};
   }
   QUORATE_TRY(core_, Core::start(parts, read->policy, now, word));
+  say_alarms();
   if (begin) recorder_.begin(*begin);  // of the attempt that succeeded
   Loaded loaded = note_loaded(*read, std::move(applied.needs_restart), now);
   publish(loaded);
@@ -183,8 +184,11 @@ Status RunningNode::start_worker() {
   for (const ceremony::Id& id : WaitingFolder(options_.directory).ids()) notified_.insert(id);
   worker_ = std::make_unique<server::Worker>(
       [this](std::span<const server::Worker::Asked> asks) { return answer(asks); },
-      server::Worker::Limits{});
-  rsa_.emplace(*worker_, rsa_limits(config_, threads_->count()));
+      server::Worker::Limits{},
+      [this](const server::Worker::Served& served) { upkeep_.after_batch(served); });
+  const server::RsaQueue::Limits of_rsa = rsa_limits(config_, threads_->count());
+  owed_partials_.emplace(OwedPartials::Limits{of_rsa.threads, RsaWork::most_together});
+  rsa_.emplace(*worker_, of_rsa);
   check_rsa_shares(*rsa_, *core_, *custody_);
   fetcher_ = std::make_unique<oidc::Fetcher>(
       [this](std::uint64_t ticket, const Result<oidc::Documents>& answer) {
@@ -216,6 +220,7 @@ Status RunningNode::listen() {
     return listener::check_is_up(place);
   }));
   if (is_stopping_) return Done{};
+  upkeep_.start(*worker_, *core_, store_->database(), [this] { say_alarms(); });
   server::Settings settings;
   settings.listen = place.address;
   settings.met_stranger = std::bind_front(&RunningNode::log_stranger, this);

@@ -32,6 +32,8 @@ struct RunOptions {
   std::optional<server::Rudeness> rude = {};
   // Only in builds with QUORATE_PLANT, and only on a loopback address.
   plant::Bug planted = plant::Bug::none;
+  // Only in builds with QUORATE_PLANT: an archive begins with segments of 16 leaves.
+  bool has_small_segments = false;
 };
 
 // Logs to standard error. While the token, the address or the right time is missing at the start it

@@ -7,6 +7,7 @@
 #include "node/program/clocks.h"
 #include "node/program/rsa_signer.h"
 #include "node/server/refusal.h"
+#include "node/status/storage.h"
 
 namespace quorate::node {
 
@@ -28,12 +29,9 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
   std::vector<std::size_t> places;
   bool has_ceremony = false;
   bool has_cards = false;
-  std::vector<Result<Ask>> all(asks.size());
-  threads_->spread(asks.size(), [&](std::size_t begin, std::size_t end) {
-    for (std::size_t i = begin; i < end; ++i) all[i] = decode(asks[i].ask);
-  });
+  decoded.reserve(asks.size());
   for (std::size_t i = 0; i < asks.size(); ++i) {
-    Result<Ask>& ask = all[i];
+    Result<Ask> ask = decode(asks[i].ask);
     if (ask && asks[i].is_guest) {
       Answered<Done> allowed =
           core_->may_ask({asks[i].client, *ask, asks[i].protocol}, read_clocks());
@@ -43,6 +41,11 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
       }
     }
     if (ask && acme_.takes(asks[i], *ask, i)) continue;
+    // Before the recording, which then has the ask once.
+    if (auto errand = ask && !asks[i].is_guest ? core_->errand_before(*ask) : std::nullopt) {
+      ask_again_after(*rsa_, *worker_, *std::move(errand), asks[i], worker_->take_reply(i));
+      continue;
+    }
     if (ask) {
       if (!asks[i].is_guest && std::holds_alternative<CeremonyAsk>(*ask)) has_ceremony = true;
       const auto* const brought = std::get_if<CardsAsk>(&*ask);
@@ -60,9 +63,18 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
   recorder_.asks(formatted, now);
   const std::int64_t began_us = read_clock_us(CLOCK_MONOTONIC);
   std::vector<RsaWork> deferred;
-  auto said = core_->handle(decoded, now, &deferred);
-  for (const RsaWork& work : deferred)
-    answer_later(*rsa_, work, worker_->take_reply(places[work.place]));
+  std::vector<PutOff> put_off;
+  auto said = core_->handle(decoded, now, &deferred, &put_off);
+  std::vector<OwedPartial> owed;
+  for (RsaWork& work : deferred) {
+    server::Service::Reply reply = worker_->take_reply(places[work.place]);
+    owed.push_back({std::move(work), std::move(reply)});
+  }
+  if (!owed.empty()) answer_later(*rsa_, *owed_partials_, std::move(owed));
+  for (PutOff& step : put_off) {
+    ask_again_after(*rsa_, *worker_, std::move(step.errand), *formatted[step.place],
+                    worker_->take_reply(places[step.place]));
+  }
   recorder_.answers(said, now);
   // A newcomer's card comes after the proposal, and gives `accept` its name.
   if (has_ceremony || has_cards) show_waiting();
@@ -136,6 +148,7 @@ void RunningNode::open_status_page() {
       status::Overview seen =
           status_page_.overview(self, config_.quorum, started_ms, now.wall_ms, names);
       seen.connections = connections;
+      seen.extras = extras_of_storage(core_->storage(), now.wall_ms);
       // A core whose disk fails can't describe itself.
       seen.disk_problem = store_->database().problem();
       tell(std::move(seen));

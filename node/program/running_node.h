@@ -23,7 +23,9 @@
 #include "node/program/log.h"
 #include "node/program/page_server.h"
 #include "node/program/recorder.h"
+#include "node/program/rsa_signer.h"
 #include "node/program/run.h"
+#include "node/program/upkeep_driver.h"
 #include "node/server/batch_threads.h"
 #include "node/server/rsa_queue.h"
 #include "node/server/rude_service.h"
@@ -109,6 +111,7 @@ class RunningNode {
   // On the worker's thread, as the core is.
   Recorder recorder_;
   HealthWatch health_{io_, notifier_};
+  UpkeepDriver upkeep_{io_};
   StatusPage status_page_;
   AcmeDriver acme_{io_, recorder_, status_page_};
   folder::ReloadReport report_;
@@ -116,6 +119,7 @@ class RunningNode {
   std::set<ceremony::Id> notified_;
   StrangerLog guest_log_;  // of their refused ID tokens
 
+  std::optional<OwedPartials> owed_partials_;
   std::optional<server::RsaQueue> rsa_;  // outlives the worker, whose replies come through it
   std::unique_ptr<server::Worker> worker_;
   std::unique_ptr<oidc::Fetcher> fetcher_;

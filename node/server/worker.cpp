@@ -7,7 +7,8 @@
 
 namespace quorate::server {
 
-Worker::Worker(Handle handle, Limits limits) : handle_(std::move(handle)), limits_(limits) {
+Worker::Worker(Handle handle, Limits limits, Afterwards afterwards)
+    : handle_(std::move(handle)), limits_(limits), afterwards_(std::move(afterwards)) {
   thread_ = std::thread([this] { run(); });  // last: it sees all members
 }
 
@@ -15,12 +16,13 @@ Worker::~Worker() { stop(); }
 
 void Worker::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
   {
-    const std::lock_guard lock(mutex_);
+    std::unique_lock lock(mutex_);
     if (!is_stopping_ && has_room_for(caller)) {
       (caller.is_guest ? guests_ : queue_of(caller.identity))
           .push_back({{caller.identity, std::move(ask), caller.protocol, caller.is_guest},
                       std::move(reply)});
       if (!caller.is_guest) ++waiting_;
+      lock.unlock();  // else the worker would wake only to wait for the lock
       changed_.notify_one();
       return;
     }
@@ -73,7 +75,9 @@ void Worker::run() {
     }
     std::vector<Waiting> batch = take_batch();
     lock.unlock();
+    const std::size_t asks = batch.size();
     serve(std::move(batch));
+    if (afterwards_) afterwards_({asks, do_asks_wait()});
   }
   // Nobody adds to the queues any more.
   const auto refuse = [](const std::deque<Waiting>& asks) {
@@ -89,6 +93,11 @@ void Worker::run() {
   turns_.clear();
   waiting_ = 0;
   parked_.clear();
+}
+
+bool Worker::do_asks_wait() {
+  const std::lock_guard lock(mutex_);
+  return waiting_ > 0 || !guests_.empty();
 }
 
 bool Worker::has_room_for(const Caller& caller) const {
@@ -118,6 +127,7 @@ std::deque<Worker::Waiting>& Worker::queue_of(const ed25519::Point& client) {
 
 std::vector<Worker::Waiting> Worker::take_batch() {
   std::vector<Waiting> batch;
+  batch.reserve(std::min(waiting_, limits_.batch));
   std::size_t histories = 0;
   while (waiting_ > 0 && batch.size() < limits_.batch) {
     const auto queue = queues_.find(turns_.front());

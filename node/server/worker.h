@@ -53,6 +53,13 @@ class Worker : public Service {
   using Handle =
       std::function<std::vector<std::optional<wire::v1::Answer>>(std::span<const Asked> asks)>;
   using Task = std::function<void()>;
+  struct Served {
+    std::size_t asks = 0;
+    bool do_others_wait = false;
+  };
+  // Called on the worker's thread once the answers of a batch are on their way: for work that they
+  // should not wait for. The next batch waits for it.
+  using Afterwards = std::function<void(const Served& served)>;
   struct Limits {
     std::size_t queue = 512;       // asks that wait, of all clients together
     std::size_t per_client = 128;  // of one
@@ -66,7 +73,7 @@ class Worker : public Service {
     std::size_t guests_per_batch = 4;  // beside `batch`
   };
 
-  Worker(Handle handle, Limits limits);
+  Worker(Handle handle, Limits limits, Afterwards afterwards = {});
   ~Worker() override;
   Worker(const Worker&) = delete;
   Worker& operator=(const Worker&) = delete;
@@ -96,6 +103,7 @@ class Worker : public Service {
     Reply reply;
   };
   void run();
+  bool do_asks_wait();
   bool has_room_for(const Caller& caller) const;
   bool can_park(const Asked& asked) const;
   std::deque<Waiting>& queue_of(const ed25519::Point& client);
@@ -105,6 +113,7 @@ class Worker : public Service {
 
   const Handle handle_;
   const Limits limits_;
+  const Afterwards afterwards_;
   std::span<Waiting> in_hand_;  // while Handle runs
   std::mutex mutex_;            // guards what follows
   std::condition_variable changed_;

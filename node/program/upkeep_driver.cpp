@@ -1,0 +1,70 @@
+#include "node/program/upkeep_driver.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include <boost/asio/post.hpp>
+
+#include "node/program/clocks.h"
+
+namespace quorate::node {
+namespace {
+
+constexpr std::int64_t upkeep_tick_us = 1'000'000;
+// A large batch leaves more rows behind than one slice takes, and its asks have waited anyway.
+constexpr std::size_t asks_of_slice = 32;
+
+}  // namespace
+
+void UpkeepDriver::start(server::Worker& worker, Core& core, store::Database& database,
+                         std::function<void()> say_alarms) {
+  worker_ = &worker;
+  core_ = &core;
+  database_ = &database;
+  say_alarms_ = std::move(say_alarms);
+  worker.post([this] {
+    database_->postpone_emptying();
+    tick();
+  });
+}
+
+// Where emptying fails, the database raises an alarm, and refuses whoever needs it next.
+void UpkeepDriver::after_batch(const server::Worker::Served& served) {
+  served_at_us_ = read_clock_us(CLOCK_MONOTONIC);
+  work(1 + served.asks / asks_of_slice);
+  // Each emptying costs two syncs, so even a gap is not worth using for a few pages.
+  const int pages = store::Database::long_log_pages;
+  (void)database_->empty_log(served.do_others_wait ? pages : pages / 2);
+  say_alarms_();
+}
+
+// The next tick goes by way of the other thread, and asks get their turn meanwhile.
+void UpkeepDriver::tick() {
+  work(1);
+  const std::int64_t now_us = read_clock_us(CLOCK_MONOTONIC);
+  const bool is_quiet = !is_more_due_ && now_us - served_at_us_ >= upkeep_tick_us;
+  const int pages = store::Database::long_log_pages;
+  (void)database_->empty_log(is_quiet ? pages / 4 : pages);
+  say_alarms_();
+  const std::chrono::microseconds pause(
+      is_more_due_ ? std::max<std::int64_t>(rests_until_us_ - now_us, 1000) : upkeep_tick_us);
+  boost::asio::post(io_, [this, pause] {
+    timer_.expires_after(pause);
+    timer_.async_wait([this](const boost::system::error_code& cancelled) {
+      if (!cancelled) worker_->post([this] { tick(); });
+    });
+  });
+}
+
+void UpkeepDriver::work(std::size_t most_slices) {
+  const std::int64_t began_us = read_clock_us(CLOCK_MONOTONIC);
+  if (began_us < rests_until_us_) return;
+  do {
+    is_more_due_ = core_->tidy_up(read_clocks());
+  } while (is_more_due_ && --most_slices > 0);
+  const std::int64_t ended_us = read_clock_us(CLOCK_MONOTONIC);
+  const bool do_asks_come = began_us - served_at_us_ < upkeep_tick_us;
+  rests_until_us_ = ended_us + (do_asks_come ? 2 * (ended_us - began_us) : 0);
+}
+
+}  // namespace quorate::node

@@ -1,0 +1,44 @@
+// Gives the core time for its upkeep, and empties SQLite's log, at moments when no answer waits for
+// either: after each batch, and on a timer. Outlives the worker, on whose thread it works.
+//
+// While asks come in, upkeep gets at most a third of that thread's time, so that weeks of backlog
+// hold up an ask by one slice at most.
+
+#pragma once
+
+#include <cstdint>
+#include <functional>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
+
+#include "node/core/core.h"
+#include "node/server/worker.h"
+
+namespace quorate::node {
+
+class UpkeepDriver {
+ public:
+  explicit UpkeepDriver(boost::asio::io_context& io) : io_(io), timer_(io) {}
+
+  // Before the worker gets its first ask. `say_alarms` is called after all that may have written.
+  void start(server::Worker& worker, Core& core, store::Database& database,
+             std::function<void()> say_alarms);
+  void after_batch(const server::Worker::Served& served);
+
+ private:
+  void tick();
+  void work(std::size_t most_slices);
+
+  boost::asio::io_context& io_;
+  boost::asio::steady_timer timer_;
+  server::Worker* worker_ = nullptr;
+  Core* core_ = nullptr;
+  store::Database* database_ = nullptr;
+  std::function<void()> say_alarms_;
+  bool is_more_due_ = false;
+  std::int64_t served_at_us_ = 0;  // on the monotonic clock, as the next
+  std::int64_t rests_until_us_ = 0;
+};
+
+}  // namespace quorate::node

@@ -1,0 +1,166 @@
+#include "node/upkeep/upkeep.h"
+
+#include <algorithm>
+
+#include "crypto/base/plant.h"
+#include "crypto/base/probe.h"
+#include "node/store/horizon.h"
+
+namespace quorate::node {
+namespace {
+
+constexpr std::uint64_t ms_of_minute = 60'000;
+constexpr std::uint64_t ms_of_hour = 60 * ms_of_minute;
+constexpr std::uint64_t ms_of_day = 24 * ms_of_hour;
+// Each leaves up to four rows: about one slice.
+constexpr std::size_t asks_of_round = 200;
+
+}  // namespace
+
+Status Upkeep::load(const Time& time, Vouched vouched) {
+  QUORATE_TRY(const auto stored, store::Horizon(store_.database()).time_ms());
+  horizon_ms_ = stored.value_or(0);
+  const bool may_lower = vouched == Vouched::yes || QUORATE_PLANTED(horizon_forgotten);
+  if (may_lower && horizon_ms_ > time.wall_ms) {
+    QUORATE_REACHED("upkeep: horizon lowered");
+    lowered_by_ms_ = horizon_ms_ - time.wall_ms;
+    horizon_ms_ = time.wall_ms;
+  }
+  return Done{};
+}
+
+Status Upkeep::begin(const Time& time) {
+  // Once more: the migration may have raised it.
+  QUORATE_TRY(const auto stored, store::Horizon(store_.database()).time_ms());
+  if (lowered_by_ms_ == 0) horizon_ms_ = stored.value_or(time.wall_ms);
+  stored_ms_ = horizon_ms_;
+  followed_at_ms_ = time.monotonic_ms;
+  return keep();
+}
+
+Status Upkeep::keep() { return store::Horizon(store_.database()).put(horizon_ms_); }
+
+std::optional<std::string> Upkeep::warning_of_lowering() const {
+  if (lowered_by_ms_ <= 2 * ms_of_minute) return std::nullopt;
+  return "--accept-clock has set the horizon back by " + std::to_string(lowered_by_ms_ / 1000) +
+         " s: requests that were pruned may be judged and charged again";
+}
+
+// What a step gains on the monotonic clock is bounded: the clock may have been wrong for only the
+// last moment of a long one.
+void Upkeep::follow(const Time& time) {
+  const auto passed_ms =
+      static_cast<std::uint64_t>(std::max<std::int64_t>(time.monotonic_ms - followed_at_ms_, 0));
+  followed_at_ms_ = time.monotonic_ms;
+  const std::uint64_t furthest_ms = horizon_ms_ + passed_ms + std::min(passed_ms, ms_of_hour);
+  horizon_ms_ = std::clamp(time.wall_ms, horizon_ms_, furthest_ms);
+}
+
+void Upkeep::mark_due(const Time& time) {
+  const bool were_many_asks = asks_ >= asks_of_round;
+  if (were_many_asks) asks_ = 0;
+  for (Turn& turn : turns_) {
+    if (time.monotonic_ms - turn.done_at_ms >= turn.every_ms) turn.is_due = true;
+    if (were_many_asks && turn.follows_asks && !turn.failure) turn.is_due = true;
+  }
+}
+
+bool Upkeep::work(const Time& time, const Ages& ages) {
+  follow(time);
+  mark_due(time);
+  const store::Database& database = store_.database();
+  for (std::size_t tried = 0; tried < turns_.size(); ++tried) {
+    Turn& turn = turns_[next_turn_];
+    next_turn_ = (next_turn_ + 1) % turns_.size();
+    if (!turn.is_due) continue;
+    const std::uint64_t changes = database.total_changes();
+    const Result<bool> is_more = run(turn.job, time, ages);
+    turn.is_due = is_more.value_or(false);
+    turn.done_at_ms = time.monotonic_ms;
+    turn.failure.reset();
+    if (!is_more) {
+      QUORATE_REACHED("upkeep: a slice failed");
+      turn.failure = database.write_problem().empty() ? is_more.error().message : std::string();
+    }
+    if (turn.is_due || turn.failure || database.total_changes() != changes) break;
+  }
+  return std::ranges::any_of(turns_, &Turn::is_due);
+}
+
+Result<bool> Upkeep::run(Job job, const Time& time, const Ages& ages) {
+  switch (job) {
+    case Job::pruning: return prune(time);
+    case Job::indexing: return aging_.index_some();
+    case Job::erasing: return erase(ages);
+    case Job::archiving: return aging_.archive_some(stored_ms_, ages.archive_after_s * 1000);
+    case Job::looking: ledger_.archive().look(); return false;
+    case Job::measuring: return measure();
+  }
+  return false;
+}
+
+// A transaction that has written nothing commits without a sync.
+Result<bool> Upkeep::prune(const Time& time) {
+  const std::uint64_t by_ms = QUORATE_PLANTED(prunes_by_clock) ? time.wall_ms : horizon_ms_;
+  QUORATE_TRY(store::Transaction transaction, store_.begin());
+  const std::uint64_t changes = store_.database().total_changes();
+  QUORATE_TRY(const bool is_more, store_.verdicts().prune(by_ms / 1000, rows_of_slice));
+  const bool has_pruned = store_.database().total_changes() != changes;
+  if (has_pruned) QUORATE_REACHED("upkeep: rows pruned");
+  const bool is_stored = has_pruned || horizon_ms_ - stored_ms_ >= ms_of_hour;
+  if (is_stored) QUORATE_CHECK(keep());
+  QUORATE_CHECK(transaction.commit());
+  if (is_stored) stored_ms_ = horizon_ms_;
+  return is_more;
+}
+
+Result<bool> Upkeep::erase(const Ages& ages) {
+  if (ages.keep_texts_s == 0) return false;
+  const std::uint64_t changes = store_.database().total_changes();
+  Result<bool> is_more = aging_.erase_some(stored_ms_, ages.keep_texts_s * 1000);
+  if (store_.database().total_changes() != changes) has_erased_ = true;
+  return is_more;
+}
+
+Result<bool> Upkeep::measure() {
+  // Erased texts stand in the file until the log is emptied, which on a quiet node may take weeks.
+  if (std::exchange(has_erased_, false)) QUORATE_CHECK(store_.database().empty_log(1));
+  QUORATE_TRY(database_bytes_, store_.database().size_bytes());
+  return false;
+}
+
+Upkeep::Figures Upkeep::figures() {
+  return {horizon_ms_, database_bytes_, ledger_.archive().state()};
+}
+
+std::vector<health::Fault> Upkeep::faults(const Time& time, const Ages& ages) {
+  std::vector<health::Fault> out;
+  if (const std::string problem = ledger_.archive().state().problem; !problem.empty()) {
+    out.push_back({"archive_damaged", "",
+                   "auditors and cosigners can't read all of its ledger (" + problem +
+                       "): put the files back from a backup"});
+  }
+  const auto failed = std::ranges::find_if(
+      turns_, [](const Turn& turn) { return turn.failure && !turn.failure->empty(); });
+  if (failed != turns_.end()) {
+    out.push_back({"upkeep_failed", "",
+                   "it could not prune, erase or archive old records (" +
+                       failed->failure.value_or("") +
+                       "): check its disk and its folder `archive`; it tries again every minute"});
+  }
+  if (ages.keep_texts_s != 0 && time.wall_ms > horizon_ms_ + 7 * ms_of_day) {
+    out.push_back({"erasure_late", "",
+                   "it erases texts " + std::to_string((time.wall_ms - horizon_ms_) / ms_of_day) +
+                       " days later than `keep_texts` says, because it was stopped or its clock "
+                       "has jumped: it gains a day each day, or run `quorate-node ledger erase`"});
+  }
+  if (ages.archive_after_s == 0 && database_bytes_ > large_database_bytes) {
+    out.push_back({"database_large", "",
+                   "its database has " + std::to_string(database_bytes_ / 1'000'000'000) +
+                       " GB, all of which it must copy after a failed sync: set `archive_after = "
+                       "\"30d\"` in node.toml, and reload it"});
+  }
+  return out;
+}
+
+}  // namespace quorate::node
