@@ -2,7 +2,10 @@
 // and how nodes vouch for each other.
 
 #include <algorithm>
+#include <set>
 
+#include "node/ledger/aging.h"
+#include "node/ledger/erasure.h"
 #include "proto/record/signed_verdict.h"
 #include "proto/signing/session.h"
 #include "tests/cores/quorum_fixture.h"
@@ -147,6 +150,55 @@ TEST_F(Ledgers, NodeRefusesToStartOnALedgerThatWasRewritten) {
   const Status started = world_.hosts[2]->start(world_.now());
   ASSERT_FALSE(started.has_value());
   EXPECT_EQ(started.error().code, Code::ledger_rewritten);
+}
+
+TEST_F(Ledgers, StartsShareOneVeilOfThePeopleUntilItsTextIsErased) {
+  Host& host = *world_.hosts[0];
+  const auto veils_after_restart = [&] {
+    host.crash();
+    world_.start(0);
+    const node::HistoryAnswer all = history(0, 0);
+    std::set<record::Hash> veils;
+    record::Hash last{};
+    for (const Bytes& leaf : all.leaves) {
+      const record::Record record = record::decode_leaf(leaf).value().record;
+      if (const auto* people = std::get_if<record::People>(&record.body)) {
+        veils.insert({people->before, people->now});
+        last = people->now;
+      }
+    }
+    const auto is_last = [&](const node::VeiledText& text) {
+      return record::veil(text.salt, text.text) == last;
+    };
+    EXPECT_EQ(std::ranges::count_if(all.texts, is_last), 1);
+    return veils.size();
+  };
+  EXPECT_EQ(veils_after_restart(), 1u);
+  ASSERT_TRUE(ledger::erase(host.store(), host.core().ledger(), world_.clock_ms + 1,
+                            world_.clock_ms, [](auto, auto) {}));
+  EXPECT_EQ(veils_after_restart(), 2u);
+}
+
+TEST_F(Ledgers, ALostSegmentRefusesPullsAndStopsNoSigning) {
+  Host& host = *world_.hosts[0];
+  const auto sign = [&] {
+    const statement::Statement asked = world_.file_statement(*files_);
+    receipt(0, asked, world_.sign_with(0, *files_, world_.request_for(asked, world_.requester)));
+  };
+  while (host.records() < 17) sign();
+  const node::HistoryAnswer before = history(0, 0);
+  {
+    constexpr std::uint64_t days_9_ms = 9 * std::uint64_t{86'400'000};
+    ledger::Aging aging(host.store(), host.core().ledger(), {4, 1});
+    while (aging.archive_some(world_.clock_ms + 2 * days_9_ms, days_9_ms).value()) continue;
+  }
+  EXPECT_EQ(history(0, 0).leaves, before.leaves);
+  EXPECT_EQ(history(0, 0).texts.size(), before.texts.size());
+  host.crash();
+  ASSERT_TRUE(std::filesystem::remove(world_.folder / host.name / "archive" / "0.leaves"));
+  world_.start(0);
+  sign();
+  EXPECT_EQ(code_of(world_.ask(0, node::History{0, 1000, 0})), Code::ledger_unavailable);
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "crypto/base/secret_bytes.h"
 #include "node/ledger/ledger.h"
 #include "node/store/store.h"
+#include "proto/statement/statement.h"
 #include "tests/support/seeded_entropy.h"
 #include "tests/support/temporary_folder.h"
 
@@ -35,9 +36,9 @@ class NodeOfOne {
         entropy_(seed + 1000) {}
 
   // What a restart finds. Nothing may be done with a ledger that did not open.
-  Status open() {
+  Status open(store::Files& files = store::real_files()) {
     close();
-    QUORATE_TRY(store_, store::Store::open(file_));
+    QUORATE_TRY(store_, store::Store::open(file_, files));
     QUORATE_TRY(ledger_, ledger::Ledger::open(store_->database(), origin_, key.public_key()));
     return Done{};
   }
@@ -90,7 +91,7 @@ class NodeOfOne {
                             .decision = record::Decision::approve,
                             .code = 0,
                             .document = {1},
-                            .profile = {},
+                            .profile = profile,
                             .revocation = 0,
                             .not_after = not_after_s,
                             .reason = {},
@@ -100,20 +101,38 @@ class NodeOfOne {
       verdict.evidence.push_back({1, veiled[i].veil, veiled[i + 1].veil});
     }
     if (!statement.empty()) {
+      verdict.request_id = statement::request_id(bytes_of(statement));
       veiled.push_back({verdict.request_id, {}, Bytes(statement.begin(), statement.end())});
     }
-    store::VerdictRow row;
-    row.request_id = verdict.request_id;
+    store::AnswerRow row;
     row.person = texts.empty() ? "nobody" : texts.back();
-    row.decision = 1;
-    row.leaf = ledger_->tree().value().size;
-    row.record = append(verdict, time_ms);
-    ASSERT_TRUE(store_->verdicts().put(row, veiled));
+    const std::uint64_t leaf = ledger_->tree().value().size;
+    append(verdict, time_ms);
+    ASSERT_TRUE(store_->verdicts().put(not_after_s, verdict.request_id, leaf, row));
+    ASSERT_TRUE(store_->texts().keep(leaf, veiled));
     ASSERT_TRUE(ledger_->seal(key));
     ASSERT_TRUE(transaction->commit());
   }
 
+  // As a start does: the verdicts from here on are by this profile.
+  void put_in_force(const std::string& json) {
+    profile = record::profile_hash(bytes_of(json));
+    const store::VeiledText text{profile, {}, Bytes(json.begin(), json.end())};
+    const std::uint64_t size = ledger_->tree().value().size;
+    auto transaction = store_->begin();
+    ASSERT_TRUE(store_->texts().keep_shared(store::Texts::Shared::profiles, {&text, 1}, size));
+    ASSERT_TRUE(transaction->commit());
+  }
+  // The texts so far lie where a release before layout 4 has put them.
+  void migrate_here() {
+    auto transaction = store_->begin();
+    ASSERT_TRUE(store_->texts().write_back());
+    ASSERT_TRUE(store_->texts().begin_at(ledger_->tree().value().size));
+    ASSERT_TRUE(transaction->commit());
+  }
+
   ed25519::SigningKey key;
+  record::Hash profile{};
 
  private:
   std::filesystem::path file_;

@@ -193,12 +193,12 @@ INSTANTIATE_TEST_SUITE_P(
         Edit{"everything gone but the verdicts",
              start,
              {"DELETE FROM leaf", "DELETE FROM subtree", "DELETE FROM checkpoint"}},
-        Edit{"stored verdict", full, {"UPDATE verdict SET record = x'00' WHERE leaf = 0"}},
-        Edit{
-            "stored verdict of another leaf", full, {"UPDATE verdict SET leaf = 5 WHERE leaf = 0"}},
+        Edit{"key of a stored verdict", full, {"DELETE FROM asked"}},
+        Edit{"stored verdict of another leaf", full, {"UPDATE answer SET leaf = 5 WHERE leaf = 0"}},
         Edit{"stored verdict beyond the end",
              start,
-             {"UPDATE verdict SET leaf = 100000 WHERE leaf = 0"}},
+             {"UPDATE answer SET leaf = 100000 WHERE leaf = 0"}},
+        Edit{"segment of no possible size", start, {"INSERT INTO segment VALUES (2300, 1, 0)"}},
         Edit{"cosigned note", full, {"UPDATE cosigned SET note = replace(note, '5', '6')"}},
         Edit{"cosigned origin", full, {"UPDATE cosigned SET origin = 'demo/gamma'"}},
         Edit{"cosigned identity", full, {"UPDATE cosigned SET identity = zeroblob(32)"}}),
@@ -230,7 +230,7 @@ TEST_F(Tampering, CuttingBackToAnOlderCheckpointIsNoticedByTheVerdictsThatStayed
   run(cut);
   EXPECT_EQ(who_notices(file_), Noticed::at_start);
   // Without them the file is what it once was. Only who saw it since can tell: CosignerTest.
-  run({"DELETE FROM verdict WHERE leaf >= 8992"});
+  run({"DELETE FROM answer WHERE leaf >= 8992"});
   EXPECT_EQ(who_notices(file_), Noticed::by_nobody);
 }
 
