@@ -3,5 +3,5 @@ quorate_module(client/audit
   SOURCES approvals.cpp cosigning.cpp cross_check.cpp explanations.cpp finding.cpp frontier.cpp ledger_check.cpp pull.cpp receipts.cpp
     refusals.cpp replica.cpp texts.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_layout quorate::proto_record
-         quorate::proto_ceremony quorate::proto_statement quorate::client_home
+         quorate::proto_ceremony quorate::proto_statement quorate::client_home quorate::platform_spill
   PRIVATE nlohmann_json::nlohmann_json quorate::platform_text quorate::proto_request quorate::proto_ssh)

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <span>
 #include <tuple>
 
 #include "client/audit/approvals.h"
@@ -16,17 +15,17 @@ namespace {
 
 // How many of the latest events that two nodes share must agree on how far their clocks are apart.
 constexpr std::size_t shared_events = 8;
-// Of a ledger's approvals, those among which they are looked for: the newest.
-constexpr std::size_t recent_approvals = 4096;
+// Of one request in one ledger, so many approvals are looked at. An honest node writes one.
+constexpr std::size_t most_repeats = 1000;
 
 struct Entry {
-  const Approved* approved;
+  Approved approved;
   const Witness* witness;
 };
 
-std::span<const Approved> recent(const Witness& witness) {
-  const std::span<const Approved> all = witness.approved;
-  return all.last(std::min(all.size(), recent_approvals));
+bool is_for_the_same(const Approved& one, const Approved& other) {
+  return std::tie(one.root_id, one.document, one.kind, one.not_after) ==
+         std::tie(other.root_id, other.document, other.kind, other.not_after);
 }
 
 std::uint64_t distance(std::uint64_t a, std::uint64_t b) { return a > b ? a - b : b - a; }
@@ -40,52 +39,73 @@ class CrossCheck {
       roots_[root.root_id()].emplace(root.members.epoch, &root);
   }
 
-  CrossReport run() {
-    std::vector<Entry> entries;
-    for (const Witness& witness : witnesses_) {
-      for (const Approved& approved : witness.approved) entries.push_back({&approved, &witness});
-    }
-    std::ranges::sort(entries, [](const Entry& a, const Entry& b) {
-      return std::tie(a.approved->request_id, a.witness->node.name, a.approved->index) <
-             std::tie(b.approved->request_id, b.witness->node.name, b.approved->index);
-    });
-    for (auto first = entries.begin(); first != entries.end();) {
-      const auto last = std::find_if(first, entries.end(), [&](const Entry& other) {
-        return other.approved->request_id != first->approved->request_id;
-      });
-      judge({first, last});
-      first = last;
-    }
+  Result<CrossReport> run(const Decisions& decisions) {
+    const spill::Room room = decisions.room().quarter();
+    report_.findings = spill::Sorted<Finding>(room);
+    report_.unsettled = spill::Sorted<Unsettled>(room);
+    report_.refused = spill::Sorted<Disputed>(room);
+    QUORATE_CHECK(decisions.all().each([this](const Decisions::One& one) { take(one); }));
+    end_request();
     compare_clocks();
-    std::ranges::stable_sort(report_.findings, {}, &Finding::kind);
+    QUORATE_CHECK(report_.findings.status());
+    QUORATE_CHECK(report_.unsettled.status());
+    QUORATE_CHECK(report_.refused.status());
     return std::move(report_);
   }
 
  private:
   using Entries = std::vector<Entry>;
 
+  // Those of one request come together, one ledger after the other.
+  void take(const Decisions::One& one) {
+    const auto witness = std::ranges::find(witnesses_, one.ledger, &Witness::ledger);
+    if (witness == witnesses_.end()) return;
+    if (one.request_id != request_id_) end_request();
+    request_id_ = one.request_id;
+    if (!one.approved) {
+      declined_.insert(witness->node.identity);
+      return;
+    }
+    repeats_ = !entries_.empty() && entries_.back().witness == &*witness ? repeats_ + 1 : 1;
+    const bool differs =
+        !entries_.empty() && !is_for_the_same(entries_.front().approved, *one.approved);
+    // No number of repeats hides a second document.
+    if (repeats_ > most_repeats && (has_two_documents_ || !differs)) return;
+    has_two_documents_ |= differs;
+    entries_.push_back({*one.approved, &*witness});
+    entries_.back().approved.request_id = one.request_id;
+  }
+
+  void end_request() {
+    std::ranges::sort(entries_, [](const Entry& a, const Entry& b) {
+      return std::tie(a.witness->node.name, a.approved.index) <
+             std::tie(b.witness->node.name, b.approved.index);
+    });
+    if (!entries_.empty()) judge(entries_);
+    entries_.clear();
+    declined_.clear();
+    has_two_documents_ = false;
+  }
+
+  void report(const Finding& finding) { report_.findings.add(finding, finding.kind); }
+
   void find(Kind kind, std::string what, const Entries& entries) {
     Finding finding{kind, {}, std::move(what), {}, {}};
-    finding.subject = to_hex(entries.front().approved->request_id);
+    finding.subject = to_hex(entries.front().approved.request_id);
     for (const Entry& entry : entries) {
       const std::string& name = entry.witness->node.name;
       if (std::ranges::find(finding.nodes, name) == finding.nodes.end()) {
         finding.nodes.push_back(name);
       }
-      finding.records.push_back({name, entry.approved->index});
+      finding.records.push_back({name, entry.approved.index});
     }
-    report_.findings.push_back(std::move(finding));
+    report(finding);
   }
 
   // All that the ledgers say of one request.
   void judge(const Entries& entries) {
-    const Approved& first = *entries.front().approved;
-    const bool is_one = std::ranges::all_of(entries, [&](const Entry& other) {
-      const Approved& approved = *other.approved;
-      return std::tie(approved.root_id, approved.document, approved.kind, approved.not_after) ==
-             std::tie(first.root_id, first.document, first.kind, first.not_after);
-    });
-    if (!is_one) {
+    const Approved& first = entries.front().approved;
+    if (has_two_documents_) {
       find(Kind::two_documents,
            "the request " + to_hex(first.request_id) +
                " was approved for two documents: one of them was never asked for",
@@ -105,8 +125,8 @@ class CrossCheck {
     std::uint64_t time_ms = 0;
     for (const Entry& entry : entries) {
       approvals.push_back(
-          {entry.witness->node.identity, entry.approved->epoch, entry.approved->not_after});
-      time_ms = std::max(time_ms, entry.approved->time_ms);
+          {entry.witness->node.identity, entry.approved.epoch, entry.approved.not_after});
+      time_ms = std::max(time_ms, entry.approved.time_ms);
     }
     const std::vector<EpochCount> counts = count_approvals(epochs, approvals);
     if (counts.empty() || counts.front().is_enough()) {
@@ -120,14 +140,19 @@ class CrossCheck {
       if (counts.front().approved.contains(witness.node.identity))
         approved.insert(witness.node.name);
     }
-    const Approved& first = *entries.front().approved;
-    const std::set<ed25519::Point> refusing = who_refused(entries);
+    const Approved& first = entries.front().approved;
+    const bool may_come = std::ranges::any_of(
+        counts, [&](const auto& one) { return may_be_elsewhere(one, time_ms); });
+    std::set<ed25519::Point> refusing = who_refused(entries, Keys::assumed_lacking);
     const auto is_ruled_out = [&](const EpochCount& one) {
       const ceremony::Side& side = one.record->members;
       return std::ranges::count_if(side.members, [&](const ceremony::Member& member) {
                return !refusing.contains(member.identity);
              }) < side.threshold;
     };
+    // With a ledger missing that is every other request, so no text is read where none could matter.
+    if (!may_come || std::ranges::all_of(counts, is_ruled_out))
+      refusing = who_refused(entries, Keys::looked_up);
     std::vector<std::string> refused;
     std::vector<std::string> silent;
     for (const Witness& witness : witnesses_) {
@@ -136,13 +161,12 @@ class CrossCheck {
       (refusing.contains(witness.node.identity) ? refused : silent).push_back(name);
     }
     if (!approved.empty() && std::ranges::all_of(counts, is_ruled_out)) {
-      report_.refused.push_back(
+      report_.refused.add(
           {first.request_id, root.root, {approved.begin(), approved.end()}, std::move(refused)});
       return;
     }
-    if (std::ranges::any_of(counts,
-                            [&](const auto& one) { return may_be_elsewhere(one, time_ms); })) {
-      report_.unsettled.push_back({first.request_id, root.root, approved.size(), needed});
+    if (may_come) {
+      report_.unsettled.add({first.request_id, root.root, approved.size(), needed});
       return;
     }
     std::string what = "the request " + to_hex(first.request_id) + " for the root " + root.root +
@@ -157,22 +181,32 @@ class CrossCheck {
     find(Kind::too_few_ledgers, std::move(what), entries);
   }
 
-  // Without those that approved it, before or afterwards.
-  std::set<ed25519::Point> who_refused(const Entries& entries) const {
-    const Approved& first = *entries.front().approved;
-    std::optional<std::string> key = listed_key_of(*entries.front().witness, first);
-    std::set<ed25519::Point> approving;
-    for (const Entry& entry : entries) {
-      const bool is_new = approving.insert(entry.witness->node.identity).second;
-      if (is_new && key && listed_key_of(*entry.witness, *entry.approved) != key) key.reset();
+  // The requester's key, if all that approved had it among their people.
+  static std::optional<std::string> listed_key(const Entries& entries) {
+    std::optional<std::string> key =
+        listed_key_of(*entries.front().witness, entries.front().approved);
+    for (std::size_t i = 1; key && i < entries.size(); ++i) {
+      const Entry& entry = entries[i];
+      if (entry.witness == entries[i - 1].witness) continue;
+      if (listed_key_of(*entry.witness, entry.approved) != key) key.reset();
     }
+    return key;
+  }
+
+  enum class Keys { looked_up, assumed_lacking };
+
+  // Without those that approved it, before or afterwards.
+  std::set<ed25519::Point> who_refused(const Entries& entries, Keys keys) const {
+    const std::uint64_t time_ms = entries.front().approved.time_ms;
+    const std::optional<std::string> key =
+        keys == Keys::looked_up ? listed_key(entries) : std::nullopt;
     std::set<ed25519::Point> refusing;
     for (const Witness& witness : witnesses_) {
-      if (approving.contains(witness.node.identity)) continue;
-      if (witness.declined.requests.contains(first.request_id) ||
-          (key && lacked_key(witness, *key, first.time_ms))) {
+      if (std::ranges::count(entries, &witness, &Entry::witness) > 0) continue;
+      const bool lacked = keys == Keys::looked_up ? key && lacked_key(witness, *key, time_ms)
+                                                  : reaches(witness, time_ms);
+      if (lacked || declined_.contains(witness.node.identity))
         refusing.insert(witness.node.identity);
-      }
     }
     return refusing;
   }
@@ -208,14 +242,14 @@ class CrossCheck {
   // of ceremonies.
   static std::vector<Common> in_common(const Witness& a, const Witness& b) {
     std::map<Hash, std::uint64_t> requests;
-    for (const Approved& approved : recent(a)) {
+    for (const Approved& approved : a.recent) {
       requests.emplace(approved.request_id, approved.time_ms);
     }
     std::map<std::pair<Hash, record::CeremonyEvent>, std::uint64_t> steps;
     for (const Shared& step : a.shared)
       steps.emplace(std::pair(step.ceremony, step.event), step.time_ms);
     std::vector<Common> common;
-    for (const Approved& approved : recent(b)) {
+    for (const Approved& approved : b.recent) {
       const auto found = requests.find(approved.request_id);
       if (found != requests.end()) common.push_back({found->second, approved.time_ms});
     }
@@ -243,7 +277,7 @@ class CrossCheck {
     if (least <= clock_skew_ms) return;
     const std::string& ahead = a_is_ahead ? a.node.name : b.node.name;
     const std::string& behind = a_is_ahead ? b.node.name : a.node.name;
-    report_.findings.push_back(Finding{
+    report(Finding{
         Kind::clocks_disagree,
         {a.node.name, b.node.name},
         "the clock of " + ahead + " is at least " + std::to_string(least / 1000) +
@@ -259,15 +293,14 @@ class CrossCheck {
       const Witness& witness = witnesses_[i];
       // Against our own: nobody can have written records after we read them.
       if (witness.latest_ms > witness.pulled_at_s * 1000 + clock_skew_ms) {
-        report_.findings.push_back(
-            Finding{Kind::clocks_disagree,
-                    {witness.node.name},
-                    witness.node.name + " wrote a record " +
-                        std::to_string((witness.latest_ms - witness.pulled_at_s * 1000) / 1000) +
-                        " s after it was pulled from it, by this machine's clock",
-                    {},
-                    {},
-                    std::to_string(witness.latest_ms)});
+        report(Finding{Kind::clocks_disagree,
+                       {witness.node.name},
+                       witness.node.name + " wrote a record " +
+                           std::to_string((witness.latest_ms - witness.pulled_at_s * 1000) / 1000) +
+                           " s after it was pulled from it, by this machine's clock",
+                       {},
+                       {},
+                       std::to_string(witness.latest_ms)});
       }
       for (std::size_t j = i + 1; j < witnesses_.size(); ++j) compare(witness, witnesses_[j]);
     }
@@ -277,14 +310,29 @@ class CrossCheck {
   const std::set<ed25519::Point>& retired_;
   std::map<ByteArray<32>, Epochs> roots_;
   CrossReport report_;
+
+  // Of the request at hand.
+  Hash request_id_ = {};
+  Entries entries_;
+  std::set<ed25519::Point> declined_;  // with a record of that
+  std::size_t repeats_ = 0;            // of the last ledger
+  bool has_two_documents_ = false;
 };
 
 }  // namespace
 
-CrossReport cross_check(const std::vector<Witness>& witnesses,
-                        const std::vector<ceremony::EpochRecord>& roots,
-                        const std::set<ed25519::Point>& retired) {
-  return CrossCheck(witnesses, roots, retired).run();
+TellDecision Decisions::of_ledger(std::uint32_t ledger) {
+  return [this, ledger](const Hash& request_id, const Approved* approved) {
+    One one{request_id, ledger, {}};
+    if (approved != nullptr) one.approved = *approved;
+    all_.add(one, request_id);
+  };
+}
+
+Result<CrossReport> cross_check(const std::vector<Witness>& witnesses, const Decisions& decisions,
+                                const std::vector<ceremony::EpochRecord>& roots,
+                                const std::set<ed25519::Point>& retired) {
+  return CrossCheck(witnesses, roots, retired).run(decisions);
 }
 
 }  // namespace quorate::audit

@@ -19,20 +19,56 @@
 #include <vector>
 
 #include "client/audit/ledger_check.h"
+#include "platform/spill/sorted.h"
 #include "proto/ceremony/epoch_record.h"
 
 namespace quorate::audit {
 
+// What all ledgers decided, in the order of the requests' ids. No request is forgotten by its
+// `not_after`, which is only a node's claim.
+class Decisions {
+ public:
+  explicit Decisions(const spill::Room& room) : room_(room), all_(room) {}
+
+  // For the LedgerCheck of the ledger with this number. This object must stay where it is.
+  TellDecision of_ledger(std::uint32_t ledger);
+  // Fails with `io` once there was no room for one.
+  [[nodiscard]] Status status() const { return all_.status(); }
+
+  struct One {
+    Hash request_id;
+    std::uint32_t ledger;
+    std::optional<Approved> approved;  // without its request's id; none for a refusal
+  };
+  const spill::Sorted<One>& all() const { return all_; }
+  const spill::Room& room() const { return room_; }
+
+ private:
+  spill::Room room_;
+  spill::Sorted<One> all_;
+};
+inline auto spilled_fields(Approved& one) {
+  return std::tie(one.root_id, one.document, one.epoch, one.not_after, one.time_ms, one.index,
+                  one.kind, one.signature);
+}
+inline auto spilled_fields(Decisions::One& one) {
+  return std::tie(one.request_id, one.ledger, one.approved);
+}
+
 // One ledger that was pulled.
 struct Witness {
   Node node;
+  std::uint32_t ledger;       // its number in the Decisions
   std::uint64_t pulled_at_s;  // by the auditor's clock
-  std::vector<Approved> approved;
+  std::deque<Approved> recent;
   std::vector<Shared> shared;
   std::uint64_t latest_ms;
-  Declined declined = {};
-  // The text behind a veil of this ledger; null if it was erased. It is rarely called, and may be empty.
+  PeopleByTime people = {};
+  // The text behind a veil of this ledger; null if it was erased. It is valid until the next call.
+  // The function is rarely called, and may be empty.
   std::function<const Bytes*(const Hash&)> text = {};
+  // Some answers of refusals.h: whether the people behind a veil have a key; none if they were erased.
+  mutable std::map<std::pair<Hash, std::string>, std::optional<bool>> listed = {};
 };
 
 // An approval that too few ledgers have yet, while some were last pulled before it.
@@ -51,10 +87,18 @@ struct Disputed {
   std::vector<std::string> refused_by;
 };
 
+inline auto spilled_fields(Unsettled& one) {
+  return std::tie(one.request_id, one.root, one.approved, one.needed);
+}
+inline auto spilled_fields(Disputed& one) {
+  return std::tie(one.request_id, one.root, one.approved_by, one.refused_by);
+}
+
+// Where a ledger is missing, a list may have every request.
 struct CrossReport {
-  std::vector<Finding> findings;
-  std::vector<Unsettled> unsettled;
-  std::vector<Disputed> refused;
+  spill::Sorted<Finding> findings;  // by kind; all three by request
+  spill::Sorted<Unsettled> unsettled;
+  spill::Sorted<Disputed> refused;
   std::uint64_t settled = 0;         // requests that stand in enough ledgers
   std::uint64_t unknown_roots = 0;   // requests of roots that are not among `roots`
   std::uint64_t unknown_epochs = 0;  // and of epochs that are not
@@ -62,8 +106,10 @@ struct CrossReport {
 
 // `roots`: those that this auditor trusts, a record for each epoch; of others nobody knows the threshold.
 // `retired`: nodes whose ledgers may never be pulled again, so that no request waits for them.
-CrossReport cross_check(const std::vector<Witness>& witnesses,
-                        const std::vector<ceremony::EpochRecord>& roots,
-                        const std::set<ed25519::Point>& retired = {});
+// Decisions of a ledger that is no witness are passed over. Fails with `io` if there is no room.
+[[nodiscard]] Result<CrossReport> cross_check(const std::vector<Witness>& witnesses,
+                                              const Decisions& decisions,
+                                              const std::vector<ceremony::EpochRecord>& roots,
+                                              const std::set<ed25519::Point>& retired = {});
 
 }  // namespace quorate::audit

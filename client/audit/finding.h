@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "crypto/base/bytes.h"
@@ -62,6 +63,13 @@ struct Finding {
 
   friend bool operator==(const Finding&, const Finding&) = default;
 };
+
+// For platform/spill/sorted.h.
+inline auto spilled_fields(RecordPlace& one) { return std::tie(one.node, one.index); }
+inline auto spilled_fields(Proof& one) { return std::tie(one.name, one.text); }
+inline auto spilled_fields(Finding& one) {
+  return std::tie(one.kind, one.nodes, one.what, one.records, one.proofs, one.subject);
+}
 
 // The same in every run that makes this finding, and different for every other finding.
 ByteArray<32> digest_of(const Finding& finding);

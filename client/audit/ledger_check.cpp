@@ -39,7 +39,8 @@ bool is_at_all_at_once(const record::Ceremony& step) {
 
 }  // namespace
 
-LedgerCheck::LedgerCheck(Node node) : node_(std::move(node)) {}
+LedgerCheck::LedgerCheck(Node node, TellDecision tell)
+    : node_(std::move(node)), tell_(std::move(tell)) {}
 
 void LedgerCheck::expect(const record::Tree& tree, Finding otherwise) {
   if (QUORATE_PLANTED(forgetful_audit)) return;
@@ -97,7 +98,7 @@ void LedgerCheck::look_at_time(const record::Record& record, ByteView leaf) {
 }
 
 void LedgerCheck::see(const record::Record& record, const record::Verdict& verdict, ByteView leaf) {
-  if (verdict.decision == record::Decision::refuse) declined_.requests.insert(verdict.request_id);
+  if (verdict.decision == record::Decision::refuse && tell_) tell_(verdict.request_id, nullptr);
   switch (verdict.decision) {
     case record::Decision::approve: ++counts_.approved; break;
     case record::Decision::refuse: ++counts_.refused; return;
@@ -107,11 +108,13 @@ void LedgerCheck::see(const record::Record& record, const record::Verdict& verdi
     find(Kind::approved_too_late,
          "approves request " + to_hex(verdict.request_id) + " after that had ended", leaf);
   }
-  approved_.push_back({verdict.request_id, verdict.root_id, verdict.document, verdict.epoch,
-                       verdict.not_after, record.time_ms, frontier_.size(), verdict.kind});
+  if (recent_.size() == recent_approvals) recent_.pop_front();
+  recent_.push_back({verdict.request_id, verdict.root_id, verdict.document, verdict.epoch,
+                     verdict.not_after, record.time_ms, frontier_.size(), verdict.kind});
   for (const record::SeenEvidence& evidence : verdict.evidence) {
-    if (evidence.type == request::requester) approved_.back().signature = evidence.data;
+    if (evidence.type == request::requester) recent_.back().signature = evidence.data;
   }
+  if (tell_) tell_(verdict.request_id, &recent_.back());
 }
 
 void LedgerCheck::see(const record::Record& record, const record::Ceremony& ceremony,
@@ -166,7 +169,7 @@ void LedgerCheck::see(const record::Record& record, const record::Refusals& refu
 
 void LedgerCheck::see(const record::Record& record, const record::People& people,
                       ByteView /*leaf*/) {
-  declined_.people.emplace(record.time_ms, people.now);
+  people_.emplace(record.time_ms, people.now);
 }
 
 void LedgerCheck::finish(const std::string& note) {

@@ -1,7 +1,7 @@
 // Verifies one ledger from its leaves alone: what each says, what follows what, and that all of
-// them are what the node signed. Remembers what the other ledgers are to be compared with.
+// them are what the node signed. Tells what the other ledgers are to be compared with.
 //
-//   LedgerCheck check(node);
+//   LedgerCheck check(node, tell);
 //   check.expect(cosigned tree, ...);
 //   for (every leaf) check.take(leaf);
 //   check.finish(note)
@@ -9,6 +9,8 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -28,6 +30,8 @@ namespace quorate::audit {
 inline constexpr std::uint64_t clock_skew_ms = statement::clock_skew_s * 1000;
 // Of one kind and ledger; the rest is counted.
 inline constexpr std::size_t findings_limit = 20;
+// Of a ledger's approvals, those by which clocks are compared: the newest.
+inline constexpr std::size_t recent_approvals = 4096;
 
 // An approval, as far as the others' must fit it.
 struct Approved {
@@ -42,11 +46,11 @@ struct Approved {
   Hash signature = {};  // the veil of the requester's SSH signature; zeros if a token asked
 };
 
-// What a ledger says of the requests that its node did not allow.
-struct Declined {
-  std::set<Hash> requests = {};                    // that it refused
-  std::multimap<std::uint64_t, Hash> people = {};  // the veil of whom it knew, from that time on
-};
+// Is told of each approval, and of each refusal, for which `approved` is null.
+using TellDecision = std::function<void(const Hash& request_id, const Approved* approved)>;
+
+// The veil of whom a node knew, from that time on.
+using PeopleByTime = std::multimap<std::uint64_t, Hash>;
 
 // Something that happens at all members within moments: a step of a ceremony.
 struct Shared {
@@ -67,7 +71,7 @@ struct Counts {
 
 class LedgerCheck {
  public:
-  explicit LedgerCheck(Node node);
+  explicit LedgerCheck(Node node, TellDecision tell = {});
 
   // The first `tree.size` leaves must lead to that root: a checkpoint that others have seen. Before
   // the first leaf.
@@ -81,8 +85,8 @@ class LedgerCheck {
   const std::vector<Finding>& findings() const { return findings_; }
   std::vector<Finding> take_findings() { return std::move(findings_); }
   const Counts& counts() const { return counts_; }
-  const std::vector<Approved>& approved() const { return approved_; }
-  const Declined& declined() const { return declined_; }
+  const std::deque<Approved>& recent() const { return recent_; }
+  const PeopleByTime& people() const { return people_; }
   const std::vector<Shared>& shared() const { return shared_; }
   // Since its clock last went back, which is a finding of its own.
   std::uint64_t latest_ms() const { return latest_ms_; }
@@ -106,6 +110,7 @@ class LedgerCheck {
   };
 
   Node node_;
+  TellDecision tell_;
   Frontier frontier_;  // of the leaves taken, without the one at hand
   std::multimap<std::uint64_t, Expected> expected_;
   std::uint64_t latest_ms_ = 0;
@@ -113,8 +118,8 @@ class LedgerCheck {
   std::optional<Hash> policies_;
   std::set<std::pair<Hash, record::CeremonyEvent>> ceremony_events_;
   Counts counts_;
-  std::vector<Approved> approved_;
-  Declined declined_;
+  std::deque<Approved> recent_;
+  PeopleByTime people_;
   std::vector<Shared> shared_;
   std::map<Kind, std::size_t> found_;
   std::vector<Finding> findings_;

@@ -1,8 +1,10 @@
 #include "client/audit/pull.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
+#include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 #include "proto/record/record.h"
@@ -18,27 +20,32 @@ std::string records(std::uint64_t count) {
 
 }  // namespace
 
-Pull::Pull(Node node, Held held)
+Pull::Pull(Node node, Held held, std::optional<Frontier> unproven)
     : node_(std::move(node)),
       held_(QUORATE_PLANTED(forgetful_audit) ? Held{} : std::move(held)),
-      frontier_(held_.frontier) {}
+      frontier_(unproven.value_or(held_.frontier)),
+      has_unproven_(unproven.has_value()) {
+  parts_.push_back({{frontier_.size(), leaves_per_ask, held_.frontier.size()}});
+}
 
-std::optional<HistoryAsk> Pull::next() const {
-  switch (stage_) {
-    case Stage::asking_first:
-      return HistoryAsk{frontier_.size(), leaves_per_ask, held_.frontier.size()};
-    case Stage::asking_checkpoint: return HistoryAsk{0, 1, 0};
-    case Stage::fetching:
-      return HistoryAsk{frontier_.size(),
-                        std::min(leaves_per_ask, target_->tree.size - frontier_.size()), 0};
-    case Stage::ended: return std::nullopt;
+std::optional<HistoryAsk> Pull::next() {
+  if (has_ended()) return std::nullopt;
+  for (Part& part : parts_) {
+    if (!std::exchange(part.is_asked, true)) return part.ask;
   }
-  return std::nullopt;
+  if (stage_ != Stage::fetching || parts_.size() >= asks_at_once) return std::nullopt;
+  const std::uint64_t from =
+      parts_.empty() ? frontier_.size() : parts_.back().ask.from + parts_.back().ask.count;
+  if (from >= target_size()) return std::nullopt;
+  parts_.push_back({{from, std::min(per_ask_, target_size() - from), 0}, true});
+  return parts_.back().ask;
 }
 
 bool Pull::is_refused() {
   const bool may_be_shorter = stage_ == Stage::asking_first && held_.frontier.size() > 0;
   stage_ = may_be_shorter ? Stage::asking_checkpoint : Stage::ended;
+  parts_.clear();
+  if (may_be_shorter) parts_.push_back({{0, 1, 0}});
   return may_be_shorter;
 }
 
@@ -78,43 +85,78 @@ Status Pull::look_at(const Page& page) {
   return Done{};
 }
 
-Result<NewLeaves> Pull::take(const Page& page) {
+NewLeaves Pull::begin_again() {
+  has_unproven_ = false;
+  frontier_ = held_.frontier;
+  parts_.clear();
+  stage_ = Stage::fetching;
+  if (frontier_.size() == target_size()) (void)conclude({});
+  return {{}, {}, true};
+}
+
+Status Pull::take_first_part(NewLeaves& grown) {
+  Part& part = parts_.front();
+  Page page = *std::move(part.answer);
+  if (page.leaves.empty() && part.ask.count > 0) {
+    return fail(Code::malformed, "it signed " + records(target_size()) + " and gives only " +
+                                     std::to_string(frontier_.size()));
+  }
+  // The ledger may have grown since it was asked first.
+  const std::size_t given = std::min<std::uint64_t>(page.leaves.size(), part.ask.count);
+  for (Bytes& leaf : std::span(page.leaves).first(given)) {
+    if (leaf.size() > leaf_limit)
+      return fail(Code::too_large, "it sent a leaf of " + std::to_string(leaf.size()) + " bytes");
+    frontier_.add(record::leaf_hash(leaf));
+    grown.leaves.push_back(std::move(leaf));
+  }
+  std::ranges::move(page.texts, std::back_inserter(grown.texts));
+  if (given == part.ask.count) {
+    parts_.pop_front();
+    per_ask_ = std::min(leaves_per_ask, per_ask_ + per_ask_ / 16 + 1);
+    return Done{};
+  }
+  // The rest of a short answer holds up all asks behind it, so the next ones are for less.
+  per_ask_ = given - given / 4;
+  part = Part{{part.ask.from + given, part.ask.count - given, 0}};
+  return Done{};
+}
+
+NewLeaves Pull::conclude(NewLeaves grown) {
+  stage_ = Stage::ended;
+  if (frontier_.root() == target_->tree.root) {
+    held_ = Held{frontier_, target_note_};
+    return grown;
+  }
+  finding_ =
+      Finding{Kind::tree_differs,
+              {node_.name},
+              "the records that " + node_.name +
+                  " gives do not lead to the root of its checkpoint of " + records(target_size()),
+              {},
+              {{"checkpoint", target_note_}}};
+  return {};
+}
+
+Result<NewLeaves> Pull::take(const HistoryAsk& ask, Page page) {
+  const auto part = std::ranges::find(parts_, ask, &Part::ask);
+  QUORATE_INVARIANT(!has_ended() && part != parts_.end());
   if (!target_) {
     QUORATE_CHECK(look_at(page));
     if (finding_) return NewLeaves{};
+    if (target_size() < frontier_.size()) return begin_again();
+    part->ask.count = std::min(part->ask.count, target_size() - frontier_.size());
   }
+  part->answer = std::move(page);
   NewLeaves grown;
-  const std::uint64_t wanted = target_->tree.size - frontier_.size();
-  for (const Bytes& leaf : page.leaves) {
-    if (grown.leaves.size() == wanted) break;  // the ledger has grown since it was asked first
-    if (leaf.size() > leaf_limit) {
-      stage_ = Stage::ended;
-      return fail(Code::too_large, "it sent a leaf of " + std::to_string(leaf.size()) + " bytes");
-    }
-    frontier_.add(record::leaf_hash(leaf));
-    grown.leaves.push_back(leaf);
-  }
-  grown.texts = page.texts;
-  if (frontier_.size() < target_->tree.size) {
-    if (!grown.leaves.empty()) return grown;
+  while (!parts_.empty() && parts_.front().answer) {
+    const Status taken = take_first_part(grown);
+    if (taken) continue;
     stage_ = Stage::ended;
-    return fail(Code::malformed, "it signed " + records(target_->tree.size) + " and gives only " +
-                                     std::to_string(frontier_.size()));
+    return tl::unexpected<Error>(taken.error());
   }
-  stage_ = Stage::ended;
-  if (frontier_.root() != target_->tree.root) {
-    finding_ = Finding{Kind::tree_differs,
-                       {node_.name},
-                       "the records that " + node_.name +
-                           " gives do not lead to the root of its "
-                           "checkpoint of " +
-                           records(target_->tree.size),
-                       {},
-                       {{"checkpoint", target_note_}}};
-    return NewLeaves{};
-  }
-  held_ = Held{frontier_, target_note_};
-  return grown;
+  if (frontier_.size() < target_size()) return grown;
+  if (has_unproven_ && frontier_.root() != target_->tree.root) return begin_again();
+  return conclude(std::move(grown));
 }
 
 }  // namespace quorate::audit

@@ -1,10 +1,10 @@
-// Fetches what a node's ledger has grown by. Without sockets and files: ask what next() says, give
-// every answer to take(), and append what it gives back.
+// Fetches what a node's ledger has grown by. Without sockets and files: ask all that next() says,
+// give every answer to take(), in any order, and append what it gives back.
 //
 //   Pull pull(node, held);
-//   while (const auto ask = pull.next()) {
-//     QUORATE_TRY(const Page page, driver...);
-//     QUORATE_TRY(const Grown grown, pull.take(page));      append grown.leaves, grown.texts
+//   while (!pull.has_ended()) {
+//     while (const auto ask = pull.next()) send(*ask);
+//     QUORATE_TRY(const NewLeaves grown, pull.take(ask, page));     of whichever answer comes
 //   }
 //   pull.finding()                                          nothing was amiss, or what
 //   pull.held()                                             to be kept, once the files are on disk
@@ -12,10 +12,14 @@
 // The leaves fold into the root that the node signed, and before that the node must prove that its
 // checkpoint extends the one that was pulled before. Where it can't, the pull ends with a finding
 // that holds both signed checkpoints, and what was pulled before stays as it is.
+//
+// A pull may go on behind the leaves of one that broke off. Nothing proves those, so if they don't
+// fit the checkpoint, it begins again behind what is held, and accuses nobody of them.
 
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <string>
 #include <vector>
@@ -29,7 +33,9 @@
 
 namespace quorate::audit {
 
-inline constexpr std::uint64_t leaves_per_ask = 1000;
+inline constexpr std::uint64_t leaves_per_ask = 500;
+// Asks in flight, and answers that wait for an earlier one.
+inline constexpr std::size_t asks_at_once = 4;
 
 struct HistoryAsk {
   std::uint64_t from;
@@ -65,19 +71,23 @@ struct Held {
 struct NewLeaves {
   std::vector<Bytes> leaves;
   std::vector<Text> texts;
+  bool begins_again = false;  // first drop all that lies behind what is held
 };
 
 class Pull {
  public:
   // The note, where there is one, is of this node and of the frontier's tree.
-  Pull(Node node, Held held);
+  // `unproven`: that tree with the leaves of a pull that broke off.
+  Pull(Node node, Held held, std::optional<Frontier> unproven = {});
 
-  // Nothing when all is there, or something was found.
-  std::optional<HistoryAsk> next() const;
+  // A further ask. Nothing while enough are in flight, or once it has ended.
+  std::optional<HistoryAsk> next();
+  // All is there, something was found, or it failed.
+  bool has_ended() const { return stage_ == Stage::ended; }
 
-  // Fails, and ends the pull, with `malformed`, `too_large`, `signature_invalid` where the answer
-  // can't be read: that proves nothing, and the next pull may try again.
-  [[nodiscard]] Result<NewLeaves> take(const Page& page);
+  // The answer to an ask of next(). Fails, and ends the pull, with `malformed`, `too_large`,
+  // `signature_invalid` where it can't be read: that proves nothing, and the next pull may try again.
+  [[nodiscard]] Result<NewLeaves> take(const HistoryAsk& ask, Page page);
   // The node refused what next() said. It may be that its ledger does not reach so far any more:
   // then it is asked for its checkpoint alone. False: there is nothing more to ask.
   bool is_refused();
@@ -85,14 +95,24 @@ class Pull {
   const std::optional<Finding>& finding() const { return finding_; }
   // How large the node's ledger is, once it has said so.
   std::uint64_t target_size() const { return target_ ? target_->tree.size : 0; }
-  // All of the node's checkpoint, once next() says nothing and nothing was found.
+  // All of the node's checkpoint, once it has ended and nothing was found.
   const Held& held() const { return held_; }
   std::uint64_t reached() const { return frontier_.size(); }
 
  private:
   enum class Stage { asking_first, asking_checkpoint, fetching, ended };
 
+  // A stretch of leaves, from its ask until they are taken.
+  struct Part {
+    HistoryAsk ask;
+    bool is_asked = false;
+    std::optional<Page> answer = {};
+  };
+
   [[nodiscard]] Status look_at(const Page& page);
+  [[nodiscard]] Status take_first_part(NewLeaves& grown);
+  NewLeaves begin_again();
+  NewLeaves conclude(NewLeaves grown);
   void contradict(Kind kind, std::string what, const std::string& note);
 
   Node node_;
@@ -101,6 +121,9 @@ class Pull {
   std::optional<record::Checkpoint> target_;
   std::string target_note_;
   Stage stage_ = Stage::asking_first;
+  std::deque<Part> parts_;  // without a gap, from the frontier on
+  std::uint64_t per_ask_ = leaves_per_ask;
+  bool has_unproven_;
   std::optional<Finding> finding_;
 };
 

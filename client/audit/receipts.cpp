@@ -1,57 +1,64 @@
 #include "client/audit/receipts.h"
 
-#include <map>
-
 #include "crypto/base/hex.h"
 #include "proto/record/receipt.h"
 #include "proto/record/record.h"
 
 namespace quorate::audit {
-namespace {
 
-std::map<std::uint64_t, Bytes> places_in(const Replica& replica,
-                                         const std::vector<Finding>& findings) {
-  std::map<std::uint64_t, Bytes> leaves;
-  for (const Finding& finding : findings) {
-    for (const RecordPlace& place : finding.records) {
-      const bool is_here =
-          place.node == replica.node() && place.index < replica.mark().held.frontier.size();
-      if (is_here && leaves.size() < receipts_limit) leaves.emplace(place.index, Bytes{});
-    }
+void Receipts::want(const Finding& finding) {
+  for (const RecordPlace& place : finding.records) {
+    const bool is_here =
+        place.node == replica_->node() && place.index < replica_->mark().held.frontier.size();
+    if (is_here && proofs_.size() < receipts_limit) proofs_.try_emplace(place.index);
   }
-  return leaves;
 }
 
-}  // namespace
-
-Status add_receipts(const Replica& replica, std::vector<Finding>& findings) {
-  std::map<std::uint64_t, Bytes> wanted = places_in(replica, findings);
-  if (wanted.empty()) return Done{};
-  std::vector<Hash> hashes;
-  QUORATE_TRY(Leaves leaves, replica.leaves());
-  while (true) {
+// The tree over the roots of its blocks is the ledger's tree, if a block has a power of two leaves.
+// So a path is the one within its block, and then that of the block.
+Status Receipts::read() {
+  constexpr std::uint64_t block_size = 1024;
+  if (proofs_.empty()) return Done{};
+  struct Wanted {
+    Bytes leaf;
+    std::vector<Hash> path = {};
+  };
+  std::map<std::uint64_t, Wanted> wanted;
+  std::vector<Hash> roots;
+  std::vector<Hash> block;
+  const Held& held = replica_->mark().held;
+  QUORATE_TRY(Leaves leaves, replica_->leaves());
+  for (std::uint64_t index = 0;; ++index) {
     QUORATE_TRY(std::optional<Bytes> leaf, leaves.next());
     if (!leaf) break;
-    const auto place = wanted.find(hashes.size());
-    hashes.push_back(record::leaf_hash(*leaf));
-    if (place != wanted.end()) place->second = *std::move(leaf);
+    block.push_back(record::leaf_hash(*leaf));
+    if (proofs_.contains(index)) wanted.emplace(index, Wanted{*std::move(leaf)});
+    if (block.size() < block_size && index + 1 < held.frontier.size()) continue;
+    for (auto one = wanted.lower_bound(roots.size() * block_size); one != wanted.end(); ++one)
+      one->second.path = record::inclusion_path(block, one->first % block_size);
+    roots.push_back(record::tree_root(block));
+    block.clear();
   }
-  for (Finding& finding : findings) {
-    for (const RecordPlace& place : finding.records) {
-      if (place.node != replica.node()) continue;
-      const auto found = wanted.find(place.index);
-      if (found == wanted.end()) continue;
-      const Result<record::Leaf> leaf = record::decode_leaf(found->second);
-      if (!leaf) continue;
-      const record::Receipt receipt{leaf->salt, place.index, hashes.size(),
-                                    record::inclusion_path(hashes, place.index),
-                                    replica.mark().held.note};
-      const std::string which = place.node + " " + std::to_string(place.index);
-      finding.proofs.push_back({"record " + which, to_hex(leaf->record_bytes)});
-      finding.proofs.push_back({"receipt " + which, to_hex(record::encode(receipt))});
-    }
+  for (auto& [index, one] : wanted) {
+    const Result<record::Leaf> leaf = record::decode_leaf(one.leaf);
+    if (!leaf) continue;
+    for (const Hash& hash : record::inclusion_path(roots, index / block_size))
+      one.path.push_back(hash);
+    const record::Receipt receipt{leaf->salt, index, held.frontier.size(), std::move(one.path),
+                                  held.note};
+    const std::string which = replica_->node() + " " + std::to_string(index);
+    proofs_[index].push_back({"record " + which, to_hex(leaf->record_bytes)});
+    proofs_[index].push_back({"receipt " + which, to_hex(record::encode(receipt))});
   }
   return Done{};
+}
+
+void Receipts::add_to(Finding& finding) const {
+  for (const RecordPlace& place : finding.records) {
+    const auto found = proofs_.find(place.index);
+    if (place.node != replica_->node() || found == proofs_.end()) continue;
+    finding.proofs.insert(finding.proofs.end(), found->second.begin(), found->second.end());
+  }
 }
 
 }  // namespace quorate::audit

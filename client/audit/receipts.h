@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <map>
 #include <vector>
 
 #include "client/audit/finding.h"
@@ -14,8 +15,26 @@ namespace quorate::audit {
 // How many records of one ledger get a receipt.
 inline constexpr std::size_t receipts_limit = 64;
 
-// Adds to each finding `record NODE INDEX` and `receipt NODE INDEX`, in hex, for those of its
-// records that stand in this replica.
-[[nodiscard]] Status add_receipts(const Replica& replica, std::vector<Finding>& findings);
+// For the first records that findings name in one replica.
+//
+//   Receipts receipts(replica);
+//   for (each finding) receipts.want(finding);
+//   QUORATE_CHECK(receipts.read());
+//   for (each finding) receipts.add_to(finding);
+class Receipts {
+ public:
+  // The replica must outlive this object.
+  explicit Receipts(const Replica& replica) : replica_(&replica) {}
+
+  void want(const Finding& finding);
+  // Reads the leaves once, if any is wanted. After a failure there are no proofs.
+  [[nodiscard]] Status read();
+  // Adds `record NODE INDEX` and `receipt NODE INDEX`, in hex, for those of its records that were read.
+  void add_to(Finding& finding) const;
+
+ private:
+  const Replica* replica_;
+  std::map<std::uint64_t, std::vector<Proof>> proofs_;  // by index
+};
 
 }  // namespace quorate::audit

@@ -1,5 +1,6 @@
 #include "client/audit/replica.h"
 
+#include <algorithm>
 #include <system_error>
 
 #include <nlohmann/json.hpp>
@@ -9,6 +10,7 @@
 #include "platform/text/json_depth.h"
 #include "platform/text/split.h"
 #include "platform/text/whole_number.h"
+#include "proto/layout/sha256.h"
 #include "proto/layout/writer.h"
 #include "proto/record/record.h"
 
@@ -18,6 +20,7 @@ namespace {
 using nlohmann::json;
 
 constexpr std::string_view first_line = "quorate audit 1";
+constexpr std::string_view first_line_of_progress = "quorate audit progress 1";
 constexpr std::size_t mark_limit = std::size_t{32} * 1024;
 constexpr std::size_t text_limit = std::size_t{1024} * 1024;  // of one; a node's answer is a frame
 constexpr std::size_t stored_leaf_limit = sizeof(record::Salt) + record::record_limit;
@@ -116,8 +119,8 @@ Result<std::optional<Bytes>> Leaves::next() {
     return fail(Code::malformed, "there are more leaves than the checkpoint has");
   }
   --left_;
-  QUORATE_TRY(Bytes leaf, file_.read_blob(stored_leaf_limit));
-  return std::optional<Bytes>(std::move(leaf));
+  QUORATE_TRY(const ByteView leaf, file_.read_blob(stored_leaf_limit));
+  return std::optional<Bytes>(std::in_place, leaf.begin(), leaf.end());
 }
 
 Path Replica::file(std::string_view suffix) const {
@@ -143,7 +146,7 @@ Result<Leaves> Replica::leaves() const {
   return Leaves(std::move(file), mark_.held.frontier.size());
 }
 
-Status Replica::read_texts(const std::function<void(const Text&, std::uint64_t)>& take) const {
+Status Replica::read_texts(const std::function<void(const StoredText&)>& take) const {
   const Path path = texts_file();
   std::error_code failed;
   const std::uintmax_t found = std::filesystem::file_size(path, failed);
@@ -151,46 +154,138 @@ Status Replica::read_texts(const std::function<void(const Text&, std::uint64_t)>
   const std::uint64_t size = std::min<std::uint64_t>(found, mark_.texts_bytes);
   QUORATE_TRY(home::FileReader file, home::FileReader::open(path, size));
   while (file.left() > 0) {
-    Text text;
-    QUORATE_TRY(const Bytes salt, file.read(text.salt.size()));
-    std::copy(salt.begin(), salt.end(), text.salt.begin());
+    StoredText text{{}, {}, size - file.left()};
+    QUORATE_TRY(const ByteView salt, file.read(text.salt.size()));
+    std::ranges::copy(salt, text.salt.begin());
     QUORATE_TRY(text.text, file.read_blob(text_limit));
-    take(text, size - file.left() - text.text.size());
+    take(text);
   }
+  return Done{};
+}
+
+// move_to() may have been cut off before its last step, and the moved copy must not be cut.
+void Replica::unlink_moved_leaves() const {
+  std::error_code ignored;
+  if (!is_pulled() && std::filesystem::hard_link_count(file("leaves"), ignored) > 1)
+    std::filesystem::remove(file("leaves"), ignored);
+}
+
+Status Replica::open_at(const Ends& ends) {
+  leaves_.reset();
+  QUORATE_TRY(home::AppendFile leaves,
+              home::AppendFile::open(file("leaves"), ends.leaves, home::Shorter::refuse));
+  // Somebody may have erased what stood behind the veils.
+  QUORATE_TRY(texts_, home::AppendFile::open(file("texts"), ends.texts, home::Shorter::accept));
+  if (texts_->size() < mark_.texts_bytes) {
+    // Or a pull that breaks off would leave the checkpoint's size in the middle of a new text.
+    Mark mark = mark_;
+    mark.texts_bytes = texts_->size();
+    QUORATE_CHECK(
+        home::write_file(file("checkpoint"), format(mark), 0600, home::Existing::replace));
+    mark_ = mark;
+  }
+  leaves_ = std::move(leaves);
+  appended_ = noted_ = {leaves_->size(), texts_->size()};
   return Done{};
 }
 
 Status Replica::open_for_appending() {
   if (leaves_) return Done{};
-  // move_to() may have been cut off before its last step, and the moved copy must not be cut.
-  std::error_code ignored;
-  if (!is_pulled() && std::filesystem::hard_link_count(file("leaves"), ignored) > 1)
-    std::filesystem::remove(file("leaves"), ignored);
-  QUORATE_TRY(leaves_,
-              home::AppendFile::open(file("leaves"), mark_.leaves_bytes, home::Shorter::refuse));
-  // Somebody may have erased what stood behind the veils.
-  QUORATE_TRY(texts_,
-              home::AppendFile::open(file("texts"), mark_.texts_bytes, home::Shorter::accept));
-  return Done{};
+  return drop_progress();
+}
+
+Status Replica::drop_progress() {
+  std::error_code ignored;  // one that stays does not fit the files
+  std::filesystem::remove(file("progress"), ignored);
+  unlink_moved_leaves();
+  return open_at({mark_.leaves_bytes, mark_.texts_bytes});
+}
+
+// An older client may have pulled since, or begun to, in other pages. Then the checkpoint is another,
+// or other texts stand at that place.
+Result<std::string> Replica::progress_text(const Ends& ends) const {
+  const std::uint64_t tail = std::min<std::uint64_t>(ends.texts, 4096);
+  QUORATE_TRY(const home::FileReader texts, home::FileReader::open(texts_file(), 0));
+  QUORATE_TRY(const Bytes last, texts.read_at(ends.texts - tail, tail));
+  return std::string(first_line_of_progress) + "\nleaves " + std::to_string(ends.leaves) +
+         "\ntexts " + std::to_string(ends.texts) + "\nbehind " +
+         to_hex(layout::sha256({bytes_of(format(mark_))})) + "\nends " +
+         to_hex(layout::sha256({last})) + "\n";
+}
+
+// The tree is computed from the file, so that the node's root proves the very bytes on this disk.
+Result<Frontier> Replica::read_progress() {
+  QUORATE_TRY(const std::string text, home::read_file(file("progress"), mark_limit));
+  Lines lines(text);
+  QUORATE_CHECK(lines.value(first_line_of_progress));
+  Ends ends{};
+  QUORATE_TRY(ends.leaves, lines.number("leaves "));
+  QUORATE_TRY(ends.texts, lines.number("texts "));
+  QUORATE_TRY(const std::string fitting, progress_text(ends));
+  if (text != fitting || ends.leaves < mark_.leaves_bytes || ends.texts < mark_.texts_bytes)
+    return fail(Code::malformed, "the files have changed");
+  QUORATE_TRY(home::FileReader leaves, home::FileReader::open(file("leaves"), ends.leaves));
+  QUORATE_CHECK(leaves.begin_at(mark_.leaves_bytes));
+  Frontier frontier = mark_.held.frontier;
+  while (leaves.left() > 0) {
+    QUORATE_TRY(const ByteView leaf, leaves.read_blob(stored_leaf_limit));
+    frontier.add(record::leaf_hash(leaf));
+  }
+  QUORATE_CHECK(open_at(ends));
+  return frontier;
+}
+
+std::optional<Frontier> Replica::resume() {
+  if (!is_there(file("progress"))) return std::nullopt;
+  unlink_moved_leaves();
+  Result<Frontier> frontier = read_progress();
+  if (!frontier) return std::nullopt;
+  return *std::move(frontier);
 }
 
 Status Replica::append(const NewLeaves& grown) {
-  QUORATE_CHECK(open_for_appending());
+  QUORATE_CHECK(grown.begins_again ? drop_progress() : open_for_appending());
   layout::Writer leaves;
   for (const Bytes& leaf : grown.leaves) leaves.blob(leaf);
   layout::Writer texts;
   for (const Text& text : grown.texts) texts.raw(text.salt).blob(text.text);
   QUORATE_CHECK(leaves_->append(leaves.bytes()));
-  return texts_->append(texts.bytes());
+  QUORATE_CHECK(texts_->append(texts.bytes()));
+  constexpr std::uint64_t slice = std::uint64_t{8} << 20;
+  if ((leaves_->size() + texts_->size()) / slice > (appended_.leaves + appended_.texts) / slice) {
+    leaves_->begin_writing();
+    texts_->begin_writing();
+  }
+  appended_ = {leaves_->size(), texts_->size()};
+  return Done{};
+}
+
+Status Replica::sync() {
+  if (failed_sync_) return tl::unexpected<Error>(*failed_sync_);
+  Status synced = leaves_->sync();
+  if (synced) synced = texts_->sync();
+  if (!synced) failed_sync_ = synced.error();
+  return synced;
+}
+
+Status Replica::note_progress() {
+  if (!leaves_ || appended_ == noted_) return Done{};
+  QUORATE_CHECK(sync());
+  QUORATE_TRY(const std::string text, progress_text(appended_));
+  QUORATE_CHECK(home::write_file(file("progress"), text, 0600, home::Existing::replace));
+  noted_ = appended_;
+  return Done{};
 }
 
 Status Replica::keep(const Held& held, std::uint64_t now_s) {
   QUORATE_CHECK(open_for_appending());
-  QUORATE_CHECK(leaves_->sync());
-  QUORATE_CHECK(texts_->sync());
+  QUORATE_CHECK(sync());
   const Mark mark{leaves_->size(), texts_->size(), now_s, held};
   QUORATE_CHECK(home::write_file(file("checkpoint"), format(mark), 0600, home::Existing::replace));
   mark_ = mark;
+  noted_ = appended_;
+  std::error_code ignored;  // one that stays does not fit the new checkpoint
+  std::filesystem::remove(file("progress"), ignored);
   return Done{};
 }
 

@@ -5,8 +5,11 @@
 //   NODE.checkpoint   how much of the two was pulled, when, and the node's signed checkpoint
 //
 // The checkpoint is replaced as a whole once the others are on disk. What lies behind its sizes is
-// the rest of a pull that broke off: it is never read, and cut off by the next pull. To erase what
-// stood behind the veils, delete NODE.texts; everything verifies without it.
+// the rest of a pull that broke off, which only the next pull reads. To erase what stood behind the
+// veils, delete NODE.texts; everything verifies without it.
+//
+//   NODE.progress     how much of that rest is on disk. Without it, or if it does not fit the three
+//                     files, the next pull cuts the rest off. Older clients always do.
 //
 // Beside them, as stock tools read them:
 //
@@ -26,6 +29,7 @@
 #include "client/audit/pull.h"
 #include "client/home/append_file.h"
 #include "crypto/base/result.h"
+#include "platform/spill/scratch_file.h"
 
 namespace quorate::audit {
 
@@ -46,6 +50,15 @@ struct Mark {
 std::string format(const Mark& mark);
 // `malformed`. Whether the note holds is verify's to say.
 [[nodiscard]] Result<Mark> parse_mark(std::string_view text);
+
+// An entry of NODE.texts. Its bytes are valid during the call that gives it.
+struct StoredText {
+  static constexpr std::size_t head_size = sizeof(record::Salt) + 4;  // before its bytes
+
+  record::Salt salt;
+  ByteView text;
+  std::uint64_t offset;  // of the entry
+};
 
 // The leaves in their order, or none any more.
 class Leaves {
@@ -70,13 +83,21 @@ class Replica {
   const Mark& mark() const { return mark_; }
 
   [[nodiscard]] Result<Leaves> leaves() const;
-  // Calls `take` with every text that is still there, and with where its bytes begin in texts_file().
-  [[nodiscard]] Status read_texts(
-      const std::function<void(const Text&, std::uint64_t offset)>& take) const;
+  // Calls `take` with every text that is still there. Fails with `io` and `malformed`.
+  [[nodiscard]] Status read_texts(const std::function<void(const StoredText&)>& take) const;
   Path texts_file() const { return file("texts"); }
+  // For temporary files, which may be as large as the copies: on their disk.
+  spill::Room room() const { return {folder_.string()}; }
 
-  // Cuts off what a pull left that broke off, then appends.
+  // Before the first append(): takes up what a pull left that broke off, as far as it was noted, and
+  // returns the tree with those leaves. None if there is no such rest, or it has changed since.
+  std::optional<Frontier> resume();
+  // The first call cuts off what was not resumed.
   [[nodiscard]] Status append(const NewLeaves& grown);
+  // Makes what append() has taken whole durable, for resume(). Also after append() has failed.
+  [[nodiscard]] Status note_progress();
+  // Cuts off all that lies behind the checkpoint.
+  [[nodiscard]] Status drop_progress();
   // Makes what was appended durable, and then part of the replica.
   [[nodiscard]] Status keep(const Held& held, std::uint64_t now_s);
 
@@ -95,13 +116,28 @@ class Replica {
   Replica(Path folder, std::string node, Mark mark)
       : folder_(std::move(folder)), node_(std::move(node)), mark_(std::move(mark)) {}
   Path file(std::string_view suffix) const;
+  // The sizes of NODE.leaves and NODE.texts.
+  struct Ends {
+    std::uint64_t leaves;
+    std::uint64_t texts;
+
+    friend bool operator==(const Ends&, const Ends&) = default;
+  };
+  void unlink_moved_leaves() const;
+  [[nodiscard]] Status open_at(const Ends& ends);
   [[nodiscard]] Status open_for_appending();
+  [[nodiscard]] Status sync();
+  [[nodiscard]] Result<std::string> progress_text(const Ends& ends) const;
+  [[nodiscard]] Result<Frontier> read_progress();
 
   Path folder_;
   std::string node_;
   Mark mark_;
   std::optional<home::AppendFile> leaves_;
   std::optional<home::AppendFile> texts_;
+  Ends appended_ = {};  // whole
+  Ends noted_ = {};
+  std::optional<Error> failed_sync_;  // a second one could succeed though the bytes are lost
 };
 
 }  // namespace quorate::audit

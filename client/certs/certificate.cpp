@@ -36,6 +36,41 @@ bool is_in_time(const Certificate& one, const Filter& filter, std::uint64_t now_
   return filter.takes_all || (one.state == State::valid && !is_login(one));
 }
 
+// Is given the newest certificates first.
+class Renewals {
+ public:
+  explicit Renewals(std::uint64_t now_s) : now_s_(now_s) {}
+
+  void mark(Certificate& one) {
+    const std::string who = is_personal(one.kind) && !one.who.empty() ? one.who.front() : "";
+    const bool is_covered = std::ranges::all_of(one.names, [&](const std::string& name) {
+      const auto renewal = longest_.find({one.kind, who, name});
+      return renewal != longest_.end() && renewal->second.ends_s >= one.ends_s;
+    });
+    if (is_covered) {
+      one.replaced_by = longest_.at({one.kind, who, one.names.front()}).id;
+      if (one.state == State::valid) one.state = State::replaced;
+    }
+    // One node could make up a renewal, so that nobody renews the real certificate.
+    const bool has_begun = one.begins_s <= now_s_ + statement::clock_skew_s;
+    if (!one.is_confirmed || one.state == State::revoked || !has_begun) return;
+    for (const std::string& name : one.names) {
+      const auto [best, is_first] = longest_.try_emplace({one.kind, who, name});
+      if (is_first || best->second.ends_s < one.ends_s) best->second = {one.ends_s, one.id()};
+    }
+  }
+
+ private:
+  struct Renewal {
+    std::uint64_t ends_s;
+    std::string id;
+  };
+  using Use = std::tuple<Kind, std::string, std::string>;  // with the requester, and the name
+
+  std::uint64_t now_s_;
+  std::map<Use, Renewal> longest_;  // of those that were passed
+};
+
 }  // namespace
 
 std::string_view name(Kind kind) {
@@ -64,34 +99,16 @@ std::string Certificate::id() const {
   return serial.empty() ? to_hex(request_id) : root + ":" + serial;
 }
 
-void mark_renewals(std::vector<Certificate>& all, std::uint64_t now_s) {
-  std::vector<Certificate*> newest_first;
-  for (Certificate& one : all) {
-    if (!one.names.empty()) newest_first.push_back(&one);
-  }
-  std::ranges::stable_sort(newest_first, std::greater<>(), [](const Certificate* one) {
-    return std::tuple(one->issued_s, one->issued_ms, one->ends_s);
+void Issued::add(const Certificate& one) {
+  all_.add(one, ~one.issued_s, ~one.issued_ms, ~one.ends_s);
+}
+
+Status Issued::each(const std::function<void(const Certificate&)>& take) const {
+  Renewals renewals(now_s_);
+  return all_.each([&](Certificate one) {
+    if (!one.names.empty()) renewals.mark(one);
+    take(one);
   });
-  using Use = std::tuple<Kind, std::string, std::string>;  // with the requester, and the name
-  std::map<Use, const Certificate*> longest;               // of those that were passed
-  for (Certificate* one : newest_first) {
-    const std::string who = is_personal(one->kind) && !one->who.empty() ? one->who.front() : "";
-    const bool is_covered = std::ranges::all_of(one->names, [&](const std::string& name) {
-      const auto renewal = longest.find({one->kind, who, name});
-      return renewal != longest.end() && renewal->second->ends_s >= one->ends_s;
-    });
-    if (is_covered) {
-      one->replaced_by = longest.at({one->kind, who, one->names.front()})->id();
-      if (one->state == State::valid) one->state = State::replaced;
-    }
-    // One node could make up a renewal, so that nobody renews the real certificate.
-    const bool has_begun = one->begins_s <= now_s + statement::clock_skew_s;
-    if (!one->is_confirmed || one->state == State::revoked || !has_begun) continue;
-    for (const std::string& name : one->names) {
-      const Certificate*& best = longest[{one->kind, who, name}];
-      if (best == nullptr || best->ends_s < one->ends_s) best = one;
-    }
-  }
 }
 
 std::uint64_t earliest_end_s(const Filter& filter, std::uint64_t now_s) {
@@ -99,28 +116,23 @@ std::uint64_t earliest_end_s(const Filter& filter, std::uint64_t now_s) {
   return filter.takes_all ? 0 : now_s;
 }
 
-std::vector<Certificate> select(const std::vector<Certificate>& all, const Filter& filter,
-                                std::uint64_t now_s) {
-  std::vector<Certificate> chosen;
-  for (const Certificate& one : all) {
-    if (!filter.root.empty() && one.root != filter.root) continue;
-    if (!filter.who.empty() && std::ranges::count(one.who, filter.who) == 0) continue;
-    if (!filter.name.empty() && !has_name(one, filter.name)) continue;
-    if (is_in_time(one, filter, now_s)) chosen.push_back(one);
-  }
-  std::ranges::stable_sort(
-      chosen, {}, [](const Certificate& one) { return std::pair(one.ends_s, one.issued_ms); });
-  return chosen;
-}
-
-std::size_t count_lapsed(const std::vector<Certificate>& all, Filter filter, std::uint64_t now_s) {
-  if (!filter.ending_s) return 0;
-  filter.takes_all = true;
-  return static_cast<std::size_t>(
-      std::ranges::count_if(select(all, filter, now_s), [](const Certificate& one) {
-        return is_server(one.kind) && one.is_confirmed && !one.is_erased &&
-               one.state == State::ended && one.replaced_by.empty();
-      }));
+Result<Selected> select(const Issued& all, const Filter& filter, std::uint64_t now_s) {
+  Selected selected{spill::Sorted<Certificate>(all.room())};
+  Filter with_ended = filter;
+  with_ended.takes_all = true;
+  QUORATE_CHECK(all.each([&](const Certificate& one) {
+    if (!filter.root.empty() && one.root != filter.root) return;
+    if (!filter.who.empty() && std::ranges::count(one.who, filter.who) == 0) return;
+    if (!filter.name.empty() && !has_name(one, filter.name)) return;
+    const bool has_lapsed = is_server(one.kind) && one.is_confirmed && !one.is_erased &&
+                            one.state == State::ended && one.replaced_by.empty();
+    if (has_lapsed && filter.ending_s && is_in_time(one, with_ended, now_s)) ++selected.lapsed;
+    if (!is_in_time(one, filter, now_s)) return;
+    selected.shown.add(one, one.ends_s, one.issued_ms, one.request_id);
+    if (!one.is_confirmed) ++selected.unconfirmed;
+  }));
+  QUORATE_CHECK(selected.shown.status());
+  return selected;
 }
 
 }  // namespace quorate::certs

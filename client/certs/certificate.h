@@ -3,11 +3,14 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
+#include "platform/spill/sorted.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::certs {
@@ -48,10 +51,32 @@ struct Certificate {
   std::string id() const;
 };
 
-// Sets `replaced_by`, and the state `replaced`. A certificate is replaced if each of its names is in a
+inline auto spilled_fields(Certificate& one) {
+  return std::tie(one.root, one.request_id, one.kind, one.serial, one.who, one.names, one.key,
+                  one.issued_s, one.issued_ms, one.begins_s, one.ends_s, one.is_erased, one.ledgers,
+                  one.refused_by, one.is_confirmed, one.state, one.replaced_by);
+}
+
+// Any number of certificates, as far as the room goes. Memory grows only with their distinct names.
+//
+// Reading sets `replaced_by`, and the state `replaced`. A certificate is replaced if each of its names is in a
 // newer one of the same kind that has begun, lasts at least as long, is confirmed and is not revoked.
 // The root does not matter. For people's certificates the requester must be the same too.
-void mark_renewals(std::vector<Certificate>& all, std::uint64_t now_s);
+class Issued {
+ public:
+  Issued(const spill::Room& room, std::uint64_t now_s) : room_(room), all_(room), now_s_(now_s) {}
+
+  void add(const Certificate& one);
+  std::uint64_t size() const { return all_.size(); }
+  const spill::Room& room() const { return room_; }
+  // The newest first. Fails with `io`, also where add() had no room.
+  [[nodiscard]] Status each(const std::function<void(const Certificate&)>& take) const;
+
+ private:
+  spill::Room room_;
+  spill::Sorted<Certificate> all_;
+  std::uint64_t now_s_;
+};
 
 // A person's certificate that lasts no longer than this is a login, which nobody renews ahead of time.
 inline constexpr std::uint64_t longest_login_s = std::uint64_t{7} * 24 * 60 * 60 + 300;
@@ -66,14 +91,16 @@ struct Filter {
   bool takes_all = false;
 };
 
-// No certificate that ended before this time matters to select() or count_lapsed().
+// No certificate that ended before this time matters to select().
 std::uint64_t earliest_end_s(const Filter& filter, std::uint64_t now_s);
 
-// Those that end first stand first.
-std::vector<Certificate> select(const std::vector<Certificate>& all, const Filter& filter,
-                                std::uint64_t now_s);
-
-// The servers' certificates of this filter that ended within the last `ending_s` without a renewal.
-std::size_t count_lapsed(const std::vector<Certificate>& all, Filter filter, std::uint64_t now_s);
+struct Selected {
+  spill::Sorted<Certificate> shown;  // those that end first stand first
+  std::size_t unconfirmed = 0;       // of them
+  // The servers' certificates of the filter that ended within its last `ending_s` without a renewal.
+  std::size_t lapsed = 0;
+};
+// Fails with `io`.
+[[nodiscard]] Result<Selected> select(const Issued& all, const Filter& filter, std::uint64_t now_s);
 
 }  // namespace quorate::certs

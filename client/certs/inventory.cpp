@@ -1,6 +1,7 @@
 #include "client/certs/inventory.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
@@ -14,11 +15,6 @@ namespace {
 using statement::RevocationType;
 
 bool is_of_ssh(Kind kind) { return kind == Kind::ssh_user || kind == Kind::ssh_host; }
-
-std::string fingerprint_of_blob(const Bytes& blob) {
-  const auto key = ssh::PublicKey::parse(blob);
-  return key ? key->fingerprint() : std::string();
-}
 
 std::string requester_in(const record::Verdict& verdict, const trust::FindText& text) {
   constexpr std::size_t longest_name = 320;
@@ -35,14 +31,14 @@ bool fill_in(Certificate& one, const statement::Statement& asked) {
     const bool is_host = ssh->type == ssh::CertificateType::host;
     if (one.kind != (is_host ? Kind::ssh_host : Kind::ssh_user)) return false;
     one.serial = std::to_string(serial_of(asked, one.request_id));
-    one.key = fingerprint_of_blob(ssh->subject);
+    one.key = ssh::PublicKey::fingerprint_of_blob(ssh->subject);
     for (const std::string& principal : ssh->principals) one.names.push_back(printable(principal));
   } else {
     const x509::Holder* const holder = holder_of(asked);
     if (holder == nullptr || one.kind != Kind::x509) return false;
     const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
     one.kind = Kind::x509_ca;
-    one.key = fingerprint_of_blob(holder->key);
+    one.key = ssh::PublicKey::fingerprint_of_blob(holder->key);
     if (leaf != nullptr)
       one.kind = has_server(leaf->usages) ? Kind::x509_server : Kind::x509_client;
     const std::string subject = printable(holder->common_name());
@@ -60,8 +56,13 @@ bool fill_in(Certificate& one, const statement::Statement& asked) {
 
 }  // namespace
 
-Inventory::Inventory(const trust::SearchedRoots& roots, std::uint64_t now_s, std::uint64_t since_s)
-    : coverage_(roots.pasts, roots.node_names, now_s), now_s_(now_s), since_s_(since_s) {
+Inventory::Inventory(const trust::SearchedRoots& roots, std::uint64_t now_s, std::uint64_t since_s,
+                     const spill::Room& room)
+    : coverage_(roots.pasts, roots.node_names, now_s),
+      now_s_(now_s),
+      since_s_(since_s),
+      room_(room),
+      said_(room) {
   for (const trust::RootPast& past : roots.pasts) {
     if (past.epochs.empty()) continue;
     const ceremony::EpochRecord& root = past.epochs.back();
@@ -97,46 +98,36 @@ void Inventory::see(const trust::Ledger& ledger, const record::Record& record) {
     if (is_approval && latest_end_s > now_s_) unknown_roots_[verdict->root_id].insert(place);
     return;
   }
-  const Id id{verdict->root_id, verdict->request_id};
-  if (latest_end_s < since_s_ || left_out_.contains(id)) return;
-  Request& request = requests_[id];
-  if (!is_approval) {
-    if (verdict->decision == record::Decision::refuse &&
-        std::ranges::count(request.refusals, place) == 0)
-      request.refusals.push_back(place);
-    return;
+  if (latest_end_s < since_s_ || verdict->decision == record::Decision::pending) return;
+  Said said{
+      {verdict->root_id, verdict->request_id}, Said::What::refused, {place, verdict->epoch, ""}};
+  if (is_approval) {
+    said.certificate = read_approval(root->second, ledger, record);
+    said.what = said.certificate ? Said::What::approved : Said::What::left_out;
+    if (said.certificate) said.approval.person = requester_in(*verdict, ledger.text);
   }
-  if (!learn(request, root->second, ledger, record)) {
-    requests_.erase(id);
-    left_out_.insert(id);
-    return;
-  }
-  if (std::ranges::count(request.approvals, place, &Approval::ledger) == 0)
-    request.approvals.push_back({place, verdict->epoch, requester_in(*verdict, ledger.text)});
+  said_.add(said, verdict->root_id, verdict->request_id);
 }
 
-bool Inventory::learn(Request& request, const Root& root, const trust::Ledger& ledger,
-                      const record::Record& record) {
+std::optional<Certificate> Inventory::read_approval(const Root& root, const trust::Ledger& ledger,
+                                                    const record::Record& record) {
   const auto& verdict = std::get<record::Verdict>(record.body);
   const statement::Kind kind{verdict.kind};
-  if (!request.certificate) {
-    Certificate& made =
-        request.certificate.emplace(Certificate{root.name, verdict.request_id, root.kind});
-    made.is_erased = true;
-    made.issued_ms = record.time_ms;
-    made.issued_s = made.begins_s = record.time_ms / 1000;
-    if (root.kind == Kind::x509) {
-      made.serial = to_hex(x509::derived_serial(verdict.root_id, verdict.request_id));
-    } else if (!has_chosen_serial(kind)) {
-      made.serial = std::to_string(ssh::derived_serial(verdict.root_id, verdict.request_id));
-    }
+  Certificate one{root.name, verdict.request_id, root.kind};
+  one.is_erased = true;
+  one.issued_ms = record.time_ms;
+  one.issued_s = one.begins_s = record.time_ms / 1000;
+  if (root.kind == Kind::x509) {
+    one.serial = to_hex(x509::derived_serial(verdict.root_id, verdict.request_id));
+  } else if (!has_chosen_serial(kind)) {
+    one.serial = std::to_string(ssh::derived_serial(verdict.root_id, verdict.request_id));
   }
-  Certificate& one = *request.certificate;
-  if (!one.is_erased) return true;
   if (const Bytes* const bytes = trust::statement_behind(verdict.request_id, ledger.text)) {
-    const Result<statement::Statement> asked = statement::parse(*bytes);
-    if (asked)
-      return asked->root_id == verdict.root_id && fill_in(one, *asked) && one.ends_s >= since_s_;
+    if (const Result<statement::Statement> asked = statement::parse(*bytes)) {
+      if (asked->root_id != verdict.root_id || !fill_in(one, *asked) || one.ends_s < since_s_)
+        return std::nullopt;
+      return one;
+    }
   }
   std::uint64_t life_s = trust::longest_life_of(kind == statement::Kind::x509_long);
   if (const Bytes* const profile = ledger.text(verdict.profile)) {
@@ -144,9 +135,29 @@ bool Inventory::learn(Request& request, const Root& root, const trust::Ledger& l
     if (is_new) known->second = trust::longest_validity_in(*profile);
     life_s = std::min(life_s, known->second);
   }
-  const std::uint64_t approved_s = std::min(record.time_ms / 1000, now_s_);
-  one.ends_s = std::max(one.ends_s, approved_s + statement::clock_skew_s + life_s);
-  return true;
+  one.ends_s = std::min(record.time_ms / 1000, now_s_) + statement::clock_skew_s + life_s;
+  return one;
+}
+
+void Inventory::merge(Request& request, Said said) {
+  const std::size_t ledger = said.approval.ledger;
+  switch (said.what) {
+    case Said::What::left_out: request.is_left_out = true; return;
+    case Said::What::refused:
+      if (std::ranges::count(request.refusals, ledger) == 0) request.refusals.push_back(ledger);
+      return;
+    case Said::What::approved: break;
+  }
+  if (std::ranges::count(request.approvals, ledger, &Approval::ledger) == 0)
+    request.approvals.push_back(std::move(said.approval));
+  if (!request.certificate) {
+    request.certificate = std::move(said.certificate);
+  } else if (request.certificate->is_erased && said.certificate->is_erased) {
+    request.certificate->ends_s = std::max(request.certificate->ends_s, said.certificate->ends_s);
+  } else if (request.certificate->is_erased) {
+    said.certificate->issued_ms = request.certificate->issued_ms;
+    request.certificate = std::move(said.certificate);
+  }
 }
 
 // By the epoch that speaks most for it, of those that the approvals name.
@@ -187,41 +198,44 @@ State Inventory::state_of(const Id& id, const Certificate& one, const IsRevoked&
   return one.ends_s <= now_s_ ? State::ended : State::valid;
 }
 
-Listing Inventory::finish(const IsRevoked& is_revoked) {
-  trust::Coverage coverage = coverage_.finish({});
-  Listing listing;
-  listing.gaps = std::move(coverage.gaps);
-  std::map<std::string, std::size_t> erased;  // by root
-  left_out_.clear();
-  while (!requests_.empty()) {
-    const auto taken = requests_.extract(requests_.begin());  // freed as the listing grows
-    const Id& id = taken.key();
-    Request& request = taken.mapped();
-    if (!request.certificate || request.certificate->ends_s < since_s_) continue;
-    const Support support = support_of(id, request, coverage);
-    if (support == Support::none) continue;
-    Certificate& one = *request.certificate;
-    for (const Approval& approval : request.approvals) {
-      one.ledgers.push_back(ledgers_[approval.ledger].node);
-      if (!approval.person.empty() && std::ranges::count(one.who, approval.person) == 0)
-        one.who.push_back(approval.person);
-    }
-    std::ranges::stable_sort(one.who, std::greater<>(), [&](const std::string& who) {
-      return std::ranges::count(request.approvals, who, &Approval::person);
-    });
-    for (const std::size_t ledger : request.refusals) {
-      if (std::ranges::count(request.approvals, ledger, &Approval::ledger) == 0)
-        one.refused_by.push_back(ledgers_[ledger].node);
-    }
-    one.is_confirmed = support == Support::threshold;
-    one.state = state_of(id, one, is_revoked);
-    // What too few approved is no gap, or one node could cause one at will.
-    if (one.is_erased && one.state == State::valid && support >= Support::possible)
-      ++erased[one.root];
-    listing.certificates.push_back(std::move(one));
+void Inventory::list(const Id& id, Request request, const trust::Coverage& coverage,
+                     const IsRevoked& is_revoked, Listing& listing) {
+  if (request.is_left_out || !request.certificate || request.certificate->ends_s < since_s_) return;
+  const Support support = support_of(id, request, coverage);
+  if (support == Support::none) return;
+  Certificate& one = *request.certificate;
+  for (const Approval& approval : request.approvals) {
+    one.ledgers.push_back(ledgers_[approval.ledger].node);
+    if (!approval.person.empty() && std::ranges::count(one.who, approval.person) == 0)
+      one.who.push_back(approval.person);
   }
-  mark_renewals(listing.certificates, now_s_);
-  for (const auto& [root, count] : erased) {
+  std::ranges::stable_sort(one.who, std::greater<>(), [&](const std::string& who) {
+    return std::ranges::count(request.approvals, who, &Approval::person);
+  });
+  for (const std::size_t ledger : request.refusals) {
+    if (std::ranges::count(request.approvals, ledger, &Approval::ledger) == 0)
+      one.refused_by.push_back(ledgers_[ledger].node);
+  }
+  one.is_confirmed = support == Support::threshold;
+  one.state = state_of(id, one, is_revoked);
+  // What too few approved is no gap, or one node could cause one at will.
+  if (one.is_erased && one.state == State::valid && support >= Support::possible)
+    ++erased_[one.root];
+  listing.certificates.add(one);
+}
+
+Result<Listing> Inventory::finish(const IsRevoked& is_revoked) {
+  trust::Coverage coverage = coverage_.finish({});
+  Listing listing{Issued(room_, now_s_), std::move(coverage.gaps)};
+  Id id{};
+  Request request;
+  QUORATE_CHECK(std::exchange(said_, {}).each([&](Said said) {
+    if (said.id != id) list(id, std::exchange(request, {}), coverage, is_revoked, listing);
+    id = said.id;
+    merge(request, std::move(said));
+  }));
+  list(id, std::move(request), coverage, is_revoked, listing);
+  for (const auto& [root, count] : erased_) {
     listing.gaps.push_back({root,
                             0,
                             {},

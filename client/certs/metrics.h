@@ -14,6 +14,7 @@ namespace quorate::certs {
 
 // Each name of a server or issuing CA has its newest certificate that has not ended and is not revoked.
 // One that is not confirmed, or has not begun, counts only where there is no other.
-std::string metrics(const Listing& listing, std::uint64_t now_s);
+// Fails with `io`.
+[[nodiscard]] Result<std::string> metrics(const Listing& listing, std::uint64_t now_s);
 
 }  // namespace quorate::certs

@@ -51,10 +51,23 @@ Status AppendFile::sync() {
   return Done{};
 }
 
+void AppendFile::begin_writing() const {
+  // Only a hint: sync() reports what goes wrong.
+  static_cast<void>(::sync_file_range(file_.number(), 0, 0, SYNC_FILE_RANGE_WRITE));
+}
+
 Result<FileReader> FileReader::open(const Path& path, std::uint64_t limit) {
   OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (file.number() < 0) return cannot("read", path);
   return FileReader(std::move(file), path, limit);
+}
+
+Status FileReader::begin_at(std::uint64_t offset) {
+  if (offset > left_) return fail(Code::io, path_.string() + " ends too early");
+  if (::lseek(file_.number(), static_cast<off_t>(offset), SEEK_SET) < 0)
+    return cannot("read", path_);
+  left_ -= offset;
+  return Done{};
 }
 
 Status FileReader::fill() {
@@ -72,13 +85,13 @@ Status FileReader::fill() {
   return Done{};
 }
 
-Result<Bytes> FileReader::read(std::size_t size) {
+Result<ByteView> FileReader::read(std::size_t size) {
   if (size > left_) return fail(Code::io, path_.string() + " ends too early");
   while (buffer_.size() - used_ < size) QUORATE_CHECK(fill());
-  const auto begin = buffer_.begin() + static_cast<std::ptrdiff_t>(used_);
+  const ByteView bytes = ByteView(buffer_).subspan(used_, size);
   used_ += size;
   left_ -= size;
-  return Bytes(begin, begin + static_cast<std::ptrdiff_t>(size));
+  return bytes;
 }
 
 Result<Bytes> FileReader::read_at(std::uint64_t offset, std::size_t size) const {
@@ -94,8 +107,8 @@ Result<Bytes> FileReader::read_at(std::uint64_t offset, std::size_t size) const 
   return bytes;
 }
 
-Result<Bytes> FileReader::read_blob(std::size_t limit) {
-  QUORATE_TRY(const Bytes length, read(4));
+Result<ByteView> FileReader::read_blob(std::size_t limit) {
+  QUORATE_TRY(const ByteView length, read(4));
   const std::size_t size = std::size_t{length[0]} << 24 | std::size_t{length[1]} << 16 |
                            std::size_t{length[2]} << 8 | std::size_t{length[3]};
   if (size > limit) {

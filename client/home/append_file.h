@@ -23,6 +23,8 @@ class AppendFile {
   [[nodiscard]] Status append(ByteView bytes);
   // On return everything appended survives a power cut.
   [[nodiscard]] Status sync();
+  // Has the disk begin with what was appended, without waiting, so that a later sync() is short.
+  void begin_writing() const;
   std::uint64_t size() const { return size_; }
 
  private:
@@ -39,11 +41,13 @@ class FileReader {
   // Reads no further than `limit`, whatever lies behind. `io`.
   [[nodiscard]] static Result<FileReader> open(const Path& path, std::uint64_t limit);
 
+  // Before the first read: passes over so many bytes. `io`.
+  [[nodiscard]] Status begin_at(std::uint64_t offset);
   std::uint64_t left() const { return left_; }
-  // `io` where the file ends before.
-  [[nodiscard]] Result<Bytes> read(std::size_t size);
+  // The next bytes, valid until the next read. `io` where the file ends before.
+  [[nodiscard]] Result<ByteView> read(std::size_t size);
   // u32 length ‖ bytes. `malformed` above the limit.
-  [[nodiscard]] Result<Bytes> read_blob(std::size_t limit);
+  [[nodiscard]] Result<ByteView> read_blob(std::size_t limit);
   // Beside read(), whose place it leaves as it is. `io` where the file ends before.
   [[nodiscard]] Result<Bytes> read_at(std::uint64_t offset, std::size_t size) const;
 

@@ -16,12 +16,15 @@ class Certificates::Selection {
             const KnownPeople& people)
       : read_(read), coverage_(coverage), witnesses_(witnesses), people_(people) {}
 
-  Entries run() && {
+  Result<Entries> run() && {
     for (const auto& [id, one] : read_.certificates_) {
       Candidate candidate{&id, &one, claims_of_members(id, one), entry_of(id, one)};
       if (!candidate.claims.empty()) all_.push_back(std::move(candidate));
     }
     for (const Candidate& candidate : all_) index(candidate);
+    QUORATE_CHECK(read_.each_brief([this](const Id& id, const Certificate& one) {
+      if (!read_.certificates_.contains(id)) see_other(id, one);
+    }));
     for (Candidate& candidate : all_) {
       if (is_living(candidate) && !candidate.one->is_roots_own) decide(candidate);
     }
@@ -59,11 +62,6 @@ class Certificates::Selection {
         claims.push_back(&claim);
     }
     return claims;
-  }
-
-  static std::string entry_of(const Id& id, const Certificate& one) {
-    if (one.is_x509) return statement::entry_value(id.root_id, id.request_id);
-    return one.serial ? serial_value(id.root_id, *one.serial) : std::string();
   }
 
   static RevocationType type_of(const Candidate& candidate) {
@@ -117,13 +115,55 @@ class Certificates::Selection {
 
   void index(const Candidate& candidate) {
     const Certificate& one = *candidate.one;
+    if (one.is_x509 && !one.key.empty() && read_.serials_.contains(candidate.value))
+      named_keys_.insert(one.key);
     if (one.is_x509) return;
     if (!candidate.value.empty()) ++uses_of_serials_[candidate.value];
     if (one.is_serial_chosen && !one.valid_before)
       out_.remarks.with_erased_serials.insert(candidate.id->root_id);
     if (one.key.empty()) return;
-    keys_[one.key].is_shared |=
-        !has_claim(candidate, Claim::Names::revoked) || has_claim(candidate, Claim::Names::other);
+    keys_[one.key].is_shared |= is_of_others(candidate);
+  }
+
+  // One that concerns nothing that is sought, and so is left.
+  void see_other(const Id& id, const Certificate& one) {
+    const Candidate candidate{&id, &one, claims_of_members(id, one), entry_of(id, one)};
+    if (candidate.claims.empty()) return;
+    if (is_living(candidate) && !one.is_roots_own) note_end(candidate);
+    note_same_key(candidate);
+    note_hidden(candidate);
+    if (one.is_x509) return;
+    if (const auto uses = uses_of_serials_.find(candidate.value); uses != uses_of_serials_.end())
+      ++uses->second;
+    if (one.is_serial_chosen && !one.valid_before)
+      out_.remarks.with_erased_serials.insert(id.root_id);
+    if (const auto key = keys_.find(one.key); key != keys_.end())
+      key->second.is_shared |= is_of_others(candidate);
+  }
+
+  static bool is_of_others(const Candidate& candidate) {
+    return !has_claim(candidate, Claim::Names::revoked) ||
+           has_claim(candidate, Claim::Names::other);
+  }
+
+  void note_end(const Candidate& candidate) {
+    std::uint64_t& last_end = out_.remarks.last_ends[candidate.id->root_id];
+    last_end = std::max(last_end, read_.until(*candidate.one) - clock_tolerance_s);
+  }
+
+  void note_same_key(const Candidate& candidate) {
+    if (candidate.one->is_x509 && named_keys_.contains(candidate.one->key) &&
+        is_living(candidate) && candidate.fate == Fate::left &&
+        !read_.serials_.contains(candidate.value)) {
+      of_same_keys_.emplace(*candidate.id, as_typed(candidate));
+    }
+  }
+
+  void note_hidden(const Candidate& candidate) {
+    // What can't have been signed is no gap, or one node could cause one at will.
+    if (!is_hidden(candidate) || !has_threshold(candidate, Unread::approved)) return;
+    auto& of_root = hidden_[read_.root_names_.at(candidate.id->root_id)];
+    of_root = {of_root.first + 1, std::max(of_root.second, candidate.claims.front()->epoch)};
   }
 
   void doubt(Candidate& candidate) {
@@ -169,8 +209,7 @@ class Certificates::Selection {
   void decide(Candidate& candidate) {
     const Certificate& one = *candidate.one;
     const bool is_for_revoked_key = read_.keys_.contains(one.key);
-    std::uint64_t& last_end = out_.remarks.last_ends[candidate.id->root_id];
-    last_end = std::max(last_end, read_.until(one) - clock_tolerance_s);
+    note_end(candidate);
     if (one.is_x509 && read_.serials_.contains(candidate.value)) return;  // it has an entry
     if (read_.requests_.contains(candidate.id->request_id) ||
         (one.is_issued && read_.takes_issued_)) {
@@ -258,7 +297,6 @@ class Certificates::Selection {
     for (const auto& [id, person] : read_.requesters_)
       remarks.about[to_hex(id)] = "requested by " + (person.empty() ? "an unknown person" : person);
     if (read_.serials_.empty()) return;
-    std::set<std::string> keys;
     for (const Candidate& candidate : all_) {
       const Certificate& one = *candidate.one;
       if (one.is_x509) {
@@ -266,17 +304,12 @@ class Certificates::Selection {
             .x509_serials[x509::derived_serial(candidate.id->root_id, candidate.id->request_id)] =
             as_typed(candidate);
       }
+      note_same_key(candidate);
       if (!read_.serials_.contains(candidate.value)) continue;
       remarks.about[candidate.value] = about(candidate);
       remarks.names_roots_own |= one.is_roots_own;
-      if (one.is_x509 && !one.key.empty()) keys.insert(one.key);
     }
-    for (const Candidate& candidate : all_) {
-      if (candidate.one->is_x509 && keys.contains(candidate.one->key) && is_living(candidate) &&
-          candidate.fate == Fate::left && !read_.serials_.contains(candidate.value)) {
-        remarks.of_same_keys.push_back(as_typed(candidate));
-      }
-    }
+    for (const auto& [id, typed] : of_same_keys_) remarks.of_same_keys.push_back(typed);
   }
 
   // Whether erased texts keep it from being judged, or from being entered.
@@ -295,14 +328,10 @@ class Certificates::Selection {
 
   void find_gaps() {
     std::set<record::Hash> found_requests;
-    std::map<std::string, std::pair<std::size_t, std::uint64_t>> hidden;  // with the last epoch
     for (const Candidate& candidate : all_) {
       if (candidate.one->valid_before && read_.requests_.contains(candidate.id->request_id))
         found_requests.insert(candidate.id->request_id);
-      // What can't have been signed is no gap, or one node could cause one at will.
-      if (!is_hidden(candidate) || !has_threshold(candidate, Unread::approved)) continue;
-      auto& of_root = hidden[read_.root_names_.at(candidate.id->root_id)];
-      of_root = {of_root.first + 1, std::max(of_root.second, candidate.claims.front()->epoch)};
+      note_hidden(candidate);
     }
     const bool needs_all_roots = !read_.people_.empty() ||
                                  found_requests.size() < read_.requests_.size() ||
@@ -315,7 +344,7 @@ class Certificates::Selection {
     for (const revocation::Gap& gap : coverage_.gaps) {
       if (needs_all_roots || roots_of_keys.contains(gap.root)) out_.found.gaps.push_back(gap);
     }
-    for (const auto& [root, of_root] : hidden) {
+    for (const auto& [root, of_root] : hidden_) {
       out_.found.gaps.push_back({root,
                                  of_root.second,
                                  {},
@@ -333,11 +362,15 @@ class Certificates::Selection {
   std::vector<Candidate> all_;
   std::map<std::string, Key> keys_;  // of SSH users' certificates
   std::map<std::string, std::size_t> uses_of_serials_;
+  std::set<std::string> named_keys_;  // of X.509 certificates that are revoked by file or serial
+  std::map<Id, std::string> of_same_keys_;
+  std::map<std::string, std::pair<std::size_t, std::uint64_t>> hidden_;  // with the last epoch
   Entries out_;
 };
 
-Certificates::Entries Certificates::entries(const Coverage& coverage, const Witnesses& witnesses,
-                                            const KnownPeople& people) const {
+Result<Certificates::Entries> Certificates::entries(const Coverage& coverage,
+                                                    const Witnesses& witnesses,
+                                                    const KnownPeople& people) const {
   return Selection(*this, coverage, witnesses, people).run();
 }
 

@@ -3,6 +3,7 @@
 #include "client/trust/certificates.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <nlohmann/json.hpp>
 
@@ -36,11 +37,6 @@ std::uint64_t end_of(const statement::Statement& asked, const statement::SshCert
   return is_longer ? asked.not_before + longest_certificate_s : fields.valid_before;
 }
 
-std::string fingerprint_in(const Bytes& blob) {
-  const auto key = ssh::PublicKey::parse(blob);
-  return key ? key->fingerprint() : std::string();
-}
-
 }  // namespace
 
 const Bytes* statement_behind(const record::Hash& request_id, const FindText& text) {
@@ -59,11 +55,17 @@ std::uint64_t longest_validity_in(const Bytes& profile_json) {
 }
 
 Certificates::Certificates(const Sought& sought, std::uint64_t now_s, const RootIds& roots,
-                           const X509Roots& x509_roots)
-    : takes_issued_(sought.takes_issued), keeps_servers_(sought.keeps_servers), now_s_(now_s) {
+                           const X509Roots& x509_roots, const spill::Room& room)
+    : takes_issued_(sought.takes_issued),
+      keeps_servers_(sought.keeps_servers),
+      now_s_(now_s),
+      x509_serials_(sought.other_serials),
+      briefs_(room) {
   for (const Revocable& one : sought.revoked) {
     if (names_one_certificate(one)) {
       serials_.insert(one.value);
+      if (const auto named = statement::certificate_in({one.type, 0, one.value}))
+        x509_serials_.insert(named->serial);
     } else if (one.type == RevocationType::person) {
       people_.insert(one.value);
     } else if (one.type == RevocationType::key) {
@@ -77,10 +79,6 @@ Certificates::Certificates(const Sought& sought, std::uint64_t now_s, const Root
     root_names_.emplace(root.id, root.name);
     x509_roots_.emplace(root.id, root.own_serial);
   }
-}
-
-void Certificates::learn_profile(const record::Hash& hash, const Bytes& json) {
-  if (!longest_.contains(hash)) longest_[hash] = longest_validity_in(json);
 }
 
 std::uint64_t Certificates::until(const Certificate& one) const {
@@ -105,7 +103,7 @@ void Certificates::learn_statement(Certificate& one, const Id& id,
     const x509::Holder* holder = holder_of(asked);
     if (holder == nullptr) return;
     one.valid_before = validity_of(asked)->valid_before;
-    one.key = fingerprint_in(holder->key);
+    one.key = ssh::PublicKey::fingerprint_of_blob(holder->key);
     one.names = printable(certified_names(asked));
     const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
     one.is_server = leaf != nullptr && has_server(leaf->usages);
@@ -119,7 +117,7 @@ void Certificates::learn_statement(Certificate& one, const Id& id,
   one.valid_before = end_of(asked, *fields);
   one.names = printable(joined(fields->principals));
   one.is_server = fields->type == ssh::CertificateType::host;
-  if (!one.is_server) one.key = fingerprint_in(fields->subject);
+  if (!one.is_server) one.key = ssh::PublicKey::fingerprint_of_blob(fields->subject);
 }
 
 Claim Certificates::claim_of(const record::Verdict& verdict, const Witness& by,
@@ -158,10 +156,124 @@ bool Certificates::is_by_revoked_key(const Claim& claim, const Bytes& statement)
   });
 }
 
+std::optional<Certificates::Certificate> Certificates::read_approval(const record::Verdict& verdict,
+                                                                     const Claim& claim,
+                                                                     const FindText& text) {
+  const Id id{verdict.root_id, verdict.request_id};
+  const statement::Kind kind{verdict.kind};
+  const Bytes* const bytes = statement_behind(id.request_id, text);
+  std::optional<statement::Statement> asked;
+  if (bytes != nullptr) {
+    if (auto parsed = statement::parse(*bytes)) asked = *std::move(parsed);
+  }
+  // No other root ever signs it.
+  if (asked && asked->root_id != id.root_id) return std::nullopt;
+  // Without the statement nothing proves that kind, and one ledger must not hide what others say.
+  if (!asked && kind == statement::Kind::x509_root) return std::nullopt;
+
+  Certificate one;
+  if (const auto x509_root = x509_roots_.find(id.root_id); x509_root != x509_roots_.end()) {
+    one.is_x509 = true;
+    one.is_long = kind == statement::Kind::x509_long;
+    one.is_roots_own = x509::derived_serial(id.root_id, id.request_id) == x509_root->second;
+  } else {
+    one.is_serial_chosen = has_chosen_serial(kind);
+    if (!has_chosen_serial(kind)) one.serial = ssh::derived_serial(id.root_id, id.request_id);
+  }
+  if (asked) learn_statement(one, id, *asked);
+  if (asked && !people_.empty()) one.statement = *bytes;
+  if (!one.valid_before) {
+    one.profiles.insert(verdict.profile);
+    const Bytes* profile = longest_.contains(verdict.profile) ? nullptr : text(verdict.profile);
+    if (profile != nullptr) longest_[verdict.profile] = longest_validity_in(*profile);
+  }
+  one.is_issued = bytes != nullptr && is_by_revoked_key(claim, *bytes);
+  return one;
+}
+
+// `seen` has one claim. What a statement has said stays.
+void Certificates::merge(Certificate& one, Certificate seen, bool claims_root) {
+  if (one.valid_before && claims_root) return;
+  one.approved = std::max(one.approved, seen.approved);
+  one.is_x509 |= seen.is_x509;
+  one.is_long |= seen.is_long;
+  one.is_roots_own |= seen.is_roots_own;
+  one.is_issued |= seen.is_issued;
+  if (!one.valid_before) {
+    one.is_serial_chosen = seen.is_serial_chosen || (one.is_serial_chosen && !seen.valid_before);
+    if (seen.serial) one.serial = seen.serial;
+    if (!seen.statement.empty()) one.statement = std::move(seen.statement);
+    one.profiles.merge(seen.profiles);
+    one.valid_before = seen.valid_before;
+    one.key = std::move(seen.key);
+    one.names = std::move(seen.names);
+    one.is_server = seen.is_server;
+    one.is_issuing_ca = seen.is_issuing_ca;
+  }
+  Claim& claim = seen.claims.front();
+  const bool is_repeated = std::ranges::any_of(one.claims, [&](const Claim& other) {
+    return other.by == claim.by && other.names == claim.names;
+  });
+  if (!is_repeated) one.claims.push_back(std::move(claim));
+}
+
+std::string Certificates::entry_of(const Id& id, const Certificate& one) {
+  if (one.is_x509) return statement::entry_value(id.root_id, id.request_id);
+  return one.serial ? serial_value(id.root_id, *one.serial) : std::string();
+}
+
+// Whether it could be entered, or be described because it was named.
+bool Certificates::is_of_concern(const Id& id, const Certificate& one) const {
+  if (requests_.contains(id.request_id)) return true;
+  if (!serials_.empty() && serials_.contains(entry_of(id, one))) return true;
+  if (one.is_x509 && !x509_serials_.empty() &&
+      x509_serials_.contains(x509::derived_serial(id.root_id, id.request_id))) {
+    return true;
+  }
+  if (until(one) <= now_s_) return false;
+  return one.is_issued || (one.is_x509 && keys_.contains(one.key)) ||
+         std::ranges::count(one.claims, Claim::Names::revoked, &Claim::names) > 0;
+}
+
+void Certificates::keep_briefly(const Id& id, Certificate seen, bool claims_root) {
+  const Claim& claim = seen.claims.front();
+  auto witness = std::ranges::find(witnesses_, claim.by);
+  if (witness == witnesses_.end()) witness = witnesses_.insert(witness, claim.by);
+  Brief brief{id,          claims_root, static_cast<std::uint32_t>(witness - witnesses_.begin()),
+              claim.epoch, claim.names, {}};
+  brief.one = std::move(seen);
+  briefs_.add(brief, id.root_id, id.request_id);
+}
+
+Status Certificates::each_brief(const TakeCertificate& take) const {
+  Id id{};
+  Certificate one;
+  QUORATE_CHECK(briefs_.each([&](Brief brief) {
+    if (brief.id != id && !one.claims.empty()) take(id, std::exchange(one, {}));
+    id = brief.id;
+    brief.one.claims.push_back({witnesses_[brief.witness], brief.epoch, brief.names});
+    merge(one, std::move(brief.one), brief.claims_root);
+  }));
+  if (!one.claims.empty()) take(id, one);
+  return Done{};
+}
+
+Result<bool> Certificates::needs_another_pass() {
+  QUORATE_CHECK(each_brief([&](const Id& id, const Certificate& one) {
+    if (!certificates_.contains(id) && !is_of_concern(id, one)) return;
+    certificates_.try_emplace(id);
+    is_second_pass_ = true;
+  }));
+  if (!is_second_pass_) return false;
+  for (auto& [id, one] : certificates_) one = {};
+  return true;
+}
+
 void Certificates::see(const record::Record& record, const Witness& by, const FindText& text) {
   const auto* verdict = std::get_if<record::Verdict>(&record.body);
   if (verdict == nullptr) return;
   const Id id{verdict->root_id, verdict->request_id};
+  if (is_second_pass_ && !certificates_.contains(id)) return;
   const bool is_of_request = requests_.contains(id.request_id);
   if (is_of_request && requesters_[id.request_id].empty())
     requesters_[id.request_id] = claim_of(*verdict, by, text).person;
@@ -179,39 +291,16 @@ void Certificates::see(const record::Record& record, const Witness& by, const Fi
       of_unknown_roots_.insert(id);
     return;
   }
-  const Bytes* const bytes = statement_behind(id.request_id, text);
-  const auto known = certificates_.find(id);
-  const bool is_learned = known != certificates_.end() && known->second.valid_before;
-  std::optional<statement::Statement> asked;
-  if (bytes != nullptr && !is_learned) {
-    if (auto parsed = statement::parse(*bytes)) asked = *std::move(parsed);
+  std::optional<Certificate> seen = read_approval(*verdict, claim, text);
+  if (!seen) return;
+  seen->approved = approved;
+  seen->claims.push_back(std::move(claim));
+  const bool claims_root = kind == statement::Kind::x509_root;
+  if (certificates_.contains(id) || is_of_concern(id, *seen)) {
+    merge(certificates_[id], *std::move(seen), claims_root);
+  } else {
+    keep_briefly(id, *std::move(seen), claims_root);
   }
-  // No other root ever signs it.
-  if (asked && asked->root_id != id.root_id) return;
-  // Without the statement nothing proves that kind, and one ledger must not hide what others say.
-  if (!asked && kind == statement::Kind::x509_root) return;
-
-  Certificate& one = certificates_[id];
-  one.approved = std::max(one.approved, approved);
-  if (const auto x509_root = x509_roots_.find(id.root_id); x509_root != x509_roots_.end()) {
-    one.is_x509 = true;
-    one.is_long |= is_long;
-    one.is_roots_own |= x509::derived_serial(id.root_id, id.request_id) == x509_root->second;
-  } else if (!is_learned) {
-    one.is_serial_chosen |= has_chosen_serial(kind);
-    if (!has_chosen_serial(kind)) one.serial = ssh::derived_serial(id.root_id, id.request_id);
-  }
-  if (asked) learn_statement(one, id, *asked);
-  if (asked && !people_.empty()) one.statement = *bytes;
-  if (!one.valid_before) {
-    one.profiles.insert(verdict->profile);
-    if (const Bytes* profile = text(verdict->profile)) learn_profile(verdict->profile, *profile);
-  }
-  if (bytes != nullptr && !one.is_issued) one.is_issued = is_by_revoked_key(claim, *bytes);
-  const bool is_repeated = std::ranges::any_of(one.claims, [&](const Claim& other) {
-    return other.by == &by && other.names == claim.names;
-  });
-  if (!is_repeated) one.claims.push_back(std::move(claim));
 }
 
 }  // namespace quorate::trust

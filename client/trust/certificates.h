@@ -8,10 +8,14 @@
 // A node can write into its ledger what it likes. It must neither hide what others say, nor have
 // another person's certificate entered, nor fill the list, nor enter what keeps nodes from making a
 // KRL of it.
+//
+// Memory holds only the certificates that concern what is sought. Of all others a few facts are
+// sorted in temporary files, since they can still share a key or a serial, or hide behind erased names.
 
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -20,6 +24,7 @@
 
 #include "client/trust/ownership.h"
 #include "client/trust/revocable_x509.h"
+#include "platform/spill/sorted.h"
 
 namespace quorate::trust {
 
@@ -40,23 +45,28 @@ struct Sought {
   std::vector<Revocable> revoked;
   bool takes_issued = false;   // also the certificates that were requested with a revoked key
   bool keeps_servers = false;  // not a person's SSH host and X.509 server certificates
+  // For Remarks::x509_serials, beside those that are revoked: what a typed serial may mean.
+  std::set<x509::Serial> other_serials = {};
 };
 
 class Certificates {
  public:
   // `roots`: those that sign SSH certificates. Nodes make no KRL of a list that names others.
   Certificates(const Sought& sought, std::uint64_t now_s, const RootIds& roots,
-               const X509Roots& x509_roots);
+               const X509Roots& x509_roots, const spill::Room& room);
 
   // What was approved need not have been signed. `by` must outlive this object.
   void see(const record::Record& record, const Witness& by, const FindText& text);
+  // After the last record. True if one ledger made a certificate of concern that another did not:
+  // then see() all records a second time. Fails with `io`.
+  [[nodiscard]] Result<bool> needs_another_pass();
 
   // Texts from ledgers are printable in here, and certificates are written as `ROOT:SERIAL`.
   struct Remarks {
     // By an entry's value: who asked for it, and for which names. It has each serial and request that
     // was named and stands in a ledger, also if it has expired.
     std::map<std::string, std::string> about = {};
-    // All X.509 certificates, if one was named: for finding what a mistyped serial means.
+    // The X.509 certificates, of any root, with a serial that is sought: what a mistyped one means.
     std::map<x509::Serial, std::string> x509_serials = {};
     std::set<statement::RootId> with_erased_serials = {};  // chosen with `ssh-keygen -z`
 
@@ -80,9 +90,9 @@ class Certificates {
     Remarks remarks = {};
   };
   // `people`: by all ledgers together. The gaps are those of `coverage` in which something that is
-  // sought could hide, and living certificates whose texts were erased.
-  Entries entries(const Coverage& coverage, const Witnesses& witnesses,
-                  const KnownPeople& people) const;
+  // sought could hide, and living certificates whose texts were erased. Fails with `io`.
+  [[nodiscard]] Result<Entries> entries(const Coverage& coverage, const Witnesses& witnesses,
+                                        const KnownPeople& people) const;
 
  private:
   class Selection;
@@ -112,8 +122,36 @@ class Certificates {
     bool is_server = false;
     bool is_issuing_ca = false;
   };
+  // What one approval says, without the long parts.
+  struct Brief {
+    Id id;
+    bool claims_root;       // the verdict's kind is `x509_root`
+    std::uint32_t witness;  // its place in `witnesses_`
+    std::uint64_t epoch;
+    Claim::Names names;
+    Certificate one;
+
+    friend auto spilled_fields(Brief& brief) {
+      Certificate& of = brief.one;
+      return std::tie(brief.id.root_id, brief.id.request_id, brief.claims_root, brief.witness,
+                      brief.epoch, brief.names, of.approved, of.profiles, of.serial,
+                      of.is_serial_chosen, of.is_x509, of.is_long, of.is_roots_own, of.is_issued,
+                      of.valid_before, of.key);
+    }
+  };
+  using TakeCertificate = std::function<void(const Id&, const Certificate&)>;
+
+  // What this approval alone says, but for its claim. None if it says nothing.
+  std::optional<Certificate> read_approval(const record::Verdict& verdict, const Claim& claim,
+                                           const FindText& text);
+  static void merge(Certificate& one, Certificate seen, bool claims_root);
+  bool is_of_concern(const Id& id, const Certificate& one) const;
+  void keep_briefly(const Id& id, Certificate seen, bool claims_root);
+  // By their ids, each with all approvals that were kept briefly.
+  [[nodiscard]] Status each_brief(const TakeCertificate& take) const;
+  // As a list has it; empty if its serial was erased.
+  static std::string entry_of(const Id& id, const Certificate& one);
   void learn_statement(Certificate& one, const Id& id, const statement::Statement& asked) const;
-  void learn_profile(const record::Hash& hash, const Bytes& json);
   Claim claim_of(const record::Verdict& verdict, const Witness& by, const FindText& text) const;
   bool is_by_revoked_key(const Claim& claim, const Bytes& statement) const;
   // When it has expired everywhere.
@@ -128,7 +166,11 @@ class Certificates {
   std::uint64_t now_s_;
   std::map<statement::RootId, std::string> root_names_;
   std::map<statement::RootId, x509::Serial> x509_roots_;  // with their own serials
-  std::map<Id, Certificate> certificates_;
+  std::set<x509::Serial> x509_serials_;
+  std::map<Id, Certificate> certificates_;  // of concern
+  spill::Sorted<Brief> briefs_;             // the other approvals
+  std::vector<const Witness*> witnesses_;
+  bool is_second_pass_ = false;
   std::map<record::Hash, std::string> requesters_;  // of `requests_`, whatever they are for
   std::set<Id> of_unknown_roots_;
   std::map<record::Hash, std::uint64_t> longest_;  // that a profile lets one last

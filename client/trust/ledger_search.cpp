@@ -2,15 +2,33 @@
 
 namespace quorate::trust {
 
-LedgerSearch::LedgerSearch(const Sought& sought, const SearchedRoots& roots, std::uint64_t now_s)
+LedgerSearch::LedgerSearch(const Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
+                           const spill::Room& room)
     : coverage_(roots.pasts, roots.node_names, now_s),
-      certificates_(sought, now_s, roots.ssh, roots.x509) {}
+      certificates_(sought, now_s, roots.ssh, roots.x509, room) {}
 
-void LedgerSearch::see(const Ledger& ledger, const record::Record& record) {
+Witness& LedgerSearch::witness_of(const Ledger& ledger) {
   auto known = witnesses_.find(ledger.identity);
   if (known == witnesses_.end())
     known = witnesses_.emplace(ledger.identity, Witness{ledger.node, ledger.identity}).first;
-  Witness& witness = known->second;
+  return known->second;
+}
+
+Result<LedgerSearch::Report> LedgerSearch::run(const ReadLedgers& read,
+                                               const revocation::Counted& counted) {
+  QUORATE_CHECK(
+      read([this](const Ledger& ledger, const record::Record& one) { see(ledger, one); }));
+  QUORATE_TRY(const bool reads_again, certificates_.needs_another_pass());
+  if (reads_again) {
+    QUORATE_CHECK(read([this](const Ledger& ledger, const record::Record& one) {
+      certificates_.see(one, witness_of(ledger), ledger.text);
+    }));
+  }
+  return finish(counted);
+}
+
+void LedgerSearch::see(const Ledger& ledger, const record::Record& record) {
+  Witness& witness = witness_of(ledger);
   coverage_.see(ledger, record);
   certificates_.see(record, witness, ledger.text);
   if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
@@ -29,7 +47,7 @@ void LedgerSearch::see(const Ledger& ledger, const record::Record& record) {
   }
 }
 
-LedgerSearch::Report LedgerSearch::finish(const revocation::Counted& counted) {
+Result<LedgerSearch::Report> LedgerSearch::finish(const revocation::Counted& counted) {
   Coverage coverage = coverage_.finish(counted);
   // The last policy of a node that has left is no longer in force.
   std::set<ed25519::Point> former;
@@ -43,8 +61,8 @@ LedgerSearch::Report LedgerSearch::finish(const revocation::Counted& counted) {
   for (const auto& [node, policy] : newest_policies_) {
     if (present.contains(node) || !former.contains(node)) people_.see_policy(policy);
   }
-  Certificates::Entries entries = certificates_.entries(coverage, witnesses_, people_);
-  return {std::move(entries), std::move(coverage.gaps), std::move(people_)};
+  QUORATE_TRY(Certificates::Entries entries, certificates_.entries(coverage, witnesses_, people_));
+  return Report{std::move(entries), std::move(coverage.gaps), std::move(people_)};
 }
 
 }  // namespace quorate::trust

@@ -1,10 +1,11 @@
 // Searches the nodes' ledgers for the certificates of those who are revoked, and says whether enough
-// ledgers were read to have found them all. It does no I/O: the caller brings the records.
+// ledgers were read to have found them all. The caller brings the records.
 //
-//   LedgerSearch search({revoked}, roots, now_s);
-//   for (each copy of a ledger)
-//     for (each record, in order) search.see(ledger, record);
-//   const revocation::Found found = search.finish(counted).found;
+//   const auto read = [&](const SeeRecord& see) -> Status {
+//     for (each copy of a ledger)
+//       for (each record, in order) see(ledger, record);
+//   };
+//   QUORATE_TRY(report, LedgerSearch({revoked}, roots, now_s, room).run(read, counted));
 //
 // ledger_coverage.h says how many ledgers it takes, ownership.h whose a certificate is, and
 // certificates.h what is entered for it.
@@ -24,27 +25,35 @@ struct SearchedRoots {
   NodeNames node_names = {};  // for members of whose ledgers there is no copy
 };
 
+// What `ledger.text` returns must live until this returns.
+using SeeRecord = std::function<void(const Ledger& ledger, const record::Record& record)>;
+// Shows all records of one ledger before those of the next, and the same ones whenever it is called.
+using ReadLedgers = std::function<Status(const SeeRecord& see)>;
+
 class LedgerSearch {
  public:
-  LedgerSearch(const Sought& sought, const SearchedRoots& roots, std::uint64_t now_s);
+  // Without a room it does no I/O, and its memory grows with the ledgers.
+  LedgerSearch(const Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
+               const spill::Room& room = {});
   LedgerSearch(const LedgerSearch&) = delete;
   LedgerSearch& operator=(const LedgerSearch&) = delete;
   LedgerSearch(LedgerSearch&&) = default;
   LedgerSearch& operator=(LedgerSearch&&) = default;
   ~LedgerSearch() = default;
 
-  // All records of one ledger come before those of the next. What `ledger.text` returns must live
-  // until this returns.
-  void see(const Ledger& ledger, const record::Record& record);
-
   struct Report : Certificates::Entries {
     std::vector<revocation::Gap> all_gaps = {};  // also of roots in which nothing is sought
     KnownPeople people = {};
   };
-  // Call it once, after the last record.
-  Report finish(const revocation::Counted& counted);
+  // Call it once. It reads the ledgers a second time only if they differ about a certificate that is
+  // sought. Fails as `read` does, and with `io`.
+  [[nodiscard]] Result<Report> run(const ReadLedgers& read, const revocation::Counted& counted);
 
  private:
+  Witness& witness_of(const Ledger& ledger);
+  void see(const Ledger& ledger, const record::Record& record);
+  [[nodiscard]] Result<Report> finish(const revocation::Counted& counted);
+
   LedgerCoverage coverage_;
   Witnesses witnesses_;
   Certificates certificates_;  // points into `witnesses_`

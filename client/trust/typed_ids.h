@@ -14,7 +14,8 @@ namespace quorate::trust {
 class TypedIds {
  public:
   // `open_roots`: those that may have certificates which are in none of these ledgers, because their
-  // keys were imported, or other quorums hold them. `report` must outlive this object.
+  // keys were imported, or other quorums hold them. `report` must outlive this object, and
+  // come from a search that sought each reading, with its `as_decimal` among the other serials.
   TypedIds(const LedgerSearch::Report& report, const SearchedRoots& roots,
            std::set<statement::RootId> open_roots);
 

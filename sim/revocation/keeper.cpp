@@ -209,14 +209,17 @@ class KeeperRun {
     for (const statement::RevocationEntry& entry : what_.entries)
       sought.revoked.push_back({entry.type, entry.value});
     const trust::SearchedRoots roots = searched_roots();
-    trust::LedgerSearch search(sought, roots, quorum_.now_s());
-    for (const auto& one : home_.ledgers) {
-      const trust::Ledger ledger{
-          quorum_.name_of(one.first), quorum_.identity(one.first), fresh.contains(one.first),
-          [&](const record::Hash& veil) { return one.second.texts.find(veil); }};
-      for (const record::Record& written : one.second.records) search.see(ledger, written);
-    }
-    revocation::Found found = search.finish(counted).found;
+    const auto read = [&](const trust::SeeRecord& see) -> Status {
+      for (const auto& one : home_.ledgers) {
+        const trust::Ledger ledger{
+            quorum_.name_of(one.first), quorum_.identity(one.first), fresh.contains(one.first),
+            [&](const record::Hash& veil) { return one.second.texts.find(veil); }};
+        for (const record::Record& written : one.second.records) see(ledger, written);
+      }
+      return Done{};
+    };
+    revocation::Found found =
+        trust::LedgerSearch(sought, roots, quorum_.now_s()).run(read, counted).value().found;
     if (has_read_all_) stage_.oracle.found_for(what_.entries, found);
     return found;
   }

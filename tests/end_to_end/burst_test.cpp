@@ -101,20 +101,22 @@ class KilledInABurst : public DevQuorum {
     const home::RosterNode& place = hand.node(name);
     const audit::Node node{name, record::origin_of(hand.roster().quorum, name), place.identity,
                            place.cosigner};
-    Ledger ledger{audit::LedgerCheck(node), {}};
+    const auto approved = std::make_shared<std::set<std::pair<layout::Hash, layout::Hash>>>();
+    const auto tell = [approved](const layout::Hash& request_id, const audit::Approved* each) {
+      if (each != nullptr) approved->emplace(request_id, each->document);
+    };
+    Ledger ledger{audit::LedgerCheck(node, tell), {}};
     audit::Pull pull(node, {});
     while (const auto ask = pull.next()) {
       const auto page = driver::decode_history(hand.ask(name, driver::history_ask(*ask)));
       if (!page) throw std::runtime_error(name + ": " + page.error().message);
-      const auto grown = pull.take(*page);
+      const auto grown = pull.take(*ask, *page);
       if (!grown) throw std::runtime_error(name + ": " + grown.error().message);
       for (const Bytes& leaf : grown->leaves) ledger.check.take(leaf);
     }
     EXPECT_FALSE(pull.finding().has_value()) << pull.finding()->what;
     ledger.check.finish(pull.held().note);
-    for (const audit::Approved& each : ledger.check.approved()) {
-      ledger.approved.emplace(each.request_id, each.document);
-    }
+    ledger.approved = *approved;
     return ledger;
   }
 

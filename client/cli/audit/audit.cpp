@@ -5,12 +5,15 @@
 #include <cstdlib>
 
 #include "client/cli/audit/format_audit.h"
+#include "client/cli/base/long_result.h"
 #include "client/cli/status/blame.h"
 #include "client/home/defaults.h"
 #include "client/operations/audit/explain.h"
 #include "client/operations/audit/find_records.h"
 #include "client/operations/signing/saved_request.h"
 #include "crypto/base/hex.h"
+#include "platform/spill/sorted.h"
+#include "platform/text/json_depth.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/release.h"
 
@@ -41,7 +44,7 @@ CommandResult<Exit> pull(const Common& common, const Console& console) {
 CommandResult<Exit> run_verify(const Common& common, const Console& console) {
   QUORATE_TRY(const Client client, Client::open(common, console));
   QUORATE_TRY(const Verification verification, verify_ledgers(client));
-  console.result(formatted(verification), json_of(verification));
+  QUORATE_CHECK(write_verification(verification, console));
   if (!verification.findings.empty()) return Exit::refused;
   if (verification.missing.empty()) return Exit::done;
   console.explain(command_error({Code::too_few_nodes, "not every node's ledger was verified"},
@@ -86,26 +89,22 @@ CommandResult<Exit> run_explain(const ExplainArguments& arguments, const Common&
 
 CommandResult<Exit> show_records(const RecordFilter& filter, const Common& common,
                                  const Console& console) {
-  struct Line {
-    std::uint64_t time_ms;
-    std::string words;
-    Json json;
-  };
-  std::vector<Line> lines;
-  const bool wants_json = console.style() == Style::json;
+  LongResult out(console);
   QUORATE_TRY(const Client client, Client::open(common, console));
+  spill::Sorted<std::string> lines(spill::Room{client.home().audit().string()});
   QUORATE_CHECK(find_records(client, filter, [&](const ReadRecord& read, const RecordNames& names) {
-    lines.push_back({read.record.time_ms, wants_json ? "" : formatted(read, names),
-                     wants_json ? json_of(read, names) : Json()});
+    lines.add(out.is_json()
+                  ? json_of(read, names).dump(-1, ' ', false, Json::error_handler_t::replace)
+                  : formatted(read, names),
+              read.record.time_ms);
   }));
-  std::ranges::stable_sort(lines, {}, &Line::time_ms);
-  std::string words;
-  Json list = Json::array();
-  for (Line& line : lines) {
-    words += line.words;
-    if (wants_json) list.push_back(std::move(line.json));
-  }
-  console.result(words.empty() ? "no such record\n" : words, {{"records", list}});
+  if (lines.empty()) out.words("no such record\n");
+  out.begin_list("records");
+  QUORATE_CHECK(lines.each([&](const std::string& line) {
+    out.words(line);
+    if (out.is_json()) out.item(Json::parse(unless_too_deep(line), nullptr, false));
+  }));
+  out.finish();
   return Exit::done;
 }
 

@@ -21,8 +21,8 @@ Json json_of(const PullReport& report);
 std::string formatted(const std::vector<ExplainedFinding>& explained);
 Json json_of(const std::vector<ExplainedFinding>& explained);
 
-std::string formatted(const Verification& verification);
-Json json_of(const Verification& verification);
+// In the console's style. Fails with `io` if a temporary file can't be read.
+[[nodiscard]] Status write_verification(const Verification& verification, const Console& console);
 
 std::string formatted(const Trace& trace);
 Json json_of(const Trace& trace);

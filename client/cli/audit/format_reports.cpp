@@ -4,6 +4,7 @@
 
 #include "client/cli/audit/format_audit.h"
 #include "client/cli/base/format_verdict.h"
+#include "client/cli/base/long_result.h"
 #include "crypto/base/hex.h"
 #include "platform/text/joined.h"
 #include "platform/text/utf8.h"
@@ -58,17 +59,124 @@ Json json_of_order(const TracedOrder& order) {
   return {{"account", acme::thumb(order.account)}, {"sightings", sightings}};
 }
 
-std::string format_disputed(const std::vector<audit::Disputed>& all) {
+Status write_disputed(const spill::Sorted<audit::Disputed>& all, LongResult& out) {
   constexpr std::size_t most_shown = 10;
-  if (all.empty()) return {};
-  std::string out = std::to_string(all.size()) +
-                    (all.size() == 1 ? " request was" : " requests were") +
-                    " approved by some nodes and, by their own word, refused by others\n";
-  for (std::size_t i = 0; i < all.size() && i < most_shown; ++i) {
-    out += "  request " + to_hex(all[i].request_id) + " for " + all[i].root + ": approved by " +
-           joined(all[i].approved_by) + "; refused by " + joined(all[i].refused_by) + "\n";
+  if (all.empty()) return Done{};
+  out.words(std::to_string(all.size()) + (all.size() == 1 ? " request was" : " requests were") +
+            " approved by some nodes and, by their own word, refused by others\n");
+  std::size_t shown = 0;
+  QUORATE_CHECK(all.each([&](const audit::Disputed& one) {
+    if (shown++ >= most_shown) return;
+    out.words("  request " + to_hex(one.request_id) + " for " + one.root + ": approved by " +
+              joined(one.approved_by) + "; refused by " + joined(one.refused_by) + "\n");
+  }));
+  if (all.size() > most_shown) out.words("  --json lists them all\n");
+  return Done{};
+}
+
+std::string format_ledgers(const Verification& verification) {
+  std::string out;
+  for (const VerifiedLedger& ledger : verification.ledgers) {
+    const audit::Counts& counts = ledger.counts;
+    out += ledger.node + ": " + std::to_string(counts.records) + " records (" +
+           std::to_string(counts.approved) + " approved, " + std::to_string(counts.refused) +
+           " refused, " + std::to_string(counts.pending) + " pending, " +
+           std::to_string(counts.refused_unrecorded) + " refused without a record), " +
+           std::to_string(counts.starts) + " starts, " + std::to_string(counts.crashes) +
+           " of them after a crash; cosigned by " + join_or(ledger.cosigned_by, "nobody") +
+           "; pulled " + statement::utc(ledger.pulled_at_s) + "\n";
   }
-  return all.size() > most_shown ? out + "  --json lists them all\n" : out;
+  for (const std::string& node : verification.missing) {
+    out += node + ": nothing was pulled, so nothing is known of it\n";
+  }
+  return out;
+}
+
+std::string format_conclusion(const Verification& verification) {
+  const audit::CrossReport& across = verification.across;
+  std::string out;
+  if (across.unknown_roots > 0) {
+    out += std::to_string(across.unknown_roots) +
+           " requests are of roots that are not pinned here: `quorate root list` pins them\n";
+  }
+  if (across.unknown_epochs > 0) {
+    out += std::to_string(across.unknown_epochs) +
+           " requests are NOT COUNTED, since the members of their epochs are not known here: "
+           "`quorate audit pull` fetches them from nodes that were members then\n";
+  }
+  const std::size_t found = verification.findings.size();
+  if (found == 0) {
+    return out + (verification.explained.empty()
+                      ? "nothing wrong was found\n"
+                      : "nothing wrong was found that is not explained\n");
+  }
+  return out + std::to_string(found) + (found == 1 ? " thing is" : " things are") +
+         " wrong: see FOUND above\nOnce you know that one is harmless: `quorate audit explain ID "
+         "--reason TEXT`\n";
+}
+
+Status write_in_words(const Verification& verification, LongResult& out) {
+  const audit::CrossReport& across = verification.across;
+  QUORATE_CHECK(verification.findings.each([&](const audit::Finding& finding) {
+    out.words(formatted(std::vector<audit::Finding>{finding}));
+  }));
+  out.words(formatted(verification.explained) + format_ledgers(verification) +
+            std::to_string(across.settled) + " requests stand in enough ledgers\n");
+  QUORATE_CHECK(across.unsettled.each([&](const audit::Unsettled& one) {
+    out.words("  request " + to_hex(one.request_id) + " for " + one.root + ": so far in " +
+              std::to_string(one.approved) + " of " + std::to_string(one.needed) + "\n");
+  }));
+  QUORATE_CHECK(write_disputed(across.refused, out));
+  out.words(format_conclusion(verification));
+  return Done{};
+}
+
+Json json_of_ledgers(const Verification& verification) {
+  Json ledgers = Json::array();
+  for (const VerifiedLedger& ledger : verification.ledgers) {
+    const audit::Counts& counts = ledger.counts;
+    ledgers.push_back({{"node", ledger.node},
+                       {"records", counts.records},
+                       {"approved", counts.approved},
+                       {"refused", counts.refused},
+                       {"pending", counts.pending},
+                       {"refused_without_record", counts.refused_unrecorded},
+                       {"starts", counts.starts},
+                       {"crashes", counts.crashes},
+                       {"cosigned_by", ledger.cosigned_by},
+                       {"pulled", ledger.pulled_at_s}});
+  }
+  return ledgers;
+}
+
+Status write_as_json(const Verification& verification, LongResult& out) {
+  const audit::CrossReport& across = verification.across;
+  out.begin_list("findings");
+  QUORATE_CHECK(verification.findings.each([&](const audit::Finding& finding) {
+    out.item(json_of(std::vector<audit::Finding>{finding}).front());
+  }));
+  out.members({{"explained", json_of(verification.explained)},
+               {"ledgers", json_of_ledgers(verification)},
+               {"missing", verification.missing},
+               {"damaged", verification.damaged},
+               {"settled", across.settled}});
+  out.begin_list("unsettled");
+  QUORATE_CHECK(across.unsettled.each([&](const audit::Unsettled& one) {
+    out.item({{"request", to_hex(one.request_id)},
+              {"root", one.root},
+              {"approved", one.approved},
+              {"needed", one.needed}});
+  }));
+  out.begin_list("refused");
+  QUORATE_CHECK(across.refused.each([&](const audit::Disputed& one) {
+    out.item({{"request", to_hex(one.request_id)},
+              {"root", one.root},
+              {"approved_by", one.approved_by},
+              {"refused_by", one.refused_by}});
+  }));
+  out.members(
+      {{"of_unknown_epochs", across.unknown_epochs}, {"of_unknown_roots", across.unknown_roots}});
+  return Done{};
 }
 
 }  // namespace
@@ -126,87 +234,12 @@ Json json_of(const std::vector<ExplainedFinding>& explained) {
   return list;
 }
 
-std::string formatted(const Verification& verification) {
-  std::string out = formatted(verification.findings) + formatted(verification.explained);
-  for (const VerifiedLedger& ledger : verification.ledgers) {
-    const audit::Counts& counts = ledger.counts;
-    out += ledger.node + ": " + std::to_string(counts.records) + " records (" +
-           std::to_string(counts.approved) + " approved, " + std::to_string(counts.refused) +
-           " refused, " + std::to_string(counts.pending) + " pending, " +
-           std::to_string(counts.refused_unrecorded) + " refused without a record), " +
-           std::to_string(counts.starts) + " starts, " + std::to_string(counts.crashes) +
-           " of them after a crash; cosigned by " + join_or(ledger.cosigned_by, "nobody") +
-           "; pulled " + statement::utc(ledger.pulled_at_s) + "\n";
-  }
-  for (const std::string& node : verification.missing) {
-    out += node + ": nothing was pulled, so nothing is known of it\n";
-  }
-  const audit::CrossReport& across = verification.across;
-  out += std::to_string(across.settled) + " requests stand in enough ledgers\n";
-  for (const audit::Unsettled& one : across.unsettled) {
-    out += "  request " + to_hex(one.request_id) + " for " + one.root + ": so far in " +
-           std::to_string(one.approved) + " of " + std::to_string(one.needed) + "\n";
-  }
-  out += format_disputed(across.refused);
-  if (across.unknown_roots > 0) {
-    out += std::to_string(across.unknown_roots) +
-           " requests are of roots that are not pinned here: `quorate root list` pins them\n";
-  }
-  if (across.unknown_epochs > 0) {
-    out += std::to_string(across.unknown_epochs) +
-           " requests are NOT COUNTED, since the members of their epochs are not known here: "
-           "`quorate audit pull` fetches them from nodes that were members then\n";
-  }
-  const std::size_t found = verification.findings.size();
-  if (found == 0) {
-    return out + (verification.explained.empty()
-                      ? "nothing wrong was found\n"
-                      : "nothing wrong was found that is not explained\n");
-  }
-  return out + std::to_string(found) + (found == 1 ? " thing is" : " things are") +
-         " wrong: see FOUND above\nOnce you know that one is harmless: `quorate audit explain ID "
-         "--reason TEXT`\n";
-}
-
-Json json_of(const Verification& verification) {
-  Json ledgers = Json::array();
-  for (const VerifiedLedger& ledger : verification.ledgers) {
-    const audit::Counts& counts = ledger.counts;
-    ledgers.push_back({{"node", ledger.node},
-                       {"records", counts.records},
-                       {"approved", counts.approved},
-                       {"refused", counts.refused},
-                       {"pending", counts.pending},
-                       {"refused_without_record", counts.refused_unrecorded},
-                       {"starts", counts.starts},
-                       {"crashes", counts.crashes},
-                       {"cosigned_by", ledger.cosigned_by},
-                       {"pulled", ledger.pulled_at_s}});
-  }
-  Json unsettled = Json::array();
-  for (const audit::Unsettled& one : verification.across.unsettled) {
-    unsettled.push_back({{"request", to_hex(one.request_id)},
-                         {"root", one.root},
-                         {"approved", one.approved},
-                         {"needed", one.needed}});
-  }
-  Json refused = Json::array();
-  for (const audit::Disputed& one : verification.across.refused) {
-    refused.push_back({{"request", to_hex(one.request_id)},
-                       {"root", one.root},
-                       {"approved_by", one.approved_by},
-                       {"refused_by", one.refused_by}});
-  }
-  return {{"findings", json_of(verification.findings)},
-          {"explained", json_of(verification.explained)},
-          {"ledgers", ledgers},
-          {"missing", verification.missing},
-          {"damaged", verification.damaged},
-          {"settled", verification.across.settled},
-          {"unsettled", unsettled},
-          {"refused", refused},
-          {"of_unknown_epochs", verification.across.unknown_epochs},
-          {"of_unknown_roots", verification.across.unknown_roots}};
+Status write_verification(const Verification& verification, const Console& console) {
+  LongResult out(console);
+  QUORATE_CHECK(out.is_json() ? write_as_json(verification, out)
+                              : write_in_words(verification, out));
+  out.finish();
+  return Done{};
 }
 
 std::string formatted(const Trace& trace) {

@@ -61,6 +61,8 @@ void Console::result(std::string_view words, const Json& json) const {
   }
 }
 
+void Console::part_of_result(std::string_view text) const { write(stdout, text); }
+
 void Console::line(const Json& json) const {
   write_line(stdout, json.dump(-1, ' ', true, Json::error_handler_t::replace));
 }
@@ -124,11 +126,15 @@ CommandResult<Done> Console::confirm(const Question& question) const {
       "to confirm, type `yes` in full");
 }
 
-void Console::failed(const CommandError& problem, const Json& beside) const {
+Json Console::explain_failure(const CommandError& problem) const {
   const CommandError shown = with_cause(problem);
   write_error(shown);
+  return json_of(shown);
+}
+
+void Console::failed(const CommandError& problem, const Json& beside) const {
   Json json = beside;
-  json.update(json_of(shown));
+  json.update(explain_failure(problem));
   if (style_ == Style::json) write_line(stdout, text_of(json));
 }
 

@@ -35,6 +35,8 @@ class Console final : public Observer {
 
   // Writes the text or the JSON, as the style says.
   void result(std::string_view words, const Json& json) const;
+  // Writes it as it is, whatever the style: for long_result.h.
+  void part_of_result(std::string_view text) const;
   // One of many results, as JSON on a line of its own, whatever the style.
   void line(const Json& json) const;
   // Empties the terminal's screen; nothing where standard output is not one.
@@ -50,6 +52,8 @@ class Console final : public Observer {
   // explain(), and the JSON object that a failed command ends with.
   // `beside` has further members for that object.
   void failed(const CommandError& problem, const Json& beside = Json::object()) const;
+  // The same without the JSON, which it returns.
+  Json explain_failure(const CommandError& problem) const;
 
  private:
   // Clients on several threads may share one console.

@@ -20,8 +20,7 @@ struct CertsArguments {
   std::optional<Path> metrics;
 };
 
-std::string summary_of(const std::vector<certs::Certificate>& shown, const certs::Filter& filter) {
-  const std::size_t count = shown.size();
+std::string summary_of(std::uint64_t count, const certs::Filter& filter) {
   if (filter.ending_s && !filter.takes_all) {
     return count == 0 ? "nothing must be renewed in that time\n"
                       : std::to_string(count) + " must be renewed in that time\n";
@@ -30,9 +29,10 @@ std::string summary_of(const std::vector<certs::Certificate>& shown, const certs
   return std::to_string(count) + (count == 1 ? " certificate\n" : " certificates\n");
 }
 
-std::string remarks_on(const std::vector<certs::Certificate>& shown, std::size_t lapsed) {
+std::string remarks_on(const certs::Selected& selected, const certs::Filter& filter) {
   std::string out;
-  const auto unconfirmed = std::ranges::count(shown, false, &certs::Certificate::is_confirmed);
+  const std::size_t unconfirmed = selected.unconfirmed;
+  const std::size_t lapsed = filter.takes_all ? 0 : selected.lapsed;
   if (unconfirmed > 0) {
     out += "? marks " + std::to_string(unconfirmed) +
            " that fewer ledgers have than it takes to sign: never signed, or a signer's record is "
@@ -80,31 +80,26 @@ CommandResult<Exit> run_certs(const CertsArguments& arguments, const Common& com
   QUORATE_TRY(certs::Listing listing, list_certificates(client, filter));
   const std::uint64_t now = now_s();
   if (arguments.metrics) {
-    QUORATE_CHECK(home::write_file(*arguments.metrics, certs::metrics(listing, now), 0644,
-                                   home::Existing::replace));
+    QUORATE_TRY(const std::string metrics, certs::metrics(listing, now));
+    QUORATE_CHECK(home::write_file(*arguments.metrics, metrics, 0644, home::Existing::replace));
   }
   std::erase_if(listing.gaps, [&](const revocation::Gap& gap) {
     return !arguments.metrics && !filter.root.empty() && !gap.root.empty() &&
            gap.root != filter.root;
   });
-  const std::vector<certs::Certificate> shown = select(listing.certificates, filter, now);
-  const std::size_t lapsed = count_lapsed(listing.certificates, filter, now);
+  QUORATE_TRY(const certs::Selected selected, select(listing.certificates, filter, now));
   const bool is_complete = listing.gaps.empty();
-  std::string words;
-  Json json;
-  if (console.style() == Style::json) {
-    json = {{"certificates", json_of(shown)},
-            {"lapsed", lapsed},
-            {"complete", is_complete},
-            {"gaps", gaps_json(listing.gaps)}};
-  } else {
-    words = formatted(shown) + (is_complete ? summary_of(shown, filter) : "") +
-            remarks_on(shown, filter.takes_all ? 0 : lapsed);
-  }
-  if (is_complete || console.style() == Style::text) console.result(words, json);
-  if (is_complete) return Exit::done;
-  console.failed(incomplete_listing(listing.gaps), json.is_null() ? Json::object() : json);
-  return Exit::too_few;
+  LongResult out(console);
+  QUORATE_CHECK(write_certificates(selected.shown, out));
+  out.words((is_complete ? summary_of(selected.shown.size(), filter) : "") +
+            remarks_on(selected, filter));
+  out.members(
+      {{"lapsed", selected.lapsed}, {"complete", is_complete}, {"gaps", gaps_json(listing.gaps)}});
+  if (!is_complete && out.is_json())
+    out.members(console.explain_failure(incomplete_listing(listing.gaps)));
+  out.finish();
+  if (!is_complete && !out.is_json()) console.explain(incomplete_listing(listing.gaps));
+  return is_complete ? Exit::done : Exit::too_few;
 }
 
 }  // namespace

@@ -22,50 +22,54 @@ CertificateRow row_of(const certs::Certificate& one) {
           one.id()};
 }
 
-}  // namespace
-
-std::string formatted(const std::vector<certs::Certificate>& certificates) {
-  if (certificates.empty()) return "";
+Status write_table(const spill::Sorted<certs::Certificate>& certificates, LongResult& out) {
+  if (certificates.empty()) return Done{};
   constexpr std::size_t widest = 40;  // one long list of names must not widen every line
-  std::vector<CertificateRow> rows{{"ENDS (UTC)", "STATE", "KIND", "WHO", "NAMES", "ROOT:SERIAL"}};
-  for (const certs::Certificate& one : certificates) rows.push_back(row_of(one));
+  const CertificateRow headings{"ENDS (UTC)", "STATE", "KIND", "WHO", "NAMES", "ROOT:SERIAL"};
   std::array<std::size_t, 5> widths{};
-  for (const CertificateRow& row : rows) {
+  const auto measure = [&](const CertificateRow& row) {
     for (std::size_t i = 0; i < widths.size(); ++i) {
       if (row[i].size() <= widest) widths[i] = std::max(widths[i], row[i].size());
     }
-  }
-  std::string out;
-  for (const CertificateRow& row : rows) {
-    for (std::size_t i = 0; i < widths.size(); ++i) out += padded(row[i], widths[i]) + "  ";
-    out += row.back() + "\n";
-  }
-  return out;
+  };
+  const auto write_row = [&](const CertificateRow& row) {
+    for (std::size_t i = 0; i < widths.size(); ++i) out.words(padded(row[i], widths[i]) + "  ");
+    out.words(row.back() + "\n");
+  };
+  measure(headings);
+  QUORATE_CHECK(certificates.each([&](const certs::Certificate& one) { measure(row_of(one)); }));
+  write_row(headings);
+  return certificates.each([&](const certs::Certificate& one) { write_row(row_of(one)); });
 }
 
-Json json_of(const std::vector<certs::Certificate>& certificates) {
+Json json_of_certificate(const certs::Certificate& one) {
   const auto or_null = [](const std::string& text) { return text.empty() ? Json() : Json(text); };
-  Json list = Json::array();
-  for (const certs::Certificate& one : certificates) {
-    list.push_back({{"id", one.id()},
-                    {"root", one.root},
-                    {"serial", or_null(one.serial)},
-                    {"kind", name(one.kind)},
-                    {"state", name(one.state)},
-                    {"who", one.who.empty() ? Json() : Json(one.who.front())},
-                    {"who_by_ledgers", one.who},
-                    {"names", one.names},
-                    {"key", or_null(one.key)},
-                    {"issued", one.issued_s},
-                    {"begins", one.is_erased ? Json() : Json(one.begins_s)},
-                    {"ends", one.is_erased ? Json() : Json(one.ends_s)},
-                    {"replaced_by", or_null(one.replaced_by)},
-                    {"request", to_hex(one.request_id)},
-                    {"confirmed", one.is_confirmed},
-                    {"ledgers", one.ledgers},
-                    {"refused_by", one.refused_by}});
-  }
-  return list;
+  return {{"id", one.id()},
+          {"root", one.root},
+          {"serial", or_null(one.serial)},
+          {"kind", name(one.kind)},
+          {"state", name(one.state)},
+          {"who", one.who.empty() ? Json() : Json(one.who.front())},
+          {"who_by_ledgers", one.who},
+          {"names", one.names},
+          {"key", or_null(one.key)},
+          {"issued", one.issued_s},
+          {"begins", one.is_erased ? Json() : Json(one.begins_s)},
+          {"ends", one.is_erased ? Json() : Json(one.ends_s)},
+          {"replaced_by", or_null(one.replaced_by)},
+          {"request", to_hex(one.request_id)},
+          {"confirmed", one.is_confirmed},
+          {"ledgers", one.ledgers},
+          {"refused_by", one.refused_by}};
+}
+
+}  // namespace
+
+Status write_certificates(const spill::Sorted<certs::Certificate>& certificates, LongResult& out) {
+  if (!out.is_json()) return write_table(certificates, out);
+  out.begin_list("certificates");
+  return certificates.each(
+      [&](const certs::Certificate& one) { out.item(json_of_certificate(one)); });
 }
 
 }  // namespace quorate::cli

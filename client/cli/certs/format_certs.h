@@ -3,12 +3,12 @@
 #pragma once
 
 #include "client/certs/certificate.h"
-#include "client/cli/base/console.h"
+#include "client/cli/base/long_result.h"
 
 namespace quorate::cli {
 
-// With a line of headings; empty if there are none.
-std::string formatted(const std::vector<certs::Certificate>& certificates);
-Json json_of(const std::vector<certs::Certificate>& certificates);
+// The table, with a line of headings unless it is empty; or the member `certificates`. Fails with `io`.
+[[nodiscard]] Status write_certificates(const spill::Sorted<certs::Certificate>& certificates,
+                                        LongResult& out);
 
 }  // namespace quorate::cli

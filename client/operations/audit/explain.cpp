@@ -54,13 +54,19 @@ CommandResult<std::vector<ExplainedFinding>> explain_findings(const Client& clie
   QUORATE_CHECK(check_one_line("--by", params.who));
   QUORATE_TRY(const Verification verification, verify_ledgers(client));
   FindingsByDigest all;
-  for (const audit::Finding& finding : verification.findings)
-    all.emplace(to_hex(digest_of(finding)), finding);
-  for (const ExplainedFinding& one : verification.explained)
-    all.emplace(to_hex(digest_of(one.finding)), one.finding);
-  std::set<std::string> digests;
+  std::vector<std::string> ids;
+  std::set<std::string> beginnings;
   for (const std::string& typed : params.ids) {
     QUORATE_TRY(const std::string id, read_finding_id(typed));
+    beginnings.insert(ids.emplace_back(id).substr(0, audit::finding_id_digits));
+  }
+  const auto keep_if_named = [&](const audit::Finding& finding) {
+    if (beginnings.contains(id_of(finding))) all.emplace(to_hex(digest_of(finding)), finding);
+  };
+  QUORATE_CHECK(verification.findings.each(keep_if_named));
+  for (const ExplainedFinding& one : verification.explained) keep_if_named(one.finding);
+  std::set<std::string> digests;
+  for (const std::string& id : ids) {
     QUORATE_TRY(std::string digest, digest_named(all, id));
     digests.insert(std::move(digest));
   }

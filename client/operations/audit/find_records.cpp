@@ -5,6 +5,7 @@
 #include "client/driver/holdings.h"
 #include "client/operations/base/validity.h"
 #include "crypto/base/hex.h"
+#include "platform/spill/sorted.h"
 #include "platform/text/whole_number.h"
 #include "proto/statement/release.h"
 
@@ -83,18 +84,24 @@ bool fits(const record::Record& record, const Wanted& wanted, const audit::Texts
 CommandResult<record::Hash> whole_request_id(const Client& client, const std::string& start) {
   if (const auto id = from_hex_exactly<32>(start)) return *id;
   QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client));
-  std::set<record::Hash> found;
+  spill::Sorted<record::Hash> found(spill::Room{client.home().audit().string()});
   for (const audit::Replica& replica : replicas) {
     QUORATE_CHECK(read_records(replica, [&](const ReadRecord& read) {
       const auto* verdict = std::get_if<record::Verdict>(&read.record.body);
       if (verdict != nullptr && to_hex(verdict->request_id).starts_with(start))
-        found.insert(verdict->request_id);
+        found.add(verdict->request_id, verdict->request_id);
     }));
   }
-  if (found.size() == 1) return *found.begin();
-  return usage(std::to_string(found.size()) +
-                   " requests in the pulled ledgers have an id that begins like this",
-               "run `quorate audit pull`; `quorate audit export` shows the full ids");
+  std::uint64_t count = 0;
+  record::Hash last = {};
+  QUORATE_CHECK(found.each([&](const record::Hash& id) {
+    if (count == 0 || id != last) ++count;
+    last = id;
+  }));
+  if (count == 1) return last;
+  return usage(
+      std::to_string(count) + " requests in the pulled ledgers have an id that begins like this",
+      "run `quorate audit pull`; `quorate audit export` shows the full ids");
 }
 
 // No node has to be trusted, because the id is the statement's hash.
@@ -118,7 +125,7 @@ CommandResult<Done> find_records(const Client& client, const RecordFilter& filte
       client.observer().warn("nothing was pulled of " + replica.node() +
                              ": `quorate audit pull` fetches its records");
     }
-    QUORATE_TRY(audit::Texts texts, audit::Texts::open(replica));
+    QUORATE_TRY(audit::Texts texts, audit::Texts::open(replica, replica.room()));
     QUORATE_CHECK(read_records(replica, texts, [&](const ReadRecord& read) {
       if (fits(read.record, wanted, texts)) take(read, {texts, roots});
     }));

@@ -44,6 +44,7 @@ enum class PullTime {
 
 // Fetches the new records of each ledger, and has the nodes cosign each other's checkpoints.
 // Findings are stored beside the copies. The copy of a former node of the same name is set aside.
+// It goes on where an earlier pull broke off, and waits for one that is under way in this home.
 [[nodiscard]] CommandResult<PullReport> pull_ledgers(Client& client,
                                                      PullTime time = PullTime::unlimited);
 // The same, with a warning that begins with `prefix` for each node that could not be pulled.

@@ -1,12 +1,19 @@
-// Pulling: all ledgers at once, page by page, then every node's checkpoint to every other.
+// Pulling: all ledgers at once, several pages of each in flight, then every node's checkpoint to every other.
+
+#include <fcntl.h>
+#include <sys/file.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
+#include <deque>
+#include <thread>
 
 #include "client/audit/cosigning.h"
 #include "client/audit/pull.h"
 #include "client/driver/answer.h"
 #include "client/driver/round.h"
+#include "client/driver/timer.h"
 #include "client/home/seen_ledgers.h"
 #include "client/operations/audit/ledger_copies.h"
 #include "client/operations/audit/ledgers.h"
@@ -26,7 +33,30 @@ struct Puller {
   audit::Pull pull;
   std::uint64_t began_s;
   PulledNode report;
+  // For its next answer. The time that this client works, as for a slow disk, is not the node's.
+  std::chrono::steady_clock::duration waited = {};
+
+  bool is_busy() const { return !report.problem && !pull.has_ended(); }
 };
+
+// Two pulls would write into the same files. The lock ends with the file, or with the process.
+Result<OpenFile> lock_copies(const Client& client, PullTime time) {
+  const Path folder = client.home().audit();
+  QUORATE_CHECK(home::make_folder(folder));
+  OpenFile lock(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (lock.number() < 0) return cannot("open", folder);
+  constexpr driver::Milliseconds pause(50);
+  // A file system without locks does without.
+  for (driver::Milliseconds waited(0);
+       ::flock(lock.number(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK; waited += pause) {
+    if (time == PullTime::limited && waited >= client.options().timeout())
+      return fail(Code::busy, "another command is pulling into " + folder.string());
+    if (waited == std::chrono::seconds(2))
+      client.observer().note("waiting for another command that pulls into " + folder.string());
+    std::this_thread::sleep_for(pause);
+  }
+  return lock;
+}
 
 class Pulling {
  public:
@@ -35,8 +65,7 @@ class Pulling {
 
   CommandResult<PullReport> run(PullTime time) {
     if (time == PullTime::limited) ends_ = Clock::now() + client_.options().timeout();
-    while (ask_once()) {
-    }
+    fetch_all();
     for (Puller& puller : pullers_) QUORATE_CHECK(keep(puller));
     if (time == PullTime::unlimited) cosign_all();
     follow_roots();
@@ -60,52 +89,119 @@ class Pulling {
     return driver::ask_all(quorum_, std::move(questions), timeout, driver::Patience::first_failure);
   }
 
-  // The next page of every ledger that is not here yet. False: there is none.
-  bool ask_once() {
-    std::vector<Puller*> asked;
-    std::vector<driver::Question> questions;
+  struct Arrival {
+    Puller* puller;
+    audit::HistoryAsk ask;
+    bool is_refusal;
+    Result<audit::Page> page;
+  };
+
+  void fetch_all() {
     for (Puller& puller : pullers_) {
-      const std::optional<audit::HistoryAsk> next = puller.pull.next();
-      if (puller.report.problem || !next) continue;
-      asked.push_back(&puller);
-      questions.push_back({puller.link, driver::history_ask(*next)});
+      puller.link->listen(
+          {[this, &puller](const std::string& why) {
+             const Error lost = puller.link->problem().value_or(Error{Code::unreachable, why});
+             arrivals_.push_back({&puller, {}, false, tl::unexpected(lost)});
+           },
+           {}});
+      if (puller.link->problem()) give_up(puller, *puller.link->problem());
+      ask_more(puller);
     }
-    if (asked.empty()) return false;
-    const Answers answers = ask(std::move(questions));
-    for (std::size_t i = 0; i < asked.size(); ++i) {
-      if (const Status taken = take(*asked[i], answers[i]); !taken) {
-        asked[i]->report.problem = NodeOutcome{
-            asked[i]->node.name, std::string(name(taken.error().code)), taken.error().message};
-        asked[i]->report.is_cut_short =
-            ends_ && taken.error().code == Code::timed_out && asked[i]->pull.target_size() > 0;
-      }
+    while (std::ranges::any_of(pullers_, &Puller::is_busy)) {
+      wait_for_arrival();
+      for (; !arrivals_.empty(); arrivals_.pop_front()) take(arrivals_.front());
+      give_up_late_ones();
+      tell_and_note();
     }
-    return true;
+    for (Puller& puller : pullers_) puller.link->forget();
   }
 
-  Status take(Puller& puller, const Result<wire::v1::Answer>& answer) {
-    if (!answer) return tl::unexpected<Error>(answer.error());
-    if (answer->has_refused() && puller.pull.is_refused()) return Done{};
-    QUORATE_TRY(const audit::Page page, driver::decode_history(*answer));
-    QUORATE_TRY(const audit::NewLeaves grown, puller.pull.take(page));
-    tell(puller);
+  void ask_more(Puller& puller) {
+    if (!puller.is_busy()) return puller.link->forget();
+    while (const std::optional<audit::HistoryAsk> next = puller.pull.next()) {
+      puller.link->ask(
+          driver::history_ask(*next),
+          [this, &puller, asked = *next](const wire::v1::Answer& answer) {
+            arrivals_.push_back(
+                {&puller, asked, answer.has_refused(), driver::decode_history(answer)});
+          },
+          free_lane(*puller.link));
+    }
+  }
+
+  static std::size_t free_lane(const driver::Link& link) {
+    std::size_t lane = 0;
+    while (link.is_awaited(lane)) ++lane;
+    return lane;
+  }
+
+  void wait_for_arrival() {
+    const Clock::time_point began = Clock::now();
+    const Clock::duration timeout = client_.options().timeout();
+    Clock::duration left = ends_ ? *ends_ - began : timeout;
+    for (const Puller& puller : pullers_) {
+      if (puller.is_busy()) left = std::min(left, timeout - puller.waited);
+    }
+    bool is_over = false;
+    driver::Timer timer(quorum_.loop());
+    timer.after(std::chrono::ceil<driver::Milliseconds>(left), [&] { is_over = true; });
+    quorum_.run_until([&] { return is_over || !arrivals_.empty(); });
+    for (Puller& puller : pullers_) puller.waited += Clock::now() - began;
+  }
+
+  void take(Arrival& arrival) {
+    Puller& puller = *arrival.puller;
+    if (!puller.is_busy()) return;
+    puller.waited = {};
+    if (const Status taken = take_page(puller, arrival); !taken) give_up(puller, taken.error());
+    ask_more(puller);
+  }
+
+  Status take_page(Puller& puller, Arrival& arrival) {
+    if (arrival.is_refusal && puller.pull.is_refused()) return Done{};
+    QUORATE_TRY(audit::Page page, std::move(arrival.page));
+    QUORATE_TRY(const audit::NewLeaves grown, puller.pull.take(arrival.ask, std::move(page)));
+    ask_more(puller);  // the node works while this is written
     return puller.replica.append(grown);
   }
 
-  // About once a second.
-  void tell(const Puller& puller) {
-    const auto now = Clock::now();
-    if (now - told_ < std::chrono::seconds(1)) return;
-    told_ = now;
-    client_.observer().progress("pulling " + puller.node.name + ": " +
-                                std::to_string(puller.pull.reached()) + " of " +
-                                std::to_string(puller.pull.target_size()) + " records");
+  void give_up(Puller& puller, const Error& why) {
+    puller.report.problem = NodeOutcome{puller.node.name, std::string(name(why.code)), why.message};
+    puller.report.is_cut_short =
+        ends_ && why.code == Code::timed_out && puller.pull.target_size() > 0;
+    puller.link->forget();
+  }
+
+  void give_up_late_ones() {
+    const bool is_over = ends_ && Clock::now() >= *ends_;
+    for (Puller& puller : pullers_) {
+      if (puller.is_busy() && (is_over || puller.waited >= client_.options().timeout()))
+        give_up(puller, {Code::timed_out, "it did not answer in time"});
+    }
+  }
+
+  // About once a second, which is also what a kill costs.
+  void tell_and_note() {
+    if (Clock::now() - told_ < std::chrono::seconds(1)) return;
+    for (Puller& puller : pullers_) {
+      if (!puller.is_busy() || puller.pull.target_size() == 0) continue;
+      client_.observer().progress("pulling " + puller.node.name + ": " +
+                                  std::to_string(puller.pull.reached()) + " of " +
+                                  std::to_string(puller.pull.target_size()) + " records");
+      if (const Status noted = puller.replica.note_progress(); !noted)
+        give_up(puller, noted.error());
+    }
+    told_ = Clock::now();
   }
 
   Status keep(Puller& puller) {
-    if (puller.report.problem) return Done{};
+    if (puller.report.problem) {
+      (void)puller.replica.note_progress();  // without it the next pull only takes longer
+      return Done{};
+    }
     const std::uint64_t before = puller.replica.mark().held.frontier.size();
     if (puller.pull.finding()) {
+      (void)puller.replica.drop_progress();  // nothing reads what it would leave
       audit::Finding finding = *puller.pull.finding();
       if (const Status shown = show_difference(puller, finding); !shown) {
         finding.what += " (" + shown.error().message + ")";
@@ -276,25 +372,36 @@ class Pulling {
   PullReport report_;
   std::optional<Clock::time_point> ends_;
   Clock::time_point told_ = Clock::now();
+  std::deque<Arrival> arrivals_;
 };
 
 }  // namespace
 
 CommandResult<PullReport> pull_ledgers(Client& client, PullTime time) {
+  QUORATE_TRY(const OpenFile lock, lock_copies(client, time));
   QUORATE_CHECK(set_former_copies_aside(client));
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(std::vector<audit::Replica> replicas, open_replicas(client));
   std::vector<Puller> pullers;
   for (audit::Replica& replica : replicas) {
     const home::RosterNode* const node = client.roster().find(replica.node());
     audit::Node who = audit_node(client.roster(), *node);
-    audit::Pull pull(who, replica.mark().held);
+    std::optional<audit::Frontier> unproven = replica.resume();
+    if (unproven) {
+      client.observer().note("going on with " + who.name + " behind record " +
+                             std::to_string(unproven->size()) + ", where a pull broke off");
+    }
+    audit::Pull pull(who, replica.mark().held, std::move(unproven));
     PulledNode report{who.name};
     report.is_retired = node->is_retired;
-    driver::Link* link = quorum->find(node->identity);
-    if (link == nullptr) link = &quorum->add(*node);  // the roster has learned of it meanwhile
-    pullers.push_back(Puller{link, std::move(who), std::move(replica), std::move(pull), now_s(),
+    pullers.push_back(Puller{nullptr, std::move(who), std::move(replica), std::move(pull), now_s(),
                              std::move(report)});
+  }
+  // Only now, since a handshake would not outlast the reading of a long rest.
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  for (Puller& puller : pullers) {
+    puller.link = quorum->find(puller.node.identity);
+    if (puller.link == nullptr)  // the roster has learned of it meanwhile
+      puller.link = &quorum->add(*client.roster().find(puller.node.name));
   }
   return Pulling(client, *quorum, std::move(pullers)).run(time);
 }

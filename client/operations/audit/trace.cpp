@@ -79,16 +79,25 @@ CommandResult<ArtifactHistory> look_up(const Client& client,
   QUORATE_TRY(history.requests, requests_of(replicas, traced));
   if (history.requests.empty()) return history;
   for (const audit::Replica& replica : replicas) {
-    QUORATE_TRY(audit::Texts texts, audit::Texts::open(replica));
-    QUORATE_CHECK(read_records(replica, texts, [&](const ReadRecord& read) {
+    std::vector<ReadRecord> found;
+    std::set<Hash> wanted;
+    QUORATE_CHECK(read_records(replica, [&](const ReadRecord& read) {
       const auto* verdict = std::get_if<record::Verdict>(&read.record.body);
       if (verdict == nullptr || !history.requests.contains(verdict->request_id)) return;
-      history.decided.push_back({read, persons_of(*verdict, texts), reason_of(*verdict, texts)});
-      if (const Status added = add_order(client, traced, *verdict, texts, history.order); !added) {
+      found.push_back(read);
+      wanted.insert({verdict->request_id, verdict->reason});
+      for (const record::SeenEvidence& one : verdict->evidence)
+        wanted.insert({one.data, one.person});
+    }));
+    QUORATE_TRY(const audit::Texts texts, audit::Texts::pick(replica, wanted));
+    for (const ReadRecord& read : found) {
+      const auto& verdict = std::get<record::Verdict>(read.record.body);
+      history.decided.push_back({read, persons_of(verdict, texts), reason_of(verdict, texts)});
+      if (const Status added = add_order(client, traced, verdict, texts, history.order); !added) {
         client.observer().warn("WARNING: the ACME evidence in the ledger of " + read.node +
                                " does not hold: " + printable(added.error().message));
       }
-    }));
+    }
   }
   std::ranges::stable_sort(history.decided, {},
                            [](const TracedVerdict& one) { return one.read.record.time_ms; });

@@ -15,7 +15,8 @@ namespace {
 
 class Verifying {
  public:
-  explicit Verifying(const Client& client) : client_(client) {}
+  explicit Verifying(const Client& client)
+      : client_(client), decisions_(spill::Room{client.home().audit().string()}) {}
 
   CommandResult<Verification> run() {
     QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client_));
@@ -34,47 +35,66 @@ class Verifying {
     for (const home::RosterNode& node : client_.roster().nodes) {
       if (node.is_retired) retired.insert(node.identity);
     }
-    out_.across = audit::cross_check(witnesses_, roots, retired);
-    for (const audit::Replica& replica : replicas) {
-      // Without it the finding stands all the same.
-      if (const Status added = audit::add_receipts(replica, out_.across.findings); !added) continue;
-    }
-    add(std::move(out_.across.findings));
-    set_explained_apart();
+    QUORATE_TRY(out_.across, audit::cross_check(witnesses_, decisions_, roots, retired));
+    if (no_room_) return tl::unexpected(*no_room_);
+    witnesses_.clear();
+    QUORATE_CHECK(list_findings(replicas));
     return std::move(out_);
   }
 
  private:
-  void set_explained_apart() {
+  Status list_findings(const std::vector<audit::Replica>& replicas) {
+    const spill::Sorted<audit::Finding> across = std::exchange(out_.across.findings, {});
+    std::vector<audit::Receipts> receipts(replicas.begin(), replicas.end());
+    QUORATE_CHECK(across.each([&](const audit::Finding& finding) {
+      for (audit::Receipts& of_one : receipts) of_one.want(finding);
+    }));
+    for (audit::Receipts& of_one : receipts)
+      (void)of_one.read();  // the findings stand without them
+    out_.findings = spill::Sorted<audit::Finding>(decisions_.room().quarter());
     const audit::Explanations explanations(client_.home().audit());
-    for (audit::Finding& finding : std::exchange(out_.findings, {})) {
-      Result<std::optional<audit::Explanation>> found = explanations.find(finding);
-      if (!found) client_.observer().warn(found.error().message);
-      if (found && *found) {
-        out_.explained.push_back({std::move(finding), **std::move(found)});
-      } else {
-        out_.findings.push_back(std::move(finding));
-      }
+    for (audit::Finding& finding : of_single_ledgers_) list(std::move(finding), explanations);
+    QUORATE_CHECK(across.each([&](audit::Finding finding) {
+      for (const audit::Receipts& of_one : receipts) of_one.add_to(finding);
+      list(std::move(finding), explanations);
+    }));
+    return out_.findings.status();
+  }
+
+  void list(audit::Finding finding, const audit::Explanations& explanations) {
+    Result<std::optional<audit::Explanation>> found = explanations.find(finding);
+    if (!found) client_.observer().warn(found.error().message);
+    if (found && *found) {
+      out_.explained.push_back({std::move(finding), **std::move(found)});
+    } else {
+      out_.findings.add(finding);
     }
   }
 
   // Most audits need no text, so the file is opened at the first call. What can't be read counts as
-  // erased, which never hides a finding.
-  static std::function<const Bytes*(const record::Hash&)> texts_on_demand(
-      const audit::Replica& replica) {
-    return [&replica, texts = std::make_shared<std::optional<Result<audit::Texts>>>()](
+  // erased, which never hides a finding. But a full disk must not make one.
+  std::function<const Bytes*(const record::Hash&)> texts_on_demand(const audit::Replica& replica) {
+    return [this, &replica, texts = std::make_shared<std::optional<Result<audit::Texts>>>()](
                const record::Hash& veil) -> const Bytes* {
-      if (!*texts) texts->emplace(audit::Texts::open(replica));
-      return (*texts)->has_value() ? (*texts)->value().find(veil) : nullptr;
+      if (!*texts) {
+        texts->emplace(audit::Texts::open(replica, replica.room()));
+        if (!(*texts)->has_value() && !audit::Texts::is_damaged(replica))
+          no_room_ = (*texts)->error();
+      }
+      if (!(*texts)->has_value()) return nullptr;
+      (void)(*texts)->value().release();
+      return (*texts)->value().find(veil);
     };
   }
 
   CommandResult<Done> verify(const audit::Replica& replica) {
     const home::RosterNode& node = *client_.roster().find(replica.node());
-    audit::LedgerCheck check(audit_node(client_.roster(), node));
+    const std::uint32_t number = ledgers_++;
+    audit::LedgerCheck check(audit_node(client_.roster(), node), decisions_.of_ledger(number));
     VerifiedLedger verified{replica.node(), replica.mark().pulled_at_s, {}, {}};
     QUORATE_CHECK(expect_what_others_saw(replica, check, verified));
     const Status read = take_all(replica, check);
+    QUORATE_CHECK(decisions_.status());
     check.finish(replica.mark().held.note);
     verified.counts = check.counts();
     QUORATE_TRY(std::vector<audit::Finding> earlier, replica.contradictions());
@@ -84,8 +104,8 @@ class Verifying {
       return Done{};
     }
     add(check.take_findings());
-    witnesses_.push_back({check.node(), replica.mark().pulled_at_s, check.approved(),
-                          check.shared(), check.latest_ms(), check.declined(),
+    witnesses_.push_back({check.node(), number, replica.mark().pulled_at_s, check.recent(),
+                          check.shared(), check.latest_ms(), check.people(),
                           texts_on_demand(replica)});
     out_.ledgers.push_back(std::move(verified));
     return Done{};
@@ -111,6 +131,7 @@ class Verifying {
       if (!leaf) return Done{};
       check.take(*leaf);
       if (index % 65'536 == 0) {
+        QUORATE_CHECK(decisions_.status());
         client_.observer().progress("verifying " + replica.node() + ": " + std::to_string(index) +
                                     " of " + std::to_string(size) + " records");
       }
@@ -118,12 +139,12 @@ class Verifying {
   }
 
   void add(std::vector<audit::Finding> findings) {
-    for (audit::Finding& finding : findings) out_.findings.push_back(std::move(finding));
+    for (audit::Finding& finding : findings) of_single_ledgers_.push_back(std::move(finding));
   }
 
   void find(audit::Kind kind, const std::string& node, std::string what,
             std::vector<audit::Proof> proofs) {
-    out_.findings.push_back({kind, {node}, std::move(what), {}, std::move(proofs)});
+    of_single_ledgers_.push_back({kind, {node}, std::move(what), {}, std::move(proofs)});
   }
 
   // Checkpoints of this ledger that other nodes cosigned, and the last one that `status` saw.
@@ -171,7 +192,11 @@ class Verifying {
 
   const Client& client_;
   Verification out_;
+  audit::Decisions decisions_;
+  std::uint32_t ledgers_ = 0;
   std::vector<audit::Witness> witnesses_;
+  std::vector<audit::Finding> of_single_ledgers_;  // a few of each kind
+  std::optional<Error> no_room_;
 };
 
 }  // namespace

@@ -23,14 +23,15 @@ struct ExplainedFinding {
 
 struct Verification {
   std::vector<VerifiedLedger> ledgers;
-  std::vector<std::string> missing;      // nodes that were never pulled
-  std::vector<std::string> damaged;      // nodes whose copies are left out of the comparison
-  std::vector<audit::Finding> findings;  // without those that were explained
-  audit::CrossReport across;
+  std::vector<std::string> missing;        // nodes that were never pulled
+  std::vector<std::string> damaged;        // nodes whose copies are left out of the comparison
+  spill::Sorted<audit::Finding> findings;  // without those that were explained
+  audit::CrossReport across;               // its findings are among those
   std::vector<ExplainedFinding> explained = {};
 };
 
 // Checks each copy by itself, then all against each other. What is wrong is a finding, not an error.
+// Fails with `io` where the copies' disk has no room for temporary files.
 [[nodiscard]] CommandResult<Verification> verify_ledgers(const Client& client);
 
 }  // namespace quorate::operations

@@ -78,9 +78,9 @@ CommandResult<certs::Listing> list_certificates(Client& client, const certs::Fil
   const PullReport pulled = ledgers.pull(PullTime::unlimited);
   QUORATE_TRY(const trust::SearchedRoots searched, ledgers.searched_roots(pulled));
   const std::uint64_t now = now_s();
-  certs::Inventory inventory(searched, now, earliest_end_s(filter, now));
+  certs::Inventory inventory(searched, now, earliest_end_s(filter, now), ledgers.room());
   QUORATE_CHECK(
-      ledgers.read_copies(pulled, [&](const trust::Ledger& ledger, const record::Record& record) {
+      ledgers.copies(pulled)([&](const trust::Ledger& ledger, const record::Record& record) {
         inventory.see(ledger, record);
       }));
 
@@ -90,12 +90,12 @@ CommandResult<certs::Listing> list_certificates(Client& client, const certs::Fil
   lists->nodes().pass_over_silent(connected);
   QUORATE_CHECK(lists->exchange().fetch());
   const revocation::KnownLists& known = lists->lists();
-  certs::Listing listing =
-      inventory.finish([&](statement::RevocationType type, const std::string& value) {
-        return std::ranges::any_of(known.roots(), [&](const auto& list_root) {
-          return known.entries(list_root.first).find(type, value).until > now;
-        });
-      });
+  QUORATE_TRY(certs::Listing listing,
+              inventory.finish([&](statement::RevocationType type, const std::string& value) {
+                return std::ranges::any_of(known.roots(), [&](const auto& list_root) {
+                  return known.entries(list_root.first).find(type, value).until > now;
+                });
+              }));
   find_unseen_lists(*lists, roots, listing.gaps);
   return listing;
 }

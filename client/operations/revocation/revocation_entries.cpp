@@ -202,10 +202,11 @@ CommandResult<std::vector<std::string>> with_whole_serials(Client& client, const
     if (auto one = trust::read_loose_serial(words[i], x509_roots)) loose[i] = *std::move(one);
   }
   if (loose.empty() || wanted.skips_ledgers) return words;
-  // With any certificate sought, the search reports the serials of all.
+  // With any certificate sought, the search also reads those that have ended long ago.
   const statement::RevokedCertificate any{x509_roots.front().id, loose.begin()->second.serial};
   trust::Sought sought;
   sought.revoked.push_back({RevocationType::person, statement::entry_value(any)});
+  for (const auto& [place, one] : loose) sought.other_serials.insert(one.serial);
   LedgerLookUp ledgers(client, std::move(sought), roots, x509_roots);
   for (const PullTime time : {PullTime::limited, PullTime::unlimited}) {
     QUORATE_TRY(const InLedgers read, ledgers.search(time, {}));
@@ -302,6 +303,7 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
     QUORATE_TRY(const std::uint64_t until, parse_until(wanted, target.reading, now));
     named.entries.push_back({what.type, until, what.value});
     sought.revoked.push_back(what);
+    if (!target.reading.as_decimal.empty()) sought.other_serials.insert(target.reading.as_decimal);
     if (!x509_roots.empty()) QUORATE_CHECK(check_what_stays(target, until, wanted, observer));
   }
   if (wanted.skips_ledgers) {

@@ -1,6 +1,7 @@
 #include "client/operations/revocation/revoked_in_ledgers.h"
 
 #include <algorithm>
+#include <memory>
 
 #include "client/operations/audit/ledger_copies.h"
 
@@ -58,36 +59,46 @@ CommandResult<trust::SearchedRoots> LedgerLookUp::searched_roots(const PullRepor
   return roots;
 }
 
-CommandResult<Done> LedgerLookUp::read_copies(const PullReport& pulled, const SeeRecord& see) {
-  const LedgerCopies copies = all_ledger_copies(client_);
-  for (const std::string& line : copies.damaged) warn_once(line);
-  for (const LedgerCopy& copy : copies.intact) {
-    const std::string& name = copy.replica.node();
-    Result<audit::Texts> texts = audit::Texts::open(copy.replica);
-    if (!texts) {
-      warn_once("the copy of the ledger of " + name + " is damaged: " + texts.error().message);
-      continue;
+trust::ReadLedgers LedgerLookUp::copies(const PullReport& pulled) {
+  const auto all = std::make_shared<LedgerCopies>(all_ledger_copies(client_));
+  for (const std::string& line : all->damaged) warn_once(line);
+  const auto were_read = std::make_shared<std::set<const LedgerCopy*>>();
+  return [this, all, were_read, nodes = pulled.nodes](const trust::SeeRecord& see) -> Status {
+    for (const LedgerCopy& copy : all->intact) {
+      const std::string& name = copy.replica.node();
+      Result<audit::Texts> texts = audit::Texts::open(copy.replica, room());
+      if (!texts) {
+        // A copy that has counted as read must not be left out of a second pass.
+        if (were_read->contains(&copy) || !audit::Texts::is_damaged(copy.replica))
+          return tl::unexpected(texts.error());
+        warn_once("the copy of the ledger of " + name + " is damaged: " + texts.error().message);
+        continue;
+      }
+      were_read->insert(&copy);
+      const bool is_fresh = std::ranges::any_of(nodes, [&](const PulledNode& node) {
+        return !copy.is_former && node.node == name && node.is_up_to_date;
+      });
+      const trust::Ledger ledger{copy.is_former ? name + " (former)" : name, copy.identity,
+                                 is_fresh,
+                                 [&](const record::Hash& hash) { return texts->find(hash); }};
+      QUORATE_CHECK(read_records(copy.replica, *texts, [&](const ReadRecord& read) {
+        see(ledger, read.record);
+        if (read.index == 0 || read.index % 262'144 != 0) return;
+        client_.observer().progress(
+            "reading " + ledger.node + ": " + std::to_string(read.index) + " of " +
+            std::to_string(copy.replica.mark().held.frontier.size()) + " records");
+      }));
     }
-    const bool is_fresh = std::ranges::any_of(pulled.nodes, [&](const PulledNode& node) {
-      return !copy.is_former && node.node == name && node.is_up_to_date;
-    });
-    const trust::Ledger ledger{copy.is_former ? name + " (former)" : name, copy.identity, is_fresh,
-                               [&](const record::Hash& hash) { return texts->find(hash); }};
-    QUORATE_CHECK(read_records(copy.replica, *texts,
-                               [&](const ReadRecord& read) { see(ledger, read.record); }));
-  }
-  return Done{};
+    return Done{};
+  };
 }
 
 CommandResult<InLedgers> LedgerLookUp::search(PullTime time, const revocation::Counted& counted) {
   const PullReport pulled = pull(time);
   QUORATE_TRY(const trust::SearchedRoots roots, searched_roots(pulled));
-  trust::LedgerSearch searching(sought_, roots, now_s());
-  QUORATE_CHECK(read_copies(pulled, [&](const trust::Ledger& ledger, const record::Record& record) {
-    searching.see(ledger, record);
-  }));
-  return InLedgers{searching.finish(counted),
-                   std::ranges::any_of(pulled.nodes, &PulledNode::is_cut_short)};
+  trust::LedgerSearch searching(sought_, roots, now_s(), room());
+  QUORATE_TRY(trust::LedgerSearch::Report report, searching.run(copies(pulled), counted));
+  return InLedgers{std::move(report), std::ranges::any_of(pulled.nodes, &PulledNode::is_cut_short)};
 }
 
 void LedgerLookUp::warn_of_each(const std::vector<std::string>& things, const std::string& before,

@@ -15,8 +15,6 @@ struct InLedgers : trust::LedgerSearch::Report {
   bool is_cut_short = false;  // a node had more to give when the time was over
 };
 
-using SeeRecord = std::function<void(const trust::Ledger&, const record::Record&)>;
-
 // A revocation looks twice, and this gives each warning once.
 class LedgerLookUp {
  public:
@@ -31,7 +29,9 @@ class LedgerLookUp {
   // The steps of search(), for other searches of the same ledgers.
   PullReport pull(PullTime time);
   [[nodiscard]] CommandResult<trust::SearchedRoots> searched_roots(const PullReport& pulled) const;
-  [[nodiscard]] CommandResult<Done> read_copies(const PullReport& pulled, const SeeRecord& see);
+  // Of the copies that are intact now. It must not outlive this object.
+  trust::ReadLedgers copies(const PullReport& pulled);
+  spill::Room room() const { return {client_.home().audit().string()}; }
 
   // What a person should know of the certificates that are entered or left.
   void warn_of(const trust::Certificates::Remarks& remarks);

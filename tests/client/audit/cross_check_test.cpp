@@ -6,6 +6,8 @@
 #include "proto/request/request.h"
 #include "proto/ssh/sshsig.h"
 #include "tests/client/audit/ledger.h"
+#include "tests/support/spilled.h"
+#include "tests/support/temporary_folder.h"
 
 namespace quorate::audit {
 namespace {
@@ -20,21 +22,50 @@ using testing::noon_ms;
 constexpr std::uint64_t hour_ms = 3'600'000;
 const Hash request = hash_of(20);
 
+struct Compared {
+  std::vector<Finding> findings;
+  std::vector<Unsettled> unsettled;
+  std::vector<Disputed> refused;
+  std::uint64_t settled;
+  std::uint64_t unknown_roots;
+  std::uint64_t unknown_epochs;
+};
+
 class CrossCheckTest : public ::testing::Test {
  protected:
-  CrossReport run() const {
+  Compared run_in(const spill::Room& room) const {
+    Decisions decisions(room);
     std::vector<Witness> witnesses;
+    std::uint32_t number = 0;
     for (const Ledger* ledger : {&alpha, &bravo, &charlie}) {
+      const LedgerCheck check = testing::checked(ledger->node(), ledger->leaves, ledger->note(),
+                                                 decisions.of_ledger(++number));
       if (!is_pulled(*ledger)) continue;
-      const LedgerCheck check = testing::checked(ledger->node(), ledger->leaves, ledger->note());
-      witnesses.push_back({check.node(), pulled_at_s, check.approved(), check.shared(),
-                           check.latest_ms(), check.declined(), [this](const Hash& veil) {
+      witnesses.push_back({check.node(), number, pulled_at_s, check.recent(), check.shared(),
+                           check.latest_ms(), check.people(), [this](const Hash& veil) {
                              return texts.contains(veil) ? &texts.at(veil) : nullptr;
                            }});
     }
     std::vector<ceremony::EpochRecord> records = later;
     records.push_back(record);
-    return cross_check(witnesses, records, retired);
+    const CrossReport report = cross_check(witnesses, decisions, records, retired).value();
+    return {testing::all_of(report.findings),
+            testing::all_of(report.unsettled),
+            testing::all_of(report.refused),
+            report.settled,
+            report.unknown_roots,
+            report.unknown_epochs};
+  }
+  // Every test is also one of temporary files.
+  Compared run() const {
+    const testing::TemporaryFolder folder;
+    const Compared spilled = run_in({folder.path().string(), 1});
+    Compared report = run_in({});
+    EXPECT_EQ(spilled.findings, report.findings);
+    EXPECT_EQ(spilled.unsettled.size(), report.unsettled.size());
+    EXPECT_EQ(spilled.refused.size(), report.refused.size());
+    EXPECT_EQ(spilled.settled, report.settled);
+    return report;
   }
   void reshare(std::uint64_t epoch, const std::vector<const Ledger*>& members) {
     later.push_back(testing::root_of(members));
@@ -84,7 +115,7 @@ class CrossCheckTest : public ::testing::Test {
   std::set<ed25519::Point> retired;
 };
 
-std::vector<Kind> kinds(const CrossReport& report) {
+std::vector<Kind> kinds(const Compared& report) {
   std::vector<Kind> out;
   for (const Finding& finding : report.findings) out.push_back(finding.kind);
   return out;
@@ -93,7 +124,7 @@ std::vector<Kind> kinds(const CrossReport& report) {
 TEST_F(CrossCheckTest, IsContentWithWhatAThresholdWroteDown) {
   alpha.approve(request, root(), noon_ms);
   charlie.approve(request, root(), noon_ms + 50);
-  const CrossReport report = run();
+  const Compared report = run();
   EXPECT_THAT(report.findings, IsEmpty());
   EXPECT_EQ(report.settled, 1u);
 }
@@ -101,7 +132,7 @@ TEST_F(CrossCheckTest, IsContentWithWhatAThresholdWroteDown) {
 TEST_F(CrossCheckTest, FindsWhatTooFewWroteDown) {
   alpha.approve(request, root(), noon_ms);
   alpha.approve(request, root(), noon_ms + 1);  // twice in one ledger is still one ledger
-  const CrossReport report = run();
+  const Compared report = run();
   ASSERT_THAT(kinds(report), ElementsAre(Kind::too_few_ledgers));
   EXPECT_THAT(report.findings[0].nodes, ElementsAre("alpha"));
   EXPECT_THAT(report.findings[0].records,
@@ -112,7 +143,7 @@ TEST_F(CrossCheckTest, FindsWhatTooFewWroteDown) {
 TEST_F(CrossCheckTest, WhatTheOthersRefusedIsNoFinding) {
   alpha.approve(request, root(), noon_ms);
   refuse(bravo);
-  CrossReport report = run();
+  Compared report = run();
   ASSERT_THAT(kinds(report), ElementsAre(Kind::too_few_ledgers)) << "charlie may have signed";
   EXPECT_THAT(report.findings[0].what,
               HasSubstr("bravo refused it; there is no record of it at charlie"));
@@ -153,7 +184,7 @@ TEST_F(CrossCheckTest, AKeyThatNoNodeListsExcusesNoSilence) {
 TEST_F(CrossCheckTest, WaitsForLedgersThatWerePulledBefore) {
   alpha.approve(request, root(), noon_ms);
   pulled_at_s = noon_ms / 1000 + 60;
-  CrossReport report = run();
+  Compared report = run();
   EXPECT_THAT(report.findings, IsEmpty());
   ASSERT_EQ(report.unsettled.size(), 1u);
   EXPECT_EQ(report.unsettled[0].approved, 1u);
@@ -183,14 +214,26 @@ TEST_F(CrossCheckTest, FindsOneRequestWithTwoDocuments) {
   record::Verdict other = testing::an_approval(request, root());
   other.document[0] ^= 1;
   charlie.add(other, noon_ms);
-  const CrossReport report = run();
+  const Compared report = run();
   ASSERT_THAT(kinds(report), ElementsAre(Kind::two_documents));
   EXPECT_THAT(report.findings[0].nodes, ElementsAre("alpha", "bravo", "charlie"));
 }
 
+TEST_F(CrossCheckTest, NoNumberOfRepeatsHidesASecondDocumentOrFillsTheMemory) {
+  alpha.approve(request, root(), noon_ms);
+  alpha.leaves.resize(1100, alpha.leaves.back());
+  record::Verdict other = testing::an_approval(request, root());
+  other.document[0] ^= 1;
+  alpha.add(other, noon_ms);
+  const Compared report = run_in({});
+  ASSERT_THAT(kinds(report), ElementsAre(Kind::two_documents));
+  EXPECT_EQ(report.findings[0].records.size(), 1001u);
+  EXPECT_EQ(report.findings[0].records.back().index, 1100u);
+}
+
 TEST_F(CrossCheckTest, SaysWhichRootsItCanNotJudge) {
   alpha.approve(request, hash_of(77), noon_ms);
-  const CrossReport report = run();
+  const Compared report = run();
   EXPECT_THAT(report.findings, IsEmpty());
   EXPECT_EQ(report.unknown_roots, 1u);
 }
@@ -200,7 +243,7 @@ TEST_F(CrossCheckTest, FindsClocksThatAreApart) {
     alpha.approve(hash_of(20 + i), root(), noon_ms + i * hour_ms);
     bravo.approve(hash_of(20 + i), root(), noon_ms + i * hour_ms + 121'000 + i);
   }
-  const CrossReport report = run();
+  const Compared report = run();
   ASSERT_THAT(kinds(report), ElementsAre(Kind::clocks_disagree));
   EXPECT_THAT(report.findings[0].what,
               HasSubstr("the clock of bravo is at least 121 s ahead of that of alpha"));
@@ -278,7 +321,7 @@ TEST_F(CrossCheckTest, DoesNotWaitForTheLedgerOfARetiredNode) {
   alpha.approve(request, root(), noon_ms);
   not_pulled = &charlie;
   retired.insert(charlie.node().identity);
-  const CrossReport report = run();
+  const Compared report = run();
   ASSERT_THAT(kinds(report), ElementsAre(Kind::too_few_ledgers));
   EXPECT_THAT(report.findings[0].what, HasSubstr("retired node"));
 }

@@ -78,7 +78,7 @@ audit::Page Ledger::page(const audit::HistoryAsk& ask) const {
 Pulled pull_all(const Ledger& from, audit::Held held) {
   Pulled out{audit::Pull(from.node(), std::move(held)), {}, {}};
   while (const auto ask = out.pull.next()) {
-    const Result<audit::NewLeaves> grown = out.pull.take(from.page(*ask));
+    const Result<audit::NewLeaves> grown = out.pull.take(*ask, from.page(*ask));
     if (!grown) break;
     out.leaves.insert(out.leaves.end(), grown->leaves.begin(), grown->leaves.end());
     out.texts.insert(out.texts.end(), grown->texts.begin(), grown->texts.end());
@@ -87,8 +87,8 @@ Pulled pull_all(const Ledger& from, audit::Held held) {
 }
 
 audit::LedgerCheck checked(const audit::Node& node, const std::vector<Bytes>& leaves,
-                           const std::string& note) {
-  audit::LedgerCheck check(node);
+                           const std::string& note, audit::TellDecision tell) {
+  audit::LedgerCheck check(node, std::move(tell));
   for (const Bytes& leaf : leaves) check.take(leaf);
   check.finish(note);
   return check;

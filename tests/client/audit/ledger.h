@@ -60,7 +60,7 @@ Pulled pull_all(const Ledger& from, audit::Held held);
 
 // As LedgerCheck sees these leaves under this note.
 audit::LedgerCheck checked(const audit::Node& node, const std::vector<Bytes>& leaves,
-                           const std::string& note);
+                           const std::string& note, audit::TellDecision tell = {});
 
 // A 2-of-3 root with these ledgers' nodes as members.
 ceremony::EpochRecord root_of(const std::vector<const Ledger*>& members);

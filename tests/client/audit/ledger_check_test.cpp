@@ -57,8 +57,8 @@ TEST(LedgerCheck, FindsNothingInAnHonestLedgerAndCountsWhatItHolds) {
   EXPECT_EQ(check.counts().refused_unrecorded, 5u);
   EXPECT_EQ(check.counts().starts, 2u);
   EXPECT_EQ(check.counts().crashes, 0u);
-  ASSERT_EQ(check.approved().size(), 2u);
-  EXPECT_EQ(check.approved()[0].request_id, hash_of(20));
+  ASSERT_EQ(check.recent().size(), 2u);
+  EXPECT_EQ(check.recent()[0].request_id, hash_of(20));
   EXPECT_EQ(check.shared().size(), 3u);  // hello, deal, confirm
 }
 

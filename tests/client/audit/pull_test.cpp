@@ -21,8 +21,74 @@ Ledger ledger_of(std::size_t records) {
   return ledger;
 }
 
+Result<NewLeaves> answer_next(Pull& pull, const Ledger& ledger) {
+  const HistoryAsk ask = pull.next().value();
+  return pull.take(ask, ledger.page(ask));
+}
+
+Frontier frontier_of(const Ledger& ledger) {
+  Frontier frontier;
+  for (const Hash& hash : ledger.hashes()) frontier.add(hash);
+  return frontier;
+}
+
+TEST(Pull, HasSeveralAsksInFlightAndTakesShortAnswersInAnyOrder) {
+  const Ledger ledger = ledger_of(3 * leaves_per_ask);
+  const std::string note = ledger.note();
+  Pull pull(ledger.node(), {});
+  std::vector<HistoryAsk> flying;
+  std::vector<Bytes> leaves;
+  std::size_t most = 0;
+  for (std::uint64_t turn = 0; !pull.has_ended(); ++turn) {
+    while (const auto ask = pull.next()) flying.push_back(*ask);
+    ASSERT_FALSE(flying.empty());
+    most = std::max(most, flying.size());
+    const HistoryAsk ask = flying.back();
+    flying.pop_back();
+    Page page{{}, note, {}, {}};
+    for (std::uint64_t i = 0; i < std::min(ask.count, 60 - turn * 13 % 60); ++i)
+      page.leaves.push_back(ledger.leaves.at(ask.from + i));
+    const NewLeaves grown = pull.take(ask, page).value();
+    leaves.insert(leaves.end(), grown.leaves.begin(), grown.leaves.end());
+  }
+  EXPECT_EQ(leaves, ledger.leaves);
+  EXPECT_EQ(pull.held().note, note);
+  EXPECT_GT(most, 1u);
+  EXPECT_LE(most, asks_at_once);
+}
+
+TEST(Pull, ThatGoesOnBehindOtherLeavesBeginsAgainAndAccusesNobody) {
+  const Ledger ledger = ledger_of(9);
+  const Held held = pull_all(ledger_of(3), {}).pull.held();
+  for (const std::size_t unproven : {6U, 9U, 12U}) {
+    Ledger other = ledger_of(unproven);
+    other.leaves[4][20] ^= 1;
+    Pull pull(ledger.node(), held, frontier_of(other));
+    EXPECT_TRUE(answer_next(pull, ledger)->begins_again) << unproven;
+    EXPECT_EQ(answer_next(pull, ledger)->leaves.size(), 6u);
+    EXPECT_FALSE(pull.finding());
+    EXPECT_EQ(pull.held().note, ledger.note());
+  }
+}
+
+TEST(Pull, ThatHasBegunAgainAccusesANodeWhoseLeavesStillMissTheRoot) {
+  Ledger ledger = ledger_of(9);
+  const std::string note = ledger.note();
+  ledger.leaves[7][20] ^= 1;
+  Pull pull(ledger.node(), {}, frontier_of(ledger_of(5)));
+  std::vector<std::uint64_t> asked_from;
+  while (const auto ask = pull.next()) {
+    asked_from.push_back(ask->from);
+    Page page = ledger.page(*ask);
+    page.checkpoint = note;
+    ASSERT_TRUE(pull.take(*ask, page).has_value());
+  }
+  EXPECT_EQ(asked_from, (std::vector<std::uint64_t>{5, 0}));
+  EXPECT_EQ(pull.finding().value().kind, Kind::tree_differs);
+}
+
 TEST(Pull, FetchesAllOfALedgerPageByPage) {
-  Ledger ledger = ledger_of(2500);
+  Ledger ledger = ledger_of(2 * leaves_per_ask + 1);
   ledger.texts = {{{1, 2}, {'a'}}};
   const auto pulled = pull_all(ledger, {});
   EXPECT_FALSE(pulled.pull.finding());
@@ -44,13 +110,13 @@ TEST(Pull, FetchesOnlyWhatGrew) {
 }
 
 TEST(Pull, LeavesWhatTheLedgerGrewByMeanwhileForTheNextTime) {
-  Ledger ledger = ledger_of(1500);
+  Ledger ledger = ledger_of(750);
   Pull pull(ledger.node(), {});
-  EXPECT_EQ(pull.take(ledger.page(*pull.next()))->leaves.size(), 1000u);
+  EXPECT_EQ(answer_next(pull, ledger)->leaves.size(), 500u);
   ledger.approve(hash_of(200), hash_of(3), noon_ms);
-  EXPECT_EQ(pull.take(ledger.page({1000, 1000, 0}))->leaves.size(), 500u);
+  EXPECT_EQ(pull.take(*pull.next(), ledger.page({500, 1000, 0}))->leaves.size(), 250u);
   EXPECT_FALSE(pull.next());
-  EXPECT_EQ(pull.held().frontier.size(), 1500u);
+  EXPECT_EQ(pull.held().frontier.size(), 750u);
 }
 
 TEST(Pull, FindsALedgerThatShrank) {
@@ -86,9 +152,10 @@ TEST(Pull, FindsEveryRewrittenRecord) {
 TEST(Pull, FindsRecordsThatDoNotLeadToTheRootThatWasSigned) {
   const Ledger ledger = ledger_of(7);
   Pull pull(ledger.node(), {});
-  Page page = ledger.page(*pull.next());
+  const HistoryAsk ask = pull.next().value();
+  Page page = ledger.page(ask);
   std::swap(page.leaves[2], page.leaves[3]);
-  EXPECT_TRUE(pull.take(page)->leaves.empty());
+  EXPECT_TRUE(pull.take(ask, page)->leaves.empty());
   EXPECT_EQ(pull.finding()->kind, Kind::tree_differs);
 }
 
@@ -96,9 +163,10 @@ TEST(Pull, TakesNothingForProofThatTheNodeDidNotSign) {
   const Ledger ledger = ledger_of(7);
   const Ledger other("bravo", 2);
   Pull pull(ledger.node(), {});
-  Page page = ledger.page(*pull.next());
+  const HistoryAsk ask = pull.next().value();
+  Page page = ledger.page(ask);
   page.checkpoint = other.note();
-  EXPECT_EQ(pull.take(page).error().code, Code::signature_invalid);
+  EXPECT_EQ(pull.take(ask, page).error().code, Code::signature_invalid);
   EXPECT_FALSE(pull.finding());
   EXPECT_FALSE(pull.next());
 }
@@ -106,9 +174,10 @@ TEST(Pull, TakesNothingForProofThatTheNodeDidNotSign) {
 TEST(Pull, EndsWhereANodeGivesNoRecords) {
   const Ledger ledger = ledger_of(7);
   Pull pull(ledger.node(), {});
-  Page page = ledger.page(*pull.next());
+  const HistoryAsk ask = pull.next().value();
+  Page page = ledger.page(ask);
   page.leaves.clear();
-  EXPECT_EQ(pull.take(page).error().code, Code::malformed);
+  EXPECT_EQ(pull.take(ask, page).error().code, Code::malformed);
   EXPECT_FALSE(pull.next());
 }
 
@@ -117,9 +186,10 @@ TEST(Pull, AsksARefusingNodeForItsCheckpointAlone) {
   const Held held = pull_all(ledger, {}).pull.held();
   Pull pull(ledger.node(), held);
   ASSERT_TRUE(pull.is_refused());
-  EXPECT_EQ(pull.next(), (HistoryAsk{0, 1, 0}));
+  const HistoryAsk alone{0, 1, 0};
+  EXPECT_EQ(pull.next(), alone);
   ledger.leaves.resize(3);
-  EXPECT_TRUE(pull.take(ledger.page(*pull.next())).has_value());
+  EXPECT_TRUE(pull.take(alone, ledger.page(alone)).has_value());
   EXPECT_EQ(pull.finding()->kind, Kind::shrunk);
 }
 
@@ -131,7 +201,7 @@ TEST(Pull, DoesNotCallANodeARewriterThatOnlyRefuses) {
 
   Pull pull(ledger.node(), pull_all(ledger, {}).pull.held());
   ASSERT_TRUE(pull.is_refused());
-  EXPECT_FALSE(pull.take(ledger.page(*pull.next())).has_value());
+  EXPECT_FALSE(answer_next(pull, ledger).has_value());
   EXPECT_FALSE(pull.finding());
 }
 

@@ -42,7 +42,10 @@ class ReplicaTest : public ::testing::Test {
   }
   static std::vector<Text> texts_in(const Replica& replica) {
     std::vector<Text> out;
-    EXPECT_TRUE(replica.read_texts([&](const Text& text, std::uint64_t) { out.push_back(text); })
+    EXPECT_TRUE(replica
+                    .read_texts([&](const StoredText& one) {
+                      out.push_back({one.salt, Bytes(one.text.begin(), one.text.end())});
+                    })
                     .has_value());
     return out;
   }
@@ -89,6 +92,73 @@ TEST_F(ReplicaTest, CutsOffWhatAPullLeftThatBrokeOff) {
   pull(open());
   EXPECT_EQ(leaves_of(open()), alpha.leaves);
   EXPECT_EQ(texts_in(open()).size(), 2u);
+}
+
+// Behind the checkpoint of three leaves, a pull takes one leaf and one text at a time.
+class CutPullTest : public ReplicaTest {
+ protected:
+  CutPullTest() {
+    for (std::uint8_t i = 0; i < 7; ++i) texts.push_back({{i}, Bytes(5, i)});
+  }
+  void begin() {
+    std::filesystem::remove_all(folder / "copies");
+    Ledger shorter("alpha", 1);
+    shorter.leaves.assign(alpha.leaves.begin(), alpha.leaves.begin() + 3);
+    Replica replica = copy();
+    ASSERT_TRUE(replica.append({shorter.leaves, {texts[0], texts[1], texts[2]}}).has_value());
+    ASSERT_TRUE(replica.keep(pull_all(shorter, {}).pull.held(), now_s).has_value());
+  }
+  Replica copy() const { return Replica::open(folder / "copies", "alpha").value(); }
+  // Stops after so many writes. Returns the first leaf that it asked for.
+  std::uint64_t pull_for(std::size_t writes) const {
+    Replica replica = copy();
+    std::optional<Frontier> unproven = replica.resume();
+    Pull pull(alpha.node(), replica.mark().held, std::move(unproven));
+    const std::uint64_t first = pull.reached();
+    while (const auto ask = pull.next()) {
+      Page page = alpha.page({ask->from, 1, ask->consistent_with});
+      page.texts.assign(page.leaves.size(), texts[ask->from % texts.size()]);
+      if (writes-- == 0) return first;
+      replica.append(pull.take(*ask, page).value()).value();
+      if (writes-- == 0) return first;
+      replica.note_progress().value();
+    }
+    if (writes > 0) replica.keep(pull.held(), now_s).value();
+    return first;
+  }
+  void expect_whole() const {
+    EXPECT_EQ(leaves_of(copy()), alpha.leaves);
+    EXPECT_EQ(texts_in(copy()), texts);
+    EXPECT_FALSE(std::filesystem::exists(folder / "copies/alpha.progress"));
+  }
+  void change_byte(const std::string& file, std::streamoff from_end) const {
+    std::fstream stream(folder / "copies" / file, std::ios::in | std::ios::out);
+    stream.seekp(-from_end, std::ios::end).put('?');
+  }
+
+  std::vector<Text> texts;
+};
+
+TEST_F(CutPullTest, GoesOnAfterEachWriteAndShowsNothingUnproven) {
+  for (std::size_t writes = 0; writes <= 8; ++writes) {
+    begin();
+    pull_for(writes);
+    std::ofstream(folder / "copies/alpha.leaves", std::ios::app) << "half a write";
+    EXPECT_EQ(leaves_of(copy()).size(), 3u);
+    EXPECT_EQ(texts_in(copy()).size(), 3u);
+    EXPECT_EQ(pull_for(SIZE_MAX), 3 + writes / 2);
+    expect_whole();
+  }
+}
+
+TEST_F(CutPullTest, BeginsAgainWhereTheFilesHaveChangedSince) {
+  for (const char* file : {"alpha.leaves", "alpha.texts", "alpha.progress"}) {
+    begin();
+    pull_for(4);
+    change_byte(file, 2);
+    pull_for(SIZE_MAX);
+    expect_whole();
+  }
 }
 
 TEST_F(ReplicaTest, NoticesLeavesThatAreGone) {
@@ -147,27 +217,41 @@ TEST_F(ReplicaTest, DoesNotFillTheDiskWithContradictions) {
 }
 
 TEST_F(ReplicaTest, ProvesTheRecordsOfAFinding) {
+  alpha.leaves.resize(2050, alpha.leaves.back());  // in the third block of the tree
   pull(open());
-  std::vector<Finding> findings{{Kind::two_documents, {}, "", {{"alpha", 4}, {"bravo", 1}}, {}}};
-  ASSERT_TRUE(add_receipts(open(), findings).has_value());
-  ASSERT_EQ(findings[0].proofs.size(), 2u);
+  std::vector<Finding> findings{
+      {Kind::two_documents, {}, "", {{"alpha", 4}, {"bravo", 1}, {"alpha", 2049}}, {}}};
+  const Replica replica = open();
+  Receipts receipts(replica);
+  receipts.want(findings[0]);
+  ASSERT_TRUE(receipts.read().has_value());
+  receipts.add_to(findings[0]);
+  ASSERT_EQ(findings[0].proofs.size(), 4u);
   EXPECT_EQ(findings[0].proofs[0].name, "record alpha 4");
-  const Bytes record = from_hex(findings[0].proofs[0].text).value();
-  const auto receipt = record::decode_receipt(from_hex(findings[0].proofs[1].text).value()).value();
-  EXPECT_TRUE(
-      record::check(receipt, record, alpha.node().origin, alpha.node().identity).has_value());
+  for (const std::size_t at : {0U, 2U}) {
+    const Bytes record = from_hex(findings[0].proofs[at].text).value();
+    const auto receipt =
+        record::decode_receipt(from_hex(findings[0].proofs[at + 1].text).value()).value();
+    EXPECT_TRUE(
+        record::check(receipt, record, alpha.node().origin, alpha.node().identity).has_value());
+  }
 }
 
 TEST_F(ReplicaTest, TextsAreReadFromDiskWhenTheyAreLookedUp) {
-  const Text evidence{{8}, Bytes(90'000, 'e')};
+  const Text evidence{{8}, Bytes(200'000, 'e')};
   const Text bob{{9}, {'b', 'o', 'b'}};
-  alpha.texts.insert(alpha.texts.end(), {evidence, bob});
+  alpha.texts.insert(alpha.texts.end(), {evidence, bob, bob});
+  for (int i = 0; i < 300; ++i)
+    alpha.texts.push_back({{10}, Bytes(static_cast<std::size_t>(500 + i), 't')});
   pull(open());
-  Texts texts = Texts::open(open()).value();
-  for (const Text& text : alpha.texts) {
+  Texts texts = Texts::open(open(), {folder.path().string(), 1000}).value();
+  std::vector<Text> forth_and_back = alpha.texts;
+  forth_and_back.insert(forth_and_back.end(), alpha.texts.rbegin(), alpha.texts.rend());
+  for (const Text& text : forth_and_back) {
     const Bytes* const found = texts.find(record::veil(text.salt, text.text));
     ASSERT_NE(found, nullptr);
     EXPECT_EQ(*found, text.text);
+    ASSERT_TRUE(texts.release().has_value());
   }
   EXPECT_EQ(texts.find(hash_of(1)), nullptr);
   EXPECT_TRUE(texts.release().has_value());
@@ -180,7 +264,7 @@ TEST_F(ReplicaTest, TextsAreReadFromDiskWhenTheyAreLookedUp) {
 TEST_F(ReplicaTest, TextsAreAllErasedWithoutTheirFile) {
   pull(open());
   std::filesystem::remove(open().texts_file());
-  Texts texts = Texts::open(open()).value();
+  Texts texts = Texts::open(open(), {}).value();
   EXPECT_EQ(name_behind(texts, record::veil(alpha.texts[0].salt, alpha.texts[0].text)), "erased");
   EXPECT_TRUE(texts.release().has_value());
 }

@@ -4,6 +4,8 @@
 
 #include "client/certs/metrics.h"
 #include "tests/client/trust/ledgers.h"
+#include "tests/support/spilled.h"
+#include "tests/support/temporary_folder.h"
 
 namespace quorate::certs {
 namespace {
@@ -21,7 +23,8 @@ using ::testing::SizeIs;
 class InventoryTest : public ::testing::Test {
  protected:
   Listing listing(const Filter& filter = {}) {
-    Inventory inventory(quorum.roots, today, earliest_end_s(filter, today));
+    Inventory inventory(quorum.roots, today, earliest_end_s(filter, today),
+                        {folder.path().string(), 1});
     for (const test::Node* node : {&quorum.alpha, &quorum.bravo, &quorum.charlie}) {
       if (!node->is_read) continue;
       const trust::Ledger ledger{node->name, node->identity, true, [&](const record::Hash& hash) {
@@ -35,14 +38,22 @@ class InventoryTest : public ::testing::Test {
       }
       for (const record::Record& one : node->records) inventory.see(ledger, one);
     }
-    return inventory.finish([&](statement::RevocationType, const std::string& value) {
-      return revoked.contains(value);
-    });
+    return inventory
+        .finish([&](statement::RevocationType, const std::string& value) {
+          return revoked.contains(value);
+        })
+        .value();
+  }
+  Selected selected(const Filter& filter = {}) {
+    return select(listing(filter).certificates, filter, today).value();
+  }
+  std::vector<Certificate> listed(const Filter& filter = {}) {
+    return testing::all_of(selected(filter).shown);
   }
   // `who state` of each, in their order.
   std::vector<std::string> shown(const Filter& filter = {}) {
     std::vector<std::string> out;
-    for (const Certificate& one : select(listing(filter).certificates, filter, today))
+    for (const Certificate& one : listed(filter))
       out.push_back((one.who.empty() ? "erased" : one.who[0]) + " " + std::string(name(one.state)));
     return out;
   }
@@ -55,6 +66,7 @@ class InventoryTest : public ::testing::Test {
     return {fields};
   }
 
+  testing::TemporaryFolder folder;  // all goes through temporary files
   test::Quorum quorum;
   std::set<std::string> revoked;
   const Filter ending{.ending_s = 30 * one_day};
@@ -65,7 +77,7 @@ TEST_F(InventoryTest, ListsEachCertificateOnceWithItsOwnEndAndNames) {
   quorum.sign(ask_server(today, today + one_day), {"www"});
   const Listing all = listing();
   EXPECT_THAT(all.gaps, IsEmpty());
-  const std::vector<Certificate> found = select(all.certificates, {}, today);
+  const std::vector<Certificate> found = listed();
   ASSERT_THAT(found, SizeIs(2));
   EXPECT_EQ(found[0].kind, Kind::x509_server);
   EXPECT_THAT(found[0].names, ElementsAre("www.corp.example"));
@@ -98,14 +110,15 @@ TEST_F(InventoryTest, OneNodeCannotMakeUpARenewal) {
   quorum.sign(ask_server(today - one_day, today + one_day), {"www"});
   quorum.charlie.approve(ask_server(today, today + 90 * one_day), {"www"});
   EXPECT_THAT(shown(ending), ElementsAre("www valid"));
-  EXPECT_THAT(metrics(listing(), today), HasSubstr("} " + std::to_string(today + one_day) + "\n"));
+  EXPECT_THAT(metrics(listing(), today).value(),
+              HasSubstr("} " + std::to_string(today + one_day) + "\n"));
 }
 
 TEST_F(InventoryTest, ShowsWhatTheListRevokes) {
   revoked.insert(quorum.sign(quorum.ask_ssh(), {"alice"}).value());
   revoked.insert(quorum.sign(ask_server(today, today + one_day), {"www"}).value());
   EXPECT_THAT(shown(), ElementsAre("alice revoked", "www revoked"));
-  EXPECT_THAT(metrics(listing(), today), Not(HasSubstr("www")));
+  EXPECT_THAT(metrics(listing(), today).value(), Not(HasSubstr("www")));
 }
 
 TEST_F(InventoryTest, KeepsWhatHasEndedOnlyIfItIsAskedFor) {
@@ -113,27 +126,27 @@ TEST_F(InventoryTest, KeepsWhatHasEndedOnlyIfItIsAskedFor) {
   quorum.alpha.approve(old, test::erased());
   quorum.bravo.approve(old, {"alice"});
   quorum.charlie.approve(old, test::erased());
-  EXPECT_THAT(listing().certificates, IsEmpty());
+  EXPECT_EQ(listing().certificates.size(), 0u);
   EXPECT_THAT(shown({.takes_all = true}), ElementsAre("alice ended"));
 }
 
 TEST_F(InventoryTest, CountsServersThatEndedWithoutARenewal) {
   quorum.sign(ask_server(today - 9 * one_day, today - one_day), {"www"});
-  EXPECT_EQ(count_lapsed(listing(ending).certificates, ending, today), 1u);
+  EXPECT_EQ(selected(ending).lapsed, 1u);
   quorum.sign(ask_server(today, today + one_day), {"www"});
-  EXPECT_EQ(count_lapsed(listing(ending).certificates, ending, today), 0u);
+  EXPECT_EQ(selected(ending).lapsed, 0u);
 }
 
 TEST_F(InventoryTest, KeepsAsUncertainWhatTheOthersSayTheyRefused) {
   const test::Asked asked = quorum.ask_ssh();
   quorum.alpha.approve(asked, {"bob"});
-  ASSERT_THAT(listing().certificates, SizeIs(1));
-  EXPECT_FALSE(listing().certificates[0].is_confirmed);
+  ASSERT_THAT(listed(), SizeIs(1));
+  EXPECT_FALSE(listed()[0].is_confirmed);
   for (test::Node* node : {&quorum.bravo, &quorum.charlie})
     node->approve(asked, {"bob"}).decision = record::Decision::refuse;
-  ASSERT_THAT(listing().certificates, SizeIs(1));
-  EXPECT_FALSE(listing().certificates[0].is_confirmed);
-  EXPECT_THAT(listing().certificates[0].refused_by, ElementsAre("bravo", "charlie"));
+  ASSERT_THAT(listed(), SizeIs(1));
+  EXPECT_FALSE(listed()[0].is_confirmed);
+  EXPECT_THAT(listed()[0].refused_by, ElementsAre("bravo", "charlie"));
 }
 
 TEST_F(InventoryTest, WaitingForApprovalsIsNoRefusal) {
@@ -141,15 +154,17 @@ TEST_F(InventoryTest, WaitingForApprovalsIsNoRefusal) {
   quorum.alpha.approve(asked, {"bob"});
   for (test::Node* node : {&quorum.bravo, &quorum.charlie})
     node->approve(asked, {"bob"}).decision = record::Decision::pending;
-  ASSERT_THAT(listing().certificates, SizeIs(1));
-  EXPECT_THAT(listing().certificates[0].refused_by, IsEmpty());
+  ASSERT_THAT(listed(), SizeIs(1));
+  EXPECT_THAT(listed()[0].refused_by, IsEmpty());
 }
 
 TEST_F(InventoryTest, IsIncompleteWithTooFewLedgers) {
   quorum.alpha.is_read = false;
-  EXPECT_THAT(metrics(listing(), today), HasSubstr("quorate_issued_certificates_complete 1\n"));
+  EXPECT_THAT(metrics(listing(), today).value(),
+              HasSubstr("quorate_issued_certificates_complete 1\n"));
   quorum.bravo.is_read = false;
-  EXPECT_THAT(metrics(listing(), today), HasSubstr("quorate_issued_certificates_complete 0\n"));
+  EXPECT_THAT(metrics(listing(), today).value(),
+              HasSubstr("quorate_issued_certificates_complete 0\n"));
 }
 
 TEST_F(InventoryTest, IsIncompleteWhereLivingCertificatesWereErased) {
@@ -160,7 +175,7 @@ TEST_F(InventoryTest, IsIncompleteWhereLivingCertificatesWereErased) {
 
 TEST_F(InventoryTest, ARequestersNameStaysOneLabel) {
   quorum.sign(ask_server(today, today + one_day), {"a\"} 1\nb"});
-  const std::string text = metrics(listing(), today);
+  const std::string text = metrics(listing(), today).value();
   EXPECT_THAT(text,
               HasSubstr(R"({root="tls",kind="x509-server",name="www.corp.example",who="a\"} 1)"));
   EXPECT_THAT(text, Not(HasSubstr("\nb")));

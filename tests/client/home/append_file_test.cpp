@@ -7,11 +7,6 @@
 namespace quorate::home {
 namespace {
 
-Bytes bytes(std::string_view text) {
-  const ByteView view = bytes_of(text);
-  return {view.begin(), view.end()};
-}
-
 class AppendFileTest : public ::testing::Test {
  protected:
   void append(std::uint64_t from, std::string_view text) const {
@@ -41,7 +36,7 @@ TEST_F(AppendFileTest, IsReadNoFurtherThanAsked) {
   append(0, std::string(600'000, 'a') + "tail");
   FileReader reader = FileReader::open(path, 600'002).value();
   EXPECT_EQ(reader.read(599'999)->size(), 599'999u);
-  EXPECT_EQ(reader.read(3).value(), bytes("ata"));
+  EXPECT_EQ(text_of(reader.read(3).value()), "ata");
   EXPECT_EQ(reader.left(), 0u);
   EXPECT_FALSE(reader.read(1).has_value());
   FileReader beyond = FileReader::open(path, 600'005).value();
@@ -51,7 +46,7 @@ TEST_F(AppendFileTest, IsReadNoFurtherThanAsked) {
 TEST_F(AppendFileTest, ReadsBlobsWithinTheirLimit) {
   append(0, std::string("\0\0\0\3abc\0\0\0\4", 11));
   FileReader reader = FileReader::open(path, 11).value();
-  EXPECT_EQ(reader.read_blob(3).value(), bytes("abc"));
+  EXPECT_EQ(text_of(reader.read_blob(3).value()), "abc");
   EXPECT_EQ(reader.read_blob(3).error().code, Code::malformed);
 }
 

@@ -7,6 +7,7 @@
 
 #include "client/trust/typed_ids.h"
 #include "tests/client/trust/ledgers.h"
+#include "tests/support/temporary_folder.h"
 
 namespace quorate::trust::test {
 namespace {
@@ -186,13 +187,38 @@ TEST_F(Gaps, CountOnlyWhereSomethingSoughtCouldHide) {
   EXPECT_EQ(search(key).found.gaps.size(), 2U);
 }
 
+class Passes : public ::testing::Test, protected Quorum {};
+
+TEST_F(Passes, AreTwoOnlyWhereLedgersDifferAndFindTheSameInTemporaryFiles) {
+  sign(ask_ssh(), {"alice"});
+  sign(ask_ssh(), {"bob"});
+  sign(ask_ssh(), erased());
+  EXPECT_EQ(entries().size(), 1U);
+  EXPECT_EQ(passes, 1);
+
+  const Asked contested = ask_ssh();
+  alpha.approve(contested, {"bob"});
+  bravo.approve(contested, {"alice"});
+  const revocation::Found in_memory = search(person("alice")).found;
+  EXPECT_EQ(passes, 3);
+  const quorate::testing::TemporaryFolder folder;
+  room = {folder.path().string(), 1};
+  const revocation::Found spilled = search(person("alice")).found;
+  ASSERT_EQ(spilled.certificates.size(), 1U);
+  EXPECT_EQ(spilled.certificates[0].value, in_memory.certificates.at(0).value);
+  ASSERT_EQ(spilled.in_doubt.size(), 1U);
+  EXPECT_THAT(spilled.in_doubt[0].ledgers,
+              ElementsAre(Pair("alpha", "bob"), Pair("bravo", "alice")));
+  EXPECT_EQ(spilled.gaps.size(), 1U) << "of the erased one";
+}
+
 class Typed : public ::testing::Test, protected Quorum {
  protected:
   using Verdict = TypedIds::Verdict;
   TypedIds::Checked check(const std::string& text, const std::set<statement::RootId>& open = {}) {
     const std::optional<Reading> serial = read_x509_serial(text, roots.x509, today).value();
     const Reading read = serial ? *serial : read_revocable(text, roots.ssh).value();
-    const LedgerSearch::Report report = search({{read.what}});
+    const LedgerSearch::Report report = search({{read.what}, false, false, {read.as_decimal}});
     return TypedIds(report, roots, open).check(read);
   }
 };

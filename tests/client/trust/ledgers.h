@@ -205,8 +205,11 @@ struct Quorum {
     return asked;
   }
 
-  LedgerSearch::Report search(const Sought& sought) {
-    LedgerSearch searching(sought, roots, now_s);
+  spill::Room room = {};
+  int passes = 0;  // through the ledgers
+
+  void read_ledgers(const SeeRecord& see) {
+    ++passes;
     for (const Node* node : all()) {
       if (!node->is_read) continue;
       const Ledger ledger{node->name, node->identity, node->is_fresh,
@@ -218,15 +221,20 @@ struct Quorum {
         for (const ceremony::EpochRecord& epoch : past.epochs) {
           const ceremony::Side& side = epoch.members;
           if (side.epoch < node->first_epoch || side.find(node->identity) == nullptr) continue;
-          searching.see(
-              ledger,
+          see(ledger,
               {node->identity.bytes(), node->confirmed_s * 1000,
                record::Ceremony{{}, record::CeremonyEvent::confirm, side.epoch, epoch.transcript}});
         }
       }
-      for (const record::Record& one : node->records) searching.see(ledger, one);
+      for (const record::Record& one : node->records) see(ledger, one);
     }
-    return searching.finish(counted);
+  }
+  LedgerSearch::Report search(const Sought& sought) {
+    const auto read = [this](const SeeRecord& see) -> Status {
+      read_ledgers(see);
+      return Done{};
+    };
+    return LedgerSearch(sought, roots, now_s, room).run(read, counted).value();
   }
   std::vector<RevocationEntry> entries(const Sought& sought = person("alice")) {
     return search(sought).found.certificates;

@@ -1,0 +1,18 @@
+// For tests of what platform/spill holds.
+
+#pragma once
+
+#include <vector>
+
+#include "platform/spill/sorted.h"
+
+namespace quorate::testing {
+
+template <typename Value>
+std::vector<Value> all_of(const spill::Sorted<Value>& sorted) {
+  std::vector<Value> all;
+  sorted.each([&](Value one) { all.push_back(std::move(one)); }).value();
+  return all;
+}
+
+}  // namespace quorate::testing
