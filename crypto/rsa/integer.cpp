@@ -1,6 +1,7 @@
 #include "crypto/rsa/integer.h"
 
 #include <cstdlib>
+#include <vector>
 
 #include <openssl/err.h>
 
@@ -158,6 +159,36 @@ Integer Modulus::power(const Integer& base, const SecretInteger& exponent) const
   QUORATE_INVARIANT(BN_mod_exp_mont_consttime(out.writable(), base.get(), exponent.expose(),
                                               value_.get(), scratch().get(),
                                               montgomery_.get()) == 1);
+  return out;
+}
+
+// Straus: all bases share the squarings.
+Integer Modulus::product_of_powers(std::span<const Integer> bases,
+                                   std::span<const std::uint32_t> exponents) const {
+  QUORATE_INVARIANT(bases.size() == exponents.size());
+  const auto context = scratch();
+  const auto in_montgomery_form = [&](const Integer& number) {
+    Integer out = number % value_;
+    QUORATE_INVARIANT(
+        BN_to_montgomery(out.writable(), out.get(), montgomery_.get(), context.get()) == 1);
+    return out;
+  };
+  std::vector<Integer> factors;
+  factors.reserve(bases.size());
+  for (const Integer& base : bases) factors.push_back(in_montgomery_form(base));
+  Integer out = in_montgomery_form(Integer(1));
+  const auto multiply_by = [&](const Integer& factor) {
+    QUORATE_INVARIANT(BN_mod_mul_montgomery(out.writable(), out.get(), factor.get(),
+                                            montgomery_.get(), context.get()) == 1);
+  };
+  for (int bit = 31; bit >= 0; --bit) {
+    multiply_by(out);
+    for (std::size_t i = 0; i < factors.size(); ++i) {
+      if ((exponents[i] >> bit & 1U) != 0) multiply_by(factors[i]);
+    }
+  }
+  QUORATE_INVARIANT(
+      BN_from_montgomery(out.writable(), out.get(), montgomery_.get(), context.get()) == 1);
   return out;
 }
 

@@ -93,6 +93,9 @@ class Modulus {
   Integer power(const Integer& base, const Integer& exponent) const;
   // In constant time.
   Integer power(const Integer& base, const SecretInteger& exponent) const;
+  // Of each base to the exponent at its place, in about sixteen multiplications a base.
+  Integer product_of_powers(std::span<const Integer> bases,
+                            std::span<const std::uint32_t> exponents) const;
 
  private:
   static void release(BN_MONT_CTX* montgomery);

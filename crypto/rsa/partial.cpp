@@ -34,6 +34,56 @@ Integer draw_check_prime(Entropy& entropy) {
   return Integer(static_cast<std::int64_t>(prime / 2)) * Integer(2) + Integer(1);
 }
 
+// For fewer, a further exponentiation costs more than the wider modulus of sign_partial().
+constexpr std::size_t fewest_checked_together = 3;
+
+// Odd, so that none is zero and no single sign is lost.
+std::vector<std::uint32_t> draw_weights(std::size_t count, Entropy& entropy) {
+  std::vector<std::uint32_t> weights(count);
+  for (std::uint32_t& weight : weights) {
+    ByteArray<4> drawn;
+    entropy.fill(drawn);
+    weight = std::bit_cast<std::uint32_t>(drawn) | 1U;
+  }
+  return weights;
+}
+
+// (v (prod x_j^r_j)^(2 D))^s = v_i prod y_j^r_j. The share and the modulus go into both sides, so
+// without v and v_i the equation would hold for wrong ones too.
+std::optional<std::vector<Bytes>> sign_together(const Sharing& sharing, const Share& share,
+                                                std::span<const Padded> messages,
+                                                Entropy& entropy) {
+  const Modulus modulus{Integer(sharing.modulus)};
+  const Integer exponent = twice_delta(sharing);
+  const std::vector<std::uint32_t> weights = draw_weights(messages.size(), entropy);
+  std::vector<Integer> numbers;
+  numbers.reserve(messages.size());
+  for (const Padded& message : messages) numbers.push_back(message.number());
+  // First, so that a bit of a message that flips while it waits for its turn shows too.
+  const Integer expected = modulus.power(
+      modulus.product(Integer(sharing.base),
+                      modulus.power(modulus.product_of_powers(numbers, weights), exponent)),
+      share.secret);
+
+  std::vector<Bytes> partials;
+  partials.reserve(messages.size());
+  for (const Padded& message : messages) {
+    const Integer power = modulus.power(modulus.power(message.number(), exponent), share.secret);
+    partials.push_back(power.bytes(modulus.size()));
+    if (QUORATE_SOMETIMES("fault: custody computes wrongly")) partials.back().back() ^= 1U;
+  }
+
+  // From the bytes that will leave.
+  numbers.clear();
+  for (const Bytes& partial : partials) numbers.emplace_back(ByteView(partial));
+  const Integer key(sharing.verification_keys.at(share.holder - 1U));
+  // A zero on both sides would hide every other fault.
+  if (expected == Integer() ||
+      modulus.product(key, modulus.product_of_powers(numbers, weights)) != expected)
+    return std::nullopt;
+  return partials;
+}
+
 Powers as_powers(const Partials& partials) {
   Powers powers;
   for (const auto& [holder, partial] : partials) powers.emplace(holder, Integer(partial));
@@ -64,6 +114,20 @@ std::optional<Bytes> sign_partial(const Sharing& sharing, const Share& share, co
   if ((power / modulus * modulus + Integer(partial)) % small.value() != expected)
     return std::nullopt;
   return partial;
+}
+
+std::optional<std::vector<Bytes>> sign_partials(const Sharing& sharing, const Share& share,
+                                                std::span<const Padded> messages,
+                                                Entropy& entropy) {
+  if (messages.size() >= fewest_checked_together)
+    return sign_together(sharing, share, messages, entropy);
+  std::vector<Bytes> partials;
+  for (const Padded& message : messages) {
+    std::optional<Bytes> partial = sign_partial(sharing, share, message, entropy);
+    if (!partial) return std::nullopt;
+    partials.push_back(*std::move(partial));
+  }
+  return partials;
 }
 
 Bytes partial_base(const Sharing& sharing, const Padded& message) {

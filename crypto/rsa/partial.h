@@ -4,6 +4,8 @@
 #pragma once
 
 #include <map>
+#include <span>
+#include <vector>
 
 #include "crypto/rsa/dealing.h"
 #include "crypto/rsa/padding.h"
@@ -14,6 +16,14 @@ namespace quorate::rsa {
 // two differ: the machine computed wrongly, and the result might tell bits of the share.
 [[nodiscard]] std::optional<Bytes> sign_partial(const Sharing& sharing, const Share& share,
                                                 const Padded& message, Entropy& entropy);
+
+// The partials of these messages, in their order, or none at all. Fewer than three are checked as by
+// sign_partial(). More share one check that costs a little more than one further partial, and that
+// also notices a share or a modulus which was wrong from the start. `share` is of this sharing.
+[[nodiscard]] std::optional<std::vector<Bytes>> sign_partials(const Sharing& sharing,
+                                                              const Share& share,
+                                                              std::span<const Padded> messages,
+                                                              Entropy& entropy);
 
 // x^(2 D), as long as the modulus: what a token that holds the share raises to it.
 Bytes partial_base(const Sharing& sharing, const Padded& message);

@@ -1,5 +1,5 @@
 // Threshold RSA, 2 of 3. `of_exponent` is the ratio to one BN_mod_exp_mont_consttime with an exponent as
-// long as the modulus, in turn with each iteration.
+// long as the modulus, in turn with each iteration; of `partials_N` it is that of one of the N.
 
 #include "crypto/rsa/partial.h"
 #include "crypto/rsa/proof.h"
@@ -33,7 +33,7 @@ RsaRoot& rsa_root(std::size_t bits) {
 }
 
 template <typename Work>
-void add_rsa(std::size_t bits, const std::string& name, Work work) {
+void add_rsa(std::size_t bits, const std::string& name, Work work, std::size_t results = 1) {
   add("rsa_" + std::to_string(bits) + "_" + name, shapes[0],
       [=](benchmark::State& state, const Shape&) {
         RsaRoot& root = rsa_root(bits);
@@ -46,7 +46,7 @@ void add_rsa(std::size_t bits, const std::string& name, Work work) {
           return power;
         };
         const double ours_s = measure(state, yardstick, [&](const auto&) { return work(root); });
-        state.counters["of_exponent"] = ours_s / exponents_s;
+        state.counters["of_exponent"] = ours_s / exponents_s / static_cast<double>(results);
       });
 }
 
@@ -55,6 +55,14 @@ void add_rsa(std::size_t bits, const std::string& name, Work work) {
 void register_rsa() {
   for (const std::size_t bits : {2048U, 3072U}) {
     add_rsa(bits, "partial", [](RsaRoot& root) { return root.partial(0); });
+    for (const std::size_t count : {4U, 16U, 32U}) {
+      const auto together = [count](RsaRoot& root) {
+        const std::vector<rsa::Padded> messages(count, root.message);
+        return rsa::sign_partials(root.dealt.sharing, root.dealt.shares[0], messages, root.entropy)
+            .value();
+      };
+      add_rsa(bits, "partials_" + std::to_string(count), together, count);
+    }
     // No node does this: it shows what the check against faults costs.
     add_rsa(bits, "partial_unchecked", [](RsaRoot& root) {
       return root.modulus.power(rsa::Integer(rsa::partial_base(root.dealt.sharing, root.message)),

@@ -1,5 +1,6 @@
 // quorate-under-valgrind secrets|leak      under memcheck: prints how many branches and addresses depended on a secret
 // quorate-under-valgrind portable|x86_64   under callgrind: one dump for a partial, one for an aggregation
+// quorate-under-valgrind rsa               under callgrind: one dump for an exponentiation, one for 16 RSA partials
 //
 // All randomness is marked as undefined, so memcheck follows it into polynomials, shares, nonces and partials, through our code
 // and libsodium's. What may be known of it is marked as defined again, here and nowhere else.
@@ -13,6 +14,7 @@
 #include "crypto/base/invariant.h"
 #include "crypto/ed25519/public_arithmetic.h"
 #include "crypto/frost/aggregator.h"
+#include "crypto/rsa/partial.h"
 #include "crypto/vartime/curve.h"
 #include "tests/support/dealer.h"
 
@@ -99,7 +101,31 @@ void sign_once(const DealtRoot& root, Entropy& entropy, bool is_counted) {
   if (is_counted) CALLGRIND_DUMP_STATS_AT("aggregation");
 }
 
+// The work is the same under any odd modulus, and finding primes here would take an hour.
+void count_rsa_partials() {
+  constexpr std::size_t bits = 2048;
+  SeededEntropy entropy(1);
+  Bytes odd(bits / 8);
+  entropy.fill(odd);
+  odd.front() |= 0x80U;
+  odd.back() |= 1U;
+  const rsa::Modulus modulus{rsa::Integer(odd)};
+  const rsa::Share share{
+      1, rsa::SecretInteger::draw(rsa::fresh_bounds({bits, 2, 3}).dealt_bits, entropy)};
+  const rsa::Integer base(4);
+  const rsa::Sharing sharing = rsa::fresh_sharing(
+      odd, 2, base.bytes(), std::vector<Bytes>(3, modulus.power(base, share.secret).bytes()));
+  const std::vector<rsa::Padded> messages(16, rsa::Padded::pkcs1(sharing, Bytes(600)));
+  const rsa::SecretInteger exponent = rsa::SecretInteger::draw(bits, entropy);
+  CALLGRIND_ZERO_STATS;
+  QUORATE_INVARIANT(modulus.power(messages.front().number(), exponent).bits() > 0);
+  CALLGRIND_DUMP_STATS_AT("exponentiation");
+  QUORATE_INVARIANT(rsa::sign_partials(sharing, share, messages, entropy).has_value());
+  CALLGRIND_DUMP_STATS_AT("partials");
+}
+
 void run() {
+  if (mode == "rsa") return count_rsa_partials();
   MarkedEntropy entropy;
   const DealtRoot root = deal(3, 5, entropy);
   for (int left = 8; left-- > 0;) sign_once(root, entropy, left == 0);  // the last has all tables

@@ -1,3 +1,3 @@
 quorate_test(crypto_rsa_test
-  SOURCES dealing_test.cpp hiding_test.cpp resharing_test.cpp vectors_test.cpp
+  SOURCES dealing_test.cpp hiding_test.cpp resharing_test.cpp together_test.cpp vectors_test.cpp
   LINK quorate::crypto_rsa)
