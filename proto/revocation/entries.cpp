@@ -65,11 +65,15 @@ std::vector<RevocationEntry> Entries::select(const Entries& other, const Wanted&
     if (is_wanted(ends, ends_in(other.named_, key)))
       out.push_back({key.first, ends.until, key.second});
   }
+  const Certificates none;
   for (const auto& [root_id, all] : certificates_) {
     const auto theirs = other.certificates_.find(root_id);
+    const Certificates& others = theirs == other.certificates_.end() ? none : theirs->second;
+    // Side by side: a search for each of 200,000 would take ten times as long.
+    auto next = others.begin();
     for (const auto& [serial, ends] : all) {
-      const Ends there =
-          theirs == other.certificates_.end() ? Ends{} : ends_in(theirs->second, serial);
+      while (next != others.end() && next->first != serial && next->first < serial) ++next;
+      const Ends there = next != others.end() && next->first == serial ? (next++)->second : Ends{};
       if (!is_wanted(ends, there)) continue;
       out.push_back({RevocationType::person, ends.until,
                      statement::entry_value({root_id, serial.unpacked()})});
