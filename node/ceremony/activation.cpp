@@ -9,6 +9,7 @@
 #include "node/ceremony/admission.h"
 #include "node/ceremony/ceremonies.h"
 #include "proto/ceremony/limits.h"
+#include "proto/layout/writer.h"
 
 namespace quorate::node {
 
@@ -24,12 +25,20 @@ struct Ceremonies::Certified {
   Proposal proposal;
   ceremony::Id id;
   Record claimed;  // with the transcript that the confirms name, and the base's commitments
+  Arithmetic& arithmetic;
 
   Result<Record> verify() const {
     if (const auto signed_by_all = check_confirms(claimed, certificate.confirms); !signed_by_all) {
       return tl::unexpected(signed_by_all.error().error);
     }
-    auto record = ceremony::verify(certificate, proposal);
+    std::vector<Signed> messages = certificate.hellos;
+    messages.insert(messages.end(), certificate.deals.begin(), certificate.deals.end());
+    messages.insert(messages.end(), certificate.confirms.begin(), certificate.confirms.end());
+    const Bytes counts =
+        layout::Writer().u64(certificate.hellos.size()).u64(certificate.deals.size()).bytes();
+    auto record = arithmetic.result_of(
+        proposal, {"certificate", messages, {counts}},
+        [whole = certificate, proposed = proposal] { return ceremony::verify(whole, proposed); });
     if (!record) return tl::unexpected(record.error().error);
     return *std::move(record);
   }
@@ -60,7 +69,8 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Activate& ask) {
   Record claimed = base_of(proposal);
   claimed.members = proposal.target;
   claimed.transcript = first.transcript;
-  const Certified certified{certificate, proposal, ceremony::id(proposal), std::move(claimed)};
+  const Certified certified{certificate, proposal, ceremony::id(proposal), std::move(claimed),
+                            arithmetic_};
   const bool is_member = proposal.target.find(identity_.public_key()) != nullptr;
 
   const HeldRoot* own = held(proposal.root);

@@ -19,10 +19,14 @@ Status Ceremonies::start(std::uint64_t now_ms) {
   return read_roots();
 }
 
-Answered<CeremonyAnswer> Ceremonies::answer(const ceremony::Ask& ask, std::uint64_t now_ms) {
+Answered<CeremonyAnswer> Ceremonies::answer(const ceremony::Ask& ask, std::uint64_t now_ms,
+                                            std::optional<Errand>* errand) {
   QUORATE_CHECK(update_roots(now_ms));
   QUORATE_CHECK(expire());
-  return std::visit([this](const auto& step) { return on(step); }, ask);
+  arithmetic_.begin_step(errand);
+  Reply reply = std::visit([this](const auto& step) { return on(step); }, ask);
+  arithmetic_.end_step();
+  return reply;
 }
 
 Status Ceremonies::tidy(std::uint64_t now_ms) {

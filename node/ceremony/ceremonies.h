@@ -26,6 +26,7 @@
 #include <vector>
 
 #include "crypto/ed25519/signing_key.h"
+#include "node/ceremony/arithmetic.h"
 #include "node/ceremony/consent.h"
 #include "node/ceremony/held_root.h"
 #include "node/ceremony/token_keys.h"
@@ -63,8 +64,10 @@ class Ceremonies {
   // Once, first: reads the roots. Fails with `io`.
   [[nodiscard]] Status start(std::uint64_t now_ms);
 
-  // One step: proto/ceremony/ask.h says what each is answered with.
-  [[nodiscard]] Answered<CeremonyAnswer> answer(const ceremony::Ask& ask, std::uint64_t now_ms);
+  // One step: proto/ceremony/ask.h says what each is answered with. With `errand`, which is empty, a step
+  // may put one there. Its answer then means nothing: ask again after the errand.
+  [[nodiscard]] Answered<CeremonyAnswer> answer(const ceremony::Ask& ask, std::uint64_t now_ms,
+                                                std::optional<Errand>* errand = nullptr);
 
   // After the start, and now and then: ends what was not confirmed in its time, and does what a token
   // that was away has left undone.
@@ -190,6 +193,7 @@ class Ceremonies {
   Journal& journal_;
   ConsentCheck consent_;
   TokenKeys keys_;
+  Arithmetic arithmetic_;
 
   std::uint64_t started_s_ = 0;
   std::optional<std::int64_t> clock_offset_ms_;  // wall less monotonic, at the last reading

@@ -102,7 +102,8 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Hellos& ask) {
 
   custody::DealOrder order{row.id, self->index, proposal.target.threshold,
                            hellos.receive_keys(proposal, self->index), proposal.sharing()};
-  QUORATE_TRY(ceremony::Dealt dealt, deal_shares(custody_, proposal, std::move(order), own));
+  QUORATE_TRY(ceremony::Dealt dealt,
+              deal_shares(custody_, arithmetic_, proposal, ask.messages, std::move(order), own));
   const ceremony::Deal body{row.id, hellos.hash, self->index, std::move(dealt)};
   return answer_hellos(std::move(row), proposal.target.epoch, ask.messages,
                        sign(deal_label_of(proposal), ceremony::encode(body)));
@@ -144,7 +145,10 @@ Answered<Received> Ceremonies::receive(const Row& row, const std::vector<Signed>
   QUORATE_CHECK(check_fits(proposal));
   QUORATE_TRY(const ceremony::Hellos heard, hear(row, proposal, hellos));
 
-  auto decoded = ceremony::check_each_deal(proposal, heard.hash, deals);
+  auto decoded = arithmetic_.result_of(proposal, {"each deal", deals, {heard.hash}},
+                                       [proposal, hash = heard.hash, deals] {
+                                         return ceremony::check_each_deal(proposal, hash, deals);
+                                       });
   if (!decoded) {
     const ceremony::Fault& fault = decoded.error();
     if (!fault.guilty) return refuse(fault.error);
@@ -174,7 +178,7 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Check& ask) {
     if (row.state == CeremonyState::aborted) return before;
   } else {
     QUORATE_TRY(const Received received, receive(row, ask.messages));
-    QUORATE_TRY(const auto accusation, check_shares(custody_, received));
+    QUORATE_TRY(const auto accusation, check_shares(custody_, arithmetic_, received));
     if (accusation) return complain(row, received, *accusation);
   }
   return std::string("checked");
@@ -188,7 +192,7 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Deals& ask) {
   QUORATE_TRY(const Received received, receive(row, ask.messages));
   row.hellos = received.hellos;
   row.deals = received.deals;
-  QUORATE_TRY(const auto combined, combine_shares(custody_, received));
+  QUORATE_TRY(const auto combined, combine_shares(custody_, arithmetic_, received));
   if (const auto* accusation = std::get_if<custody::Accusation>(&combined)) {
     return complain(row, received, *accusation);
   }

@@ -4,6 +4,7 @@
 #include "node/ceremony/admission.h"
 #include "node/ceremony/ceremonies.h"
 #include "proto/ceremony/blame.h"
+#include "proto/layout/writer.h"
 
 namespace quorate::node {
 
@@ -29,8 +30,13 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Reject& ask) {
 Ceremonies::Reply Ceremonies::on(const ceremony::ask::Evidence& ask) {
   QUORATE_TRY(Row row, find(ask.ceremony));
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
+  layout::Writer heard;
+  for (const Signed& hello : row.hellos) heard.blob(hello.body).raw(hello.signature);
+  const auto judge = [proposal, hellos = row.hellos, messages = ask.messages] {
+    return ceremony::judge_evidence(proposal, hellos, messages);
+  };
   QUORATE_TRY(const std::optional<AbortReason> reason,
-              ceremony::judge_evidence(proposal, row.hellos, ask.messages));
+              arithmetic_.result_of(proposal, {"evidence", ask.messages, {heard.bytes()}}, judge));
   if (!reason) return std::string(name(row.state));
   if (reason == AbortReason::complaint) {
     QUORATE_REACHED("ceremonies: complaint judged");

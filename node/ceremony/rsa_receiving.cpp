@@ -26,7 +26,10 @@ Ceremonies::Reply Ceremonies::receive_rsa(Row row, const Proposal& proposal,
   QUORATE_CHECK(check_window(proposal));
   QUORATE_CHECK(check_fits(proposal));
   QUORATE_TRY(const ceremony::Hellos heard, hear(row, proposal, row.hellos));
-  const auto dealt = ceremony::check_deals(proposal, heard.hash, deals);
+  const auto dealt = arithmetic_.result_of(proposal, {"whole key", deals, {heard.hash}},
+                                           [proposal, hash = heard.hash, deals] {
+                                             return ceremony::check_deals(proposal, hash, deals);
+                                           });
   if (!dealt && !dealt.error().guilty) return refuse(dealt.error().error);
   if (!dealt) return refuse_deal(std::move(row), {Code::deal_invalid, dealt.error().error.message});
   const Record& record = dealt->record;
@@ -38,12 +41,17 @@ Ceremonies::Reply Ceremonies::receive_rsa(Row row, const Proposal& proposal,
   const frost::Identifier self = proposal.target.find(identity_.public_key())->index;
   const auto& deal = ceremony::held_as<ceremony::RsaDeal>(dealt->messages.front().dealt);
   const Bytes& envelope = deal.envelopes[position(proposal.target, self)];
-  const auto share =
-      custody_.rsa_accept({row.id, record.root_id(), frost::Epoch{record.members.epoch}, self,
-                           record.rsa_key().sharing, envelope, row.receive_keys});
-  if (!share) return refuse_deal(std::move(row), share.error());
+  const auto accept = [custody = &custody_, id = row.id, record, self, envelope,
+                       keys = row.receive_keys] {
+    return custody->rsa_accept({id, record.root_id(), frost::Epoch{record.members.epoch}, self,
+                                record.rsa_key().sharing, envelope, keys});
+  };
+  const auto draft =
+      arithmetic_.result_of(proposal, {"dealt share", deals, {row.receive_keys}}, accept);
+  if (!draft) return refuse_deal(std::move(row), draft.error());
+  QUORATE_TRY(const custody::RsaCandidate share, custody_.rsa_keep(*draft));
   row.deals = deals;
-  return confirm(std::move(row), record, {share->key.id, share->sealed});
+  return confirm(std::move(row), record, {share.key.id, share.sealed});
 }
 
 // What the dealer has signed he can't take back. A token or disk that failed ends nothing.

@@ -42,29 +42,67 @@ Combined combine_frost(custody::Custody& custody, const Received& received) {
 
 custody::RsaCombineOrder rsa_order(const Received& received) {
   const ceremony::Proposal& proposal = received.proposal;
-  custody::RsaCombineOrder order{received.ceremony,
-                                 *proposal.root_id(),
-                                 frost::Epoch{proposal.target.epoch},
-                                 received.holder,
-                                 received.sealed_receive_keys,
-                                 rsa_change(proposal),
-                                 sub_deals_of(received.decoded)};
+  custody::RsaCombineOrder order{
+      received.ceremony,
+      *proposal.root_id(),
+      frost::Epoch{proposal.target.epoch},
+      received.holder,
+      Bytes(received.sealed_receive_keys.begin(), received.sealed_receive_keys.end()),
+      rsa_change(proposal),
+      sub_deals_of(received.decoded)};
   if (received.refreshed != nullptr) order.share = received.refreshed->rsa_share();
   return order;
 }
 
-Combined combine_rsa(custody::Custody& custody, const Received& received) {
+// The deals name their hellos by a hash.
+Arithmetic::Inputs rsa_inputs(std::string_view what, const Received& received,
+                              const custody::RsaCombineOrder& order) {
+  Arithmetic::Inputs inputs{what, received.deals, {received.sealed_receive_keys}};
+  if (order.share) inputs.others.emplace_back(order.share->sealed);
+  return inputs;
+}
+
+Result<std::optional<Accusation>> check_rsa(custody::Custody& custody, Arithmetic& arithmetic,
+                                            const Received& received) {
   const custody::RsaCombineOrder order = rsa_order(received);
+  return arithmetic.result_of(received.proposal, rsa_inputs("own shares", received, order),
+                              [&custody, order] { return custody.rsa_check_deals(order); });
+}
+
+struct DraftedShare {
+  ceremony::EpochRecord record;
+  custody::RsaDraft draft;
+};
+
+Result<std::variant<DraftedShare, Accusation>> draft_rsa(custody::Custody& custody,
+                                                         const custody::RsaCombineOrder& order,
+                                                         const ceremony::Proposal& proposal,
+                                                         const std::vector<ceremony::Deal>& deals) {
   QUORATE_TRY(const auto accusation, custody.rsa_check_deals(order));
   if (accusation) return *accusation;
-  QUORATE_TRY(ceremony::EpochRecord record, conclude(received.proposal, received.decoded));
-  QUORATE_TRY(const auto share, custody.rsa_combine(order, record.rsa_key().sharing));
-  return NewShare{std::move(record), {share.key.id, share.sealed}};
+  QUORATE_TRY(ceremony::EpochRecord record, conclude(proposal, deals));
+  QUORATE_TRY(custody::RsaDraft draft, custody.rsa_combine(order, record.rsa_key().sharing));
+  return DraftedShare{std::move(record), std::move(draft)};
+}
+
+Combined combine_rsa(custody::Custody& custody, Arithmetic& arithmetic, const Received& received) {
+  const custody::RsaCombineOrder order = rsa_order(received);
+  const auto work = [&custody, order, proposal = received.proposal, deals = received.decoded] {
+    return draft_rsa(custody, order, proposal, deals);
+  };
+  QUORATE_TRY(auto drafted, arithmetic.result_of(received.proposal,
+                                                 rsa_inputs("next share", received, order), work));
+  if (const auto* accusation = std::get_if<Accusation>(&drafted)) return *accusation;
+  auto& next = std::get<DraftedShare>(drafted);
+  QUORATE_TRY(const auto share, custody.rsa_keep(next.draft));
+  return NewShare{std::move(next.record), {share.key.id, share.sealed}};
 }
 
 }  // namespace
 
-Result<ceremony::Dealt> deal_shares(custody::Custody& custody, const ceremony::Proposal& proposal,
+Result<ceremony::Dealt> deal_shares(custody::Custody& custody, Arithmetic& arithmetic,
+                                    const ceremony::Proposal& proposal,
+                                    const std::vector<layout::Signed>& hellos,
                                     custody::DealOrder order, const HeldRoot* own) {
   switch (proposal.algorithm()) {
     case Algorithm::ed25519: {
@@ -74,24 +112,30 @@ Result<ceremony::Dealt> deal_shares(custody::Custody& custody, const ceremony::P
       for (const auto& [receiver, envelope] : made.envelopes) deal.envelopes.push_back(envelope);
       return deal;
     }
-    case Algorithm::rsa: return custody.rsa_deal(order, own->rsa_share());
+    case Algorithm::rsa: {
+      const custody::RsaShareRef share = own->rsa_share();
+      return arithmetic.result_of(
+          proposal, {"own deal", hellos, {share.sealed}},
+          [&custody, order, share] { return custody.rsa_deal(order, share); });
+    }
   }
   QUORATE_INVARIANT(false);
 }
 
-Result<std::optional<Accusation>> check_shares(custody::Custody& custody,
+Result<std::optional<Accusation>> check_shares(custody::Custody& custody, Arithmetic& arithmetic,
                                                const Received& received) {
   switch (received.proposal.algorithm()) {
     case Algorithm::ed25519: return custody.frost_check(frost_order(received));
-    case Algorithm::rsa: return custody.rsa_check_deals(rsa_order(received));
+    case Algorithm::rsa: return check_rsa(custody, arithmetic, received);
   }
   QUORATE_INVARIANT(false);
 }
 
-Combined combine_shares(custody::Custody& custody, const Received& received) {
+Combined combine_shares(custody::Custody& custody, Arithmetic& arithmetic,
+                        const Received& received) {
   switch (received.proposal.algorithm()) {
     case Algorithm::ed25519: return combine_frost(custody, received);
-    case Algorithm::rsa: return combine_rsa(custody, received);
+    case Algorithm::rsa: return combine_rsa(custody, arithmetic, received);
   }
   QUORATE_INVARIANT(false);
 }

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include "node/ceremony/arithmetic.h"
 #include "node/ceremony/held_root.h"
 #include "proto/ceremony/message.h"
 
@@ -25,15 +26,17 @@ struct NewShare {
   store::SealedShare sealed;
 };
 
-// `own` is the root that the proposal begins from; null where it creates one.
-[[nodiscard]] Result<ceremony::Dealt> deal_shares(custody::Custody& custody,
+// `own` is the root that the proposal begins from; null where it creates one. `order` follows from the hellos.
+[[nodiscard]] Result<ceremony::Dealt> deal_shares(custody::Custody& custody, Arithmetic& arithmetic,
                                                   const ceremony::Proposal& proposal,
+                                                  const std::vector<layout::Signed>& hellos,
                                                   custody::DealOrder order, const HeldRoot* own);
 
 // Both accuse the first dealer who gave this node no share that fits. Checking makes nothing.
 [[nodiscard]] Result<std::optional<custody::Accusation>> check_shares(custody::Custody& custody,
+                                                                      Arithmetic& arithmetic,
                                                                       const Received& received);
 [[nodiscard]] Result<std::variant<NewShare, custody::Accusation>> combine_shares(
-    custody::Custody& custody, const Received& received);
+    custody::Custody& custody, Arithmetic& arithmetic, const Received& received);
 
 }  // namespace quorate::node

@@ -6,7 +6,8 @@
 
 namespace quorate::node {
 
-Answer Core::answer(const ed25519::Point& client, const CeremonyAsk& ask, const Now& now) {
+Answer Core::answer(const ed25519::Point& client, const CeremonyAsk& ask, const Now& now,
+                    std::optional<Errand>* errand) {
   const config::Client* known = parts_.config.find_client(client);
   // Under its own key the program hands in what the operator gave it at the node's machine.
   const bool may_lead = client == parts_.identity.public_key() ||
@@ -27,9 +28,10 @@ Answer Core::answer(const ed25519::Point& client, const CeremonyAsk& ask, const 
     }
   }
 
-  Answered<CeremonyAnswer> said = ceremonies_.answer(ask, now.wall_ms);
+  Answered<CeremonyAnswer> said = ceremonies_.answer(ask, now.wall_ms, errand);
   const Status loaded = load_roots(now);
-  if (!said && activates) {
+  const bool is_put_off = errand != nullptr && errand->has_value();
+  if (!said && activates && !is_put_off) {
     (void)certificates_.count(client.bytes(), limits::refused_certificates_a_minute, ticks(now));
   }
   if (!said) return refused(std::move(said).error());

@@ -230,6 +230,7 @@ Refused Core::refused_by(const Judged& judged) const {
 
 void Core::answer_durable(Batch& batch, const Now& now, Slots& slots) {
   std::map<RootId, std::vector<Entry*>> approved;
+  std::vector<Entry*> of_rsa;
   ledger::Ledger::RangeRoots read;
   for (Entry& entry : batch.entries) {
     Judged& judged = entry.judged;
@@ -249,13 +250,12 @@ void Core::answer_durable(Batch& batch, const Now& now, Slots& slots) {
     } else {
       switch (entry.root.record.algorithm()) {
         case ceremony::Algorithm::ed25519: approved[entry.ask.root].push_back(&entry); break;
-        case ceremony::Algorithm::rsa:
-          journal_.sign(*judged.verdict);
-          sign_rsa(batch, entry, slots);
+        case ceremony::Algorithm::rsa: journal_.sign(*judged.verdict); of_rsa.push_back(&entry);
       }
     }
   }
   for (const auto& [root, entries] : approved) sign_partials(entries, now, slots);
+  sign_rsa(batch, of_rsa, slots);
 }
 
 Refused Core::refused_after_approval(Entry& entry, const Error& error, const Now& now) {

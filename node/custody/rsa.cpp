@@ -27,6 +27,12 @@ rsa::Share read_share(const RsaShareRef& share, const GuardedMemory& opened) {
   return {share.holder.number(), rsa::SecretInteger(opened.expose())};
 }
 
+Place place_of_draft(const RsaDraft& draft) {
+  Place place = rsa_share_place(draft.share);
+  place.key = key_of_ceremony(KeyKind::ceremony, draft.ceremony);
+  return place;
+}
+
 tl::unexpected<Error> rsa_problem(const RsaShareRef& share, Code code, const std::string& what) {
   return fail(code, "the RSA share of root " + to_hex(share.root) + ": " + what);
 }
@@ -79,20 +85,18 @@ Result<ByteArray<32>> Custody::rsa_random(const CeremonyId& ceremony,
   return random;
 }
 
-Result<RsaCandidate> Custody::rsa_accept(const RsaDeal& deal) {
+Result<RsaDraft> Custody::rsa_accept(const RsaDeal& deal) {
   QUORATE_CHECK(rsa::check_form(deal.sharing));
   QUORATE_TRY(const dkg::ReceiveKey key, only_receive_key(deal.ceremony, deal.sealed_receive_keys));
   QUORATE_TRY(const rsa::Share share,
               rsa::open(deal.envelope, {deal.ceremony, rsa::shape_of(deal.sharing)},
                         deal.holder.number(), key));
   QUORATE_CHECK(rsa::check_share(deal.sharing, share));
-  return keep_rsa_share({deal.root,
-                         deal.epoch,
-                         deal.holder,
-                         deal.sharing,
-                         key_of_ceremony(KeyKind::share, deal.ceremony),
-                         {}},
-                        share, backend_.resident_shares());
+  const KeyId share_key = key_of_ceremony(KeyKind::share, deal.ceremony);
+  return seal_draft({.ceremony = deal.ceremony,
+                     .share = {deal.root, deal.epoch, deal.holder, deal.sharing, share_key, {}},
+                     .may_be_resident = true},
+                    share);
 }
 
 Result<rsa::Share> Custody::open_for_dealing(const RsaShareRef& share) {
@@ -137,7 +141,7 @@ Result<std::optional<Accusation>> Custody::rsa_check_deals(const RsaCombineOrder
   return opened.accusation;
 }
 
-Result<RsaCandidate> Custody::rsa_combine(const RsaCombineOrder& order, const rsa::Sharing& next) {
+Result<RsaDraft> Custody::rsa_combine(const RsaCombineOrder& order, const rsa::Sharing& next) {
   QUORATE_TRY(const SubShares opened, open_sub_shares(order));
   if (opened.accusation) return fail(Code::deal_invalid, "a dealer gave this node a wrong share");
   rsa::Share before{};
@@ -146,30 +150,50 @@ Result<RsaCandidate> Custody::rsa_combine(const RsaCombineOrder& order, const rs
   }
   const rsa::Share share = rsa::next_share(order.change, opened.by_dealer, before.secret);
   QUORATE_CHECK(rsa::check_kept_share(next, share));
+  const KeyId share_key = key_of_ceremony(KeyKind::share, order.ceremony);
   // A timer must not move a share to where it can never be refreshed again.
-  return keep_rsa_share({order.root,
-                         order.epoch,
-                         order.holder,
-                         next,
-                         key_of_ceremony(KeyKind::share, order.ceremony),
-                         {}},
-                        share, order.change.is_refresh ? nullptr : backend_.resident_shares());
+  return seal_draft({.ceremony = order.ceremony,
+                     .share = {order.root, order.epoch, order.holder, next, share_key, {}},
+                     .may_be_resident = !order.change.is_refresh},
+                    share);
 }
 
-Result<RsaCandidate> Custody::keep_rsa_share(RsaShareRef kept, const rsa::Share& share,
-                                             ResidentShares* token) {
-  GuardedMemory secret((kept.sharing.share_bits + 7) / 8);
+// Whoever confirms says "I have my share": so look, and from the bytes that rsa_keep() will store.
+Result<RsaDraft> Custody::seal_draft(RsaDraft draft, const rsa::Share& share) {
+  GuardedMemory secret((draft.share.sharing.share_bits + 7) / 8);
   share.secret.write(secret.writable());
+  const Place place = place_of_draft(draft);
+  QUORATE_TRY(draft.share.sealed, seal_blob(backend_, place, secret.expose(), entropy_));
+  QUORATE_TRY(const GuardedMemory opened, open_blob(backend_, place, draft.share.sealed));
+  if (!rsa::check_kept_share(draft.share.sharing, read_share(draft.share, opened)))
+    return miscomputed(draft.share);
+  return draft;
+}
+
+Result<RsaCandidate> Custody::rsa_keep(const RsaDraft& draft) {
+  const auto open_draft = [&] {
+    return open_blob(backend_, place_of_draft(draft), draft.share.sealed);
+  };
+  QUORATE_TRY(const GuardedMemory secret, open_draft());
+  RsaShareRef kept = draft.share;
   QUORATE_CHECK(backend_.create_key(kept.key, entropy_));
   ByteView to_seal = secret.expose();
+  ResidentShares* token = draft.may_be_resident ? backend_.resident_shares() : nullptr;
   if (token != nullptr && token->is_chosen()) {
-    QUORATE_CHECK(
-        token->store(kept.key, kept.sharing.modulus, to_seal.last((share.secret.bits() + 7) / 8)));
+    const std::size_t size = (read_share(kept, secret).secret.bits() + 7) / 8;
+    QUORATE_CHECK(token->store(kept.key, kept.sharing.modulus, to_seal.last(size)));
     to_seal = resident_mark;
   }
   QUORATE_TRY(kept.sealed, seal_blob(backend_, rsa_share_place(kept), to_seal, entropy_));
-  // Whoever confirms says "I have my share": so look, and from what will be stored.
-  QUORATE_CHECK(rsa_check(kept));
+  // A resident share gives its known answer here.
+  QUORATE_TRY(const GuardedMemory stored, open_rsa_share(kept));
+  if (!is_resident_mark(stored)) {
+    // Opened anew, so that a bit that has flipped in `secret` shows.
+    QUORATE_TRY(const GuardedMemory checked, open_draft());
+    if (stored.size() != checked.size() ||
+        sodium_memcmp(stored.expose().data(), checked.expose().data(), checked.size()) != 0)
+      return miscomputed(kept);
+  }
   return RsaCandidate{kept.key, std::move(kept.sealed)};
 }
 
@@ -215,22 +239,39 @@ Result<Bytes> Custody::raise_in_token(const RsaShareRef& share, ByteView base) {
   return power;
 }
 
-Result<Bytes> Custody::rsa_partial(const RsaShareRef& share, ByteView to_be_signed) {
-  const rsa::Padded message = rsa::Padded::pkcs1(share.sharing, to_be_signed);
+Result<std::vector<Bytes>> Custody::rsa_partials(const RsaShareRef& share,
+                                                 std::span<const ByteView> to_be_signed) {
+  std::vector<rsa::Padded> messages;
+  messages.reserve(to_be_signed.size());
+  for (const ByteView one : to_be_signed)
+    messages.push_back(rsa::Padded::pkcs1(share.sharing, one));
   QUORATE_TRY(const GuardedMemory opened, open_rsa_share(share));
-  if (is_resident_mark(opened))
-    return raise_in_token(share, rsa::partial_base(share.sharing, message));
-  std::optional<Bytes> partial =
-      rsa::sign_partial(share.sharing, read_share(share, opened), message, entropy_);
-  if (!partial) return miscomputed(share);
-  if (QUORATE_PLANTED(unchecked_partial)) partial->back() ^= 1;
-  return *std::move(partial);
+  if (is_resident_mark(opened)) {
+    std::vector<Bytes> raised;
+    for (const rsa::Padded& message : messages) {
+      QUORATE_TRY(Bytes partial, raise_in_token(share, rsa::partial_base(share.sharing, message)));
+      raised.push_back(std::move(partial));
+    }
+    return raised;
+  }
+  std::optional<std::vector<Bytes>> partials =
+      rsa::sign_partials(share.sharing, read_share(share, opened), messages, entropy_);
+  if (!partials) return miscomputed(share);
+  if (QUORATE_PLANTED(unchecked_partial)) {
+    for (Bytes& partial : *partials) partial.back() ^= 1;
+  }
+  return *std::move(partials);
+}
+
+bool Custody::is_known_resident(const KeyId& key) const {
+  const std::lock_guard lock(problems_mutex_);
+  return resident_.contains(key);
 }
 
 Result<ProvenPartial> Custody::rsa_prove(const RsaShareRef& share, ByteView to_be_signed,
                                          ByteView context) {
-  ProvenPartial made;
-  QUORATE_TRY(made.partial, rsa_partial(share, to_be_signed));
+  QUORATE_TRY(std::vector<Bytes> partials, rsa_partials(share, std::span(&to_be_signed, 1)));
+  ProvenPartial made{std::move(partials.front()), std::nullopt};
   QUORATE_TRY(const GuardedMemory opened, open_rsa_share(share));
   if (is_resident_mark(opened)) return made;
   const rsa::Padded message = rsa::Padded::pkcs1(share.sharing, to_be_signed);

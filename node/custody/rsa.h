@@ -23,7 +23,7 @@ struct RsaCombineOrder {
   RootId root;
   frost::Epoch epoch;        // the target's
   frost::Identifier holder;  // this node, in the target
-  ByteView sealed_receive_keys;
+  Bytes sealed_receive_keys;
   rsa::Change change;
   rsa::SubDeals deals;
   std::optional<RsaShareRef> share{};  // a refresh adds to it

@@ -8,6 +8,20 @@
 
 namespace quorate::node {
 
+namespace {
+
+void pay_partials(const std::vector<OwedPartial>& owed) {
+  std::vector<const RsaWork*> together;
+  together.reserve(owed.size());
+  for (const OwedPartial& one : owed) together.push_back(&one.work);
+  const std::vector<Answer> answers = compute_partials(together);
+  if (const auto* refused = std::get_if<Refused>(&answers.front()))
+    spdlog::warn("approved, but not signed: {}", refused->refusal.error.message);
+  for (std::size_t i = 0; i < owed.size(); ++i) owed[i].reply(encode(answers[i]));
+}
+
+}  // namespace
+
 server::RsaQueue::Limits rsa_limits(const config::NodeConfig& config, std::size_t threads) {
   if (config.custody.kind == config::CustodySettings::Kind::file) return {threads};
   return {std::min(threads, custody::pkcs11::usual_sessions - 1)};
@@ -22,12 +36,18 @@ void check_rsa_shares(server::RsaQueue& queue, const Core& core, custody::Custod
   }
 }
 
-void answer_later(server::RsaQueue& queue, RsaWork work, server::Service::Reply reply) {
-  queue.post([work = std::move(work), reply = std::move(reply)] {
-    const Answer answer = work.compute();
-    if (const auto* refused = std::get_if<Refused>(&answer))
-      spdlog::warn("approved, but not signed: {}", refused->refusal.error.message);
-    reply(encode(answer));
+void answer_later(server::RsaQueue& queue, OwedPartials& backlog, std::vector<OwedPartial> owed) {
+  const std::size_t count = owed.size();
+  backlog.add(std::move(owed));
+  for (std::size_t i = 0; i < count; ++i)
+    queue.post([&backlog] { backlog.work_off(pay_partials); });
+}
+
+void ask_again_after(server::RsaQueue& queue, server::Worker& worker, Errand errand,
+                     const server::Worker::Asked& asked, server::Service::Reply reply) {
+  queue.post_errand([&worker, errand = std::move(errand), asked, reply = std::move(reply)] {
+    worker.post(errand());  // tasks run before asks
+    worker.ask({asked.client, asked.protocol, asked.is_guest}, asked.ask, reply);
   });
 }
 

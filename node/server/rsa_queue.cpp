@@ -48,6 +48,11 @@ void RsaQueue::post(std::function<void()> work) {
   });
 }
 
+void RsaQueue::post_errand(std::function<void()> work) {
+  if (!errands_) errands_.emplace(std::size_t{1});
+  boost::asio::post(*errands_, std::move(work));
+}
+
 bool RsaQueue::admit(const Caller& caller) {
   const std::lock_guard lock(mutex_);
   if (caller.is_guest) {

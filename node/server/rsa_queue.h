@@ -36,8 +36,15 @@ class RsaQueue : public Service {
   // From one thread at a time. A node without an RSA root starts no thread for it.
   void post(std::function<void()> work);
 
+  // The same for the arithmetic of a ceremony, or a long CRL: in the order of the calls, on one thread
+  // of usual priority, so that a flood of partials holds up no refresh and no revocation.
+  void post_errand(std::function<void()> work);
+
   // Lets the work in hand end, and drops the rest.
-  void stop() { pool_.reset(); }
+  void stop() {
+    pool_.reset();
+    errands_.reset();
+  }
 
  private:
   bool admit(const Caller& caller);
@@ -49,6 +56,7 @@ class RsaQueue : public Service {
   std::multiset<ed25519::Point> admitted_;  // a client once for each of its asks
   std::size_t guests_ = 0;
   std::optional<boost::asio::thread_pool> pool_;
+  std::optional<boost::asio::thread_pool> errands_;
 };
 
 }  // namespace quorate::server

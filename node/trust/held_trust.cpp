@@ -76,6 +76,7 @@ Result<HeldTrust> HeldTrust::open(store::Database& database, const revocation::L
 }
 
 void HeldTrust::begin_change() {
+  built_.forget_all();
   summary_.reset();
   change_ = Change{database_->begun(), database_->rolled_back()};
 }

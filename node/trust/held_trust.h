@@ -31,6 +31,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "node/errands/errands.h"
 #include "node/trust/offered_batches.h"
 #include "platform/sqlite/database.h"
 #include "proto/revocation/entries.h"
@@ -180,6 +181,14 @@ class HeldTrust {
   [[nodiscard]] Result<Bytes> crl_to_be_signed(const Statement& statement,
                                                const x509::Issuer& issuer);
 
+  // Whether building a CRL or KRL of some held list takes more than a millisecond or two.
+  bool has_long_list();
+  // Builds ahead what krl() or crl_to_be_signed() would, which still judge all else. None where it is
+  // built, or the statement names no held list. Each is kept until the lists change, so whoever asks
+  // for it, it is built once.
+  std::optional<Errand> errand_for_krl(const Statement& statement);
+  std::optional<Errand> errand_for_crl(const Statement& statement, const x509::Issuer& issuer);
+
   // Kinds 5 and 6, when approved: in the transaction that writes the verdict, and after may_sign()
   // said yes. Of a list only its name is remembered.
   [[nodiscard]] Status remember(const Statement& statement);
@@ -271,6 +280,13 @@ class HeldTrust {
   [[nodiscard]] Status check_clock_mark(const Summary& known, const revocation::Entries& asked,
                                         bool is_new) const;
 
+  // krl_and_crl.cpp
+  struct Recipe;
+  [[nodiscard]] Result<Recipe> krl_recipe(const Statement& statement);
+  [[nodiscard]] Result<Recipe> crl_recipe(const Statement& statement, const x509::Issuer& issuer);
+  [[nodiscard]] Result<Bytes> built_by(const Recipe& recipe) const;
+  std::optional<Errand> errand_for(const Result<Recipe>& recipe);
+
   // The database's counts at a change that is not known to be committed.
   struct Change {
     std::uint64_t begun;
@@ -285,6 +301,7 @@ class HeldTrust {
   std::shared_ptr<ListIndex> index_;  // unique_ptr would need the whole type here
   std::optional<Change> change_;
   OfferedBatches offered_;
+  Errands built_;  // CRLs and KRLs
 };
 
 }  // namespace quorate::node::trust

@@ -5,6 +5,8 @@
 #include "crypto/base/hex.h"
 #include "node/trust/held_trust.h"
 #include "node/trust/list_index.h"
+#include "proto/layout/sha256.h"
+#include "proto/layout/writer.h"
 #include "proto/statement/build_krl.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/x509.h"
@@ -12,6 +14,9 @@
 namespace quorate::node::trust {
 
 namespace {
+
+// In bytes. Reading a list takes about a millisecond for each 50 KiB.
+constexpr std::size_t longest_quick_list = std::size_t{64} * 1024;
 
 Result<ListRow> only_newest_list(Rows& rows, const statement::Crl& asked) {
   QUORATE_TRY(std::vector<ListRow> held, rows.lists(asked.list_root));
@@ -67,24 +72,37 @@ Status check_has_all_of_its_root(const RootLists& own, const Hash& document,
 
 }  // namespace
 
-Result<Bytes> HeldTrust::crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer) {
+// `key` is a hash of all that `build` depends on.
+struct HeldTrust::Recipe {
+  Errands::Key key;
+  std::function<Result<Bytes>()> build;
+};
+
+Result<HeldTrust::Recipe> HeldTrust::crl_recipe(const Statement& statement,
+                                                const x509::Issuer& issuer) {
   const auto& asked = std::get<statement::Crl>(statement.body);
   Rows rows(*database_);
-  QUORATE_TRY(const ListRow list, only_newest_list(rows, asked));
-  QUORATE_TRY(const Summary* const known, summary());
-  const RootLists& own = index_->of(asked.list_root);
-  QUORATE_CHECK(check_fresh(own.newest.front().contents, now_s_));
-  for (const auto& [list_root, key] : known->heeded_roots) {
-    QUORATE_CHECK(
-        check_has_all_of(own, list_root, index_->of(list_root), statement.root_id, now_s_));
-  }
-  return statement::crl_to_be_signed(statement, issuer, list.payload, index_->batches());
+  QUORATE_TRY(ListRow list, only_newest_list(rows, asked));
+  QUORATE_CHECK(summary());
+  const IndexedList& newest = index_->of(asked.list_root).newest.front();
+  QUORATE_CHECK(check_fresh(newest.contents, now_s_));
+  // Of its time nothing else counts, which may therefore stay out of the key.
+  QUORATE_CHECK(check_fresh(newest.contents, statement.not_before));
+  layout::Writer inputs;
+  inputs.u8(static_cast<std::uint8_t>(statement.kind)).raw(list.document).raw(statement.root_id);
+  inputs.blob(bytes_of(issuer.key.fingerprint())).blob(x509::encode(issuer.terms));
+  for (const auto& [hash, batch] : index_->batches()) inputs.raw(hash);
+  return Recipe{
+      layout::sha256({inputs.bytes()}),
+      [statement, issuer, payload = std::move(list.payload), batches = index_->batches()] {
+        return statement::crl_to_be_signed(statement, issuer, payload, batches);
+      }};
 }
 
-Result<Bytes> HeldTrust::krl(const Statement& statement) {
+Result<HeldTrust::Recipe> HeldTrust::krl_recipe(const Statement& statement) {
   const auto& asked = std::get<statement::Krl>(statement.body);
   Rows rows(*database_);
-  QUORATE_TRY(const std::vector<ListRow> held, rows.lists(statement.root_id));
+  QUORATE_TRY(std::vector<ListRow> held, rows.lists(statement.root_id));
   const auto list = std::find_if(held.begin(), held.end(), [&](const ListRow& row) {
     return row.number == asked.number && row.document == asked.list_document;
   });
@@ -96,8 +114,6 @@ Result<Bytes> HeldTrust::krl(const Statement& statement) {
                           ", and of that number it holds no list with this document");
   }
   QUORATE_CHECK(summary());
-  QUORATE_CHECK(check_has_all_of_its_root(index_->of(statement.root_id), list->document,
-                                          index_->batches(), now_s_));
   statement::RootKeys keys;
   for (const auto& [root_id, root] : roots_) {
     if (root.purpose == x509::root_purpose) continue;  // it may be RSA, and signs nothing for sshd
@@ -108,7 +124,61 @@ Result<Bytes> HeldTrust::krl(const Statement& statement) {
   for (const statement::TrustRoot& root : named) {
     if (const auto root_id = root.root_id()) keys.emplace(*root_id, *root.key);
   }
-  return statement::krl_of(statement, list->payload, keys);
+  layout::Writer inputs;
+  inputs.u8(static_cast<std::uint8_t>(statement.kind)).raw(list->document);
+  for (const auto& [root_id, key] : keys) inputs.raw(root_id);  // which follows from the key
+  return Recipe{layout::sha256({inputs.bytes()}),
+                [statement, payload = std::move(list->payload), keys] {
+                  return statement::krl_of(statement, payload, keys);
+                }};
+}
+
+Result<Bytes> HeldTrust::built_by(const Recipe& recipe) const {
+  const auto* built = built_.find<Result<Bytes>>(recipe.key);
+  return built != nullptr ? *built : recipe.build();
+}
+
+std::optional<Errand> HeldTrust::errand_for(const Result<Recipe>& recipe) {
+  if (!recipe || built_.find<Result<Bytes>>(recipe->key) != nullptr) return std::nullopt;
+  return built_.errand_for(recipe->key, recipe->build);
+}
+
+bool HeldTrust::has_long_list() {
+  if (!summary()) return false;
+  for (const auto& [root_id, lists] : index_->roots()) {
+    for (const IndexedList& list : lists.newest) {
+      if (list.bytes > longest_quick_list || !list.batches.empty()) return true;
+    }
+  }
+  return false;
+}
+
+std::optional<Errand> HeldTrust::errand_for_crl(const Statement& statement,
+                                                const x509::Issuer& issuer) {
+  return errand_for(crl_recipe(statement, issuer));
+}
+
+std::optional<Errand> HeldTrust::errand_for_krl(const Statement& statement) {
+  return errand_for(krl_recipe(statement));
+}
+
+Result<Bytes> HeldTrust::crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer) {
+  QUORATE_TRY(const Recipe recipe, crl_recipe(statement, issuer));
+  QUORATE_TRY(const Summary* const known, summary());
+  const RootLists& own = index_->of(std::get<statement::Crl>(statement.body).list_root);
+  for (const auto& [list_root, key] : known->heeded_roots) {
+    QUORATE_CHECK(
+        check_has_all_of(own, list_root, index_->of(list_root), statement.root_id, now_s_));
+  }
+  return built_by(recipe);
+}
+
+Result<Bytes> HeldTrust::krl(const Statement& statement) {
+  QUORATE_TRY(const Recipe recipe, krl_recipe(statement));
+  QUORATE_CHECK(check_has_all_of_its_root(index_->of(statement.root_id),
+                                          std::get<statement::Krl>(statement.body).list_document,
+                                          index_->batches(), now_s_));
+  return built_by(recipe);
 }
 
 }  // namespace quorate::node::trust

@@ -196,14 +196,20 @@ void NodeHost::serve() {
   std::vector<Waiting> batch;
   const std::size_t most = QUORATE_SOMETIMES("batch of one") ? 1 : batch_limit;
   while (!inbox_.empty() && batch.size() < most) {
-    batch.push_back(std::move(inbox_.front()));
+    if (const auto errand = core().errand_before(inbox_.front().asked.ask)) {
+      ask_again_after(*errand, inbox_.front());
+    } else {
+      batch.push_back(std::move(inbox_.front()));
+    }
     inbox_.pop_front();
   }
   std::vector<node::Asked> asks;
   asks.reserve(batch.size());
   for (const Waiting& one : batch) asks.push_back(one.asked);
   token.set_now(world_.queue.now());
-  std::vector<std::optional<node::Answer>> answers = core().handle(asks, now());
+  std::vector<node::PutOff> put_off;
+  std::vector<std::optional<node::Answer>> answers = core().handle(asks, now(), nullptr, &put_off);
+  for (const node::PutOff& step : put_off) ask_again_after(step.errand, batch[step.place]);
   if (disk.is_down()) {
     crash(cut_);  // and nothing of what it answered leaves
     return;
@@ -222,6 +228,18 @@ void NodeHost::serve() {
     finish_batch(batch, std::move(answers));
     serve();
   });
+}
+
+// The core gets the result only after as long as some batches take, and serves others meanwhile.
+void NodeHost::ask_again_after(const node::Errand& errand, const Waiting& asked) {
+  constexpr Time batches = 8;
+  world_.queue.in(plan_.compute * batches,
+                  [this, generation = generation_, finish = errand(), asked] {
+                    if (generation != generation_) return;
+                    finish();
+                    inbox_.push_back(asked);
+                    serve();
+                  });
 }
 
 void NodeHost::finish_batch(const std::vector<Waiting>& batch,

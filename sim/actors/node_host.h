@@ -113,6 +113,7 @@ class NodeHost final : public Listener, public End {
   };
   [[nodiscard]] Status start_core();
   void serve();
+  void ask_again_after(const node::Errand& errand, const Waiting& asked);
   void finish_batch(const std::vector<Waiting>& batch,
                     std::vector<std::optional<node::Answer>> answers);
   void leave(const Waiting& asked, node::Answer answer);

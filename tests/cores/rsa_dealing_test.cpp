@@ -55,6 +55,25 @@ class RsaCeremony : public ::testing::Test, public QuorumFixture {
     return {id(proposal), {{encode(deal), layout::sign(signer, "rsa-deal", encode(deal))}}};
   }
 
+  // Of the first member, as a running node hands it over: an answer, or none and an errand.
+  std::optional<node::Answer> offer(const ceremony::Ask& step) {
+    const node::Asked asked{desk.public_key(), step};
+    return hosts[0]->core().handle({&asked, 1}, now(), nullptr, &put_off).front();
+  }
+  void run_errands() {
+    for (const node::PutOff& step : std::exchange(put_off, {})) step.errand()();
+  }
+  node::Answer after_errands(const ceremony::Ask& step, int errands) {
+    for (int i = 0; i < errands; ++i) {
+      const std::uint64_t before = hosts[0]->records();
+      EXPECT_FALSE(offer(step).has_value());
+      run_errands();
+      EXPECT_EQ(hosts[0]->records(), before);
+    }
+    return offer(step).value();
+  }
+
+  std::vector<node::PutOff> put_off;
   rsa::PrivateKey key = rsa_key();
   ed25519::SigningKey dealer = ed25519::SigningKey::draw(entropy);
   ceremony::Proposal proposal;
@@ -103,6 +122,42 @@ TEST_F(RsaCeremony, TwoDealsGiveNoCertificateAndAKeyIsDealtOnce) {
   EXPECT_EQ(code_of(ask(0, signed_by(dealer, deal_of(shares())))), Code::message_differs);
   begin("again");
   EXPECT_EQ(code_of(ask(0, signed_by(dealer, deal_of(shares())))), Code::deal_invalid);
+}
+
+TEST_F(RsaCeremony, ItsArithmeticIsLeftToErrands) {
+  begin("tls");
+  const ceremony::ask::Deals deals = signed_by(dealer, deal_of(shares()));
+  const auto confirm = std::get<node::CeremonyAnswer>(after_errands(deals, 2));
+  const ceremony::Certificate whole{encode(proposal), hellos, deals.messages, of_all(deals)};
+  EXPECT_EQ(std::get<layout::Signed>(confirm), whole.confirms[0]);
+  const auto state =
+      std::get<node::CeremonyAnswer>(after_errands(ceremony::ask::Activate{whole}, 1));
+  EXPECT_EQ(std::get<std::string>(state), "active");
+}
+
+TEST_F(RsaCeremony, AnErrandsResultServesNoOtherDeal) {
+  begin("tls");
+  EXPECT_FALSE(offer(signed_by(dealer, deal_of(shares()))).has_value());
+  run_errands();
+  rsa::Dealt wrong = shares();
+  wrong.sharing.verification_keys[2].back() ^= 1U;
+  EXPECT_EQ(code_of(after_errands(signed_by(dealer, deal_of(wrong)), 1)), Code::deal_invalid);
+}
+
+TEST_F(RsaCeremony, OneThatEndsDuringItsLastErrandLeavesNoShareKey) {
+  begin("tls");
+  const ceremony::ask::Deals deals = signed_by(dealer, deal_of(shares()));
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_FALSE(offer(deals).has_value());
+    run_errands();
+  }
+  rsa::Dealt wrong = shares();
+  wrong.sharing.verification_keys[2].back() ^= 1U;
+  ASSERT_EQ(code_of(ask(0, signed_by(dealer, deal_of(wrong)))), Code::deal_invalid);
+  EXPECT_EQ(code_of(offer(deals).value()), Code::ceremony_ended);
+  EXPECT_FALSE(hosts[0]
+                   ->token.has_key(custody::key_of_ceremony(custody::KeyKind::share, id(proposal)))
+                   .value());
 }
 
 TEST_F(RsaCeremony, NeedsTheOperatorsWord) {

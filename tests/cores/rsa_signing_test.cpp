@@ -284,8 +284,30 @@ TEST_F(RsaSigning, TheVerdictIsInTheLedgerBeforeDeferredWorkBegins) {
   EXPECT_EQ(host.records(), before + 1);
   EXPECT_TRUE(
       std::get<node::PartialAnswer>(*answers.at(deferred.at(0).place)).partial.body.empty());
-  EXPECT_EQ(std::get<node::PartialAnswer>(deferred[0].compute()).partial,
+  const std::vector<const node::RsaWork*> alone = {deferred.data()};
+  EXPECT_EQ(std::get<node::PartialAnswer>(compute_partials(alone).at(0)).partial,
             std::get<node::PartialAnswer>(world_->ask(0, ask_)).partial);
+}
+
+TEST_F(RsaSigning, PartialsGoTogetherUnlessAProofIsWanted) {
+  deal(2, 2);
+  std::vector<node::Asked> asks(3, {world_->desk.public_key(), ask_});
+  const auto alone = std::get<node::PartialAnswer>(world_->ask(0, ask_));
+  ask_.wants_proof = true;
+  asks.push_back({world_->desk.public_key(), ask_});
+  std::vector<node::RsaWork> deferred;
+  world_->hosts[0]->core().handle(asks, world_->now(), &deferred);
+  ASSERT_EQ(deferred.size(), 4U);
+  EXPECT_FALSE(deferred[0].goes_with(deferred[3]));
+  EXPECT_FALSE(deferred[3].goes_with(deferred[0]));
+  node::RsaWork of_next_epoch = deferred[1];
+  of_next_epoch.share.epoch = frost::Epoch{2};
+  EXPECT_FALSE(deferred[0].goes_with(of_next_epoch));
+  const std::vector<const node::RsaWork*> together = {deferred.data(), &deferred[1], &deferred[2]};
+  const std::vector<node::Answer> answers = compute_partials(together);
+  ASSERT_EQ(answers.size(), 3U);
+  for (const node::Answer& answer : answers)
+    EXPECT_EQ(std::get<node::PartialAnswer>(answer).partial, alone.partial);
 }
 
 #if QUORATE_PLANT
@@ -299,6 +321,9 @@ TEST_F(RsaSigning, AMiscomputedPartialDoesNotLeave) {
   deal(2, 2);
   probe::listen(&faulty);
   EXPECT_EQ(code_of(world_->ask(0, ask_)), Code::custody_unavailable);
+  const std::vector<node::Asked> asks(3, {world_->desk.public_key(), ask_});
+  for (const auto& answer : world_->hosts[0]->core().handle(asks, world_->now()))
+    EXPECT_EQ(code_of(answer.value()), Code::custody_unavailable);
   probe::listen(nullptr);
 }
 #endif

@@ -20,8 +20,9 @@ inline Result<custody::RsaShareRef> accept_share(custody::Custody& custody,
   QUORATE_TRY(const auto keys, custody.receive_keys(ceremony, {dealer}));
   QUORATE_TRY(const Bytes envelope, rsa::seal(share, {ceremony, rsa::shape_of(sharing)},
                                               keys.public_keys.at(dealer), entropy));
-  QUORATE_TRY(const auto kept, custody.rsa_accept({ceremony, root, frost::Epoch{1}, holder, sharing,
-                                                   envelope, keys.sealed}));
+  QUORATE_TRY(const auto draft, custody.rsa_accept({ceremony, root, frost::Epoch{1}, holder,
+                                                    sharing, envelope, keys.sealed}));
+  QUORATE_TRY(const auto kept, custody.rsa_keep(draft));
   QUORATE_CHECK(custody.destroy(custody::key_of_ceremony(custody::KeyKind::ceremony, ceremony)));
   return custody::RsaShareRef{root, frost::Epoch{1}, holder, sharing, kept.key, kept.sealed};
 }

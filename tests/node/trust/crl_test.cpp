@@ -23,11 +23,13 @@ class Crls : public HoldingsTest {
                             bytes(all["terms"]["ed25519"]))
         .value();
   }
-  Result<Bytes> ask_for(const nlohmann::json& named, statement::Kind kind = statement::Kind::crl) {
+  static Statement crl_statement(const nlohmann::json& named, statement::Kind kind) {
     const statement::Crl body{root_id(1), named["number"],
                               statement::list_document(bytes_of_json(named))};
-    return held_trust_->crl_to_be_signed(
-        {kind, root_id(9), "tls", "", {}, start, start + 2 * day, body}, issuer());
+    return {kind, root_id(9), "tls", "", {}, start, start + 2 * day, body};
+  }
+  Result<Bytes> ask_for(const nlohmann::json& named, statement::Kind kind = statement::Kind::crl) {
+    return held_trust_->crl_to_be_signed(crl_statement(named, kind), issuer());
   }
 };
 
@@ -79,6 +81,30 @@ TEST_F(Crls, AListThatForgetsACertificateOfAnOlderOneGivesNone) {
   ASSERT_THAT(publish_list(list(1, {certificate_entry(9, 1, now_ + day)}), 1), IsOk());
   ASSERT_THAT(publish_list(list(2), 1), IsOk());
   EXPECT_THAT(ask_for(list(2)), FailsWith(Code::field_not_allowed));
+}
+
+TEST_F(Crls, ALongOneIsBuiltAheadOnceAndStillJudgedWhenItIsSigned) {
+  const auto kind = statement::Kind::crl_with_batches;
+  ASSERT_THAT(publish_list(list(1), 1), IsOk());
+  EXPECT_FALSE(held_trust_->has_long_list());
+  const Bytes batch = batch_of(9, {{1, now_ + day}});
+  ASSERT_THAT(publish_batch(batch), IsOk());
+  const nlohmann::json named = list(2, {batch_entry(batch)});
+  ASSERT_THAT(publish_list(named, 1), IsOk());
+  EXPECT_TRUE(held_trust_->has_long_list());
+  const Bytes built_at_once = ask_for(named, kind).value();
+
+  Statement asked = crl_statement(named, kind);
+  const node::Finish finish = held_trust_->errand_for_crl(asked, issuer()).value()();
+  finish();
+  ++asked.not_after;
+  EXPECT_FALSE(held_trust_->errand_for_crl(asked, issuer()));
+  EXPECT_EQ(ask_for(named, kind).value(), built_at_once);
+  EXPECT_THAT(ask_for(named), FailsWith(Code::field_not_allowed));
+
+  ASSERT_THAT(publish_list(list(1, {certificate_entry(9, 2, now_ + day)}), 2), IsOk());
+  held_trust_->errand_for_crl(asked, issuer()).value()()();
+  EXPECT_THAT(ask_for(named, kind), FailsWith(Code::field_not_allowed)) << "it lacks that one";
 }
 
 TEST_F(Crls, BatchesAndTheClocksMarkNeedTheKindThatOlderNodesRefuse) {

@@ -45,6 +45,19 @@ std::string certificate_line(std::uint8_t root, std::uint64_t serial) {
                       "");
 }
 
+TEST_F(Krls, OneThatIsBuiltAheadIsTheSame) {
+  const json revoked = list(2, {entry("serial", serial_of(ssh_root, 77), start)});
+  ASSERT_TRUE(publish_list(revoked));
+  const Statement asked = krl_statement(revoked);
+  const Bytes built_at_once = held_trust_->krl(asked).value();
+  const node::Errand errand = held_trust_->errand_for_krl(asked).value();
+  held_trust_->errand_for_krl(asked).value()()();  // it only waits for the first
+  EXPECT_TRUE(held_trust_->errand_for_krl(asked));
+  errand()();
+  EXPECT_FALSE(held_trust_->errand_for_krl(asked));
+  EXPECT_EQ(held_trust_->krl(asked).value(), built_at_once);
+}
+
 TEST_F(Krls, RevokeForSshKeygen) {
   const json revoked =
       list(2, {entry("key", person_key(10).fingerprint(), start), entry("person", "bob", start),

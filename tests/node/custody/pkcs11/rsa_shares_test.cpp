@@ -44,6 +44,7 @@ class RsaShares : public TokenTest {
   const nlohmann::json& known_ = rsa_vectors()["cases"][0];
   rsa::Dealt dealt_ = rsa_dealt(known_);
   const Bytes message_ = bytes(known_["signatures"][0]["msg_bytes"]);
+  const std::vector<ByteView> messages_ = std::vector<ByteView>(3, message_);
   const Bytes partial_ = bytes(known_["signatures"][0]["partials"]["2"]);
   custody::pkcs11::Config config_ = initialized();
   std::unique_ptr<custody::Backend> backend_;
@@ -53,10 +54,10 @@ class RsaShares : public TokenTest {
 TEST_F(RsaShares, ASealedOneSignsAndProvesInItsOwnEpochAlone) {
   custody::RsaShareRef share = accept().value();
   config_.keeps_rsa_shares = true;  // moves no share that is there
-  EXPECT_EQ(restart().rsa_partial(share, message_).value(), partial_);
+  EXPECT_EQ(restart().rsa_partials(share, messages_).value(), std::vector<Bytes>(3, partial_));
   EXPECT_TRUE(custody_->rsa_prove(share, message_, {}).value().proof);
   share.epoch = frost::Epoch{2};
-  EXPECT_THAT(custody_->rsa_partial(share, message_), FailsWith(Code::blob_damaged));
+  EXPECT_THAT(custody_->rsa_partials(share, messages_), FailsWith(Code::blob_damaged));
   EXPECT_THAT(custody_->share_problem(share.key), HasSubstr("RSA share"));
 }
 
@@ -85,18 +86,19 @@ TEST_F(RsaShares, AResidentOneIsInTheTokenAloneAndEndsWithItsKey) {
   const custody::ProvenPartial made = restart().rsa_prove(share, message_, {}).value();
   EXPECT_EQ(made.partial, partial_);
   EXPECT_FALSE(made.proof);
+  EXPECT_TRUE(custody_->is_known_resident(share.key));
   EXPECT_EQ(custody_->description(), "pkcs11, RSA shares resident: no proofs");
   ASSERT_THAT(custody_->destroy(share.key), IsOk());
   EXPECT_EQ(objects(), before);
   EXPECT_EQ(custody_->description(), "pkcs11");
-  EXPECT_THAT(custody_->rsa_partial(share, message_), FailsWith(Code::key_missing));
+  EXPECT_THAT(custody_->rsa_partials(share, messages_), FailsWith(Code::key_missing));
 }
 
 TEST_F(RsaShares, ATokenThatFailsTheKnownAnswerNeitherSignsNorAccepts) {
   config_.keeps_rsa_shares = true;
   const custody::RsaShareRef share = accept().value();
   config_.shim = miscomputing;
-  EXPECT_THAT(restart().rsa_partial(share, message_), FailsWith(Code::blob_damaged));
+  EXPECT_THAT(restart().rsa_partials(share, messages_), FailsWith(Code::blob_damaged));
   EXPECT_THAT(custody_->share_problem(share.key), HasSubstr("computes wrong numbers"));
   EXPECT_THAT(accept(), FailsWith(Code::blob_damaged));
 }
