@@ -43,10 +43,10 @@ class Host {
 
   // Everything that was in memory is gone; disk and token are as they were.
   void crash() { process_.kill(); }
-  Status start(const node::Now& now) {
+  Status start(const node::Now& now, node::ClockWord word = node::ClockWord::none) {
     QUORATE_TRY(config_, config::parse(toml_, "node.toml"));
     QUORATE_TRY(node::PolicyFiles policy, sim::read_policy(policy_, pinned_keys));
-    return process_.start(std::move(policy), now);
+    return process_.start(std::move(policy), now, word);
   }
   // As after SIGHUP.
   Status reload(std::string policy, const node::Now& now) {

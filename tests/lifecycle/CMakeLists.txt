@@ -41,6 +41,8 @@ quorate_lifecycle_test(upgrade_openpgp 607dda6)
 set_tests_properties(lifecycle_upgrade_openpgp_test PROPERTIES SKIP_RETURN_CODE 77 LABELS "end_to_end;heavy")
 quorate_lifecycle_test(upgrade_releases 607dda6)
 set_tests_properties(lifecycle_upgrade_releases_test PROPERTIES SKIP_RETURN_CODE 77 LABELS "end_to_end;heavy")
+quorate_lifecycle_test(archive 607dda6)
+set_tests_properties(lifecycle_archive_test PROPERTIES SKIP_RETURN_CODE 77 LABELS "end_to_end;heavy")
 quorate_lifecycle_test(intermediate_ca)
 add_test(NAME lifecycle_intermediate_ca_607dda6_test
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/intermediate_ca_test.py ${PROJECT_BINARY_DIR}/bin 607dda6)

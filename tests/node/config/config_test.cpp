@@ -55,6 +55,26 @@ std::string complaint(const std::string& text) {
   return config.error().message;
 }
 
+TEST(NodeConfig, TextsAndLeavesStayUnlessAnAgeIsSetWhichAReloadTakes) {
+  const NodeConfig running = parse(valid(), "node.toml").value();
+  EXPECT_EQ(running.keep_texts_s + running.archive_after_s, 0U);
+  const std::string ages = "keep_texts = \"374d\"\narchive_after = \"9d\"\n";
+  const Applied applied = apply_changes(running, parse(ages + valid(), "node.toml").value());
+  EXPECT_EQ(applied.config.keep_texts_s, 374U * 86'400);
+  EXPECT_EQ(applied.config.archive_after_s, 9U * 86'400);
+  EXPECT_TRUE(applied.needs_restart.empty());
+  EXPECT_TRUE(applied.config.warnings.empty());
+}
+
+TEST(NodeConfig, AgesThatAreTooLowAreRefusedOrWarnedOf) {
+  constexpr auto nowhere = std::string::npos;
+  EXPECT_NE(complaint("archive_after = \"215h\"\n" + valid()).find("at least \"9d\""), nowhere);
+  EXPECT_NE(complaint("keep_texts = \"30m\"\n" + valid()).find("at least \"1d\""), nowhere);
+  const NodeConfig config = parse("keep_texts = \"373d\"\n" + valid(), "node.toml").value();
+  ASSERT_EQ(config.warnings.size(), 1U);
+  EXPECT_NE(config.warnings[0].find("revoke PERSON"), nowhere);
+}
+
 TEST(NodeConfig, MeansTheSameHoweverItWasSaved) {
   const ssh::PublicKey alice = ssh::PublicKey::parse_line(alice_key).value();
   testing::expect_same_from_others(valid(), testing::Blanks::matter, [&](const auto& text) {

@@ -84,6 +84,29 @@ std::optional<wire::v1::Answer> echo(const wire::v1::Ask& one) {
   return out;
 }
 
+TEST(Worker, AnswersLeaveBeforeWhatComesAfterTheirBatch) {
+  Replies replies;
+  Gate gate;
+  std::vector<Worker::Served> served;
+  Worker worker([](std::span<const Worker::Asked> asks) { return answer_all(asks.size()); },
+                {.batch = 2},
+                [&](const Worker::Served& batch) {
+                  served.push_back(batch);
+                  gate.pass();
+                });
+  worker.ask({key(1).public_key()}, ask(0), replies.next());
+  gate.await_arrival();
+  EXPECT_EQ(replies.await(1).size(), 1U);
+  for (std::uint64_t i = 1; i <= 3; ++i) worker.ask({key(1).public_key()}, ask(i), replies.next());
+  gate.open();
+  replies.await(4);
+  worker.stop();
+  ASSERT_EQ(served.size(), 3U);
+  EXPECT_EQ(served[1].asks, 2U);
+  EXPECT_TRUE(served[1].do_others_wait);
+  EXPECT_FALSE(served[2].do_others_wait);
+}
+
 TEST(Worker, HandsOverWithTheClientsKeyAndAnswersEachAskWithItsOwn) {
   Replies replies;
   const auto core = [](std::span<const Worker::Asked> asks) {

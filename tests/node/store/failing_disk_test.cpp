@@ -157,6 +157,42 @@ TEST_F(FailingDiskTest, ATransactionWhoseLogCouldNotBeEmptiedStandsInTheCopy) {
   EXPECT_EQ(store_->fact("much").value(), Bytes(much, 7));
 }
 
+TEST_F(FailingDiskTest, EmptyingThatWasPostponedPoisonsWhenItsTimeComes) {
+  Database& database = store_->database();
+  database.postpone_emptying();
+  disk_.fail_syncs(FailingDisk::Of::databases);
+  ASSERT_TRUE(put_much(7)) << "the commit did not sync the database";
+  EXPECT_TRUE(database.empty_log(3 * Database::long_log_pages)) << "the log is shorter";
+  EXPECT_FALSE(database.empty_log(Database::long_log_pages));
+  EXPECT_TRUE(database.take_alarm().has_value());
+  EXPECT_FALSE(put(2));
+  disk_.heal();
+  ASSERT_TRUE(put(3));
+  EXPECT_TRUE(exists("node.db.moved-2"));
+  EXPECT_EQ(store_->fact("much").value(), Bytes(much, 7));
+}
+
+TEST_F(FailingDiskTest, ALogThatNobodyEmptiesDoesNotGrowWithoutEnd) {
+  store_->database().postpone_emptying();
+  for (std::uint8_t i = 0; i < 6; ++i) ASSERT_TRUE(put_much(i));
+  EXPECT_LT(std::filesystem::file_size(folder_ / "node.db-wal"), 5 * much);
+}
+
+TEST(Statements, AreKnownByTheirTextWhereverItStands) {
+  const TemporaryFolder folder;
+  const std::unique_ptr<Database> database = Database::open(folder / "any.db").value();
+  std::string sql = "SELECT 1";
+  for (const char digit : {'1', '2', '1'}) {
+    sql.back() = digit;
+    Query one = database->query(sql.c_str()).value();
+    Query other = database->query(sql.c_str()).value();
+    for (Query* query : {&one, &other}) {
+      ASSERT_TRUE(query->step().value());
+      EXPECT_EQ(query->integer(0), digit - '0');
+    }
+  }
+}
+
 // The first write after the log was emptied begins it anew, with a sync, long before the commit.
 TEST_F(FailingDiskTest, ASyncInTheMiddleOfATransactionPoisonsToo) {
   ASSERT_TRUE(put_much(7));
