@@ -150,6 +150,12 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "The node.toml of {{ $labels.node }} has changes that only a restart takes"
+      - alert: QuorateStorageNeedsCare
+        expr: max by (node, code) (quorate_node_fault{code=~"archive_damaged|upkeep_failed|database_large"}) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.node }} reports {{ $labels.code }}: quorate status says what to do"
       - alert: QuorateGuestsCrowded
         expr: max by (instance) (rate(quorate_guests_displaced_total[5m])) > 1
         for: 15m

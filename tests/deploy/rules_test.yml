@@ -347,6 +347,18 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket}
             exp_annotations: {summary: "A request has waited over four hours for approval: quorate request list"}
+  - name: a file of the archive is lost
+    interval: 1m
+    input_series:
+      - {series: 'quorate_node_fault{node="alpha", code="archive_damaged", refuses="false"}', values: '1x30'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: QuorateStorageNeedsCare}
+      - eval_time: 20m
+        alertname: QuorateStorageNeedsCare
+        exp_alerts:
+          - exp_labels: {severity: ticket, node: alpha, code: archive_damaged}
+            exp_annotations: {summary: "alpha reports archive_damaged: quorate status says what to do"}
+
   - name: a restart is forgotten, and strangers come
     interval: 1m
     input_series:
