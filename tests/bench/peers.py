@@ -13,7 +13,7 @@ import tempfile
 import time
 
 from go_programs import BUILT, SOURCES, build, step_ca, step_ca_database
-from loaded_quorum import Figures, LoadedQuorum, measure_load
+from loaded_quorum import Figures, LoadedQuorum, measure_load, processor_s
 from options import folder, parser_of
 
 parser = parser_of("peers", 1_000_000)
@@ -46,6 +46,13 @@ def compare_frost() -> None:
         print(f"{name:29}{us:5.0f} us ({s:.2f} S, {v:.2f} V), frost-ed25519 {peer_us:4.0f} us: {us / peer_us:.2f} of its time", flush=True)
 
 
+def await_idle(pid: int) -> None:
+    used = -1.0
+    while processor_s(pid) - used > 0.02:
+        used = processor_s(pid)
+        time.sleep(0.5)
+
+
 class StepCa(tempfile.TemporaryDirectory):
     """With its usual database and log, and an Ed25519 key in a file."""
 
@@ -73,6 +80,7 @@ class StepCa(tempfile.TemporaryDirectory):
                 while "Serving HTTPS" not in (said := pathlib.Path(log.name).read_text()):
                     assert ca.poll() is None, said
                     time.sleep(0.1)
+                await_idle(ca.pid)  # at each start it compacts its database
                 words = [self.load, f"https://{address}", self.folder / "root.pem", connections]
                 return measure_load(words, {"step-ca": ca.pid}, OPTIONS.seconds)
             finally:

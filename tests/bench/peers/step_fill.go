@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/smallstep/certificates/db"
+	"github.com/smallstep/nosql"
 	"golang.org/x/crypto/ssh"
 )
 
@@ -48,5 +49,8 @@ func main() {
 		}()
 	}
 	all.Wait()
+	// step-ca collects its value log each minute. What is left undone here would slow it down while it is measured.
+	for compactor := database.(*db.DB).DB.(nosql.Compactor); compactor.Compact(0.7) == nil; {
+	}
 	check(database.Shutdown())
 }
