@@ -162,7 +162,7 @@ class Load {
   void ask(Lane& lane) {
     lane.signing = std::make_unique<driver::Signing>(*lane.quorum, root_);
     coordinator::Task task{root_, roster_.quorum, lane.signing->names(), lane.id, lane.message};
-    task.verdicts = coordinator::Verdicts::kept_here;
+    task.verdicts = record::Use::kept;
     lane.signing
         ->begin(std::move(task), lane.request, std::chrono::seconds(30),
                 [this, &lane](const driver::SigningEnd& end) { conclude(lane, end); })
