@@ -303,6 +303,9 @@ def a_machine_burns(c):
         for command in c.type_page("docs/how-to/replace-a-node.md", "1.", "2.", "3."):
             assert "UNKNOWN" not in command.output, command.output
         c.members[c.members.index("charlie")] = c.successors["charlie"] = "delta"
+    unspared = c.run(ALICE, "quorate root reshare --all --replace charlie=delta.card", None)
+    expect("--without-ledger charlie", unspared.stderr)
+    same(unspared.returncode, 3)
 
 
 @step(a_machine_burns)

@@ -54,6 +54,7 @@ CommandResult<Exit> run_reshare(const ReshareParams& params, const Common& commo
 struct ReshareArguments : ReshareParams {
   std::optional<std::uint16_t> typed_threshold;
   std::vector<std::string> replacements;
+  std::vector<std::string> without_ledger;
   Credentials credentials;
   bool takes_all = false;
   bool waits = false;
@@ -105,7 +106,8 @@ CommandResult<Exit> run_replace(const ReshareArguments& arguments, const Common&
               replace_nodes(client, {arguments.replacements, arguments.name, arguments.left_behind,
                                      arguments.signers, arguments.is_without_handover,
                                      arguments.waits ? Patience::until_expired : Patience::timeout,
-                                     arguments.skips_bundle, arguments.credentials}));
+                                     arguments.skips_bundle, arguments.credentials,
+                                     arguments.without_ledger}));
   return print_replaced(console, client, done);
 }
 
@@ -114,6 +116,7 @@ CommandResult<Exit> run_any_reshare(const ReshareArguments& arguments, const Com
   if (!arguments.replacements.empty()) return run_replace(arguments, common, console);
   if (arguments.takes_all || arguments.waits || arguments.skips_bundle)
     return usage("--all, --wait and --no-bundle need --replace OLD=NEW");
+  if (!arguments.without_ledger.empty()) return usage("--without-ledger needs --replace OLD=NEW");
   const std::string next = "give NAME, --threshold and --members, or --all and --replace OLD=NEW";
   if (arguments.name.empty()) return usage("NAME is required", next);
   if (!arguments.typed_threshold) return usage("--threshold is required", next);
@@ -203,6 +206,11 @@ void add_root_reshare(CLI::App& root, Chosen& chosen) {
   add_wait_for_operators(reshare, params.waits);
   add_flag(reshare, {"--no-bundle", "with --replace: sign no trust bundle for the new members"},
            params.skips_bundle);
+  add_list(
+      reshare,
+      {"--without-ledger",
+       "with --replace: succeed even if the ledgers of these old nodes can't be copied", "A,B,..."},
+      Need::optional, params.without_ledger);
   add_credentials(reshare, params.credentials);
 
   CLI::App& repair =

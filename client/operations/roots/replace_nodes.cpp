@@ -5,7 +5,6 @@
 
 #include "client/home/learned.h"
 #include "client/operations/base/roster_changes.h"
-#include "client/operations/roots/certify.h"
 #include "client/operations/roots/reshare.h"
 #include "client/operations/trust/renew_bundle.h"
 #include "crypto/base/hex.h"
@@ -125,12 +124,11 @@ CommandResult<CeremonyParams> prepare_root(Client& client, const ReplaceParams& 
   return prepare_reshare(client, reshare_of(client, params, root), survey, base);
 }
 
-CommandResult<Done> settle_root(Client& client, const Survey& survey, const EpochRecord& record) {
+CommandResult<Done> settle_root(Client& client, const Survey& survey, const EpochRecord& record,
+                                ReplacedNodes& out) {
   QUORATE_CHECK(settle_reshare(client, survey, record));
   // The earlier run may have ended between the hand-over and this.
-  if (const CommandResult<Done> published = publish_again(client, record); !published)
-    client.observer().warn("warning: new members may lack the certificate of " + record.root +
-                           ": " + published.error().what);
+  for (std::string& what : republish(client, record)) out.undelivered.insert(std::move(what));
   return Done{};
 }
 
@@ -141,7 +139,7 @@ CommandResult<Done> reshare_each(Client& client, ReplaceParams& params, Survey& 
   for (const RootsToChange::Root& root : wanted.roots) {
     out.roots.push_back({root.record, ReplacedNodes::State::failed});
     if (root.is_done) {
-      const CommandResult<Done> settled = settle_root(client, survey, root.record);
+      const CommandResult<Done> settled = settle_root(client, survey, root.record, out);
       if (settled) out.roots.back().state = ReplacedNodes::State::done_before;
       if (!settled) report_failure(client, out, settled.error());
     } else if (CommandResult<CeremonyParams> plan = prepare_root(client, params, survey, root)) {
@@ -158,6 +156,7 @@ CommandResult<Done> reshare_each(Client& client, ReplaceParams& params, Survey& 
     const ReshareParams one = reshare_of(client, params, wanted.roots[place]);
     QUORATE_TRY(Reshared done, reshare_root(client, one));
     client.observer().note(one.name + " is now held by " + joined(one.members));
+    out.undelivered.insert(done.undone.begin(), done.undone.end());
     out.roots[place] = {std::move(done.record), ReplacedNodes::State::reshared};
     return Done{};
   };
@@ -166,22 +165,86 @@ CommandResult<Done> reshare_each(Client& client, ReplaceParams& params, Survey& 
   return Done{};
 }
 
-void tell_of_new_members(Client& client, const TypedReplacements& typed) {
+CommandResult<std::set<ed25519::Point>> spared_leavers(const Client& client,
+                                                       const ReplaceParams& params,
+                                                       const TypedReplacements& typed,
+                                                       const std::vector<EpochRecord>& pinned) {
+  std::set<ed25519::Point> spared;
+  for (const std::string& word : params.without_ledger) {
+    const CommandResult<ed25519::Point> node = typed_leaver(client, word, pinned);
+    if (!node || std::ranges::count(typed.all, *node, &Replacement::leaves) == 0)
+      return usage("--without-ledger names \"" + printable(word) +
+                   "\", which is no OLD of --replace");
+    spared.insert(*node);
+  }
+  return spared;
+}
+
+// Returns the members of the changed roots that did not get the cards. Of other nodes it warns.
+std::vector<std::string> bring_new_cards(Client& client, const TypedReplacements& typed,
+                                         const ReplacedNodes& out) {
   std::vector<layout::Signed> cards;
   for (const NodeEntries& file : typed.files)
     cards.insert(cards.end(), file.cards.begin(), file.cards.end());
-  std::vector<std::string> silent = bring_cards(client, cards);
+  std::vector<std::string> members;
+  std::vector<std::string> others;
+  for (const std::string& silent : bring_cards(client, cards)) {
+    const home::RosterNode* const node = client.roster().find(silent);
+    if (node == nullptr || std::ranges::count(typed.all, node->identity, &Replacement::leaves) > 0)
+      continue;
+    const bool is_member = std::ranges::any_of(out.roots, [&](const ReplacedNodes::Root& root) {
+      return root.record.members.find(node->identity) != nullptr;
+    });
+    (is_member ? members : others).push_back(silent);
+  }
+  if (!others.empty())
+    client.observer().warn("warning: these nodes can't tell clients of the new members yet: " +
+                           joined(others) + "; run `quorate status` when they answer");
+  return members;
+}
+
+// Returns the leavers, but for the spared ones, whose ledgers were not copied to their ends.
+std::vector<std::string> copy_ledgers(const Client& client, const TypedReplacements& typed,
+                                      const std::set<ed25519::Point>& spared) {
   std::vector<std::string> leavers;
   for (const Replacement& one : typed.all) {
-    const home::RosterNode* const node = client.roster().find(one.leaves);
-    if (node == nullptr) continue;
-    leavers.push_back(node->name);
-    std::erase(silent, node->name);
+    if (const home::RosterNode* node = client.roster().find(one.leaves))
+      leavers.push_back(node->name);
   }
-  if (!silent.empty())
-    client.observer().warn("warning: these nodes can't tell clients of the new members yet: " +
-                           joined(silent) + "; run `quorate status` when they answer");
-  if (!leavers.empty()) pull_ledgers_of(client, leavers);
+  if (leavers.empty()) return {};
+  std::vector<std::string> lacking = pull_ledgers_of(client, leavers);
+  std::erase_if(lacking, [&](const std::string& leaver) {
+    return spared.contains(client.roster().find(leaver)->identity);
+  });
+  return lacking;
+}
+
+// What follows the ceremonies. Returns what is left undone.
+std::vector<CommandError> finish_moving(Client& client, const TypedReplacements& typed,
+                                        const std::set<ed25519::Point>& spared,
+                                        const ReplacedNodes& out) {
+  std::vector<CommandError> undone;
+  const auto leave = [&](std::string what, std::string next) {
+    undone.push_back(
+        command_error({Code::too_few_nodes, std::move(what)}, std::move(next)).value());
+  };
+  if (!out.undelivered.empty())
+    leave("the new members may lack " + joined(out.undelivered),
+          "run the same command again when all members answer");
+  if (const auto silent = bring_new_cards(client, typed, out); !silent.empty())
+    leave(
+        "these members did not take the new card, and can't tell clients of it: " + joined(silent),
+        "run the same command again when they answer");
+  if (const auto lacking = copy_ledgers(client, typed, spared); !lacking.empty()) {
+    const std::string names = joined(lacking, ",");
+    leave(
+        "this home has no complete copy of the ledger of " + joined(lacking) +
+            ", which `quorate revoke` needs for a year",
+        "while it still runs: `quorate audit pull --nodes " + names +
+            "`, as a client with the role auditor; if it is gone for good, add --without-ledger " +
+            names + " to this command");
+  }
+  return undone;
 }
 
 CommandResult<Done> name_members_in_bundle(Client& client, const ReplaceParams& params,
@@ -288,6 +351,7 @@ CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params)
   }
   QUORATE_TRY(const TypedReplacements typed,
               typed_replacements(client, params.replacements, pinned));
+  QUORATE_TRY(const std::set<ed25519::Point> spared, spared_leavers(client, params, typed, pinned));
   const bool has_bundle_root = std::ranges::count(pinned, "bundle", &EpochRecord::purpose) > 0;
   if (!params.root.empty())
     std::erase_if(pinned, [&](const EpochRecord& one) { return one.root != params.root; });
@@ -302,7 +366,9 @@ CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params)
   const auto has_succeeded = [](const ReplacedNodes::Root& root) {
     return root.state != ReplacedNodes::State::failed;
   };
-  if (std::ranges::any_of(out.roots, has_succeeded)) tell_of_new_members(client, typed);
+  std::vector<CommandError> undone;
+  if (std::ranges::any_of(out.roots, has_succeeded))
+    undone = finish_moving(client, typed, spared, out);
   if (!out.failure && !params.skips_bundle && has_bundle_root) {
     if (const CommandResult<Done> named = name_members_in_bundle(client, params, out); !named) {
       out.failure = named.error();
@@ -310,6 +376,7 @@ CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params)
           "the roots have their new members, but no trust bundle says so: " + out.failure->what;
     }
   }
+  for (CommandError& one : undone) report_failure(client, out, std::move(one));
   if (params.root.empty()) {
     const UnprovenRoots unproven = unproven_roots(client.roster(), survey, pinned, typed.all);
     if (auto failure = failure_of_unproven(client, unproven))

@@ -45,7 +45,8 @@ struct ReplaceParams {
   bool is_without_handover = false;
   Patience patience = Patience::timeout;
   bool skips_bundle = false;
-  Credentials credentials;  // for the bundle
+  Credentials credentials;                       // for the bundle
+  std::vector<std::string> without_ledger = {};  // leavers whose ledgers need not be copied
 };
 
 struct ReplacedNodes {
@@ -56,9 +57,11 @@ struct ReplacedNodes {
   };
   std::vector<Root> roots{};
   std::optional<std::uint64_t> bundle{};  // the version, if one was signed
+  std::set<std::string> undelivered{};    // what new members may lack
   std::optional<CommandError> failure{};  // something is left to do: the caller must report this
 };
 // Fails outright only before any ceremony has begun. One root's failure does not stop the others.
+// Nor does a ledger, card, list or certificate that could not be carried, but it is a `failure` too.
 [[nodiscard]] CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params);
 
 }  // namespace quorate::operations

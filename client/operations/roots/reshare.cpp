@@ -138,7 +138,8 @@ void pull_ledgers_of_leavers(Client& client, const Survey& survey, const EpochRe
 }
 
 // Nodes of an older release know no hand-over, and get the lists and the certificate as before.
-CommandResult<Done> welcome_members(Client& client, const EpochRecord& record, bool has_handover) {
+CommandResult<Done> welcome_members(Client& client, const EpochRecord& record, bool has_handover,
+                                    std::vector<std::string>& undone) {
   CommandResult<Done> handed = Done{};
   if (has_handover) {
     if (auto done = hand_over(client, record.root); !done)
@@ -148,18 +149,28 @@ CommandResult<Done> welcome_members(Client& client, const EpochRecord& record, b
         "warning: this reshare has no hand-over, so new members know no released names "
         "and no retirements, and only those lists whose roots they heed already");
   }
-  if (const auto told = publish_all_lists(client, identities_of(record.members)); !told) {
-    client.observer().warn("warning: new members may not know who is revoked (" +
-                           told.error().what + "): run `quorate revoke --renew`");
-  }
-  if (const CommandResult<Done> published = publish_again(client, record); !published)
-    client.observer().warn(
-        "new members lack the root's certificate until the next `quorate root certify`: " +
-        published.error().what);
+  undone = republish(client, record);
   return handed;
 }
 
 }  // namespace
+
+std::vector<std::string> republish(Client& client, const EpochRecord& record) {
+  std::vector<std::string> undone;
+  if (const auto told = publish_all_lists(client, identities_of(record.members)); !told) {
+    client.observer().warn("warning: new members may not know who is revoked (" +
+                           told.error().what + "): run `quorate revoke --renew`");
+    undone.emplace_back("the revocation lists");
+  }
+  const CommandResult<Done> published = publish_again(client, record);
+  if (published) return undone;
+  client.observer().warn(
+      "new members lack the root's certificate until the next `quorate root certify`: " +
+      published.error().what);
+  const bool has_none_yet = published.error().code == name(Code::evidence_missing);
+  if (!has_none_yet) undone.push_back("the certificate of " + record.root);
+  return undone;
+}
 
 CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const home::Roster& roster,
                                            const Survey& survey, ceremony_leader::Base base,
@@ -190,7 +201,8 @@ CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const ho
   return CeremonyParams{proposal, params.signers, std::move(without_share)};
 }
 
-bool pull_ledgers_of(const Client& client, const std::vector<std::string>& leavers) {
+std::vector<std::string> pull_ledgers_of(const Client& client,
+                                         const std::vector<std::string>& leavers) {
   ClientOptions options = client.options();
   options.nodes = leavers;
   options.record.reset();
@@ -199,10 +211,10 @@ bool pull_ledgers_of(const Client& client, const std::vector<std::string>& leave
   const std::string prefix = "warning: this home has no complete copy of the ledger of ";
   CommandResult<Client> of_leavers = Client::open(options, client.observer());
   const auto pulled = of_leavers ? pull_ledgers(*of_leavers) : tl::unexpected(of_leavers.error());
-  bool is_whole = pulled.has_value();
+  std::vector<std::string> lacking = leavers;
   if (!pulled) client.observer().warn(prefix + joined(leavers) + ": " + pulled.error().what);
   for (const PulledNode& node : pulled ? pulled->nodes : std::vector<PulledNode>()) {
-    is_whole = is_whole && node.is_up_to_date;
+    if (node.is_up_to_date) std::erase(lacking, node.node);
     if (node.problem) client.observer().warn(prefix + node.node + ": " + node.problem->reason);
   }
   client.observer().note(
@@ -210,7 +222,7 @@ bool pull_ledgers_of(const Client& client, const std::vector<std::string>& leave
       " for another year: before those nodes are switched off, run `quorate audit "
       "pull` in each home that revokes, or copy " +
       client.home().audit().string());
-  return is_whole;
+  return lacking;
 }
 
 CommandResult<CeremonyParams> prepare_reshare(Client& client, const ReshareParams& params,
@@ -248,8 +260,9 @@ CommandResult<Done> settle_reshare(Client& client, const Survey& survey,
             "` gives it one");
   }
   QUORATE_TRY(const std::vector<Bytes> begun, home::Proposals(client.home()).unfinished());
+  std::vector<std::string> warned_of;
   if (!waiting_members(survey, record).empty())
-    QUORATE_CHECK(welcome_members(client, record, true));
+    QUORATE_CHECK(welcome_members(client, record, true, warned_of));
   forget_proposals_of(client, record, begun);
   return Done{};
 }
@@ -264,13 +277,14 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
   QUORATE_TRY(Survey survey, take_survey(client));
   QUORATE_TRY(const ceremony_leader::Base base, find_base(client, survey, params.name));
   QUORATE_TRY(const std::vector<Bytes> begun, home::Proposals(client.home()).unfinished());
+  std::vector<std::string> undone;
   if (is_only_handover_left(params, client.roster(), survey, base.record)) {
-    const CommandResult<Done> welcomed = welcome_members(client, base.record, true);
+    const CommandResult<Done> welcomed = welcome_members(client, base.record, true, undone);
     if (!params.is_one_of_several)
       pull_ledgers_of_leavers(client, survey, base.record, base.record);
     QUORATE_CHECK(welcomed);
     forget_proposals_of(client, base.record, begun);
-    return Reshared{base.record, true};
+    return Reshared{base.record, true, std::move(undone)};
   }
   QUORATE_TRY(const CeremonyParams plan, prepare_reshare(client, params, survey, base));
   const bool has_handover = handover::is_part_of(plan.proposal);
@@ -281,7 +295,7 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
   if (!params.is_one_of_several && std::ranges::any_of(record.members.members, is_new))
     client.observer().warn("a new member signs once its policy.toml has a profile for " +
                            record.root + ", for clients that have it in their roster.toml");
-  const CommandResult<Done> welcomed = welcome_members(client, record, has_handover);
+  const CommandResult<Done> welcomed = welcome_members(client, record, has_handover, undone);
   if (!params.is_one_of_several) pull_ledgers_of_leavers(client, survey, base.record, record);
   // The receivers of a rival reshare hold shares until they see this ceremony's certificate.
   Identities all;
@@ -291,7 +305,7 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
     (void)find_base(client, survey, record.root);
   }
   QUORATE_CHECK(welcomed);
-  return Reshared{std::move(record), has_handover};
+  return Reshared{std::move(record), has_handover, std::move(undone)};
 }
 
 }  // namespace quorate::operations

@@ -21,6 +21,7 @@ struct ReshareParams {
 struct Reshared {
   EpochRecord record;
   bool has_handover;
+  std::vector<std::string> undone = {};  // what new members may lack; each was a warning too
 };
 // Leads the ceremony, and then hands over to every member that waits: it fails with exit code 3 while
 // one does. If members of the wanted epoch wait already, it only hands over.
@@ -36,8 +37,12 @@ struct Reshared {
 // with exit code 3 unless every member answers and can sign afterwards.
 [[nodiscard]] CommandResult<Done> settle_reshare(Client& client, const Survey& survey,
                                                  const EpochRecord& record);
-// Copies the ledgers of nodes that have left. It only warns of failures, and returns whether there was none.
-bool pull_ledgers_of(const Client& client, const std::vector<std::string>& leavers);
+// Brings the members all lists and the root's certificate. It warns of failures, and returns for each
+// what they may lack.
+std::vector<std::string> republish(Client& client, const EpochRecord& record);
+// Copies the ledgers of nodes that have left. It warns of failures, and returns the nodes concerned.
+std::vector<std::string> pull_ledgers_of(const Client& client,
+                                         const std::vector<std::string>& leavers);
 
 // The ceremony to lead, or why none may begin. `begun` are the home's unfinished proposals.
 [[nodiscard]] CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params,
