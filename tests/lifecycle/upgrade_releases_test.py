@@ -1,9 +1,31 @@
 """Nodes of an earlier release sign the releases that they signed before. For other forms the client asks for an upgrade."""
 
+import hashlib
+import json
 import sys
 
 from earlier_release import unpack_release
 from local_quorum import Quorum
+
+
+def cut_first_pull(home, node):
+    """Leaves what a first pull does that is killed after it has noted all records, and has written a little more."""
+    audit = q.folder / home / "audit"
+    q.run(f"rm -rf {home} && cp -a q/client {home} && rm {audit}/{node}.checkpoint")
+    leaves, texts = ((audit / f"{node}.{part}").read_bytes() for part in ("leaves", "texts"))
+    nothing = b"quorate audit 1\nleaves 0\ntexts 0\npulled 0\nsize 0\nsubtrees \n\n"
+    (audit / f"{node}.progress").write_text(
+        f"quorate audit progress 1\nleaves {len(leaves)}\ntexts {len(texts)}\n"
+        f"behind {hashlib.sha256(nothing).hexdigest()}\nends {hashlib.sha256(texts[-4096:]).hexdigest()}\n")
+    (audit / f"{node}.leaves").write_bytes(leaves + b"half a write")
+
+
+def found_by(program, home):
+    said = json.loads(q.run(f"{program} audit verify --json --home {home}").stdout)
+    shown = json.loads(q.run(f"{program} audit show --json --home {home}").stdout)["records"]
+    return (said["findings"], said["settled"], said["unsettled"], [one["records"] for one in said["ledgers"]],
+            [(one["node"], one["index"], one.get("asked_by")) for one in shown])
+
 
 with Quorum(sys.argv[1]) as q:
     earlier = unpack_release(q, sys.argv[2], "file")
@@ -19,3 +41,14 @@ with Quorum(sys.argv[1]) as q:
     q.start(first, second)
     q.run("quorate sign --root forms wide && test -s wide.asc")
     q.run(f"{earlier}/quorate audit pull && {earlier}/quorate audit verify")
+
+    # Either client goes on from a pull that was cut, and both read what either has pulled.
+    old = f"{earlier}/quorate"
+    q.run("quorate audit pull")
+    whole = found_by(old, "q/client")
+    for program in ("quorate", old):
+        cut_first_pull("cut", first)
+        assert ("going on with" in q.run(f"{program} audit pull --home cut").stderr) == (program != old)
+        assert found_by(old, "cut") == found_by("quorate", "cut") == whole
+    q.run("quorate audit pull --home cut")  # beside the note that the earlier client has left
+    assert found_by("quorate", "cut") == whole
