@@ -27,6 +27,10 @@ class AnyCoordinator {
     return std::visit([&](auto& one) { return one.handle(now_ms, event); }, either_);
   }
 
+  const Task& task() const {
+    return std::visit([](const Panel& one) -> const Task& { return one.task(); }, either_);
+  }
+
   std::vector<Leftover> leftovers() const {
     const auto* frost = std::get_if<Coordinator>(&either_);
     return frost != nullptr ? frost->leftovers() : std::vector<Leftover>{};

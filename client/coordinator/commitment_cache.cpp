@@ -12,7 +12,7 @@ void CommitmentCache::put(std::uint64_t now_ms, const RootId& root, std::uint64_
   NodeCommitments* found = shelf({root, node}, epoch, fresh.boot, now_ms);
   if (found == nullptr) return;
   drop_old(now_ms, *found);
-  for (const frost::Commitment& commitment : fresh.pairs) {
+  for (const frost::EncodedCommitment& commitment : fresh.pairs) {
     if (!found->remember(commitment, now_ms)) continue;
     // A node keeps as many, and makes room by forgetting its oldest: so do we, or before long we
     // hold none but those that it forgot.
@@ -95,10 +95,10 @@ void CommitmentCache::drop_old(std::uint64_t now_ms, NodeCommitments& shelf) {
   }
 }
 
-bool CommitmentCache::NodeCommitments::remember(const frost::Commitment& commitment,
+bool CommitmentCache::NodeCommitments::remember(const frost::EncodedCommitment& commitment,
                                                 std::uint64_t now_ms) {
-  if (!seen.insert(commitment.hiding.bytes()).second) return false;
-  seen_at.emplace_back(now_ms, commitment.hiding.bytes());
+  if (!seen.insert(commitment.hiding).second) return false;
+  seen_at.emplace_back(now_ms, commitment.hiding);
   return true;
 }
 

@@ -49,7 +49,7 @@ class CommitmentCache {
     std::deque<std::pair<std::uint64_t, ByteArray<32>>> seen_at{};  // the same, as they came
 
     // False where it was seen before.
-    bool remember(const frost::Commitment& commitment, std::uint64_t now_ms);
+    bool remember(const frost::EncodedCommitment& commitment, std::uint64_t now_ms);
   };
   using Key = std::pair<RootId, ed25519::Point>;
 

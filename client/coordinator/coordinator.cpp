@@ -19,14 +19,12 @@ bool is_code(std::uint32_t found, Code code) { return found == number(code); }
 
 Result<Coordinator> Coordinator::make(Task task, Latencies& latencies) {
   QUORATE_INVARIANT(task.record.algorithm() == ceremony::Algorithm::ed25519);
-  QUORATE_TRY(frost::VerificationShares shares, task.record.verification_shares());
-  return Coordinator(std::move(task), latencies, std::move(shares));
+  QUORATE_TRY(std::shared_ptr<const KnownEpoch> epoch, known_epoch(task.record));
+  return Coordinator(std::move(task), latencies, std::move(epoch));
 }
 
-Coordinator::Coordinator(Task task, Latencies& latencies, frost::VerificationShares shares)
-    : Panel(std::move(task), latencies),
-      quorum_(task_.record.quorum()),
-      shares_(std::move(shares)) {}
+Coordinator::Coordinator(Task task, Latencies& latencies, std::shared_ptr<const KnownEpoch> epoch)
+    : Panel(std::move(task), latencies), epoch_(std::move(epoch)) {}
 
 std::vector<Action> Coordinator::handle(std::uint64_t now_ms, const Event& event) {
   if (finished_) return {};
@@ -85,14 +83,16 @@ void Coordinator::on(const PartialArrived& event) {
     return;
   }
   if (QUORATE_PLANTED(session_freed_early)) QUORATE_INVARIANT(now_ < session.stalls_at);
-  Result<Answer> answer = check(event.node, *node, event, body->partial);
+  Result<Approval> approval = check(event.node, *node, event, body->partial);
   const Status kept = keep(event.node, *node, event.fresh);
-  if (!answer || !kept) {
-    exclude(event.node, Conduct::malformed, answer ? kept.error().message : answer.error().message);
+  if (!approval || !kept) {
+    exclude(event.node, Conduct::malformed, (approval ? kept.error() : approval.error()).message);
     return;
   }
   latencies_->record(node->identity, now_ - node->asked_at);
-  accept(event.node, *node, std::move(*answer));
+  node->verdict = std::move(approval->reported);
+  accept(event.node, *node,
+         {event.partial, body->partial, std::move(approval->verdict), event.brief});
 }
 
 void Coordinator::on(const Refused& event) {
@@ -111,15 +111,23 @@ void Coordinator::on(const Refused& event) {
     if (++node->stale_answers > stale_answers_limit) {
       QUORATE_REACHED("coordinator: node forgot too often");
       exclude(event.node, Conduct::unstable, "forgot its commitments again and again", event.code);
-    } else if (const Status kept = keep(event.node, *node, event.fresh); !kept) {
-      exclude(event.node, Conduct::malformed, kept.error().message);
     } else {
       QUORATE_REACHED("coordinator: nonce_unknown tolerated");
-      free(event.node, *node);
+      free_with(event.node, *node, event.fresh);
     }
     return;
   }
   if (!is_asked) return;  // late
+  if (node->place == Place::pending && !QUORATE_PLANTED(refuser_left_out)) {
+    Session& session = sessions_[node->session];
+    if (is_code(event.code, Code::commitments_malformed)) decode(session);
+    if (finished_ || node->place == Place::excluded) return;
+    if (session.is_spoiled) {
+      QUORATE_REACHED("coordinator: refused a spoiled session");
+      free_with(event.node, *node, event.fresh);
+      return;
+    }
+  }
   keep_verdict(*node, event);
   exclude(event.node, Conduct::refused, fit_to_show(event.reason), event.code);
 }
@@ -173,14 +181,14 @@ void Coordinator::ask_those_who_were_busy() {
 
 Status Coordinator::keep(Identifier who, Node& node, const Fresh& fresh) {
   if (!node.pairs.empty() && node.pairs.front().boot != fresh.boot) node.pairs.clear();
-  for (const frost::Commitment& commitment : fresh.pairs) {
+  for (const frost::EncodedCommitment& commitment : fresh.pairs) {
     if (commitment.signer != who) {
       return fail(Code::malformed,
                   "sent commitments of participant " + std::to_string(commitment.signer.number()));
     }
     const bool is_here = std::ranges::any_of(
         node.pairs, [&](const Pair& pair) { return pair.commitment.hiding == commitment.hiding; });
-    if (is_here || used_.contains({who, commitment.hiding})) continue;
+    if (is_here || was_used(commitment)) continue;
     if (node.pairs.size() < signing::most_pairs)
       node.pairs.push_back({commitment, fresh.boot, now_});
   }
@@ -197,6 +205,14 @@ void Coordinator::come_again_later(Identifier who, Node& node, const Refused& ev
     }
   }
   let_rest(node, event);
+}
+
+void Coordinator::free_with(Identifier who, Node& node, const Fresh& fresh) {
+  if (const Status kept = keep(who, node, fresh); !kept) {
+    exclude(who, Conduct::malformed, kept.error().message);
+  } else {
+    free(who, node);
+  }
 }
 
 void Coordinator::free(Identifier who, Node& node) {
@@ -221,6 +237,7 @@ void Coordinator::exclude(Identifier who, Conduct conduct, std::string reason, s
 
 std::vector<Leftover> Coordinator::leftovers() const {
   std::vector<Leftover> left;
+  left.reserve(2 * nodes_.size());
   for (const auto& [who, node] : nodes_) {
     if (node.place == Place::excluded) continue;
     for (const Pair& pair : node.pairs) left.push_back({who, pair});

@@ -20,17 +20,23 @@
 // A node that is busy is asked again after the time that it names, twice as long each time, up to a
 // minute, and up to half as long again by a hash of request and node: those that it turned away
 // together do not come back together. While it is let alone the others go on.
+//
+// It checks what is needed when it is needed. A partial's identity signature matters only as evidence,
+// and is verified when the partial has turned out wrong. Where all members of a session are asked for
+// brief answers, their commitments stay undecoded and R is taken as they name it, unless that gives no
+// signature: docs/reference/protocol.md, "Brief answers".
 
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "client/coordinator/known_epoch.h"
 #include "client/coordinator/panel.h"
 #include "crypto/frost/aggregator.h"
 
@@ -54,18 +60,21 @@ class Coordinator : public Panel {
     layout::Signed message;
     frost::Partial partial;
     record::SignedVerdict verdict;
+    std::optional<signing::Brief> brief;
   };
   struct Session {
-    frost::Package package;
+    std::vector<frost::EncodedCommitment> commitments;
+    std::optional<frost::Package> package;  // once they are decoded
     layout::Hash id;
     std::map<Identifier, Answer> answers;
     std::uint64_t opened_at;
     std::uint64_t hedge_ms;
     std::uint64_t stalls_at;
     bool is_open = true;
+    bool is_spoiled = false;  // one of the commitments is no point
   };
 
-  Coordinator(Task task, Latencies& latencies, frost::VerificationShares shares);
+  Coordinator(Task task, Latencies& latencies, std::shared_ptr<const KnownEpoch> epoch);
 
   void on(const Start& event);
   void on(const CommitmentsArrived& event);
@@ -82,6 +91,7 @@ class Coordinator : public Panel {
   void ask_those_who_were_busy();
   [[nodiscard]] Status keep(Identifier who, Node& node, const Fresh& fresh);
   void come_again_later(Identifier who, Node& node, const Refused& event);
+  void free_with(Identifier who, Node& node, const Fresh& fresh);
   void free(Identifier who, Node& node);  // ready with its next pair, or asked for one
   void leave_session(const Node& node);
   void exclude(Identifier who, Conduct conduct, std::string reason, std::uint32_t code = 0);
@@ -94,20 +104,29 @@ class Coordinator : public Panel {
   std::size_t ready_and_unblamed() const;
   bool waits_for_the_unblamed() const;
   std::optional<Identifier> any_answered() const;
+  bool was_used(const frost::EncodedCommitment& commitment) const;
+  bool may_be_brief(Identifier who) const;
+  // Nothing where a commitment is no point: its owner is left out, which may be the end.
+  std::optional<frost::Package> package_of(
+      const std::vector<frost::EncodedCommitment>& commitments);
+  bool decode(Session& session);  // whether it has its package now
   void open_session();
   void ask_to_sign(Identifier who, const Session& session);
-  [[nodiscard]] Result<Answer> check(Identifier who, const Node& node, const PartialArrived& event,
-                                     const frost::Partial& partial) const;
+  [[nodiscard]] Result<Approval> check(Identifier who, const Node& node,
+                                       const PartialArrived& event,
+                                       const frost::Partial& partial) const;
   void accept(Identifier who, Node& node, Answer answer);
   void verify_one(Identifier who);
+  void leave_out_signer_of_spoiled(Identifier who);
+  static const ByteArray<32>* r_named_by_all(const Session& session);
+  void doubt_who_named_another_r(const Session& session);
+  void finish_with(const ed25519::Signature& signature, Session& session);
   void conclude(SessionIndex index, Identifier last);  // `last` answered last
+  bool is_evidence(Identifier who, const Answer& answer) const;
   void convict(Identifier who, const Session& session);
 
-  frost::Quorum quorum_;
-  frost::VerificationShares shares_;
+  std::shared_ptr<const KnownEpoch> epoch_;
   std::vector<Session> sessions_;
-  std::set<std::pair<Identifier, ed25519::Point>>
-      used_;  // whose hiding commitments were in a session
   std::uint64_t started_at_ = 0;
 };
 

@@ -14,6 +14,7 @@
 #include "client/coordinator/report.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/record/signed_verdict.h"
+#include "proto/signing/brief.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::coordinator {
@@ -43,6 +44,11 @@ struct Task {
   std::set<Identifier> blamed = {};  // who lied before: asked last, until an operator forgives
   Bytes first = {};  // for the driver: minisign's first signature, where this is the second
   bool asks_everybody = false;  // RSA: not only t, so that every share is seen to sign
+  // `kept` only where no approval goes to anybody else, in no file and no JSON. Its receipt is then
+  // checked and its signature is not, and the end has no signature of an approval.
+  record::Use verdicts = record::Use::handed_on;
+  // Set by the driver, which knows what else is in flight. Counts only with verdicts that are kept.
+  bool wants_brief = false;
 };
 
 // Events. The driver takes every Identifier from the pinned channel that a message came in on,
@@ -61,6 +67,7 @@ struct PartialArrived {
   Bytes verdict;                             // record::encode(SignedVerdict)
   Fresh fresh;                               // without pairs where the node sent none
   std::optional<layout::Signed> proof = {};  // RSA
+  std::optional<signing::Brief> brief = {};
 };
 struct Refused {  // to either ask
   Identifier node;
@@ -95,8 +102,9 @@ struct AskCommitments {  // of the record's root and epoch; one pair is enough
 };
 struct AskToSign {
   Identifier node;
-  std::vector<frost::Commitment> commitments;  // exactly t, ascending; RSA: none
-  bool wants_proof = false;                    // RSA
+  std::vector<frost::EncodedCommitment> commitments;  // exactly t, ascending; RSA: none
+  bool wants_proof = false;                           // RSA
+  bool is_brief = false;  // the driver drops this for a node that has not named the feature
 };
 struct WakeAt {  // in place of any earlier WakeAt
   std::uint64_t time_ms;
@@ -105,6 +113,7 @@ struct Finished {
   Bytes signature;  // as any verifier of the root's algorithm takes it, and verified so
   std::map<Identifier, record::SignedVerdict> verdicts;  // of the t members that made it, checked
   std::vector<NodeReport> nodes;  // what each did; a liar stands here with its evidence
+  bool is_brief = false;          // all t answers were
 };
 struct Failed {
   Report report;

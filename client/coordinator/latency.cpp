@@ -1,6 +1,7 @@
 #include "client/coordinator/latency.h"
 
 #include <algorithm>
+#include <array>
 
 namespace quorate::coordinator {
 
@@ -30,9 +31,10 @@ std::vector<std::uint64_t> Latencies::recent(const ed25519::Point& node) const {
 std::optional<std::uint64_t> Latencies::median_ms(const ed25519::Point& node) const {
   const auto found = recent_.find(node);
   if (found == recent_.end()) return std::nullopt;
-  std::vector<std::uint64_t> sorted(found->second.begin(), found->second.end());
-  const auto middle = sorted.begin() + static_cast<std::ptrdiff_t>(sorted.size() / 2);
-  std::nth_element(sorted.begin(), middle, sorted.end());
+  std::array<std::uint64_t, remembered_answers> sorted{};
+  auto* const end = std::copy(found->second.begin(), found->second.end(), sorted.data());
+  auto* const middle = sorted.data() + found->second.size() / 2;
+  std::nth_element(sorted.data(), middle, end);
   return *middle;
 }
 

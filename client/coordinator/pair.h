@@ -6,20 +6,21 @@
 #include <vector>
 
 #include "crypto/base/bytes.h"
-#include "crypto/frost/package.h"
+#include "crypto/frost/encoded.h"
 
 namespace quorate::coordinator {
 
 using Boot = ByteArray<16>;  // one run of a node: with it go all its nonces
 
-// A node's `Commitments` of the wire, decoded, of the root and epoch that were asked for.
+// A node's `Commitments` of the wire, of the root and epoch that were asked for. Whether the halves are
+// points, the coordinator finds out, and only of those that it uses.
 struct Fresh {
   Boot boot{};
-  std::vector<frost::Commitment> pairs;
+  std::vector<frost::EncodedCommitment> pairs;
 };
 
 struct Pair {
-  frost::Commitment commitment;
+  frost::EncodedCommitment commitment;
   Boot boot;
   std::uint64_t received_ms;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <tuple>
+#include <utility>
 
 #include "client/coordinator/own_name.h"
 #include "client/coordinator/reason.h"
@@ -38,6 +39,7 @@ Panel::Node* Panel::find(Identifier who) {
 
 std::vector<Identifier> Panel::ready() const {
   std::vector<Identifier> found;
+  found.reserve(nodes_.size());
   for (const auto& [who, node] : nodes_) {
     if (node.place == Place::ready && !node.lost) found.push_back(who);
   }
@@ -49,6 +51,7 @@ std::vector<Identifier> Panel::ready() const {
 std::vector<Identifier> Panel::ranked() const {
   using Rank = std::tuple<bool, bool, unsigned, std::uint64_t, ByteArray<32>, Identifier>;
   std::vector<Rank> ranks;
+  ranks.reserve(nodes_.size());
   const bool is_other_order = QUORATE_SOMETIMES("coordinator: other order of equals");
   for (const Identifier who : ready()) {
     const Node& node = nodes_.at(who);
@@ -88,14 +91,23 @@ record::Asked Panel::asked_of(const Node& node) const {
           task_.request_id, task_.record.root_id()};
 }
 
-Result<record::SignedVerdict> Panel::check_approval(const Node& node, ByteView bytes) const {
-  QUORATE_TRY(record::SignedVerdict verdict, record::decode_signed_verdict(bytes));
-  QUORATE_TRY(const record::Verdict decided,
-              record::check(verdict, asked_of(node), approval_receipts));
+Result<Panel::Approval> Panel::check_approval(const Node& node, ByteView bytes) const {
+  QUORATE_TRY(record::OpenedVerdict opened,
+              record::open_verdict(bytes, asked_of(node), approval_receipts, task_.verdicts));
+  const auto& decided = std::get<record::Verdict>(opened.record.body);
   if (decided.decision != record::Decision::approve || decided.document != document_) {
     return fail(Code::message_differs, "signed, without a verdict that approves this document");
   }
-  return verdict;
+  Approval approval{std::move(opened.as_sent), {{}, std::move(opened.record), {}, {}}};
+  if (opened.receipt)
+    approval.reported.in_ledger = LedgerPlace{opened.receipt->index, opened.receipt->size};
+  // A signature that nobody has looked at goes no further.
+  if (task_.verdicts == record::Use::handed_on) {
+    approval.reported.signed_verdict.assign(bytes.begin(), bytes.end());
+  } else {
+    approval.verdict.signature = {};
+  }
+  return approval;
 }
 
 void Panel::keep_verdict(Node& node, const Refused& event) const {
@@ -154,8 +166,9 @@ void Panel::finish(Action last) {
 }
 
 // `of_the_silent`: what to call those who were asked and had not answered.
-std::vector<NodeReport> Panel::node_reports(Conduct of_the_silent) const {
+std::vector<NodeReport> Panel::node_reports(Conduct of_the_silent) {
   std::vector<NodeReport> reports;
+  reports.reserve(task_.record.members.members.size());
   for (const ceremony::Member& member : task_.record.members.members) {
     const auto found = nodes_.find(member.index);
     if (found == nodes_.end()) {
@@ -167,9 +180,16 @@ std::vector<NodeReport> Panel::node_reports(Conduct of_the_silent) const {
                          {}});
       continue;
     }
-    const Node& node = found->second;
-    NodeReport report{member.index, node.name,     Conduct::answered, 0,
-                      "",           node.evidence, node.verdict};
+    Node& node = found->second;
+    NodeReport report{member.index,
+                      node.name,
+                      Conduct::answered,
+                      0,
+                      "",
+                      {},
+                      std::exchange(node.verdict, std::nullopt)};
+    if (auto evidence = evidence_.extract(member.index))
+      report.evidence = std::move(evidence.mapped());
     if (node.place == Place::excluded) {
       report.conduct = node.conduct;
       report.wait_s = node.wait_s;
@@ -200,7 +220,7 @@ Outcome Panel::outcome() const {
   return unwilling == 0 || others >= threshold() ? Outcome::too_few_nodes : Outcome::refused;
 }
 
-Report Panel::report(Outcome outcome, Conduct of_the_silent) const {
+Report Panel::report(Outcome outcome, Conduct of_the_silent) {
   return {outcome, threshold(), node_reports(of_the_silent), opened_};
 }
 

@@ -10,6 +10,7 @@ namespace quorate::coordinator {
 
 class Panel {
  public:
+  const Task& task() const { return task_; }
   bool is_finished() const { return finished_; }
   std::size_t sessions() const { return opened_; }
 
@@ -37,9 +38,13 @@ class Panel {
     Conduct conduct = Conduct::answered;   // why it is excluded
     std::uint32_t code = 0;
     std::string reason = {};
-    std::optional<WrongPartial> evidence = {};
     std::optional<ReportedVerdict> verdict = {};
-    std::uint32_t wait_s = 0;  // of its last refusal
+    std::uint32_t wait_s = 0;       // of its last refusal
+    bool is_asked_briefly = false;  // in `session`
+  };
+  struct Approval {
+    record::SignedVerdict verdict;
+    ReportedVerdict reported;
   };
 
   Panel(Task task, Latencies& latencies);
@@ -53,17 +58,17 @@ class Panel {
 
   record::Asked asked_of(const Node& node) const;
   // With its receipt, and for this document.
-  [[nodiscard]] Result<record::SignedVerdict> check_approval(const Node& node,
-                                                             ByteView bytes) const;
+  [[nodiscard]] Result<Approval> check_approval(const Node& node, ByteView bytes) const;
   void keep_verdict(Node& node, const Refused& event) const;
   void let_rest(Node& node, const Refused& busy) const;
   void leave_out(Identifier who, Conduct conduct, std::string reason, std::uint32_t code = 0);
 
   void fail_if_hopeless();
   void finish(Action last);
-  std::vector<NodeReport> node_reports(Conduct of_the_silent) const;
+  // For finish(): they take verdicts and evidence with them.
+  std::vector<NodeReport> node_reports(Conduct of_the_silent);
+  Report report(Outcome outcome, Conduct of_the_silent);
   Outcome outcome() const;
-  Report report(Outcome outcome, Conduct of_the_silent) const;
   // At the soonest of these times, or when a busy node has rested.
   void wake_at_soonest(std::vector<std::uint64_t> times_ms);
 
@@ -71,7 +76,8 @@ class Panel {
   Latencies* latencies_;
   layout::Hash document_;
   std::map<Identifier, Node> nodes_;  // those whom we may ask
-  std::size_t opened_ = 0;            // sessions
+  std::map<Identifier, WrongPartial> evidence_;
+  std::size_t opened_ = 0;  // sessions
   std::uint64_t now_ = 0;
   std::vector<Action> actions_;  // of the event at hand
   bool finished_ = false;

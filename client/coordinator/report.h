@@ -42,7 +42,8 @@ struct LedgerPlace {
 
 // What a node wrote down about the request, as it sent it.
 struct ReportedVerdict {
-  Bytes signed_verdict;                  // record::encode(SignedVerdict)
+  // record::encode(SignedVerdict). Empty for an approval of a task that keeps its verdicts.
+  Bytes signed_verdict;
   std::optional<record::Record> record;  // whose body is a verdict; none where it does not decode
   std::optional<LedgerPlace> in_ledger;  // where there is a receipt
   std::string problem;  // what does not hold of signature, record, receipt or reason; else empty

@@ -88,10 +88,10 @@ Status RsaCoordinator::take(Node& node, const PartialArrived& event) {
   node.place = Place::answered;
   if (answers_.contains(event.node)) return take_proof(event);
 
-  QUORATE_TRY(record::SignedVerdict verdict, check_approval(node, event.verdict));
+  QUORATE_TRY(Approval approval, check_approval(node, event.verdict));
   latencies_->record(node.identity, now_ - node.asked_at);
-  node.verdict = report_of(verdict);
-  answers_.emplace(event.node, Answer{event.partial, body.partial, std::move(verdict)});
+  node.verdict = std::move(approval.reported);
+  answers_.emplace(event.node, Answer{event.partial, body.partial, std::move(approval.verdict)});
   if (!rsa::can_be_partial(task_.record.rsa_key().sharing, body.partial))
     return convict(event.node, {});
   if (combined_ && !fits(event.node)) is_in_doubt_ = true;
@@ -114,7 +114,7 @@ Status RsaCoordinator::convict(Identifier who, const std::optional<layout::Signe
   WrongPartial evidence{task_.record, task_.to_be_signed, {}, answers_.at(who).message, {}, proof};
   QUORATE_CHECK(judge(evidence));
   QUORATE_REACHED("coordinator: member convicted");
-  nodes_.at(who).evidence = std::move(evidence);
+  evidence_.insert_or_assign(who, std::move(evidence));
   leave_out(who, Conduct::lied, "sent a wrong partial signature");
   return Done{};
 }

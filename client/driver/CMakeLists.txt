@@ -3,7 +3,7 @@
 quorate_module(client/driver
   SOURCES access_terms.cpp acme_asks.cpp answer.cpp catching_up.cpp certificates.cpp connected_nodes.cpp connection.cpp description.cpp holdings.cpp leading.cpp
     inbox_asks.cpp link.cpp node_connections.cpp roster_keeper.cpp
-    round.cpp showing.cpp signing.cpp updating_roots.cpp visit.cpp
+    round.cpp showing.cpp signing.cpp timer.cpp updating_roots.cpp visit.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost quorate::proto_attestation quorate::proto_wire
          quorate::proto_channel quorate::proto_ceremony quorate::client_home quorate::client_nodes
          quorate::proto_layout quorate::proto_record quorate::client_audit quorate::client_coordinator quorate::client_recording

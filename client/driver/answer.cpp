@@ -35,7 +35,7 @@ Result<coordinator::Fresh> decode_fresh(const ceremony::EpochRecord& record,
     return fail(Code::malformed, "the boot id it sent has not 16 bytes");
   }
   std::ranges::copy(wire::view(message.boot()), fresh.boot.begin());
-  QUORATE_TRY(fresh.pairs, wire::decode(message.pairs()));
+  QUORATE_TRY(fresh.pairs, wire::still_encoded(message.pairs()));
   return fresh;
 }
 
@@ -46,6 +46,8 @@ Result<coordinator::Event> decode_partial(const ceremony::EpochRecord& record,
   QUORATE_TRY(event.partial, wire::decode(message.partial()));
   if (message.has_proof()) {
     QUORATE_TRY(event.proof, wire::decode(message.proof()));
+  } else if (message.has_brief()) {
+    QUORATE_TRY(event.brief, wire::decode(message.brief()));
   }
   const ByteView verdict = wire::view(message.verdict());
   event.verdict.assign(verdict.begin(), verdict.end());
@@ -189,7 +191,7 @@ wire::v1::Ask sign_ask(const ceremony::EpochRecord& record, ByteView request,
   sign.set_request(wire::field(request));
   sign.set_root(wire::field(record.root_id()));
   sign.set_epoch(record.members.epoch);
-  sign.set_first(wire::field(first));
+  if (!first.empty()) sign.set_first(wire::field(first));
   for (const frost::Commitment& commitment : commitments) {
     *sign.add_commitments() = wire::message_of(commitment);
   }
@@ -247,8 +249,12 @@ Result<audit::CosignAnswer> decode_cosigned(const Answer& answer) {
 
 wire::v1::Ask signing_ask(const ceremony::EpochRecord& record, ByteView request,
                           const coordinator::AskToSign& action, ByteView first) {
-  wire::v1::Ask ask = sign_ask(record, request, action.commitments, first);
-  ask.mutable_sign()->set_proof(action.wants_proof ? 1 : 0);
+  wire::v1::Ask ask = sign_ask(record, request, {}, first);
+  wire::v1::SignRequest& sign = *ask.mutable_sign();
+  for (const frost::EncodedCommitment& commitment : action.commitments)
+    wire::put(*sign.add_commitments(), commitment);
+  sign.set_proof(action.wants_proof ? 1 : 0);
+  sign.set_brief(action.is_brief ? 1 : 0);
   return ask;
 }
 

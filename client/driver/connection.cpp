@@ -109,13 +109,10 @@ void Connection::on_opened(const Status& done) {
 void Connection::ask(wire::v1::Ask ask, std::chrono::milliseconds deadline, Answered answered) {
   const std::uint64_t id = ++last_id_;
   ask.set_id(id);
-  auto timer = std::make_unique<asio::steady_timer>(io_, deadline);
-  timer->async_wait([self = shared_from_this(), id, deadline](ErrorCode cancelled) {
-    if (cancelled) return;
-    self->answer(id, fail(Code::timed_out, self->name() + " gave no answer within " +
-                                               std::to_string(deadline.count()) + " ms"));
-  });
-  open_.emplace(id, OpenAsk{std::move(answered), std::move(timer)});
+  OpenAsk& asked = open_.try_emplace(open_.end(), id, io_)->second;
+  asked.answered = std::move(answered);
+  asked.patience = deadline;
+  asked.deadline.after(deadline, [this, id] { give_up(id); });
   QUORATE_INVARIANT(stream_ != nullptr && !opened_);
   if (ask.has_describe() && !end_ && protocol() >= layout::Protocol::v3) {
     // Here, and not where the ask is made: it may have waited long for this connection.
@@ -163,6 +160,14 @@ void Connection::on_answer(wire::v1::Answer answer_of_node) {
     // Answered twice, or too late: nobody waits any more.
     answer(id, std::move(answer_of_node));
   }
+}
+
+void Connection::give_up(std::uint64_t id) {
+  const auto asked = open_.find(id);
+  if (asked == open_.end()) return;
+  const auto self = shared_from_this();  // who is told may let go of it
+  answer(id, fail(Code::timed_out, name() + " gave no answer within " +
+                                       std::to_string(asked->second.patience.count()) + " ms"));
 }
 
 void Connection::answer(std::uint64_t id, Result<wire::v1::Answer> result) {

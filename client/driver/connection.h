@@ -32,6 +32,7 @@
 #include <optional>
 #include <string>
 
+#include "client/driver/timer.h"
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
 #include "proto/channel/context.h"
@@ -77,8 +78,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
   using Tcp = boost::asio::ip::tcp;
   using ErrorCode = boost::system::error_code;
   struct OpenAsk {
+    explicit OpenAsk(boost::asio::io_context& io) : deadline(io) {}
     Answered answered;
-    std::unique_ptr<boost::asio::steady_timer> deadline;
+    std::chrono::milliseconds patience{};
+    Timer deadline;
   };
 
   Connection(boost::asio::io_context& io, const channel::Context& context, Peer peer,
@@ -89,6 +92,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void on_opened(const Status& done);
   void read();
   void on_answer(wire::v1::Answer answer);
+  void give_up(std::uint64_t id);
   void answer(std::uint64_t id, Result<wire::v1::Answer> result);
   void end(Error why);
   std::string name() const { return peer_.host + ":" + std::to_string(peer_.port); }

@@ -108,6 +108,16 @@ void Link::ask(wire::v1::Ask ask, Answered answered, std::size_t lane) {
   if (state_ == State::open) send(lane);
 }
 
+void Link::learn_features() {
+  if (!is_open() || protocol_ < layout::Protocol::v3 || std::exchange(is_described_, true)) return;
+  wire::v1::Ask describe;
+  describe.mutable_describe();
+  // No question has the number 0.
+  connection_->ask(
+      std::move(describe), longest_ask,
+      while_alive([](Link& link, const auto& answer) { link.on_answer(0, 0, answer); }));
+}
+
 void Link::forget(std::size_t user) {
   open_.erase(open_.lower_bound(user * lanes), open_.lower_bound((user + 1) * lanes));
   listeners_.erase(user);
@@ -141,6 +151,11 @@ void Link::on_answer(std::size_t lane, std::uint64_t number,
     return;
   }
   pause_ = backoff_.first_pause;
+  if (answer->has_description()) {
+    const auto& features = answer->description().features();
+    is_described_ = true;
+    offers_brief_ = std::count(features.begin(), features.end(), layout::brief_feature) > 0;
+  }
   if (overheard_) overheard_(answer);
   const auto asked = open_.find(lane);
   if (asked == open_.end() || asked->second.number != number) return;  // another took its place
@@ -154,6 +169,8 @@ void Link::on_lost(const Error& why) {
   if (connection_) connection_->close();
   connection_.reset();
   open_.clear();
+  is_described_ = false;
+  offers_brief_ = false;
   problem_ = why;
   if (overheard_) overheard_(tl::unexpected(why));
   pause_timer_.expires_after(jittered(pause_));

@@ -80,6 +80,10 @@ class Link {
   // Why there is no connection, where there is none.
   const std::optional<Error>& problem() const { return problem_; }
   layout::Protocol protocol() const { return protocol_; }  // of the last connection, if any
+  // Whether the node has named the feature on this connection. An older one would close it.
+  bool offers_brief() const { return offers_brief_; }
+  // Has the node describe itself, once for each connection and beside all lanes.
+  void learn_features();
 
  private:
   struct Question {
@@ -118,6 +122,8 @@ class Link {
   std::uint64_t round_ = 0;  // attempts of earlier rounds are not listened to
   Timer head_start_;
   bool has_moved_ = false;
+  bool is_described_ = false;  // on this connection, or about to be
+  bool offers_brief_ = false;
   std::function<void(const Result<wire::v1::Answer>&)> overheard_;
   std::map<std::size_t, Question> open_;  // by lane
   std::uint64_t questions_ = 0;

@@ -71,7 +71,15 @@ class NodeConnections {
   // quickly, and commitments that came ahead.
   coordinator::Latencies& latencies() { return latencies_; }
   coordinator::CommitmentCache& commitments() { return commitments_; }
-  // And the epochs that were proven meanwhile: newest() is `record`, or a newer one of its root.
+  // Brief answers save a node work only where it has several requests at once. So a new signing asks
+  // for them while another is under way here, or always after the caller has said that it has more on
+  // other connections. Signing does the counting.
+  void count_signing() { ++signings_; }
+  void uncount_signing() { --signings_; }
+  void expect_several_signings() { expects_several_ = true; }
+  void never_ask_briefly() { is_never_brief_ = true; }  // to measure full answers
+  bool may_ask_briefly() const { return !is_never_brief_ && (expects_several_ || signings_ > 0); }
+  // The epochs that were proven meanwhile: newest() is `record`, or a newer one of its root.
   void follow(const ceremony::EpochRecord& proven);
   ceremony::EpochRecord newest(ceremony::EpochRecord record) const;
 
@@ -114,6 +122,9 @@ class NodeConnections {
   std::map<ByteArray<32>, ceremony::EpochRecord> followed_;  // by root id
   Backoff backoff_;
   std::size_t users_ = 0;
+  std::size_t signings_ = 0;
+  bool expects_several_ = false;
+  bool is_never_brief_ = false;
 };
 
 }  // namespace quorate::driver

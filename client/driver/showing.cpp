@@ -88,8 +88,8 @@ void Showing::on_commitments(const Answers& answers) {
     const coordinator::Event event = signing_event(record, asked_[i], *answers[i]);
     const auto* arrived = std::get_if<coordinator::CommitmentsArrived>(&event);
     if (arrived == nullptr || arrived->fresh.pairs.empty()) continue;
-    const frost::Commitment& first = arrived->fresh.pairs.front();
-    if (first.signer == asked_[i]) found.emplace(asked_[i], first);
+    const Result<frost::Commitment> first = frost::decoded(arrived->fresh.pairs.front());
+    if (first && first->signer == asked_[i]) found.emplace(asked_[i], *first);
   }
   asked_.clear();
   std::vector<Question> questions;

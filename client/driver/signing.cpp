@@ -41,15 +41,19 @@ Signing::Signing(NodeConnections& quorum, const ceremony::EpochRecord& record,
     quorum_.ask_for_cards();
 }
 
-Signing::~Signing() { quorum_.forget(user_); }
+Signing::~Signing() {
+  if (follower_ && !end_) quorum_.uncount_signing();
+  quorum_.forget(user_);
+}
 
 void Signing::listen_to(Link& link) {
-  const ed25519::Point who = link.node().identity;
-  link.listen({[this, who](const std::string& why) {
+  link.listen({[this, &link](const std::string& why) {
+                 const ed25519::Point& who = link.node().identity;
                  if (record_.members.find(who) != nullptr) quorum_.ask_for_cards();
                  if (follower_) tell(epochs::Lost{who, why});
                },
-               [this, who] {
+               [this, &link] {
+                 const ed25519::Point& who = link.node().identity;
                  if (follower_) {
                    tell(epochs::Reconnected{who});
                  } else if (const auto* member = record_.members.find(who)) {
@@ -86,6 +90,15 @@ epochs::Observer Signing::observer() {
           }};
 }
 
+// Nobody waits for the features: until they are known, answers are full.
+bool Signing::wants_brief(const coordinator::Task& task) {
+  if (task.verdicts != record::Use::kept || !record_.signs_in_sessions() ||
+      !quorum_.may_ask_briefly())
+    return false;
+  for (const auto& [who, link] : links_) link->learn_features();
+  return std::ranges::any_of(links_, [](const auto& one) { return one.second->offers_brief(); });
+}
+
 void Signing::fetch_commitments() {
   for (const auto& [who, link] : links_) {
     const auto& identity = link->node().identity;
@@ -113,8 +126,11 @@ Status Signing::begin(coordinator::Task task, Bytes request, Milliseconds timeou
   }
   for (const home::RosterNode& node : others_) all.emplace(node.identity, node.name);
   if (task.record != record_) task = epochs::in_epoch(std::move(task), record_, all);
+  if (recorder_ != nullptr) task.verdicts = record::Use::handed_on;
+  task.wants_brief = wants_brief(task);
   QUORATE_TRY(follower_, epochs::Follower::make(std::move(task), std::move(all),
                                                 quorum_.latencies(), observer()));
+  quorum_.count_signing();
   if (lacks_members() && quorum_.keeper() != nullptr && quorum_.keeper()->meets_new_members())
     follower_->expect_introductions();
   ended_ = std::move(ended);
@@ -148,8 +164,9 @@ Result<SigningEnd> Signing::finish(coordinator::Task task, Bytes request, Millis
 // By another turn of the loop: whoever is told may end this, and its links with it.
 void Signing::conclude(SigningEnd how) {
   end_ = std::move(how);
+  quorum_.uncount_signing();
   wake_.cancel();
-  deadline_.after(Milliseconds(0), [this] {
+  deadline_.soon([this] {
     quorum_.commitments().give_back(follower_->task().record, follower_->leftovers());
     if (const auto* proven = follower_->proven()) quorum_.follow(proven->record);
     if (RosterKeeper* const keeper = quorum_.keeper()) {
@@ -163,15 +180,17 @@ void Signing::conclude(SigningEnd how) {
 
 void Signing::tell(const epochs::Event& event) {
   if (end_) return;
-  for (const epochs::Action& action : follower_->handle(NodeConnections::now_ms(), event)) {
-    std::visit([this](const auto& what) { perform(what); }, action);
+  for (epochs::Action& action : follower_->handle(NodeConnections::now_ms(), event)) {
+    std::visit([this](auto& what) { perform(std::move(what)); }, action);
   }
 }
 
-void Signing::perform(const epochs::Ask& action) {
+void Signing::perform(epochs::Ask&& action) {
   Link& link = link_to(action.node);
-  const std::size_t attempt = action.attempt;
-  const auto* sign = std::get_if<coordinator::AskToSign>(&action.what);
+  const auto attempt =
+      static_cast<std::uint32_t>(action.attempt);  // so the callback is not allocated
+  auto* const sign = std::get_if<coordinator::AskToSign>(&action.what);
+  if (sign != nullptr && !link.offers_brief()) sign->is_brief = false;
   // Asked already, before there was a coordinator? Then that answer serves.
   if (sign == nullptr && link.is_awaited(lane(attempt))) return;
   const ceremony::EpochRecord& record = follower_->record_of(attempt);

@@ -36,7 +36,8 @@ class Signing {
   Signing(const Signing&) = delete;
   Signing& operator=(const Signing&) = delete;
 
-  // What goes into the coordinator is told to it from finish() on. It outlives that call.
+  // What goes into the coordinator is told to it from finish() on. It outlives that call. Verdicts
+  // are then handed on, whatever the task says.
   void record_to(recording::ClientRecorder& recorder) { recorder_ = &recorder; }
 
   // Nodes that are connected to only if the root turns out to have moved. Before begin().
@@ -49,7 +50,7 @@ class Signing {
   std::map<frost::Identifier, std::string> names() const { return names_; }
 
   // `request` is what every `sign` carries. `ended` is called once, by the loop, with the signature
-  // or a reason why not, unless the Signing goes before that. Once. Fails as Coordinator::make()
+  // or a reason why not, unless the Signing goes before that; it may destroy the Signing. Once. Fails as Coordinator::make()
   // does.
   [[nodiscard]] Status begin(coordinator::Task task, Bytes request, Milliseconds timeout,
                              std::function<void(SigningEnd)> ended);
@@ -74,12 +75,13 @@ class Signing {
     return only_.empty() && links_.size() < record_.members.members.size();
   }
   epochs::Observer observer();
+  bool wants_brief(const coordinator::Task& task);
   void tell(const epochs::Event& event);
-  void perform(const epochs::Ask& action);
+  void perform(epochs::Ask&& action);
   void perform(const epochs::Question& action);
   void perform(const coordinator::WakeAt& action);
-  void perform(const coordinator::Finished& action) { conclude(action); }
-  void perform(const coordinator::Failed& action) { conclude(action); }
+  void perform(coordinator::Finished&& action) { conclude(std::move(action)); }
+  void perform(coordinator::Failed&& action) { conclude(std::move(action)); }
   void conclude(SigningEnd how);
   void ask_commitments(Identifier member);
   void on_answer(Identifier member, const wire::v1::Answer& answer);

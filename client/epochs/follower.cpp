@@ -43,9 +43,9 @@ Follower::Follower(Names names, coordinator::Latencies& latencies, Observer obse
 
 Result<Follower> Follower::make(coordinator::Task task, Names names,
                                 coordinator::Latencies& latencies, Observer observer) {
-  QUORATE_TRY(AnyCoordinator first, AnyCoordinator::make(task, latencies));
+  QUORATE_TRY(AnyCoordinator first, AnyCoordinator::make(std::move(task), latencies));
   Follower follower(std::move(names), latencies, std::move(observer));
-  follower.attempts_.push_back({std::move(task), std::move(first)});
+  follower.attempts_.push_back({std::move(first)});
   return follower;
 }
 
@@ -71,7 +71,7 @@ std::vector<Action> Follower::handle(std::uint64_t now_ms, const Event& event) {
 
 void Follower::on(const coordinator::Start& start) {
   started_at_ = now_;
-  if (observer_.began) observer_.began(now_, attempts_.front().task);
+  if (observer_.began) observer_.began(now_, attempts_.front().task());
   tell(0, start);
 }
 
@@ -79,7 +79,7 @@ void Follower::on(const Answered& answered) {
   Attempt& asking = attempts_[answered.attempt];
   const auto* refused = std::get_if<coordinator::Refused>(&answered.event);
   if (refused != nullptr && hints_at_another_epoch(refused->code) && is_running(asking)) {
-    const Point who = asking.task.record.members.find(refused->node)->identity;
+    const Point who = asking.task().record.members.find(refused->node)->identity;
     if (catch_up_) {
       pass_on(Outdated{who});
     } else {
@@ -117,7 +117,7 @@ void Follower::on(const Reconnected& back) {
 // An attempt that began before a member was met knows nothing of it.
 void Follower::tell_of(std::size_t index, const Point& who, const coordinator::Event& event) {
   const bool is_met = catch_up_ && catch_up_->met().contains(who);
-  const auto& names = attempts_[index].task.names;
+  const auto& names = attempts_[index].task().names;
   if (!is_met || names.contains(record_of(index).members.find(who)->index)) tell(index, event);
 }
 
@@ -147,7 +147,7 @@ void Follower::on(const coordinator::Deadline& deadline) {
 
 bool Follower::is_running(const Attempt& attempt) const {
   return !last_word_ && !attempt.failed && !attempt.is_replaced &&
-         !is_newer(record_of(current_), attempt.task.record);
+         !is_newer(record_of(current_), attempt.task().record);
 }
 
 void Follower::tell(std::size_t index, const coordinator::Event& event) {
@@ -155,8 +155,9 @@ void Follower::tell(std::size_t index, const coordinator::Event& event) {
   if (!is_running(told)) return;
   std::vector<coordinator::Action> actions = told.coordinator.handle(now_, event);
   if (observer_.handled && index + 1 == attempts_.size()) observer_.handled(now_, event, actions);
+  actions_.reserve(actions_.size() + actions.size());
   const auto ask = [&](auto& what) {
-    const Point who = told.task.record.members.find(what.node)->identity;
+    const Point who = told.task().record.members.find(what.node)->identity;
     actions_.emplace_back(Ask{index, who, std::move(what)});
   };
   for (coordinator::Action& action : actions) {
@@ -190,7 +191,7 @@ void Follower::begin_catching_up() {
 }
 
 bool Follower::has_others() const {
-  return expects_introductions_ || names_.size() > attempts_.front().task.names.size();
+  return expects_introductions_ || names_.size() > attempts_.front().task().names.size();
 }
 
 // Members that were replaced and switched off tell nobody of the new epoch.
@@ -201,15 +202,15 @@ bool Follower::has_lost_its_quorum() const {
   for (const auto& [who, name] : names_) {
     if (!lost_.contains(who)) there.insert(who);
   }
-  return !has_threshold(first.task.record, there) || now_ >= started_at_ + look_around_ms;
+  return !has_threshold(first.task().record, there) || now_ >= started_at_ + look_around_ms;
 }
 
 // Whether a member was met after it began, and it can't sign without.
 bool Follower::needs_more_members(const Attempt& attempt) const {
   std::set<Point> there;
   bool lacks_one = false;
-  for (const ceremony::Member& member : attempt.task.record.members.members) {
-    if (!attempt.task.names.contains(member.index)) {
+  for (const ceremony::Member& member : attempt.task().record.members.members) {
+    if (!attempt.task().names.contains(member.index)) {
       lacks_one = lacks_one || catch_up_->met().contains(member.identity);
     } else if (!lost_.contains(member.identity)) {
       there.insert(member.identity);
@@ -217,20 +218,21 @@ bool Follower::needs_more_members(const Attempt& attempt) const {
   }
   if (!lacks_one) return false;
   if (attempt.failed) return !is_refused_on_its_merits(attempt.failed->report);
-  return !has_threshold(attempt.task.record, there);
+  return !has_threshold(attempt.task().record, there);
 }
 
 void Follower::attempt(const EpochRecord& record) {
-  const auto before = std::ranges::find_if(
-      attempts_, [&](const Attempt& one) { return !one.is_replaced && one.task.record == record; });
+  const auto before = std::ranges::find_if(attempts_, [&](const Attempt& one) {
+    return !one.is_replaced && one.task().record == record;
+  });
   if (before != attempts_.end() && !needs_more_members(*before)) return;
-  coordinator::Task next = in_epoch(attempts_.front().task, record, names_);
+  coordinator::Task next = in_epoch(attempts_.front().task(), record, names_);
   Result<AnyCoordinator> made = AnyCoordinator::make(next, *latencies_);
   if (!made) return;
   if (before != attempts_.end()) before->is_replaced = true;
   if (observer_.began) observer_.began(now_, next);
   const std::size_t index = attempts_.size();
-  attempts_.push_back({std::move(next), *std::move(made)});
+  attempts_.push_back({*std::move(made)});
   tell(index, coordinator::Start{});
   for (const auto& [who, why] : lost_) {
     const ceremony::Member* const member = record.members.find(who);
@@ -241,12 +243,12 @@ void Follower::attempt(const EpochRecord& record) {
 void Follower::release_held(std::size_t index) {
   Attempt& waiting = attempts_[index];
   // Whoever has the certificate may be out of reach just now.
-  const bool may_come = catch_up_->certificates().find(waiting.task.record) == nullptr &&
+  const bool may_come = catch_up_->certificates().find(waiting.task().record) == nullptr &&
                         std::ranges::any_of(lost_, [&](const auto& one) {
-                          return waiting.task.record.members.find(one.first) != nullptr;
+                          return waiting.task().record.members.find(one.first) != nullptr;
                         });
   for (auto& [who, refused] : std::exchange(waiting.held, {})) {
-    if (catch_up_->is_at(who, waiting.task.record)) {
+    if (catch_up_->is_at(who, waiting.task().record)) {
       tell(index, coordinator::Reconnected{refused.node});
     } else if (catch_up_->is_settled() && !may_come) {
       tell(index, refused);
@@ -294,7 +296,7 @@ void Follower::end_if_over() {
   if (last.finished && !last.held.empty() && !is_late_ && now_ < signed_at_ + linger_ms) {
     std::set<Point> needed = last.were_behind;
     for (const auto& [signer, verdict] : last.finished->verdicts) {
-      needed.insert(last.task.record.members.find(signer)->identity);
+      needed.insert(last.task().record.members.find(signer)->identity);
     }
     if (!catch_up_->is_settled_for(needed)) return;
   }
@@ -302,7 +304,7 @@ void Follower::end_if_over() {
   auto& reports = last.finished ? last.finished->nodes : last.failed->report.nodes;
   for (const auto& [who, refused] : last.held) {
     auto& report = *std::ranges::find(reports, refused.node, &coordinator::NodeReport::node);
-    const bool is_there = catch_up_->is_at(who, last.task.record);
+    const bool is_there = catch_up_->is_at(who, last.task().record);
     report.conduct = is_there ? Conduct::answered : Conduct::refused;
     report.code = is_there ? 0 : refused.code;
     if (is_there) report.reason.clear();
@@ -310,9 +312,9 @@ void Follower::end_if_over() {
   is_over_ = true;
   actions_.clear();
   if (last.finished) {
-    actions_.emplace_back(*last.finished);
+    actions_.emplace_back(*std::move(last.finished));
   } else {
-    actions_.emplace_back(*last.failed);
+    actions_.emplace_back(*std::move(last.failed));
   }
 }
 

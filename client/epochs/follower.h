@@ -14,8 +14,8 @@
 
 #pragma once
 
-#include <deque>
 #include <functional>
+#include <vector>
 
 #include "client/coordinator/any_coordinator.h"
 #include "client/epochs/catch_up.h"
@@ -71,11 +71,14 @@ class Follower {
   // The first event is Start. After Finished or Failed there are no more actions.
   [[nodiscard]] std::vector<Action> handle(std::uint64_t now_ms, const Event& event);
 
-  const EpochRecord& record_of(std::size_t attempt) const { return attempts_[attempt].task.record; }
+  // Until the next handle().
+  const EpochRecord& record_of(std::size_t attempt) const {
+    return attempts_[attempt].task().record;
+  }
 
   // After the end. The task whose members Finished or Failed speaks of, and its certificate: nullptr
   // where it is the first.
-  const coordinator::Task& task() const { return attempts_[*last_word_].task; }
+  const coordinator::Task& task() const { return attempts_[*last_word_].task(); }
   const Certified* certified() const;
   // The record to pin, proven by catching up or by the signature; nullptr where it is the first.
   const Certified* proven() const;
@@ -84,7 +87,6 @@ class Follower {
 
  private:
   struct Attempt {
-    coordinator::Task task;
     coordinator::AnyCoordinator coordinator;
     std::optional<std::uint64_t> wake_at{};
     // Refusals of members that are behind. To the coordinator these are out of reach meanwhile.
@@ -93,6 +95,8 @@ class Follower {
     std::optional<coordinator::Finished> finished{};
     std::optional<coordinator::Failed> failed{};
     bool is_replaced = false;  // by one for the same record that knows more of its members
+
+    const coordinator::Task& task() const { return coordinator.task(); }
   };
 
   Follower(Names names, coordinator::Latencies& latencies, Observer observer);
@@ -123,7 +127,7 @@ class Follower {
   Names names_;
   coordinator::Latencies* latencies_;
   Observer observer_;
-  std::deque<Attempt> attempts_;
+  std::vector<Attempt> attempts_;
   std::size_t current_ = 0;  // the attempt of the newest proven record
   std::optional<CatchUp> catch_up_;
   std::map<Point, std::string> lost_;

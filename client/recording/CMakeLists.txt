@@ -2,4 +2,4 @@
 quorate_module(client/recording
   SOURCES client_recorder.cpp decode.cpp encode.cpp format.cpp
   PUBLIC quorate::crypto_base quorate::client_coordinator quorate::proto_recording
-  PRIVATE quorate::crypto_frost quorate::proto_ceremony quorate::proto_layout quorate::proto_record)
+  PRIVATE quorate::crypto_frost quorate::proto_ceremony quorate::proto_layout quorate::proto_record quorate::proto_signing)

@@ -32,11 +32,11 @@ Result<std::string> read_text(Reader& in, std::string_view field) {
   return std::string(text_of(bytes));
 }
 
-Result<frost::Commitment> read_commitment(Reader& in) {
+Result<frost::EncodedCommitment> read_commitment(Reader& in) {
   QUORATE_TRY(const Identifier signer, read_node(in));
-  QUORATE_TRY(const ed25519::Point hiding, in.point("hiding commitment"));
-  QUORATE_TRY(const ed25519::Point binding, in.point("binding commitment"));
-  return frost::Commitment{signer, hiding, binding};
+  QUORATE_TRY(const ByteArray<32> hiding, in.array<32>("hiding commitment"));
+  QUORATE_TRY(const ByteArray<32> binding, in.array<32>("binding commitment"));
+  return frost::EncodedCommitment{signer, hiding, binding};
 }
 
 Result<Fresh> read_fresh(Reader& in) {
@@ -44,7 +44,7 @@ Result<Fresh> read_fresh(Reader& in) {
   QUORATE_TRY(fresh.boot, in.array<16>("boot"));
   QUORATE_TRY(const std::uint16_t count, in.count(most_pairs, "pairs"));
   for (std::uint16_t i = 0; i < count; ++i) {
-    QUORATE_TRY(const frost::Commitment pair, read_commitment(in));
+    QUORATE_TRY(const frost::EncodedCommitment pair, read_commitment(in));
     fresh.pairs.push_back(pair);
   }
   return fresh;
@@ -58,7 +58,7 @@ Result<Event> read_start(Reader& in) {
     if (!event.cached.empty() && !(event.cached.rbegin()->first < who)) {
       return fail(Code::malformed, "cached pairs that are not ascending");
     }
-    QUORATE_TRY(const frost::Commitment commitment, read_commitment(in));
+    QUORATE_TRY(const frost::EncodedCommitment commitment, read_commitment(in));
     QUORATE_TRY(const coordinator::Boot boot, in.array<16>("boot"));
     QUORATE_TRY(const std::uint64_t received_ms, in.u64("received_ms"));
     event.cached.emplace(who, coordinator::Pair{commitment, boot, received_ms});
@@ -90,6 +90,21 @@ Result<Event> read_proof(Reader& in) {
   return event;
 }
 
+Result<Event> read_brief(Reader& in) {
+  QUORATE_TRY(Event event, read_partial(in));
+  signing::Brief& brief = std::get<coordinator::PartialArrived>(event).brief.emplace();
+  QUORATE_TRY(brief.slice.size, in.u32("size"));
+  QUORATE_TRY(brief.slice.root, in.array<32>("root"));
+  QUORATE_TRY(brief.slice.place, in.u32("place"));
+  QUORATE_TRY(const std::uint16_t count, in.count(signing::slice_path_limit, "path"));
+  for (std::uint16_t i = 0; i < count; ++i) {
+    QUORATE_TRY(const layout::Hash hash, in.array<32>("path"));
+    brief.slice.path.push_back(hash);
+  }
+  QUORATE_TRY(brief.named_r, in.array<32>("R"));
+  return event;
+}
+
 Result<Event> read_refused(Reader& in) {
   QUORATE_TRY(const Identifier node, read_node(in));
   coordinator::Refused event{node, 0, {}, 0, {}, {}, {}};
@@ -116,6 +131,7 @@ Result<Event> read_event(Reader& in) {
     case EventTag::commitments: return read_commitments(in);
     case EventTag::partial: return read_partial(in);
     case EventTag::proof: return read_proof(in);
+    case EventTag::brief: return read_brief(in);
     case EventTag::refused: return read_refused(in);
     case EventTag::malformed: return read_trouble<coordinator::MalformedAnswer>(in);
     case EventTag::lost: return read_trouble<coordinator::Lost>(in);

@@ -7,15 +7,13 @@ namespace {
 
 using layout::Writer;
 
-void put(Writer& out, const frost::Commitment& commitment) {
-  out.u16(commitment.signer.number())
-      .raw(commitment.hiding.bytes())
-      .raw(commitment.binding.bytes());
+void put(Writer& out, const frost::EncodedCommitment& commitment) {
+  out.u16(commitment.signer.number()).raw(commitment.hiding).raw(commitment.binding);
 }
 
-void put(Writer& out, const std::vector<frost::Commitment>& commitments) {
+void put(Writer& out, const std::vector<frost::EncodedCommitment>& commitments) {
   out.count(commitments.size());
-  for (const frost::Commitment& commitment : commitments) put(out, commitment);
+  for (const frost::EncodedCommitment& commitment : commitments) put(out, commitment);
 }
 
 void put(Writer& out, const coordinator::Fresh& fresh) {
@@ -44,12 +42,20 @@ void put(Writer& out, const coordinator::CommitmentsArrived& event) {
 }
 
 void put(Writer& out, const coordinator::PartialArrived& event) {
-  begin(out, event.proof ? EventTag::proof : EventTag::partial, event.node)
+  const EventTag without_proof = event.brief ? EventTag::brief : EventTag::partial;
+  begin(out, event.proof ? EventTag::proof : without_proof, event.node)
       .blob(event.partial.body)
       .raw(event.partial.signature)
       .blob(event.verdict);
   put(out, event.fresh);
-  if (event.proof) out.blob(event.proof->body).raw(event.proof->signature);
+  if (event.proof) {
+    out.blob(event.proof->body).raw(event.proof->signature);
+  } else if (event.brief) {
+    const signing::PlaceInSlice& slice = event.brief->slice;
+    out.u32(slice.size).raw(slice.root).u32(slice.place).count(slice.path.size());
+    for (const layout::Hash& hash : slice.path) out.raw(hash);
+    out.raw(event.brief->named_r);
+  }
 }
 
 void put(Writer& out, const coordinator::Refused& event) {

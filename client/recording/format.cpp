@@ -54,7 +54,7 @@ std::string done(const coordinator::Task& task, const coordinator::AskToSign& ac
   if (!task.record.signs_in_sessions())
     return "asks " + who(task, action.node) + (action.wants_proof ? " for its proof" : " to sign");
   std::string text = "asks " + who(task, action.node) + " to sign in the session of";
-  for (const frost::Commitment& member : action.commitments) {
+  for (const frost::EncodedCommitment& member : action.commitments) {
     text += " " + who(task, member.signer);
   }
   return text;

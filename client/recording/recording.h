@@ -7,6 +7,7 @@
 //
 // All of it is public or went over a channel: names, statements' bytes to be signed, commitments,
 // partial signatures, verdicts, reasons. Personal data is among it. A coordinator has no secrets.
+// A recording hands its verdicts on, so a task that is recorded does, and asks for no brief answer.
 
 #pragma once
 

@@ -17,6 +17,7 @@ enum class EventTag : std::uint8_t {
   tick = 8,
   deadline = 9,
   proof = 10,  // a partial with its proof
+  brief = 11,  // a partial of a brief answer
 };
 
 enum class ActionTag : std::uint8_t {

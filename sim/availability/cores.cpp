@@ -108,7 +108,7 @@ class RealCores final : public Cores {
     return ask(node, node::Commit{record_->root_id(), record_->members.epoch, count}, now_ms);
   }
   coordinator::Event partial(std::size_t node, const Request& request,
-                             const std::vector<frost::Commitment>& session,
+                             const std::vector<frost::EncodedCommitment>& session,
                              std::uint64_t now_ms) override {
     coordinator::Event event =
         ask(node, node::SignAsk{request.bytes, record_->root_id(), record_->members.epoch, session},

@@ -33,7 +33,7 @@ class Cores {
                                          std::uint64_t now_ms) = 0;
   // A node that lies adds one to its partial signature.
   virtual coordinator::Event partial(std::size_t node, const Request& request,
-                                     const std::vector<frost::Commitment>& session,
+                                     const std::vector<frost::EncodedCommitment>& session,
                                      std::uint64_t now_ms) = 0;
 };
 

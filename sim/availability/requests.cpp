@@ -38,7 +38,7 @@ class Requests::Stage {
   struct Job;
   struct Waiting {
     std::shared_ptr<Job> job;
-    std::vector<frost::Commitment> session;
+    std::vector<frost::EncodedCommitment> session;
   };
   struct Peer {
     Condition condition;
@@ -71,7 +71,7 @@ class Requests::Stage {
   void begin(std::size_t place);
   void tell(const JobRef& job, const coordinator::Event& event);
   void perform(const JobRef& job, const coordinator::Action& action);
-  void send(const JobRef& job, std::size_t node, std::vector<frost::Commitment> session);
+  void send(const JobRef& job, std::size_t node, std::vector<frost::EncodedCommitment> session);
   void serve(std::size_t node);
   void reply(const JobRef& job, std::size_t node, coordinator::Event event);
   void end(const JobRef& job, Answered answered);
@@ -245,7 +245,7 @@ void Requests::Stage::end(const JobRef& job, Answered answered) {
 
 // Without a session: an ask for commitments.
 void Requests::Stage::send(const JobRef& job, std::size_t node,
-                           std::vector<frost::Commitment> session) {
+                           std::vector<frost::EncodedCommitment> session) {
   Peer& peer = peers_[node];
   if (peer.is_lost) return;  // the driver drops what it has no connection for
   Time delay = slowed(node, quorum_.nodes[node].rtt / 2);

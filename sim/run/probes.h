@@ -9,7 +9,7 @@
 namespace quorate::sim {
 
 // QUORATE_REACHED: rare states.
-inline constexpr std::array<std::string_view, 47> reached_probes = {
+inline constexpr std::array<std::string_view, 50> reached_probes = {
     "ceremonies: a confirm that is not remembered",
     "ceremonies: active without a share",
     "ceremonies: complained",
@@ -25,6 +25,7 @@ inline constexpr std::array<std::string_view, 47> reached_probes = {
     "ceremonies: too many open",
     "ceremonies: two messages of one member",
     "ceremonies: waits for the operator",
+    "coordinator: a wrong R was named",
     "coordinator: asked again over a new connection",
     "coordinator: deadline",
     "coordinator: last session opened",
@@ -35,7 +36,9 @@ inline constexpr std::array<std::string_view, 47> reached_probes = {
     "coordinator: partial for a dead session",
     "coordinator: partial of another session",
     "coordinator: partial verified by itself",
+    "coordinator: refused a spoiled session",
     "coordinator: second session beside an open one",
+    "coordinator: wrong partial is no evidence",
     "core: approval came out again under another policy or lists",
     "core: approval pending",
     "core: commit failed",

@@ -22,7 +22,8 @@ class CommitmentCacheTest : public ::testing::Test {
     Fresh made{};
     made.boot[0] = boot;
     for (std::size_t i = 0; i < count; ++i) {
-      made.pairs.push_back(frost::NoncePair::generate(root_.shares[member], entropy_).commitment());
+      made.pairs.push_back(
+          frost::encoded(frost::NoncePair::generate(root_.shares[member], entropy_).commitment()));
     }
     return made;
   }
@@ -109,7 +110,7 @@ TEST_F(CommitmentCacheTest, KeepsTheNewestWhenItIsFull) {
   const Pair newest = {fresh(0, 1).pairs.front(), newer.boot, 3000};
   cache_.give_back(record_, {{identifier(1), newest}});
   EXPECT_EQ(count(3000, 0), signing::most_pairs);
-  std::vector<frost::Commitment> left;
+  std::vector<frost::EncodedCommitment> left;
   while (count(3000, 0) > 0) {
     left.push_back(cache_.take(3000, record_).at(identifier(1)).commitment);
   }

@@ -23,6 +23,8 @@ struct Setting {
   coordinator::HedgeBounds hedge;
   bool is_warm;
   std::vector<bool> is_blamed;
+  bool keeps_verdicts;
+  bool wants_brief;
 };
 
 Setting any_setting() {
@@ -40,6 +42,8 @@ Setting any_setting() {
                       : coordinator::HedgeBounds{50, *rc::gen::inRange<std::uint64_t>(50, 2001)};
   setting.is_warm = *rc::gen::arbitrary<bool>();
   setting.is_blamed = *rc::gen::container<std::vector<bool>>(members, rc::gen::arbitrary<bool>());
+  setting.keeps_verdicts = *rc::gen::arbitrary<bool>();
+  setting.wants_brief = *rc::gen::inRange(0, 4) != 1;
   return setting;
 }
 
@@ -47,6 +51,8 @@ Outcome run(const Setting& setting) {
   SimulatedQuorum world(setting.threshold, setting.conduct, setting.seed);
   coordinator::Task task = world.task();
   task.hedge = setting.hedge;
+  if (setting.keeps_verdicts) task.verdicts = record::Use::kept;
+  task.wants_brief = setting.wants_brief;
   for (std::size_t i = 0; i < setting.is_blamed.size(); ++i) {
     if (setting.is_blamed[i]) task.blamed.insert(world.record().members.members[i].index);
   }
@@ -116,7 +122,8 @@ RC_GTEST_PROP(Coordinator, FailsAtOnceWhereNobodyIsSilentAndSaysHowBad, ()) {
   RC_ASSERT(outcome.failed.has_value());
   const auto silent =
       std::count_if(setting.conduct.begin(), setting.conduct.end(), [](Conduct conduct) {
-        return conduct == Conduct::silent || conduct == Conduct::silent_to_sign;
+        return conduct == Conduct::silent || conduct == Conduct::silent_to_sign ||
+               conduct == Conduct::gives_no_point;
       });
   if (silent == 0) RC_ASSERT(outcome.ended_at < 600'000u);
   const coordinator::Report& report = outcome.failed->report;

@@ -1,5 +1,6 @@
 #include "tests/client/coordinator/simulated_quorum.h"
 
+#include <algorithm>
 #include <array>
 #include <ostream>
 
@@ -12,7 +13,7 @@ namespace quorate::testing {
 
 using namespace coordinator;  // NOLINT(google-build-using-namespace): the world is made of its
                               // events
-using frost::Commitment;
+using Commitment = frost::EncodedCommitment;
 
 namespace {
 
@@ -29,24 +30,30 @@ ed25519::SigningKey new_key(SeededEntropy& entropy) { return ed25519::SigningKey
 }  // namespace
 
 std::ostream& operator<<(std::ostream& out, Conduct conduct) {
-  static constexpr std::array<const char*, conducts> names = {"honest",
-                                                              "slow",
-                                                              "forgets_thrice",
-                                                              "loses_connection",
-                                                              "answers_twice",
-                                                              "busy_at_first",
-                                                              "busy_to_sign",
-                                                              "silent",
-                                                              "silent_to_sign",
-                                                              "refuses",
-                                                              "refuses_to_sign",
-                                                              "lies",
-                                                              "signs_with_another_key",
-                                                              "judges_another_document",
-                                                              "gives_no_receipt",
-                                                              "offers_anothers_commitments",
-                                                              "repeats_its_commitments",
-                                                              "always_forgets"};
+  static constexpr std::array<const char*, conducts + 2> names = {"honest",
+                                                                  "slow",
+                                                                  "forgets_thrice",
+                                                                  "loses_connection",
+                                                                  "answers_twice",
+                                                                  "busy_at_first",
+                                                                  "names_another_r",
+                                                                  "signs_with_another_key",
+                                                                  "busy_to_sign",
+                                                                  "silent",
+                                                                  "silent_to_sign",
+                                                                  "refuses",
+                                                                  "refuses_to_sign",
+                                                                  "lies",
+                                                                  "lies_unsigned",
+                                                                  "lies_beside_its_slice",
+                                                                  "gives_no_point",
+                                                                  "judges_another_document",
+                                                                  "gives_no_receipt",
+                                                                  "offers_anothers_commitments",
+                                                                  "repeats_its_commitments",
+                                                                  "always_forgets",
+                                                                  "spoils_its_verdict",
+                                                                  "is_always_brief"};
   return out << names.at(static_cast<std::size_t>(conduct));
 }
 
@@ -120,8 +127,9 @@ Fresh SimulatedQuorum::fresh(Node& node, std::size_t count) {
   Fresh made{node.boot, {}};
   for (std::size_t i = 0; i < count; ++i) {
     frost::NoncePair pair = frost::NoncePair::generate(*node.share, entropy_);
-    made.pairs.push_back(pair.commitment());
-    node.pool.emplace(pair.commitment().hiding, std::move(pair));
+    made.pairs.push_back(frost::encoded(pair.commitment()));
+    if (node.conduct == Conduct::gives_no_point) made.pairs.back().binding.fill(0xff);
+    node.pool.emplace(made.pairs.back().hiding, std::move(pair));
   }
   return made;
 }
@@ -152,10 +160,12 @@ void SimulatedQuorum::perform(const Action& action) {
   } else if (const auto* to_sign = std::get_if<AskToSign>(&action)) {
     outcome_.trace += ' ' + std::to_string(to_sign->node.number());
     for (const Commitment& one : to_sign->commitments) {
-      outcome_.trace += ' ' + to_hex(one.hiding.bytes());
+      outcome_.trace += ' ' + to_hex(one.hiding);
     }
     ++outcome_.asked_to_sign;
     Node& node = nodes_.at(to_sign->node);
+    outcome_.asked_briefly += to_sign->is_brief ? 1U : 0U;
+    node.is_brief = to_sign->is_brief || node.conduct == Conduct::is_always_brief;
     watch(node, to_sign->commitments);
     asked_to_sign(node, to_sign->commitments);
   } else if (const auto* wake = std::get_if<WakeAt>(&action)) {
@@ -215,7 +225,7 @@ SimulatedQuorum::Node& SimulatedQuorum::other_than(const Node& node) {
 void SimulatedQuorum::asked_to_sign(Node& node, const std::vector<Commitment>& commitments) {
   const std::uint64_t delay = latency(node);
   if (node.conduct == Conduct::silent || node.conduct == Conduct::silent_to_sign ||
-      is_silent(node)) {
+      node.conduct == Conduct::gives_no_point || is_silent(node)) {
     return;
   }
   Event event = answer(node, commitments);
@@ -225,7 +235,8 @@ void SimulatedQuorum::asked_to_sign(Node& node, const std::vector<Commitment>& c
     deliver(delay + 300, Reconnected{node.index});
     return;
   }
-  if (node.conduct == Conduct::answers_twice) deliver(delay + 1, event);
+  if (node.conduct == Conduct::answers_twice && std::holds_alternative<PartialArrived>(event))
+    deliver(delay + 1, event);
   deliver(delay, std::move(event), true);
 }
 
@@ -245,6 +256,8 @@ Bytes SimulatedQuorum::verdict(const Node& node) const {
   if (node.conduct != Conduct::gives_no_receipt) {
     made = with_receipt(std::move(made), origin, node.identity);
   }
+  if (node.conduct == Conduct::spoils_its_verdict) made.signature[0] ^= 1U;
+  if (node.is_brief) made.signature = {};
   return record::encode(made);
 }
 
@@ -264,8 +277,10 @@ Event SimulatedQuorum::answer(Node& node, const std::vector<Commitment>& commitm
     entropy_.fill(node.boot);
   }
   if (node.conduct == Conduct::always_forgets) node.pool.clear();
-  const frost::Package package = frost::Package::make(root_.quorum, message_, commitments).value();
-  const Commitment* own = package.find(node.index);
+  const auto points = frost::decoded(commitments);
+  if (!points) return Refused{node.index, number(Code::commitments_malformed), "no point"};
+  const frost::Package package = frost::Package::make(root_.quorum, message_, *points).value();
+  const auto own = std::ranges::find(commitments, node.index, &Commitment::signer);
   auto found = node.pool.extract(own->hiding);
   if (node.conduct == Conduct::repeats_its_commitments) found = {};
   if (found.empty()) {
@@ -277,17 +292,33 @@ Event SimulatedQuorum::answer(Node& node, const std::vector<Commitment>& commitm
   if (!spent_.emplace(node.index, own->hiding).second) {
     outcome_.faults.push_back("a node computes twice with one pair");
   }
-  frost::Partial partial = sign(*node.share, std::move(found.mapped()), package).value();
-  if (node.conduct == Conduct::lies) partial.value = partial.value + ed25519::Scalar::of(1);
+  PartialArrived arrived =
+      partial_answer(node, package, sign(*node.share, std::move(found.mapped()), package).value());
+  arrived.fresh = node.conduct == Conduct::offers_anothers_commitments
+                      ? fresh(other_than(node), 1)
+                      : fresh(node, entropy_.number() % 3);
+  return arrived;
+}
+
+PartialArrived SimulatedQuorum::partial_answer(Node& node, const frost::Package& package,
+                                               frost::Partial partial) {
+  const Conduct conduct = node.conduct;
+  if (conduct >= Conduct::lies && conduct <= Conduct::lies_beside_its_slice)
+    partial.value = partial.value + ed25519::Scalar::of(1);
   const Bytes body = signing::encode({signing::session(record_.root_id(), package), partial});
   const ed25519::SigningKey other = new_key(entropy_);
-  const bool is_itself = node.conduct != Conduct::signs_with_another_key;
-  const layout::Signed message{
-      body, layout::sign(is_itself ? node.identity : other, signing::partial_label, body)};
-  const Fresh next = node.conduct == Conduct::offers_anothers_commitments
-                         ? fresh(other_than(node), 1)
-                         : fresh(node, entropy_.number() % 3);
-  return PartialArrived{node.index, message, verdict(node), next};
+  const bool is_another = conduct == Conduct::signs_with_another_key ||
+                          conduct == Conduct::lies_unsigned ||
+                          (conduct == Conduct::lies_beside_its_slice && !node.is_brief);
+  const ed25519::SigningKey& key = is_another ? other : node.identity;
+  if (!node.is_brief)
+    return {node.index, {body, layout::sign(key, signing::partial_label, body)}, verdict(node), {}};
+  const std::array<Bytes, 2> bodies = {body, Bytes(body.size(), 7)};
+  const signing::SignedSlice slice = signing::sign_slice(key, bodies);
+  signing::Brief brief{slice.places[conduct == Conduct::lies_beside_its_slice ? 1 : 0],
+                       frost::group_commitment(package, frost::binding_factors(package))->bytes()};
+  if (conduct == Conduct::names_another_r) brief.named_r = other.public_key().bytes();
+  return {node.index, {body, slice.signature}, verdict(node), {}, {}, brief};
 }
 
 }  // namespace quorate::testing

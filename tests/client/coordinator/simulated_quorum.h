@@ -26,21 +26,28 @@ enum class Conduct {
   loses_connection,  // after it was asked, and before it answers
   answers_twice,
   busy_at_first,
-  busy_to_sign,  // twice
+  names_another_r,
+  signs_with_another_key,  // a right partial
+  busy_to_sign,            // twice
   // These never do.
   silent,
   silent_to_sign,
   refuses,
   refuses_to_sign,
   lies,
-  signs_with_another_key,
+  lies_unsigned,
+  lies_beside_its_slice,  // in full: unsigned
+  gives_no_point,         // and is silent when asked to sign
   judges_another_document,
   gives_no_receipt,
   offers_anothers_commitments,
   repeats_its_commitments,
   always_forgets,
+  // Willing or not, as the task says: so not among `conducts`.
+  spoils_its_verdict,  // the signature, beside a good receipt
+  is_always_brief,
 };
-inline constexpr int conducts = 18;
+inline constexpr int conducts = 22;
 
 constexpr bool is_willing(Conduct conduct) { return conduct <= Conduct::busy_to_sign; }
 std::ostream& operator<<(std::ostream& out, Conduct conduct);
@@ -50,6 +57,7 @@ struct Outcome {
   std::optional<coordinator::Failed> failed;
   std::uint64_t ended_at = 0;
   std::size_t asked_to_sign = 0;
+  std::size_t asked_briefly = 0;
   unsigned nonces_forgotten = 0;    // how often a node said so, or was busy when asked to sign
   std::vector<std::string> faults;  // of the coordinator: rules that it broke
   std::string trace;                // every action, in order
@@ -82,10 +90,11 @@ class SimulatedQuorum {
     ed25519::SigningKey identity;
     const frost::Share* share;
     coordinator::Boot boot{};
-    std::map<ed25519::Point, frost::NoncePair> pool;  // by hiding commitment
-    std::optional<frost::Commitment> repeated;
+    std::map<ByteArray<32>, frost::NoncePair> pool;  // by hiding commitment
+    std::optional<frost::EncodedCommitment> repeated;
     int asked = 0;
-    std::optional<std::vector<frost::Commitment>> open_question;
+    std::optional<std::vector<frost::EncodedCommitment>> open_question;
+    bool is_brief = false;  // that question
   };
   struct Delivery {
     std::uint64_t time;
@@ -101,9 +110,11 @@ class SimulatedQuorum {
   void deliver(std::uint64_t delay, coordinator::Event event, bool answers_sign = false);
   void perform(const coordinator::Action& action);
   void asked_for_commitments(Node& node);
-  void asked_to_sign(Node& node, const std::vector<frost::Commitment>& commitments);
-  void watch(Node& node, const std::vector<frost::Commitment>& commitments);
-  coordinator::Event answer(Node& node, const std::vector<frost::Commitment>& commitments);
+  void asked_to_sign(Node& node, const std::vector<frost::EncodedCommitment>& commitments);
+  void watch(Node& node, const std::vector<frost::EncodedCommitment>& commitments);
+  coordinator::Event answer(Node& node, const std::vector<frost::EncodedCommitment>& commitments);
+  coordinator::PartialArrived partial_answer(Node& node, const frost::Package& package,
+                                             frost::Partial partial);
   Bytes verdict(const Node& node) const;
   Node& other_than(const Node& node);
   std::uint64_t latency(const Node& node);
@@ -115,8 +126,8 @@ class SimulatedQuorum {
   layout::Hash request_id_{};
   ceremony::EpochRecord record_;
   std::map<frost::Identifier, Node> nodes_;
-  std::set<std::pair<frost::Identifier, ed25519::Point>> spent_;
-  std::map<ed25519::Point, std::vector<frost::Commitment>> in_session_;
+  std::set<std::pair<frost::Identifier, ByteArray<32>>> spent_;
+  std::map<ByteArray<32>, std::vector<frost::EncodedCommitment>> in_session_;
   std::priority_queue<Delivery, std::vector<Delivery>, std::greater<>> deliveries_;
   std::uint64_t now_ = 1000;
   std::uint64_t order_ = 0;

@@ -1,5 +1,5 @@
 quorate_test(client_driver_connection_test
-  SOURCES connection_test.cpp
+  SOURCES connection_test.cpp timer_test.cpp
   LINK quorate::client_driver
   LABELS tsan)
 

@@ -67,6 +67,7 @@ wire::v1::Answer FakeNode::describe() const {
   description.set_custody("file (not an HSM)");
   description.set_custody_state("ready");
   description.set_policies(std::string(32, 'p'));
+  if (offers_brief) description.add_features(std::string(layout::brief_feature));
   wire::v1::Root& root = *description.add_roots();
   root.set_record(wire::field(ceremony::encode(record_)));
   root.set_state("active");
@@ -116,6 +117,7 @@ wire::v1::Answer FakeNode::sign(const wire::v1::SignRequest& message) {
   const auto request = request::decode(wire::view(message.request())).value();
   const auto statement = statement::parse(request.statement).value();
   ++signs;
+  if (message.brief() == 1) ++asked_briefly;
   if (manner == StatementSettings::waits) return wait_for_approval(statement);
   const Bytes bytes =
       statement::to_be_signed(statement, ssh::PublicKey::of(record_.group_key())).value();
@@ -137,9 +139,10 @@ wire::v1::Answer FakeNode::sign(const wire::v1::SignRequest& message) {
   verdict.decision = record::Decision::approve;
   verdict.document = layout::document(bytes);
   verdict.not_after = statement.not_after;
-  const record::SignedVerdict made =
+  record::SignedVerdict made =
       with_receipt(record::sign_verdict({identity_.public_key().bytes(), 1, verdict}, identity_),
                    origin(), identity_);
+  if (manner == StatementSettings::spoils_verdict) made.signature[0] ^= 1U;
   answer.mutable_partial()->set_verdict(wire::field(record::encode(made)));
   return answer;
 }

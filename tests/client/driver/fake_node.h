@@ -24,7 +24,7 @@
 
 namespace quorate::testing {
 
-enum class StatementSettings { honest, refuses, waits, lies, silent };
+enum class StatementSettings { honest, refuses, waits, lies, silent, spoils_verdict };
 
 class FakeNode final : public server::Service {
  public:
@@ -41,7 +41,9 @@ class FakeNode final : public server::Service {
   std::atomic<int> drops = 0;
   std::atomic<int> commits = 0;  // how often it was asked for commitments
   std::atomic<int> signs = 0;    // how often it judged a request
-  std::function<void()> drop;    // ends its connections
+  std::atomic<bool> offers_brief = false;
+  std::atomic<int> asked_briefly = 0;  // it answers in full all the same
+  std::function<void()> drop;          // ends its connections
 
  private:
   wire::v1::Answer describe() const;

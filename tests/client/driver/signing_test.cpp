@@ -58,6 +58,23 @@ class DriverSigning : public ::testing::Test {
     Signing signing(*quorum_, nodes_.record());
     return sign(signing, timeout);
   }
+  void sign_together(int count, record::Use verdicts) {
+    std::deque<Signing> all;
+    std::size_t ended = 0;
+    for (int i = 0; i < count; ++i) {
+      Signing& one = all.emplace_back(*quorum_, nodes_.record());
+      coordinator::Task task{nodes_.record(), "test", one.names(),
+                             statement::request_id(wanted_.request.statement),
+                             wanted_.to_be_signed};
+      task.verdicts = verdicts;
+      ASSERT_TRUE(one.begin(std::move(task), request::encode(wanted_.request), patience,
+                            [&](const SigningEnd& end) {
+                              expect_signature(end);
+                              ++ended;
+                            }));
+    }
+    quorum_->run_until([&] { return ended == all.size(); });
+  }
   void expect_signature(const SigningEnd& end) {
     const auto* finished = std::get_if<coordinator::Finished>(&end);
     ASSERT_NE(finished, nullptr) << std::get<coordinator::Failed>(end).report.summary();
@@ -94,6 +111,48 @@ TEST_F(DriverSigning, ManyShareTheConnectionsAndOneThatGoesLeavesTheOthers) {
   all.pop_front();
   quorum_->run_until([&] { return ends.size() == all.size(); });
   for (const SigningEnd& end : ends) expect_signature(end);
+}
+
+TEST_F(DriverSigning, AsksBrieflyOnlyBesideOthersAndOnlyWhoNamedTheFeatureOnThisConnection) {
+  nodes_.stop(2);
+  nodes_.node(0).offers_brief = true;
+  sign_together(1, record::Use::kept);  // both are connected now
+  sign_together(2, record::Use::kept);
+  EXPECT_EQ(nodes_.node(0).asked_briefly, 0);  // these had not heard the feature yet
+  const Link& alpha = *quorum_->links()[0];
+  quorum_->run_until([&] { return alpha.offers_brief(); });
+
+  sign_together(1, record::Use::kept);
+  sign_together(3, record::Use::handed_on);
+  EXPECT_EQ(nodes_.node(0).asked_briefly, 0);
+  sign_together(3, record::Use::kept);
+  EXPECT_EQ(nodes_.node(0).asked_briefly, 2);
+  EXPECT_EQ(nodes_.node(1).asked_briefly, 0);
+
+  nodes_.stop(0);
+  ASSERT_EQ(heard(describe(*quorum_, patience, Patience::first_failure)).size(), 1u);
+  EXPECT_FALSE(alpha.offers_brief());
+}
+
+// What JSON lists as signers, and what an attestation takes from one node.
+TEST_F(DriverSigning, HandsOnNoApprovalWithABadSignatureBesideAGoodReceipt) {
+  nodes_.node(0).manner = StatementSettings::spoils_verdict;
+  const SigningEnd end = sign();
+  expect_signature(end);
+  const frost::Identifier alpha = testing::identifier(1);
+  EXPECT_FALSE(std::get<coordinator::Finished>(end).verdicts.contains(alpha));
+  EXPECT_FALSE(of(std::get<coordinator::Finished>(end).nodes, "alpha").verdict.has_value());
+
+  coordinator::Task task{nodes_.record(),
+                         "test",
+                         {{alpha, "alpha"}},
+                         statement::request_id(wanted_.request.statement),
+                         wanted_.to_be_signed};
+  task.verdicts = record::Use::kept;  // which counts for nothing here
+  const auto shown = show(*quorum_, task, request::encode(wanted_.request), {alpha}, patience);
+  ASSERT_EQ(shown.size(), 1u);
+  ASSERT_TRUE(shown[0].verdict.has_value());
+  EXPECT_EQ(shown[0].verdict->problem, "the verdict is not signed by the node's key");
 }
 
 TEST_F(DriverSigning, AsksNobodyTwiceForCommitmentsThatWereFetchedAhead) {

@@ -213,9 +213,8 @@ class MovingRoot : public ::testing::Test {
   std::optional<Answered> carry(const Ask& ask, const Bytes& request) {
     const EpochRecord& record = follower->record_of(ask.attempt);
     const auto* sign = std::get_if<coordinator::AskToSign>(&ask.what);
-    const auto answer =
-        send(ask.node, sign != nullptr ? driver::sign_ask(record, request, sign->commitments)
-                                       : driver::commit_ask(record));
+    const auto answer = send(ask.node, sign != nullptr ? driver::signing_ask(record, request, *sign)
+                                                       : driver::commit_ask(record));
     if (!answer) return {};
     return Answered{ask.attempt,
                     driver::signing_event(record, record.members.find(ask.node)->index, *answer)};

@@ -30,8 +30,8 @@ ed25519::Point point(Entropy& entropy) {
   return ed25519::Point::base_times(ed25519::SecretScalar::draw(entropy));
 }
 
-frost::Commitment pair_of(std::uint16_t who, Entropy& entropy) {
-  return {identifier(who), point(entropy), point(entropy)};
+frost::EncodedCommitment pair_of(std::uint16_t who, Entropy& entropy) {
+  return {identifier(who), point(entropy).bytes(), point(entropy).bytes()};
 }
 
 coordinator::Task task_of(Entropy& entropy) {
@@ -56,6 +56,12 @@ std::vector<coordinator::Event> every_event(Entropy& entropy) {
                               {identifier(3), {pair_of(3, entropy), {8}, 6}}}},
           coordinator::CommitmentsArrived{identifier(1), fresh},
           coordinator::PartialArrived{identifier(1), {Bytes(66, 2), {3}}, Bytes(100, 4), fresh},
+          coordinator::PartialArrived{identifier(1),
+                                      {Bytes(66, 2), {3}},
+                                      Bytes(100, 4),
+                                      fresh,
+                                      {},
+                                      signing::Brief{{3, {5}, 2, {layout::Hash{6}}}, {7}}},
           coordinator::Refused{identifier(2), 404, "busy\n", 3, fresh, Bytes(9, 9), {1}},
           coordinator::MalformedAnswer{identifier(2), "nonsense"},
           coordinator::Lost{identifier(3), "connection refused"},
@@ -137,7 +143,7 @@ TEST(NodeEntries, ComeBackAsTheyWereAndHaveOneForm) {
   answers[0].kind = AnswerLine::Kind::refused;
   answers[0].code = 400;
   answers[0].reason = "forgotten";
-  answers[0].fresh = {pair_of(2, entropy)};
+  answers[0].fresh = {frost::decoded(pair_of(2, entropy)).value()};
   answers[1].kind = AnswerLine::Kind::partial;
   answers[1].verdict = Bytes(50, 5);
   Bytes said = encode(answers);
