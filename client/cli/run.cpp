@@ -88,7 +88,8 @@ int run_command(int argc, const char* const* argv) {
     console.failed(usage(ended->mistake, ended->next).value());
     return ended->exit;
   }
-  const Common common = chosen.common ? *chosen.common : Common{};
+  Common common = chosen.common ? *chosen.common : Common{};
+  common.hands_verdicts_on = common.wants_json;  // in the field `signed`
   const Console console(common.wants_json ? Style::json : Style::text,
                         common.wants_progress ? ShowProgress::always : ShowProgress::automatic);
   const CommandResult<Exit> outcome = chosen.run(common, console);

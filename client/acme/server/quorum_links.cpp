@@ -138,6 +138,7 @@ Status QuorumLinks::begin(Waiting waiting) {
   coordinator::Task task{record, quorum_, signing->names(), ask.request_id,
                          std::move(ask.to_be_signed)};
   task.blamed = root->second.blamed;
+  task.verdicts = record::Use::kept;
   QUORATE_CHECK(signing->begin(std::move(task), std::move(ask.request),
                                driver::Milliseconds(waiting.until_ms - now_ms),
                                [this, id = ask.ask](driver::SigningEnd end) { on_end(id, end); }));

@@ -30,6 +30,8 @@ struct ClientOptions {
   double timeout_s = 10;
   std::vector<std::string> nodes;  // empty: all of the roster
   std::optional<Path> record;      // a new file for the coordinator's events
+  // Whether the caller shows the nodes' signed approvals to anybody. If not, their receipts will do.
+  bool hands_verdicts_on = true;
 
   std::chrono::milliseconds timeout() const {
     return std::chrono::milliseconds(static_cast<std::int64_t>(timeout_s * 1000));

@@ -63,6 +63,9 @@ class CacheSigner {
     QUORATE_TRY(driver::NodeConnections* const quorum, client_.quorum());
     while (lanes_.size() + 1 < std::min(most_lanes, files.size())) {
       QUORATE_TRY(Client lane, Client::open(client_.options(), client_.observer()));
+      QUORATE_TRY(driver::NodeConnections* const its_own, lane.quorum());
+      its_own->expect_several_signings();
+      quorum->expect_several_signings();
       lanes_.push_back(std::move(lane));
     }
     std::vector<std::uint64_t> ended_ms;

@@ -107,6 +107,7 @@ coordinator::Task task_of(const Client& client, const driver::Signing& signing,
   append(task.first, underway.first);
   task.blamed = blamed_members(client, task.record);
   task.asks_everybody = underway.statement.kind == statement::Kind::x509_root;
+  if (!client.options().hands_verdicts_on) task.verdicts = record::Use::kept;
   return task;
 }
 
