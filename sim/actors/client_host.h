@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,13 @@ struct LeaderHooks {
   std::function<void(const std::optional<CeremonyEnd>&)> ended{};
 };
 
+// What a client wants of the answers to one request.
+enum class Asking {
+  to_hand_on,  // full ones, whose every signature it checks
+  in_full,
+  briefly,
+};
+
 class ClientHost final : public End {
  public:
   ClientHost(World& world, std::string name, std::vector<RosterLine> roster);
@@ -66,6 +74,7 @@ class ClientHost final : public End {
   const ed25519::SigningKey& identity() const { return identity_; }
   std::size_t jobs() const { return jobs_.size(); }
   coordinator::HedgeBounds hedge;
+  std::optional<Asking> asking;  // none: half of its requests briefly, by their ids
 
   // --- for jobs
   using Answered = std::function<void(const wire::v1::Answer&)>;

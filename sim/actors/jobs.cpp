@@ -1,6 +1,7 @@
 // What a client host does at a time: one signature, one ceremony. The cores decide; this carries.
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "client/driver/answer.h"
@@ -22,6 +23,11 @@ class SigningJob final : public ClientHost::Job {
     coordinator::Task task{
         root,      "sim", {}, statement::request_id(request_.statement), request_.to_be_signed,
         host.hedge};
+    constexpr std::array ways = {Asking::to_hand_on, Asking::in_full, Asking::briefly,
+                                 Asking::briefly};
+    const Asking asking = host.asking.value_or(ways.at(task.request_id[0] % ways.size()));
+    if (asking != Asking::to_hand_on) task.verdicts = record::Use::kept;
+    task.wants_brief = asking == Asking::briefly;
     auto made = epochs::Follower::make(epochs::in_epoch(std::move(task), root, names), names,
                                        host_.latencies_);
     QUORATE_INVARIANT(made.has_value());  // the record came out of a ceremony
@@ -120,7 +126,7 @@ class SigningJob final : public ClientHost::Job {
   bool keeps_pairs_;
   std::uint64_t id_ = 0;
   std::optional<epochs::Follower> follower_;
-  std::vector<std::vector<frost::Commitment>> sessions_;
+  std::vector<std::vector<frost::EncodedCommitment>> sessions_;
   // Of one node in one request. Sessions are bounded, and so is the patience of a client.
   static constexpr std::size_t many_asks = 400;
   std::map<ed25519::Point, std::size_t> asks_;

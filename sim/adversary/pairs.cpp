@@ -34,6 +34,12 @@ constexpr ByteArray<32> small_order = {
     0x26, 0xe8, 0x95, 0x8f, 0xc2, 0xb2, 0x27, 0xb0, 0x45, 0xc3, 0xf4, 0x89, 0xf2, 0xef, 0x98, 0xf0,
     0xd5, 0xdf, 0xac, 0x05, 0xd3, 0xc6, 0x33, 0x39, 0xb1, 0x38, 0x02, 0x88, 0x6d, 0x53, 0xfc, 0x05};
 
+// The generator plus that point: on the curve, and neither small nor in the group. The transparent group
+// has no such thing, and refuses these bytes as it does any that are none of its numbers.
+constexpr ByteArray<32> mixed_order = {
+    0xda, 0x99, 0xe2, 0x8b, 0xa5, 0x29, 0xcd, 0xde, 0x35, 0xa2, 0x5f, 0xba, 0x90, 0x59, 0xe7, 0x8e,
+    0xca, 0xee, 0x23, 0x9f, 0x99, 0x75, 0x5b, 0x9b, 0x1a, 0xa4, 0xf6, 0x5d, 0xf0, 0x08, 0x03, 0xe2};
+
 node::Commitments* pairs_in(Answer& answer) {
   if (auto* commitments = std::get_if<node::Commitments>(&answer)) return commitments;
   if (auto* partial = std::get_if<node::PartialAnswer>(&answer)) {
@@ -55,8 +61,9 @@ std::optional<Time> give(Answer& answer, const std::function<Commitment(const Co
 void remember_others(Liar& liar, const Asked& ask) {
   const auto* sign = std::get_if<node::SignAsk>(&ask.ask);
   if (sign == nullptr || !sign->commitments) return;
-  for (const Commitment& pair : *sign->commitments) {
-    liar.memory.others.insert_or_assign(pair.signer, pair);
+  for (const frost::EncodedCommitment& encoded : *sign->commitments) {
+    if (const auto pair = frost::decoded(encoded))
+      liar.memory.others.insert_or_assign(pair->signer, *pair);
   }
 }
 
@@ -89,6 +96,15 @@ std::optional<Time> of_small_order(Liar& /*liar*/, NodeHost& /*node*/, const Ask
                                    Answer& answer) {
   return give(answer, [](const Commitment& pair) {
     return Commitment{pair.signer, pair.hiding, impossible(small_order)};
+  });
+}
+
+// It says nothing in such a session, so that a client hears only the honest nodes refuse.
+std::optional<Time> of_mixed_order(Liar& /*liar*/, NodeHost& /*node*/, const Asked& ask,
+                                   Answer& answer) {
+  if (std::holds_alternative<node::SignAsk>(ask.ask)) return std::nullopt;
+  return give(answer, [](const Commitment& pair) {
+    return Commitment{pair.signer, impossible(mixed_order), pair.binding};
   });
 }
 
@@ -138,6 +154,10 @@ constexpr std::array pair_strategies = {
     StrategyLine{
         {"commitment-of-small-order", Stage::signing, "commitments outside the prime-order group"},
         of_small_order},
+    StrategyLine{
+        {"commitment-of-mixed-order", Stage::signing,
+         "commitments with a part of small order, and silence when the others refuse them"},
+        of_mixed_order},
     StrategyLine{
         {"commitment-of-another", Stage::signing, "another member's commitments as its own"},
         of_another},

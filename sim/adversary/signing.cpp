@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "proto/signing/brief.h"
 #include "sim/adversary/lines.h"
 
 namespace quorate::sim {
@@ -16,8 +17,16 @@ node::PartialAnswer* partial_in(Answer& answer) {
   return std::get_if<node::PartialAnswer>(&answer);
 }
 
+// A brief answer stays brief, in a slice of two: so it has a path.
 void put(node::PartialAnswer& answer, const NodeHost& node, Bytes body) {
-  answer.partial = signed_by(node.identity(), signing::partial_label, std::move(body));
+  if (!answer.brief) {
+    answer.partial = signed_by(node.identity(), signing::partial_label, std::move(body));
+    return;
+  }
+  const std::array<Bytes, 2> bodies = {answer.partial.body, body};
+  signing::SignedSlice slice = signing::sign_slice(node.identity(), bodies);
+  answer.partial = {std::move(body), slice.signature};
+  answer.brief->slice = std::move(slice.places.back());
 }
 
 // The same answer, truly signed, with another value.
@@ -64,6 +73,34 @@ std::optional<Time> zero(Liar& /*liar*/, NodeHost& node, const Asked& /*ask*/, A
 std::optional<Time> sometimes_wrong(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
   if (partial_in(answer) == nullptr || liar.stream.chance(percent(50))) return in_time;
   return off_by_one(liar, node, ask, answer);
+}
+
+std::optional<Time> wrong_and_unsigned(Liar& liar, NodeHost& node, const Asked& ask,
+                                       Answer& answer) {
+  const std::optional<Time> delay = off_by_one(liar, node, ask, answer);
+  if (node::PartialAnswer* partial = partial_in(answer)) partial->partial.signature[0] ^= 1U;
+  return delay;
+}
+
+std::optional<Time> wrong_path(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
+  node::PartialAnswer* partial = partial_in(answer);
+  if (partial == nullptr || !partial->brief) return in_time;
+  const std::optional<Time> delay = off_by_one(liar, node, ask, answer);
+  signing::PlaceInSlice& slice = partial->brief->slice;
+  if (slice.path.empty() || liar.stream.chance(percent(50))) {
+    slice.place ^= 1U;
+  } else {
+    slice.path.front()[0] ^= 1U;
+  }
+  return delay;
+}
+
+// All liars name the same one.
+std::optional<Time> wrong_r(Liar& /*liar*/, NodeHost& /*node*/, const Asked& /*ask*/,
+                            Answer& answer) {
+  node::PartialAnswer* partial = partial_in(answer);
+  if (partial != nullptr && partial->brief) partial->brief->named_r[0] ^= 1U;
+  return in_time;
 }
 
 std::optional<Time> non_canonical(Liar& /*liar*/, NodeHost& node, const Asked& /*ask*/,
@@ -171,6 +208,14 @@ constexpr std::array answer_strategies = {
     StrategyLine{{"wrong-partial-zero", Stage::signing, "a partial signature of zero"}, zero},
     StrategyLine{{"wrong-partial-sometimes", Stage::signing, "right and wrong, as a coin falls"},
                  sometimes_wrong},
+    StrategyLine{{"wrong-partial-unsigned", Stage::signing,
+                  "a wrong partial signature under a signature that does not hold"},
+                 wrong_and_unsigned},
+    StrategyLine{{"wrong-partial-wrong-path", Stage::signing,
+                  "a wrong partial signature that is not in the slice that it signed"},
+                 wrong_path},
+    StrategyLine{{"wrong-named-r", Stage::signing, "the right partial signature, and another R"},
+                 wrong_r},
     StrategyLine{
         {"non-canonical-scalar", Stage::signing, "a partial signature above the group's order"},
         non_canonical},

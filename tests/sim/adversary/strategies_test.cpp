@@ -21,6 +21,7 @@ using testing::Not;
 struct Lie {
   std::string_view strategy;
   std::optional<Conduct> conduct;
+  Asking asking = Asking::to_hand_on;
 };
 
 const std::vector<Lie> lies = {
@@ -30,9 +31,15 @@ const std::vector<Lie> lies = {
     {"wrong-partial-negated", Conduct::lied},
     {"wrong-partial-zero", Conduct::lied},
     {"wrong-partial-sometimes", Conduct::lied},
+    {"wrong-partial-off-by-one", Conduct::lied, Asking::briefly},
+    {"wrong-partial-unsigned", Conduct::malformed},
+    {"wrong-partial-unsigned", Conduct::malformed, Asking::briefly},
+    {"wrong-partial-wrong-path", Conduct::malformed, Asking::briefly},
+    {"wrong-named-r", {}, Asking::briefly},
+    {"commitment-of-mixed-order", Conduct::malformed, Asking::briefly},
     {"non-canonical-scalar", Conduct::malformed},
     {"partial-in-anothers-name", Conduct::malformed},
-    {"signed-by-wrong-identity", Conduct::malformed},
+    {"signed-by-wrong-identity", {}},  // a right partial needs no signature
     {"session-of-another", {}},
     {"silent", {}},
     {"selectively-silent", {}},
@@ -64,6 +71,7 @@ TEST_P(Liars, NeverKeepTheOthersFromSigningAndAreKnownForWhatTheyDo) {
   const auto root = quorum.create(quorum.plan());
   ASSERT_TRUE(root.has_value());
   quorum.play(GetParam().strategy);
+  quorum.client->asking = GetParam().asking;
   for (int i = 0; i < 6; ++i) EXPECT_TRUE(quorum.sign(quorum.wanted(*root))) << i;
 
   EXPECT_THAT(quorum.violations, IsEmpty());
@@ -77,6 +85,7 @@ TEST_P(Liars, NeverKeepTheOthersFromSigningAndAreKnownForWhatTheyDo) {
 
 std::string title(const testing::TestParamInfo<Lie>& info) {
   std::string name(info.param.strategy);
+  if (info.param.asking == Asking::briefly) name += "_briefly";
   std::replace(name.begin(), name.end(), '-', '_');
   return name;
 }
