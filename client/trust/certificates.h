@@ -132,7 +132,7 @@ class Certificates {
     Certificate one;
 
     friend auto spilled_fields(Brief& brief) {
-      Certificate& of = brief.one;
+      auto& of = brief.one;
       return std::tie(brief.id.root_id, brief.id.request_id, brief.claims_root, brief.witness,
                       brief.epoch, brief.names, of.approved, of.profiles, of.serial,
                       of.is_serial_chosen, of.is_x509, of.is_long, of.is_roots_own, of.is_issued,
