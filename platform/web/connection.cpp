@@ -187,9 +187,9 @@ void Connection::parse_header() {
   parser_.emplace();
   parser_->header_limit(static_cast<std::uint32_t>(limits_.header_bytes));
   parser_->body_limit(limits_.body_bytes);
-  beast::http::async_read_header(
-      transport_, buffer_, *parser_,
-      [self = shared_from_this()](ErrorCode failed, std::size_t) { self->on_header(failed); });
+  ErrorCode failed;
+  buffer_.consume(parser_->put(buffer_.data(), failed));  // the header, and nothing behind it
+  on_header(failed);
 }
 
 void Connection::on_unreadable(ErrorCode failed) {

@@ -44,6 +44,12 @@ Status Server::listen() {
     QUORATE_CHECK(listener::listen(acceptor, settings_.socket));
     acceptor_ = std::move(acceptor);
   }
+  ErrorCode failed;
+  // For accept_waiting(). Without the option Asio waits for the next connection after an aborted one.
+  acceptor_.non_blocking(true, failed);
+  if (!failed)
+    acceptor_.set_option(boost::asio::socket_base::enable_connection_aborted(true), failed);
+  if (failed) return fail(Code::io, "the listening socket can't be set up: " + failed.message());
   return Done{};
 }
 
@@ -52,13 +58,27 @@ void Server::accept() {
     if (failed == boost::asio::error::operation_aborted || is_stopping_) return;
     if (!failed) {
       welcome(std::move(socket));
+      accept_waiting();
       return accept();
     }
+    if (failed == boost::asio::error::connection_aborted) return accept();
     retry_.expires_after(accept_again_after);
     retry_.async_wait([this](ErrorCode cancelled) {
       if (!cancelled) accept();
     });
   });
+}
+
+// One for each turn of the loop would leave the last of 1,000 waiting for 1,000 turns, each as long as
+// the requests of all the others. Only free places are filled so: a flood closes nobody any sooner.
+void Server::accept_waiting() {
+  while (connections_.size() < settings_.limits.connections &&
+         (!settings_.tls || shaking_.size() < settings_.limits.handshakes)) {
+    ErrorCode nobody_waits;
+    Stream::socket socket = acceptor_.accept(nobody_waits);
+    if (nobody_waits) return;
+    welcome(std::move(socket));
+  }
 }
 
 void Server::welcome(Stream::socket socket) {

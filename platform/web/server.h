@@ -107,6 +107,7 @@ class Server {
   Server(boost::asio::io_context& io, const Settings& settings, Service& service);
   Status listen();
   void accept();
+  void accept_waiting();
   void welcome(Stream::socket socket);
   bool make_room(const std::string& network);
   void make_room_for_handshake();
