@@ -1,6 +1,6 @@
 # What an access gateway verifies before it opens: k of m independent roots vouch for one statement.
 quorate_module(proto/attestation
-  SOURCES decision.cpp envelope.cpp held_lists.cpp lint.cpp format_lint.cpp missing_lists.cpp policy.cpp policy_reader.cpp
+  SOURCES decision.cpp envelope.cpp held_lists.cpp lint.cpp format_lint.cpp log_line.cpp missing_lists.cpp policy.cpp policy_reader.cpp
     provider_keys.cpp revocations.cpp root_keys.cpp trust_chain.cpp verify.cpp vouching.cpp
   PUBLIC quorate::crypto_base quorate::proto_statement quorate::proto_oidc
   PRIVATE quorate::crypto_ed25519 quorate::proto_ssh quorate::proto_layout quorate::proto_record

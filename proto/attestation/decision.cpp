@@ -1,9 +1,7 @@
 #include "proto/attestation/decision.h"
 
-#include <nlohmann/json.hpp>
-
-#include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
+#include "proto/attestation/log_line.h"
 
 namespace quorate::attestation {
 
@@ -43,33 +41,6 @@ std::set<std::string> Decision::missing() const {
   return out;
 }
 
-std::string to_json(const Decision& decision) {
-  using nlohmann::json;
-  json out = {{"answer", decision.is_allowed() ? "allow" : "deny"}};
-  if (!decision.is_allowed()) {
-    out["reason"] = name(decision.reason);
-    out["why"] = decision.why;
-  }
-  json roots = json::array();
-  for (const RootReport& root : decision.roots) {
-    json one = {{"name", root.name}, {"vouched", root.vouched}};
-    if (!root.vouched) one["why"] = root.why;
-    roots.push_back(std::move(one));
-  }
-  out["roots"] = std::move(roots);
-  if (decision.document) out["document"] = to_hex(*decision.document);
-  if (const auto& access = decision.access) {
-    out["sub"] = access->sub_id;
-    out["aud"] = access->aud;
-    out["res"] = access->res;
-    out["act"] = access->act;
-    out["jti"] = access->jti;
-    out["exp"] = access->exp;
-    out["req"] = decision.req;
-  }
-  if (!decision.not_checked.empty()) out["not_checked"] = decision.not_checked;
-  // A log line is written whatever a library put into a message.
-  return out.dump(-1, ' ', false, json::error_handler_t::replace);
-}
+std::string to_json(const Decision& decision) { return LogLine(decision).json(); }
 
 }  // namespace quorate::attestation

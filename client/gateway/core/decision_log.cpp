@@ -3,26 +3,24 @@
 #include <array>
 #include <utility>
 
-#include <nlohmann/json.hpp>
+#include "proto/attestation/log_line.h"
 
 namespace quorate::gateway {
 
-using nlohmann::json;
-
 std::string to_json(const Record& record) {
-  json out = json::parse(attestation::to_json(record.decision), nullptr, false);
-  out["time"] = record.time_s;
-  out["door"] = name(record.endpoint);
-  out["peer"] = record.peer;
+  attestation::LogLine line(record.decision);
+  line.add("time", record.time_s);
+  line.add("door", name(record.endpoint));
+  line.add("peer", record.peer);
   const std::array<std::pair<const char*, const std::string&>, 4> asked = {
       {{"host", record.host},
        {"path", record.path},
        {"resource", record.resource},
        {"action", record.action}}};
   for (const auto& [member, value] : asked) {
-    if (!value.empty()) out[member] = value;
+    if (!value.empty()) line.add(member, value);
   }
-  return out.dump(-1, ' ', true, json::error_handler_t::replace);
+  return std::move(line).json();
 }
 
 }  // namespace quorate::gateway

@@ -105,6 +105,30 @@ TEST_F(Endpoints, TellTheReasonAndNothingMore) {
   EXPECT_THAT(record["why"], HasSubstr("vouched for by eu"));
 }
 
+TEST_F(Endpoints, LogAnyTextAsOneLineOfAsciiJson) {
+  ask(nginx_with_attestation());
+  Record record = *last_.record;
+  record.path = "/\"a\\b\"\n\x7f\xc3\xa4\xff";
+  const std::string line = to_json(record);
+  const json read = json::parse(line);
+  EXPECT_EQ(read["path"], "/\"a\\b\"\n\x7f\xc3\xa4\xef\xbf\xbd");
+  EXPECT_EQ(read["answer"], "allow");
+  EXPECT_EQ(read["exp"], record.decision.access->exp);
+  EXPECT_EQ(read["aud"], record.decision.access->aud);
+  EXPECT_EQ(read["roots"].size(), record.decision.roots.size());
+  EXPECT_EQ(line, read.dump(-1, ' ', true));
+}
+
+TEST_F(Endpoints, TakeAnAttestationInBase64UrlAlone) {
+  for (const char* text : {"e30=", "e3+9", "e3/9", "e31", "e", "e3 0", "e30\xc3"}) {
+    http::Request request = nginx_with_attestation();
+    request.headers["quorate-attestation"] = text;
+    last_ = {};
+    EXPECT_EQ(ask(request).body, "malformed\n") << text;
+    EXPECT_FALSE(last_.record) << text;  // it was not even judged
+  }
+}
+
 TEST_F(Endpoints, AskForAnAttestationWhereNoneIsShown) {
   EXPECT_EQ(ask(nginx()).status, 401U);
   EXPECT_EQ(told("/v1/decision", {{"resource", "r"}, {"action", "a"}}),
