@@ -45,25 +45,25 @@ Result<std::optional<Signed>> decode_one(ByteView bytes) {
 
 Result<CeremonyRow> read(const Query& row) {
   CeremonyRow ceremony;
-  QUORATE_TRY(ceremony.id, exactly<32>(row.blob(0)));
+  QUORATE_TRY(ceremony.id, exactly<32>(row.view(0)));
   ceremony.proposal = row.blob(1);
   ceremony.root = row.text(2);
   ceremony.not_after = static_cast<std::uint64_t>(row.integer(3));
   const std::int64_t state = row.integer(4);
   if (state < 1 || state > 5) return fail(Code::io, "a ceremony of no known state");
   ceremony.state = static_cast<CeremonyState>(state);
-  QUORATE_TRY(ceremony.hello, decode_one(row.blob(5)));
+  QUORATE_TRY(ceremony.hello, decode_one(row.view(5)));
   ceremony.receive_keys = row.blob(6);
-  QUORATE_TRY(ceremony.hellos, decode(row.blob(7)));
-  QUORATE_TRY(ceremony.deal, decode_one(row.blob(8)));
-  QUORATE_TRY(ceremony.deals, decode(row.blob(9)));
-  QUORATE_TRY(ceremony.answer, decode_one(row.blob(10)));
+  QUORATE_TRY(ceremony.hellos, decode(row.view(7)));
+  QUORATE_TRY(ceremony.deal, decode_one(row.view(8)));
+  QUORATE_TRY(ceremony.deals, decode(row.view(9)));
+  QUORATE_TRY(ceremony.answer, decode_one(row.view(10)));
   ceremony.record = row.blob(11);
   if (!row.is_null(12)) {
-    QUORATE_TRY(const auto key_id, exactly<16>(row.blob(12)));
+    QUORATE_TRY(const auto key_id, exactly<16>(row.view(12)));
     ceremony.candidate = SealedShare{key_id, row.blob(13)};
   }
-  QUORATE_TRY(ceremony.confirms, decode(row.blob(14)));
+  QUORATE_TRY(ceremony.confirms, decode(row.view(14)));
   const bool lacks_deal = ceremony.state == CeremonyState::dealt && !ceremony.deal;
   const bool lacks_answer =
       (ceremony.state == CeremonyState::confirmed || ceremony.state == CeremonyState::aborted) &&
@@ -99,25 +99,27 @@ std::string_view name(CeremonyState state) {
 }
 
 Result<std::optional<CeremonyRow>> Ceremonies::find(const Hash& id) {
-  QUORATE_TRY(Query query, database_.query((std::string(columns) + "WHERE id = ?1").c_str()));
+  static const std::string sql = std::string(columns) + "WHERE id = ?1";
+  QUORATE_TRY(Query query, database_.query(sql.c_str()));
   return read_first(query.bind(1, id));
 }
 
 Result<std::optional<CeremonyRow>> Ceremonies::certified(const Hash& transcript) {
-  const std::string sql = std::string(columns) + "WHERE substr(record, -32) = ?1 AND +state = 4";
+  static const std::string sql =
+      std::string(columns) + "WHERE substr(record, -32) = ?1 AND +state = 4";
   QUORATE_TRY(Query query, database_.query(sql.c_str()));
   return read_first(query.bind(1, transcript));
 }
 
 Result<std::vector<CeremonyRow>> Ceremonies::unfinished(const std::string& root) {
-  const std::string sql =
+  static const std::string sql =
       std::string(columns) + "WHERE state IN (1, 2, 3) AND root = ?1 ORDER BY number";
   QUORATE_TRY(Query query, database_.query(sql.c_str()));
   return read_all(query.bind(1, root));
 }
 
 Result<std::vector<CeremonyRow>> Ceremonies::reshares(const std::string& root) {
-  const std::string sql =
+  static const std::string sql =
       std::string(columns) +
       "WHERE state IN (1, 2, 3, 4, 5) AND root = ?1 AND substr(proposal, 2, 1) IN (x'03', x'83')";
   QUORATE_TRY(Query query, database_.query(sql.c_str()));
@@ -125,7 +127,8 @@ Result<std::vector<CeremonyRow>> Ceremonies::reshares(const std::string& root) {
 }
 
 Result<std::vector<CeremonyRow>> Ceremonies::of_state(CeremonyState state) {
-  QUORATE_TRY(Query query, database_.query((std::string(columns) + "WHERE state = ?1").c_str()));
+  static const std::string sql = std::string(columns) + "WHERE state = ?1";
+  QUORATE_TRY(Query query, database_.query(sql.c_str()));
   query.bind(1, static_cast<std::int64_t>(state));
   return read_all(query);
 }
@@ -147,8 +150,8 @@ Result<bool> Ceremonies::has_namesake(const Hash& id) {
 }
 
 Result<std::vector<CeremonyRow>> Ceremonies::newest(std::size_t most) {
-  QUORATE_TRY(Query query,
-              database_.query((std::string(columns) + "ORDER BY number DESC LIMIT ?1").c_str()));
+  static const std::string sql = std::string(columns) + "ORDER BY number DESC LIMIT ?1";
+  QUORATE_TRY(Query query, database_.query(sql.c_str()));
   query.bind(1, static_cast<std::int64_t>(most));
   return read_all(query);
 }

@@ -1,5 +1,8 @@
 #include "node/store/store.h"
 
+#include <algorithm>
+#include <array>
+
 #include "crypto/base/invariant.h"
 #include "platform/sqlite/generations.h"
 
@@ -136,13 +139,37 @@ constexpr const char* mark_keys_left =
 // One by one, as SQLite remembers them.
 std::vector<std::string> statements(std::string_view rest) {
   std::vector<std::string> all;
-
   for (std::size_t end = rest.find(';'); end != std::string_view::npos; end = rest.find(';')) {
     const std::string_view statement = rest.substr(0, end);
     all.emplace_back(statement.substr(statement.find_first_not_of('\n')));
     rest.remove_prefix(end + 1);
   }
   return all;
+}
+
+constexpr std::array later_tables = {
+    tables_of_releases, tables_of_x509,    tables_of_handovers, tables_of_letters_and_cards,
+    tables_of_verdicts, tables_of_serials, tables_of_texts};
+
+// The usual case, in one pass over the schema: there is nothing to add, and nothing was changed.
+Result<bool> has_all_tables(Database& database) {
+  static const std::vector<std::string> expected = [] {
+    std::string sql = std::string(tables) + tables_of_epochs;
+    for (const char* later : later_tables) sql += later;
+    std::vector<std::string> all = statements(sql);
+    std::sort(all.begin(), all.end());
+    return all;
+  }();
+  std::vector<bool> is_there(expected.size());
+  QUORATE_TRY(Query query, database.query("SELECT sql FROM sqlite_master"));
+  for (;;) {
+    QUORATE_TRY(const bool has_row, query.step());
+    if (!has_row) return std::find(is_there.begin(), is_there.end(), false) == is_there.end();
+    const std::string_view sql = text_of(query.view(0));
+    const auto found = std::lower_bound(expected.begin(), expected.end(), sql);
+    if (found != expected.end() && *found == sql)
+      is_there[static_cast<std::size_t>(found - expected.begin())] = true;
+  }
 }
 
 }  // namespace
@@ -180,6 +207,8 @@ Status Store::create_tables() {
   QUORATE_TRY(Transaction transaction, begin());
   QUORATE_TRY(const std::int64_t version, layout_number());
   if (version >= layout_version && version <= newest_layout) {
+    QUORATE_TRY(const bool is_complete, has_all_tables(*database_));
+    if (is_complete) return transaction.commit();
     QUORATE_CHECK(check_tables(tables));
     if (version == layout_version) QUORATE_CHECK(add_tables_of_epochs());
     QUORATE_CHECK(check_tables(tables_of_epochs));
@@ -201,11 +230,7 @@ Status Store::create_tables() {
 }
 
 Status Store::add_later_tables() {
-  for (const char* sql :
-       {tables_of_releases, tables_of_x509, tables_of_handovers, tables_of_letters_and_cards,
-        tables_of_verdicts, tables_of_serials, tables_of_texts}) {
-    QUORATE_CHECK(add_tables(sql));
-  }
+  for (const char* sql : later_tables) QUORATE_CHECK(add_tables(sql));
   return Done{};
 }
 
