@@ -4,6 +4,7 @@ quorate_module(sim/actors
     catching_up.cpp
     client_host.cpp
     jobs.cpp
+    new_database.cpp
     node_host.cpp
     person.cpp
     round.cpp
@@ -13,5 +14,5 @@ quorate_module(sim/actors
          quorate::node_core quorate::node_config quorate::node_custody quorate::node_store
          quorate::node_policy quorate::client_coordinator quorate::client_ceremony_leader quorate::client_epochs
          quorate::sim_world quorate::sim_net quorate::sim_disk quorate::sim_hsm quorate::sim_node
-  PRIVATE quorate::node_codec quorate::client_driver quorate::proto_ssh
+  PRIVATE quorate::node_codec quorate::node_trust quorate::client_driver quorate::proto_ssh
           quorate::proto_layout quorate::proto_signing sodium)

@@ -4,7 +4,14 @@
 #include <cstring>
 
 namespace quorate::sim {
+namespace {
 
+constexpr ByteArray<Content::page_size> page_of_zeros{};
+
+}  // namespace
+
+// Not memcpy(): g++ knows that a length is at most a page, and then puts in its
+// place an instruction that is slower for the log's unaligned frames.
 std::size_t Content::read(std::uint64_t offset, std::span<std::uint8_t> out) const {
   const std::size_t there =
       offset >= size_
@@ -15,12 +22,8 @@ std::size_t Content::read(std::uint64_t offset, std::span<std::uint8_t> out) con
     const std::size_t index = static_cast<std::size_t>((offset + done) / page_size);
     const std::size_t within = static_cast<std::size_t>((offset + done) % page_size);
     const std::size_t length = std::min(there - done, page_size - within);
-    const Page* page = pages_[index].get();
-    if (page == nullptr) {
-      std::memset(out.data() + done, 0, length);
-    } else {
-      std::memcpy(out.data() + done, page->data() + within, length);
-    }
+    const Page& page = pages_[index] == nullptr ? page_of_zeros : *pages_[index];
+    std::memmove(out.data() + done, page.data() + within, length);
     done += length;
   }
   std::fill(out.begin() + static_cast<std::ptrdiff_t>(there), out.end(), std::uint8_t{0});
@@ -44,7 +47,7 @@ void Content::write(std::uint64_t offset, ByteView data) {
     const std::size_t within = static_cast<std::size_t>(offset % page_size);
     const std::size_t length = std::min(data.size(), page_size - within);
     if (length == page_size && pages_[index].use_count() > 1) pages_[index] = nullptr;
-    std::memcpy(writable(index).data() + within, data.data(), length);
+    std::memmove(writable(index).data() + within, data.data(), length);
     offset += length;
     data = data.subspan(length);
   }
@@ -72,11 +75,10 @@ Bytes Content::all() const {
 
 bool operator==(const Content& a, const Content& b) {
   if (a.size_ != b.size_) return false;
-  static constexpr Content::Page zeros{};
   for (std::size_t i = 0; i < a.pages_.size(); ++i) {
     if (a.pages_[i] == b.pages_[i]) continue;
-    const Content::Page& left = a.pages_[i] == nullptr ? zeros : *a.pages_[i];
-    const Content::Page& right = b.pages_[i] == nullptr ? zeros : *b.pages_[i];
+    const Content::Page& left = a.pages_[i] == nullptr ? page_of_zeros : *a.pages_[i];
+    const Content::Page& right = b.pages_[i] == nullptr ? page_of_zeros : *b.pages_[i];
     if (left != right) return false;
   }
   return true;

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <utility>
 
-#include <malloc.h>
+#include <sys/mman.h>
 
 #include "crypto/base/invariant.h"
 #include "node/custody/guarded.h"
@@ -13,13 +13,14 @@ namespace quorate::custody {
 
 namespace {
 
-// A pool of nonces is large, and a simulated one uses little of it. So it shall always come from
-// the kernel, which has zeroes at hand, and not from the heap, where calloc() writes them. Another
-// allocator, a sanitizer's say, may not know the wish: then it takes longer, and that is all.
+// A pool of nonces is large, and a simulated one uses little of it. So it comes from the kernel,
+// which has zeroes at hand, and not from the heap, where calloc() writes them.
+bool is_mapped(std::size_t size) { return size >= std::size_t{1} << 18; }
+
 void* zeroed(std::size_t size) {
-  // NOLINTNEXTLINE(concurrency-mt-unsafe): the simulator has one thread
-  [[maybe_unused]] static const int is_set = ::mallopt(M_MMAP_THRESHOLD, 1 << 18);
-  return std::calloc(1, size);
+  if (!is_mapped(size)) return std::calloc(1, size);
+  void* data = ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  return data == MAP_FAILED ? nullptr : data;
 }
 
 }  // namespace
@@ -38,14 +39,20 @@ GuardedMemory& GuardedMemory::operator=(GuardedMemory&& other) noexcept {
   return *this;
 }
 
-GuardedMemory::~GuardedMemory() { std::free(data_); }
+GuardedMemory::~GuardedMemory() {
+  if (is_mapped(size_)) {
+    (void)::munmap(data_, size_);
+  } else {
+    std::free(data_);
+  }
+}
 
 void GuardedMemory::hide() {}
 
 void GuardedMemory::reveal() {}
 
 void GuardedMemory::shrink(std::size_t size) {
-  QUORATE_INVARIANT(size <= size_);
+  QUORATE_INVARIANT(size <= size_ && !is_mapped(size_));  // only a PIN shrinks
   size_ = size;
 }
 

@@ -4,10 +4,12 @@
 #include <cerrno>
 #include <chrono>
 #include <csignal>
+#include <cstdlib>
 #include <optional>
 
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -40,9 +42,20 @@ void say(int pipe, const std::string& line) {
   }
 }
 
+// A run's memory is many small pieces, and looking up their pages takes a twentieth of its time.
+// tcmalloc makes the heap of this block from now on; other allocators just give it back.
+void ask_for_huge_pages() {
+  constexpr std::size_t huge_page = std::size_t{2} << 20;
+  constexpr std::size_t size = 64 * huge_page;
+  void* block = std::aligned_alloc(huge_page, size);
+  if (block != nullptr) (void)::madvise(block, size, MADV_HUGEPAGE);
+  std::free(block);
+}
+
 [[noreturn]] void work(const SwarmOptions& options, unsigned worker, unsigned workers, Seed next,
                        int pipe) {
   prepare_process();
+  ask_for_huge_pages();
   // A terminal tells the whole group that somebody pressed Ctrl-C, and a seed that it ended would
   // look like one that crashed. Whoever began this process ends it.
   (void)std::signal(SIGINT, SIG_IGN);
