@@ -34,6 +34,8 @@ include(cmake/Libraries.cmake)
 
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
   add_compile_options(-fstack-protector-strong -D_GLIBCXX_ASSERTIONS)
+  # Modules are compiled with -fPIC, under which g++ would inline no function that has a name outside of its file.
+  add_compile_options(-fno-semantic-interposition)
   add_link_options(-Wl,-z,relro,-z,now)
   include(CheckPIESupported)
   check_pie_supported()
