@@ -134,6 +134,12 @@ Result<bool> Aging::erase_rows(std::uint64_t horizon_ms, std::uint64_t keep_ms) 
   Erased erased;
   const auto erase_one = [&](std::uint64_t index, ByteView /*leaf*/,
                              const record::Record& record) -> Result<bool> {
+    if (may_come_again(record, horizon_ms)) {
+      // It is dated ahead, perhaps rightly. Its answer stays until it is pruned.
+      const auto& verdict = std::get<record::Verdict>(record.body);
+      QUORATE_CHECK(store_.releases().erase_statement(verdict.request_id));
+      return true;
+    }
     QUORATE_CHECK(erase_beside(store_, index, record, index < veiled, erased));
     return true;
   };

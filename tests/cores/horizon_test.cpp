@@ -146,6 +146,19 @@ TEST_F(Horizon, ANodeThatWasStoppedForWeeksSignsAtOnceAndCatchesUp) {
   EXPECT_THAT(faults(world_.now()), ::testing::IsEmpty());
 }
 
+TEST_F(Horizon, ARecordThatIsDatedBackDoesNotEraseTheAnswerToALaterRequest) {
+  alpha().crash();
+  alpha().set_toml("keep_texts = \"1d\"\n" + alpha().toml());
+  world_.clock_ms += 14 * day;
+  ASSERT_TRUE(alpha().start(world_.now()).has_value());
+  ASSERT_TRUE(signs());
+  ASSERT_TRUE(alpha().core().stop(with_clock_at(first_start)).has_value());
+  alpha().crash();
+  ASSERT_TRUE(alpha().start(world_.now()).has_value());
+  pass(14 * hour);
+  EXPECT_EQ(rows("answer"), 1);
+}
+
 TEST_F(Horizon, AnIdleNodeWritesOnceAnHour) {
   tidy_up(world_.now());
   const std::uint64_t before = alpha().store().database().total_changes();
