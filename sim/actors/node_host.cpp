@@ -14,6 +14,16 @@ namespace {
 constexpr std::size_t most_waiting = 512;  // as node/server has it
 constexpr std::size_t most_in_flight = 64;
 constexpr std::size_t batch_limit = 256;
+constexpr std::size_t asks_of_slice = 32;  // as node/program has it
+constexpr int log_pages = 200;             // fewer than there, so that short runs come to it
+
+// What node/program does once a batch's answers have left. Here it takes no time.
+void do_upkeep(NodeHost& host, std::size_t asks) {
+  std::size_t slices = 1 + asks / asks_of_slice;
+  while (host.core().tidy_up(host.now()) && slices > 1) --slices;
+  (void)host.store().database().empty_log(log_pages);  // whoever needs the disk next is refused
+  (void)host.disk.take_latency();
+}
 
 }  // namespace
 
@@ -53,6 +63,7 @@ void NodeHost::start() {
   }
   if (started) {
     refused_starts_ = 0;
+    store().database().postpone_emptying();
     world_.network.switch_on(host_);
     world_.trace.event(world_.queue.now(), plan_.name, "up");
     world_.trace.say(world_.queue.now(), plan_.name, [&] {
@@ -94,7 +105,8 @@ void NodeHost::change_policy(const node::PolicyFiles& policy) {
 }
 
 bool NodeHost::is_behind_its_records() {
-  return core().ledger().last_record_ms().value_or(0) > now().wall_ms;
+  return core().ledger().last_record_ms().value_or(0) > now().wall_ms ||
+         core().storage().horizon_ms > now().wall_ms + store::Verdicts::kept_s * 1000;
 }
 
 void NodeHost::try_again(Time delay) {
@@ -248,6 +260,9 @@ void NodeHost::finish_batch(const std::vector<Waiting>& batch,
   for (std::size_t i = 0; i < batch.size() && generation == generation_; ++i) {
     if (answers[i]) leave(batch[i], *std::move(answers[i]));
   }
+  if (generation != generation_) return;
+  do_upkeep(*this, batch.size());
+  if (disk.is_down()) crash(cut_);
 }
 
 void NodeHost::leave(const Waiting& asked, node::Answer answer) {
