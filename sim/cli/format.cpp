@@ -65,6 +65,9 @@ constexpr std::array properties = {
     Property{"P21",
              "no node's word alone: a client takes no forged card, letter or offer of a login"},
     Property{"P22", "letters last: what an inbox has acknowledged is there after a crash"},
+    Property{"P23",
+             "charged once: without --accept-clock no request is charged twice, and no serial "
+             "serves two living certificates"},
     Property{"crash", "no run may end the process"},
 };
 
@@ -111,6 +114,7 @@ std::string lines_of_counts(const std::map<std::string, std::uint64_t>& counts) 
 std::string shape_of(const RunPlan& plan) {
   if (plan.is_of_acme) return "orders by ACME, and a hostile front end";
   if (plan.is_of_people) return "people who come and go, and hostile operators";
+  if (plan.is_of_years) return "years of one node, with wrong clocks";
   if (plan.is_of_revocation) return "revocations and hand-overs";
   std::ostringstream out;
   out << plan.threshold << " of " << plan.nodes << " nodes, " << plan.liars

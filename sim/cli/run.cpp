@@ -96,6 +96,7 @@ struct SwarmCommand {
     if (options.overrides.revocation) words += " --revocation";
     if (options.overrides.acme) words += " --acme";
     if (options.overrides.people) words += " --people";
+    if (options.overrides.years) words += " --years";
     if (!bug.empty()) words += " --plant " + bug;
     return "what happened there: " + words + "\n";
   }
@@ -167,6 +168,8 @@ void add_run(CLI::App& app, Action& action) {
   command->add_flag("--acme", arguments->overrides.acme, "as for swarm")->excludes("--revocation");
   command->add_flag("--people", arguments->overrides.people, "as for swarm")
       ->excludes("--revocation", "--acme");
+  command->add_flag("--years", arguments->overrides.years, "as for swarm")
+      ->excludes("--revocation", "--acme", "--people");
   command->add_flag("--twice", arguments->twice,
                     "run it twice, and name the first event that differs");
   command->add_option("--plant", arguments->bug, "with this planted bug");
@@ -206,6 +209,11 @@ void add_swarm(CLI::App& app, Action& action) {
       ->add_flag("--people", arguments->options.overrides.people,
                  "admit, dismiss, approve, log in and move, in runs of their own kind (P20 to P22)")
       ->excludes("--requests", "--epochs", "--rsa", "--revocation", "--acme");
+  command
+      ->add_flag(
+          "--years", arguments->options.overrides.years,
+          "prune, erase, archive and migrate under wrong clocks, in runs of their own kind (P23)")
+      ->excludes("--requests", "--epochs", "--rsa", "--revocation", "--acme", "--people");
   command->add_flag("--stop", arguments->options.stops_at_first, "stop at the first failure");
   command->add_option("--plant", arguments->bug, "with this planted bug");
   arguments->progress.add_to(*command);

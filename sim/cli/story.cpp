@@ -150,8 +150,7 @@ std::string story(const RunPlan& plan, const RunResult& result) {
   };
   const RunResult again = simulate(plan, options);
   if (again.violations.empty()) return {};
-  if (plan.is_of_revocation || plan.is_of_acme || plan.is_of_people)
-    return told_of_commands(again.violations.front(), lines);
+  if (plan.has_own_kind()) return told_of_commands(again.violations.front(), lines);
   return told(plan, again.violations.front(), lines);
 }
 

@@ -96,6 +96,8 @@ Result<Overrides> read_overrides(Section& from) {
   out.acme = has_acme.value_or(false);
   QUORATE_TRY(const std::optional<bool> has_people, from.truth_if_present("people"));
   out.people = has_people.value_or(false);
+  QUORATE_TRY(const std::optional<bool> has_years, from.truth_if_present("years"));
+  out.years = has_years.value_or(false);
   QUORATE_TRY(out.strategies, read_names(from, "strategies", is_strategy,
                                          "a strategy of quorate-sim list strategies"));
   QUORATE_TRY(const std::optional<Names> kinds, read_names(from, "without_kinds", is_fault_kind,
@@ -209,6 +211,7 @@ std::string write_case(const Case& found) {
   if (overrides.revocation) write_truth(out, "revocation", true);
   if (overrides.acme) write_truth(out, "acme", true);
   if (overrides.people) write_truth(out, "people", true);
+  if (overrides.years) write_truth(out, "years", true);
   if (overrides.strategies) write_list(out, "strategies", *overrides.strategies);
   if (!overrides.without_kinds.empty()) write_list(out, "without_kinds", overrides.without_kinds);
   if (overrides.keep_faults) write_list(out, "keep_faults", *overrides.keep_faults);

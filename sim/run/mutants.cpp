@@ -88,6 +88,11 @@ const std::vector<Mutant>& mutants() {
       {Bug::resolved_twice, {"P16"}, ""},
       {Bug::caa_fails_open, {"P16"}, ""},
       {Bug::revoker_unchecked, {"P15"}, ""},
+      {Bug::serials_survive_rollback, {"P5"}, "", true},
+      {Bug::prunes_by_clock, {"P23"}, "", true},
+      {Bug::horizon_forgotten, {"P23"}, "", true},
+      {Bug::segment_not_synced, {"P11"}, "", true},
+      {Bug::rows_deleted_first, {"P11"}, "", true},
   };
   return all;
 }
@@ -104,6 +109,7 @@ std::vector<MutantResult> try_mutants(const std::vector<Mutant>& which, const Mu
       options.overrides.without_kinds = wanted.without_kinds;
       options.overrides.revocation = mutant.is_of_revocation();
       options.overrides.acme = mutant.is_of_acme();
+      options.overrides.years = mutant.is_of_years;
       options.bug = mutant.bug;
       options.stops_at = mutant.properties;
       options.runs_twice = mutant.properties.contains("P14");

@@ -17,6 +17,7 @@ struct Mutant {
   plant::Bug bug;
   std::set<std::string> properties;  // any of which is a catch
   std::string where;                 // empty: the swarm finds it; otherwise who does
+  bool is_of_years = false;          // it takes the runs of sim/years
 
   // Only the runs of sim/revocation check these.
   bool is_of_revocation() const {

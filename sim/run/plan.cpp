@@ -129,7 +129,8 @@ Time draw_length(Seed seed, Time usual) {
 bool Overrides::is_empty() const {
   return !nodes && !threshold && !clients && !liars && !requests && !length && !keep_faults &&
          !keep_asks && without_kinds.empty() && !strategies && !keep_attacks && !ceremonies &&
-         !interior_chaos && !epochs && !keep_changes && !rsa && !revocation && !acme && !people;
+         !interior_chaos && !epochs && !keep_changes && !rsa && !revocation && !acme && !people &&
+         !years;
 }
 
 RunPlan draw_plan(Seed seed, const Overrides& overrides) {
@@ -138,7 +139,9 @@ RunPlan draw_plan(Seed seed, const Overrides& overrides) {
   plan.is_of_revocation = overrides.revocation;
   plan.is_of_acme = overrides.acme && !overrides.revocation;
   plan.is_of_people = overrides.people && !overrides.acme && !overrides.revocation;
-  if (plan.is_of_revocation || plan.is_of_acme || plan.is_of_people) return plan;
+  plan.is_of_years =
+      overrides.years && !overrides.people && !overrides.acme && !overrides.revocation;
+  if (plan.has_own_kind()) return plan;
   Stream shape(seed, "plan/shape");
   // Mostly five: what most people run. All are drawn whether or not they are overruled.
   const std::uint64_t any = shape.between(2, 9);

@@ -76,8 +76,12 @@ struct RunPlan {
   // A run of sim/revocation, which needs nothing of the plan but its seed.
   bool is_of_revocation = false;
   bool is_of_acme = false;    // the same for sim/acme
-  bool is_of_people = false;  // and for sim/people
+  bool is_of_people = false;  // for sim/people
+  bool is_of_years = false;   // and for sim/years
 
+  bool has_own_kind() const {
+    return is_of_revocation || is_of_acme || is_of_people || is_of_years;
+  }
   // With those that are no members at first.
   std::size_t machines() const { return nodes + (has_epochs ? 2 : 0); }
 
@@ -103,6 +107,7 @@ struct Overrides {
   bool revocation = false;  // then no other counts
   bool acme = false;        // nor then
   bool people = false;      // nor then
+  bool years = false;       // nor then
 
   bool is_empty() const;
   friend bool operator==(const Overrides&, const Overrides&) = default;

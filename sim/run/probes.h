@@ -9,7 +9,11 @@
 namespace quorate::sim {
 
 // QUORATE_REACHED: rare states.
-inline constexpr std::array<std::string_view, 50> reached_probes = {
+inline constexpr std::array<std::string_view, 60> reached_probes = {
+    "archive: a file is missing or damaged",
+    "archive: leaves read",
+    "archive: segment noted",
+    "archive: texts written anew",
     "ceremonies: a confirm that is not remembered",
     "ceremonies: active without a share",
     "ceremonies: complained",
@@ -55,11 +59,17 @@ inline constexpr std::array<std::string_view, 50> reached_probes = {
     "database: poisoned",
     "database: transaction lost",
     "journal: clock behind",
+    "journal: clock behind the horizon",
     "journal: judged by the latest record",
     "ledger: read again after a roll-back",
+    "ledger: texts erased by their age",
     "pool: clock jumped",
     "pool: full",
     "pool: pair evicted",
+    "serials: read again after a roll-back",
+    "upkeep: a slice failed",
+    "upkeep: horizon lowered",
+    "upkeep: rows pruned",
 };
 
 // Rare states that no run of the simulator comes to, and why.

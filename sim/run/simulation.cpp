@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "crypto/base/plant.h"
+#include "sim/actors/new_database.h"
 #include "sim/actors/setting.h"
 #include "sim/operators/operators.h"
 #include "sim/run/acme_runs.h"
@@ -15,6 +16,7 @@
 #include "sim/run/revocation_runs.h"
 #include "sim/run/rsa_roots.h"
 #include "sim/run/visits.h"
+#include "sim/run/years_runs.h"
 
 namespace quorate::sim {
 namespace {
@@ -41,7 +43,7 @@ constexpr std::array first_roots = {RootWanted{"files", "file"},
 
 class Run {
  public:
-  Run(const RunPlan& plan, const RunOptions& options)
+  Run(const RunPlan& plan, const RunOptions& options, const Disk::Snapshot* first_disk)
       : plan_(plan),
         interior_(plan.seed, plan.is_interior_chaos),
         world_(plan.seed, options.reader, observer_, options.watcher),
@@ -56,6 +58,7 @@ class Run {
     }
     std::vector<RosterLine> roster;
     for (const auto& node : nodes_) {
+      if (first_disk != nullptr) node->disk.restore(*first_disk);
       roster.push_back({node->name(), node->identity().public_key(), node->host()});
     }
     for (const std::string& name : names("client", plan.clients)) {
@@ -466,11 +469,14 @@ class Run {
 }  // namespace
 
 RunResult simulate(const RunPlan& plan, const RunOptions& options) {
+  // No fault comes before the first start. In every seventh seed it still makes the tables.
+  const Disk::Snapshot* first_disk = plan.seed % 7 == 0 ? nullptr : disk_with_new_database();
   begin_run(plan.seed);
   if (plan.is_of_revocation) return simulate_revocations(plan.seed, options);
   if (plan.is_of_acme) return simulate_acme(plan.seed, options);
   if (plan.is_of_people) return simulate_people(plan.seed, options);
-  return Run(plan, options).go();
+  if (plan.is_of_years) return simulate_years(plan.seed, options);
+  return Run(plan, options, first_disk).go();
 }
 
 bool is_group_transparent() {

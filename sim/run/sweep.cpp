@@ -7,6 +7,7 @@
 #include "sim/run/revocation_runs.h"
 #include "sim/run/sweep_epochs.h"
 #include "sim/run/sweep_quorum.h"
+#include "sim/run/years_runs.h"
 
 namespace quorate::sim {
 namespace {
@@ -138,6 +139,8 @@ const std::vector<Named>& scenarios() {
       of_command("revoke", lists::SweptCommand::revoke),
       of_command("reshare-handover", lists::SweptCommand::reshare),
       of_command("repair-handover", lists::SweptCommand::repair),
+      {"archive", sweep_of_archive},
+      {"migration", sweep_of_migration},
   };
   return all;
 }
