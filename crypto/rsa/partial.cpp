@@ -10,6 +10,7 @@ namespace quorate::rsa {
 
 namespace {
 
+// A check computes it anew: a wrong one that went into both sides would not show.
 Integer twice_delta(const Sharing& sharing) {
   return Integer(2) * factorial(sharing.verification_keys.size());
 }
@@ -61,8 +62,9 @@ std::optional<std::vector<Bytes>> sign_together(const Sharing& sharing, const Sh
   for (const Padded& message : messages) numbers.push_back(message.number());
   // First, so that a bit of a message that flips while it waits for its turn shows too.
   const Integer expected = modulus.power(
-      modulus.product(Integer(sharing.base),
-                      modulus.power(modulus.product_of_powers(numbers, weights), exponent)),
+      modulus.product(
+          Integer(sharing.base),
+          modulus.power(modulus.product_of_powers(numbers, weights), twice_delta(sharing))),
       share.secret);
 
   std::vector<Bytes> partials;
@@ -100,7 +102,8 @@ std::optional<Bytes> sign_partial(const Sharing& sharing, const Share& share, co
   SecretInteger reduced;
   QUORATE_INVARIANT(BN_nnmod(reduced.writable(), share.secret.expose(),
                              (small.value() - Integer(1)).get(), scratch().get()) == 1);
-  const Integer expected = small.power(small.power(message.number(), exponent), reduced);
+  const Integer expected =
+      small.power(small.power(message.number(), twice_delta(sharing)), reduced);
 
   // r^8: OpenSSL's fast code is for multiples of eight words, and N r would take a third longer.
   Integer multiple = small.value();
