@@ -18,20 +18,21 @@ namespace {
 // In bytes. Reading a list takes about a millisecond for each 50 KiB.
 constexpr std::size_t longest_quick_list = std::size_t{64} * 1024;
 
-Result<ListRow> only_newest_list(Rows& rows, const statement::Crl& asked) {
-  QUORATE_TRY(std::vector<ListRow> held, rows.lists(asked.list_root));
+using Build = std::function<Result<Bytes>()>;
+
+Status check_is_only_newest(const std::vector<IndexedList>& held, const statement::Crl& asked) {
   if (held.empty())
     return fail(Code::field_not_allowed,
                 "this node holds no revocation list of root " + to_hex(asked.list_root) +
                     ": if it does not heed that root, its operator runs `quorate-node list trust`");
-  const std::string number = std::to_string(held.front().number);
+  const std::string number = std::to_string(held.front().contents.number);
   if (held.size() > 1)
     return fail(Code::field_not_allowed, "this node holds two lists of number " + number +
                                              ": `quorate revoke --renew` makes one of both");
-  if (held.front().number != asked.number || held.front().document != asked.list_document)
+  if (held.front().contents.number != asked.number || held.front().document != asked.list_document)
     return fail(Code::field_not_allowed,
                 "this node's newest list is " + number + ", and the statement names another");
-  return std::move(held.front());
+  return Done{};
 }
 
 // Else revoked certificates would live again with the first list of a second revocation root.
@@ -72,48 +73,50 @@ Status check_has_all_of_its_root(const RootLists& own, const Hash& document,
 
 }  // namespace
 
-// `key` is a hash of all that `build` depends on.
+// `key` is a hash of all that the result depends on. Any client can have a recipe made, so only
+// `prepare` reads the list. It is called on the core's thread, while the statement is still there.
 struct HeldTrust::Recipe {
   Errands::Key key;
-  std::function<Result<Bytes>()> build;
+  std::function<Result<Build>()> prepare;
 };
 
 Result<HeldTrust::Recipe> HeldTrust::crl_recipe(const Statement& statement,
                                                 const x509::Issuer& issuer) {
   const auto& asked = std::get<statement::Crl>(statement.body);
-  Rows rows(*database_);
-  QUORATE_TRY(ListRow list, only_newest_list(rows, asked));
   QUORATE_CHECK(summary());
+  QUORATE_CHECK(check_is_only_newest(index_->of(asked.list_root).newest, asked));
   const IndexedList& newest = index_->of(asked.list_root).newest.front();
   QUORATE_CHECK(check_fresh(newest.contents, now_s_));
   // Of its time nothing else counts, which may therefore stay out of the key.
   QUORATE_CHECK(check_fresh(newest.contents, statement.not_before));
   layout::Writer inputs;
-  inputs.u8(static_cast<std::uint8_t>(statement.kind)).raw(list.document).raw(statement.root_id);
+  inputs.u8(static_cast<std::uint8_t>(statement.kind)).raw(newest.document).raw(statement.root_id);
   inputs.blob(bytes_of(issuer.key.fingerprint())).blob(x509::encode(issuer.terms));
   for (const auto& [hash, batch] : index_->batches()) inputs.raw(hash);
-  return Recipe{
-      layout::sha256({inputs.bytes()}),
-      [statement, issuer, payload = std::move(list.payload), batches = index_->batches()] {
-        return statement::crl_to_be_signed(statement, issuer, payload, batches);
-      }};
+  const auto prepare = [this, &statement, &asked, &issuer]() -> Result<Build> {
+    QUORATE_TRY(ListRow list, Rows(*database_).list(asked.list_root, asked.list_document));
+    return Build(
+        [statement, issuer, payload = std::move(list.payload), batches = index_->batches()] {
+          return statement::crl_to_be_signed(statement, issuer, payload, batches);
+        });
+  };
+  return Recipe{layout::sha256({inputs.bytes()}), prepare};
 }
 
 Result<HeldTrust::Recipe> HeldTrust::krl_recipe(const Statement& statement) {
   const auto& asked = std::get<statement::Krl>(statement.body);
-  Rows rows(*database_);
-  QUORATE_TRY(std::vector<ListRow> held, rows.lists(statement.root_id));
-  const auto list = std::find_if(held.begin(), held.end(), [&](const ListRow& row) {
-    return row.number == asked.number && row.document == asked.list_document;
+  QUORATE_CHECK(summary());
+  const std::vector<IndexedList>& held = index_->of(statement.root_id).newest;
+  const auto list = std::find_if(held.begin(), held.end(), [&](const IndexedList& one) {
+    return one.contents.number == asked.number && one.document == asked.list_document;
   });
   if (list == held.end()) {
     return fail(Code::field_not_allowed,
-                held.empty()
-                    ? "number: this node holds no list of this root"
-                    : "number: this node's newest list is " + std::to_string(held.front().number) +
-                          ", and of that number it holds no list with this document");
+                held.empty() ? "number: this node holds no list of this root"
+                             : "number: this node's newest list is " +
+                                   std::to_string(held.front().contents.number) +
+                                   ", and of that number it holds no list with this document");
   }
-  QUORATE_CHECK(summary());
   statement::RootKeys keys;
   for (const auto& [root_id, root] : roots_) {
     if (root.purpose == x509::root_purpose) continue;  // it may be RSA, and signs nothing for sshd
@@ -125,22 +128,28 @@ Result<HeldTrust::Recipe> HeldTrust::krl_recipe(const Statement& statement) {
     if (const auto root_id = root.root_id()) keys.emplace(*root_id, *root.key);
   }
   layout::Writer inputs;
-  inputs.u8(static_cast<std::uint8_t>(statement.kind)).raw(list->document);
+  inputs.u8(static_cast<std::uint8_t>(statement.kind)).raw(asked.list_document);
   for (const auto& [root_id, key] : keys) inputs.raw(root_id);  // which follows from the key
-  return Recipe{layout::sha256({inputs.bytes()}),
-                [statement, payload = std::move(list->payload), keys] {
-                  return statement::krl_of(statement, payload, keys);
-                }};
+  const auto prepare = [this, &statement, &asked, keys]() -> Result<Build> {
+    QUORATE_TRY(ListRow row, Rows(*database_).list(statement.root_id, asked.list_document));
+    return Build([statement, payload = std::move(row.payload), keys] {
+      return statement::krl_of(statement, payload, keys);
+    });
+  };
+  return Recipe{layout::sha256({inputs.bytes()}), prepare};
 }
 
 Result<Bytes> HeldTrust::built_by(const Recipe& recipe) const {
-  const auto* built = built_.find<Result<Bytes>>(recipe.key);
-  return built != nullptr ? *built : recipe.build();
+  if (const auto* built = built_.find<Result<Bytes>>(recipe.key)) return *built;
+  QUORATE_TRY(const Build build, recipe.prepare());
+  return build();
 }
 
 std::optional<Errand> HeldTrust::errand_for(const Result<Recipe>& recipe) {
   if (!recipe || built_.find<Result<Bytes>>(recipe->key) != nullptr) return std::nullopt;
-  return built_.errand_for(recipe->key, recipe->build);
+  const Result<Build> build = recipe->prepare();
+  if (!build) return std::nullopt;
+  return built_.errand_for(recipe->key, *build);
 }
 
 bool HeldTrust::has_long_list() {

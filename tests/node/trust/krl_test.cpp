@@ -58,6 +58,15 @@ TEST_F(Krls, OneThatIsBuiltAheadIsTheSame) {
   EXPECT_EQ(held_trust_->krl(asked).value(), built_at_once);
 }
 
+TEST_F(Krls, OneThatIsBuiltNeedsNoListFromTheDatabase) {
+  const json revoked = list(2, {entry("serial", serial_of(ssh_root, 77), start)});
+  ASSERT_TRUE(publish_list(revoked));
+  const Statement asked = krl_statement(revoked);
+  held_trust_->errand_for_krl(asked).value()()();
+  ASSERT_TRUE(database_->run("DELETE FROM holding_list"));
+  EXPECT_TRUE(held_trust_->krl(asked));
+}
+
 TEST_F(Krls, RevokeForSshKeygen) {
   const json revoked =
       list(2, {entry("key", person_key(10).fingerprint(), start), entry("person", "bob", start),
