@@ -45,10 +45,9 @@ void answer_later(server::RsaQueue& queue, OwedPartials& backlog, std::vector<Ow
 
 void ask_again_after(server::RsaQueue& queue, server::Worker& worker, Errand errand,
                      const server::Worker::Asked& asked, server::Service::Reply reply) {
-  queue.post_errand([&worker, errand = std::move(errand), asked, reply = std::move(reply)] {
-    worker.post(errand());  // tasks run before asks
-    worker.ask({asked.client, asked.protocol, asked.is_guest}, asked.ask, reply);
-  });
+  // The worker runs tasks before asks, so the ask finds the result.
+  queue.post_errand([&worker, errand = std::move(errand)] { worker.post(errand()); },
+                    {asked.client, asked.protocol, asked.is_guest}, asked.ask, std::move(reply));
 }
 
 }  // namespace quorate::node

@@ -22,6 +22,12 @@ void give_way() {
     (void)::setpriority(PRIO_PROCESS, 0, ::getpriority(PRIO_PROCESS, 0) + rsa_niceness);
 }
 
+wire::v1::Answer busy_answer(std::string why) {
+  wire::v1::Answer answer = refusal({Code::busy, std::move(why)});
+  answer.mutable_refused()->set_wait_s(node::busy_wait_s);
+  return answer;
+}
+
 }  // namespace
 
 void RsaQueue::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
@@ -34,9 +40,7 @@ void RsaQueue::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
                   reply(std::move(answer));
                 });
   } else {
-    wire::v1::Answer answer = refusal({Code::busy, "too many RSA signatures wait here"});
-    answer.mutable_refused()->set_wait_s(node::busy_wait_s);
-    reply(std::move(answer));
+    reply(busy_answer("too many RSA signatures wait here"));
   }
 }
 
@@ -48,9 +52,34 @@ void RsaQueue::post(std::function<void()> work) {
   });
 }
 
-void RsaQueue::post_errand(std::function<void()> work) {
+void RsaQueue::post_errand(std::function<void()> work, const Caller& caller, wire::v1::Ask ask,
+                           Reply reply) {
   if (!errands_) errands_.emplace(std::size_t{1});
+  const bool may_wait = begin_waiting(caller);
   boost::asio::post(*errands_, std::move(work));
+  if (!may_wait) {
+    reply(busy_answer("too many asks wait here for a long computation"));
+    return;
+  }
+  boost::asio::post(*errands_,
+                    [this, caller, ask = std::move(ask), reply = std::move(reply)]() mutable {
+                      end_waiting(caller);
+                      behind_.ask(caller, std::move(ask), std::move(reply));
+                    });
+}
+
+bool RsaQueue::begin_waiting(const Caller& caller) {
+  const std::lock_guard lock(mutex_);
+  if (waiting_.size() >= limits_.waiting ||
+      waiting_.count(caller.identity) >= limits_.waiting_per_client)
+    return false;
+  waiting_.insert(caller.identity);
+  return true;
+}
+
+void RsaQueue::end_waiting(const Caller& caller) {
+  const std::lock_guard lock(mutex_);
+  waiting_.erase(waiting_.find(caller.identity));
 }
 
 bool RsaQueue::admit(const Caller& caller) {

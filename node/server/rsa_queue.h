@@ -24,7 +24,9 @@ class RsaQueue : public Service {
     std::size_t threads = 1;
     std::size_t asks = 128;  // that have no answer yet, of all clients together
     std::size_t per_client = 32;
-    std::size_t guests = 8;  // beside `asks`, of all guests together
+    std::size_t guests = 8;    // beside `asks`, of all guests together
+    std::size_t waiting = 64;  // for an errand, of all clients together
+    std::size_t waiting_per_client = 8;
   };
 
   // `behind` gives no answer after this has gone.
@@ -38,7 +40,10 @@ class RsaQueue : public Service {
 
   // The same for the arithmetic of a ceremony, or a long CRL: in the order of the calls, on one thread
   // of usual priority, so that a flood of partials holds up no refresh and no revocation.
-  void post_errand(std::function<void()> work);
+  // Afterwards the ask goes to `behind` anew. Where too many wait it gets `busy` at once, and the work
+  // is done all the same: others may need it.
+  void post_errand(std::function<void()> work, const Caller& caller, wire::v1::Ask ask,
+                   Reply reply);
 
   // Lets the work in hand end, and drops the rest.
   void stop() {
@@ -49,11 +54,14 @@ class RsaQueue : public Service {
  private:
   bool admit(const Caller& caller);
   void release(const Caller& caller);
+  bool begin_waiting(const Caller& caller);
+  void end_waiting(const Caller& caller);
 
   Service& behind_;
   const Limits limits_;
   std::mutex mutex_;
   std::multiset<ed25519::Point> admitted_;  // a client once for each of its asks
+  std::multiset<ed25519::Point> waiting_;   // the same
   std::size_t guests_ = 0;
   std::optional<boost::asio::thread_pool> pool_;
   std::optional<boost::asio::thread_pool> errands_;

@@ -416,6 +416,39 @@ TEST(RsaQueue, ItsThreadsAloneGiveWay) {
   EXPECT_EQ(::getpriority(PRIO_PROCESS, 0), usual);
 }
 
+TEST(RsaQueue, OnlySoManyAsksWaitForErrandsAndEachErrandIsRun) {
+  Gate gate;
+  std::atomic<int> run = 0;
+  Worker worker(
+      [](std::span<const Worker::Asked> asks) {
+        return std::vector<std::optional<wire::v1::Answer>>(asks.size(), wire::v1::Answer());
+      },
+      {});
+  RsaQueue rsa(worker, {.waiting = 3, .waiting_per_client = 2});
+  const auto send = [&](std::uint8_t client) {
+    const auto code = std::make_shared<std::promise<std::uint32_t>>();
+    auto answered = code->get_future();
+    const auto errand = [&] {
+      gate.pass();
+      ++run;
+    };
+    rsa.post_errand(errand, {key(client).public_key()}, {}, [code](const wire::v1::Answer& answer) {
+      code->set_value(answer.refused().code());
+    });
+    return answered;
+  };
+
+  auto first = send(1);
+  auto second = send(1);
+  EXPECT_EQ(send(1).get(), number(Code::busy));
+  auto third = send(2);
+  EXPECT_EQ(send(3).get(), number(Code::busy));
+  gate.open();
+  EXPECT_EQ(first.get() + second.get() + third.get(), 0U);
+  EXPECT_EQ(send(1).get(), 0U);
+  EXPECT_EQ(run, 6);
+}
+
 TEST(RsaQueue, OthersAreAnsweredWhileItIsStuckAndFull) {
   Gate gate;
   std::optional<RsaQueue> rsa;
