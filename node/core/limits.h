@@ -46,5 +46,7 @@ inline constexpr std::uint32_t approvals_wait_s = 10;
 // Refusals that are written down; the rest is counted.
 inline constexpr std::size_t unapproved_a_minute_and_requester = 10;
 inline constexpr std::size_t refusals_a_minute = 60;
+// Pending ones too. Each ask for a request reads all its verdicts.
+inline constexpr std::size_t unapproved_of_request_and_requester = 64;
 
 }  // namespace quorate::node::limits

@@ -172,6 +172,9 @@ void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, c
     slots[place] = refused_by(judged);
     return;
   }
+  // Else a batch of asks for one request would hold as many copies of its verdicts.
+  judged.earlier = std::vector<StoredVerdict>();
+  judged.earlier_of_first = std::vector<StoredVerdict>();
   batch.entries.push_back(std::move(entry));
 }
 

@@ -58,6 +58,11 @@ bool Core::may_record(const Judged& judged, const Now& now) {
   if (judged.way != policy::Way::direct || judged.is_of_guest) return false;
   // Before a requester is known, whoever reaches the node could fill its disk.
   if (!judged.requester || number(judged.status.error().code) >= 400) return false;
+  const auto written = std::ranges::count_if(judged.earlier, [&](const StoredVerdict& one) {
+    return !one.is_approval() && one.person == judged.requester->person;
+  });
+  if (static_cast<std::size_t>(written) >= limits::unapproved_of_request_and_requester)
+    return false;
   if (!unapproved_.count(bytes_of(judged.requester->person),
                          limits::unapproved_a_minute_and_requester, ticks(now))) {
     return false;

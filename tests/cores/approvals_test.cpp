@@ -99,6 +99,19 @@ TEST_F(Approvals, AnApprovalOfAnotherRequestRefusesTheWhole) {
             Code::approval_other_request);
 }
 
+TEST_F(Approvals, OneRequestIsWrittenAsPendingOnly64TimesAndStillPasses) {
+  // Each has another time, and so is new evidence.
+  const auto is_written = [&] {
+    world_.clock_ms += 10'000;
+    const node::Answer answer = ask({{&world_.carol}});
+    EXPECT_EQ(code_of(answer), Code::approval_missing);
+    return !std::get<node::Refused>(answer).verdict.empty();
+  };
+  for (int i = 0; i < 64; ++i) ASSERT_TRUE(is_written()) << i;
+  EXPECT_FALSE(is_written());
+  EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(ask({{&world_.carol}, {&world_.dave}})));
+}
+
 TEST_F(Approvals, PendingIsWrittenAgainOnlyWhenMoreEvidenceHasCome) {
   const std::uint64_t before = records();
   (void)ask({});
