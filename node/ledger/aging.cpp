@@ -18,11 +18,17 @@ constexpr std::uint64_t one_day_ms = store::Verdicts::kept_s * 1000;
 constexpr std::uint64_t veiled_of_slice = 64;
 
 // A clock that is set back by a day may bring it to life again, and it must not be charged twice. A
-// refusal charges nothing, and its `not_after` may be any.
+// refusal waits too: the request may have been approved later, and needs what is kept of it.
 bool may_come_again(const record::Record& record, std::uint64_t horizon_ms) {
   const auto* verdict = std::get_if<record::Verdict>(&record.body);
-  if (verdict == nullptr || verdict->decision == record::Decision::refuse) return false;
+  if (verdict == nullptr) return false;
   return horizon_ms < one_day_ms || verdict->not_after >= (horizon_ms - one_day_ms) / 1000;
+}
+
+// Others are written also while the clock is far behind, and say nothing of the records before them.
+bool has_checked_time(const record::Record& record) {
+  return std::holds_alternative<record::Verdict>(record.body) ||
+         std::holds_alternative<record::Start>(record.body);
 }
 
 }  // namespace
@@ -40,6 +46,11 @@ Aging::Aging(store::Store& store, Ledger& ledger, SegmentShape shape)
 Result<bool> Aging::advance(Frontier& frontier, std::uint64_t from, std::uint64_t to,
                             std::uint64_t horizon_ms) {
   if (frontier.old < from) frontier.old = frontier.next = from;
+  if (frontier.old < frontier.next) {
+    // It may have been the horizon that was behind, and not the clock ahead.
+    QUORATE_TRY(const record::Leaf passed, ledger_.leaf(frontier.old));
+    if (passed.record.time_ms <= horizon_ms + one_day_ms) frontier.next = frontier.old;
+  }
   if (frontier.next >= to || horizon_ms <= frontier.age_ms) return false;
   const std::uint64_t end = std::min(to, frontier.next + leaves_of_slice);
   const auto look = [&](std::uint64_t index, ByteView /*leaf*/,
@@ -47,7 +58,7 @@ Result<bool> Aging::advance(Frontier& frontier, std::uint64_t from, std::uint64_
     if (record.time_ms <= horizon_ms + one_day_ms) {
       const bool is_young = record.time_ms >= horizon_ms - frontier.age_ms;
       if (is_young || may_come_again(record, horizon_ms)) return false;
-      frontier.old = index + 1;
+      if (frontier.old == index || has_checked_time(record)) frontier.old = index + 1;
     }
     frontier.next = index + 1;
     return true;
@@ -58,8 +69,12 @@ Result<bool> Aging::advance(Frontier& frontier, std::uint64_t from, std::uint64_
 
 Status Aging::sweep_once() {
   if (is_swept_ || moving_ || rewriting_) return Done{};
+  // A folder whose disk is not mounted looks clean.
+  QUORATE_TRY(const archive::Extent archived, archive_.extent());
+  const bool is_there =
+      archived.segments == 0 || archive_.check_presence(archived.segments - 1).has_value();
   QUORATE_CHECK(archive_.sweep());
-  is_swept_ = true;
+  is_swept_ = is_there;
   return Done{};
 }
 
@@ -191,6 +206,8 @@ Result<bool> Aging::erase_files(std::uint64_t horizon_ms) {
     if (erased >= segment.size()) continue;
     if (mark <= segment.first() + erased) return false;
     if (mark >= segment.end()) {
+      // Else the file would count as removed while its disk is away.
+      QUORATE_CHECK(archive_.check_presence(segment.number));
       QUORATE_CHECK(note_erased(segment, segment.size()));
       return true;
     }

@@ -166,8 +166,11 @@ Status erase_beside(store::Store& store, std::uint64_t index, const record::Reco
     }
   }
   if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
-    QUORATE_TRY(const bool had_statement, store.releases().erase_statement(verdict->request_id));
-    if (had_statement) ++erased.texts;
+    // It is kept for an approval, which may be younger than the request's other verdicts.
+    if (verdict->decision == record::Decision::approve) {
+      QUORATE_TRY(const bool had_statement, store.releases().erase_statement(verdict->request_id));
+      if (had_statement) ++erased.texts;
+    }
     QUORATE_TRY(const std::size_t rows, store.verdicts().erase_of_leaf(index));
     erased.verdicts += rows;
   }

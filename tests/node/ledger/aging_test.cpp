@@ -39,6 +39,13 @@ class AgingTest : public ::testing::Test {
     return erase(node_.store(), node_.ledger(), day * a_day_ms, 1000 * a_day_ms,
                  [](std::uint64_t, std::uint64_t) {});
   }
+  void write(record::Body body, std::uint64_t time_ms) {
+    auto transaction = node_.store().begin();
+    node_.append(std::move(body), time_ms);
+    ASSERT_TRUE(node_.ledger().seal(node_.key));
+    ASSERT_TRUE(transaction->commit());
+  }
+  std::uint64_t erased() { return node_.store().texts().mark(store::Texts::Mark::erased).value(); }
   archive::State state() { return node_.ledger().archive().state(); }
   std::int64_t number(const char* sql) {
     auto query = node_.store().database().query(sql).value();
@@ -269,6 +276,64 @@ TEST_F(AgingTest, ErasingPassesARecordOfAWrongClockAndWaitsForALivingRequest) {
   EXPECT_EQ(shown(), "tliving");
   ASSERT_TRUE(age_out_before(11));
   EXPECT_EQ(shown(), "");
+}
+
+TEST_F(AgingTest, AStopWithAnEarlyDateMakesNoRecordBeforeItOld) {
+  node_.decide(40 * a_day_ms, 40 * 86'400ULL, {"t", "young"});
+  write(record::Stop{}, 1);
+  ASSERT_TRUE(age_out_before(10));
+  EXPECT_EQ(shown(), "tyoung");
+}
+
+TEST_F(AgingTest, ARecordThatWasPassedWhileTheHorizonLaggedIsErasedInItsTime) {
+  node_.decide(40 * a_day_ms, 40 * 86'400ULL, {"t", "passed"});
+  ASSERT_TRUE(age_out_before(10));
+  ASSERT_TRUE(age_out_before(40));
+  EXPECT_EQ(shown(), "tpassed");
+  ASSERT_TRUE(age_out_before(41));
+  EXPECT_EQ(shown(), "");
+}
+
+TEST_F(AgingTest, ARefusalWaitsForItsRequestAndLeavesTheStatementOfItsApproval) {
+  record::Verdict refusal{};
+  refusal.request_id = {7};
+  refusal.epoch = 1;
+  refusal.kind = 3;
+  refusal.decision = record::Decision::refuse;
+  refusal.code = quorate::number(Code::rate_limited);
+  refusal.reason = {1};
+  refusal.not_after = 18 * 86'400ULL + 1;
+  write(refusal, a_day_ms);
+  {
+    auto transaction = node_.store().begin();
+    ASSERT_TRUE(node_.store().releases().put_statement(refusal.request_id, {Bytes{1}, {}}));
+    ASSERT_TRUE(transaction->commit());
+  }
+  ASSERT_TRUE(age_out_before(10));
+  EXPECT_EQ(erased(), 0u);
+  ASSERT_TRUE(age_out_before(11));
+  EXPECT_EQ(erased(), 1u);
+  EXPECT_EQ(number("SELECT count(*) FROM kept_statement"), 1);
+}
+
+TEST_F(AgingTest, AFileOfTextsDoesNotCountAsRemovedWhileItsDiskIsAway) {
+  live_days(node_, 20);
+  ASSERT_TRUE(archive_before(1000));
+  // As after a crash between the rows and the files.
+  {
+    auto transaction = node_.store().begin();
+    ASSERT_TRUE(node_.store().texts().set_mark(store::Texts::Mark::erased, 16));
+    ASSERT_TRUE(transaction->commit());
+  }
+  put("0.texts.part", "x");
+  std::filesystem::rename(folder_ / "archive", folder_ / "away");
+  std::filesystem::create_directory(folder_ / "archive");
+  start();
+  EXPECT_FALSE(age_out_before(16));
+  std::filesystem::rename(folder_ / "away", folder_ / "archive");
+  ASSERT_TRUE(age_out_before(16));
+  EXPECT_FALSE(std::filesystem::exists(file("0.texts")));
+  EXPECT_FALSE(std::filesystem::exists(file("0.texts.part")));
 }
 
 TEST_F(AgingTest, StatementsAreFoundInEveryRunAndByTheWholeId) {
