@@ -151,7 +151,7 @@ groups:
         annotations:
           summary: "The node.toml of {{ $labels.node }} has changes that only a restart takes"
       - alert: QuorateStorageNeedsCare
-        expr: max by (node, code) (quorate_node_fault{code=~"archive_damaged|upkeep_failed|database_large"}) > 0
+        expr: max by (node, code) (quorate_node_fault{code=~"archive_damaged|upkeep_failed|database_large|horizon_behind"}) > 0
         for: 15m
         labels: {severity: ticket}
         annotations:

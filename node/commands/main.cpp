@@ -73,7 +73,7 @@ void add_run(CLI::App& app, RunOptions& options, bool& accept_clock) {
   run->add_option("DIR", options.directory, "The node's directory")->required();
   run->add_flag("--accept-clock", accept_clock,
                 "Start even though the clock is behind the last ledger record, or the time by "
-                "which the node has pruned");
+                "which the node has pruned; set that time to the clock, back or forward");
   run->add_option_function<std::string>(
          "--wait",
          [&options](const std::string& word) {

@@ -6,6 +6,7 @@
 #include "node/core/limits.h"
 #include "node/core/planted.h"
 #include "node/migration/migration.h"
+#include "node/store/horizon.h"
 #include "proto/record/checkpoint.h"
 #include "proto/signing/limits.h"
 #include "version.h"
@@ -13,6 +14,24 @@
 namespace quorate::node {
 
 using ed25519::Point;
+
+namespace {
+
+// By the clock since boot, which counts the time that a machine sleeps. Nobody can set it either.
+Upkeep::Time time_for_upkeep(const Now& now) {
+  return {now.wall_ms, static_cast<std::int64_t>(now.wall_ms) - now.clocks.wall_minus_boot_ms};
+}
+
+// Less than a day is usual: the node was stopped for the operator to vouch.
+std::optional<std::string> warning_of_raising(std::uint64_t from_ms, std::uint64_t to_ms) {
+  constexpr std::uint64_t day_ms = std::uint64_t{24} * 60 * limits::minute_ms;
+  if (to_ms <= from_ms + day_ms) return std::nullopt;
+  return "--accept-clock has set the horizon forward by " +
+         std::to_string((to_ms - from_ms) / 1000) +
+         " s: what is old by this clock is now pruned, erased and archived";
+}
+
+}  // namespace
 
 Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::HeldTrust held_trust,
            std::uint64_t latest_ms)
@@ -63,7 +82,8 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
   const bool is_vouched = word == ClockWord::given;
   std::unique_ptr<Core> core(
       new Core(parts, std::move(ledger), std::move(held_trust), is_vouched ? 0 : latest));
-  const Upkeep::Time moment{now.wall_ms, now.clocks.monotonic_ms};
+  const Upkeep::Time moment = time_for_upkeep(now);
+  QUORATE_TRY(const auto horizon_ms, store::Horizon(parts.store.database()).time_ms());
   QUORATE_CHECK(
       core->upkeep_.load(moment, is_vouched ? Upkeep::Vouched::yes : Upkeep::Vouched::no));
   core->journal_.set_horizon_ms(core->upkeep_.horizon_ms());
@@ -94,6 +114,10 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
   QUORATE_CHECK(transaction.commit());
   if (auto warning = core->upkeep_.warning_of_lowering())
     core->alarms_.push_back(*std::move(warning));
+  if (is_vouched && found.size > 0) {
+    if (auto warning = warning_of_raising(horizon_ms.value_or(latest), now.wall_ms))
+      core->alarms_.push_back(*std::move(warning));
+  }
   // What expired meanwhile ends after the start: nothing stands between a stop and what the start
   // found.
   QUORATE_CHECK(core->ceremonies_.tidy(now.wall_ms));
@@ -120,8 +144,8 @@ Status Core::stop(const Now& now) {
 }
 
 bool Core::tidy_up(const Now& now) {
-  const bool is_more_due = upkeep_.work({now.wall_ms, now.clocks.monotonic_ms},
-                                        {config_.keep_texts_s, config_.archive_after_s});
+  const bool is_more_due =
+      upkeep_.work(time_for_upkeep(now), {config_.keep_texts_s, config_.archive_after_s});
   journal_.set_horizon_ms(upkeep_.horizon_ms());
   return is_more_due;
 }

@@ -26,13 +26,17 @@ Status Upkeep::load(const Time& time, Vouched vouched) {
     lowered_by_ms_ = horizon_ms_ - time.wall_ms;
     horizon_ms_ = time.wall_ms;
   }
+  if (vouched == Vouched::yes) horizon_ms_ = time.wall_ms;
   return Done{};
 }
 
 Status Upkeep::begin(const Time& time) {
   // Once more: the migration may have raised it.
   QUORATE_TRY(const auto stored, store::Horizon(store_.database()).time_ms());
-  if (lowered_by_ms_ == 0) horizon_ms_ = stored.value_or(time.wall_ms);
+  if (lowered_by_ms_ == 0) horizon_ms_ = std::max(horizon_ms_, stored.value_or(time.wall_ms));
+  // The last run may have crashed between erasing and cutting the log.
+  QUORATE_TRY(const std::uint64_t erased, store_.texts().mark(store::Texts::Mark::erased));
+  has_erased_ = erased > 0;
   stored_ms_ = horizon_ms_;
   followed_at_ms_ = time.monotonic_ms;
   return keep();
@@ -123,8 +127,9 @@ Result<bool> Upkeep::erase(const Ages& ages) {
 }
 
 Result<bool> Upkeep::measure() {
-  // Erased texts stand in the file until the log is emptied, which on a quiet node may take weeks.
-  if (std::exchange(has_erased_, false)) QUORATE_CHECK(store_.database().empty_log(1));
+  // Erased texts stand in the file until the log is emptied, and in the log until it is cut off.
+  if (has_erased_) QUORATE_CHECK(store_.database().empty_log(0));
+  has_erased_ = false;
   QUORATE_TRY(database_bytes_, store_.database().size_bytes());
   return false;
 }
@@ -148,11 +153,13 @@ std::vector<health::Fault> Upkeep::faults(const Time& time, const Ages& ages) {
                        failed->failure.value_or("") +
                        "): check its disk and its folder `archive`; it tries again every minute"});
   }
-  if (ages.keep_texts_s != 0 && time.wall_ms > horizon_ms_ + 7 * ms_of_day) {
-    out.push_back({"erasure_late", "",
-                   "it erases texts " + std::to_string((time.wall_ms - horizon_ms_) / ms_of_day) +
-                       " days later than `keep_texts` says, because it was stopped or its clock "
-                       "has jumped: it gains a day each day, or run `quorate-node ledger erase`"});
+  if (time.wall_ms > horizon_ms_ + 7 * ms_of_day) {
+    out.push_back({"horizon_behind", "",
+                   "it prunes, erases and archives " +
+                       std::to_string((time.wall_ms - horizon_ms_) / ms_of_day) +
+                       " days late, because it was stopped or its clock has jumped: it gains a day "
+                       "each day, or, if its clock is right, start it once with `quorate-node run "
+                       "DIR --accept-clock`"});
   }
   if (ages.archive_after_s == 0 && database_bytes_ > large_database_bytes) {
     out.push_back({"database_large", "",

@@ -178,9 +178,25 @@ void Database::move_log_into_file() {
 
 Status Database::empty_log(int least_pages) {
   QUORATE_INVARIANT(!is_open_);
-  if (poison_ || pages_in_log_ == 0 || pages_in_log_ < least_pages) return Done{};
-  move_log_into_file();
-  return poison_ ? move() : Status(Done{});
+  if (least_pages > 0) {
+    if (poison_ || pages_in_log_ < least_pages) return Done{};
+    move_log_into_file();
+    return poison_ ? move() : Status(Done{});
+  }
+  if (poison_) return fail(Code::io, *poison_);
+  // A log that was only emptied is written again from its start, and keeps what lies further on.
+  const int code =
+      sqlite3_wal_checkpoint_v2(handle_, "main", SQLITE_CHECKPOINT_TRUNCATE, nullptr, nullptr);
+  if (code == SQLITE_OK) {
+    pages_in_log_ = 0;
+  } else {
+    const std::string why = std::string("emptying the log: ") + sqlite3_errstr(code);
+    if (!is_disk_failure(code)) return fail(Code::io, why);
+    poison(why);
+    QUORATE_CHECK(move());
+  }
+  for (const std::filesystem::path& older : older_generations(file_, files_)) files_.remove(older);
+  return Done{};
 }
 
 Result<std::uint64_t> Database::size_bytes() {

@@ -3,6 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <fstream>
+#include <sstream>
+
 #include "tests/cores/quorum_fixture.h"
 #include "tests/support/planted.h"
 
@@ -28,7 +31,12 @@ class Horizon : public ::testing::Test {
         world_.request_for(world_.certificate_statement(*root_), world_.requester);
     return std::holds_alternative<node::PartialAnswer>(world_.sign_with(0, *root_, request));
   }
-  node::Now with_clock_at(std::uint64_t wall_ms) const { return {wall_ms, world_.now().clocks}; }
+  node::Now with_clock_at(std::uint64_t wall_ms) const {
+    node::Now now = world_.now();
+    now.clocks.wall_minus_boot_ms = static_cast<std::int64_t>(wall_ms - now.wall_ms);
+    now.wall_ms = wall_ms;
+    return now;
+  }
   void tidy_up(const node::Now& now) {
     for (int slices = 0; alpha().core().tidy_up(now); ++slices) ASSERT_LT(slices, 100);
   }
@@ -133,12 +141,11 @@ TEST_F(Horizon, OnlyTheOperatorsWordLowersItAndIsWarnedOf) {
 
 TEST_F(Horizon, ANodeThatWasStoppedForWeeksSignsAtOnceAndCatchesUp) {
   alpha().crash();
-  alpha().set_toml("keep_texts = \"400d\"\n" + alpha().toml());
   world_.clock_ms += 14 * day;
-  ASSERT_TRUE(alpha().start(world_.now(), node::ClockWord::given).has_value());
-  EXPECT_EQ(horizon(), first_start) << "nobody's word raises it";
+  world_.start(0);
+  EXPECT_EQ(horizon(), first_start);
   EXPECT_THAT(alpha().core().take_alarms(), ::testing::IsEmpty());
-  EXPECT_THAT(faults(world_.now()), ::testing::ElementsAre("erasure_late"));
+  EXPECT_THAT(faults(world_.now()), ::testing::ElementsAre("horizon_behind"));
   EXPECT_TRUE(signs());
   pass(14 * day);
   EXPECT_EQ(horizon(), world_.clock_ms);
@@ -157,6 +164,80 @@ TEST_F(Horizon, ARecordThatIsDatedBackDoesNotEraseTheAnswerToALaterRequest) {
   ASSERT_TRUE(alpha().start(world_.now()).has_value());
   pass(14 * hour);
   EXPECT_EQ(rows("answer"), 1);
+}
+
+TEST_F(Horizon, TheOperatorsWordRaisesItAndIsWarnedOf) {
+  alpha().crash();
+  world_.clock_ms += 1000 * day;
+  ASSERT_TRUE(alpha().start(world_.now(), node::ClockWord::given).has_value());
+  EXPECT_THAT(alpha().core().take_alarms(),
+              ::testing::ElementsAre(::testing::HasSubstr("forward")));
+  alpha().crash();
+  world_.start(0);
+  EXPECT_EQ(horizon(), world_.clock_ms);
+}
+
+TEST_F(Horizon, CountsTheTimeThatTheMachineSleeps) {
+  const node::Now before = world_.now();
+  tidy_up({before.wall_ms + 16 * hour, before.clocks});
+  EXPECT_EQ(horizon(), first_start + 16 * hour);
+}
+
+TEST_F(Horizon, ErasedTextsAreInNoFileOfARunningNode) {
+  const std::filesystem::path folder = world_.folder / "alpha";
+  const std::string reason = "a text that only this test has";
+  const auto files_with_it = [&] {
+    return std::ranges::count_if(std::filesystem::directory_iterator(folder),
+                                 [&](const auto& file) {
+                                   std::ostringstream bytes;
+                                   bytes << std::ifstream(file.path(), std::ios::binary).rdbuf();
+                                   return bytes.str().find(reason) != std::string::npos;
+                                 });
+  };
+  alpha().crash();
+  alpha().set_toml("keep_texts = \"1d\"\n" + alpha().toml());
+  std::filesystem::copy_file(folder / "node.db", folder / "node.db.moved-2");
+  world_.start(0);
+  // As a failed sync leaves it.
+  std::ofstream(folder / "node.db") << reason;
+  {
+    const store::VeiledText text{{}, {}, Bytes(reason.begin(), reason.end())};
+    store::Transaction transaction = alpha().store().begin().value();
+    ASSERT_TRUE(alpha().store().texts().keep(alpha().records() - 1, {&text, 1}));
+    ASSERT_TRUE(transaction.commit());
+  }
+  ASSERT_EQ(files_with_it(), 2);
+  pass(28 * hour);
+  EXPECT_EQ(files_with_it(), 0);
+}
+
+TEST_F(Horizon, PruningThatFailsIsAWarningUntilItWorks) {
+  ASSERT_TRUE(signs());
+  store::Database& database = alpha().store().database();
+  ASSERT_TRUE(database.run(
+      "CREATE TEMP TRIGGER stuck BEFORE DELETE ON answer BEGIN SELECT RAISE(ABORT, 'stuck'); END"));
+  pass(26 * hour);
+  EXPECT_THAT(faults(world_.now()), ::testing::ElementsAre("upkeep_failed"));
+  EXPECT_TRUE(signs());
+  ASSERT_TRUE(database.run("DROP TRIGGER stuck"));
+  pass(minute, minute);
+  EXPECT_THAT(faults(world_.now()), ::testing::IsEmpty());
+}
+
+TEST_F(Horizon, ALargeDatabaseIsAWarningUntilTheArchiveIsOn) {
+  const std::filesystem::path file = world_.folder / "alpha" / "node.db";
+  alpha().crash();
+  // Without the number of pages in its header, SQLite goes by the size of the file. It is sparse.
+  std::fstream(file, std::ios::in | std::ios::out | std::ios::binary)
+      .seekp(28)
+      .write("\0\0\0\0", 4);
+  std::filesystem::resize_file(file, std::uintmax_t{10} << 30);
+  world_.start(0);
+  tidy_up(world_.now());
+  EXPECT_THAT(faults(world_.now()), ::testing::ElementsAre("database_large"));
+  ASSERT_TRUE(alpha().reload_all("archive_after = \"30d\"\n" + alpha().toml(), alpha().policy(),
+                                 world_.now()));
+  EXPECT_THAT(faults(world_.now()), ::testing::IsEmpty());
 }
 
 TEST_F(Horizon, AnIdleNodeWritesOnceAnHour) {
