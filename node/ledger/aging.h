@@ -7,7 +7,8 @@
 // piece of work again at the next call, which should not be soon.
 //
 // Age is counted by the horizon. A leaf is old once it and all before it are. One that is dated more
-// than a day beyond the horizon was written by a wrong clock: it is old once the next one is.
+// than a day beyond the horizon may be of a wrong clock: it is old once a later start or
+// verdict is, or by its own date when the horizon has come that far.
 
 #pragma once
 

@@ -7,7 +7,7 @@
 //   QUORATE_CHECK(upkeep.keep());                  // in the stop's transaction
 //
 // Age is counted by the horizon, never by the clock. The horizon follows the clock forward, at most
-// twice as fast as the monotonic clock runs. So a clock that is far ahead for less than a day moves
+// twice as fast as the clock since boot runs. So a clock that is far ahead for less than a day moves
 // it less than a day too far, and rows outlast their requests by a day. A node that was stopped for
 // three weeks needs three weeks to catch up, and only keeps more rows meanwhile.
 //
@@ -33,7 +33,7 @@ class Upkeep {
  public:
   struct Time {
     std::uint64_t wall_ms;
-    std::int64_t monotonic_ms;
+    std::int64_t monotonic_ms;  // with the time that the machine slept
   };
   // As in node.toml. 0: never.
   struct Ages {
@@ -54,7 +54,7 @@ class Upkeep {
   Upkeep(store::Store& store, ledger::Ledger& ledger, ledger::SegmentShape shape)
       : store_(store), ledger_(ledger), aging_(store, ledger, shape) {}
 
-  // Writes nothing. Only a clock that is vouched for lowers the horizon. All three fail with `io`.
+  // Writes nothing. A clock that is vouched for sets the horizon, either way. All three fail with `io`.
   [[nodiscard]] Status load(const Time& time, Vouched vouched);
   [[nodiscard]] Status begin(const Time& time);
   [[nodiscard]] Status keep();

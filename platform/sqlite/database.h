@@ -117,7 +117,8 @@ class Database {
   static constexpr int long_log_pages = 1000;
   void postpone_emptying() { most_pages_in_log_ = 4 * long_log_pages; }
   // If the log has at least so many pages. A disk that fails here poisons the file, and this fails
-  // with `io` if the copy does too. Not within a transaction.
+  // with `io` if the copy does too. Not within a transaction. With 0 no deleted row stays in any file:
+  // the log is cut off and older generations are removed, or this fails.
   [[nodiscard]] Status empty_log(int least_pages);
 
   // Of the pages that are in use. The file may be larger: it never shrinks.
