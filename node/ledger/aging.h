@@ -6,9 +6,8 @@
 // and read a few rows. One that fails (`io`, `ledger_rewritten`) has lost nothing, and begins its
 // piece of work again at the next call, which should not be soon.
 //
-// Age is counted by the horizon. A leaf is old once it and all before it are. One that is dated more
-// than a day beyond the horizon may be of a wrong clock: it is old once a later start or
-// verdict is, or by its own date when the horizon has come that far.
+// Age is counted by the horizon. A leaf is old once it and all before it are. One dated over a day beyond
+// the horizon may be of a wrong clock: it is also old once a later start or verdict is.
 
 #pragma once
 

@@ -116,9 +116,8 @@ class Database {
   // they have left. Commits then step in only at four times that length.
   static constexpr int long_log_pages = 1000;
   void postpone_emptying() { most_pages_in_log_ = 4 * long_log_pages; }
-  // If the log has at least so many pages. A disk that fails here poisons the file, and this fails
-  // with `io` if the copy does too. Not within a transaction. With 0 no deleted row stays in any file:
-  // the log is cut off and older generations are removed, or this fails.
+  // If the log has at least so many pages; with 0, no deleted row stays in any file either. Not within a
+  // transaction. A disk that fails here poisons the file, and this fails with `io` if the copy does too.
   [[nodiscard]] Status empty_log(int least_pages);
 
   // Of the pages that are in use. The file may be larger: it never shrinks.
