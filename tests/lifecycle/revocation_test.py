@@ -3,8 +3,11 @@
     revocation_test.py BIN
 """
 
+import fcntl
 import itertools
+import os
 import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -13,6 +16,30 @@ import unittest
 from revoking_quorum import FOUNDERS, THREE, RevokingQuorum
 
 NEWCOMERS = "--threshold 2 --members delta,echo"
+
+# Texts can be indexed, which reads the file through, but not looked up.
+UNREADABLE_TEXTS = r"""
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+ssize_t pread(int file, void* to, size_t size, off_t at) {
+  char link[64], path[4096] = "";
+  snprintf(link, sizeof link, "/proc/self/fd/%d", file);
+  if (readlink(link, path, sizeof path - 1) < 0 || !strstr(path, ".texts")) return syscall(SYS_pread64, file, to, size, at);
+  errno = EIO;
+  return -1;
+}
+ssize_t pread64(int, void*, size_t, off_t) __attribute__((alias("pread")));
+"""
+
+
+def with_unreadable_texts():
+    """What stands before a command."""
+    (q.folder / "unreadable.c").write_text(UNREADABLE_TEXTS)
+    q.run("cc -shared -fPIC -o unreadable.so unreadable.c")
+    return "LD_PRELOAD=./unreadable.so"
 
 
 class Case(unittest.TestCase):
@@ -53,6 +80,46 @@ class APersonsCertificates(Case):
         self.assertEqual(q.json("revoke person:alice", exit=3)["error"]["code"], "too_few_ledgers")
         q.refuses("alice")
         self.assertFalse(q.json("revoke person:alice --allow-gaps")["complete"])
+
+    def test_a_stuck_pull_holds_up_only_the_copies_that_it_has_locked(self):
+        q.run("quorate audit pull")
+        q.issue("hers", "alice")
+        audit = q.folder / "q/client/audit"
+        with open(audit / ".alpha.lock") as alpha, open(audit / ".bravo.lock") as bravo:
+            fcntl.flock(alpha, fcntl.LOCK_EX)
+            fcntl.flock(bravo, fcntl.LOCK_EX)
+            self.assertEqual(q.json("revoke alice --timeout 3", exit=3)["error"]["code"], "too_few_ledgers")
+            q.refuses("alice")
+            fcntl.flock(bravo, fcntl.LOCK_UN)
+            self.assertIn("another command is pulling", q.run("quorate revoke alice --timeout 3 --to served").stderr)
+        self.assertTrue(q.is_revoked("hers"))
+
+    def test_a_disk_that_fails_the_search_does_not_keep_her_off_the_list(self):
+        q.issue("hers", "alice")
+        q.run("quorate audit pull")
+        said = q.run(f"{with_unreadable_texts()} quorate revoke alice", 2)
+        self.assertIn("the list is in force, but the ledgers could not be searched", said.stderr)
+        q.refuses("alice")
+
+    def test_an_audit_does_not_take_a_text_that_it_cannot_read_for_erased(self):
+        hers, another = (q.folder / "alice.pub").read_text().strip(), q.new_key("another")
+        q.edit("policy.toml", lambda text: text.replace(hers, another), ["bravo", "charlie"])
+        q.restart("bravo", "charlie")
+        q.issue("hers", "alice", "--nodes alpha,bravo", exit=None)
+        q.run("quorate audit pull && quorate audit verify")
+        self.assertIn(".texts", q.run(f"{with_unreadable_texts()} quorate audit verify", 2).stderr)
+
+    def test_a_long_unproven_rest_is_left_alone_by_a_quick_look_and_dropped_if_it_crowds_the_disk(self):
+        q.issue("hers", "alice")
+        q.run("quorate audit pull")
+        leaves = q.folder / "q/client/audit/alpha.leaves"
+        proven, long = leaves.stat().st_size, 2 * shutil.disk_usage(q.folder).free + 2**27
+        os.truncate(leaves, long)  # a hole, which takes no room
+        q.run("quorate revoke hers.pem")
+        self.assertEqual(leaves.stat().st_size, long)
+        q.switch_off("alpha")
+        q.run("quorate audit pull", None)
+        self.assertEqual(leaves.stat().st_size, proven)
 
     def test_one_node_that_calls_bob_alice_does_not_get_his_revoked(self):
         hers, his = ((q.folder / f"{name}.pub").read_text().strip() for name in ("alice", "bob"))

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <chrono>
 #include <deque>
+#include <map>
 #include <thread>
 
 #include "client/audit/cosigning.h"
@@ -35,27 +36,84 @@ struct Puller {
   PulledNode report;
   // For its next answer. The time that this client works, as for a slow disk, is not the node's.
   std::chrono::steady_clock::duration waited = {};
+  std::optional<OpenFile> lock = {};  // until the copy is kept; none if it is left as it is
+  bool has_failed_to_write = false;
 
   bool is_busy() const { return !report.problem && !pull.has_ended(); }
 };
 
-// Two pulls would write into the same files. The lock ends with the file, or with the process.
-Result<OpenFile> lock_copies(const Client& client, PullTime time) {
+// Two pulls would write into the same files. A lock ends with its file, or with the process.
+// None if another command has it. A file system without locks does without.
+Result<std::optional<OpenFile>> try_lock(const Path& path, int flags) {
+  OpenFile lock(::open(path.c_str(), O_RDONLY | O_CLOEXEC | flags, 0600));
+  if (lock.number() < 0) return cannot("open", path);
+  if (::flock(lock.number(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
+    return std::optional<OpenFile>();
+  return std::optional<OpenFile>(std::move(lock));
+}
+
+using Locks = std::map<std::string, OpenFile>;  // by node
+
+// Each copy has its own lock, so that a node which keeps one pull going holds up no other node's.
+// Nothing is held while waiting. When the time is over, this takes those that are free.
+Result<Locks> lock_copies(const Client& client, PullTime time) {
   const Path folder = client.home().audit();
   QUORATE_CHECK(home::make_folder(folder));
-  OpenFile lock(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (lock.number() < 0) return cannot("open", folder);
   constexpr driver::Milliseconds pause(50);
-  // A file system without locks does without.
-  for (driver::Milliseconds waited(0);
-       ::flock(lock.number(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK; waited += pause) {
-    if (time == PullTime::limited && waited >= client.options().timeout())
-      return fail(Code::busy, "another command is pulling into " + folder.string());
-    if (waited == std::chrono::seconds(2))
+  constexpr driver::Milliseconds short_wait(2000);
+  driver::Milliseconds longest = client.options().timeout();
+  if (time == PullTime::limited) longest = std::min(longest, short_wait);
+  const std::vector<std::string>& names = client.options().nodes;
+  for (driver::Milliseconds waited(0);; waited += pause) {
+    Locks locks;
+    bool must_wait = false;
+    for (const home::RosterNode& node : client.roster().nodes) {
+      if (!names.empty() && std::ranges::count(names, node.name) == 0) continue;
+      QUORATE_TRY(auto lock, try_lock(folder / ("." + node.name + ".lock"), O_CREAT));
+      must_wait = !lock && waited < longest;
+      if (must_wait) break;
+      if (lock) locks.emplace(node.name, *std::move(lock));
+    }
+    if (!must_wait) return locks;
+    locks.clear();
+    if (waited == short_wait)
       client.observer().note("waiting for another command that pulls into " + folder.string());
     std::this_thread::sleep_for(pause);
   }
-  return lock;
+}
+
+// Another command that is at it does the same.
+CommandResult<Done> set_aside_unless_busy(const Client& client) {
+  QUORATE_TRY(const auto lock, try_lock(client.home().audit(), O_DIRECTORY));
+  if (!lock) return Done{};
+  return set_former_copies_aside(client);
+}
+
+// In bytes: what lies behind the checkpoint. Nothing proves it, so a node can make it any size.
+std::uint64_t size_of_rest(const audit::Replica& replica) {
+  const auto behind = [](const Path& file, std::uint64_t proven) -> std::uint64_t {
+    std::error_code failed;
+    const std::uint64_t size = std::filesystem::file_size(file, failed);
+    return failed ? 0 : size - std::min(size, proven);
+  };
+  return behind(replica.texts_file().replace_extension("leaves"), replica.mark().leaves_bytes) +
+         behind(replica.texts_file(), replica.mark().texts_bytes);
+}
+
+bool crowds_the_disk(const audit::Replica& replica) {
+  std::error_code ignored;  // then all figures are the largest
+  return size_of_rest(replica) > std::filesystem::space(replica.room().folder, ignored).available;
+}
+
+// Why this pull leaves the copy as it is.
+std::optional<Error> reason_to_leave(const audit::Replica& replica, const Locks& locks,
+                                     PullTime time) {
+  constexpr std::uint64_t hashed_in_a_moment = std::uint64_t{64} << 20;
+  if (!locks.contains(replica.node()))
+    return Error{Code::busy, "another command is pulling it into " + replica.room().folder};
+  if (time == PullTime::limited && size_of_rest(replica) > hashed_in_a_moment)
+    return Error{Code::timed_out, "there is no time to go on where a long pull broke off"};
+  return std::nullopt;
 }
 
 class Pulling {
@@ -66,7 +124,8 @@ class Pulling {
   CommandResult<PullReport> run(PullTime time) {
     if (time == PullTime::limited) ends_ = Clock::now() + client_.options().timeout();
     fetch_all();
-    for (Puller& puller : pullers_) QUORATE_CHECK(keep(puller));
+    for (Puller& puller : pullers_) keep_and_unlock(puller);
+    if (failure_) return tl::unexpected(*failure_);
     if (time == PullTime::unlimited) cosign_all();
     follow_roots();
     for (Puller& puller : pullers_) {
@@ -104,10 +163,14 @@ class Pulling {
              arrivals_.push_back({&puller, {}, false, tl::unexpected(lost)});
            },
            {}});
-      if (puller.link->problem()) give_up(puller, *puller.link->problem());
+      if (puller.is_busy() && puller.link->problem()) give_up(puller, *puller.link->problem());
       ask_more(puller);
     }
     while (std::ranges::any_of(pullers_, &Puller::is_busy)) {
+      for (Puller& puller : pullers_) {
+        // A finding takes further asks, which would hold up the others.
+        if (!puller.is_busy() && !puller.pull.finding()) keep_and_unlock(puller);
+      }
       wait_for_arrival();
       for (; !arrivals_.empty(); arrivals_.pop_front()) take(arrivals_.front());
       give_up_late_ones();
@@ -162,7 +225,9 @@ class Pulling {
     QUORATE_TRY(audit::Page page, std::move(arrival.page));
     QUORATE_TRY(const audit::NewLeaves grown, puller.pull.take(arrival.ask, std::move(page)));
     ask_more(puller);  // the node works while this is written
-    return puller.replica.append(grown);
+    Status written = puller.replica.append(grown);
+    puller.has_failed_to_write = !written;
+    return written;
   }
 
   void give_up(Puller& puller, const Error& why) {
@@ -188,15 +253,25 @@ class Pulling {
       client_.observer().progress("pulling " + puller.node.name + ": " +
                                   std::to_string(puller.pull.reached()) + " of " +
                                   std::to_string(puller.pull.target_size()) + " records");
-      if (const Status noted = puller.replica.note_progress(); !noted)
+      if (const Status noted = puller.replica.note_progress(); !noted) {
+        puller.has_failed_to_write = true;
         give_up(puller, noted.error());
+      }
     }
     told_ = Clock::now();
   }
 
+  void keep_and_unlock(Puller& puller) {
+    if (!puller.lock) return;
+    if (const Status kept = keep(puller); !kept && !failure_) failure_ = kept.error();
+    puller.lock.reset();
+  }
+
   Status keep(Puller& puller) {
     if (puller.report.problem) {
-      (void)puller.replica.note_progress();  // without it the next pull only takes longer
+      // Without the rest the next pull only takes longer. With it, a node could keep the disk full.
+      const bool is_dropped = puller.has_failed_to_write || crowds_the_disk(puller.replica);
+      (void)(is_dropped ? puller.replica.drop_progress() : puller.replica.note_progress());
       return Done{};
     }
     const std::uint64_t before = puller.replica.mark().held.frontier.size();
@@ -370,6 +445,7 @@ class Pulling {
   driver::NodeConnections& quorum_;
   std::vector<Puller> pullers_;
   PullReport report_;
+  std::optional<Error> failure_;  // the first copy that could not be kept
   std::optional<Clock::time_point> ends_;
   Clock::time_point told_ = Clock::now();
   std::deque<Arrival> arrivals_;
@@ -378,14 +454,15 @@ class Pulling {
 }  // namespace
 
 CommandResult<PullReport> pull_ledgers(Client& client, PullTime time) {
-  QUORATE_TRY(const OpenFile lock, lock_copies(client, time));
-  QUORATE_CHECK(set_former_copies_aside(client));
+  QUORATE_TRY(Locks locks, lock_copies(client, time));
+  QUORATE_CHECK(set_aside_unless_busy(client));
   QUORATE_TRY(std::vector<audit::Replica> replicas, open_replicas(client));
   std::vector<Puller> pullers;
   for (audit::Replica& replica : replicas) {
     const home::RosterNode* const node = client.roster().find(replica.node());
     audit::Node who = audit_node(client.roster(), *node);
-    std::optional<audit::Frontier> unproven = replica.resume();
+    const std::optional<Error> left = reason_to_leave(replica, locks, time);
+    std::optional<audit::Frontier> unproven = left ? std::nullopt : replica.resume();
     if (unproven) {
       client.observer().note("going on with " + who.name + " behind record " +
                              std::to_string(unproven->size()) + ", where a pull broke off");
@@ -393,8 +470,13 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullTime time) {
     audit::Pull pull(who, replica.mark().held, std::move(unproven));
     PulledNode report{who.name};
     report.is_retired = node->is_retired;
+    if (left) {
+      report.problem = NodeOutcome{who.name, std::string(name(left->code)), left->message};
+      report.is_cut_short = time == PullTime::limited;
+    }
     pullers.push_back(Puller{nullptr, std::move(who), std::move(replica), std::move(pull), now_s(),
                              std::move(report)});
+    if (!left) pullers.back().lock = std::move(locks.at(node->name));
   }
   // Only now, since a handshake would not outlast the reading of a long rest.
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());

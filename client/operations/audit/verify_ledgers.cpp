@@ -36,13 +36,17 @@ class Verifying {
       if (node.is_retired) retired.insert(node.identity);
     }
     QUORATE_TRY(out_.across, audit::cross_check(witnesses_, decisions_, roots, retired));
-    if (no_room_) return tl::unexpected(*no_room_);
+    for (const auto& texts : texts_) release(*texts);
+    if (failed_texts_) return tl::unexpected(*failed_texts_);
+    texts_.clear();
     witnesses_.clear();
     QUORATE_CHECK(list_findings(replicas));
     return std::move(out_);
   }
 
  private:
+  using TextsOnDemand = std::optional<Result<audit::Texts>>;
+
   Status list_findings(const std::vector<audit::Replica>& replicas) {
     const spill::Sorted<audit::Finding> across = std::exchange(out_.across.findings, {});
     std::vector<audit::Receipts> receipts(replicas.begin(), replicas.end());
@@ -71,20 +75,25 @@ class Verifying {
     }
   }
 
-  // Most audits need no text, so the file is opened at the first call. What can't be read counts as
-  // erased, which never hides a finding. But a full disk must not make one.
+  // Most audits need no text, so the file is opened at the first call. A damaged file counts as
+  // erased, which never hides a finding. But a full or failing disk must not make one.
   std::function<const Bytes*(const record::Hash&)> texts_on_demand(const audit::Replica& replica) {
-    return [this, &replica, texts = std::make_shared<std::optional<Result<audit::Texts>>>()](
-               const record::Hash& veil) -> const Bytes* {
+    texts_.push_back(std::make_shared<TextsOnDemand>());
+    return [this, &replica, texts = texts_.back()](const record::Hash& veil) -> const Bytes* {
       if (!*texts) {
         texts->emplace(audit::Texts::open(replica, replica.room()));
         if (!(*texts)->has_value() && !audit::Texts::is_damaged(replica))
-          no_room_ = (*texts)->error();
+          failed_texts_ = (*texts)->error();
       }
       if (!(*texts)->has_value()) return nullptr;
-      (void)(*texts)->value().release();
+      release(*texts);
       return (*texts)->value().find(veil);
     };
+  }
+
+  void release(TextsOnDemand& texts) {
+    if (!texts || !texts->has_value()) return;
+    if (const Status read = texts->value().release(); !read) failed_texts_ = read.error();
   }
 
   CommandResult<Done> verify(const audit::Replica& replica) {
@@ -196,7 +205,8 @@ class Verifying {
   std::uint32_t ledgers_ = 0;
   std::vector<audit::Witness> witnesses_;
   std::vector<audit::Finding> of_single_ledgers_;  // a few of each kind
-  std::optional<Error> no_room_;
+  std::vector<std::shared_ptr<TextsOnDemand>> texts_;
+  std::optional<Error> failed_texts_;
 };
 
 }  // namespace

@@ -137,7 +137,6 @@ CommandResult<Done> check_options(const ToRevoke& wanted,
   for (const RevocationTarget& target : targets) {
     const trust::Reading& read = target.reading;
     has_key = has_key || read.what.type == RevocationType::key;
-    if (wanted.skips_ledgers && read.is_x509 && !read.doubt.empty()) return usage(read.doubt);
   }
   if (wanted.takes_issued && !has_key)
     return usage(
@@ -158,10 +157,24 @@ bool can_have_certificates(const trust::Sought& sought, const trust::X509Roots& 
 LookUp second_look(std::shared_ptr<LedgerLookUp> ledgers) {
   return [kept = std::move(ledgers)](
              const revocation::Counted& counted) -> CommandResult<revocation::Found> {
-    QUORATE_TRY(InLedgers read, kept->search(PullTime::unlimited, counted));
-    kept->warn_of(read.remarks);
-    return std::move(read.found);
+    CommandResult<InLedgers> read = kept->search(PullTime::unlimited, counted);
+    if (!read) {
+      CommandError why = std::move(read).error();
+      why.what =
+          "the list is in force, but the ledgers could not be searched, so certificates may be "
+          "missing from it: " +
+          why.what;
+      if (why.next.empty()) why.next = "mend that, and run the same `quorate revoke` again";
+      return tl::unexpected(std::move(why));
+    }
+    kept->warn_of(read->remarks);
+    return std::move(read->found);
   };
+}
+
+// As a full one. It must not keep what is named off the list.
+bool is_fault_of_disk(const CommandResult<InLedgers>& read) {
+  return !read && read.error().code == name(Code::io);
 }
 
 // These say what gateways call people.
@@ -209,7 +222,12 @@ CommandResult<std::vector<std::string>> with_whole_serials(Client& client, const
   for (const auto& [place, one] : loose) sought.other_serials.insert(one.serial);
   LedgerLookUp ledgers(client, std::move(sought), roots, x509_roots);
   for (const PullTime time : {PullTime::limited, PullTime::unlimited}) {
-    QUORATE_TRY(const InLedgers read, ledgers.search(time, {}));
+    CommandResult<InLedgers> searched = ledgers.search(time, {});
+    if (is_fault_of_disk(searched)) {
+      client.observer().warn("serials could not be looked up: " + searched.error().what);
+      break;
+    }
+    QUORATE_TRY(const InLedgers read, std::move(searched));
     std::erase_if(loose, [&](const auto& one) {
       const auto known = read.remarks.x509_serials.find(one.second.serial);
       if (known == read.remarks.x509_serials.end()) return false;
@@ -280,6 +298,25 @@ CommandResult<Done> check_typed_ids(const std::vector<RevocationTarget>& targets
   return Done{};
 }
 
+// `why` completes "WARNING: ... nothing checks".
+CommandResult<Done> check_without_ledgers(const std::vector<RevocationTarget>& targets,
+                                          const std::vector<driver::NodeDescription>& answers,
+                                          const std::string& why, const Observer& observer) {
+  for (const RevocationTarget& target : targets) {
+    if (target.reading.is_x509 && !target.reading.doubt.empty()) return usage(target.reading.doubt);
+  }
+  trust::KnownPeople people;
+  see_subjects(answers, people);
+  QUORATE_CHECK(check_names(targets, people, observer));
+  const auto typed = std::ranges::find_if(targets, [](const RevocationTarget& target) {
+    return target.reading.source == trust::Reading::Source::typed;
+  });
+  if (typed != targets.end())
+    observer.warn("WARNING: " + why + " nothing checks " + printable(typed->typed) +
+                  ": a mistyped serial or id, or a certificate's fingerprint, revokes nothing");
+  return Done{};
+}
+
 }  // namespace
 
 CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& held,
@@ -307,20 +344,21 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
     if (!x509_roots.empty()) QUORATE_CHECK(check_what_stays(target, until, wanted, observer));
   }
   if (wanted.skips_ledgers) {
-    trust::KnownPeople people;
-    see_subjects(answers, people);
-    QUORATE_CHECK(check_names(targets, people, observer));
-    const auto typed = std::ranges::find_if(targets, [](const RevocationTarget& target) {
-      return target.reading.source == trust::Reading::Source::typed;
-    });
-    if (typed != targets.end())
-      observer.warn("WARNING: with --no-ledgers nothing checks " + printable(typed->typed) +
-                    ": a mistyped serial or id, or a certificate's fingerprint, revokes nothing");
+    QUORATE_CHECK(check_without_ledgers(targets, answers, "with --no-ledgers", observer));
     return named;
   }
   const bool looks_again = can_have_certificates(sought, x509_roots);
   const auto ledgers = std::make_shared<LedgerLookUp>(client, std::move(sought), roots, x509_roots);
-  QUORATE_TRY(InLedgers read, first_look(*ledgers, targets, answers));
+  CommandResult<InLedgers> searched = first_look(*ledgers, targets, answers);
+  if (is_fault_of_disk(searched)) {
+    observer.warn(
+        "WARNING: the ledgers could not be searched, so what is named is entered first: " +
+        searched.error().what);
+    QUORATE_CHECK(check_without_ledgers(targets, answers, "without the ledgers", observer));
+    named.look_up = second_look(ledgers);  // also for one certificate, whose serial it may bring
+    return named;
+  }
+  QUORATE_TRY(InLedgers read, std::move(searched));
   if (read.remarks.names_roots_own) return trust::refuse_roots_own();
   QUORATE_CHECK(check_names(targets, read.people, observer));
   QUORATE_TRY(std::set<statement::RootId> open, open_roots(client, roots));
