@@ -84,8 +84,9 @@ void NodeHost::start() {
 }
 
 Status NodeHost::start_core() {
-  // A clock that is right, and yet behind the last record, is vouched for by the operator.
-  const bool is_vouched = refused_starts_ > 0 && clock.offset_ms() == 0;
+  // A clock that is right, and yet behind the last record, is vouched for by the operator. One
+  // that is ahead, if only by its drift, would move the horizon there.
+  const bool is_vouched = refused_starts_ > 0 && !clock.is_wrong();
   const auto word = is_vouched ? node::ClockWord::given : node::ClockWord::none;
   return process_.start(*plan_.policy, now(), word);
 }

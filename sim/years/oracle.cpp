@@ -49,6 +49,8 @@ void Oracle::approved(const record::Hash& id, std::uint64_t leaf) {
   }
   known->second.may_be_forgotten = false;
   for (const auto& [other_id, approval] : approvals_) {
+    // A clock that was ahead when the operator vouched for it has freed living serials.
+    if (approval.may_be_forgotten) continue;
     const Wish& other = wishes_.at(other_id);
     if (other_id != id && other.serial == wish.serial && other.valid_after < wish.valid_before &&
         wish.valid_after < other.valid_before)

@@ -23,11 +23,14 @@ class Play {
 
   void run() {
     using Scene = void (Play::*)();
-    constexpr std::array<Scene, 14> scenes = {
-        &Play::work,       &Play::work,           &Play::work,         &Play::work,
-        &Play::work,       &Play::crash_at_work,  &Play::stay_down,    &Play::clock_ahead,
-        &Play::clock_back, &Play::clock_anywhere, &Play::commit_fails, &Play::emptying_fails,
-        &Play::migrate,    &Play::archive_is_away};
+    constexpr std::array<Scene, 15> scenes = {&Play::work,         &Play::work,
+                                              &Play::work,         &Play::work,
+                                              &Play::work,         &Play::crash_at_work,
+                                              &Play::stay_down,    &Play::clock_ahead,
+                                              &Play::clock_back,   &Play::clock_anywhere,
+                                              &Play::commit_fails, &Play::emptying_fails,
+                                              &Play::migrate,      &Play::archive_is_away,
+                                              &Play::vouch_ahead};
     for (auto left = drawn_.between(16, 32); left > 0 && !life_.is_broken(); --left) {
       life_.next_cut = std::array{Cut::drop, Cut::keep, Cut::subset, Cut::torn}.at(drawn_.below(4));
       (this->*scenes.at(drawn_.below(scenes.size())))();
@@ -106,6 +109,20 @@ class Play {
     if (drawn_.chance(one_in(4))) life_.serve(wish);
     go_down();
     life_.start(drawn_.chance(one_in(4)) ? node::ClockWord::given : node::ClockWord::none);
+    life_.serve(wish);
+  }
+
+  // The horizon follows the operator's word, so living requests are pruned. The node then refuses
+  // the right clock until the operator vouches for that too.
+  void vouch_ahead() {
+    const Wish& wish = served_wish();
+    go_down();
+    life_.set_clock(life_.true_s() + drawn_.log_uniform(2, 400) * day_s);
+    life_.start(node::ClockWord::given);
+    life_.pass(drawn_.log_uniform(120, 12 * hour_s), 2);
+    go_down();
+    life_.set_clock(life_.true_s());
+    life_.start();
     life_.serve(wish);
   }
 
