@@ -117,7 +117,7 @@ class APersonsCertificates(Case):
         os.truncate(leaves, long)  # a hole, which takes no room
         q.run("quorate revoke hers.pem")
         self.assertEqual(leaves.stat().st_size, long)
-        q.switch_off("alpha")
+        q.kill("alpha")
         q.run("quorate audit pull", None)
         self.assertEqual(leaves.stat().st_size, proven)
 
