@@ -44,8 +44,8 @@ class JobLife {
     if (!is_ours_) return;
     statement::Statement& asked = job.statement;
     // What is remembered may be of another profile of the root, and whoever waits needs the day.
-    if (!allowed_s_) allowed_s_ = params_.waits ? saved_life_s : remembered_life(home_, asked);
-    asked.not_after = asked.not_before + life_for_approvals(asked, *allowed_s_);
+    if (allowed_s_ == 0) allowed_s_ = params_.waits ? saved_life_s : remembered_life(home_, asked);
+    asked.not_after = asked.not_before + life_for_approvals(asked, allowed_s_);
   }
 
   // Whether the job was refused for its life, so that set() now gives a shorter one.
@@ -56,7 +56,7 @@ class JobLife {
     if (!life_s) return false;
     // The nodes' word is tried once, and then the hour.
     allowed_s_ = std::exchange(was_shortened_, true) ? usual_life_s : *life_s;
-    remember_life(home_, asked, *allowed_s_);
+    remember_life(home_, asked, allowed_s_);
     return true;
   }
 
@@ -64,7 +64,7 @@ class JobLife {
   const home::Home& home_;
   const RequestParams& params_;
   bool is_ours_;
-  std::optional<std::uint64_t> allowed_s_;
+  std::uint64_t allowed_s_ = 0;  // until the first job
   bool was_shortened_ = false;
 };
 
