@@ -77,6 +77,7 @@ class Ledger {
 
   Ledger(const Ledger&) = delete;
   Ledger& operator=(const Ledger&) = delete;
+  ~Ledger() = default;
 
   const std::string& origin() const { return origin_; }
   archive::Archive& archive() { return archive_; }
