@@ -23,7 +23,7 @@ std::string records(std::uint64_t count) {
 Pull::Pull(Node node, Held held, std::optional<Frontier> unproven)
     : node_(std::move(node)),
       held_(QUORATE_PLANTED(forgetful_audit) ? Held{} : std::move(held)),
-      frontier_(unproven.value_or(held_.frontier)),
+      frontier_(unproven ? std::move(*unproven) : held_.frontier),
       has_unproven_(unproven.has_value()) {
   parts_.push_back({{frontier_.size(), leaves_per_ask, held_.frontier.size()}});
 }

@@ -344,6 +344,7 @@ class Core {
                                               const Now& now);
   custody::Clocks clocks_for_pairs(const Now& now) const;
   [[nodiscard]] Answered<Done> check_limits(const Entry& entry, const Now& now);
+  void count_stranger(const Entry& entry, const Now& now);
   void commit_batch(Batch& batch, const Now& now, Slots& slots);
   void refuse_batch(Batch& batch, const Refused& answer, Slots& slots);
   void answer_durable(Batch& batch, const Now& now, Slots& slots);

@@ -31,6 +31,12 @@ void sign_as_one_slice(const ed25519::SigningKey& identity,
   }
 }
 
+Error as_recorded(const Error& cause) {
+  Error error = refusal(cause).error;
+  error.message = as_reason(std::move(error.message));
+  return error;
+}
+
 }  // namespace
 
 std::string as_reason(std::string message) {
@@ -145,16 +151,8 @@ void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, c
     entry.spends =
         root.record.signs_in_sessions() && parts_.custody.health().state == custody::State::ready;
   } else {
-    const bool is_stranger = !judged.requester && number(judged.status.error().code) >= 200 &&
-                             number(judged.status.error().code) < 300;
-    // A front end speaks for many, of whom none may shut the others out. Its sightings have a limit.
-    const bool is_subscriber = judged.way == policy::Way::finalize && is_front_end(client);
-    if (is_stranger && !is_subscriber) {
-      (void)strangers_.count(client.bytes(), limits::strangers_a_minute, ticks(now));
-    }
-    Error error = refusal(judged.status.error()).error;
-    error.message = as_reason(std::move(error.message));
-    judged.status = tl::unexpected(std::move(error));
+    count_stranger(entry, now);
+    judged.status = tl::unexpected(as_recorded(judged.status.error()));
   }
   if (const Status written = write_verdict(batch, entry, *time_ms, now); !written) {
     const Refused answer = refused(refusal(written.error()));
@@ -176,6 +174,18 @@ void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, c
   judged.earlier = std::vector<StoredVerdict>();
   judged.earlier_of_first = std::vector<StoredVerdict>();
   batch.entries.push_back(std::move(entry));
+}
+
+// Of a request that was not approved.
+void Core::count_stranger(const Entry& entry, const Now& now) {
+  const Judged& judged = entry.judged;
+  const bool is_stranger = !judged.requester && number(judged.status.error().code) >= 200 &&
+                           number(judged.status.error().code) < 300;
+  // A front end speaks for many, of whom none may shut the others out. Its sightings have a limit.
+  const bool is_subscriber = judged.way == policy::Way::finalize && is_front_end(entry.client);
+  if (is_stranger && !is_subscriber) {
+    (void)strangers_.count(entry.client.bytes(), limits::strangers_a_minute, ticks(now));
+  }
 }
 
 Answered<Done> Core::check_limits(const Entry& entry, const Now& now) {
