@@ -21,10 +21,10 @@ const std::vector<Mutant>& mutants() {
       {Bug::unstored_share, {"P8"}, ""},
       {Bug::blame_last, {"P6"}, ""},
       {Bug::blame_nobody, {"P5"}, ""},
-      {Bug::convicts_unsigned, {"P6"}, ""},
-      {Bug::unchecked_path, {"P6"}, ""},
-      {Bug::blames_by_named_r, {"P6"}, ""},
-      {Bug::refuser_left_out, {"P5"}, ""},
+      {Bug::convicts_unsigned, {"P6"}, "", false, "wrong-partial-unsigned"},
+      {Bug::unchecked_path, {"P6"}, "", false, "wrong-partial-wrong-path"},
+      {Bug::blames_by_named_r, {"P6"}, "", false, "wrong-named-r"},
+      {Bug::refuser_left_out, {"P5"}, "", false, "commitment-of-mixed-order"},
       {Bug::no_reconnect, {"P5"}, ""},
       {Bug::extra_byte, {"P1", "P2", "P6"}, ""},
       {Bug::binding_without_commitments, {"P1"}, ""},
@@ -110,6 +110,10 @@ std::vector<MutantResult> try_mutants(const std::vector<Mutant>& which, const Mu
       options.overrides.revocation = mutant.is_of_revocation();
       options.overrides.acme = mutant.is_of_acme();
       options.overrides.years = mutant.is_of_years;
+      if (!mutant.liar.empty()) {
+        options.overrides.liars = 1;
+        options.overrides.strategies = std::vector<std::string>{mutant.liar};
+      }
       options.bug = mutant.bug;
       options.stops_at = mutant.properties;
       options.runs_twice = mutant.properties.contains("P14");

@@ -18,6 +18,9 @@ struct Mutant {
   std::set<std::string> properties;  // any of which is a catch
   std::string where;                 // empty: the swarm finds it; otherwise who does
   bool is_of_years = false;          // it takes the runs of sim/years
+  // The strategy of the one liar that its runs have, where few seeds would draw what it takes. Empty:
+  // liars and strategies are as the seed draws them.
+  std::string liar{};
 
   // Only the runs of sim/revocation check these.
   bool is_of_revocation() const {
