@@ -1,10 +1,9 @@
 #include "proto/attestation/envelope.h"
 
-#include <algorithm>
-
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/invariant.h"
+#include "proto/attestation/url_base64.h"
 #include "proto/ssh/armour.h"
 #include "proto/statement/json_document.h"
 
@@ -20,11 +19,7 @@ constexpr std::size_t base64_size(std::size_t bytes) { return (bytes + 2) / 3 * 
 Result<Bytes> from_either_base64(std::string_view text) {
   const auto has = [&](char c) { return text.find(c) != std::string_view::npos; };
   if (!has('-') && !has('_')) return ssh::from_base64(text);
-  if (has('+') || has('/')) return fail(Code::malformed, "base64 of two alphabets");
-  std::string standard(text);
-  std::replace(standard.begin(), standard.end(), '-', '+');
-  std::replace(standard.begin(), standard.end(), '_', '/');
-  return ssh::from_base64(standard);
+  return from_url_base64(text, Padding::required);
 }
 
 tl::unexpected<Error> too_long(std::string_view what) {

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "platform/text/lower_case.h"
+#include "proto/attestation/url_base64.h"
 #include "proto/jose/strict_json.h"
 #include "proto/ssh/armour.h"
 
@@ -117,16 +118,9 @@ bool is_called_json(const http::Request& request) {
   return type == "application/json" || type == "application/x-www-form-urlencoded";
 }
 
-// As strict as from_base64url(), whose constant time took a tenth of a request's processor time.
-// An attestation opens nothing without its holder's key.
+// Not in constant time: an attestation opens nothing without its holder's key.
 Result<Bytes> attestation_bytes(std::string_view base64url) {
-  std::string standard(base64url);
-  for (char& c : standard) {
-    const bool is_foreign = c == '+' || c == '/' || c == '=';
-    c = c == '-' ? '+' : c == '_' ? '/' : is_foreign ? '?' : c;
-  }
-  standard.append((4 - standard.size() % 4) % 4, '=');
-  Result<Bytes> bytes = ssh::from_base64(standard);
+  Result<Bytes> bytes = attestation::from_url_base64(base64url, attestation::Padding::forbidden);
   if (bytes) return bytes;
   return fail(Code::malformed, "the attestation is not base64url in its one form without padding");
 }
