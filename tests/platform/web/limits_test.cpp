@@ -80,6 +80,14 @@ TEST_F(RunningServer, ServesPeopleBesideAThousandIdleConnections) {
   EXPECT_EQ(connections(), 1000U);
 }
 
+TEST_F(RunningServer, FillsAllFreePlacesInOneTurnAndMakesNoRoomForMore) {
+  Limits limits;
+  limits.connections = 5;
+  ASSERT_NO_FATAL_FAILURE(listen(limits));
+  expect_first_turn_to_accept(5);
+  run();
+}
+
 TEST_F(RunningServer, AnAddressWhoseRequestsNeverEndLosesOneToAnotherAndTakesNoneBack) {
   Limits limits;
   limits.connections = 3;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <gtest/gtest.h>
+#include <poll.h>
 
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/post.hpp>
@@ -10,6 +11,7 @@
 #include <boost/asio/write.hpp>
 #include <condition_variable>
 #include <future>
+#include <list>
 #include <mutex>
 #include <string>
 #include <thread>
@@ -64,6 +66,11 @@ class Client {
 
   int descriptor() { return socket_.native_handle(); }
 
+  bool has_heard_anything() {
+    pollfd own{descriptor(), POLLIN, 0};
+    return ::poll(&own, 1, 0) != 0;
+  }
+
   Client& write(const std::string& text) {
     boost::asio::write(socket_, boost::asio::buffer(text), failed_);
     return *this;
@@ -99,13 +106,32 @@ class RunningServer : public ::testing::Test {
   }
 
   void start(const Limits& limits = {}, std::optional<Tls> tls = {}) {
+    ASSERT_NO_FATAL_FAILURE(listen(limits, std::move(tls)));
+    run();
+  }
+
+  // Clients can connect, and wait to be accepted.
+  void listen(const Limits& limits, std::optional<Tls> tls = {}) {
     Settings settings{{boost::asio::ip::address_v4::loopback(), 0}, limits};
     settings.stop = std::chrono::milliseconds(200);
     settings.tls = std::move(tls);
     auto server = Server::open(io_, settings, echo_);
     ASSERT_TRUE(server) << server.error().message;
     server_ = *std::move(server);
+  }
+
+  void run() {
     thread_ = std::thread([this] { io_.run(); });
+  }
+
+  // Between listen() and run(): of ten who wait, the first turn that accepts any takes so many, and
+  // neither closes nor refuses one.
+  void expect_first_turn_to_accept(std::size_t count) {
+    std::list<Client> clients;
+    for (int i = 0; i < 10; ++i) clients.emplace_back(server_->port());
+    while (server_->connections() == 0) io_.run_one();
+    EXPECT_EQ(server_->connections(), count);
+    for (Client& client : clients) EXPECT_FALSE(client.has_heard_anything());
   }
 
   void stop() {

@@ -132,6 +132,14 @@ TEST_F(RunningServer, EndsHandshakesOfTheAddressThatBeganTheMost) {
   EXPECT_THAT(TlsClient(oldest).ask(last("/")), StartsWith("HTTP/1.1 200 "));
 }
 
+TEST_F(RunningServer, BeginsInOneTurnAsManyHandshakesAsAreAllowed) {
+  Limits limits;
+  limits.handshakes = 3;
+  ASSERT_NO_FATAL_FAILURE(listen(limits, SelfSigned(1).tls()));
+  expect_first_turn_to_accept(3);
+  run();
+}
+
 TEST_F(RunningServer, CutsOffAHandshakeThatTakesTooLong) {
   Limits limits;
   limits.handshake = std::chrono::milliseconds(50);
