@@ -6,6 +6,8 @@ earlier_release.py says where the programs and the quorum of that commit come fr
 """
 
 import contextlib
+import importlib
+import pathlib
 import re
 import sqlite3
 import sys
@@ -14,17 +16,13 @@ import time
 from earlier_release import SKIPPED, unpack_release
 from local_quorum import Quorum
 
+sys.path.append(str(pathlib.Path(__file__).parents[1] / "acme"))
+wait_for = importlib.import_module("namespace").wait_for
+
 PROGRAMS, COMMIT = sys.argv[1:]
 SIGNERS = ("alpha", "bravo")
 TWO = "--nodes alpha,bravo"
 DAYS = 10
-
-
-def until(what, is_so):
-    deadline = time.monotonic() + 120
-    while not is_so():
-        assert time.monotonic() < deadline, what
-        time.sleep(0.1)
 
 
 def new_auditor(program):
@@ -80,11 +78,11 @@ def revokes(program, file, request):
 def a_lost_segment_stops_no_signing():
     segment = q.node("alpha") / "archive/0.leaves"
     segment.rename(q.folder / "aside")
-    until("status names the lost file", lambda: "archive_damaged" in faults_of("alpha"))
+    wait_for("status to name the lost file", lambda: "archive_damaged" in faults_of("alpha"))
     assert "0.leaves" in q.run("quorate status", exit=None).stdout
     q.run(f"quorate sign --root files --namespace file --force {TWO} laptop.pub")
     (q.folder / "aside").rename(segment)
-    until("the file is found again", lambda: "archive_damaged" not in faults_of("alpha"))
+    wait_for("the file to be found again", lambda: "archive_damaged" not in faults_of("alpha"))
 
 
 with Quorum(PROGRAMS) as q:
@@ -107,7 +105,7 @@ with Quorum(PROGRAMS) as q:
     q.edit("node.toml", lambda text: 'archive_after = "9d"\n' + text)
     q.start(*q.names(), options=["--small-segments"])
     for name, last in last_segments.items():
-        until(f"{name} archives the certificates", (q.node(name) / f"archive/{last}.leaves").exists)
+        wait_for(f"{name} to archive the certificates", (q.node(name) / f"archive/{last}.leaves").exists)
 
     for client, (traces, statements, records) in zip(clients, before):
         after = what_is_told(client)
