@@ -62,6 +62,34 @@ TEST_F(RsaTogether, ZeroOnBothSidesIsNotEqualEnough) {
   EXPECT_FALSE(sign_all());
 }
 
+// The exponent 2 D comes from the number of members. A signer computes it, draws for its check, and
+// only then begins the check: so a member too many until the draw is a fault in that exponent alone.
+class MemberTooManyUntilTheDraw : public Entropy {
+ public:
+  explicit MemberTooManyUntilTheDraw(Sharing& sharing)
+      : keys_(sharing.verification_keys), members_(keys_.size()) {
+    keys_.emplace_back();
+  }
+  void fill(std::span<std::uint8_t> out) override {
+    keys_.resize(members_);
+    seeded_.fill(out);
+  }
+
+ private:
+  std::vector<Bytes>& keys_;
+  std::size_t members_;
+  testing::SeededEntropy seeded_{1};
+};
+
+TEST_F(RsaTogether, AWrongExponentGivesNoneTogetherOrAlone) {
+  for (; !messages_.empty(); messages_.pop_back()) {
+    MemberTooManyUntilTheDraw fault(dealt_.sharing);
+    EXPECT_FALSE(sign_partials(dealt_.sharing, dealt_.shares[1], messages_, fault))
+        << messages_.size();
+    EXPECT_TRUE(sign_all()) << messages_.size();
+  }
+}
+
 #if QUORATE_PLANT
 // After each partial, counted from 0. True flips a bit of that partial.
 class AfterEachPartial : public probe::Listener {
