@@ -1,0 +1,110 @@
+// A core's errands, on the threads that the program gives them.
+
+#include "node/errands/errands.h"
+
+#include <gtest/gtest.h>
+
+#include <atomic>
+#include <future>
+#include <memory>
+#include <vector>
+
+#include "node/server/rsa_queue.h"
+#include "node/server/worker.h"
+#include "tests/proto/channel/loopback.h"
+
+namespace quorate::server {
+namespace {
+
+using node::Errands;
+
+// An ask's epoch names the result that it needs, and 0 needs none. An answer's `wait_s` carries it.
+class ErrandsOnThreads : public ::testing::Test {
+ protected:
+  ~ErrandsOnThreads() override {
+    worker_.stop();
+    queue_.stop();
+  }
+
+  std::future<std::uint32_t> ask_for(std::uint8_t number) {
+    wire::v1::Ask asked;
+    asked.mutable_commit()->set_epoch(number);
+    const auto said = std::make_shared<std::promise<std::uint32_t>>();
+    auto answered = said->get_future();
+    queue_.ask({testing::key(1).public_key()}, asked, [said](const wire::v1::Answer& answer) {
+      said->set_value(answer.refused().wait_s());
+    });
+    return answered;
+  }
+
+  // 0 where the ask has gone to wait for an errand.
+  std::uint32_t judge(const Worker::Asked& asked, std::size_t place) {
+    const auto number = static_cast<std::uint8_t>(asked.ask.commit().epoch());
+    if (number == 0) return 0;
+    ++judged_;
+    if (const auto* found = errands_.find<std::uint32_t>({number})) return *found;
+    const auto work = [this, number] {
+      may_compute_.wait();
+      ++computed_;
+      return std::uint32_t{number} * 100;
+    };
+    queue_.post_errand(
+        [this, errand = errands_.errand_for({number}, work).value()] { worker_.post(errand()); },
+        {asked.client}, asked.ask, worker_.take_reply(place));
+    return 0;
+  }
+
+  std::vector<std::optional<wire::v1::Answer>> handle(std::span<const Worker::Asked> asks) {
+    std::vector<std::optional<wire::v1::Answer>> answers(asks.size());
+    for (std::size_t i = 0; i < asks.size(); ++i)
+      answers[i].emplace().mutable_refused()->set_wait_s(judge(asks[i], i));
+    return answers;
+  }
+
+  std::promise<void> go_;
+  const std::shared_future<void> may_compute_ = go_.get_future();
+  std::atomic<int> judged_ = 0;
+  std::atomic<int> computed_ = 0;
+  Errands errands_;
+  Worker worker_{[this](std::span<const Worker::Asked> asks) { return handle(asks); }, {}};
+  RsaQueue queue_{worker_, {}};
+};
+
+TEST_F(ErrandsOnThreads, AsksShareOneComputationAndOthersAreAnsweredMeanwhile) {
+  auto first = ask_for(1);
+  auto other = ask_for(2);
+  auto second = ask_for(1);
+  EXPECT_EQ(ask_for(0).get(), 0U);
+  go_.set_value();
+  EXPECT_EQ(first.get(), 100U);
+  EXPECT_EQ(other.get(), 200U);
+  EXPECT_EQ(second.get(), 100U);
+  EXPECT_EQ(computed_, 2);
+  EXPECT_EQ(judged_, 6);  // each found its result when it came again
+}
+
+TEST(Errands, AnErrandChangesNothingBeforeItIsFinished) {
+  Errands errands;
+  const auto one = [] { return 1; };
+  const node::Finish finish =
+      std::async(std::launch::async, errands.errand_for({0}, one).value()).get();
+  EXPECT_EQ(errands.find<int>({0}), nullptr);
+  for (std::uint8_t i = 1; i < Errands::most_under_way; ++i)
+    EXPECT_TRUE(errands.errand_for({i}, one));
+  EXPECT_FALSE(errands.errand_for({99}, one));
+
+  finish();
+  EXPECT_NE(errands.find<int>({0}), nullptr);
+  EXPECT_TRUE(errands.errand_for({99}, one));
+}
+
+// For the sanitizers.
+TEST(Errands, AnErrandMayOutliveItsOwner) {
+  auto errands = std::make_unique<Errands>();
+  auto running = std::async(std::launch::async, errands->errand_for({0}, [] { return 1; }).value());
+  errands.reset();
+  running.get()();
+}
+
+}  // namespace
+}  // namespace quorate::server
