@@ -72,8 +72,8 @@ void add_run(CLI::App& app, RunOptions& options, bool& accept_clock) {
       app.add_subcommand("run", "Run the node in the foreground, logging to standard error");
   run->add_option("DIR", options.directory, "The node's directory")->required();
   run->add_flag("--accept-clock", accept_clock,
-                "Start even though the clock is behind the last ledger record, or the time by "
-                "which the node has pruned; set that time to the clock, back or forward");
+                "Vouch for the clock: start even though it is behind the last ledger record, and "
+                "prune, erase and archive by it at once; for one start, never in a service file");
   run->add_option_function<std::string>(
          "--wait",
          [&options](const std::string& word) {
@@ -151,7 +151,8 @@ void add_ledger(CLI::App& app, Commands& all) {
                              of_stopped, as_owner<quorate::node::verify_ledger>);
   all.add_json(verify);
   verify->footer(
-      "If the ledger was rewritten, this says what differs and exits with 1.\n"
+      "It reads the whole archive too. If the ledger was rewritten, this says what differs and "
+      "exits with 1.\n"
       "Example:\n  quorate-node ledger verify /var/lib/quorate/alpha");
   CLI::App* erase = all.add(
       ledger, "erase", "Erase the names, ID tokens and reasons in old records; the records stay",
@@ -163,6 +164,7 @@ void add_ledger(CLI::App& app, Commands& all) {
   all.add_json(erase);
   erase->footer(
       "The ledger still verifies. Requests that have not expired keep the data that they need.\n"
+      "It erases in the archive too. If it fails halfway, remove the cause and run it again.\n"
       "Example:\n  quorate-node ledger erase /var/lib/quorate/alpha --before 2026-01-01");
 }
 
@@ -173,10 +175,10 @@ void add_database(CLI::App& app, Commands& all) {
               of_stopped, as_owner<quorate::node::downgrade_database>);
   all.add_json(downgrade);
   downgrade->footer(
-      "`run` migrates the database, and older releases refuse it from then on. This is the only "
-      "way "
-      "back: never restore a copy. It needs the HSM, and changes all or nothing. It refuses once "
-      "the archive has a segment.\n"
+      "`run` migrates the database, and older releases refuse it from then on. This command is the "
+      "only way back: never restore a copy of node.db.\n"
+      "It needs the HSM. If it fails, nothing has changed. A node that has moved records to its "
+      "archive can't go back.\n"
       "Example:\n  quorate-node database downgrade /var/lib/quorate/alpha");
 }
 
