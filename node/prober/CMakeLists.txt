@@ -2,7 +2,7 @@
 quorate_module(node/prober
   SOURCES deadline.cpp dns.cpp handshake.cpp http.cpp server.cpp socket.cpp
   PUBLIC quorate::crypto_base quorate::platform_open_file quorate::proto_probe
-  PRIVATE quorate::platform_listener quorate::platform_text quorate::proto_layout ${QUORATE_UNBOUND} CURL::libcurl
+  PRIVATE quorate::platform_listener quorate::platform_process quorate::platform_text quorate::proto_layout ${QUORATE_UNBOUND} CURL::libcurl
           OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 
 quorate_program(quorate-prober

@@ -9,7 +9,6 @@
 
 #include <curl/curl.h>
 #include <fcntl.h>
-#include <malloc.h>
 #include <openssl/ssl.h>
 #include <poll.h>
 #include <sys/resource.h>
@@ -17,6 +16,7 @@
 
 #include "node/prober/probes.h"
 #include "platform/open_file/open_file.h"
+#include "platform/process/heap.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
 
@@ -131,18 +131,11 @@ rlim_t affordable_threads() {
   return std::clamp<rlim_t>(files.rlim_cur / files_of_a_probe, 1, most_threads);
 }
 
-// Each context of libunbound takes a megabyte. Giving that back to the kernel every time would
-// cost a third of a query's time.
-void keep_freed_memory() {
-#ifdef M_MMAP_THRESHOLD
-  mallopt(M_MMAP_THRESHOLD, 4 << 20);  // NOLINT(concurrency-mt-unsafe): there is one thread yet
-  mallopt(M_TRIM_THRESHOLD, 8 << 20);  // NOLINT(concurrency-mt-unsafe): as above
-#endif
-}
-
 }  // namespace
 
 Status serve(int listening) {
+  // Each context of libunbound takes a megabyte. Giving that back to the kernel every time would
+  // cost a third of a query's time.
   keep_freed_memory();
   if (OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr) != 1 ||
       curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)

@@ -6,6 +6,6 @@ quorate_module(node/program
          quorate::node_recording quorate::node_server quorate::node_store quorate::node_status quorate::proto_recording
          quorate::platform_open_file quorate::platform_settings
          quorate::node_folder quorate::node_notify quorate::node_setup quorate::node_policy quorate::platform_text quorate::proto_card quorate::proto_ceremony quorate::proto_inbox quorate::proto_status
-  PRIVATE quorate::node_custody_file quorate::node_custody_pkcs11
+  PRIVATE quorate::node_custody_file quorate::node_custody_pkcs11 quorate::platform_process
           quorate::node_cards quorate::node_codec quorate::node_ledger quorate::proto_oidc_fetch quorate::platform_listener quorate::proto_status_http quorate::proto_wire quorate_version spdlog::spdlog nlohmann_json::nlohmann_json
           sodium Boost::headers Threads::Threads quorate::proto_layout)

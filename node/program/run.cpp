@@ -20,6 +20,7 @@
 #include "node/program/test_modes.h"
 #include "node/program/waiting_folder.h"
 #include "platform/listener/place.h"
+#include "platform/process/heap.h"
 #include "version.h"
 
 namespace quorate::node {
@@ -300,6 +301,7 @@ void RunningNode::stop() {
 }
 
 Status run(const RunOptions& options) {
+  keep_freed_memory();
   start_log();
   if (const Status locked = custody::check_memory_lock(); !locked) {
     spdlog::warn("{}", locked.error().message);

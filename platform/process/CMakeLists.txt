@@ -1,4 +1,4 @@
-# Starts another program, and waits for its end.
+# Processes: starts another program and waits for its end, and sets up the heap of this one.
 quorate_module(platform/process
-  SOURCES spawning.cpp
+  SOURCES heap.cpp spawning.cpp
   PUBLIC quorate::platform_open_file)

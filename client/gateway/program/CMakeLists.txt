@@ -5,7 +5,7 @@ quorate_module(client/gateway/program
          quorate::client_gateway_server
   PRIVATE quorate::client_gateway_sshd quorate::client_gateway_login_driver quorate::client_gateway_memory quorate::client_gateway_status
           quorate::proto_attestation quorate::proto_statement quorate::platform_open_file quorate::platform_settings quorate::platform_text
-          quorate::platform_listener quorate::platform_web spdlog::spdlog sodium Boost::headers Threads::Threads)
+          quorate::platform_listener quorate::platform_process quorate::platform_web spdlog::spdlog sodium Boost::headers Threads::Threads)
 
 quorate_program(quorate-gateway
   SOURCES main.cpp

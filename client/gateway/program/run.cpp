@@ -20,6 +20,7 @@
 #include "crypto/base/system_entropy.h"
 #include "platform/listener/place.h"
 #include "platform/open_file/open_file.h"
+#include "platform/process/heap.h"
 #include "platform/settings/settings.h"
 #include "platform/web/server.h"
 #include "proto/attestation/lint.h"
@@ -206,6 +207,7 @@ Status Process::run(const RunOptions& options) {
 }  // namespace
 
 Status run(const RunOptions& options) {
+  keep_freed_memory();
   spdlog::set_default_logger(std::make_shared<spdlog::logger>(
       "gateway", std::make_shared<spdlog::sinks::stderr_sink_mt>()));
   spdlog::set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %l %v", spdlog::pattern_time_type::utc);

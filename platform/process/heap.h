@@ -1,0 +1,10 @@
+// The C library's heap, set up for a server that allocates and frees in batches.
+
+#pragma once
+
+namespace quorate {
+
+// Before the process has a second thread. Up to 8 MiB that are free then stay with each thread.
+void keep_freed_memory();
+
+}  // namespace quorate
