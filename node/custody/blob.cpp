@@ -47,6 +47,38 @@ tl::unexpected<Error> damaged(const Place& place, const std::string& what) {
               "the sealed " + std::string(name(place.purpose)) + " blob " + what);
 }
 
+// `make` gives the memory for a secret of a size, or an error.
+template <typename Secret, typename Make>
+Result<Secret> open_blob_as(DataKeyWrapper& wrapper, const Place& place, ByteView blob, Make make) {
+  const Bytes expected = key_part(wrapper.wrap_mode(), place.key);
+  if (blob.size() < key_part_size + 2 || blob.size() > largest_blob ||
+      !std::equal(expected.begin(), expected.end(), blob.begin())) {
+    return damaged(place, "was made for another key or in another wrap mode, or has changed");
+  }
+  const std::size_t wrapped_size = blob[key_part_size] * 256u + blob[key_part_size + 1];
+  const std::size_t header_size = key_part_size + 2 + wrapped_size;
+  const std::size_t start = header_size + nonce_size;
+  if (wrapped_size > largest_wrapped || blob.size() <= start + tag_size) {
+    return damaged(place, "is cut short");
+  }
+  const ByteView nonce = blob.subspan(header_size, nonce_size);
+  if (!std::equal(zero_nonce.begin(), zero_nonce.end(), nonce.begin())) {
+    return damaged(place, "has changed");
+  }
+
+  const ByteView wrapped = blob.subspan(key_part_size + 2, wrapped_size);
+  QUORATE_TRY(const DataKey data_key, wrapper.unwrap(place.key, wrapped, expected));
+  const Bytes aad = associated_data(blob.first(header_size), place);
+  const ByteView sealed = blob.subspan(start);
+  QUORATE_TRY(Secret secret, make(sealed.size() - tag_size));
+  if (crypto_aead_xchacha20poly1305_ietf_decrypt(
+          secret.writable().data(), nullptr, nullptr, sealed.data(), sealed.size(), aad.data(),
+          aad.size(), zero_nonce.data(), data_key.expose().data()) != 0) {
+    return damaged(place, "has changed, or belongs to another place");
+  }
+  return secret;
+}
+
 }  // namespace
 
 std::string_view name(Purpose purpose) {
@@ -83,33 +115,17 @@ Result<Bytes> seal_blob(DataKeyWrapper& wrapper, const Place& place, ByteView se
 }
 
 Result<GuardedMemory> open_blob(DataKeyWrapper& wrapper, const Place& place, ByteView blob) {
-  const Bytes expected = key_part(wrapper.wrap_mode(), place.key);
-  if (blob.size() < key_part_size + 2 || blob.size() > largest_blob ||
-      !std::equal(expected.begin(), expected.end(), blob.begin())) {
-    return damaged(place, "was made for another key or in another wrap mode, or has changed");
-  }
-  const std::size_t wrapped_size = blob[key_part_size] * 256u + blob[key_part_size + 1];
-  const std::size_t header_size = key_part_size + 2 + wrapped_size;
-  const std::size_t start = header_size + nonce_size;
-  if (wrapped_size > largest_wrapped || blob.size() <= start + tag_size) {
-    return damaged(place, "is cut short");
-  }
-  const ByteView nonce = blob.subspan(header_size, nonce_size);
-  if (!std::equal(zero_nonce.begin(), zero_nonce.end(), nonce.begin())) {
-    return damaged(place, "has changed");
-  }
+  return open_blob_as<GuardedMemory>(
+      wrapper, place, blob,
+      [](std::size_t size) -> Result<GuardedMemory> { return GuardedMemory(size); });
+}
 
-  const ByteView wrapped = blob.subspan(key_part_size + 2, wrapped_size);
-  QUORATE_TRY(const DataKey data_key, wrapper.unwrap(place.key, wrapped, expected));
-  const Bytes aad = associated_data(blob.first(header_size), place);
-  const ByteView sealed = blob.subspan(start);
-  GuardedMemory secret(sealed.size() - tag_size);
-  if (crypto_aead_xchacha20poly1305_ietf_decrypt(
-          secret.writable().data(), nullptr, nullptr, sealed.data(), sealed.size(), aad.data(),
-          aad.size(), zero_nonce.data(), data_key.expose().data()) != 0) {
-    return damaged(place, "has changed, or belongs to another place");
-  }
-  return secret;
+Result<SecretBytes<32>> open_key_blob(DataKeyWrapper& wrapper, const Place& place, ByteView blob) {
+  return open_blob_as<SecretBytes<32>>(
+      wrapper, place, blob, [&](std::size_t size) -> Result<SecretBytes<32>> {
+        if (size != 32) return damaged(place, "has changed, or holds no key of 32 bytes");
+        return SecretBytes<32>();
+      });
 }
 
 Result<Bytes> seal_canary(DataKeyWrapper& wrapper, const KeyId& seal_key, Entropy& entropy) {

@@ -43,6 +43,11 @@ inline constexpr std::size_t largest_blob = largest_secret + 1024;
 [[nodiscard]] Result<GuardedMemory> open_blob(DataKeyWrapper& wrapper, const Place& place,
                                               ByteView blob);
 
+// The same for a secret of 32 bytes, without the system calls of guarded memory: a share is opened for
+// each batch. A blob with another size is `blob_damaged`.
+[[nodiscard]] Result<SecretBytes<32>> open_key_blob(DataKeyWrapper& wrapper, const Place& place,
+                                                    ByteView blob);
+
 // A blob with known content, made at `init`. It opens and another does not: that other one is
 // damaged. It does not open: it is the token.
 [[nodiscard]] Result<Bytes> seal_canary(DataKeyWrapper& wrapper, const KeyId& seal_key,

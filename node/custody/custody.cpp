@@ -40,9 +40,7 @@ Result<Bytes> Custody::seal_seed(Purpose purpose, const SecretBytes<32>& seed) {
 }
 
 Result<SecretBytes<32>> Custody::open_seed(Purpose purpose, ByteView sealed) {
-  QUORATE_TRY(GuardedMemory opened, open_blob(backend_, seed_place(backend_, purpose), sealed));
-  if (opened.size() != 32) return fail(Code::blob_damaged, "a sealed key that has not 32 bytes");
-  return SecretBytes<32>(opened.writable().first<32>());
+  return open_key_blob(backend_, seed_place(backend_, purpose), sealed);
 }
 
 Result<Share> Custody::open_share(const ShareRef& share, const Clocks& clocks) {
@@ -101,7 +99,7 @@ std::string Custody::share_problem(const KeyId& key) const {
 }
 
 Result<Share> Custody::try_share(const ShareRef& share) {
-  Result<GuardedMemory> opened = open_blob(backend_, share_place(share), share.sealed);
+  Result<SecretBytes<32>> opened = open_key_blob(backend_, share_place(share), share.sealed);
   if (!opened) {
     return fail(opened.error().code, title(share) + ": " + opened.error().message);
   }
@@ -111,9 +109,7 @@ Result<Share> Custody::try_share(const ShareRef& share) {
                                         " is not the one that the root's record names; " +
                                         "the way out is `quorate root repair`");
   };
-  if (opened->size() != 32) return rotten();
-  Result<ed25519::SecretScalar> secret =
-      ed25519::SecretScalar::parse(opened->writable().first<32>());
+  Result<ed25519::SecretScalar> secret = ed25519::SecretScalar::parse(opened->writable());
   if (!secret || secret->is_zero()) return rotten();
   Share result{share.holder, share.epoch, *std::move(secret)};
   // Signed with, a rotten share would make this node look guilty.

@@ -128,7 +128,8 @@ struct EncodedSession {
 struct PartialOrder {
   PeerKey peer;
   frost::Package package;
-  std::size_t fresh = 0;  // pairs to go with the answer, as far as GivesWay::old leaves room
+  // Pairs to go with the answer, as far as GivesWay::old leaves room. A peer that has plenty gets one.
+  std::size_t fresh = 0;
 };
 struct MadePartial {
   frost::Partial partial;
@@ -329,6 +330,9 @@ class Custody {
                                                 const Clocks& clocks);
   [[nodiscard]] Result<frost::Commitment> replenish(const frost::Share& share,
                                                     const NonceOwner& owner, const Clocks& clocks);
+  std::vector<std::size_t> pairs_to_make(const ShareRef& share,
+                                         std::span<const PartialOrder> orders,
+                                         const Clocks& clocks);
 
   Backend& backend_;
   LockedEntropy entropy_;

@@ -67,6 +67,13 @@ std::size_t NoncePool::yielding(const NonceOwner& owner, std::size_t most, Gives
   return old;
 }
 
+bool NoncePool::has_plenty(const NonceOwner& owner, const Clocks& clocks) const {
+  constexpr std::size_t plenty = 3 * signing::most_pairs;
+  if (held(owner) < plenty) return false;
+  const Place& oldest_of_them = *std::prev(by_owner_.at(owner).end(), plenty);
+  return clocks.monotonic_ms - oldest_of_them->made_ms < limits_.youth_ms;
+}
+
 Result<std::size_t> NoncePool::room(const NonceOwner& owner, std::size_t wanted, GivesWay which,
                                     const Clocks& clocks) {
   watch(clocks);

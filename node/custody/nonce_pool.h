@@ -84,6 +84,9 @@ class NoncePool {
   // what is asked for only where others hold the whole pool, and this peer nothing.
   [[nodiscard]] Result<std::size_t> room(const NonceOwner& owner, std::size_t wanted,
                                          GivesWay which, const Clocks& clocks);
+  // Whether this owner has as many young pairs as a client can use: a whole stock, and one for each ask
+  // that it may have under way. It would drop any more.
+  bool has_plenty(const NonceOwner& owner, const Clocks& clocks) const;
   // Makes up to `wanted` pairs and returns their public halves, oldest first. Fails with `busy`.
   [[nodiscard]] Result<std::vector<frost::Commitment>> fill(const NonceOwner& owner,
                                                             std::size_t wanted, GivesWay which,

@@ -97,6 +97,21 @@ Result<frost::Commitment> Custody::replenish(const frost::Share& share, const No
   return made.front();
 }
 
+std::vector<std::size_t> Custody::pairs_to_make(const ShareRef& share,
+                                                std::span<const PartialOrder> orders,
+                                                const Clocks& clocks) {
+  std::map<PeerKey, bool> has_plenty;
+  std::vector<std::size_t> counts;
+  counts.reserve(orders.size());
+  const std::lock_guard lock(pool_mutex_);
+  for (const PartialOrder& order : orders) {
+    const auto [known, is_new] = has_plenty.try_emplace(order.peer);
+    if (is_new) known->second = pool_.has_plenty({share.root, share.epoch, order.peer}, clocks);
+    counts.push_back(known->second ? std::min<std::size_t>(order.fresh, 1) : order.fresh);
+  }
+  return counts;
+}
+
 std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
                                                          std::span<const PartialOrder> orders,
                                                          const Clocks& clocks,
@@ -145,11 +160,11 @@ std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
   });
   // Only now: a new pair may take the place of an old one that this batch needs.
   // In rounds, so that where room is short each answer has one.
-  for (std::size_t round = 0;
-       round < std::ranges::max_element(orders, {}, &PartialOrder::fresh)->fresh; ++round) {
+  const std::vector<std::size_t> fresh = pairs_to_make(share, orders, clocks);
+  for (std::size_t round = 0; round < std::ranges::max(fresh); ++round) {
     spread(orders.size(), [&](std::size_t begin, std::size_t end) {
       for (std::size_t i = begin; i < end; ++i) {
-        if (!out[i] || round >= orders[i].fresh) continue;
+        if (!out[i] || round >= fresh[i]) continue;
         if (const auto pair = replenish(*opened, owner_of(i), clocks))
           out[i]->fresh.push_back(*pair);
       }

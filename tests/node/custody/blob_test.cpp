@@ -47,6 +47,19 @@ RC_GTEST_PROP(Blob, OpensToWhatWasSealed, (const std::vector<std::uint8_t>& more
   RC_ASSERT(Bytes(opened.expose().begin(), opened.expose().end()) == secret);
 }
 
+TEST(Blob, OpensAsAKeyOnlyWith32Bytes) {
+  Sealed sealed;
+  const SecretBytes<32> opened = open_key_blob(sealed.backend, sealed.place, sealed.blob).value();
+  EXPECT_EQ(Bytes(opened.expose().begin(), opened.expose().end()), sealed.secret);
+  for (const std::size_t size : {31U, 33U}) {
+    const Bytes blob =
+        seal_blob(sealed.backend, sealed.place, Bytes(size, 1), sealed.entropy).value();
+    const auto refused = open_key_blob(sealed.backend, sealed.place, blob);
+    ASSERT_FALSE(refused);
+    EXPECT_EQ(refused.error().code, Code::blob_damaged);
+  }
+}
+
 TEST(Blob, HasTheLayoutOfTheCustodyPage) {
   const Sealed sealed;
   const Bytes header = {'Q', 'S', 'B', '1', 1, 0, 0, 0, 1, 2, 3, 0,

@@ -65,6 +65,25 @@ TEST(CustodySigning, InABatchOnlyWhatIsWrongIsRefused) {
   }
 }
 
+TEST(CustodySigning, APeerWithPlentyOfYoungPairsGetsOneForEachThatItUses) {
+  Session session;
+  quorate::testing::SeededEntropy entropy(7);
+  Custody custody(session.quorum.nodes.at(0).backend, entropy, {.per_peer = 1024});
+  const ShareRef share = session.quorum.share(0);
+  auto pairs = custody.frost_nonces(share, gateway, 192, noon).value();
+  const auto fresh_pairs_at = [&](const Clocks& clocks) {
+    const PartialOrder order{gateway,
+                             session.quorum.package({pairs.back(), session.commitments[1]}), 2};
+    pairs.pop_back();
+    return custody.frost_partials(share, {&order, 1}, clocks).front().value().fresh.size();
+  };
+  EXPECT_EQ(fresh_pairs_at(noon), 2U);
+  EXPECT_EQ(fresh_pairs_at(noon), 1U);
+  EXPECT_EQ(fresh_pairs_at(noon), 1U);
+  // What ended commands have left behind does not keep a client short for long.
+  EXPECT_EQ(fresh_pairs_at({noon.monotonic_ms + 30'000, 0}), 2U);
+}
+
 RC_GTEST_PROP(CustodySigning, AnyThresholdOfNodesSigns, ()) {
   const auto threshold = *rc::gen::inRange<std::uint16_t>(2, 4);
   const auto count = *rc::gen::inRange<std::uint16_t>(threshold, 5);
