@@ -63,9 +63,11 @@ Result<Bytes> from_base64(std::string_view text) {
                       static_cast<int>(text.size()));
   const std::size_t size = written < 0 ? 0 : static_cast<std::size_t>(written);
   bytes.resize(size - std::min(size, padding_of(text)));  // which it writes as zeros
-  // Equal again when written, so that no two texts stand for the same bytes. OpenSSL alone takes
-  // blanks around the text, too.
-  if (written < 0 || to_base64(bytes) != text) {
+  // No two texts may stand for the same bytes. OpenSSL alone takes blanks around the text, padding
+  // within it, and spare bits in the last group.
+  const std::size_t last = text.size() / 4 - std::min<std::size_t>(text.size() / 4, 1);
+  if (written < 0 || 4 * size != 3 * text.size() || text.find('=') < 4 * last ||
+      to_base64(ByteView(bytes).subspan(3 * last)) != text.substr(4 * last)) {
     return fail(Code::malformed, "not base64 with padding");
   }
   return bytes;

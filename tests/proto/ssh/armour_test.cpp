@@ -46,7 +46,8 @@ TEST(Base64, KnowsTheVectorsOfTheRfc) {
 
 TEST(Base64, RefusesEveryOtherFormOfTheSameBytes) {
   for (const std::string_view text :
-       {"Zg", "Zg=", "Zh==", "Zg==\n", " Zg==", "Zg== ", "Zm9v=", "Zm9vYmF_", "Z", "Zg==Zg=="}) {
+       {"Zg", "Zg=", "Zh==", "Zg==\n", " Zg==", "Zg== ", "Zm9v=", "Zm9vYmF_", "Z", "Zg==Zg==",
+        "    Zm9v", "Zm9v    ", "Zm=vZm9v", "Zm9vZ=9v", "Zm9vZm9=", "Zm9v====", "Zm9v----"}) {
     EXPECT_THAT(from_base64(text), FailsWith(Code::malformed)) << text;
   }
 }
