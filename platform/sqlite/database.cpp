@@ -246,7 +246,8 @@ Status Database::configure() {
   QUORATE_CHECK(settle("PRAGMA secure_delete=ON", "1"));
   QUORATE_CHECK(run("PRAGMA foreign_keys=ON"));
   // SQLite's 2 MiB do not hold the inner pages of large tables, nor all that a batch may change.
-  QUORATE_CHECK(run("PRAGMA cache_size=-32768"));
+  // More is slower: after a commit that has split a page, SQLite walks through its whole cache.
+  QUORATE_CHECK(run("PRAGMA cache_size=-8192"));
   int powersafe = -1;
   sqlite3_file_control(handle_, "main", SQLITE_FCNTL_POWERSAFE_OVERWRITE, &powersafe);
   if (powersafe != 0) return fail(Code::io, "SQLite did not take the setting psow=0");
