@@ -22,8 +22,8 @@ parser.add_argument("--no-frost", action="store_true")
 parser.add_argument("--beside", type=folder)
 OPTIONS = parser.parse_args()
 PROGRAMS = OPTIONS.programs
-# The second is as many as quorate-load has under way. The better of the two is what ours is compared with.
-STEP_CA_CONNECTIONS = (32, 120)
+# The last is as many as quorate-load has under way. The best of them is what ours is compared with.
+STEP_CA_CONNECTIONS = (32, 120, 240)
 
 
 def output(*words: object) -> str:

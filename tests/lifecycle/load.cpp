@@ -37,7 +37,7 @@ using driver::NodeConnections;
 using Clock = std::chrono::steady_clock;
 
 // Nodes allow a connection 64 asks at once, a client 128, and a person 100 a second.
-constexpr std::size_t lanes = 120;
+constexpr std::size_t lanes_of_connection = 60;
 constexpr std::size_t rsa_lanes = 32;  // all that they allow a client of an RSA root
 constexpr std::size_t connections_of_one_client = 2;
 constexpr int most_attempts = 3;
@@ -71,7 +71,8 @@ class Load {
       quorums_.push_back(NodeConnections::make(loop_, identity, roster_.nodes).value());
       if (!options.may_be_brief) quorums_.back()->never_ask_briefly();
     }
-    const std::size_t count = root_.signs_in_sessions() ? lanes : rsa_lanes;
+    const std::size_t count =
+        root_.signs_in_sessions() ? lanes_of_connection * quorums_.size() : rsa_lanes;
     for (std::size_t i = 0; i < count; ++i)
       free_.push_back(&lanes_.emplace_back(Lane{quorums_[i % quorums_.size()].get()}));
   }
