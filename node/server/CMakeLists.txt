@@ -5,4 +5,4 @@ quorate_module(node/server
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_wire quorate::proto_channel
          quorate::node_refusal
          Boost::headers Threads::Threads
-  PRIVATE quorate::platform_listener quorate::proto_layout quorate::proto_probe)
+  PRIVATE quorate::platform_listener quorate::proto_layout quorate::proto_probe quorate::proto_statement)

@@ -4,8 +4,17 @@
 
 #include "crypto/base/invariant.h"
 #include "node/server/refusal.h"
+#include "proto/statement/release.h"
 
 namespace quorate::server {
+namespace {
+
+// For a statement that it does not have, a node searches its newest texts and every segment.
+bool is_search_for_statement(const wire::v1::Ask& ask) {
+  return ask.has_held() && ask.held().type() == statement::kept_statement_type;
+}
+
+}  // namespace
 
 Worker::Worker(Handle handle, Limits limits, Afterwards afterwards)
     : handle_(std::move(handle)), limits_(limits), afterwards_(std::move(afterwards)) {
@@ -129,11 +138,18 @@ std::vector<Worker::Waiting> Worker::take_batch() {
   std::vector<Waiting> batch;
   batch.reserve(std::min(waiting_, limits_.batch));
   std::size_t histories = 0;
-  while (waiting_ > 0 && batch.size() < limits_.batch) {
+  std::size_t searches = 0;
+  std::vector<ed25519::Point> passed_over;  // they are the first of the next batch
+  while (!turns_.empty() && batch.size() < limits_.batch) {
     const auto queue = queues_.find(turns_.front());
     QUORATE_INVARIANT(queue != queues_.end() && !queue->second.empty());
     Waiting& next = queue->second.front();
     if (next.asked.ask.has_history() && histories++ == limits_.histories) break;
+    if (is_search_for_statement(next.asked.ask) && searches++ > 0) {
+      passed_over.push_back(queue->first);
+      turns_.pop_front();
+      continue;
+    }
     batch.push_back(std::move(next));
     queue->second.pop_front();
     --waiting_;
@@ -144,6 +160,7 @@ std::vector<Worker::Waiting> Worker::take_batch() {
       turns_.push_back(queue->first);
     }
   }
+  turns_.insert(turns_.begin(), passed_over.begin(), passed_over.end());
   for (std::size_t i = 0; i < limits_.guests_per_batch && !guests_.empty(); ++i) {
     batch.push_back(std::move(guests_.front()));
     guests_.pop_front();
