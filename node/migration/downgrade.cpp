@@ -72,6 +72,12 @@ Status write_serials_back(store::Store& store, ledger::Ledger& ledger) {
 Result<std::uint64_t> downgrade(store::Store& store, ledger::Ledger& ledger,
                                 const ed25519::SigningKey& identity,
                                 const ledger::Progress& progress) {
+  // write_back() would refuse too, but only after the whole archive has been read.
+  QUORATE_TRY(const archive::Extent archived, ledger.archive().extent());
+  if (archived.segments > 0) {
+    return fail(Code::usage,
+                "this node has moved records to its archive, which older releases can't read");
+  }
   // Only a verdict whose leaf leads to the checkpoint is signed.
   QUORATE_CHECK(ledger.verify_all(progress));
   QUORATE_TRY(store::Transaction transaction, store.begin());
