@@ -6,14 +6,13 @@
 #include <charconv>
 
 #include "crypto/base/invariant.h"
+#include "node/store/columns.h"
 #include "node/store/read_rows.h"
 
 namespace quorate::archive {
 namespace {
 
 constexpr std::int64_t most_segments = std::int64_t{1} << 40;
-
-std::int64_t column(std::uint64_t number) { return static_cast<std::int64_t>(number); }
 
 tl::unexpected<Error> table_changed() {
   return fail(Code::ledger_rewritten,
@@ -63,13 +62,13 @@ Status Archive::note(const Segment& segment, std::uint64_t erased) {
   extent_is_of_.reset();
   QUORATE_TRY(store::Query query,
               database_.query("INSERT INTO segment (number, level, erased) VALUES (?1, ?2, ?3)"));
-  query.bind(1, column(segment.number)).bind(2, column(segment.level));
-  return query.bind(3, column(erased)).run();
+  query.bind(1, store::as_bits(segment.number)).bind(2, store::as_bits(segment.level));
+  return query.bind(3, store::as_bits(erased)).run();
 }
 
 Result<std::uint64_t> Archive::erased(std::uint64_t segment) {
   QUORATE_TRY(store::Query query, database_.query("SELECT erased FROM segment WHERE number = ?1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, column(segment)).step());
+  QUORATE_TRY(const bool has_row, query.bind(1, store::as_bits(segment)).step());
   if (!has_row) return table_changed();
   return static_cast<std::uint64_t>(query.integer(0));
 }
@@ -78,7 +77,7 @@ Status Archive::set_erased(std::uint64_t segment, std::uint64_t leaves) {
   forget_read();
   QUORATE_TRY(store::Query query,
               database_.query("UPDATE segment SET erased = ?2 WHERE number = ?1"));
-  return query.bind(1, column(segment)).bind(2, column(leaves)).run();
+  return query.bind(1, store::as_bits(segment)).bind(2, store::as_bits(leaves)).run();
 }
 
 Result<std::vector<std::uint64_t>> Archive::segments_with_texts() {

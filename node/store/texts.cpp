@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "node/store/columns.h"
 #include "node/store/exactly.h"
 #include "node/store/read_rows.h"
 #include "proto/layout/reader.h"
@@ -15,7 +16,6 @@ namespace {
 constexpr ByteArray<16> without_salt{};
 constexpr std::uint64_t beyond_all_leaves = std::numeric_limits<std::int64_t>::max();
 
-std::int64_t leaf_to_column(std::uint64_t leaf) { return static_cast<std::int64_t>(leaf); }
 std::uint64_t leaf_in_column(const Query& row, int column) {
   return static_cast<std::uint64_t>(row.integer(column));
 }
@@ -88,13 +88,13 @@ Status Texts::keep(std::uint64_t leaf, std::span<const VeiledText> texts) {
   const Bytes stored = stored_form(texts);
   QUORATE_TRY(Query query,
               database_.query("INSERT INTO text (leaf, request_id, texts) VALUES (?1, ?2, ?3)"));
-  return query.bind(1, leaf_to_column(leaf)).bind_view(2, request_id).bind_view(3, stored).run();
+  return query.bind(1, as_bits(leaf)).bind_view(2, request_id).bind_view(3, stored).run();
 }
 
 Result<Texts::Range> Texts::range(std::uint64_t from) {
   QUORATE_TRY(Query query,
               database_.query("SELECT leaf, texts FROM text WHERE leaf >= ?1 ORDER BY leaf"));
-  query.bind(1, leaf_to_column(from));
+  query.bind(1, as_bits(from));
   return Range(std::move(query));
 }
 
@@ -110,7 +110,7 @@ Result<std::vector<Text>> Texts::Range::of(std::uint64_t leaf) {
 Result<std::uint64_t> Texts::erase(std::uint64_t from, std::uint64_t to) {
   QUORATE_TRY(Query query,
               database_.query("DELETE FROM text WHERE leaf >= ?1 AND leaf < ?2 RETURNING texts"));
-  query.bind(1, leaf_to_column(from)).bind(2, leaf_to_column(to));
+  query.bind(1, as_bits(from)).bind(2, as_bits(to));
   std::uint64_t erased = 0;
   for (;;) {
     QUORATE_TRY(const bool has_row, query.step());
@@ -137,14 +137,14 @@ Status Texts::keep_shared(Shared kind, std::span<const VeiledText> texts, std::u
     const Shared its_kind = text.salt == without_salt ? Shared::profiles : Shared::people;
     if (its_kind != kind || is_among(texts, text)) continue;
     QUORATE_TRY(Query end, database_.query("UPDATE shared_text SET until = ?2 WHERE hash = ?1"));
-    QUORATE_CHECK(end.bind(1, text.veil).bind(2, leaf_to_column(from)).run());
+    QUORATE_CHECK(end.bind(1, text.veil).bind(2, as_bits(from)).run());
   }
   for (const VeiledText& text : texts) {
     if (is_among(before, text)) continue;
     QUORATE_TRY(Query put,
                 database_.query("INSERT INTO shared_text (hash, since, salt, text) VALUES (?1, ?2,"
                                 " ?3, ?4) ON CONFLICT (hash) DO UPDATE SET until = NULL"));
-    put.bind(1, text.veil).bind(2, leaf_to_column(from > 0 ? from - 1 : 0));
+    put.bind(1, text.veil).bind(2, as_bits(from > 0 ? from - 1 : 0));
     QUORATE_CHECK(put.bind(3, text.salt).bind_view(4, text.text).run());
   }
   return Done{};
@@ -193,19 +193,19 @@ Result<std::optional<Bytes>> Texts::statement(const Hash& request_id) {
                               " AND text.leaf = found.leaf AND request_id = ?3"));
   indexed.bind(2, short_id(request_id)).bind(3, request_id);
   for (std::uint64_t run = covered / leaves_of_run; run > first_run; --run) {
-    QUORATE_TRY(auto statement, statement_in_row(indexed.bind(1, leaf_to_column(run - 1))));
+    QUORATE_TRY(auto statement, statement_in_row(indexed.bind(1, as_bits(run - 1))));
     if (statement) return statement;
     indexed.reset();
   }
   QUORATE_TRY(Query newer, database_.query("SELECT texts FROM text WHERE leaf >= ?1 AND"
                                            " request_id = ?2 ORDER BY leaf DESC LIMIT 1"));
-  return statement_in_row(newer.bind(1, leaf_to_column(covered)).bind(2, request_id));
+  return statement_in_row(newer.bind(1, as_bits(covered)).bind(2, request_id));
 }
 
 Result<std::vector<Texts::Found>> Texts::statements_in(std::uint64_t from, std::uint64_t to) {
   QUORATE_TRY(Query query, database_.query("SELECT request_id, leaf FROM text WHERE leaf >= ?1 AND"
                                            " leaf < ?2 AND length(request_id) = 32"));
-  query.bind(1, leaf_to_column(from)).bind(2, leaf_to_column(to));
+  query.bind(1, as_bits(from)).bind(2, as_bits(to));
   return read_rows<Found>(query, [](const Query& row) -> Result<Found> {
     QUORATE_TRY(const Hash request_id, exactly<32>(row.blob(0)));
     return Found{short_id(request_id), leaf_in_column(row, 1)};
@@ -216,8 +216,8 @@ Status Texts::put_found(std::span<const Found> rows) {
   QUORATE_TRY(Query query, database_.query("INSERT INTO found (run, id, leaf) VALUES (?1, ?2, ?3)"
                                            " ON CONFLICT DO NOTHING"));
   for (const Found& row : rows) {
-    query.bind(1, leaf_to_column(row.leaf / leaves_of_run)).bind(2, row.id);
-    QUORATE_CHECK(query.bind(3, leaf_to_column(row.leaf)).run());
+    query.bind(1, as_bits(row.leaf / leaves_of_run)).bind(2, row.id);
+    QUORATE_CHECK(query.bind(3, as_bits(row.leaf)).run());
     query.reset();
   }
   return Done{};
@@ -235,7 +235,7 @@ Status Texts::drop_idle_found(std::uint64_t most_rows) {
   QUORATE_TRY(Query query,
               database_.query("DELETE FROM found WHERE (run, id, leaf) IN (SELECT run, id, leaf"
                               " FROM found WHERE run < ?1 ORDER BY run, id, leaf LIMIT ?2)"));
-  return query.bind(1, leaf_to_column(first_needed)).bind(2, leaf_to_column(most_rows)).run();
+  return query.bind(1, as_bits(first_needed)).bind(2, as_bits(most_rows)).run();
 }
 
 Result<std::uint64_t> Texts::mark(Mark mark) {
@@ -248,7 +248,7 @@ Result<std::uint64_t> Texts::mark(Mark mark) {
 Status Texts::set_mark(Mark mark, std::uint64_t leaf) {
   QUORATE_TRY(Query query, database_.query("INSERT INTO text_mark (mark, leaf) VALUES (?1, ?2)"
                                            " ON CONFLICT (mark) DO UPDATE SET leaf = ?2"));
-  return query.bind(1, static_cast<std::int64_t>(mark)).bind(2, leaf_to_column(leaf)).run();
+  return query.bind(1, static_cast<std::int64_t>(mark)).bind(2, as_bits(leaf)).run();
 }
 
 Result<bool> Texts::erase_veiled(const Hash& veil) {
@@ -265,7 +265,7 @@ Result<bool> Texts::has_veiled() {
 Status Texts::erase_any_veiled(std::uint64_t most_rows) {
   QUORATE_TRY(Query query, database_.query("DELETE FROM veiled WHERE veil IN"
                                            " (SELECT veil FROM veiled LIMIT ?1)"));
-  return query.bind(1, leaf_to_column(most_rows)).run();
+  return query.bind(1, as_bits(most_rows)).run();
 }
 
 Status Texts::begin_at(std::uint64_t ledger_size) { return set_mark(Mark::veiled, ledger_size); }

@@ -5,6 +5,7 @@
 #include "crypto/base/plant.h"
 #include "node/store/columns.h"
 #include "node/store/read_rows.h"
+#include "node/store/texts.h"
 #include "proto/record/record.h"
 
 namespace quorate::store {
@@ -12,12 +13,6 @@ namespace {
 
 // Deleting a row of the old table `verdict` changes a page of an index that lies anywhere.
 constexpr std::size_t weight_of_old_verdict = 8;
-
-std::int64_t key_of_request(const Hash& request_id) {
-  std::uint64_t key = 0;
-  for (std::size_t i = 0; i < sizeof key; ++i) key = key << 8 | request_id[i];
-  return as_bits(key);
-}
 
 tl::unexpected<Error> answer_rewritten(std::uint64_t leaf, const char* what) {
   return fail(Code::ledger_rewritten,
@@ -57,7 +52,7 @@ Result<std::vector<std::uint64_t>> Verdicts::leaves_of(std::uint64_t not_after,
                                                        const Hash& request_id) {
   QUORATE_TRY(Query query, database_.query("SELECT leaf FROM asked WHERE not_after = ?1 AND"
                                            " request = ?2 ORDER BY leaf"));
-  query.bind(1, as_time(not_after)).bind(2, key_of_request(request_id));
+  query.bind(1, as_time(not_after)).bind(2, short_id(request_id));
   return read_rows<std::uint64_t>(query, [](const Query& row) -> Result<std::uint64_t> {
     return static_cast<std::uint64_t>(row.integer(0));
   });
@@ -85,7 +80,7 @@ Status Verdicts::put(std::uint64_t not_after, const Hash& request_id, std::uint6
                      const AnswerRow& row) {
   QUORATE_TRY(Query asked,
               database_.query("INSERT INTO asked (not_after, request, leaf) VALUES (?1, ?2, ?3)"));
-  asked.bind(1, as_time(not_after)).bind(2, key_of_request(request_id));
+  asked.bind(1, as_time(not_after)).bind(2, short_id(request_id));
   QUORATE_CHECK(asked.bind(3, as_bits(leaf)).run());
   QUORATE_TRY(
       Query query,
@@ -226,7 +221,7 @@ Result<std::size_t> Verdicts::erase_of_leaf(std::uint64_t leaf) {
   if (verdict == nullptr) return erased;
   QUORATE_TRY(Query asked, database_.query("DELETE FROM asked WHERE not_after = ?1 AND"
                                            " request = ?2 AND leaf = ?3"));
-  asked.bind(1, as_time(verdict->not_after)).bind(2, key_of_request(verdict->request_id));
+  asked.bind(1, as_time(verdict->not_after)).bind(2, short_id(verdict->request_id));
   QUORATE_CHECK(asked.bind(3, number).run());
   return erased;
 }
