@@ -11,7 +11,8 @@
 namespace quorate::archive {
 namespace {
 
-constexpr std::uint64_t files_of_a_look = 64;
+constexpr std::uint64_t looks_between_retries = 64;
+constexpr std::uint64_t files_of_a_retry = 64;
 constexpr std::uint64_t files_named = 3;
 
 Error changed() { return {Code::io, "it is not what was written"}; }
@@ -202,11 +203,12 @@ Status Archive::read_again(std::uint64_t number, Holds holds, std::size_t part) 
 
 void Archive::look() {
   const Result<Extent> all = extent();
-  if (!all) return;
-  // Those that are well again make room for the next.
-  auto one = bad_.begin();
+  if (!all || all->segments == 0) return;
+  if (next_look_ >= all->segments) next_look_ = 0;
+  // Bad files are not read at every look. Those that are well again make room for the next.
+  auto one = next_look_ % looks_between_retries == 0 ? bad_.begin() : bad_.end();
   for (std::uint64_t failed = 0, seen = 0;
-       one != bad_.end() && failed < files_named && seen < files_of_a_look; ++seen) {
+       one != bad_.end() && failed < files_named && seen < files_of_a_retry; ++seen) {
     const auto [number, holds] = one->first;
     if (read_again(number, holds, one->second.part)) {
       one = bad_.erase(one);
@@ -215,10 +217,7 @@ void Archive::look() {
       ++one;
     }
   }
-  for (std::uint64_t seen = 0; seen < std::min(files_of_a_look, all->segments); ++seen) {
-    if (next_look_ >= all->segments) next_look_ = 0;
-    (void)check_presence(next_look_++);  // state() has what came of it
-  }
+  (void)check_presence(next_look_++);  // state() has what came of it
 }
 
 State Archive::state() {

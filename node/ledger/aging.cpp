@@ -125,7 +125,8 @@ Result<bool> Aging::index_run(std::uint64_t first) {
 
 Result<bool> Aging::erase_some(std::uint64_t horizon_ms, std::uint64_t keep_ms) {
   QUORATE_CHECK(sweep_once());
-  if (rewriting_) return erase_files(horizon_ms);
+  // With `keep_texts` off (0), the files must still lose what was erased while it was on.
+  if (rewriting_ || keep_ms == 0) return erase_files(horizon_ms);
   QUORATE_TRY(const bool has_more_rows, erase_rows(horizon_ms, keep_ms));
   if (has_more_rows) return true;
   QUORATE_TRY(const bool has_more_leftovers, erase_leftovers());

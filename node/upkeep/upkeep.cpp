@@ -14,6 +14,17 @@ constexpr std::uint64_t ms_of_hour = 60 * ms_of_minute;
 constexpr std::uint64_t ms_of_day = 24 * ms_of_hour;
 // Each leaves up to four rows: about one slice.
 constexpr std::size_t asks_of_round = 200;
+constexpr std::uint64_t segments_of_round = 64;
+
+// A look at the archive takes one segment, since its files may be cold and their disk slow. Each
+// counts for its share of the period, so a round is over when the looks have caught up with `now_ms`.
+std::int64_t looked_until_ms(std::int64_t before_ms, std::int64_t now_ms, std::int64_t period_ms,
+                             std::uint64_t segments) {
+  if (segments <= 1) return now_ms;
+  const auto looks = static_cast<std::int64_t>(std::min(segments, segments_of_round));
+  const std::int64_t share_ms = (period_ms + looks - 1) / looks;
+  return std::min(std::max(before_ms, now_ms - period_ms) + share_ms, now_ms);
+}
 
 }  // namespace
 
@@ -79,8 +90,13 @@ bool Upkeep::work(const Time& time, const Ages& ages) {
     if (!turn.is_due) continue;
     const std::uint64_t changes = database.total_changes();
     const Result<bool> is_more = run(turn.job, time, ages);
-    turn.is_due = is_more.value_or(false);
-    turn.done_at_ms = time.monotonic_ms;
+    if (turn.job == Job::looking) {
+      turn.done_at_ms = looked_until_ms(turn.done_at_ms, time.monotonic_ms, turn.every_ms,
+                                        ledger_.archive().state().segments);
+    } else {
+      turn.done_at_ms = time.monotonic_ms;
+    }
+    turn.is_due = is_more.value_or(false) || turn.done_at_ms < time.monotonic_ms;
     turn.failure.reset();
     if (!is_more) {
       QUORATE_REACHED("upkeep: a slice failed");
@@ -119,7 +135,6 @@ Result<bool> Upkeep::prune(const Time& time) {
 }
 
 Result<bool> Upkeep::erase(const Ages& ages) {
-  if (ages.keep_texts_s == 0) return false;
   const std::uint64_t changes = store_.database().total_changes();
   Result<bool> is_more = aging_.erase_some(stored_ms_, ages.keep_texts_s * 1000);
   if (store_.database().total_changes() != changes) has_erased_ = true;
@@ -161,11 +176,19 @@ std::vector<health::Fault> Upkeep::faults(const Time& time, const Ages& ages) {
                        "each day, or, if its clock is right, start it once with `quorate-node run "
                        "DIR --accept-clock`"});
   }
-  if (ages.archive_after_s == 0 && database_bytes_ > large_database_bytes) {
-    out.push_back({"database_large", "",
-                   "its database has " + std::to_string(database_bytes_ / 1'000'000'000) +
-                       " GB, all of which it must copy after a failed sync: set `archive_after = "
-                       "\"30d\"` in node.toml, and reload it"});
+  if (database_bytes_ > large_database_bytes) {
+    const std::string large = "its database has " +
+                              std::to_string(database_bytes_ / 1'000'000'000) +
+                              " GB, all of which it must copy after a failed sync: ";
+    if (ages.archive_after_s == 0) {
+      out.push_back({"database_large", "",
+                     large + "set `archive_after = \"30d\"` in node.toml, and reload it"});
+    } else if (ages.keep_texts_s == 0 && store_.texts().has_veiled().value_or(false)) {
+      out.push_back(
+          {"database_large", "",
+           large + "the archive does not take the texts that an older release wrote; to "
+                   "erase them as they grow old, set `keep_texts` in node.toml, and reload it"});
+    }
   }
   return out;
 }

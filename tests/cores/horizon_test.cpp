@@ -238,6 +238,10 @@ TEST_F(Horizon, ALargeDatabaseIsAWarningUntilTheArchiveIsOn) {
   ASSERT_TRUE(alpha().reload_all("archive_after = \"30d\"\n" + alpha().toml(), alpha().policy(),
                                  world_.now()));
   EXPECT_THAT(faults(world_.now()), ::testing::IsEmpty());
+  // The archive does not take what an older release wrote.
+  ASSERT_TRUE(alpha().store().database().run(
+      "INSERT INTO veiled (veil, salt, text) VALUES (zeroblob(32), zeroblob(16), x'00')"));
+  EXPECT_THAT(faults(world_.now()), ::testing::ElementsAre("database_large"));
 }
 
 TEST_F(Horizon, AnIdleNodeWritesOnceAnHour) {

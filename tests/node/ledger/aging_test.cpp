@@ -6,6 +6,7 @@
 
 #include "node/ledger/erasure.h"
 #include "node/ledger/salts.h"
+#include "node/upkeep/upkeep.h"
 #include "tests/node/ledger/aged.h"
 
 namespace quorate::ledger {
@@ -139,7 +140,7 @@ TEST_F(AgingTest, AMissingFileFailsOnlyWhatNeedsItAndIsNamed) {
   for (const std::string name : {"1.leaves", "1.texts"}) {
     std::filesystem::rename(file(name), folder_ / "away");
     start();
-    node_.ledger().archive().look();
+    for (int segment = 0; segment < 2; ++segment) node_.ledger().archive().look();
     EXPECT_TRUE(state().problem.starts_with("archive/" + name + " is missing")) << state().problem;
     EXPECT_EQ(node_.ledger().history(16, 1, 0).error().code, Code::io);
     EXPECT_TRUE(node_.ledger().history(0, 16, 0));
@@ -151,10 +152,35 @@ TEST_F(AgingTest, AMissingFileFailsOnlyWhatNeedsItAndIsNamed) {
     EXPECT_FALSE(erase_before(5));
     EXPECT_FALSE(archive_before(1000));
     std::filesystem::rename(folder_ / "away", file(name));
-    node_.ledger().archive().look();
+    for (int segment = 0; segment < 2; ++segment) node_.ledger().archive().look();
     EXPECT_EQ(state().problem, "");
     EXPECT_TRUE(is_shown("person 0."));
   }
+}
+
+TEST_F(AgingTest, UpkeepLooksAtOneSegmentASliceAndAtAllInARound) {
+  live_days(node_, 52);
+  ASSERT_TRUE(archive_before(1000));
+  node::Upkeep upkeep(node_.store(), node_.ledger(), testing::segments_of_16);
+  ASSERT_TRUE(until_done([&]() -> Result<bool> { return upkeep.work({0, 20'000}, {}); }));
+  for (const char* name : {"0.leaves", "1.leaves", "2.leaves"}) std::filesystem::remove(file(name));
+  for (std::uint64_t slices = 1; slices <= 3; ++slices) {
+    EXPECT_EQ(upkeep.work({0, 30'000}, {}), slices < 3);
+    EXPECT_EQ(state().bad_files, slices);
+  }
+}
+
+TEST_F(AgingTest, ErasedTextsLeaveTheFilesAlsoOnceKeepTextsIsOff) {
+  live_days(node_, 20);
+  ASSERT_TRUE(archive_before(1000) && age_out_before(2));
+  // The file was written anew less than a day ago.
+  ASSERT_TRUE(until_done([&] { return aging_->erase_some(11 * a_day_ms, 6 * a_day_ms); }));
+  ASSERT_TRUE(!is_shown("person 4.") && has("0.texts", "person 4."));
+  start();
+  node::Upkeep upkeep(node_.store(), node_.ledger(), testing::segments_of_16);
+  ASSERT_TRUE(until_done([&]() -> Result<bool> { return upkeep.work({0, 0}, {}); }));
+  EXPECT_FALSE(has("0.texts", "person 4."));
+  EXPECT_TRUE(is_shown("person 5."));
 }
 
 TEST_F(AgingTest, NoChangedByteOfAFileIsShownOrPassesTheCheck) {
