@@ -1,7 +1,6 @@
 #include "node/server/worker.h"
 
 #include <gtest/gtest.h>
-#include <sys/resource.h>
 
 #include <atomic>
 #include <condition_variable>
@@ -12,39 +11,14 @@
 #include <vector>
 
 #include "crypto/base/code.h"
-#include "node/server/rsa_queue.h"
+#include "tests/node/server/gate.h"
 #include "tests/proto/channel/loopback.h"
 
 namespace quorate::server {
 namespace {
 
+using testing::Gate;
 using testing::key;
-
-// A gate that the core waits at, so that a test decides how long an ask takes.
-class Gate {
- public:
-  void open() {
-    const std::lock_guard lock(mutex_);
-    is_open_ = true;
-    changed_.notify_all();
-  }
-  void pass() {
-    std::unique_lock lock(mutex_);
-    ++arrived_;
-    changed_.notify_all();
-    changed_.wait(lock, [this] { return is_open_; });
-  }
-  void await_arrival() {
-    std::unique_lock lock(mutex_);
-    changed_.wait(lock, [this] { return arrived_ > 0; });
-  }
-
- private:
-  std::mutex mutex_;
-  std::condition_variable changed_;
-  bool is_open_ = false;
-  int arrived_ = 0;
-};
 
 class Replies {
  public:
@@ -336,6 +310,30 @@ TEST(Worker, HandsOverOnlySoManyHistoriesTogether) {
                           }));
 }
 
+TEST(Worker, HandsOverOneSearchForAStatementABatchAndLetsOthersPass) {
+  Batches batches;
+  Replies replies;
+  Worker worker(batches.handle(), {});
+  const auto two = key(2).public_key();
+  const auto three = key(3).public_key();
+  const auto four = key(4).public_key();
+  worker.ask({two}, ask(0), replies.next());
+  batches.gate.await_arrival();
+  wire::v1::Ask search;
+  search.mutable_held()->set_type("statement");
+  for (const auto& client : {two, two, four}) worker.ask({client}, search, replies.next());
+  for (std::uint64_t i = 1; i <= 3; ++i) worker.ask({three}, ask(i), replies.next());
+  batches.gate.open();
+  replies.await(7);
+  worker.stop();
+  EXPECT_EQ(batches.seen, (std::vector<Batches::Batch>{
+                              {{two, 0}},
+                              {{two, 0}, {three, 1}, {three, 2}, {three, 3}},
+                              {{four, 0}},
+                              {{two, 0}},
+                          }));
+}
+
 TEST(Worker, ServesAClientBeforeAllGuestsAndKeepsItsPlace) {
   Batches batches;
   Replies served, refused;
@@ -403,90 +401,6 @@ TEST(Worker, LetsTheAskInHandEndWhenItStopsAndRefusesTheRest) {
   opener.join();
   EXPECT_FALSE(in_hand.await(1).at(0).has_refused());
   EXPECT_EQ(waiting.await(1).at(0).refused().code(), number(Code::stopping));
-}
-
-TEST(RsaQueue, ItsThreadsAloneGiveWay) {
-  const int usual = ::getpriority(PRIO_PROCESS, 0);
-  std::promise<int> niceness;
-  Worker worker({}, {});
-  RsaQueue rsa(worker, {});
-  rsa.post([] {});
-  rsa.post([&] { niceness.set_value(::getpriority(PRIO_PROCESS, 0)); });
-  EXPECT_EQ(niceness.get_future().get(), std::min(usual + 10, 19));
-  EXPECT_EQ(::getpriority(PRIO_PROCESS, 0), usual);
-}
-
-TEST(RsaQueue, OnlySoManyAsksWaitForErrandsAndEachErrandIsRun) {
-  Gate gate;
-  std::atomic<int> run = 0;
-  Worker worker(
-      [](std::span<const Worker::Asked> asks) {
-        return std::vector<std::optional<wire::v1::Answer>>(asks.size(), wire::v1::Answer());
-      },
-      {});
-  RsaQueue rsa(worker, {.waiting = 3, .waiting_per_client = 2});
-  const auto send = [&](std::uint8_t client) {
-    const auto code = std::make_shared<std::promise<std::uint32_t>>();
-    auto answered = code->get_future();
-    const auto errand = [&] {
-      gate.pass();
-      ++run;
-    };
-    rsa.post_errand(errand, {key(client).public_key()}, {}, [code](const wire::v1::Answer& answer) {
-      code->set_value(answer.refused().code());
-    });
-    return answered;
-  };
-
-  auto first = send(1);
-  auto second = send(1);
-  EXPECT_EQ(send(1).get(), number(Code::busy));
-  auto third = send(2);
-  EXPECT_EQ(send(3).get(), number(Code::busy));
-  gate.open();
-  EXPECT_EQ(first.get() + second.get() + third.get(), 0U);
-  EXPECT_EQ(send(1).get(), 0U);
-  EXPECT_EQ(run, 6);
-}
-
-TEST(RsaQueue, OthersAreAnsweredWhileItIsStuckAndFull) {
-  Gate gate;
-  std::optional<RsaQueue> rsa;
-  Worker worker(
-      [&](std::span<const Worker::Asked> asks) {
-        for (std::size_t i = 0; i < asks.size(); ++i) {
-          if (asks[i].ask.sign().commitments_size() > 0) continue;
-          rsa->post([&gate, reply = worker.take_reply(i)] {
-            gate.pass();
-            reply({});
-          });
-        }
-        return std::vector<std::optional<wire::v1::Answer>>(asks.size(), wire::v1::Answer());
-      },
-      {});
-  rsa.emplace(worker, RsaQueue::Limits{.threads = 1, .asks = 3, .per_client = 2});
-  wire::v1::Ask certificate;
-  certificate.mutable_sign();
-  wire::v1::Ask login;
-  login.mutable_sign()->add_commitments();
-  const auto send = [&](std::uint8_t client, const wire::v1::Ask& what) {
-    const auto code = std::make_shared<std::promise<std::uint32_t>>();
-    auto answered = code->get_future();
-    rsa->ask({key(client).public_key()}, what,
-             [code](const wire::v1::Answer& answer) { code->set_value(answer.refused().code()); });
-    return answered;
-  };
-
-  auto first = send(1, certificate);
-  auto second = send(1, certificate);
-  EXPECT_EQ(send(1, certificate).get(), number(Code::busy));
-  auto third = send(2, certificate);
-  EXPECT_EQ(send(3, certificate).get(), number(Code::busy));
-  gate.await_arrival();
-  EXPECT_EQ(send(1, login).get(), 0U);
-  gate.open();
-  EXPECT_EQ(first.get() + second.get() + third.get(), 0U);
-  EXPECT_EQ(send(1, certificate).get(), 0U);
 }
 
 }  // namespace
