@@ -106,7 +106,7 @@ void Inventory::see(const trust::Ledger& ledger, const record::Record& record) {
     said.what = said.certificate ? Said::What::approved : Said::What::left_out;
     if (said.certificate) said.approval.person = requester_in(*verdict, ledger.text);
   }
-  said_.add(said, verdict->root_id, verdict->request_id);
+  said_.add_by_first(sizeof(verdict->root_id) + sizeof(verdict->request_id), said);
 }
 
 std::optional<Certificate> Inventory::read_approval(const Root& root, const trust::Ledger& ledger,
@@ -130,11 +130,12 @@ std::optional<Certificate> Inventory::read_approval(const Root& root, const trus
     }
   }
   std::uint64_t life_s = trust::longest_life_of(kind == statement::Kind::x509_long);
-  if (const Bytes* const profile = ledger.text(verdict.profile)) {
-    const auto [known, is_new] = longest_.try_emplace(verdict.profile);
-    if (is_new) known->second = trust::longest_validity_in(*profile);
-    life_s = std::min(life_s, known->second);
+  auto known = longest_.find(verdict.profile);
+  if (known == longest_.end()) {
+    if (const Bytes* const profile = ledger.text(verdict.profile))
+      known = longest_.emplace(verdict.profile, trust::longest_validity_in(*profile)).first;
   }
+  if (known != longest_.end()) life_s = std::min(life_s, known->second);
   one.ends_s = std::min(record.time_ms / 1000, now_s_) + statement::clock_skew_s + life_s;
   return one;
 }

@@ -121,6 +121,21 @@ class Sorted {
     sorter_.add(row_);
   }
 
+  // In place of add(), for all values: the key is the value's first fields, which are numbers and
+  // byte arrays of `bytes` in all. They are stored only once.
+  void add_by_first(std::size_t bytes, const Value& value) {
+    constexpr std::ptrdiff_t count_size = sizeof(std::uint64_t);
+    row_.clear();
+    packing::pack(row_, value);
+    QUORATE_INVARIANT(bytes <= row_.size());
+    packing::pack(row_, size());
+    std::rotate(row_.begin() + static_cast<std::ptrdiff_t>(bytes), row_.end() - count_size,
+                row_.end());
+    shared_size_ = bytes;
+    key_size_ = bytes + sizeof(std::uint64_t);
+    sorter_.add(row_);
+  }
+
   [[nodiscard]] Status status() const { return sorter_.status(); }
   std::uint64_t size() const { return sorter_.size(); }
   bool empty() const { return size() == 0; }
@@ -128,8 +143,15 @@ class Sorted {
   // As Sorter::each(). `take` returns nothing or a Status.
   template <typename Take>
   [[nodiscard]] Status each(const Take& take) const {
+    Bytes whole;
     return sorter_.each([&](ByteView row) -> Status {
+      const ByteView shared = row.first(shared_size_);
       row = row.subspan(key_size_);
+      if (!shared.empty()) {
+        whole.assign(shared.begin(), shared.end());
+        append(whole, row);
+        row = whole;
+      }
       Value value{};
       packing::unpack(row, value);
       if constexpr (std::is_void_v<std::invoke_result_t<const Take&, Value>>) {
@@ -145,6 +167,7 @@ class Sorted {
   Sorter sorter_;
   Bytes row_;
   std::size_t key_size_ = 0;
+  std::size_t shared_size_ = 0;  // the key's first bytes, which are also the value's
 };
 
 }  // namespace quorate::spill
