@@ -63,12 +63,30 @@ bool Texts::is_damaged(const Replica& replica) {
 
 Result<Texts> Texts::pick(const Replica& replica, const std::set<Hash>& wanted) {
   Texts texts;
+  if (wanted.empty()) return texts;
   QUORATE_CHECK(replica.read_texts([&](const StoredText& one) {
-    if (wanted.empty()) return;
+    if (texts.added_.size() == wanted.size()) return;
     const Hash hash = hash_of(one.salt, one.text);
     if (wanted.contains(hash)) texts.added_.try_emplace(hash, one.text.begin(), one.text.end());
   }));
   return texts;
+}
+
+bool Texts::catch_up(const Replica& replica) {
+  constexpr std::uint64_t most_in_memory = std::uint64_t{4} << 20;
+  const std::uint64_t size = replica.mark().texts_bytes;
+  if (!file_ || size < size_ || size - size_ > most_in_memory) return false;
+  if (size == size_) return true;
+  const Result<Bytes> read = file_->read_at(size_, size - size_);
+  if (!read) return false;
+  for (ByteView rest = *read; !rest.empty();) {
+    const Result<TextHead> head = head_of(rest);
+    if (!head || head->size > rest.size() - StoredText::head_size) return false;
+    const ByteView text = rest.subspan(StoredText::head_size, head->size);
+    added_.try_emplace(hash_of(head->salt, text), text.begin(), text.end());
+    rest = rest.subspan(StoredText::head_size + head->size);
+  }
+  return true;
 }
 
 void Texts::add(const std::vector<Text>& texts) {

@@ -34,6 +34,10 @@ class Texts {
   // Only these texts, in memory, and no index.
   [[nodiscard]] static Result<Texts> pick(const Replica& replica, const std::set<Hash>& wanted);
 
+  // After a later pull into the replica that was opened: takes its new texts into memory, which spares
+  // making the index again. False if they are too many, or can't be read: then open it anew.
+  [[nodiscard]] bool catch_up(const Replica& replica);
+
   // These stay in memory.
   void add(const std::vector<Text>& texts);
 

@@ -1,6 +1,7 @@
 #include "client/operations/audit/trace.h"
 
 #include <algorithm>
+#include <cstring>
 
 #include "client/audit/approvals.h"
 #include "client/operations/audit/root_history.h"
@@ -19,17 +20,37 @@ void add_once(std::vector<std::string>& names, const std::vector<std::string>& m
   }
 }
 
+// As read_records(), but it may pass over leaves that have none of these hashes in their bytes:
+// decoding costs far more than looking for a few.
+Status read_records_with(const audit::Replica& replica, const std::set<Hash>& hashes,
+                         const TakeRecord& take) {
+  constexpr std::size_t few = 4;
+  if (hashes.size() > few || !replica.is_pulled()) return read_records(replica, take);
+  QUORATE_TRY(audit::Leaves leaves, replica.leaves());
+  for (std::uint64_t index = 0;; ++index) {
+    QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
+    if (!leaf) return Done{};
+    const auto is_in_leaf = [&](const Hash& hash) {
+      return ::memmem(leaf->data(), leaf->size(), hash.data(), hash.size()) != nullptr;
+    };
+    if (leaf->empty() || std::ranges::none_of(hashes, is_in_leaf)) continue;
+    Result<record::Leaf> decoded = record::decode_leaf(*leaf);
+    if (decoded) take(ReadRecord{replica.node(), index, std::move(decoded->record)});
+  }
+}
+
 // Of a signature over a file there may be several requests: the same bytes, asked for again.
 CommandResult<std::set<Hash>> requests_of(const std::vector<audit::Replica>& replicas,
                                           const Traced& traced) {
   if (traced.request_id) return std::set<Hash>{*traced.request_id};
+  std::set<Hash> documents{traced.document};
+  if (traced.first_document) documents.insert(*traced.first_document);
   std::set<Hash> requests;
   for (const audit::Replica& replica : replicas) {
-    QUORATE_CHECK(read_records(replica, [&](const ReadRecord& read) {
+    QUORATE_CHECK(read_records_with(replica, documents, [&](const ReadRecord& read) {
       const auto* verdict = std::get_if<record::Verdict>(&read.record.body);
       if (verdict == nullptr || verdict->root_id != traced.root_id) return;
-      if (verdict->document == traced.document || verdict->document == traced.first_document)
-        requests.insert(verdict->request_id);
+      if (documents.contains(verdict->document)) requests.insert(verdict->request_id);
     }));
   }
   return requests;
@@ -81,7 +102,7 @@ CommandResult<ArtifactHistory> look_up(const Client& client,
   for (const audit::Replica& replica : replicas) {
     std::vector<ReadRecord> found;
     std::set<Hash> wanted;
-    QUORATE_CHECK(read_records(replica, [&](const ReadRecord& read) {
+    QUORATE_CHECK(read_records_with(replica, history.requests, [&](const ReadRecord& read) {
       const auto* verdict = std::get_if<record::Verdict>(&read.record.body);
       if (verdict == nullptr || !history.requests.contains(verdict->request_id)) return;
       found.push_back(read);
@@ -89,6 +110,7 @@ CommandResult<ArtifactHistory> look_up(const Client& client,
       for (const record::SeenEvidence& one : verdict->evidence)
         wanted.insert({one.data, one.person});
     }));
+    wanted.erase(Hash{});  // stands for no text, and would keep the search going to the end
     QUORATE_TRY(const audit::Texts texts, audit::Texts::pick(replica, wanted));
     for (const ReadRecord& read : found) {
       const auto& verdict = std::get<record::Verdict>(read.record.body);
