@@ -26,7 +26,7 @@ Exit exit_of_pull(const PullReport& report) {
   Exit exit = Exit::done;
   for (const PulledNode& node : report.nodes) {
     if (!node.problem) continue;
-    const bool is_away = node.problem->code == name(Code::unreachable) ||
+    const bool is_away = node.is_locked || node.problem->code == name(Code::unreachable) ||
                          node.problem->code == name(Code::timed_out);
     if (!is_away) return Exit::refused;
     if (!node.is_retired) exit = Exit::too_few;

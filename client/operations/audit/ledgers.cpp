@@ -7,6 +7,7 @@
 #include "crypto/base/hex.h"
 #include "proto/record/checkpoint.h"
 #include "proto/request/request.h"
+#include "proto/statement/describe.h"
 
 namespace quorate::operations {
 
@@ -40,6 +41,13 @@ CommandResult<Done> check_pulled(const std::vector<audit::Replica>& replicas) {
   return command_error(
       Error{Code::configuration, "no ledger was pulled yet"},
       "run `quorate audit pull`; nodes give their ledgers to clients with the role auditor");
+}
+
+std::string shortfall_of_copy(const Client& client, const std::string& node) {
+  const Result<audit::Replica> copy = audit::Replica::open(client.home().audit(), node);
+  if (!copy || !copy->is_pulled()) return "this home has no complete copy of the ledger of " + node;
+  return "this home's copy of the ledger of " + node + ", last pulled at " +
+         statement::utc(copy->mark().pulled_at_s) + ", could not be brought up to date";
 }
 
 CommandResult<RootNames> root_names(const Client& client) {

@@ -29,6 +29,7 @@ struct PulledNode {
   bool is_cut_short = false;   // the problem is that the time was over while it still answered
   bool is_up_to_date = false;  // it was pulled to its end, and contradicts nothing
   bool is_retired = false;     // it has left all roots, so it need not answer
+  bool is_locked = false;      // the problem is that another command pulls into its copy
 };
 
 struct PullReport {
@@ -50,6 +51,8 @@ enum class PullTime {
 // The same, with a warning that begins with `prefix` for each node that could not be pulled.
 [[nodiscard]] CommandResult<std::vector<audit::Finding>> pull_or_warn(Client& client,
                                                                       const std::string& prefix);
+// For a node whose ledger was not pulled to its end: says what the home has of it.
+std::string shortfall_of_copy(const Client& client, const std::string& node);
 
 struct ReadRecord {
   std::string node;

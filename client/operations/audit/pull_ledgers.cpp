@@ -15,10 +15,10 @@
 #include "client/driver/answer.h"
 #include "client/driver/round.h"
 #include "client/driver/timer.h"
-#include "client/home/seen_ledgers.h"
 #include "client/operations/audit/ledger_copies.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/audit/root_history.h"
+#include "client/operations/audit/seen_checkpoints.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::operations {
@@ -38,6 +38,7 @@ struct Puller {
   std::chrono::steady_clock::duration waited = {};
   std::optional<OpenFile> lock = {};  // until the copy is kept; none if it is left as it is
   bool has_failed_to_write = false;
+  std::string seen_before = {};  // the note in home::SeenLedgers before the node was asked
 
   bool is_busy() const { return !report.problem && !pull.has_ended(); }
 };
@@ -291,17 +292,10 @@ class Pulling {
 
   // `quorate status` of this client may have seen more than was ever pulled.
   Status compare_with_seen(Puller& puller) {
-    const home::SeenLedgers ledgers(client_.home());
-    const home::LedgerOwner owner{puller.node.name, puller.node.origin, puller.node.identity};
-    const std::string& note = puller.replica.mark().held.note;
-    const Result<record::Checkpoint> seen = ledgers.see(owner, note);
-    if (seen || seen.error().code != Code::ledger_rewritten) return Done{};
-    QUORATE_TRY(const std::string before, ledgers.seen(owner));
-    return found(puller, {audit::Kind::shrunk,
-                          {puller.node.name},
-                          puller.node.name + ": " + seen.error().message,
-                          {},
-                          {{"checkpoint seen before", before}, {"checkpoint now", note}}});
+    QUORATE_TRY(
+        std::optional<audit::Finding> finding,
+        see_pulled(client_.home(), puller.node, puller.replica.mark().held, puller.seen_before));
+    return finding ? found(puller, *std::move(finding)) : Done{};
   }
 
   Status found(Puller& puller, audit::Finding finding) {
@@ -470,12 +464,14 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullTime time) {
     audit::Pull pull(who, replica.mark().held, std::move(unproven));
     PulledNode report{who.name};
     report.is_retired = node->is_retired;
+    report.is_locked = !locks.contains(node->name);
     if (left) {
       report.problem = NodeOutcome{who.name, std::string(name(left->code)), left->message};
       report.is_cut_short = time == PullTime::limited;
     }
     pullers.push_back(Puller{nullptr, std::move(who), std::move(replica), std::move(pull), now_s(),
                              std::move(report)});
+    pullers.back().seen_before = seen_note(client.home(), pullers.back().node);
     if (!left) pullers.back().lock = std::move(locks.at(node->name));
   }
   // Only now, since a handshake would not outlast the reading of a long rest.

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "client/home/learned.h"
+#include "client/operations/audit/ledgers.h"
 #include "client/operations/base/roster_changes.h"
 #include "client/operations/roots/reshare.h"
 #include "client/operations/trust/renew_bundle.h"
@@ -237,9 +238,10 @@ std::vector<CommandError> finish_moving(Client& client, const TypedReplacements&
         "run the same command again when they answer");
   if (const auto lacking = copy_ledgers(client, typed, spared); !lacking.empty()) {
     const std::string names = joined(lacking, ",");
+    std::string what;
+    for (const std::string& leaver : lacking) what += shortfall_of_copy(client, leaver) + "; ";
     leave(
-        "this home has no complete copy of the ledger of " + joined(lacking) +
-            ", which `quorate revoke` needs for a year",
+        what + "`quorate revoke` needs a leaver's ledger for a year",
         "while it still runs: `quorate audit pull --nodes " + names +
             "`, as a client with the role auditor; if it is gone for good, add --without-ledger " +
             names + " to this command");

@@ -208,14 +208,18 @@ std::vector<std::string> pull_ledgers_of(const Client& client,
   options.record.reset();
   constexpr double longest_wait_s = 20;
   options.timeout_s = std::min(options.timeout_s, longest_wait_s);
-  const std::string prefix = "warning: this home has no complete copy of the ledger of ";
+  const auto warn = [&](const std::string& node, const std::string& why) {
+    client.observer().warn("warning: " + shortfall_of_copy(client, node) + ": " + why);
+  };
   CommandResult<Client> of_leavers = Client::open(options, client.observer());
   const auto pulled = of_leavers ? pull_ledgers(*of_leavers) : tl::unexpected(of_leavers.error());
   std::vector<std::string> lacking = leavers;
-  if (!pulled) client.observer().warn(prefix + joined(leavers) + ": " + pulled.error().what);
+  if (!pulled) {
+    for (const std::string& leaver : leavers) warn(leaver, pulled.error().what);
+  }
   for (const PulledNode& node : pulled ? pulled->nodes : std::vector<PulledNode>()) {
     if (node.is_up_to_date) std::erase(lacking, node.node);
-    if (node.problem) client.observer().warn(prefix + node.node + ": " + node.problem->reason);
+    if (node.problem) warn(node.node, node.problem->reason);
   }
   client.observer().note(
       "whoever revokes needs the ledgers of " + joined(leavers) +
