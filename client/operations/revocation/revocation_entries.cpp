@@ -154,10 +154,14 @@ bool can_have_certificates(const trust::Sought& sought, const trust::X509Roots& 
   });
 }
 
-LookUp second_look(std::shared_ptr<LedgerLookUp> ledgers) {
-  return [kept = std::move(ledgers)](
+using CheckTargets = std::function<CommandResult<Done>(InLedgers&)>;
+
+// `check` is for targets that were entered before any ledger could be searched.
+LookUp second_look(std::shared_ptr<LedgerLookUp> ledgers, PullTime time = PullTime::unlimited,
+                   CheckTargets check = {}) {
+  return [kept = std::move(ledgers), time, check_late = std::move(check)](
              const revocation::Counted& counted) -> CommandResult<revocation::Found> {
-    CommandResult<InLedgers> read = kept->search(PullTime::unlimited, counted);
+    CommandResult<InLedgers> read = kept->search(time, counted);
     if (!read) {
       CommandError why = std::move(read).error();
       why.what =
@@ -165,6 +169,11 @@ LookUp second_look(std::shared_ptr<LedgerLookUp> ledgers) {
           "missing from it: " +
           why.what;
       if (why.next.empty()) why.next = "mend that, and run the same `quorate revoke` again";
+      return tl::unexpected(std::move(why));
+    }
+    if (CommandResult<Done> checked = check_late ? check_late(*read) : Done{}; !checked) {
+      CommandError why = std::move(checked).error();
+      why.what = "what is named was entered, without its certificates, but " + why.what;
       return tl::unexpected(std::move(why));
     }
     kept->warn_of(read->remarks);
@@ -298,6 +307,22 @@ CommandResult<Done> check_typed_ids(const std::vector<RevocationTarget>& targets
   return Done{};
 }
 
+CommandResult<Done> check_with_ledgers(const Client& client,
+                                       const std::vector<RevocationTarget>& targets,
+                                       const trust::SearchedRoots& roots, const InLedgers& read) {
+  if (read.remarks.names_roots_own) return trust::refuse_roots_own();
+  QUORATE_CHECK(check_names(targets, read.people, client.observer()));
+  QUORATE_TRY(std::set<statement::RootId> open, open_roots(client, roots.ssh));
+  const trust::TypedIds ids(read, roots, std::move(open));
+  return check_typed_ids(targets, ids, read, client.observer());
+}
+
+// No ledger could show that it is mistyped.
+bool is_certain_key(const RevocationTarget& target) {
+  return target.reading.what.type == RevocationType::key &&
+         target.reading.form == trust::Reading::Form::certain;
+}
+
 // `why` completes "WARNING: ... nothing checks".
 CommandResult<Done> check_without_ledgers(const std::vector<RevocationTarget>& targets,
                                           const std::vector<driver::NodeDescription>& answers,
@@ -349,21 +374,30 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
   }
   const bool looks_again = can_have_certificates(sought, x509_roots);
   const auto ledgers = std::make_shared<LedgerLookUp>(client, std::move(sought), roots, x509_roots);
+  // Short ledgers are searched first, so that the certificates are shown, and go on the same list.
+  if (std::ranges::all_of(targets, is_certain_key) && ledgers->are_copies_long()) {
+    observer.note(
+        "the ledgers are long, so the keys are entered first, and then their certificates");
+    named.look_up = second_look(ledgers, looks_again ? PullTime::unlimited : PullTime::limited);
+    return named;
+  }
+  const trust::SearchedRoots all_roots{{}, roots, x509_roots};
   CommandResult<InLedgers> searched = first_look(*ledgers, targets, answers);
   if (is_fault_of_disk(searched)) {
     observer.warn(
         "WARNING: the ledgers could not be searched, so what is named is entered first: " +
         searched.error().what);
     QUORATE_CHECK(check_without_ledgers(targets, answers, "without the ledgers", observer));
-    named.look_up = second_look(ledgers);  // also for one certificate, whose serial it may bring
+    const auto check = [&client, targets, answers, all_roots](InLedgers& read) {
+      see_subjects(answers, read.people);
+      return check_with_ledgers(client, targets, all_roots, read);
+    };
+    // Also for one certificate, whose serial it may bring.
+    named.look_up = second_look(ledgers, PullTime::unlimited, check);
     return named;
   }
   QUORATE_TRY(InLedgers read, std::move(searched));
-  if (read.remarks.names_roots_own) return trust::refuse_roots_own();
-  QUORATE_CHECK(check_names(targets, read.people, observer));
-  QUORATE_TRY(std::set<statement::RootId> open, open_roots(client, roots));
-  const trust::TypedIds ids(read, {{}, roots, x509_roots}, std::move(open));
-  QUORATE_CHECK(check_typed_ids(targets, ids, read, observer));
+  QUORATE_CHECK(check_with_ledgers(client, targets, all_roots, read));
   ledgers->warn_of(read.remarks);
   // The others wait for the second look, in which a ledger that is missing now may speak against them.
   named.entries.insert(named.entries.end(), read.certain.begin(), read.certain.end());

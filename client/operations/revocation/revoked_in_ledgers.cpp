@@ -59,6 +59,30 @@ CommandResult<trust::SearchedRoots> LedgerLookUp::searched_roots(const PullRepor
   return roots;
 }
 
+bool LedgerLookUp::are_copies_long() const {
+  constexpr std::uintmax_t searched_in_a_moment = std::uintmax_t{64} << 20;
+  std::uintmax_t bytes = 0;
+  std::error_code failed;
+  for (std::filesystem::recursive_directory_iterator one(client_.home().audit(), failed), end;
+       !failed && one != end; one.increment(failed)) {
+    std::error_code is_no_file;
+    const std::uintmax_t size = one->file_size(is_no_file);
+    if (!is_no_file) bytes += size;
+  }
+  return bytes > searched_in_a_moment;
+}
+
+Result<audit::Texts*> LedgerLookUp::texts_of(const audit::Replica& replica) {
+  if (!keeps_texts_) texts_.clear();
+  const audit::Path file = replica.texts_file();
+  if (const auto kept = texts_.find(file); kept != texts_.end()) {
+    if (kept->second.catch_up(replica)) return &kept->second;
+    texts_.erase(kept);
+  }
+  QUORATE_TRY(audit::Texts texts, audit::Texts::open(replica, room()));
+  return &texts_.emplace(file, std::move(texts)).first->second;
+}
+
 trust::ReadLedgers LedgerLookUp::copies(const PullReport& pulled) {
   const auto all = std::make_shared<LedgerCopies>(all_ledger_copies(client_));
   for (const std::string& line : all->damaged) warn_once(line);
@@ -66,7 +90,7 @@ trust::ReadLedgers LedgerLookUp::copies(const PullReport& pulled) {
   return [this, all, were_read, nodes = pulled.nodes](const trust::SeeRecord& see) -> Status {
     for (const LedgerCopy& copy : all->intact) {
       const std::string& name = copy.replica.node();
-      Result<audit::Texts> texts = audit::Texts::open(copy.replica, room());
+      const Result<audit::Texts*> texts = texts_of(copy.replica);
       if (!texts) {
         // A copy that has counted as read must not be left out of a second pass.
         if (were_read->contains(&copy) || !audit::Texts::is_damaged(copy.replica))
@@ -80,8 +104,8 @@ trust::ReadLedgers LedgerLookUp::copies(const PullReport& pulled) {
       });
       const trust::Ledger ledger{copy.is_former ? name + " (former)" : name, copy.identity,
                                  is_fresh,
-                                 [&](const record::Hash& hash) { return texts->find(hash); }};
-      QUORATE_CHECK(read_records(copy.replica, *texts, [&](const ReadRecord& read) {
+                                 [&](const record::Hash& hash) { return (*texts)->find(hash); }};
+      QUORATE_CHECK(read_records(copy.replica, **texts, [&](const ReadRecord& read) {
         see(ledger, read.record);
         if (read.index == 0 || read.index % 262'144 != 0) return;
         client_.observer().progress(
@@ -89,6 +113,7 @@ trust::ReadLedgers LedgerLookUp::copies(const PullReport& pulled) {
             std::to_string(copy.replica.mark().held.frontier.size()) + " records");
       }));
     }
+    if (!keeps_texts_) texts_.clear();
     return Done{};
   };
 }
@@ -97,7 +122,10 @@ CommandResult<InLedgers> LedgerLookUp::search(PullTime time, const revocation::C
   const PullReport pulled = pull(time);
   QUORATE_TRY(const trust::SearchedRoots roots, searched_roots(pulled));
   trust::LedgerSearch searching(sought_, roots, now_s(), room());
-  QUORATE_TRY(trust::LedgerSearch::Report report, searching.run(copies(pulled), counted));
+  keeps_texts_ = true;
+  Result<trust::LedgerSearch::Report> searched = searching.run(copies(pulled), counted);
+  if (!searched) texts_.clear();  // their room may be what was lacking
+  QUORATE_TRY(trust::LedgerSearch::Report report, std::move(searched));
   return InLedgers{std::move(report), std::ranges::any_of(pulled.nodes, &PulledNode::is_cut_short)};
 }
 

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 
@@ -26,6 +27,9 @@ class LedgerLookUp {
   // warning, and may leave a gap. `counted` is empty if no holders were counted yet.
   [[nodiscard]] CommandResult<InLedgers> search(PullTime time, const revocation::Counted& counted);
 
+  // Whether the home's copies are so large that a search keeps a person waiting.
+  bool are_copies_long() const;
+
   // The steps of search(), for other searches of the same ledgers.
   PullReport pull(PullTime time);
   [[nodiscard]] CommandResult<trust::SearchedRoots> searched_roots(const PullReport& pulled) const;
@@ -37,6 +41,7 @@ class LedgerLookUp {
   void warn_of(const trust::Certificates::Remarks& remarks);
 
  private:
+  [[nodiscard]] Result<audit::Texts*> texts_of(const audit::Replica& replica);
   void warn_once(const std::string& line);
   void warn_of_each(const std::vector<std::string>& things, const std::string& before,
                     const std::string& behind);
@@ -46,6 +51,8 @@ class LedgerLookUp {
   trust::RootIds roots_;
   trust::X509Roots x509_roots_;
   std::set<std::string> said_;
+  std::map<audit::Path, audit::Texts> texts_;  // by their files
+  bool keeps_texts_ = false;                   // of all copies, for a further pass or search
 };
 
 }  // namespace quorate::operations
