@@ -9,6 +9,7 @@ import os
 import re
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import unittest
@@ -28,6 +29,8 @@ ssize_t pread(int file, void* to, size_t size, off_t at) {
   char link[64], path[4096] = "";
   snprintf(link, sizeof link, "/proc/self/fd/%d", file);
   if (readlink(link, path, sizeof path - 1) < 0 || !strstr(path, ".texts")) return syscall(SYS_pread64, file, to, size, at);
+  static int failures;
+  if (failures++ >= MOST_FAILURES) return syscall(SYS_pread64, file, to, size, at);
   errno = EIO;
   return -1;
 }
@@ -35,10 +38,10 @@ ssize_t pread64(int, void*, size_t, off_t) __attribute__((alias("pread")));
 """
 
 
-def with_unreadable_texts():
+def with_unreadable_texts(times=10**9):
     """What stands before a command."""
     (q.folder / "unreadable.c").write_text(UNREADABLE_TEXTS)
-    q.run("cc -shared -fPIC -o unreadable.so unreadable.c")
+    q.run(f"cc -shared -fPIC -DMOST_FAILURES={times} -o unreadable.so unreadable.c")
     return "LD_PRELOAD=./unreadable.so"
 
 
@@ -91,6 +94,7 @@ class APersonsCertificates(Case):
             self.assertEqual(q.json("revoke alice --timeout 3", exit=3)["error"]["code"], "too_few_ledgers")
             q.refuses("alice")
             fcntl.flock(bravo, fcntl.LOCK_UN)
+            self.assertEqual(q.json("audit pull --nodes alpha --timeout 0.2", exit=3)["nodes"][0]["trouble"]["code"], "busy")
             self.assertIn("another command is pulling", q.run("quorate revoke alice --timeout 3 --to served").stderr)
         self.assertTrue(q.is_revoked("hers"))
 
@@ -100,6 +104,42 @@ class APersonsCertificates(Case):
         said = q.run(f"{with_unreadable_texts()} quorate revoke alice", 2)
         self.assertIn("the list is in force, but the ledgers could not be searched", said.stderr)
         q.refuses("alice")
+
+    def test_a_mistyped_name_that_a_failing_disk_let_through_fails_the_command(self):
+        q.run("quorate audit pull")
+        said = q.run(f"{with_unreadable_texts(times=1)} quorate revoke alcie", 2).stderr
+        self.assertIn("was entered, without its certificates, but no node knows anybody called", said)
+
+    def test_a_key_does_not_wait_for_long_ledgers_and_its_certificates_follow(self):
+        q.issue("hers", "alice")
+        before = q.json("revoke bob.pub")["number"]
+        os.truncate(q.home / "audit/alpha.leaves", 2**27)  # a hole, which takes no room
+        revoked = q.json("revoke alice.pub --issued --to served")
+        self.assertEqual((revoked["number"], revoked["complete"]), (before + 2, True))
+        self.assertTrue(q.is_revoked("hers"))
+
+    def test_a_checkpoint_that_the_home_sees_during_a_pull_accuses_nobody(self):
+        for name in ("one", "two", "three"):
+            q.issue(name, "alice", "--nodes alpha,bravo")
+        q.run("quorate audit pull")
+        seen = q.home / "ledgers/alpha"
+        larger = seen.read_text()
+        q.restore()
+        q.start("alpha")
+        q.running["alpha"].send_signal(signal.SIGSTOP)
+        [port] = re.findall(r'(?s)name = "echo".*?address = "[^"]*:(\d+)"', (q.home / "roster.toml").read_text())
+        with socket.create_server(("127.0.0.1", int(port))) as echo, subprocess.Popen(
+                ["quorate", "audit", "pull", "--nodes", "alpha,echo"], cwd=q.folder, env=q.environment,
+                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as pull:
+            echo.settimeout(60)
+            with echo.accept()[0]:  # so the pull has begun
+                echo.close()
+                seen.parent.mkdir(exist_ok=True)
+                seen.write_text(larger)
+                q.running["alpha"].send_signal(signal.SIGCONT)
+            self.assertNotIn("shrunk", pull.communicate(timeout=300)[0])
+        self.assertTrue((q.home / "audit/alpha.checkpoint").exists())
+        self.assertIn("shrunk", q.run("quorate audit pull --nodes alpha", 1).stdout, "now it was seen before the pull")
 
     def test_an_audit_does_not_take_a_text_that_it_cannot_read_for_erased(self):
         hers, another = (q.folder / "alice.pub").read_text().strip(), q.new_key("another")

@@ -261,6 +261,22 @@ TEST_F(ReplicaTest, TextsAreReadFromDiskWhenTheyAreLookedUp) {
   EXPECT_FALSE(texts.release().has_value()) << "unreadable is not erased";
 }
 
+TEST_F(ReplicaTest, TextsCatchUpWithALaterPullUnlessTheirFileIsCut) {
+  pull(open());
+  Texts texts = Texts::open(open(), {}).value();
+  EXPECT_TRUE(texts.catch_up(open()));
+  const Text bob{{9}, {'b', 'o', 'b'}};
+  alpha.texts.push_back(bob);
+  alpha.approve(hash_of(100), hash_of(3), noon_ms);
+  pull(open());
+  ASSERT_TRUE(texts.catch_up(open()));
+  EXPECT_EQ(name_behind(texts, record::veil(bob.salt, bob.text)), "bob");
+  EXPECT_NE(texts.find(record::veil(alpha.texts[0].salt, alpha.texts[0].text)), nullptr);
+
+  std::filesystem::resize_file(open().texts_file(), 0);
+  EXPECT_FALSE(texts.catch_up(open()));
+}
+
 TEST_F(ReplicaTest, TextsAreAllErasedWithoutTheirFile) {
   pull(open());
   std::filesystem::remove(open().texts_file());

@@ -27,6 +27,13 @@ TEST(Sorted, KeepsTheOrderOfEqualKeysInAnyRoomAndLeavesNoFile) {
   }
 }
 
+TEST(Sorted, SortsByTheFirstBytesOfValuesAndGivesThemWhole) {
+  Sorted<std::uint16_t> sorted;
+  for (const int one : {0x0209, 0x0105, 0x0201, 0x0107})
+    sorted.add_by_first(1, static_cast<std::uint16_t>(one));
+  EXPECT_EQ(testing::all_of(sorted), (std::vector<std::uint16_t>{0x0105, 0x0107, 0x0209, 0x0201}));
+}
+
 TEST(Sorted, FailsWhereThereIsNoRoomAndGivesNothing) {
   const testing::TemporaryFolder folder;
   Sorted<std::string> sorted(Room{(folder / "gone").string(), 100});
