@@ -55,8 +55,8 @@ class Archive {
   [[nodiscard]] Result<Extent> extent();
   // Reads no file. As it was last known, where the database can't be read.
   State state();
-  // Sees whether the files of the next 64 segments are there and have their size, and whether those
-  // that were bad are well again. So state() learns of a loss before any ask does. Every 10 s or so.
+  // Sees whether the files of the next segment are there and have their size, and at every 64th
+  // whether those that were bad are well again. So state() learns of a loss before any ask does.
   void look();
 
   // --- reading; the leaves are below extent().leaves(). Views are valid until the next call.

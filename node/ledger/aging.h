@@ -36,6 +36,7 @@ class Aging {
   [[nodiscard]] Result<bool> index_some();
   // Erases what erase() does, of the leaves that are more than `keep_ms` old and whose requests have
   // been over for a day. A file of the archive of which only a part is old is written anew once a day.
+  // Call it also where `keep_texts` is off (0): the files then lose what was erased before.
   [[nodiscard]] Result<bool> erase_some(std::uint64_t horizon_ms, std::uint64_t keep_ms);
   // Moves the segments whose leaves are more than `after_ms` old. Call it also where the archive is
   // off (0): it finishes what an earlier run has left.

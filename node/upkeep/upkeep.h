@@ -81,7 +81,7 @@ class Upkeep {
     std::int64_t every_ms;
     bool follows_asks;
     bool is_due = true;
-    std::int64_t done_at_ms = 0;
+    std::int64_t done_at_ms = 0;  // of looking: earlier while its round goes on
     std::optional<std::string>
         failure{};  // of its last slice; empty where the disk is known to fail
   };
