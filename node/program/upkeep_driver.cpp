@@ -28,13 +28,12 @@ void UpkeepDriver::start(server::Worker& worker, Core& core, store::Database& da
   });
 }
 
-// Where emptying fails, the database raises an alarm, and refuses whoever needs it next.
 void UpkeepDriver::after_batch(const server::Worker::Served& served) {
   served_at_us_ = read_clock_us(CLOCK_MONOTONIC);
   work(1 + served.asks / asks_of_slice);
   // Each emptying costs two syncs, so even a gap is not worth using for a few pages.
   const int pages = store::Database::long_log_pages;
-  (void)database_->empty_log(served.do_others_wait ? pages : pages / 2);
+  empty_log(served.do_others_wait ? pages : pages / 2);
   say_alarms_();
 }
 
@@ -44,7 +43,7 @@ void UpkeepDriver::tick() {
   const std::int64_t now_us = read_clock_us(CLOCK_MONOTONIC);
   const bool is_quiet = !is_more_due_ && now_us - served_at_us_ >= upkeep_tick_us;
   const int pages = store::Database::long_log_pages;
-  (void)database_->empty_log(is_quiet ? pages / 4 : pages);
+  empty_log(is_quiet ? pages / 4 : pages);
   say_alarms_();
   const std::chrono::microseconds pause(
       is_more_due_ ? std::max<std::int64_t>(rests_until_us_ - now_us, 1000) : upkeep_tick_us);
@@ -54,6 +53,15 @@ void UpkeepDriver::tick() {
       if (!cancelled) worker_->post([this] { tick(); });
     });
   });
+}
+
+// Where it fails, the database raises an alarm, and refuses whoever needs it next.
+void UpkeepDriver::empty_log(int least_pages) {
+  const std::int64_t began_us = read_clock_us(CLOCK_MONOTONIC);
+  (void)database_->empty_log(least_pages);
+  const std::int64_t took_us = read_clock_us(CLOCK_MONOTONIC) - began_us;
+  // With a backlog most of those pages are upkeep's, so their time counts as its own.
+  if (is_more_due_ && rests_until_us_ > began_us) rests_until_us_ += 3 * took_us;
 }
 
 void UpkeepDriver::work(std::size_t most_slices) {

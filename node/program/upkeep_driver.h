@@ -2,7 +2,7 @@
 // either: after each batch, and on a timer. Outlives the worker, on whose thread it works.
 //
 // While asks come in, upkeep gets at most a third of that thread's time, so that weeks of backlog
-// hold up an ask by one slice at most.
+// hold up an ask by one slice, and by one more for each 32 asks of the batch before it.
 
 #pragma once
 
@@ -28,6 +28,7 @@ class UpkeepDriver {
 
  private:
   void tick();
+  void empty_log(int least_pages);
   void work(std::size_t most_slices);
 
   boost::asio::io_context& io_;
