@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <csignal>
+#include <cstdio>
 #include <ctime>
 #include <memory>
+#include <sstream>
 
+#include <spdlog/sinks/ostream_sink.h>
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 #include <boost/asio/ip/tcp.hpp>
@@ -52,10 +55,23 @@ Result<std::optional<login::Settings>> read_login(Config& config) {
   return std::optional(std::move(settings));
 }
 
+void set_log_pattern(spdlog::logger& logger) {
+  logger.set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %l %v", spdlog::pattern_time_type::utc);
+}
+
 // Of each decision one line, a JSON object, among the others.
 class LogBook final : public Witness {
  public:
+  LogBook() { set_log_pattern(gatherer_); }
+
   void saw(const Record& record) override { spdlog::info("decision {}", to_json(record)); }
+  // One system call for all lines. The stream's lock keeps other threads' lines out of them.
+  void saw_all(const std::vector<const Record*>& records) override {
+    for (const Record* record : records) gatherer_.info("decision {}", to_json(*record));
+    const std::string_view lines = gathered_.view();
+    (void)std::fwrite(lines.data(), 1, lines.size(), stderr);
+    gathered_.str("");
+  }
   // One line for many: who can make us busy must not fill the disk as well.
   void turned_away() override {
     const std::uint64_t now_s = unix_time_s();
@@ -68,7 +84,9 @@ class LogBook final : public Witness {
   void alarm(const std::string& what) override { spdlog::error("{}", what); }
 
  private:
-  std::mutex mutex_;
+  std::ostringstream gathered_;
+  spdlog::logger gatherer_{"gateway", std::make_shared<spdlog::sinks::ostream_sink_st>(gathered_)};
+  std::mutex mutex_;  // guards what follows
   std::uint64_t last_s_ = 0;
   std::uint64_t turned_away_ = 0;
 };
@@ -210,7 +228,7 @@ Status run(const RunOptions& options) {
   keep_freed_memory();
   spdlog::set_default_logger(std::make_shared<spdlog::logger>(
       "gateway", std::make_shared<spdlog::sinks::stderr_sink_mt>()));
-  spdlog::set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %l %v", spdlog::pattern_time_type::utc);
+  set_log_pattern(*spdlog::default_logger());
   QUORATE_TRY(Config config, read_config(options.config));
   for (const std::string& note : config.notes) spdlog::warn("{}", note);
   QUORATE_TRY(std::optional<login::Settings> login, read_login(config));

@@ -206,13 +206,16 @@ void Gateway::serve(const std::vector<Waiting>& batch, const TrustState* trust_s
   if (const auto alarm = memory_.take_alarm()) {
     for (Witness* witness : witnesses_) witness->alarm(*alarm);
   }
+  std::vector<const Record*> records;
+  for (const Verdict& verdict : verdicts) {
+    if (verdict.record && verdict.kind != Verdict::Kind::unavailable)
+      records.push_back(&*verdict.record);
+  }
+  for (Witness* witness : witnesses_) witness->saw_all(records);
   for (std::size_t i = 0; i < batch.size(); ++i) {
     if (verdicts.empty() || verdicts[i].kind == Verdict::Kind::unavailable) {
       turn_away(batch[i].judged);
       continue;
-    }
-    if (verdicts[i].record) {
-      for (Witness* witness : witnesses_) witness->saw(*verdicts[i].record);
     }
     batch[i].judged(verdicts[i]);
   }

@@ -46,6 +46,10 @@ class Witness {
  public:
   virtual ~Witness() = default;
   virtual void saw(const Record& record) = 0;
+  // Those of one batch, on the judging thread, before any of them is answered.
+  virtual void saw_all(const std::vector<const Record*>& records) {
+    for (const Record* record : records) saw(*record);
+  }
   // Somebody was told 503: too many waited, or the memory can't be written.
   virtual void turned_away() = 0;
   // The disk: what an operator must hear of.
