@@ -1,7 +1,7 @@
 # The signer itself: a decoded message and the time go in, an answer comes out. No socket, no
 # clock, no thread.
 quorate_module(node/core
-  SOURCES acme.cpp audit.cpp cards.cpp ceremony.cpp core.cpp describe.cpp guests.cpp health.cpp judge.cpp letters.cpp long_lists.cpp planted.cpp
+  SOURCES acme.cpp audit.cpp cards.cpp ceremony.cpp commitments.cpp core.cpp describe.cpp guests.cpp health.cpp judge.cpp letters.cpp long_lists.cpp planted.cpp
           policy.cpp protected_entries.cpp publish.cpp release.cpp root_certificate.cpp roots.cpp sign.cpp sign_rsa.cpp
           verdict.cpp x509.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost quorate::proto_ceremony

@@ -8,7 +8,6 @@
 #include "node/migration/migration.h"
 #include "node/store/horizon.h"
 #include "proto/record/checkpoint.h"
-#include "proto/signing/limits.h"
 #include "version.h"
 
 namespace quorate::node {
@@ -165,15 +164,8 @@ std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, con
   if (uncounted_refusals_ > 0 && uncounted_since_ms_ + limits::minute_ms <= now.wall_ms) {
     // A disk that fails here would fail at the next verdict too. The node must still say so.
     if (const Status flushed = flush_refusals(now); !flushed) {
-      for (std::size_t place = 0; place < asks.size(); ++place) {
-        const auto* describe = std::get_if<Describe>(&asks[place].ask);
-        if (const Answered<Done> admitted = admit(asks[place], now); !admitted) {
-          slots[place] = refused(admitted.error());
-        } else {
-          slots[place] = describe != nullptr ? answer(asks[place].client, *describe, now)
-                                             : Answer(refused(refusal(flushed.error())));
-        }
-      }
+      for (std::size_t place = 0; place < asks.size(); ++place)
+        slots[place] = answer_without_disk(asks[place], flushed.error(), now);
       return slots;
     }
   }
@@ -182,6 +174,7 @@ std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, con
   Batch batch;
   batch.deferred = deferred;
   decode_commitments(batch, asks);
+  std::vector<std::size_t> commits;
   for (std::size_t place = 0; place < asks.size(); ++place) {
     const Point& client = asks[place].client;
     if (const Answered<Done> admitted = admit(asks[place], now); !admitted) {
@@ -206,6 +199,8 @@ std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, con
               slots[place].reset();
               put_off->push_back({place, *std::move(errand)});
             }
+          } else if constexpr (std::is_same_v<What, Commit>) {
+            commits.push_back(place);  // last: a new pair may displace one that this batch needs
           } else if constexpr (std::is_same_v<What, SignAsk>) {
             begin_signing(batch, place, client, ask, now, slots);
             if (QUORATE_SOMETIMES("core: batch of one")) commit_batch(batch, now, slots);
@@ -217,8 +212,17 @@ std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, con
         asks[place].ask);
   }
   commit_batch(batch, now, slots);
+  answer_commits(asks, commits, now, slots);
   for (const Asked& asked : asks) note_client(asked, now);
   return slots;
+}
+
+Answer Core::answer_without_disk(const Asked& asked, const Error& failure, const Now& now) {
+  if (const Answered<Done> admitted = admit(asked, now); !admitted)
+    return refused(admitted.error());
+  const auto* describe = std::get_if<Describe>(&asked.ask);
+  return describe != nullptr ? answer(asked.client, *describe, now)
+                             : Answer(refused(refusal(failure)));
 }
 
 // Whoever led a ceremony may never come back: its key must not stay in the token for that. A disk
@@ -228,43 +232,6 @@ void Core::expire_ceremonies(const Now& now) {
   if (now.wall_ms >= since_ms && now.wall_ms - since_ms < limits::minute_ms) return;
   (void)inbox_.tidy(time_s(now));  // what has expired is not shown meanwhile
   if (ceremonies_.tidy(now.wall_ms)) ceremonies_expired_ms_ = now.wall_ms;
-}
-
-std::optional<Commitments> Core::fresh_commitments(const Root& root, const Point& client,
-                                                   const Now& now) {
-  if (!root.record.signs_in_sessions() || is_guest(client) ||
-      QUORATE_SOMETIMES("core: no fresh pairs"))
-    return std::nullopt;
-  auto pairs = parts_.custody.frost_nonces(root.share_ref(), client.bytes(), fresh_pairs,
-                                           clocks_for_pairs(now), custody::GivesWay::old);
-  // Without them the client asks again; an answer that is ready must not be lost for their sake.
-  if (!pairs) return std::nullopt;
-  return Commitments{root.record.root_id(), root.record.members.epoch,
-                     parts_.custody.nonce_boot_id(), std::move(*pairs)};
-}
-
-Answer Core::answer(const Point& client, const Commit& ask, const Now& now) {
-  const Answered<const Root*> root = find_root(ask.root, ask.epoch, nullptr, now);
-  if (!root) return refused(root.error());
-  if (!(*root)->record.signs_in_sessions())
-    return refused(Refusal{{Code::commitments_malformed, "an RSA root signs without commitments"}});
-  if (ask.count < 1 || ask.count > signing::most_pairs) {
-    return refused(Refusal{{Code::malformed, "a client may ask for 1 to 64 pairs at a time"}});
-  }
-  if (!commits_.count(client.bytes(), limits::commits_a_second, ticks(now)) ||
-      QUORATE_SOMETIMES("core: busy")) {
-    return refused(refusal({Code::busy, "this client asks for commitments too often"}));
-  }
-  if (!pairs_.count(client.bytes(), limits::pairs_a_second, ticks(now), ask.count)) {
-    return refused(refusal({Code::busy, "this client asks for too many commitments at once"}));
-  }
-  const std::uint32_t count =
-      is_guest(client) ? std::min(ask.count, Passes::pairs_at_once) : ask.count;
-  auto pairs = parts_.custody.frost_nonces((*root)->share_ref(), client.bytes(), count,
-                                           clocks_for_pairs(now));
-  if (!pairs) return refused(refusal(pairs.error()));
-  QUORATE_IF_PLANTED(nonces_on_disk, Planted::save_nonces(*this));
-  return Commitments{ask.root, ask.epoch, parts_.custody.nonce_boot_id(), std::move(*pairs)};
 }
 
 }  // namespace quorate::node

@@ -223,7 +223,7 @@ class Core {
 
   void expire_ceremonies(const Now& now);
   Answer answer(const ed25519::Point& client, const Describe& ask, const Now& now);
-  Answer answer(const ed25519::Point& client, const Commit& ask, const Now& now);
+  Answer answer_without_disk(const Asked& asked, const Error& failure, const Now& now);
   Answer answer(const ed25519::Point& client, const CeremonyAsk& ask, const Now& now,
                 std::optional<Errand>* errand);
   Answer answer(const ed25519::Point& client, const History& ask, const Now& now);
@@ -328,6 +328,10 @@ class Core {
   [[nodiscard]] std::optional<Commitments> fresh_commitments(const Root& root,
                                                              const ed25519::Point& client,
                                                              const Now& now);
+  [[nodiscard]] Answered<const Root*> admit_commit(const ed25519::Point& client, const Commit& ask,
+                                                   const Now& now);
+  void answer_commits(std::span<const Asked> asks, std::span<const std::size_t> places,
+                      const Now& now, Slots& slots);
   Refused refused(Refusal refusal) const { return Refused{std::move(refusal)}; }
   template <typename T>
   Answer or_refused(Result<T> result) const {

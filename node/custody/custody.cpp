@@ -120,15 +120,30 @@ Result<Share> Custody::try_share(const ShareRef& share) {
 Result<std::vector<Commitment>> Custody::frost_nonces(const ShareRef& share, const PeerKey& peer,
                                                       std::size_t count, const Clocks& clocks,
                                                       GivesWay which) {
-  const NonceOwner owner{share.root, share.epoch, peer};
-  {
+  const NonceOrder order{peer, count};
+  return std::move(frost_nonces(share, {&order, 1}, clocks, which).front());
+}
+
+std::vector<Result<std::vector<Commitment>>> Custody::frost_nonces(
+    const ShareRef& share, std::span<const NonceOrder> orders, const Clocks& clocks,
+    GivesWay which) {
+  std::optional<Result<Share>> opened;
+  const auto serve = [&](const NonceOrder& order) -> Result<std::vector<Commitment>> {
+    const NonceOwner owner{share.root, share.epoch, order.peer};
+    {
+      const std::lock_guard lock(pool_mutex_);
+      QUORATE_CHECK(pool_.room(owner, order.count, which, clocks));
+    }
+    if (!opened) opened.emplace(open_share(share, clocks));
+    if (!*opened) return tl::unexpected(opened->error());
     const std::lock_guard lock(pool_mutex_);
-    QUORATE_CHECK(pool_.room(owner, count, which, clocks));
-  }
-  QUORATE_TRY(const Share opened, open_share(share, clocks));
-  const std::lock_guard lock(pool_mutex_);
-  return pool_.fill(owner, count, which, clocks,
-                    [&] { return frost::NoncePair::generate(opened, entropy_); });
+    return pool_.fill(owner, order.count, which, clocks,
+                      [&] { return frost::NoncePair::generate(**opened, entropy_); });
+  };
+  std::vector<Result<std::vector<Commitment>>> made;
+  made.reserve(orders.size());
+  for (const NonceOrder& order : orders) made.push_back(serve(order));
+  return made;
 }
 
 Result<std::uint64_t> Custody::check_nonce(const RootId& root, frost::Epoch epoch,

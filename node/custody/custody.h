@@ -125,6 +125,11 @@ struct EncodedSession {
   std::span<const frost::EncodedCommitment> commitments;
 };
 
+struct NonceOrder {
+  PeerKey peer;
+  std::size_t count;
+};
+
 struct PartialOrder {
   PeerKey peer;
   frost::Package package;
@@ -220,6 +225,10 @@ class Custody {
   // Fails with `busy` (before the share is opened).
   [[nodiscard]] Result<std::vector<frost::Commitment>> frost_nonces(
       const ShareRef& share, const PeerKey& peer, std::size_t count, const Clocks& clocks,
+      GivesWay which = GivesWay::oldest);
+  // The same for several, in their order, and with one unsealing too.
+  [[nodiscard]] std::vector<Result<std::vector<frost::Commitment>>> frost_nonces(
+      const ShareRef& share, std::span<const NonceOrder> orders, const Clocks& clocks,
       GivesWay which = GivesWay::oldest);
 
   // Whether this peer's unused pairs hold exactly these halves: asked before costly work, and

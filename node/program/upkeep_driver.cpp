@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::int64_t upkeep_tick_us = 1'000'000;
 // A large batch leaves more rows behind than one slice takes, and its asks have waited anyway.
-constexpr std::size_t asks_of_slice = 32;
+constexpr std::size_t asks_of_slice = 64;
 
 }  // namespace
 

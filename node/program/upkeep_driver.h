@@ -2,7 +2,7 @@
 // either: after each batch, and on a timer. Outlives the worker, on whose thread it works.
 //
 // While asks come in, upkeep gets at most a third of that thread's time, so that weeks of backlog
-// hold up an ask by one slice, and by one more for each 32 asks of the batch before it.
+// hold up an ask by one slice, and by one more for each 64 asks of the batch before it.
 
 #pragma once
 

@@ -71,6 +71,19 @@ TEST_F(Batches, AnswerInTheirOrderWhateverIsBetweenThem) {
   EXPECT_TRUE(is_signed(answers[4]));
 }
 
+TEST_F(Batches, AreNotSplitByAsksForCommitments) {
+  const auto for_pairs = [this](std::uint32_t count) {
+    return node::Asked{world_.desk.public_key(), node::Commit{files_->root_id(), 1, count}};
+  };
+  const auto answers = hand_over({new_ask(), for_pairs(1), for_pairs(0), for_pairs(3), new_ask()});
+  ASSERT_TRUE(is_signed(answers[0]) && is_signed(answers[4]));
+  const ed25519::Point& identity = world_.hosts[0]->identity();
+  EXPECT_EQ(checkpoint_of(*answers[0], identity), checkpoint_of(*answers[4], identity));
+  EXPECT_EQ(std::get<node::Commitments>(*answers[1]).pairs.size(), 1U);
+  EXPECT_EQ(code_of(*answers[2]), Code::malformed);
+  EXPECT_EQ(std::get<node::Commitments>(*answers[3]).pairs.size(), 3U);
+}
+
 TEST_F(Batches, OneCommitmentServesOneOfThem) {
   const node::Asked twice = new_ask();
   const auto answers = hand_over({twice, twice, new_ask()});

@@ -212,6 +212,20 @@ TEST(CustodySigning, OpensTheShareOnceForManyNonces) {
   EXPECT_EQ(session.quorum.nodes[0].backend.unwraps(), before + 1);
 }
 
+TEST(CustodySigning, OpensTheShareOnceForTheNoncesOfSeveralPeers) {
+  Session session;
+  const ShareRef share = session.quorum.share(0);
+  const std::size_t before = session.quorum.nodes[0].backend.unwraps();
+  const std::vector<NonceOrder> orders = {{gateway, 1}, {PeerKey{0x22}, 2}};
+  const auto made = session.custody(0).frost_nonces(share, orders, noon);
+  EXPECT_EQ(session.quorum.nodes[0].backend.unwraps(), before + 1);
+  for (std::size_t i = 0; i < orders.size(); ++i) {
+    ASSERT_EQ(made[i].value().size(), orders[i].count);
+    EXPECT_TRUE(session.custody(0).check_nonce(share.root, share.epoch, orders[i].peer,
+                                               made[i]->back(), noon));
+  }
+}
+
 TEST(CustodySigning, IsBusyBeforeItOpensTheShare) {
   Session session;
   ASSERT_TRUE(session.custody(0).frost_nonces(session.quorum.share(0), gateway, 100, noon));
