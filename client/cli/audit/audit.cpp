@@ -29,7 +29,8 @@ Exit exit_of_pull(const PullReport& report) {
     const bool is_away = node.is_locked || node.problem->code == name(Code::unreachable) ||
                          node.problem->code == name(Code::timed_out);
     if (!is_away) return Exit::refused;
-    if (!node.is_retired) exit = Exit::too_few;
+    // A retired node need not answer, but nobody has asked it where its copy is locked.
+    if (!node.is_retired || node.is_locked) exit = Exit::too_few;
   }
   return exit;
 }
