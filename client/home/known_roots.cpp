@@ -1,15 +1,12 @@
 #include "client/home/known_roots.h"
 
-#include <fcntl.h>
-#include <sys/file.h>
-
 #include <algorithm>
-#include <cerrno>
 #include <map>
 #include <set>
 #include <sstream>
 #include <system_error>
 
+#include "client/home/folder_lock.h"
 #include "crypto/base/hex.h"
 #include "platform/open_file/open_file.h"
 #include "proto/layout/reader.h"
@@ -39,18 +36,6 @@ Path pin_path(const Path& folder, std::string_view root) {
     if (Path later = folder / std::string(root).append(ending); is_there(later)) path = later;
   }
   return path;
-}
-
-// Held from reading a pin to writing it: else a slower process would put an older record back.
-Result<OpenFile> lock_roots(const Path& folder) {
-  QUORATE_CHECK(make_folder(folder));
-  const Path path = folder / ".lock";
-  OpenFile file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-  while (file.number() >= 0) {
-    if (::flock(file.number(), LOCK_EX) == 0) return file;
-    if (errno != EINTR) break;
-  }
-  return cannot("lock", path);
 }
 
 Result<ceremony::EpochRecord> decode(const Path& path, std::string_view name,
@@ -146,7 +131,7 @@ Status KnownRoots::pin(const ceremony::EpochRecord& record) const {
   // First without the lock, which a home that is read-only does not give.
   QUORATE_TRY(const bool seems_new, is_news(record));
   if (!seems_new) return Done{};
-  QUORATE_TRY(const OpenFile lock, lock_roots(folder_));
+  QUORATE_TRY(const OpenFile lock, lock_folder(folder_));
   QUORATE_TRY(const bool is_new, is_news(record));
   return is_new ? write(record) : Done{};
 }
@@ -155,7 +140,7 @@ Result<ceremony::EpochRecord> KnownRoots::pin(const ceremony::Certificate& certi
   auto record = ceremony::verify(certificate);
   if (!record) return tl::unexpected(record.error().error);
   QUORATE_TRY(const ceremony::Proposal proposal, ceremony::decode_proposal(certificate.proposal));
-  QUORATE_TRY(const OpenFile lock, lock_roots(folder_));
+  QUORATE_TRY(const OpenFile lock, lock_folder(folder_));
   QUORATE_TRY(const bool is_new, is_news(*record));
   // The mark first: no crash leaves an imported root without it.
   if (proposal.is_imported()) QUORATE_CHECK(mark_imported(*record));

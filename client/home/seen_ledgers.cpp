@@ -4,21 +4,40 @@
 #include <system_error>
 
 #include "client/home/file.h"
+#include "client/home/folder_lock.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::home {
 namespace {
 
+struct SeenNote {
+  std::string note;
+  record::Tree tree;
+};
+
 // A damaged file is no reason to trust what comes next: it is said, and a person decides.
-Result<std::optional<record::Checkpoint>> load(const Path& path, const LedgerOwner& owner) {
+Result<std::optional<SeenNote>> load(const Path& path, const LedgerOwner& owner) {
   std::error_code ignored;
   if (!std::filesystem::exists(path, ignored)) return std::nullopt;
   QUORATE_TRY(const std::string note, read_file(path, record::note_limit));
   Result<record::Checkpoint> seen = record::open_note(note, owner.origin, owner.identity);
-  if (seen) return *std::move(seen);
+  if (seen) return SeenNote{note, seen->tree};
   return fail(Code::configuration, path.string() + " is not a checkpoint of " + owner.origin +
                                        ": " + seen.error().message +
                                        "; if a new machine has taken that name, remove the file");
+}
+
+// Where it is not known what was there, the newest counts: a doubt excuses nobody.
+std::optional<SeenNote> seen_earlier(const SeenNotes& notes, const LedgerOwner& owner,
+                                     const SeenNote& newest) {
+  const auto found = notes.by_node.find(owner.node);
+  if (found == notes.by_node.end()) {
+    if (notes.is_complete) return std::nullopt;
+    return newest;
+  }
+  const auto opened = record::open_note(found->second, owner.origin, owner.identity);
+  if (!opened) return std::nullopt;  // of a former node of that name
+  return SeenNote{found->second, opened->tree};
 }
 
 std::string formatted(const record::Tree& tree) {
@@ -34,21 +53,43 @@ Result<std::string> SeenLedgers::seen(const LedgerOwner& owner) const {
   return read_file(path, record::note_limit);
 }
 
-Result<record::Checkpoint> SeenLedgers::see(const LedgerOwner& owner,
-                                            const std::string& note) const {
+// The whole folder, since the roster may learn of a node while the others are asked.
+SeenNotes SeenLedgers::notes() const {
+  SeenNotes notes{{}, true};
+  std::error_code error;
+  for (auto it = std::filesystem::directory_iterator(folder_, error);
+       !error && it != std::filesystem::directory_iterator(); it.increment(error)) {
+    if (it->path().filename().string().find('.') != std::string::npos) continue;  // no node's
+    const Result<std::string> note = read_path(it->path(), record::note_limit, Pipes::refused);
+    if (note) {
+      notes.by_node.emplace(it->path().filename().string(), *note);
+    } else {
+      notes.is_complete = false;
+    }
+  }
+  if (error && error != std::errc::no_such_file_or_directory) notes.is_complete = false;
+  return notes;
+}
+
+Result<record::Checkpoint> SeenLedgers::see(const LedgerOwner& owner, const std::string& note,
+                                            const SeenNotes& before_asking,
+                                            std::string* contradicted) const {
   QUORATE_TRY(record::Checkpoint now, record::open_note(note, owner.origin, owner.identity));
   const Path path = folder_ / owner.node;
-  QUORATE_TRY(const std::optional<record::Checkpoint> seen, load(path, owner));
-  if (seen && (now.tree.size < seen->tree.size ||
-               (now.tree.size == seen->tree.size && now.tree.root != seen->tree.root))) {
-    return fail(Code::ledger_rewritten, "it shows " + formatted(now.tree) + ", and has signed " +
-                                            formatted(seen->tree) + " before (kept in " +
-                                            path.string() + ")");
-  }
-  if (!seen || now.tree.size > seen->tree.size) {
+  // A home that is read-only gives no lock, and is compared all the same.
+  [[maybe_unused]] const Result<OpenFile> lock = lock_folder(folder_);
+  QUORATE_TRY(const std::optional<SeenNote> newest, load(path, owner));
+  if (!newest || now.tree.size > newest->tree.size) {
     QUORATE_CHECK(write_file(path, note, 0644, Existing::replace));
+    return now;
   }
-  return now;
+  const std::optional<SeenNote> other =
+      now.tree.size == newest->tree.size ? newest : seen_earlier(before_asking, owner, *newest);
+  if (!other || other->tree.size < now.tree.size || other->tree == now.tree) return now;
+  if (contradicted != nullptr) *contradicted = other->note;
+  const std::string where = other->note == newest->note ? " (kept in " + path.string() + ")" : "";
+  return fail(Code::ledger_rewritten, "it shows " + formatted(now.tree) + ", and has signed " +
+                                          formatted(other->tree) + " before" + where);
 }
 
 }  // namespace quorate::home

@@ -4,6 +4,7 @@
 
 #pragma once
 
+#include <map>
 #include <string>
 
 #include "client/home/home.h"
@@ -19,16 +20,27 @@ struct LedgerOwner {
   ed25519::Point identity;
 };
 
+// What the home had seen at one moment.
+struct SeenNotes {
+  std::map<std::string, std::string> by_node = {};
+  bool is_complete = false;  // else a node that is missing here may have had a note
+};
+
 class SeenLedgers {
  public:
   explicit SeenLedgers(const Home& home) : folder_(home.ledgers()) {}
 
-  // Reads the note, compares it with what was seen before, and remembers it where it is larger.
-  // Fails as record::open_note() does, with `io`, and with
-  //   ledger_rewritten   it is smaller than one seen before, or another of that size: what was seen
-  //                      before stays, and the message names both
-  [[nodiscard]] Result<record::Checkpoint> see(const LedgerOwner& owner,
-                                               const std::string& note) const;
+  // For see(). Take them before the nodes are asked.
+  SeenNotes notes() const;
+  // Reads a node's note, compares it with what was seen, and remembers it where it is larger. A
+  // larger one that is not in `before_asking` does not count against it: another command of this
+  // home may have got a later answer. Fails as record::open_note() does, with `io`, and with
+  //   ledger_rewritten   it is smaller than one seen before asking, or another of the same size as
+  //                      one seen: what was seen stays, the message names both, and `contradicted`
+  //                      gets the other note
+  [[nodiscard]] Result<record::Checkpoint> see(const LedgerOwner& owner, const std::string& note,
+                                               const SeenNotes& before_asking,
+                                               std::string* contradicted = nullptr) const;
   // The note that was seen; empty where none was.
   [[nodiscard]] Result<std::string> seen(const LedgerOwner& owner) const;
 

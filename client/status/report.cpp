@@ -5,7 +5,6 @@
 #include "client/coordinator/own_name.h"
 #include "client/driver/updating_roots.h"
 #include "client/home/known_roots.h"
-#include "client/home/seen_ledgers.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "proto/status/faults.h"
@@ -260,7 +259,8 @@ health::Health StatusReport::newest_documents() const {
 }
 
 SeenHeads see_heads(const home::Home& home, const home::Roster& roster,
-                    const std::vector<driver::NodeDescription>& answers) {
+                    const std::vector<driver::NodeDescription>& answers,
+                    const home::SeenNotes& before_asking) {
   const home::SeenLedgers seen(home);
   SeenHeads heads;
   for (const driver::NodeDescription& answer : answers) {
@@ -271,7 +271,7 @@ SeenHeads see_heads(const home::Home& home, const home::Roster& roster,
         seen.see({node.name,
                   record::origin_of(roster.quorum, coordinator::own_name(node.name, node.identity)),
                   node.identity},
-                 answer.description->checkpoint));
+                 answer.description->checkpoint, before_asking));
   }
   return heads;
 }

@@ -11,6 +11,7 @@
 #include "client/driver/description.h"
 #include "client/home/home.h"
 #include "client/home/roster.h"
+#include "client/home/seen_ledgers.h"
 #include "client/status/differences.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/record/checkpoint.h"
@@ -105,7 +106,8 @@ struct StatusReport {
 using SeenHeads = std::map<std::string, Result<record::Checkpoint>>;
 // A ledger that shrank since this client last saw it is worth more than any other news.
 SeenHeads see_heads(const home::Home& home, const home::Roster& roster,
-                    const std::vector<driver::NodeDescription>& answers);
+                    const std::vector<driver::NodeDescription>& answers,
+                    const home::SeenNotes& before_asking);
 
 // The files of every node that is blamed, by its name.
 using BlameFiles = std::map<std::string, std::vector<home::Path>>;

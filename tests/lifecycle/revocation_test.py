@@ -5,6 +5,7 @@
 
 import fcntl
 import itertools
+import json
 import os
 import re
 import shutil
@@ -98,6 +99,17 @@ class APersonsCertificates(Case):
             self.assertIn("another command is pulling", q.run("quorate revoke alice --timeout 3 --to served").stderr)
         self.assertTrue(q.is_revoked("hers"))
 
+    def test_a_retired_node_need_not_answer_a_pull_but_its_locked_copy_fails_it(self):
+        [delta] = re.findall(r'(?s)name = "delta".*?identity = ("[^"]*")', (q.home / "roster.toml").read_text())
+        learned = f'version = 1\nquorum = "dev"\nmembers = [{delta}]\nvoters = []\nretired = [{delta}]\n'
+        q.kill("delta")
+        (q.home / "roster.learned").write_text(learned)
+        q.run("quorate audit pull --nodes delta")
+        (q.home / "roster.learned").write_text(learned)
+        with open(q.home / "audit/.delta.lock") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.assertEqual(q.json("audit pull --nodes delta --timeout 0.2", exit=3)["nodes"][0]["trouble"]["code"], "busy")
+
     def test_a_disk_that_fails_the_search_does_not_keep_her_off_the_list(self):
         q.issue("hers", "alice")
         q.run("quorate audit pull")
@@ -126,19 +138,25 @@ class APersonsCertificates(Case):
         larger = seen.read_text()
         q.restore()
         q.start("alpha")
-        q.running["alpha"].send_signal(signal.SIGSTOP)
         [port] = re.findall(r'(?s)name = "echo".*?address = "[^"]*:(\d+)"', (q.home / "roster.toml").read_text())
-        with socket.create_server(("127.0.0.1", int(port))) as echo, subprocess.Popen(
-                ["quorate", "audit", "pull", "--nodes", "alpha,echo"], cwd=q.folder, env=q.environment,
-                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as pull:
-            echo.settimeout(60)
-            with echo.accept()[0]:  # so the pull has begun
-                echo.close()
-                seen.parent.mkdir(exist_ok=True)
-                seen.write_text(larger)
-                q.running["alpha"].send_signal(signal.SIGCONT)
-            self.assertNotIn("shrunk", pull.communicate(timeout=300)[0])
+
+        def overtaken(*command):
+            seen.unlink(missing_ok=True)
+            q.running["alpha"].send_signal(signal.SIGSTOP)
+            with socket.create_server(("127.0.0.1", int(port))) as echo, subprocess.Popen(
+                    ["quorate", *command, "--timeout", "120"], cwd=q.folder, env=q.environment, stdout=subprocess.PIPE, text=True) as slow:
+                echo.settimeout(60)
+                with echo.accept()[0]:  # so the command has begun
+                    echo.close()
+                    seen.parent.mkdir(exist_ok=True)
+                    seen.write_text(larger)
+                    q.running["alpha"].send_signal(signal.SIGCONT)
+                return slow.communicate(timeout=300)[0]
+
+        self.assertEqual(json.loads(overtaken("audit", "pull", "--nodes", "alpha,echo", "--json"))["findings"], [])
         self.assertTrue((q.home / "audit/alpha.checkpoint").exists())
+        [alpha] = [node for node in json.loads(overtaken("status", "--json"))["nodes"] if node["name"] == "alpha"]
+        self.assertEqual((alpha["reachable"], alpha["ledger_rewritten"]), (True, False))
         self.assertIn("shrunk", q.run("quorate audit pull --nodes alpha", 1).stdout, "now it was seen before the pull")
 
     def test_an_audit_does_not_take_a_text_that_it_cannot_read_for_erased(self):

@@ -153,13 +153,14 @@ bool HomeKeeper::make_pass(const Pass& pass) {
 }
 
 HomeNews HomeKeeper::look(Client& client, driver::NodeConnections& quorum, bool wants_chains) {
+  const home::SeenNotes before = home::SeenLedgers(client.home()).notes();
   driver::UpdatedRoots found = follow_roots(client, quorum);
   if (carry_handovers(quorum, found)) found = follow_roots(client, quorum);
   std::erase_if(found.roots,
                 [&](const auto& one) { return std::ranges::count(duties_.roots, one.first) == 0; });
   status::StatusReport report = status::judge(
       quorum.identity(), client.roster(), found, operations::now_s(),
-      status::see_heads(client.home(), client.roster(), found.answers),
+      status::see_heads(client.home(), client.roster(), found.answers, before),
       status::blames_of(client.home(), client.roster()).value_or(status::BlameFiles{}));
   demand_acme(found.answers, report);
 

@@ -44,14 +44,16 @@ struct Quorums::Watched {
     const auto quorum = driver::NodeConnections::make(identity, keeper->roster().nodes);
     if (!quorum) return;
     (*quorum)->keep_roster(keeper);
+    const home::SeenNotes before = home::SeenLedgers(home).notes();
     const driver::UpdatedRoots found = status::look_at(**quorum, home, keeper->roster(), patience);
     const home::Roster& roster = keeper->roster();  // with what that has learned
     const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
     // What can't be read of the home is left out: the nodes' own words still count.
     const auto blames = status::blames_of(home, roster);
-    const status::StatusReport report = status::judge(
-        identity.public_key(), roster, found, static_cast<std::uint64_t>(now),
-        status::see_heads(home, roster, found.answers), blames.value_or(status::BlameFiles{}));
+    const status::StatusReport report =
+        status::judge(identity.public_key(), roster, found, static_cast<std::uint64_t>(now),
+                      status::see_heads(home, roster, found.answers, before),
+                      blames.value_or(status::BlameFiles{}));
     status::show(report, home, roster, seen);
   }
 };

@@ -79,6 +79,21 @@ CommandResult<Done> set_former_copies_aside(const Client& client) {
   return Done{};
 }
 
+std::optional<audit::Finding> compare_with_seen(const Client& client, const audit::Node& node,
+                                                const std::string& note,
+                                                const home::SeenNotes& before_asking) {
+  const home::SeenLedgers ledgers(client.home());
+  std::string before;
+  const Result<record::Checkpoint> seen =
+      ledgers.see({node.name, node.origin, node.identity}, note, before_asking, &before);
+  if (seen || seen.error().code != Code::ledger_rewritten) return std::nullopt;
+  return audit::Finding{audit::Kind::shrunk,
+                        {node.name},
+                        node.name + ": " + seen.error().message,
+                        {},
+                        {{"checkpoint seen before", before}, {"checkpoint now", note}}};
+}
+
 LedgerCopies all_ledger_copies(const Client& client) {
   std::vector<Path> folders = paths_in(former_folder(client));
   folders.push_back(client.home().audit());

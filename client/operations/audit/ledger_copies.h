@@ -5,6 +5,7 @@
 
 #pragma once
 
+#include "client/home/seen_ledgers.h"
 #include "client/operations/audit/ledgers.h"
 
 namespace quorate::operations {
@@ -14,6 +15,12 @@ std::optional<ed25519::Point> signer_of(const audit::Replica& replica, const hom
 
 // Moves each copy that the roster's node of that name did not sign to `former/`, and says so.
 [[nodiscard]] CommandResult<Done> set_former_copies_aside(const Client& client);
+
+// Shows a pulled checkpoint to home::SeenLedgers::see(), since `quorate status` of this client may
+// have seen more than was ever pulled. A finding where the ledger has shrunk.
+std::optional<audit::Finding> compare_with_seen(const Client& client, const audit::Node& node,
+                                                const std::string& note,
+                                                const home::SeenNotes& before_asking);
 
 struct LedgerCopy {
   audit::Replica replica;

@@ -15,10 +15,10 @@
 #include "client/driver/answer.h"
 #include "client/driver/round.h"
 #include "client/driver/timer.h"
+#include "client/home/seen_ledgers.h"
 #include "client/operations/audit/ledger_copies.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/audit/root_history.h"
-#include "client/operations/audit/seen_checkpoints.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::operations {
@@ -38,7 +38,6 @@ struct Puller {
   std::chrono::steady_clock::duration waited = {};
   std::optional<OpenFile> lock = {};  // until the copy is kept; none if it is left as it is
   bool has_failed_to_write = false;
-  std::string seen_before = {};  // the note in home::SeenLedgers before the node was asked
 
   bool is_busy() const { return !report.problem && !pull.has_ended(); }
 };
@@ -119,8 +118,12 @@ std::optional<Error> reason_to_leave(const audit::Replica& replica, const Locks&
 
 class Pulling {
  public:
-  Pulling(Client& client, driver::NodeConnections& quorum, std::vector<Puller> pullers)
-      : client_(client), quorum_(quorum), pullers_(std::move(pullers)) {}
+  Pulling(Client& client, driver::NodeConnections& quorum, std::vector<Puller> pullers,
+          home::SeenNotes seen_before)
+      : client_(client),
+        quorum_(quorum),
+        pullers_(std::move(pullers)),
+        seen_before_(std::move(seen_before)) {}
 
   CommandResult<PullReport> run(PullTime time) {
     if (time == PullTime::limited) ends_ = Clock::now() + client_.options().timeout();
@@ -287,15 +290,9 @@ class Pulling {
     QUORATE_CHECK(puller.replica.keep(puller.pull.held(), puller.began_s));
     puller.report.grown = puller.replica.mark().held.frontier.size() - before;
     puller.report.is_up_to_date = true;
-    return compare_with_seen(puller);
-  }
-
-  // `quorate status` of this client may have seen more than was ever pulled.
-  Status compare_with_seen(Puller& puller) {
-    QUORATE_TRY(
-        std::optional<audit::Finding> finding,
-        see_pulled(client_.home(), puller.node, puller.replica.mark().held, puller.seen_before));
-    return finding ? found(puller, *std::move(finding)) : Done{};
+    const std::string& note = puller.replica.mark().held.note;
+    auto shrunk = compare_with_seen(client_, puller.node, note, seen_before_);
+    return shrunk ? found(puller, *std::move(shrunk)) : Done{};
   }
 
   Status found(Puller& puller, audit::Finding finding) {
@@ -438,6 +435,7 @@ class Pulling {
   Client& client_;
   driver::NodeConnections& quorum_;
   std::vector<Puller> pullers_;
+  home::SeenNotes seen_before_;
   PullReport report_;
   std::optional<Error> failure_;  // the first copy that could not be kept
   std::optional<Clock::time_point> ends_;
@@ -471,9 +469,9 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullTime time) {
     }
     pullers.push_back(Puller{nullptr, std::move(who), std::move(replica), std::move(pull), now_s(),
                              std::move(report)});
-    pullers.back().seen_before = seen_note(client.home(), pullers.back().node);
     if (!left) pullers.back().lock = std::move(locks.at(node->name));
   }
+  home::SeenNotes seen_before = home::SeenLedgers(client.home()).notes();
   // Only now, since a handshake would not outlast the reading of a long rest.
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   for (Puller& puller : pullers) {
@@ -481,7 +479,7 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullTime time) {
     if (puller.link == nullptr)  // the roster has learned of it meanwhile
       puller.link = &quorum->add(*client.roster().find(puller.node.name));
   }
-  return Pulling(client, *quorum, std::move(pullers)).run(time);
+  return Pulling(client, *quorum, std::move(pullers), std::move(seen_before)).run(time);
 }
 
 CommandResult<std::vector<audit::Finding>> pull_or_warn(Client& client, const std::string& prefix) {

@@ -33,14 +33,15 @@ CommandResult<std::vector<EpochRecord>> list_roots(Client& client, Survey* surve
 }
 
 CommandResult<status::StatusReport> check_status(Client& client) {
+  const home::SeenNotes before = home::SeenLedgers(client.home()).notes();
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_CHECK(client.known_roots().list());  // a damaged pin must be reported
   const driver::UpdatedRoots seen =
       status::look_at(*quorum, client.home(), client.roster(), client.options().timeout());
   QUORATE_TRY(const BlameFiles blames, blame_files(client));
-  status::StatusReport report =
-      status::judge(quorum->identity(), client.roster(), seen, now_s(),
-                    status::see_heads(client.home(), client.roster(), seen.answers), blames);
+  status::StatusReport report = status::judge(
+      quorum->identity(), client.roster(), seen, now_s(),
+      status::see_heads(client.home(), client.roster(), seen.answers, before), blames);
   for (status::RootStatus& root : report.roots) {
     if (root.record.terms.empty()) continue;
     const auto ending = fetch_x509_ending(client, root.record, short_wait(client));

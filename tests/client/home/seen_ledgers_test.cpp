@@ -13,9 +13,12 @@ namespace {
 
 class SeenLedgersTest : public ::testing::Test {
  protected:
+  SeenLedgers ledgers() const { return SeenLedgers(Home(folder.path())); }
+  std::string note(std::uint64_t size, std::uint8_t root) const {
+    return record::sign_note({owner.origin, {size, {root}}}, key);
+  }
   Result<record::Checkpoint> see(std::uint64_t size, std::uint8_t root) const {
-    return SeenLedgers(Home(folder.path()))
-        .see(owner, record::sign_note({owner.origin, {size, {root}}}, key));
+    return ledgers().see(owner, note(size, root), ledgers().notes());
   }
 
   testing::TemporaryFolder folder;
@@ -45,10 +48,43 @@ TEST_F(SeenLedgersTest, NoticeALedgerThatShrankOrIsAnother) {
             record::sign_note({owner.origin, {9, {2}}}, key));
 }
 
+TEST_F(SeenLedgersTest, AccuseNobodyOfALargerCheckpointThatWasSeenAfterAsking) {
+  const SeenNotes none = ledgers().notes();
+  ASSERT_TRUE(see(5, 1).has_value());
+  const SeenNotes five = ledgers().notes();
+  ASSERT_TRUE(see(9, 2).has_value());
+  EXPECT_TRUE(ledgers().see(owner, note(3, 3), none).has_value());
+  EXPECT_TRUE(ledgers().see(owner, note(5, 1), five).has_value());
+  EXPECT_TRUE(ledgers().see(owner, note(7, 3), five).has_value());
+  EXPECT_EQ(ledgers().seen(owner).value(), note(9, 2));
+}
+
+TEST_F(SeenLedgersTest, NoticeAContradictionThoughALargerCheckpointWasSeenAfterAsking) {
+  ASSERT_TRUE(see(5, 1).has_value());
+  const SeenNotes five = ledgers().notes();
+  ASSERT_TRUE(see(9, 2).has_value());
+  const auto contradicted = [&](const std::string& answer, const SeenNotes& before) {
+    std::string other;
+    const auto seen = ledgers().see(owner, answer, before, &other);
+    EXPECT_TRUE(!seen && seen.error().code == Code::ledger_rewritten);
+    return other;
+  };
+  EXPECT_EQ(contradicted(note(4, 3), five), note(5, 1));
+  EXPECT_EQ(contradicted(note(5, 3), five), note(5, 1));
+  EXPECT_EQ(contradicted(note(9, 3), five), note(9, 2));
+  EXPECT_EQ(contradicted(note(7, 3), SeenNotes{}), note(9, 2)) << "the notes could not be read";
+}
+
+TEST_F(SeenLedgersTest, CompareAlsoWhereNoLockCanBeHad) {
+  std::filesystem::create_directories(folder / "ledgers" / ".lock");
+  ASSERT_TRUE(see(9, 2).has_value());
+  EXPECT_EQ(see(8, 1).error().code, Code::ledger_rewritten);
+}
+
 TEST_F(SeenLedgersTest, TakeNothingThatTheNodeDidNotSign) {
   const SeenLedgers seen{Home(folder.path())};
   const std::string others = record::sign_note({"test/bravo", {9, {2}}}, key);
-  EXPECT_FALSE(seen.see(owner, others).has_value());
+  EXPECT_FALSE(seen.see(owner, others, seen.notes()).has_value());
   EXPECT_TRUE(see(3, 1).has_value());
 }
 
