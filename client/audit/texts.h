@@ -38,6 +38,9 @@ class Texts {
   // making the index again. False if they are too many, or can't be read: then open it anew.
   [[nodiscard]] bool catch_up(const Replica& replica);
 
+  // Before the records are read from their beginning again. Without it each look-up reads the disk.
+  void rewind() { window_ = {}; }
+
   // These stay in memory.
   void add(const std::vector<Text>& texts);
 

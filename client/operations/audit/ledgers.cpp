@@ -83,6 +83,7 @@ Status read_records(const audit::Replica& replica, const TakeRecord& take) {
 
 Status read_records(const audit::Replica& replica, audit::Texts& texts, const TakeRecord& take) {
   if (!replica.is_pulled()) return Done{};
+  texts.rewind();
   QUORATE_TRY(audit::Leaves leaves, replica.leaves());
   for (std::uint64_t index = 0;; ++index) {
     QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
