@@ -9,4 +9,4 @@ quorate_module(client/cli
          quorate::client_cli_certs quorate::client_cli_doctor quorate::client_cli_join quorate::client_cli_login quorate::client_cli_setup
          quorate::client_cli_request quorate::client_cli_revoke quorate::client_cli_root quorate::client_cli_sign
          quorate::client_cli_ssh_cert quorate::client_cli_status quorate::client_cli_trust quorate::client_cli_x509_cert
-  PRIVATE quorate::platform_command_line quorate_version CLI11::CLI11 sodium)
+  PRIVATE quorate::platform_command_line quorate::platform_process quorate_version CLI11::CLI11 sodium)

@@ -28,6 +28,7 @@
 #include "client/cli/trust/trust.h"
 #include "client/cli/x509_cert/x509_cert.h"
 #include "platform/command_line/parse.h"
+#include "platform/process/heap.h"
 #include "version.h"
 
 namespace quorate::cli {
@@ -105,6 +106,7 @@ int run(int argc, const char* const* argv) {
     std::cerr << "quorate: can't get random numbers from the operating system\n";
     return static_cast<int>(Exit::internal);
   }
+  keep_freed_memory();  // a pull frees thousands of texts with each page
   try {
     return run_command(argc, argv);
   } catch (const std::exception& unexpected) {

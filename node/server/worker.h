@@ -66,7 +66,7 @@ class Worker : public Service {
     std::size_t parked = 64;       // asks that are parked, of all clients together
     std::size_t parked_per_client = 8;
     std::size_t batch = 256;    // that are handed over together
-    std::size_t histories = 8;  // in one batch: each is answered with up to a megabyte
+    std::size_t histories = 1;  // in one batch, so that the client takes one while the next is read
     std::uint32_t wait_s = node::busy_wait_s;  // what a refused client is told to wait
     std::size_t guest_queue = 256;
     std::size_t guests_parked = 32;

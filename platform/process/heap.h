@@ -1,4 +1,4 @@
-// The C library's heap, set up for a server that allocates and frees in batches.
+// The C library's heap, set up for a program that allocates and frees in batches.
 
 #pragma once
 
