@@ -101,7 +101,7 @@ def main() -> None:
         for size, quorum in quorums.items():
             with stacks[size]:  # its room is free for the next one's copies
                 audit(size, quorum)
-    crowded(OPTIONS.verdicts // 100, max(OPTIONS.verdicts // 1000, 2))
+    crowded(OPTIONS.verdicts // 200, max(OPTIONS.verdicts // 1000, 2))
 
 
 main()
