@@ -16,16 +16,6 @@ constexpr std::uint64_t ms_of_day = 24 * ms_of_hour;
 constexpr std::size_t asks_of_round = 200;
 constexpr std::uint64_t segments_of_round = 64;
 
-// A look at the archive takes one segment, since its files may be cold and their disk slow. Each
-// counts for its share of the period, so a round is over when the looks have caught up with `now_ms`.
-std::int64_t looked_until_ms(std::int64_t before_ms, std::int64_t now_ms, std::int64_t period_ms,
-                             std::uint64_t segments) {
-  if (segments <= 1) return now_ms;
-  const auto looks = static_cast<std::int64_t>(std::min(segments, segments_of_round));
-  const std::int64_t share_ms = (period_ms + looks - 1) / looks;
-  return std::min(std::max(before_ms, now_ms - period_ms) + share_ms, now_ms);
-}
-
 }  // namespace
 
 Status Upkeep::load(const Time& time, Vouched vouched) {
@@ -90,13 +80,8 @@ bool Upkeep::work(const Time& time, const Ages& ages) {
     if (!turn.is_due) continue;
     const std::uint64_t changes = database.total_changes();
     const Result<bool> is_more = run(turn.job, time, ages);
-    if (turn.job == Job::looking) {
-      turn.done_at_ms = looked_until_ms(turn.done_at_ms, time.monotonic_ms, turn.every_ms,
-                                        ledger_.archive().state().segments);
-    } else {
-      turn.done_at_ms = time.monotonic_ms;
-    }
-    turn.is_due = is_more.value_or(false) || turn.done_at_ms < time.monotonic_ms;
+    turn.done_at_ms = time.monotonic_ms;
+    turn.is_due = is_more.value_or(false);
     turn.failure.reset();
     if (!is_more) {
       QUORATE_REACHED("upkeep: a slice failed");
@@ -113,7 +98,7 @@ Result<bool> Upkeep::run(Job job, const Time& time, const Ages& ages) {
     case Job::indexing: return aging_.index_some();
     case Job::erasing: return erase(ages);
     case Job::archiving: return aging_.archive_some(stored_ms_, ages.archive_after_s * 1000);
-    case Job::looking: ledger_.archive().look(); return false;
+    case Job::looking: return look();
     case Job::measuring: return measure();
   }
   return false;
@@ -139,6 +124,14 @@ Result<bool> Upkeep::erase(const Ages& ages) {
   Result<bool> is_more = aging_.erase_some(stored_ms_, ages.keep_texts_s * 1000);
   if (store_.database().total_changes() != changes) has_erased_ = true;
   return is_more;
+}
+
+// One segment a slice, since its files may be cold and their disk slow.
+bool Upkeep::look() {
+  ledger_.archive().look();
+  if (++looks_ < std::min(ledger_.archive().state().segments, segments_of_round)) return true;
+  looks_ = 0;
+  return false;
 }
 
 Result<bool> Upkeep::measure() {

@@ -81,7 +81,7 @@ class Upkeep {
     std::int64_t every_ms;
     bool follows_asks;
     bool is_due = true;
-    std::int64_t done_at_ms = 0;  // of looking: earlier while its round goes on
+    std::int64_t done_at_ms = 0;
     std::optional<std::string>
         failure{};  // of its last slice; empty where the disk is known to fail
   };
@@ -91,6 +91,7 @@ class Upkeep {
   [[nodiscard]] Result<bool> run(Job job, const Time& time, const Ages& ages);
   [[nodiscard]] Result<bool> prune(const Time& time);
   [[nodiscard]] Result<bool> erase(const Ages& ages);
+  bool look();
   [[nodiscard]] Result<bool> measure();
 
   store::Store& store_;
@@ -109,7 +110,8 @@ class Upkeep {
                               {Job::erasing, 60'000, true},
                               {Job::archiving, 60'000, true}}};
   std::size_t next_turn_ = 0;
-  std::size_t asks_ = 0;  // since they last made jobs due
+  std::size_t asks_ = 0;     // since they last made jobs due
+  std::uint64_t looks_ = 0;  // in the round that goes on
   bool has_erased_ = false;
   std::uint64_t database_bytes_ = 0;
 };
