@@ -1,3 +1,4 @@
+#include "crypto/base/invariant.h"
 #include "node/migration/migration.h"
 #include "node/store/columns.h"
 #include "node/store/exactly.h"
@@ -72,16 +73,13 @@ Status write_serials_back(store::Store& store, ledger::Ledger& ledger) {
 Result<std::uint64_t> downgrade(store::Store& store, ledger::Ledger& ledger,
                                 const ed25519::SigningKey& identity,
                                 const ledger::Progress& progress) {
-  // write_back() would refuse too, but only after the whole archive has been read.
+  // With a segment write_back() refuses, and nobody should wait for the whole archive to be read first.
   QUORATE_TRY(const archive::Extent archived, ledger.archive().extent());
-  if (archived.segments > 0) {
-    return fail(Code::usage,
-                "this node has moved records to its archive, which older releases can't read");
-  }
-  // Only a verdict whose leaf leads to the checkpoint is signed.
-  QUORATE_CHECK(ledger.verify_all(progress));
+  const bool is_verified = archived.segments == 0;
+  if (is_verified) QUORATE_CHECK(ledger.verify_all(progress));
   QUORATE_TRY(store::Transaction transaction, store.begin());
   QUORATE_CHECK(store.texts().write_back());
+  QUORATE_INVARIANT(is_verified);  // only a verdict whose leaf leads to the checkpoint is signed
   QUORATE_TRY(const std::uint64_t verdicts,
               write_verdicts_back(store, ledger, VerdictKey(identity)));
   QUORATE_CHECK(write_serials_back(store, ledger));
