@@ -106,7 +106,7 @@ void Inventory::see(const trust::Ledger& ledger, const record::Record& record) {
     said.what = said.certificate ? Said::What::approved : Said::What::left_out;
     if (said.certificate) said.approval.person = requester_in(*verdict, ledger.text);
   }
-  said_.add_by_first(sizeof(verdict->root_id) + sizeof(verdict->request_id), said);
+  said_.add_by_first(said, verdict->root_id, verdict->request_id);
 }
 
 std::optional<Certificate> Inventory::read_approval(const Root& root, const trust::Ledger& ledger,

@@ -242,7 +242,7 @@ void Certificates::keep_briefly(const Id& id, Certificate seen, bool claims_root
   Brief brief{id,          claims_root, static_cast<std::uint32_t>(witness - witnesses_.begin()),
               claim.epoch, claim.names, {}};
   brief.one = std::move(seen);
-  briefs_.add_by_first(sizeof(id.root_id) + sizeof(id.request_id), brief);
+  briefs_.add_by_first(brief, id.root_id, id.request_id);
 }
 
 Status Certificates::each_brief(const TakeCertificate& take) const {

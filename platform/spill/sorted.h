@@ -14,6 +14,7 @@
 #pragma once
 
 #include <algorithm>
+#include <span>
 #include <tuple>
 #include <type_traits>
 
@@ -113,26 +114,21 @@ class Sorted {
   // A failure shows in status() and each().
   template <typename... Parts>
   void add(const Value& value, const Parts&... key) {
-    row_.clear();
-    (packing::pack(row_, key), ...);
-    packing::pack(row_, sorter_.size());
-    key_size_ = row_.size();
-    packing::pack(row_, value);
+    pack_row(value, key...);
     sorter_.add(row_);
   }
 
-  // In place of add(), for all values: the key is the value's first fields, which are numbers and
-  // byte arrays of `bytes` in all. They are stored only once.
-  void add_by_first(std::size_t bytes, const Value& value) {
-    constexpr std::ptrdiff_t count_size = sizeof(std::uint64_t);
-    row_.clear();
-    packing::pack(row_, value);
-    QUORATE_INVARIANT(bytes <= row_.size());
-    packing::pack(row_, size());
-    std::rotate(row_.begin() + static_cast<std::ptrdiff_t>(bytes), row_.end() - count_size,
-                row_.end());
-    shared_size_ = bytes;
-    key_size_ = bytes + sizeof(std::uint64_t);
+  // In place of add(), for all values, where the key's parts are also the first of spilled_fields(),
+  // in the same order. They are stored only once. Any other key breaks an invariant.
+  template <typename... Parts>
+  void add_by_first(const Value& value, const Parts&... key) {
+    pack_row(value, key...);
+    shared_size_ = key_size_ - sizeof(std::uint64_t);
+    QUORATE_INVARIANT(key_size_ + shared_size_ <= row_.size());
+    const auto again = std::span(row_).subspan(key_size_, shared_size_);
+    QUORATE_INVARIANT(std::ranges::equal(again, std::span(row_).first(shared_size_)));
+    const auto at = row_.begin() + static_cast<std::ptrdiff_t>(key_size_);
+    row_.erase(at, at + std::ssize(again));
     sorter_.add(row_);
   }
 
@@ -164,6 +160,15 @@ class Sorted {
   }
 
  private:
+  template <typename... Parts>
+  void pack_row(const Value& value, const Parts&... key) {
+    row_.clear();
+    (packing::pack(row_, key), ...);
+    packing::pack(row_, sorter_.size());
+    key_size_ = row_.size();
+    packing::pack(row_, value);
+  }
+
   Sorter sorter_;
   Bytes row_;
   std::size_t key_size_ = 0;

@@ -30,8 +30,13 @@ TEST(Sorted, KeepsTheOrderOfEqualKeysInAnyRoomAndLeavesNoFile) {
 TEST(Sorted, SortsByTheFirstBytesOfValuesAndGivesThemWhole) {
   Sorted<std::uint16_t> sorted;
   for (const int one : {0x0209, 0x0105, 0x0201, 0x0107})
-    sorted.add_by_first(1, static_cast<std::uint16_t>(one));
+    sorted.add_by_first(static_cast<std::uint16_t>(one), static_cast<std::uint8_t>(one >> 8));
   EXPECT_EQ(testing::all_of(sorted), (std::vector<std::uint16_t>{0x0105, 0x0107, 0x0209, 0x0201}));
+}
+
+TEST(SortedDeathTest, TakesNoKeyThatIsNotTheBeginningOfItsValue) {
+  Sorted<std::uint16_t> sorted;
+  EXPECT_DEATH(sorted.add_by_first(0x0209, std::uint8_t{0x09}), "invariant broken");
 }
 
 TEST(Sorted, FailsWhereThereIsNoRoomAndGivesNothing) {
