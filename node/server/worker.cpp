@@ -144,8 +144,10 @@ std::vector<Worker::Waiting> Worker::take_batch() {
     const auto queue = queues_.find(turns_.front());
     QUORATE_INVARIANT(queue != queues_.end() && !queue->second.empty());
     Waiting& next = queue->second.front();
-    if (next.asked.ask.has_history() && histories++ == limits_.histories) break;
-    if (is_search_for_statement(next.asked.ask) && searches++ > 0) {
+    const wire::v1::Ask& ask = next.asked.ask;
+    const bool is_one_too_many = (ask.has_history() && histories++ >= limits_.histories) ||
+                                 (is_search_for_statement(ask) && searches++ > 0);
+    if (is_one_too_many) {  // with all that its client has asked since
       passed_over.push_back(queue->first);
       turns_.pop_front();
       continue;

@@ -12,6 +12,9 @@
 // that whoever asks a lot waits for himself. When the queue is full an ask is refused at once with
 // `busy` and when to come again: an answer that comes after its client gave up is work for nothing.
 //
+// A batch has room for few costly asks: `histories`, and one search for a statement. A client whose
+// next ask is one too many is passed over, and is first in the next batch. The others fill this one.
+//
 // A parked ask waits for somebody else, so it takes no place in the queue: invented key ids in
 // tokens must not lock out those who need no provider. Parked asks have places of their own, and
 // beyond them the ask is refused with `provider_unavailable` and the same wait.

@@ -285,7 +285,7 @@ TEST(Worker, LetsClientsTakeTurns) {
                           }));
 }
 
-TEST(Worker, HandsOverOnlySoManyHistoriesTogether) {
+TEST(Worker, HandsOverOnlySoManyHistoriesTogetherAndLetsOthersPass) {
   Batches batches;
   Replies replies;
   Worker worker(batches.handle(), {.histories = 2});
@@ -298,15 +298,16 @@ TEST(Worker, HandsOverOnlySoManyHistoriesTogether) {
     history.mutable_history()->set_from(i);
     worker.ask({two}, history, replies.next());
   }
-  worker.ask({three}, ask(9), replies.next());
+  worker.ask({two}, ask(6), replies.next());
+  for (std::uint64_t i = 1; i <= 4; ++i) worker.ask({three}, ask(i), replies.next());
   batches.gate.open();
-  replies.await(7);
+  replies.await(11);
   worker.stop();
   EXPECT_EQ(batches.seen, (std::vector<Batches::Batch>{
                               {{two, 0}},
-                              {{two, 1}, {three, 9}, {two, 2}},
+                              {{two, 1}, {three, 1}, {two, 2}, {three, 2}, {three, 3}, {three, 4}},
                               {{two, 3}, {two, 4}},
-                              {{two, 5}},
+                              {{two, 5}, {two, 6}},
                           }));
 }
 
