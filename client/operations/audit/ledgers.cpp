@@ -1,6 +1,7 @@
 #include "client/operations/audit/ledgers.h"
 
 #include <algorithm>
+#include <cstring>
 
 #include "client/coordinator/own_name.h"
 #include "client/operations/audit/ledger_copies.h"
@@ -10,6 +11,26 @@
 #include "proto/statement/describe.h"
 
 namespace quorate::operations {
+namespace {
+
+// Decodes only the leaves that are wanted.
+template <typename IsWanted>
+Status read_wanted_records(const audit::Replica& replica, audit::Texts& texts,
+                           const IsWanted& is_wanted, const TakeRecord& take) {
+  if (!replica.is_pulled()) return Done{};
+  texts.rewind();
+  QUORATE_TRY(audit::Leaves leaves, replica.leaves());
+  for (std::uint64_t index = 0;; ++index) {
+    QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
+    if (!leaf) return Done{};
+    if (!is_wanted(*leaf)) continue;
+    Result<record::Leaf> decoded = record::decode_leaf(*leaf);
+    if (decoded) take(ReadRecord{replica.node(), index, std::move(decoded->record)});
+    QUORATE_CHECK(texts.release());
+  }
+}
+
+}  // namespace
 
 audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node) {
   return {node.name,
@@ -82,16 +103,21 @@ Status read_records(const audit::Replica& replica, const TakeRecord& take) {
 }
 
 Status read_records(const audit::Replica& replica, audit::Texts& texts, const TakeRecord& take) {
-  if (!replica.is_pulled()) return Done{};
-  texts.rewind();
-  QUORATE_TRY(audit::Leaves leaves, replica.leaves());
-  for (std::uint64_t index = 0;; ++index) {
-    QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
-    if (!leaf) return Done{};
-    Result<record::Leaf> decoded = record::decode_leaf(*leaf);
-    if (decoded) take(ReadRecord{replica.node(), index, std::move(decoded->record)});
-    QUORATE_CHECK(texts.release());
-  }
+  return read_wanted_records(
+      replica, texts, [](ByteView) { return true; }, take);
+}
+
+Status read_records_with(const audit::Replica& replica, const std::set<record::Hash>& hashes,
+                         const TakeRecord& take) {
+  constexpr std::size_t few = 4;
+  if (hashes.size() > few) return read_records(replica, take);
+  const auto has_one = [&](ByteView leaf) {
+    return !leaf.empty() && std::ranges::any_of(hashes, [&](const record::Hash& hash) {
+      return ::memmem(leaf.data(), leaf.size(), hash.data(), hash.size()) != nullptr;
+    });
+  };
+  audit::Texts none;
+  return read_wanted_records(replica, none, has_one, take);
 }
 
 }  // namespace quorate::operations

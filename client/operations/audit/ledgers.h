@@ -2,6 +2,8 @@
 
 #pragma once
 
+#include <set>
+
 #include "client/audit/finding.h"
 #include "client/audit/node.h"
 #include "client/audit/replica.h"
@@ -67,6 +69,12 @@ using TakeRecord = std::function<void(const ReadRecord&)>;
 // The same, for a `take` that looks up texts: what it finds is valid until it returns.
 [[nodiscard]] Status read_records(const audit::Replica& replica, audit::Texts& texts,
                                   const TakeRecord& take);
+
+// As the first, but it may pass over leaves that have none of these hashes in their bytes: decoding
+// costs far more than looking for a few.
+[[nodiscard]] Status read_records_with(const audit::Replica& replica,
+                                       const std::set<record::Hash>& hashes,
+                                       const TakeRecord& take);
 
 // The names of the pinned roots, by id.
 using RootNames = std::map<record::Hash, std::string>;

@@ -1,7 +1,6 @@
 #include "client/operations/audit/trace.h"
 
 #include <algorithm>
-#include <cstring>
 
 #include "client/audit/approvals.h"
 #include "client/operations/audit/root_history.h"
@@ -17,25 +16,6 @@ using record::Hash;
 void add_once(std::vector<std::string>& names, const std::vector<std::string>& more) {
   for (const std::string& name : more) {
     if (std::ranges::find(names, name) == names.end()) names.push_back(name);
-  }
-}
-
-// As read_records(), but it may pass over leaves that have none of these hashes in their bytes:
-// decoding costs far more than looking for a few.
-Status read_records_with(const audit::Replica& replica, const std::set<Hash>& hashes,
-                         const TakeRecord& take) {
-  constexpr std::size_t few = 4;
-  if (hashes.size() > few || !replica.is_pulled()) return read_records(replica, take);
-  QUORATE_TRY(audit::Leaves leaves, replica.leaves());
-  for (std::uint64_t index = 0;; ++index) {
-    QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
-    if (!leaf) return Done{};
-    const auto is_in_leaf = [&](const Hash& hash) {
-      return ::memmem(leaf->data(), leaf->size(), hash.data(), hash.size()) != nullptr;
-    };
-    if (leaf->empty() || std::ranges::none_of(hashes, is_in_leaf)) continue;
-    Result<record::Leaf> decoded = record::decode_leaf(*leaf);
-    if (decoded) take(ReadRecord{replica.node(), index, std::move(decoded->record)});
   }
 }
 
