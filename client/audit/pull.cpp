@@ -1,7 +1,6 @@
 #include "client/audit/pull.h"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "crypto/base/invariant.h"
@@ -103,13 +102,18 @@ Status Pull::take_first_part(NewLeaves& grown) {
   }
   // The ledger may have grown since it was asked first.
   const std::size_t given = std::min<std::uint64_t>(page.leaves.size(), part.ask.count);
-  for (Bytes& leaf : std::span(page.leaves).first(given)) {
+  page.leaves.keep_first(given);
+  for (const ByteView leaf : page.leaves) {
     if (leaf.size() > leaf_limit)
       return fail(Code::too_large, "it sent a leaf of " + std::to_string(leaf.size()) + " bytes");
     frontier_.add(record::leaf_hash(leaf));
-    grown.leaves.push_back(std::move(leaf));
   }
-  std::ranges::move(page.texts, std::back_inserter(grown.texts));
+  if (grown.leaves.empty()) {
+    grown = {std::move(page.leaves), std::move(page.texts)};
+  } else {
+    grown.leaves.add_all(page.leaves);
+    grown.texts.add_all(page.texts);
+  }
   if (given == part.ask.count) {
     parts_.pop_front();
     per_ask_ = std::min(leaves_per_ask, per_ask_ + per_ask_ / 16 + 1);

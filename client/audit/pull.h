@@ -29,7 +29,7 @@
 #include "client/audit/node.h"
 #include "crypto/base/result.h"
 #include "proto/record/checkpoint.h"
-#include "proto/record/veil.h"
+#include "proto/record/packed.h"
 
 namespace quorate::audit {
 
@@ -45,19 +45,13 @@ struct HistoryAsk {
   friend bool operator==(const HistoryAsk&, const HistoryAsk&) = default;
 };
 
-// What stood behind a veil.
-struct Text {
-  record::Salt salt;
-  Bytes text;
-
-  friend bool operator==(const Text&, const Text&) = default;
-};
+using record::Text;
 
 struct Page {
-  std::vector<Bytes> leaves;
+  record::PackedLeaves leaves;
   std::string checkpoint;
   std::vector<Hash> consistency;
-  std::vector<Text> texts;
+  record::PackedTexts texts;
 };
 
 // How far a ledger was pulled.
@@ -69,8 +63,8 @@ struct Held {
 };
 
 struct NewLeaves {
-  std::vector<Bytes> leaves;
-  std::vector<Text> texts;
+  record::PackedLeaves leaves;
+  record::PackedTexts texts;
   bool begins_again = false;  // first drop all that lies behind what is held
 };
 

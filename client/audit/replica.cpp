@@ -11,7 +11,6 @@
 #include "platform/text/split.h"
 #include "platform/text/whole_number.h"
 #include "proto/layout/sha256.h"
-#include "proto/layout/writer.h"
 #include "proto/record/record.h"
 
 namespace quorate::audit {
@@ -245,12 +244,8 @@ std::optional<Frontier> Replica::resume() {
 
 Status Replica::append(const NewLeaves& grown) {
   QUORATE_CHECK(grown.begins_again ? drop_progress() : open_for_appending());
-  layout::Writer leaves;
-  for (const Bytes& leaf : grown.leaves) leaves.blob(leaf);
-  layout::Writer texts;
-  for (const Text& text : grown.texts) texts.raw(text.salt).blob(text.text);
-  QUORATE_CHECK(leaves_->append(leaves.bytes()));
-  QUORATE_CHECK(texts_->append(texts.bytes()));
+  QUORATE_CHECK(leaves_->append(grown.leaves.bytes()));
+  QUORATE_CHECK(texts_->append(grown.texts.bytes()));
   constexpr std::uint64_t slice = std::uint64_t{8} << 20;
   if ((leaves_->size() + texts_->size()) / slice > (appended_.leaves + appended_.texts) / slice) {
     leaves_->begin_writing();

@@ -29,6 +29,16 @@ Result<TextHead> head_of(ByteView entry) {
   return TextHead{salt, size};
 }
 
+// Calls `take` with the hash and the bytes of each text that is there in whole. Returns where the
+// last of them ends.
+template <typename Take>
+std::size_t hash_whole_texts(ByteView stretch, const Take& take) {
+  ByteView rest = stretch;
+  while (const auto one = record::PackedTexts::take_first(rest))
+    take(hash_of(one->salt, one->text), one->text);
+  return stretch.size() - rest.size();
+}
+
 }  // namespace
 
 Result<Texts> Texts::open(const Replica& replica, const spill::Room& room) {
@@ -79,14 +89,10 @@ bool Texts::catch_up(const Replica& replica) {
   if (size == size_) return true;
   const Result<Bytes> read = file_->read_at(size_, size - size_);
   if (!read) return false;
-  for (ByteView rest = *read; !rest.empty();) {
-    const Result<TextHead> head = head_of(rest);
-    if (!head || head->size > rest.size() - StoredText::head_size) return false;
-    const ByteView text = rest.subspan(StoredText::head_size, head->size);
-    added_.try_emplace(hash_of(head->salt, text), text.begin(), text.end());
-    rest = rest.subspan(StoredText::head_size + head->size);
-  }
-  return true;
+  const auto keep = [&](const Hash& hash, ByteView text) {
+    added_.try_emplace(hash, text.begin(), text.end());
+  };
+  return hash_whole_texts(*read, keep) == read->size();
 }
 
 void Texts::add(const std::vector<Text>& texts) {
@@ -118,18 +124,12 @@ Status Texts::move_window(std::uint64_t offset) const {
   constexpr std::uint64_t window_size = std::uint64_t{128} * 1024;
   window_.places.clear();
   QUORATE_TRY(window_.bytes, file_->read_at(offset, std::min(window_size, size_ - offset)));
-  const ByteView bytes = window_.bytes;
-  std::size_t at = 0;
-  while (bytes.size() - at >= StoredText::head_size) {
-    QUORATE_TRY(const TextHead head, head_of(bytes.subspan(at)));
-    const std::size_t begin = at + StoredText::head_size;
-    if (head.size > bytes.size() - begin) break;
-    window_.places.push_back(
-        {hash_of(head.salt, bytes.subspan(begin, head.size)), begin, head.size});
-    at = begin + head.size;
-  }
+  const auto note = [&](const Hash& hash, ByteView text) {
+    const auto begin = static_cast<std::size_t>(text.data() - window_.bytes.data());
+    window_.places.push_back({hash, begin, text.size()});
+  };
+  window_.end = offset + hash_whole_texts(window_.bytes, note);
   std::ranges::sort(window_.places, {}, &Window::Place::hash);
-  window_.end = offset + at;
   return Done{};
 }
 

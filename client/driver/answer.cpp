@@ -6,6 +6,7 @@
 #include "proto/wire/ceremony.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
+#include "proto/wire/shape.h"
 
 namespace quorate::driver {
 namespace {
@@ -198,12 +199,13 @@ wire::v1::Ask sign_ask(const ceremony::EpochRecord& record, ByteView request,
   return ask;
 }
 
-wire::v1::Ask history_ask(const audit::HistoryAsk& ask) {
+wire::v1::Ask history_ask(const audit::HistoryAsk& ask, HistoryForm form) {
   wire::v1::Ask out;
   wire::v1::History& history = *out.mutable_history();
   history.set_from(ask.from);
   history.set_count(ask.count);
   history.set_consistent_with(ask.consistent_with);
+  history.set_packed(form == HistoryForm::packed ? 1 : 0);
   return out;
 }
 
@@ -214,17 +216,23 @@ Result<audit::Page> decode_history(const Answer& answer) {
   }
   const wire::v1::HistoryAnswer& history = answer.history();
   audit::Page page;
-  for (const std::string& leaf : history.leaves()) page.leaves.push_back(wire::copied(leaf));
   page.checkpoint = history.checkpoint();
   QUORATE_TRY(page.consistency, decode_hashes(history.consistency()));
+  QUORATE_CHECK(page.leaves.add_encoded(wire::view(history.packed_leaves())));
+  QUORATE_CHECK(page.texts.add_encoded(wire::view(history.packed_texts())));
+  const std::size_t packed = page.leaves.size() + page.texts.size();
+  if (packed > wire::most_fields)
+    return fail(Code::too_large, "it packed " + std::to_string(packed) + " leaves and texts");
+  if (packed > 0 && history.leaves_size() + history.texts_size() > 0)
+    return fail(Code::malformed, "it packed only some of its leaves and texts");
+  for (const std::string& leaf : history.leaves()) page.leaves.add(wire::view(leaf));
   for (const wire::v1::Text& text : history.texts()) {
-    audit::Text veiled;
+    record::TextView veiled{{}, wire::view(text.text())};
     if (text.salt().size() != veiled.salt.size()) {
       return fail(Code::malformed, "the salt of a text has not 16 bytes");
     }
     std::ranges::copy(wire::view(text.salt()), veiled.salt.begin());
-    veiled.text = wire::copied(text.text());
-    page.texts.push_back(std::move(veiled));
+    page.texts.add(veiled);
   }
   return page;
 }

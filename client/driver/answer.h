@@ -33,7 +33,9 @@ wire::v1::Ask sign_ask(const ceremony::EpochRecord& record, ByteView request,
 wire::v1::Ask signing_ask(const ceremony::EpochRecord& record, ByteView request,
                           const coordinator::AskToSign& action, ByteView first = {});
 wire::v1::Ask ceremony_ask(const ceremony::Ask& ask);
-wire::v1::Ask history_ask(const audit::HistoryAsk& ask);
+// `packed` only for a node that has named that feature.
+enum class HistoryForm { plain, packed };
+wire::v1::Ask history_ask(const audit::HistoryAsk& ask, HistoryForm form = HistoryForm::plain);
 wire::v1::Ask cosign_ask(const audit::CosignAsk& ask);
 
 }  // namespace quorate::driver

@@ -155,6 +155,7 @@ void Link::on_answer(std::size_t lane, std::uint64_t number,
     const auto& features = answer->description().features();
     is_described_ = true;
     offers_brief_ = std::count(features.begin(), features.end(), layout::brief_feature) > 0;
+    offers_packed_ = std::count(features.begin(), features.end(), layout::packed_feature) > 0;
   }
   if (overheard_) overheard_(answer);
   const auto asked = open_.find(lane);
@@ -171,6 +172,7 @@ void Link::on_lost(const Error& why) {
   open_.clear();
   is_described_ = false;
   offers_brief_ = false;
+  offers_packed_ = false;
   problem_ = why;
   if (overheard_) overheard_(tl::unexpected(why));
   pause_timer_.expires_after(jittered(pause_));

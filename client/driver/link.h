@@ -82,6 +82,7 @@ class Link {
   layout::Protocol protocol() const { return protocol_; }  // of the last connection, if any
   // Whether the node has named the feature on this connection. An older one would close it.
   bool offers_brief() const { return offers_brief_; }
+  bool offers_packed() const { return offers_packed_; }
   // Has the node describe itself, once for each connection and beside all lanes.
   void learn_features();
 
@@ -124,6 +125,7 @@ class Link {
   bool has_moved_ = false;
   bool is_described_ = false;  // on this connection, or about to be
   bool offers_brief_ = false;
+  bool offers_packed_ = false;
   std::function<void(const Result<wire::v1::Answer>&)> overheard_;
   std::map<std::size_t, Question> open_;  // by lane
   std::uint64_t questions_ = 0;

@@ -3,4 +3,4 @@
 quorate_module(node/codec
   SOURCES decode.cpp encode.cpp
   PUBLIC quorate::crypto_base quorate::proto_wire quorate::node_core
-  PRIVATE quorate::crypto_frost quorate::proto_ceremony quorate::proto_layout)
+  PRIVATE quorate::crypto_frost quorate::proto_ceremony quorate::proto_layout quorate::proto_record)

@@ -158,8 +158,9 @@ Result<Ask> decode(const v1::Ask& message) {
       return Ask(std::move(step));
     }
     case v1::Ask::kHistory:
+      if (message.history().packed() > 1) return fail(Code::malformed, "`packed` is 0 or 1");
       return Ask(History{message.history().from(), message.history().count(),
-                         message.history().consistent_with()});
+                         message.history().consistent_with(), message.history().packed() == 1});
     case v1::Ask::kPublish: {
       const v1::Publish& publish = message.publish();
       QUORATE_CHECK(check_count(publish.signatures_size(), most_published, "signatures"));

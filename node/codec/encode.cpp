@@ -68,7 +68,7 @@ void put(v1::Answer& answer, const Description& description) {
   for (const std::string_view feature :
        {layout::acme_feature, layout::batches_feature, layout::brief_feature, layout::cards_feature,
         layout::details_feature, layout::guests_feature, layout::inbox_feature,
-        layout::openpgp_rsa_feature, layout::revocation_feature}) {
+        layout::openpgp_rsa_feature, layout::packed_feature, layout::revocation_feature}) {
     message.add_features(std::string(feature));
   }
   *message.mutable_health() = wire::message_of(description.health);
@@ -114,12 +114,17 @@ void put(v1::Answer& answer, const CeremonyAnswer& result) {
 
 void put(v1::Answer& answer, const HistoryAnswer& history) {
   v1::HistoryAnswer& message = *answer.mutable_history();
-  for (const Bytes& leaf : history.leaves) message.add_leaves(wire::field(leaf));
   message.set_checkpoint(history.checkpoint);
   for (const ByteArray<32>& hash : history.consistency) {
     message.add_consistency(wire::field(hash));
   }
-  for (const VeiledText& text : history.texts) {
+  if (history.is_packed) {
+    message.set_packed_leaves(wire::field(history.leaves.bytes()));
+    message.set_packed_texts(wire::field(history.texts.bytes()));
+    return;
+  }
+  for (const ByteView leaf : history.leaves) message.add_leaves(wire::field(leaf));
+  for (const record::TextView text : history.texts) {
     v1::Text& line = *message.add_texts();
     line.set_salt(wire::field(text.salt));
     line.set_text(wire::field(text.text));

@@ -34,13 +34,8 @@ Answer Core::answer(const Point& client, const History& ask, const Now& /*now*/)
   if (const Status may = check_auditor(client); !may) return refused(Refusal{may.error()});
   auto history = ledger_->history(ask.from, ask.count, ask.consistent_with);
   if (!history) return refused(refusal(history.error()));
-  HistoryAnswer shown{
-      std::move(history->leaves), std::move(history->note), std::move(history->consistency), {}};
-  shown.texts.reserve(history->texts.size());
-  for (store::Text& text : history->texts) {
-    shown.texts.push_back({text.salt, std::move(text.text)});
-  }
-  return shown;
+  return HistoryAnswer{std::move(history->leaves), std::move(history->note),
+                       std::move(history->consistency), std::move(history->texts), ask.is_packed};
 }
 
 Answer Core::answer(const Point& /*client*/, const Cosign& ask, const Now& now) {

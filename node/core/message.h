@@ -24,6 +24,7 @@
 #include "proto/details/details.h"
 #include "proto/health/health.h"
 #include "proto/inbox/letter.h"
+#include "proto/record/packed.h"
 #include "proto/signing/brief.h"
 #include "proto/x509/chain.h"
 
@@ -66,6 +67,7 @@ struct History {
   std::uint64_t from;
   std::uint64_t count;            // 1 to 1000; the answer holds as many as fit
   std::uint64_t consistent_with;  // 0: no proof is asked for
+  bool is_packed = false;         // the answer may travel so
 };
 
 // A signed revocation list or bundle: the DSSE envelope without its base64.
@@ -204,15 +206,12 @@ struct Refused {
   std::optional<Commitments> fresh{};
 };
 
-struct VeiledText {
-  ByteArray<16> salt;
-  Bytes text;
-};
 struct HistoryAnswer {
-  std::vector<Bytes> leaves;
+  record::PackedLeaves leaves;
   std::string checkpoint;                  // the newest
   std::vector<ByteArray<32>> consistency;  // from `consistent_with` to it
-  std::vector<VeiledText> texts;           // behind the veils of these leaves, where not erased
+  record::PackedTexts texts;               // behind the veils of these leaves, where not erased
+  bool is_packed = false;                  // on the wire too; else each leaf and text gets a field
 };
 
 struct Published {

@@ -62,7 +62,8 @@ Status Aging::move_slice() {
   const auto copy = [&](std::uint64_t index, ByteView leaf,
                         const record::Record& record) -> Result<bool> {
     QUORATE_CHECK(work.leaves.add(leaf));
-    QUORATE_TRY(std::vector<store::Text> texts, rows.of(index));
+    QUORATE_TRY(const ByteView stored, rows.of(index));
+    QUORATE_TRY(std::vector<store::Text> texts, store::decode_texts(stored));
     // No auditor could use one, and the file would count as damaged for ever.
     drop_strange_texts(record, texts);
     QUORATE_CHECK(work.texts.add(texts));

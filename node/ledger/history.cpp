@@ -16,6 +16,9 @@ namespace {
 constexpr std::size_t frame_of_field = 6;
 constexpr std::size_t fields_of_text = 3;
 constexpr std::size_t frame_of_answer = 64;
+// Of a verdict, in bytes.
+constexpr std::size_t usual_leaf = 320;
+constexpr std::size_t usual_texts = 640;
 
 // What an answer may still hold.
 class Room {
@@ -33,15 +36,15 @@ class Room {
   std::size_t fields_ = Ledger::history_fields;
 };
 
-bool take_text(Room& room, const store::Text& text) {
+bool take_text(Room& room, const record::TextView& text) {
   return room.take(text.salt.size() + text.text.size(), fields_of_text);
 }
 
 // Whole, or not at all.
-bool take_leaf(Room& room, ByteView leaf, const std::vector<store::Text>& texts) {
+bool take_leaf(Room& room, ByteView leaf, const record::PackedTexts& texts) {
   Room trial = room;
   if (!trial.take(leaf.size(), 1)) return false;
-  for (const store::Text& text : texts) {
+  for (const record::TextView text : texts) {
     if (!take_text(trial, text)) return false;
   }
   room = trial;
@@ -70,39 +73,45 @@ class Ledger::TextsOf {
     return begun;
   }
 
-  Result<std::vector<store::Text>> next(std::uint64_t index, const record::Record& record) {
-    std::vector<store::Text> texts;
+  // Valid until the next call.
+  Result<const record::PackedTexts*> next(std::uint64_t index, const record::Record& record) {
+    texts_.keep_first(0);
     if (const auto* people = std::get_if<record::People>(&record.body)) {
-      QUORATE_CHECK(add_once(people->before, texts));
-      QUORATE_CHECK(add_once(people->now, texts));
+      QUORATE_CHECK(add_once(people->before));
+      QUORATE_CHECK(add_once(people->now));
     } else if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
-      QUORATE_TRY(texts, own(index, record));
-      QUORATE_CHECK(add_once(verdict->profile, texts));
+      QUORATE_CHECK(add_own(index, record));
+      QUORATE_CHECK(add_once(verdict->profile));
     }
-    return texts;
+    return &texts_;
   }
 
  private:
   TextsOf(Ledger& ledger, store::Texts::Range rows) : ledger_(ledger), rows_(std::move(rows)) {}
 
-  Result<std::vector<store::Text>> own(std::uint64_t index, const record::Record& record) {
-    std::vector<store::Text> texts;
+  Status add_own(std::uint64_t index, const record::Record& record) {
     // A file of the archive may have them for another day.
-    if (index < erased_) return texts;
-    QUORATE_TRY(texts, index < archived_ ? ledger_.archived_texts(index, record) : rows_.of(index));
-    if (texts.empty() && index < veiled_) {
-      for (const Hash& veil : veils(record)) QUORATE_CHECK(add(veil, texts));
+    if (index < erased_) return Done{};
+    if (index < archived_) {
+      QUORATE_TRY(const std::vector<store::Text> texts, ledger_.archived_texts(index, record));
+      for (const store::Text& text : texts) texts_.add(text);
+    } else {
+      QUORATE_TRY(const ByteView stored, rows_.of(index));
+      QUORATE_CHECK(store::add_stored_texts(stored, texts_));
     }
-    return texts;
-  }
-  Status add(const Hash& veil, std::vector<store::Text>& texts) {
-    QUORATE_TRY(std::optional<store::Text> text, store::Texts(ledger_.database_).find(veil));
-    if (text) texts.push_back(*std::move(text));
+    if (texts_.empty() && index < veiled_) {
+      for (const Hash& veil : veils(record)) QUORATE_CHECK(add(veil));
+    }
     return Done{};
   }
-  Status add_once(const Hash& veil, std::vector<store::Text>& texts) {
+  Status add(const Hash& veil) {
+    QUORATE_TRY(const std::optional<store::Text> text, store::Texts(ledger_.database_).find(veil));
+    if (text) texts_.add(*text);
+    return Done{};
+  }
+  Status add_once(const Hash& veil) {
     if (!shared_.insert(veil).second) return Done{};
-    return add(veil, texts);
+    return add(veil);
   }
 
   Ledger& ledger_;
@@ -112,6 +121,7 @@ class Ledger::TextsOf {
   std::uint64_t veiled_ = 0;
   std::uint64_t erased_ = 0;
   std::set<Hash> shared_;
+  record::PackedTexts texts_;  // of one leaf
 };
 
 Status Ledger::read(std::uint64_t from, std::uint64_t to, const Visit& visit) {
@@ -187,19 +197,23 @@ Result<History> Ledger::history(std::uint64_t from, std::uint64_t count,
   const std::uint64_t first = std::min(from, size);
   const std::uint64_t most = QUORATE_SOMETIMES("ledger: one leaf at a time") ? 1 : history_leaves;
   const std::uint64_t to = first + std::min({count, most, size - first});
-  history.leaves.reserve(to - first);
+  history.leaves.reserve((to - first) * usual_leaf);
+  history.texts.reserve((to - first) * usual_texts);
   QUORATE_TRY(TextsOf texts_of, TextsOf::begin(*this, first));
   const auto take = [&](std::uint64_t index, ByteView leaf,
                         const record::Record& record) -> Result<bool> {
-    QUORATE_TRY(std::vector<store::Text> texts, texts_of.next(index, record));
-    if (!take_leaf(room, leaf, texts)) {
+    QUORATE_TRY(const record::PackedTexts* const texts, texts_of.next(index, record));
+    if (take_leaf(room, leaf, *texts)) {
+      history.texts.add_all(*texts);
+    } else {
       if (!history.leaves.empty()) return false;
       // Alone it would be asked for again for ever: what is too long stays behind its veil.
       QUORATE_INVARIANT(room.take(leaf.size(), 1));
-      std::erase_if(texts, [&](const store::Text& text) { return !take_text(room, text); });
+      for (const record::TextView text : *texts) {
+        if (take_text(room, text)) history.texts.add(text);
+      }
     }
-    history.leaves.emplace_back(leaf.begin(), leaf.end());
-    std::ranges::move(texts, std::back_inserter(history.texts));
+    history.leaves.add(leaf);
     return true;
   };
   QUORATE_CHECK(read(first, to, take));

@@ -38,6 +38,7 @@
 #include "node/store/verdicts.h"
 #include "platform/sqlite/database.h"
 #include "proto/record/merkle.h"
+#include "proto/record/packed.h"
 #include "proto/record/receipt.h"
 #include "proto/record/record.h"
 
@@ -48,10 +49,10 @@ using record::Tree;
 
 // A piece of a ledger, as an auditor copies it.
 struct History {
-  std::vector<Bytes> leaves;
-  std::string note;                // the newest checkpoint
-  std::vector<Hash> consistency;   // to it, from the size that was asked for
-  std::vector<store::Text> texts;  // behind the veils of these leaves, where not erased
+  record::PackedLeaves leaves;
+  std::string note;               // the newest checkpoint
+  std::vector<Hash> consistency;  // to it, from the size that was asked for
+  record::PackedTexts texts;      // behind the veils of these leaves, where not erased
 };
 
 // How many of how many leaves are checked.
@@ -61,7 +62,7 @@ class Ledger {
  public:
   // Re-hashed at every start; the rest is vouched for by the hashes above it.
   static constexpr std::uint64_t checked_at_start = 4096;
-  // What a History may hold, so that its message fits a frame of the channel.
+  // What a History may hold, so that its message fits a frame of the channel, packed or not.
   static constexpr std::uint64_t history_leaves = 1000;
   static constexpr std::size_t history_bytes = 1'000'000;
   static constexpr std::size_t history_fields = 8'000;

@@ -3,5 +3,4 @@
 quorate_module(node/store
   SOURCES buckets.cpp ceremonies.cpp consents.cpp handovers.cpp horizon.cpp letters.cpp marks.cpp newest_verdicts.cpp node_cards.cpp
           releases.cpp retirements.cpp roots.cpp seen_clients.cpp serials.cpp server_certificates.cpp store.cpp texts.cpp verdicts.cpp
-  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_layout quorate::platform_sqlite
-  PRIVATE quorate::proto_record)
+  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_layout quorate::proto_record quorate::platform_sqlite)

@@ -6,8 +6,6 @@
 #include "node/store/columns.h"
 #include "node/store/exactly.h"
 #include "node/store/read_rows.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
 #include "proto/record/veil.h"
 
 namespace quorate::store {
@@ -21,16 +19,14 @@ std::uint64_t leaf_in_column(const Query& row, int column) {
 }
 
 template <typename AnyText>
-Bytes stored_form(std::span<const AnyText> texts) {
-  layout::Writer out;
-  for (const AnyText& text : texts) out.raw(text.salt).blob(text.text);
-  return std::move(out).bytes();
-}
-
-Result<Text> read_stored_text(layout::Reader& in) {
-  QUORATE_TRY(const ByteArray<16> salt, in.array<16>("salt"));
-  QUORATE_TRY(const ByteView text, in.blob(in.left(), "text"));
-  return Text{salt, Bytes(text.begin(), text.end())};
+record::PackedTexts stored_form(std::span<const AnyText> texts) {
+  std::size_t size = 0;
+  for (const AnyText& text : texts)
+    size += text.salt.size() + sizeof(std::uint32_t) + text.text.size();
+  record::PackedTexts packed;
+  packed.reserve(size);
+  for (const AnyText& text : texts) packed.add({text.salt, text.text});
+  return packed;
 }
 
 // Of a query whose first column is `texts`.
@@ -61,18 +57,17 @@ Result<std::uint64_t> first_run_of_texts(Database& database) {
 
 }  // namespace
 
-Bytes encode_texts(std::span<const Text> texts) { return stored_form(texts); }
+Bytes encode_texts(std::span<const Text> texts) { return stored_form(texts).bytes(); }
 
 Result<std::vector<Text>> decode_texts(ByteView stored) {
-  constexpr std::size_t usual = 3;  // evidence, person, statement
-  std::vector<Text> texts;
-  if (!stored.empty()) texts.reserve(usual);
-  for (layout::Reader in(stored); in.left() > 0;) {
-    Result<Text> text = read_stored_text(in);
-    if (!text) return fail(Code::io, "the stored texts of a record are damaged");
-    texts.push_back(*std::move(text));
-  }
-  return texts;
+  record::PackedTexts texts;
+  QUORATE_CHECK(add_stored_texts(stored, texts));
+  return record::unpacked(texts);
+}
+
+Status add_stored_texts(ByteView stored, record::PackedTexts& texts) {
+  if (texts.add_encoded(stored)) return Done{};
+  return fail(Code::io, "the stored texts of a record are damaged");
 }
 
 std::int64_t short_id(const Hash& request_id) {
@@ -85,10 +80,10 @@ Status Texts::keep(std::uint64_t leaf, std::span<const VeiledText> texts) {
   if (texts.empty()) return Done{};
   const auto statement = std::ranges::find(texts, without_salt, &VeiledText::salt);
   const ByteView request_id = statement == texts.end() ? ByteView() : ByteView(statement->veil);
-  const Bytes stored = stored_form(texts);
+  const record::PackedTexts stored = stored_form(texts);
   QUORATE_TRY(Query query,
               database_.query("INSERT INTO text (leaf, request_id, texts) VALUES (?1, ?2, ?3)"));
-  return query.bind(1, as_bits(leaf)).bind_view(2, request_id).bind_view(3, stored).run();
+  return query.bind(1, as_bits(leaf)).bind_view(2, request_id).bind_view(3, stored.bytes()).run();
 }
 
 Result<Texts::Range> Texts::range(std::uint64_t from) {
@@ -98,13 +93,12 @@ Result<Texts::Range> Texts::range(std::uint64_t from) {
   return Range(std::move(query));
 }
 
-Result<std::vector<Text>> Texts::Range::of(std::uint64_t leaf) {
+Result<ByteView> Texts::Range::of(std::uint64_t leaf) {
   while (!at_ || *at_ < leaf) {
     QUORATE_TRY(const bool has_row, query_.step());
     at_ = has_row ? leaf_in_column(query_, 0) : beyond_all_leaves;
   }
-  if (*at_ != leaf) return std::vector<Text>();
-  return decode_texts(query_.view(1));
+  return *at_ == leaf ? query_.view(1) : ByteView();
 }
 
 Result<std::uint64_t> Texts::erase(std::uint64_t from, std::uint64_t to) {

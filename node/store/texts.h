@@ -20,6 +20,7 @@
 #include "crypto/base/result.h"
 #include "platform/sqlite/database.h"
 #include "proto/layout/labelled.h"
+#include "proto/record/packed.h"
 
 namespace quorate::store {
 
@@ -38,13 +39,7 @@ CREATE TABLE segment (
   number INTEGER PRIMARY KEY, level INTEGER NOT NULL, erased INTEGER NOT NULL) STRICT;
 )";
 
-// As an auditor gets it. Where the record has the text's own hash, the salt is zeros.
-struct Text {
-  ByteArray<16> salt{};
-  Bytes text;
-
-  friend bool operator==(const Text&, const Text&) = default;
-};
+using record::Text;
 
 // With what stands for it in the record: its veil, or its own hash.
 struct VeiledText {
@@ -53,9 +48,10 @@ struct VeiledText {
   Bytes text;
 };
 
-// The texts of one leaf as they are stored: raw16 salt ‖ u32 length ‖ text, for each.
+// The texts of one leaf as they are stored: packed.
 Bytes encode_texts(std::span<const Text> texts);
 [[nodiscard]] Result<std::vector<Text>> decode_texts(ByteView stored);
+[[nodiscard]] Status add_stored_texts(ByteView stored, record::PackedTexts& texts);
 
 // What `found` keeps of a request id: its first 8 bytes.
 std::int64_t short_id(const Hash& request_id);
@@ -74,8 +70,9 @@ class Texts {
   // Reads the rows of `text` in their order.
   class Range {
    public:
-    // None where the leaf has none. The leaves that are asked for ascend.
-    [[nodiscard]] Result<std::vector<Text>> of(std::uint64_t leaf);
+    // As they are stored, until the next call. Empty where the leaf has none. The leaves that are
+    // asked for ascend.
+    [[nodiscard]] Result<ByteView> of(std::uint64_t leaf);
 
    private:
     friend class Texts;

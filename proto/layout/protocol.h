@@ -30,5 +30,7 @@ inline constexpr std::string_view inbox_feature = "inbox";
 inline constexpr std::string_view guests_feature = "guests";
 // `brief` in a request for a signature.
 inline constexpr std::string_view brief_feature = "brief";
+// `packed` in the ask `history`.
+inline constexpr std::string_view packed_feature = "packed";
 
 }  // namespace quorate::layout

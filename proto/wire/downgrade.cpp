@@ -74,7 +74,9 @@ void downgrade(v1::Answer& answer, layout::Protocol protocol) {
 }
 
 void downgrade(v1::Ask& ask, layout::Protocol protocol) {
-  if (protocol < layout::Protocol::v3 && ask.has_sign()) ask.mutable_sign()->clear_brief();
+  if (protocol >= layout::Protocol::v3) return;
+  if (ask.has_sign()) ask.mutable_sign()->clear_brief();
+  if (ask.has_history()) ask.mutable_history()->clear_packed();
 }
 
 }  // namespace quorate::wire

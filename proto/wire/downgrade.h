@@ -11,7 +11,8 @@ namespace quorate::wire {
 // For `quorate/1` also those of `quorate/2`, proposals of other kinds than `create`, and all of version 2.
 void downgrade(v1::Answer& answer, layout::Protocol protocol);
 
-// A brief answer can't be made a full one afterwards. So before `quorate/3` the ask loses the wish for one.
+// A brief answer can't be made a full one afterwards. So before `quorate/3` the ask loses the wish for one,
+// and that for a packed history.
 void downgrade(v1::Ask& ask, layout::Protocol protocol);
 
 }  // namespace quorate::wire

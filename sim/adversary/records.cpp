@@ -73,8 +73,10 @@ std::optional<Time> unsigned_verdict(Liar& /*liar*/, NodeHost& /*node*/, const A
 std::optional<Time> rewrite(Liar& liar, NodeHost& /*node*/, const Asked& /*ask*/, Answer& answer) {
   auto* history = std::get_if<node::HistoryAnswer>(&answer);
   if (history == nullptr || history->leaves.empty()) return in_time;
-  Bytes& leaf = history->leaves[liar.stream.below(history->leaves.size())];
+  std::vector<Bytes> leaves = record::unpacked(history->leaves);
+  Bytes& leaf = leaves[liar.stream.below(leaves.size())];
   if (!leaf.empty()) leaf[liar.stream.below(leaf.size())] ^= 1U;
+  history->leaves = record::PackedLeaves::of(leaves);
   return in_time;
 }
 

@@ -28,7 +28,7 @@ std::optional<std::string> check(const node::Refused& refused) {
 
 std::optional<std::string> check(const node::HistoryAnswer& history) {
   std::size_t size = 0;
-  for (const Bytes& leaf : history.leaves) size += leaf.size();
+  for (const ByteView leaf : history.leaves) size += leaf.size();
   if (history.leaves.size() > 1000 || size > wire::longest_message) {
     return "an answer holds more of the ledger than a frame";
   }

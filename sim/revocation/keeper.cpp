@@ -184,9 +184,10 @@ class KeeperRun {
       if (!page) return false;
       if (from + page->leaves.size() <= held) return true;
       Home::LedgerCopy& copy = home_.ledgers[host];
-      for (std::size_t i = held - from; i < page->leaves.size(); ++i)
-        copy.records.push_back(record::decode_leaf(page->leaves[i]).value().record);
-      copy.texts.add(page->texts);
+      const std::vector<Bytes> leaves = record::unpacked(page->leaves);
+      for (std::size_t i = held - from; i < leaves.size(); ++i)
+        copy.records.push_back(record::decode_leaf(leaves[i]).value().record);
+      copy.texts.add(record::unpacked(page->texts));
     }
   }
 

@@ -123,7 +123,8 @@ std::uint64_t Oracle::check_statements(ledger::Ledger& ledger) {
       violate("P11", "an auditor can't read the ledger: " + shown.error().message);
       break;
     }
-    if (std::ranges::count(shown->texts, wish.statement, &store::Text::text) > 0) continue;
+    if (std::ranges::count(record::unpacked(shown->texts), wish.statement, &store::Text::text) > 0)
+      continue;
     ++gone;
     if (!may_be_erased(approval.first_leaf))
       violate("P11", "the statement of " + wish.name() + " is gone before its time");

@@ -27,7 +27,7 @@ TEST_F(AcmeNodes, AnOrderIsSignedAndOnlyItsApprovalIsWritten) {
   EXPECT_EQ(verdict.evidence.at(0).type, 3);
   const auto history = std::get<node::HistoryAnswer>(ask(0, node::History{before, 1, 0}));
   std::vector<acme::Evidence> shown;
-  for (const node::VeiledText& text : history.texts) {
+  for (const record::TextView text : history.texts) {
     if (auto one = acme::evidence_behind(3, text.text)) shown.push_back(*one);
   }
   ASSERT_EQ(shown.size(), 1U);

@@ -4,10 +4,14 @@
 #include <algorithm>
 #include <set>
 
+#include "client/driver/answer.h"
+#include "node/codec/codec.h"
 #include "node/ledger/aging.h"
 #include "node/ledger/erasure.h"
 #include "proto/record/signed_verdict.h"
 #include "proto/signing/session.h"
+#include "proto/wire/decode.h"
+#include "proto/wire/shape.h"
 #include "tests/cores/quorum_fixture.h"
 
 namespace quorate::testing {
@@ -37,6 +41,15 @@ class Ledgers : public ::testing::Test {
   node::HistoryAnswer history(std::size_t host, std::uint64_t from, std::uint64_t with = 0) {
     return std::get<node::HistoryAnswer>(world_.ask(host, node::History{from, 1000, with}));
   }
+  // All of the first node's ledger, as it arrives at a client.
+  wire::v1::Answer sent_history(driver::HistoryForm form) {
+    const node::Ask ask = node::decode(driver::history_ask({0, 1000, 1}, form)).value();
+    return wire::decode_answer(wire::encode(node::encode(world_.ask(0, ask)))).value();
+  }
+  void sign_a_file() {
+    const statement::Statement asked = world_.file_statement(*files_);
+    receipt(0, asked, world_.sign_with(0, *files_, world_.request_for(asked, world_.requester)));
+  }
   record::Tree tree(std::size_t host, const std::string& note) {
     return record::open_note(note, origin(host), world_.hosts[host]->identity()).value().tree;
   }
@@ -64,16 +77,16 @@ TEST_F(Ledgers, AuditorCopiesTheTreeThatTheNodeSigns) {
   const auto more = history(0, before.size, before.size);
   std::vector<record::Hash> leaves;
   for (const auto* piece : {&copied, &more}) {
-    for (const Bytes& leaf : piece->leaves) leaves.push_back(record::leaf_hash(leaf));
+    for (const ByteView leaf : piece->leaves) leaves.push_back(record::leaf_hash(leaf));
   }
   const record::Tree after = tree(0, more.checkpoint);
   EXPECT_EQ(after, (record::Tree{leaves.size(), record::tree_root(leaves)}));
   EXPECT_TRUE(record::extends(after, before, more.consistency));
   // Who asked stands behind a veil; the text came along.
-  const auto leaf = record::decode_leaf(more.leaves.back()).value();
+  const auto leaf = record::decode_leaf(record::unpacked(more.leaves).back()).value();
   const auto& verdict = std::get<record::Verdict>(leaf.record.body);
   bool names_requester = false;
-  for (const node::VeiledText& text : more.texts) {
+  for (const record::TextView text : more.texts) {
     if (record::veil(text.salt, text.text) != verdict.evidence.at(0).person) continue;
     names_requester = text_of(text.text) == "requester";
   }
@@ -87,17 +100,57 @@ TEST_F(Ledgers, OfACertificateTheAuditorGetsTheStatementAndTheProfile) {
   const std::uint64_t before = tree(0, history(0, 0).checkpoint).size;
   receipt(0, asked, world_.sign_with(0, *root, world_.request_for(asked, world_.requester)));
   const auto page = history(0, before);
-  const auto leaf = record::decode_leaf(page.leaves.back()).value();
+  const auto leaf = record::decode_leaf(record::unpacked(page.leaves).back()).value();
   const auto& verdict = std::get<record::Verdict>(leaf.record.body);
-  const auto found = std::ranges::find_if(page.texts, [&](const node::VeiledText& text) {
+  const std::vector<record::Text> texts = record::unpacked(page.texts);
+  const auto found = std::ranges::find_if(texts, [&](const record::TextView text) {
     return statement::request_id(text.text) == verdict.request_id;
   });
-  ASSERT_NE(found, page.texts.end());
+  ASSERT_NE(found, texts.end());
   EXPECT_EQ(found->salt, record::Salt{});
   EXPECT_EQ(statement::parse(found->text).value(), asked);
-  EXPECT_TRUE(std::ranges::any_of(page.texts, [&](const node::VeiledText& text) {
+  EXPECT_TRUE(std::ranges::any_of(page.texts, [&](const record::TextView text) {
     return record::profile_hash(text.text) == verdict.profile;
   })) << "by which others can tell how long any certificate of it lasts";
+}
+
+TEST_F(Ledgers, PackedAndPlainAnswersGiveTheSameCopyAndOlderClientsGetNoNewField) {
+  sign_a_file();
+  const wire::v1::Answer plain = sent_history(driver::HistoryForm::plain);
+  const wire::v1::Answer packed = sent_history(driver::HistoryForm::packed);
+  EXPECT_EQ(plain.history().packed_leaves() + plain.history().packed_texts(), "");
+  EXPECT_EQ(packed.history().leaves_size() + packed.history().texts_size(), 0);
+  const audit::Page expected = driver::decode_history(plain).value();
+  const audit::Page page = driver::decode_history(packed).value();
+  EXPECT_EQ(page.leaves.size(), world_.hosts[0]->records());
+  EXPECT_FALSE(page.texts.empty() || page.consistency.empty());
+  EXPECT_EQ(page.leaves, expected.leaves);
+  EXPECT_EQ(page.texts, expected.texts);
+  EXPECT_EQ(page.checkpoint, expected.checkpoint);
+  EXPECT_EQ(page.consistency, expected.consistency);
+}
+
+TEST_F(Ledgers, AuditorRefusesPacksThatAreCutMixedOrCrowded) {
+  sign_a_file();
+  std::vector<wire::v1::Answer> wrong(4, sent_history(driver::HistoryForm::packed));
+  wrong[0].mutable_history()->mutable_packed_leaves()->pop_back();
+  wrong[1].mutable_history()->mutable_packed_texts()->push_back('x');
+  wrong[2].mutable_history()->add_leaves("leaf");
+  wrong[3].mutable_history()->add_texts()->set_salt(std::string(16, 's'));
+  for (const wire::v1::Answer& one : wrong)
+    EXPECT_EQ(driver::decode_history(one).error().code, Code::malformed);
+  wire::v1::Answer crowded;
+  crowded.mutable_history()->set_packed_leaves(std::string(4 * (wire::most_fields + 1), '\0'));
+  EXPECT_EQ(driver::decode_history(crowded).error().code, Code::too_large);
+}
+
+TEST_F(Ledgers, NodeNamesItsPackingAndKnowsOnlyOne) {
+  const auto features = node::encode(world_.ask(0, node::Describe{})).description().features();
+  EXPECT_EQ(std::count(features.begin(), features.end(), "packed"), 1);
+  EXPECT_TRUE(std::is_sorted(features.begin(), features.end()));
+  wire::v1::Ask ask = driver::history_ask({0, 1, 0});
+  ask.mutable_history()->set_packed(2);
+  EXPECT_EQ(node::decode(ask).error().code, Code::malformed);
 }
 
 TEST_F(Ledgers, OnlyAuditorsAreShownTheLedger) {
@@ -111,7 +164,7 @@ TEST_F(Ledgers, BeginsAgainWithARecordOfWhatItFound) {
   world_.hosts[1]->crash();
   world_.start(1);
   const auto after = history(1, before.size, before.size);
-  const auto leaf = record::decode_leaf(after.leaves.at(0)).value();
+  const auto leaf = record::decode_leaf(record::unpacked(after.leaves).at(0)).value();
   const auto& start = std::get<record::Start>(leaf.record.body);
   EXPECT_EQ((record::Tree{start.tree_size, start.tree_root}), before);
 }
@@ -160,14 +213,14 @@ TEST_F(Ledgers, StartsShareOneVeilOfThePeopleUntilItsTextIsErased) {
     const node::HistoryAnswer all = history(0, 0);
     std::set<record::Hash> veils;
     record::Hash last{};
-    for (const Bytes& leaf : all.leaves) {
+    for (const ByteView leaf : all.leaves) {
       const record::Record record = record::decode_leaf(leaf).value().record;
       if (const auto* people = std::get_if<record::People>(&record.body)) {
         veils.insert({people->before, people->now});
         last = people->now;
       }
     }
-    const auto is_last = [&](const node::VeiledText& text) {
+    const auto is_last = [&](const record::TextView text) {
       return record::veil(text.salt, text.text) == last;
     };
     EXPECT_EQ(std::ranges::count_if(all.texts, is_last), 1);
@@ -181,11 +234,7 @@ TEST_F(Ledgers, StartsShareOneVeilOfThePeopleUntilItsTextIsErased) {
 
 TEST_F(Ledgers, ALostSegmentRefusesPullsAndStopsNoSigning) {
   Host& host = *world_.hosts[0];
-  const auto sign = [&] {
-    const statement::Statement asked = world_.file_statement(*files_);
-    receipt(0, asked, world_.sign_with(0, *files_, world_.request_for(asked, world_.requester)));
-  };
-  while (host.records() < 17) sign();
+  while (host.records() < 17) sign_a_file();
   const node::HistoryAnswer before = history(0, 0);
   {
     constexpr std::uint64_t days_9_ms = 9 * std::uint64_t{86'400'000};
@@ -197,7 +246,7 @@ TEST_F(Ledgers, ALostSegmentRefusesPullsAndStopsNoSigning) {
   host.crash();
   ASSERT_TRUE(std::filesystem::remove(world_.folder / host.name / "archive" / "0.leaves"));
   world_.start(0);
-  sign();
+  sign_a_file();
   EXPECT_EQ(code_of(world_.ask(0, node::History{0, 1000, 0})), Code::ledger_unavailable);
 }
 

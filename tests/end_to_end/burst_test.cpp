@@ -112,7 +112,7 @@ class KilledInABurst : public DevQuorum {
       if (!page) throw std::runtime_error(name + ": " + page.error().message);
       const auto grown = pull.take(*ask, *page);
       if (!grown) throw std::runtime_error(name + ": " + grown.error().message);
-      for (const Bytes& leaf : grown->leaves) ledger.check.take(leaf);
+      for (const ByteView leaf : grown->leaves) ledger.check.take(leaf);
     }
     EXPECT_FALSE(pull.finding().has_value()) << pull.finding()->what;
     ledger.check.finish(pull.held().note);

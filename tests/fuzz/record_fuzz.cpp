@@ -1,13 +1,29 @@
-// Ledger records, signed verdicts and receipts: whatever is accepted has one form at every depth.
+// Ledger records, signed verdicts, receipts and packs: whatever is accepted has one form at every depth.
 
+#include "proto/record/packed.h"
 #include "proto/record/receipt.h"
 #include "proto/record/record.h"
 #include "proto/record/signed_verdict.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {
+namespace {
+
+template <typename Pack>
+void read_pack(ByteView input) {
+  Pack pack;
+  if (const Status added = pack.add_encoded(input); !added)
+    return refused(added.error(), {Code::malformed});
+  const Pack again = Pack::of(record::unpacked(pack));
+  same(again.bytes(), input);
+  QUORATE_INVARIANT(again.size() == pack.size());
+}
+
+}  // namespace
 
 void record(ByteView input) {
+  read_pack<record::PackedLeaves>(input);
+  read_pack<record::PackedTexts>(input);
   if (const auto record = record::decode(input)) {
     same(record::encode(*record), input);
   } else {

@@ -185,9 +185,14 @@ class Pulling {
 
   void ask_more(Puller& puller) {
     if (!puller.is_busy()) return puller.link->forget();
+    // A short pull is over before the node could say that it packs.
+    if (puller.pull.target_size() > puller.pull.reached() + audit::leaves_per_ask)
+      puller.link->learn_features();
+    const driver::HistoryForm form =
+        puller.link->offers_packed() ? driver::HistoryForm::packed : driver::HistoryForm::plain;
     while (const std::optional<audit::HistoryAsk> next = puller.pull.next()) {
       puller.link->ask(
-          driver::history_ask(*next),
+          driver::history_ask(*next, form),
           [this, &puller, asked = *next](const wire::v1::Answer& answer) {
             arrivals_.push_back(
                 {&puller, asked, answer.has_refused(), driver::decode_history(answer)});
@@ -311,10 +316,10 @@ class Pulling {
       const Answers answers = ask({{puller.link, driver::history_ask(next)}});
       if (!answers.front()) return tl::unexpected<Error>(answers.front().error());
       QUORATE_TRY(const audit::Page page, driver::decode_history(*answers.front()));
-      for (const Bytes& theirs : page.leaves) {
+      for (const ByteView theirs : page.leaves) {
         QUORATE_TRY(const std::optional<Bytes> leaf, ours.next());
         if (!leaf) return Done{};
-        if (*leaf != theirs) {
+        if (!std::ranges::equal(*leaf, theirs)) {
           finding.what += "; record " + std::to_string(index) + " is the first that differs";
           finding.records.push_back({puller.node.name, index});
           finding.proofs.push_back({"leaf pulled before", to_hex(*leaf)});

@@ -66,9 +66,9 @@ std::string Ledger::note_of(const std::vector<Bytes>& of) const {
 }
 
 audit::Page Ledger::page(const audit::HistoryAsk& ask) const {
-  audit::Page page{{}, note(), {}, texts};
+  audit::Page page{{}, note(), {}, record::PackedTexts::of(texts)};
   for (std::uint64_t i = ask.from; i < leaves.size() && i - ask.from < ask.count; ++i) {
-    page.leaves.push_back(leaves[i]);
+    page.leaves.add(leaves[i]);
   }
   const bool has_proof = ask.consistent_with > 0 && ask.consistent_with <= leaves.size();
   if (has_proof) page.consistency = record::consistency_path(hashes(), ask.consistent_with);
@@ -80,10 +80,15 @@ Pulled pull_all(const Ledger& from, audit::Held held) {
   while (const auto ask = out.pull.next()) {
     const Result<audit::NewLeaves> grown = out.pull.take(*ask, from.page(*ask));
     if (!grown) break;
-    out.leaves.insert(out.leaves.end(), grown->leaves.begin(), grown->leaves.end());
-    out.texts.insert(out.texts.end(), grown->texts.begin(), grown->texts.end());
+    std::ranges::copy(record::unpacked(grown->leaves), std::back_inserter(out.leaves));
+    std::ranges::copy(record::unpacked(grown->texts), std::back_inserter(out.texts));
   }
   return out;
+}
+
+audit::NewLeaves new_leaves(const std::vector<Bytes>& leaves,
+                            const std::vector<audit::Text>& texts) {
+  return {record::PackedLeaves::of(leaves), record::PackedTexts::of(texts)};
 }
 
 audit::LedgerCheck checked(const audit::Node& node, const std::vector<Bytes>& leaves,

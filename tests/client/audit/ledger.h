@@ -57,6 +57,8 @@ struct Pulled {
   std::vector<audit::Text> texts;
 };
 Pulled pull_all(const Ledger& from, audit::Held held);
+audit::NewLeaves new_leaves(const std::vector<Bytes>& leaves,
+                            const std::vector<audit::Text>& texts);
 
 // As LedgerCheck sees these leaves under this note.
 audit::LedgerCheck checked(const audit::Node& node, const std::vector<Bytes>& leaves,

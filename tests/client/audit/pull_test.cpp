@@ -37,7 +37,7 @@ TEST(Pull, HasSeveralAsksInFlightAndTakesShortAnswersInAnyOrder) {
   const std::string note = ledger.note();
   Pull pull(ledger.node(), {});
   std::vector<HistoryAsk> flying;
-  std::vector<Bytes> leaves;
+  record::PackedLeaves leaves;
   std::size_t most = 0;
   for (std::uint64_t turn = 0; !pull.has_ended(); ++turn) {
     while (const auto ask = pull.next()) flying.push_back(*ask);
@@ -47,11 +47,11 @@ TEST(Pull, HasSeveralAsksInFlightAndTakesShortAnswersInAnyOrder) {
     flying.pop_back();
     Page page{{}, note, {}, {}};
     for (std::uint64_t i = 0; i < std::min(ask.count, 60 - turn * 13 % 60); ++i)
-      page.leaves.push_back(ledger.leaves.at(ask.from + i));
+      page.leaves.add(ledger.leaves.at(ask.from + i));
     const NewLeaves grown = pull.take(ask, page).value();
-    leaves.insert(leaves.end(), grown.leaves.begin(), grown.leaves.end());
+    leaves.add_all(grown.leaves);
   }
-  EXPECT_EQ(leaves, ledger.leaves);
+  EXPECT_EQ(record::unpacked(leaves), ledger.leaves);
   EXPECT_EQ(pull.held().note, note);
   EXPECT_GT(most, 1u);
   EXPECT_LE(most, asks_at_once);
@@ -154,7 +154,9 @@ TEST(Pull, FindsRecordsThatDoNotLeadToTheRootThatWasSigned) {
   Pull pull(ledger.node(), {});
   const HistoryAsk ask = pull.next().value();
   Page page = ledger.page(ask);
-  std::swap(page.leaves[2], page.leaves[3]);
+  std::vector<Bytes> swapped = ledger.leaves;
+  std::swap(swapped[2], swapped[3]);
+  page.leaves = record::PackedLeaves::of(swapped);
   EXPECT_TRUE(pull.take(ask, page)->leaves.empty());
   EXPECT_EQ(pull.finding()->kind, Kind::tree_differs);
 }
@@ -176,7 +178,7 @@ TEST(Pull, EndsWhereANodeGivesNoRecords) {
   Pull pull(ledger.node(), {});
   const HistoryAsk ask = pull.next().value();
   Page page = ledger.page(ask);
-  page.leaves.clear();
+  page.leaves = {};
   EXPECT_EQ(pull.take(ask, page).error().code, Code::malformed);
   EXPECT_FALSE(pull.next());
 }

@@ -31,7 +31,7 @@ class ReplicaTest : public ::testing::Test {
   Replica open() const { return Replica::open(folder.path(), "alpha").value(); }
   void pull(Replica replica) const {
     const auto pulled = pull_all(alpha, replica.mark().held);
-    ASSERT_TRUE(replica.append({pulled.leaves, pulled.texts}).has_value());
+    ASSERT_TRUE(replica.append(testing::new_leaves(pulled.leaves, pulled.texts)).has_value());
     ASSERT_TRUE(replica.keep(pulled.pull.held(), now_s).has_value());
   }
   static std::vector<Bytes> leaves_of(const Replica& replica) {
@@ -86,7 +86,9 @@ TEST_F(ReplicaTest, CutsOffWhatAPullLeftThatBrokeOff) {
   const std::vector<Bytes> before = alpha.leaves;
   alpha.approve(hash_of(100), hash_of(3), noon_ms);
   Replica broken = open();
-  ASSERT_TRUE(broken.append({{Bytes(100, 'x'), alpha.leaves.back()}, alpha.texts}).has_value());
+  ASSERT_TRUE(
+      broken.append(testing::new_leaves({Bytes(100, 'x'), alpha.leaves.back()}, alpha.texts))
+          .has_value());
   EXPECT_EQ(leaves_of(open()), before);  // without keep() it never happened
   EXPECT_EQ(texts_in(open()).size(), 1u);
   pull(open());
@@ -105,7 +107,8 @@ class CutPullTest : public ReplicaTest {
     Ledger shorter("alpha", 1);
     shorter.leaves.assign(alpha.leaves.begin(), alpha.leaves.begin() + 3);
     Replica replica = copy();
-    ASSERT_TRUE(replica.append({shorter.leaves, {texts[0], texts[1], texts[2]}}).has_value());
+    ASSERT_TRUE(replica.append(testing::new_leaves(shorter.leaves, {texts[0], texts[1], texts[2]}))
+                    .has_value());
     ASSERT_TRUE(replica.keep(pull_all(shorter, {}).pull.held(), now_s).has_value());
   }
   Replica copy() const { return Replica::open(folder / "copies", "alpha").value(); }
@@ -117,7 +120,8 @@ class CutPullTest : public ReplicaTest {
     const std::uint64_t first = pull.reached();
     while (const auto ask = pull.next()) {
       Page page = alpha.page({ask->from, 1, ask->consistent_with});
-      page.texts.assign(page.leaves.size(), texts[ask->from % texts.size()]);
+      page.texts =
+          record::PackedTexts::of(std::vector(page.leaves.size(), texts[ask->from % texts.size()]));
       if (writes-- == 0) return first;
       replica.append(pull.take(*ask, page).value()).value();
       if (writes-- == 0) return first;

@@ -47,7 +47,7 @@ class AuditCommand : public CommandLine {
     audit::Replica replica = audit::Replica::open(home / "audit", ledger.node().name).value();
     const auto pulled = testing::pull_all(ledger, replica.mark().held);
     ASSERT_FALSE(pulled.pull.finding());
-    ASSERT_TRUE(replica.append({pulled.leaves, pulled.texts}).has_value());
+    ASSERT_TRUE(replica.append(testing::new_leaves(pulled.leaves, pulled.texts)).has_value());
     ASSERT_TRUE(replica.keep(pulled.pull.held(), noon_ms / 1000 + 24 * 3600).has_value());
   }
   void pull_all_ledgers() const {

@@ -53,8 +53,8 @@ struct AllAnswers {
 
 // Statements, receipts and proofs for each `step`th leaf.
 inline Result<AllAnswers> all_answers(NodeOfOne& node, std::uint64_t step = 1) {
-  QUORATE_TRY(ledger::History history, node.ledger().history(0, 1000, 0));
-  AllAnswers all{std::move(history.leaves), std::move(history.texts), {}, {}, {}};
+  QUORATE_TRY(const ledger::History history, node.ledger().history(0, 1000, 0));
+  AllAnswers all{record::unpacked(history.leaves), record::unpacked(history.texts), {}, {}, {}};
   for (std::uint64_t index = 0; index < all.leaves.size(); index += step) {
     QUORATE_TRY(std::string statement, statement_of_day(node, index));
     all.statements.push_back(std::move(statement));

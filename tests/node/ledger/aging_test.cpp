@@ -57,7 +57,7 @@ class AgingTest : public ::testing::Test {
   std::string shown() {
     std::string all;
     const History history = node_.ledger().history(0, 1000, 0).value();
-    for (const store::Text& text : history.texts) all += text_of(text.text);
+    for (const record::TextView text : history.texts) all += text_of(text.text);
     return all;
   }
   bool is_shown(const std::string& text) { return shown().find(text) != std::string::npos; }
@@ -406,13 +406,14 @@ TEST_F(AgingTest, ReceiptsOfTheNewestLeavesNeedNoRows) {
     const std::size_t first = hashes.size();
     node_.grow(batch);
     const History added = node_.ledger().history(first, batch, 0).value();
-    for (const Bytes& leaf : added.leaves) hashes.push_back(record::leaf_hash(leaf));
+    for (const ByteView leaf : added.leaves) hashes.push_back(record::leaf_hash(leaf));
     edit("DELETE FROM leaf");
     edit("DELETE FROM subtree");
     for (std::size_t index = first; index < hashes.size(); ++index) {
       const record::Receipt receipt = node_.ledger().receipt(index).value();
       EXPECT_EQ(receipt.path, record::inclusion_path(hashes, index)) << index;
-      EXPECT_EQ(receipt.salt, record::decode_leaf(added.leaves[index - first]).value().salt);
+      EXPECT_EQ(receipt.salt,
+                record::decode_leaf(record::unpacked(added.leaves)[index - first]).value().salt);
     }
   }
 }

@@ -27,7 +27,7 @@ TEST_F(HistoryTest, PiecesMakeTheTreeThatTheCheckpointSigns) {
     ASSERT_FALSE(piece.leaves.empty());
     ASSERT_LE(piece.leaves.size(), 700u);
     EXPECT_EQ(tree_in(piece.note), (node_.ledger().tree().value()));
-    for (const Bytes& leaf : piece.leaves) leaves.push_back(record::leaf_hash(leaf));
+    for (const ByteView leaf : piece.leaves) leaves.push_back(record::leaf_hash(leaf));
   }
   EXPECT_EQ(node_.ledger().tree().value(), (Tree{2500, record::tree_root(leaves)}));
 }
@@ -59,12 +59,13 @@ TEST_F(HistoryTest, BringsTheTextsBehindTheVeilsOfItsLeaves) {
   node_.decide(1, 1, {"token of alice", "alice"});
   node_.decide(2, 1, {"token of bob", "bob"});
   const History history = node_.ledger().history(1, 1, 0).value();
-  ASSERT_EQ(history.texts.size(), 2u);
-  EXPECT_EQ(text_of(history.texts[0].text), "token of bob");
-  EXPECT_EQ(text_of(history.texts[1].text), "bob");
-  const auto leaf = record::decode_leaf(history.leaves[0]).value();
+  const std::vector<record::Text> texts = record::unpacked(history.texts);
+  ASSERT_EQ(texts.size(), 2u);
+  EXPECT_EQ(text_of(texts[0].text), "token of bob");
+  EXPECT_EQ(text_of(texts[1].text), "bob");
+  const auto leaf = record::decode_leaf(*history.leaves.begin()).value();
   const auto& verdict = std::get<record::Verdict>(leaf.record.body);
-  EXPECT_EQ(record::veil(history.texts[0].salt, history.texts[0].text), verdict.evidence[0].data);
+  EXPECT_EQ(record::veil(texts[0].salt, texts[0].text), verdict.evidence[0].data);
 }
 
 TEST_F(HistoryTest, FitsAFrameHoweverLongTheTexts) {
@@ -78,8 +79,8 @@ TEST_F(HistoryTest, FitsAFrameHoweverLongTheTexts) {
     ASSERT_FALSE(piece.leaves.empty());
     ASSERT_EQ(piece.texts.size(), 10 * piece.leaves.size());
     std::size_t bytes = piece.note.size();
-    for (const Bytes& leaf : piece.leaves) bytes += leaf.size();
-    for (const auto& text : piece.texts) bytes += text.text.size() + text.salt.size();
+    for (const ByteView leaf : piece.leaves) bytes += leaf.size();
+    for (const record::TextView text : piece.texts) bytes += text.text.size() + text.salt.size();
     EXPECT_LT(bytes, Ledger::history_bytes);
     leaves += piece.leaves.size();
   }
@@ -100,7 +101,7 @@ TEST_F(HistoryTest, LeavesATextThatFitsNoFrameBehindItsVeil) {
   const History piece = node_.ledger().history(0, 1000, 0).value();
   ASSERT_EQ(piece.leaves.size(), 1u);
   ASSERT_EQ(piece.texts.size(), 1u);
-  EXPECT_EQ(text_of(piece.texts[0].text), "alice");
+  EXPECT_EQ(text_of((*piece.texts.begin()).text), "alice");
 }
 
 }  // namespace

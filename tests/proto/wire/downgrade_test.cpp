@@ -74,5 +74,14 @@ TEST(Downgrade, LetsOnlyTheThirdProtocolAskForBriefAnswers) {
   }
 }
 
+TEST(Downgrade, LetsOnlyTheThirdProtocolAskForPackedHistories) {
+  for (const Protocol protocol : {Protocol::v1, Protocol::v2, Protocol::v3}) {
+    v1::Ask ask;
+    ask.mutable_history()->set_packed(1);
+    downgrade(ask, protocol);
+    EXPECT_EQ(ask.history().packed(), protocol == Protocol::v3 ? 1U : 0U);
+  }
+}
+
 }  // namespace
 }  // namespace quorate::wire
