@@ -2,6 +2,7 @@
 
 #include <openssl/err.h>
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
@@ -9,6 +10,7 @@
 #include <boost/beast/http/error.hpp>
 #include <boost/beast/http/read.hpp>
 #include <boost/beast/http/rfc7230.hpp>
+#include <boost/beast/http/status.hpp>
 #include <cstring>
 #include <string>
 #include <utility>
@@ -24,6 +26,7 @@ namespace beast = boost::beast;
 namespace {
 
 constexpr std::size_t first_read = 4096;
+constexpr std::size_t usual_head_bytes = 256;
 constexpr std::size_t kept_buffer = 16384;  // by a connection that idles
 // A client that still sends while we close would lose the answer to a reset.
 constexpr auto linger_for = std::chrono::seconds(1);
@@ -54,9 +57,11 @@ std::string network_of_peer(const std::string& peer) {
 
 void read_fields(const beast::http::fields& fields, Request& request) {
   for (const auto& field : fields) {
-    const std::string name = in_lower_case(std::string(field.name_string()));
+    const std::string name =
+        in_lower_case({field.name_string().data(), field.name_string().size()});
     if (request.is_repeated(name)) continue;
-    if (request.headers.try_emplace(name, std::string(field.value())).second) continue;
+    if (request.headers.try_emplace(name, field.value().data(), field.value().size()).second)
+      continue;
     request.headers.erase(name);
     request.repeated.insert(name);
   }
@@ -66,7 +71,9 @@ void read_fields(const beast::http::fields& fields, Request& request) {
 class Once {
  public:
   explicit Once(std::function<void(Answer)> send) : send_(std::move(send)) {}
-  ~Once() { answer({500, "text/plain; charset=utf-8", "no answer\n", {}}); }
+  ~Once() {
+    if (!is_answered_) send_({500, "text/plain; charset=utf-8", "no answer\n", {}});
+  }
   Once(const Once&) = delete;
   Once& operator=(const Once&) = delete;
 
@@ -91,15 +98,34 @@ bool is_plain_http(const beast::error_code& failed) {
 
 bool has_body(unsigned status) { return status != 204 && status != 304; }
 
+// Not by Beast's serializer, which costs more than sending does.
+std::string head_of(const Answer& answer, bool is_last) {
+  const auto reason = beast::http::obsolete_reason(beast::http::int_to_status(answer.status));
+  std::string head;
+  head.reserve(usual_head_bytes);
+  head.append("HTTP/1.1 ").append(std::to_string(answer.status)).append(" ");
+  head.append(reason.data(), reason.size()).append("\r\n");
+  const auto add = [&head](std::string_view name, std::string_view value) {
+    head.append(name).append(": ").append(value).append("\r\n");
+  };
+  if (!answer.type.empty() && has_body(answer.status)) add("Content-Type", answer.type);
+  for (const auto& [name, value] : answer.headers) add(name, value);
+  if (is_last) add("Connection", "close");
+  if (has_body(answer.status)) add("Content-Length", std::to_string(answer.body.size()));
+  head.append("\r\n");
+  return head;
+}
+
 }  // namespace
 
 Connection::Connection(Stream::socket socket, const Settings& settings, Service& service)
-    : stream_(std::move(socket)),
-      transport_(stream_),
+    : socket_(std::move(socket)),
+      transport_(socket_),
+      watch_(socket_.get_executor(), deadline_),
       tls_(settings.tls),
       limits_(settings.limits),
       service_(service),
-      peer_(address_of(stream_.socket())),
+      peer_(address_of(socket_)),
       network_(network_of_peer(peer_)),
       buffer_(2 * std::max(limits_.header_bytes, first_read)) {}
 
@@ -114,13 +140,29 @@ void Connection::dismiss(Answer answer, std::function<void()> ended) {
   open([this, answer = std::move(answer)] { write(answer); });
 }
 
+void Connection::close_after(Clock::duration patience) {
+  deadline_ = Clock::now() + patience;
+  if (deadline_ < watch_.expiry()) watch_deadline();
+}
+
+void Connection::watch_deadline() {
+  if (!socket_.is_open()) return;
+  watch_.expires_at(deadline_);
+  watch_.async_wait([weak = weak_from_this()](ErrorCode cancelled) {
+    const auto self = weak.lock();
+    if (cancelled || !self) return;
+    if (Clock::now() < self->deadline_) return self->watch_deadline();
+    self->close();
+  });
+}
+
 void Connection::open(std::function<void()> opened) {
   beast::error_code ignored;
-  stream_.socket().set_option(asio::ip::tcp::no_delay(true), ignored);
+  socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
   if (!tls_) return opened();
   is_shaking_hands_ = true;
   idle_since_ = Clock::now();
-  stream_.expires_after(limits_.handshake);
+  close_after(limits_.handshake);
   transport_.secure(tls_->context())
       .async_handshake(asio::ssl::stream_base::server,
                        [self = shared_from_this(), opened = std::move(opened)](ErrorCode failed) {
@@ -139,20 +181,23 @@ void Connection::finish() {
 }
 
 // Whatever is under way then fails, and ends the connection.
-void Connection::close() { stream_.close(); }
+void Connection::close() {
+  beast::error_code ignored;
+  socket_.close(ignored);
+  watch_.cancel();
+}
 
 void Connection::abandon() {
   ended_ = nullptr;
-  stream_.close();
+  close();
 }
 
 void Connection::wait() {
-  parser_.reset();
   request_ = {};
   if (buffer_.size() > 0) return read_header();  // pipelined
   if (buffer_.capacity() > kept_buffer) buffer_.shrink_to_fit();
   idle_since_ = Clock::now();
-  stream_.expires_after(limits_.idle);
+  close_after(limits_.idle);
   transport_.async_read_some(buffer_.prepare(first_read),
                              [self = shared_from_this()](ErrorCode failed, std::size_t size) {
                                self->idle_since_.reset();
@@ -163,7 +208,7 @@ void Connection::wait() {
 }
 
 void Connection::read_header() {
-  stream_.expires_after(limits_.request);
+  close_after(limits_.request);
   gather_header();
 }
 
@@ -246,13 +291,14 @@ void Connection::read_body() {
 }
 
 void Connection::hand_over() {
-  stream_.expires_never();
+  deadline_ = Clock::time_point::max();
   waits_for_service_ = true;
   is_head_ = parser_->get().method() == beast::http::verb::head;
   is_last_ = !parser_->keep_alive();
   request_.body = std::move(parser_->get().body());
+  parser_.reset();  // while its memory is still in the cache
   const auto once = std::make_shared<Once>([self = shared_from_this()](Answer answer) {
-    asio::post(self->stream_.get_executor(), [self, answer = std::move(answer)]() mutable {
+    asio::post(self->socket_.get_executor(), [self, answer = std::move(answer)]() mutable {
       self->on_answer(std::move(answer));
     });
   });
@@ -278,46 +324,30 @@ void Connection::write(Answer answer) {
         return is_safe(header.first) && is_safe(header.second);
       });
   if (!is_whole) answer = {500, "text/plain; charset=utf-8", "no answer\n", {}};
-  response_ = Response(beast::http::int_to_status(answer.status), 11);
-  response_.result(answer.status);
-  if (!answer.type.empty() && has_body(answer.status)) {
-    response_.set(beast::http::field::content_type, answer.type);
-  }
-  for (const auto& [name, value] : answer.headers) response_.insert(name, value);
-  response_.keep_alive(!is_last_);
-  if (has_body(answer.status)) {
-    response_.body() = std::move(answer.body);
-    response_.content_length(response_.body().size());
-  }
-  stream_.expires_after(limits_.request);
-  const auto written = [self = shared_from_this()](ErrorCode failed, std::size_t) {
-    self->on_written(failed);
-  };
-  serializer_.emplace(response_);
-  if (is_head_) {
-    beast::http::async_write_header(transport_, *serializer_, written);
-  } else {
-    beast::http::async_write(transport_, *serializer_, written);
-  }
+  answer_head_ = head_of(answer, is_last_);
+  if (has_body(answer.status) && !is_head_) answer_body_ = std::move(answer.body);
+  close_after(limits_.request);
+  asio::async_write(
+      transport_, std::array{asio::buffer(answer_head_), asio::buffer(answer_body_)},
+      [self = shared_from_this()](ErrorCode failed, std::size_t) { self->on_written(failed); });
 }
 
 void Connection::on_written(ErrorCode failed) {
-  serializer_.reset();
-  response_ = {};
+  std::string().swap(answer_body_);  // clear() would keep its memory
   if (failed) return end();
   if (!is_last_ && !is_finishing_) return wait();
   Transport::Secured* const secured = transport_.secured();
   if (secured == nullptr) return stop_sending();
   // Sends close_notify, and does not wait for the client's.
   SSL_set_shutdown(secured->native_handle(), SSL_RECEIVED_SHUTDOWN);
-  stream_.expires_after(linger_for);
+  close_after(linger_for);
   secured->async_shutdown([self = shared_from_this()](ErrorCode) { self->stop_sending(); });
 }
 
 void Connection::stop_sending() {
   beast::error_code ignored;
-  stream_.socket().shutdown(Stream::socket::shutdown_send, ignored);
-  stream_.expires_after(linger_for);
+  socket_.shutdown(Stream::socket::shutdown_send, ignored);
+  close_after(linger_for);
   idle_since_ = Clock::now();
   linger();
 }
@@ -325,7 +355,7 @@ void Connection::stop_sending() {
 void Connection::linger() {
   if (is_finishing_ || lingered_bytes_ > linger_limit) return end();
   buffer_.clear();
-  stream_.async_read_some(buffer_.prepare(first_read),
+  socket_.async_read_some(buffer_.prepare(first_read),
                           [self = shared_from_this()](ErrorCode failed, std::size_t size) {
                             if (failed) return self->end();
                             self->lingered_bytes_ += size;
@@ -334,7 +364,7 @@ void Connection::linger() {
 }
 
 void Connection::end() {
-  stream_.close();
+  close();
   if (ended_) std::exchange(ended_, {})();
 }
 

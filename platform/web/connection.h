@@ -4,15 +4,15 @@
 #pragma once
 
 #include <boost/asio/generic/stream_protocol.hpp>
-#include <boost/beast/core/basic_stream.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
-#include <boost/beast/http/write.hpp>
 #include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 
 #include "platform/web/server.h"
 #include "platform/web/transport.h"
@@ -46,9 +46,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
  private:
   using Parser = boost::beast::http::request_parser<boost::beast::http::string_body>;
-  using Response = boost::beast::http::response<boost::beast::http::string_body>;
   using ErrorCode = boost::beast::error_code;
 
+  void close_after(Clock::duration patience);
+  void watch_deadline();
   void open(std::function<void()> opened);
   void wait();
   void read_header();
@@ -67,8 +68,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void linger();
   void end();
 
-  Transport::Plain stream_;  // its deadlines hold for TLS too
+  Transport::Plain socket_;
   Transport transport_;
+  // Each request moves the deadline three times, which costs much less than moving a timer.
+  Clock::time_point deadline_ = Clock::time_point::max();
+  boost::asio::steady_timer watch_;  // rings at the deadline, or earlier
   const std::optional<Tls> tls_;
   const Limits limits_;
   Service& service_;
@@ -78,9 +82,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   boost::beast::flat_buffer buffer_;
   std::optional<Parser> parser_;
   Request request_;
-  Response response_;
-  std::optional<boost::beast::http::response_serializer<boost::beast::http::string_body>>
-      serializer_;
+  std::string answer_head_;
+  std::string answer_body_;
   std::function<void()> ended_;
   std::optional<Clock::time_point> idle_since_;
   std::size_t lingered_bytes_ = 0;

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <boost/asio/generic/stream_protocol.hpp>
-#include <boost/beast/core/basic_stream.hpp>
 #include <boost/beast/ssl/ssl_stream.hpp>
 #include <optional>
 #include <utility>
@@ -12,7 +11,7 @@ namespace quorate::web {
 
 class Transport {
  public:
-  using Plain = boost::beast::basic_stream<boost::asio::generic::stream_protocol>;
+  using Plain = boost::asio::generic::stream_protocol::socket;
   using Secured = boost::beast::ssl_stream<Plain&>;
   using executor_type = Plain::executor_type;
 

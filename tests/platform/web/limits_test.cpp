@@ -54,6 +54,21 @@ TEST_F(RunningServer, CutsOffWhoIsSlowerThanTheLimit) {
   EXPECT_EQ(half.write(post(10) + "hello").read_all(), "");
 }
 
+TEST_F(RunningServer, WaitsForItsServiceBeyondTheLimitAndThenCountsAgain) {
+  Limits limits;
+  limits.request = milliseconds(300);
+  limits.idle = std::chrono::hours(1);
+  start(limits);
+  Client patient(server_->port());
+  patient.write(get("/wait"));
+  const auto replies = echo_.take(1);
+  EXPECT_EQ(Client(server_->port()).write("GET /").read_all(), "");  // so the limit has passed
+  replies.front()({200, "text/plain", "done", {}});
+  EXPECT_THAT(patient.read_until("done"), EndsWith("done"));
+  patient.write("GET /");
+  await_connections(0);
+}
+
 TEST_F(RunningServer, ClosesWhatIsIdleForTooLong) {
   Limits limits;
   limits.idle = milliseconds(100);
