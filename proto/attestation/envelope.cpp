@@ -77,6 +77,7 @@ Result<Envelope> parse_envelope(ByteView text, const EnvelopeForm& form) {
   if (signatures.size() > signature_count_limit) {
     return fail(Code::too_large, "the envelope has more than 16 signatures");
   }
+  envelope.signatures.reserve(signatures.size());
   for (const element one : signatures) {
     QUORATE_TRY(EnvelopeSignature signature, read_signature(one));
     envelope.signatures.push_back(std::move(signature));

@@ -3,10 +3,10 @@
 
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "proto/attestation/decision.h"
@@ -26,7 +26,18 @@ class LogLine {
   std::string json() &&;
 
  private:
-  std::vector<std::pair<std::string_view, std::string>> members_;  // the values as JSON
+  struct Member {
+    std::string_view name;
+    std::size_t at;  // of its value in `values_`
+    std::size_t size;
+  };
+
+  // `write` appends the value, as JSON, to the text that it is given.
+  template <typename Value, typename Write>
+  void add(std::string_view name, const Value& value, Write write);
+
+  std::vector<Member> members_;
+  std::string values_;
 };
 
 }  // namespace quorate::attestation

@@ -1,19 +1,34 @@
 #include "proto/attestation/url_base64.h"
 
+#include <algorithm>
+#include <array>
 #include <string>
 
 #include "proto/ssh/armour.h"
 
 namespace quorate::attestation {
+namespace {
+
+// What each byte is in the standard alphabet. That alphabet's own two become a byte of neither.
+constexpr auto standard_of = [] {
+  std::array<char, 256> table{};
+  for (std::size_t byte = 0; byte < table.size(); ++byte) table[byte] = static_cast<char>(byte);
+  table['+'] = table['/'] = '?';
+  table['-'] = '+';
+  table['_'] = '/';
+  return table;
+}();
+
+}  // namespace
 
 Result<Bytes> from_url_base64(std::string_view text, Padding padding) {
   const bool is_unpadded = padding == Padding::forbidden;
-  std::string standard(text);
-  for (char& c : standard) {
-    const bool is_foreign = c == '+' || c == '/' || (c == '=' && is_unpadded);
-    c = c == '-' ? '+' : c == '_' ? '/' : is_foreign ? '?' : c;
+  if (is_unpadded && text.find('=') != text.npos) {
+    return fail(Code::malformed, "not base64url without padding");
   }
-  if (is_unpadded) standard.append((4 - standard.size() % 4) % 4, '=');
+  std::string standard(is_unpadded ? (text.size() + 3) / 4 * 4 : text.size(), '=');
+  std::ranges::transform(text, standard.begin(),
+                         [](char c) { return standard_of[static_cast<unsigned char>(c)]; });
   return ssh::from_base64(standard);
 }
 

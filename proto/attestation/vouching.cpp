@@ -72,6 +72,7 @@ class Judge {
         std::uint64_t now_s)
       : policy_(policy), tokens_(tokens), now_s_(now_s), signed_(signed_form(envelope)) {
     out_.document = signed_.document;
+    out_.roots.reserve(policy.roots().size());
     for (const Root& root : policy.roots()) {
       out_.roots.push_back({root.trust.name, false, "no signature"});
     }

@@ -20,6 +20,7 @@ Status check(const element& value, std::size_t depth) {
   if (simdjson::dom::object object; !value.get(object)) {
     if (depth == json_depth_limit) return too_deep();
     std::vector<std::string_view> names;
+    names.reserve(object.size());
     for (const auto& [name, member] : object) {
       names.push_back(name);
       QUORATE_CHECK(check(member, depth + 1));

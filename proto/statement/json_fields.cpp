@@ -18,7 +18,7 @@ tl::unexpected<Error> JsonFields::wrong(std::string_view field, std::string_view
 }
 
 Result<const json*> JsonFields::take(const char* field) {
-  const auto found = object_->find(field);
+  const auto found = object_->find(std::string_view(field));  // one strlen, not one a comparison
   if (found == object_->end()) return wrong(field, "is missing");
   ++taken_;
   return &*found;
