@@ -1,11 +1,13 @@
 #include "client/gateway/program/run.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <ctime>
 #include <memory>
 #include <sstream>
+#include <system_error>
 
 #include <spdlog/sinks/ostream_sink.h>
 #include <spdlog/sinks/stdout_sinks.h>
@@ -66,11 +68,18 @@ class LogBook final : public Witness {
 
   void saw(const Record& record) override { spdlog::info("decision {}", to_json(record)); }
   // One system call for all lines. The stream's lock keeps other threads' lines out of them.
-  void saw_all(const std::vector<const Record*>& records) override {
+  Status saw_all(const std::vector<const Record*>& records) override {
+    if (records.empty()) return Done{};
     for (const Record* record : records) gatherer_.info("decision {}", to_json(*record));
     const std::string_view lines = gathered_.view();
-    (void)std::fwrite(lines.data(), 1, lines.size(), stderr);
+    const bool is_written = std::fwrite(lines.data(), 1, lines.size(), stderr) == lines.size();
+    const std::error_code why(errno, std::generic_category());
     gathered_.str("");
+    if (is_written) return Done{};
+    gathered_ << '\n';  // the next line must not go on from half of one
+    return fail(
+        Code::io,
+        "decisions could not be written to the log, and were answered with 503: " + why.message());
   }
   // One line for many: who can make us busy must not fill the disk as well.
   void turned_away() override {
@@ -206,7 +215,7 @@ Status Process::run(const RunOptions& options) {
   QUORATE_TRY(auto trust_state, refresher_->begin(*memory_));
   judge_ = std::make_unique<Judge>(config_, *memory_, entropy_);
   gateway_ = std::make_unique<Gateway>(io_, config_, *judge_, *memory_, unix_time_s);
-  gateway_->add(log_);
+  gateway_->add(log_);  // first: what it fails to write is no decision for the others
   gateway_->add(*refresher_);
   gateway_->learn(std::move(trust_state));
   QUORATE_CHECK(open_login(folder));

@@ -10,11 +10,17 @@ namespace quorate::gateway {
 namespace {
 
 // What answer_of() reads of a question: thousands may wait, each with an attestation and a body.
-Question asked_by(const Question& question) {
-  Question asked{question.endpoint};
-  asked.wants_page = question.wants_page;
-  return asked;
-}
+struct Asked {
+  Endpoint endpoint;
+  bool wants_page;
+  std::string login;
+
+  web::Answer answer(const Verdict& verdict) const {
+    Question question{endpoint};
+    question.wants_page = wants_page;
+    return answer_of(question, verdict, login);
+  }
+};
 
 }  // namespace
 
@@ -71,7 +77,8 @@ void Gateway::answer(web::Request request, Reply reply) {
   }
   if (request.path == evaluations_path) return ask_many(request, reply);
   if (request.path == metadata_path) return reply(metadata(request, config_));
-  if (const auto endpoint = endpoint_at(request.path)) return ask(request, *endpoint, reply);
+  if (const auto endpoint = endpoint_at(request.path))
+    return ask(request, *endpoint, std::move(reply));
   const Pages* pages = pages_at(request.path);
   if (pages == nullptr) return reply({404, "text/plain; charset=utf-8", "no such page\n", {}});
   if (pages->guard == Guard::none) {
@@ -123,16 +130,15 @@ void Gateway::go_on(const std::shared_ptr<Evaluations>& evaluations, const std::
   reply(evaluations->answer());
 }
 
-void Gateway::ask(const web::Request& request, Endpoint endpoint, const Reply& reply) {
+void Gateway::ask(const web::Request& request, Endpoint endpoint, Reply reply) {
   Result<Question> question = read_question(request, endpoint, config_);
   if (!question) return reply(unreadable(request, endpoint, question.error()));
   look_at_cookies(*question);
   const bool may_log_in = browsers_ != nullptr && question->original && question->wants_page;
-  const std::string login = may_log_in ? browsers_->login_url(*question->original) : "";
-  Question asked = asked_by(*question);
-  judge(*std::move(question), [asked = std::move(asked), login, reply](const Verdict& verdict) {
-    reply(answer_of(asked, verdict, login));
-  });
+  Asked asked{question->endpoint, question->wants_page,
+              may_log_in ? browsers_->login_url(*question->original) : ""};
+  judge(*std::move(question), [asked = std::move(asked), reply = std::move(reply)](
+                                  const Verdict& verdict) { reply(asked.answer(verdict)); });
 }
 
 void Gateway::guard(const Pages& pages, web::Request request, Reply reply) {
@@ -140,13 +146,12 @@ void Gateway::guard(const Pages& pages, web::Request request, Reply reply) {
   if (!question) return reply(unreadable(request, Endpoint::page, question.error()));
   look_at_cookies(*question);
   const bool may_log_in = browsers_ != nullptr && question->wants_page;
-  const std::string login = may_log_in ? browsers_->login_url(*question->original) : "";
-  Question asked = asked_by(*question);
+  Asked asked{question->endpoint, question->wants_page,
+              may_log_in ? browsers_->login_url(*question->original) : ""};
   judge(*std::move(question),
-        [this, service = pages.service, asked = std::move(asked), login,
-         request = std::move(request), reply = std::move(reply)](const Verdict& verdict) {
-          if (verdict.kind != Verdict::Kind::allowed)
-            return reply(answer_of(asked, verdict, login));
+        [this, service = pages.service, asked = std::move(asked), request = std::move(request),
+         reply = std::move(reply)](const Verdict& verdict) {
+          if (verdict.kind != Verdict::Kind::allowed) return reply(asked.answer(verdict));
           boost::asio::post(io_, [service, request, reply] { service->answer(request, reply); });
         });
 }
@@ -181,12 +186,12 @@ Status Gateway::with_memory(const std::function<Status(Memory&)>& task) {
 }
 
 void Gateway::run() {
+  std::vector<Waiting> batch;
   std::unique_lock lock(mutex_);
   for (;;) {
     changed_.wait(lock, [this] { return is_stopping_ || !waiting_.empty() || !tasks_.empty(); });
     if (waiting_.empty() && tasks_.empty()) return;  // stopping, and nobody waits
     const std::deque<std::function<void()>> tasks = std::exchange(tasks_, {});
-    std::vector<Waiting> batch;
     while (!waiting_.empty() && batch.size() < limits_.batch) {
       batch.push_back(std::move(waiting_.front()));
       waiting_.pop_front();
@@ -195,6 +200,7 @@ void Gateway::run() {
     lock.unlock();
     for (const auto& task : tasks) task();
     serve(batch, trust_state.get());
+    batch.clear();  // the server's thread need not wait for that
     lock.lock();
   }
 }
@@ -203,15 +209,11 @@ void Gateway::serve(const std::vector<Waiting>& batch, const TrustState* trust_s
   if (batch.empty()) return;
   std::vector<Verdict> verdicts;
   if (trust_state != nullptr) verdicts = judge_all(batch, *trust_state);
-  if (const auto alarm = memory_.take_alarm()) {
-    for (Witness* witness : witnesses_) witness->alarm(*alarm);
+  if (const auto alarm = memory_.take_alarm()) raise_alarm(*alarm);
+  if (const Status told = tell_witnesses(verdicts); !told) {
+    raise_alarm(told.error().message);
+    verdicts.clear();
   }
-  std::vector<const Record*> records;
-  for (const Verdict& verdict : verdicts) {
-    if (verdict.record && verdict.kind != Verdict::Kind::unavailable)
-      records.push_back(&*verdict.record);
-  }
-  for (Witness* witness : witnesses_) witness->saw_all(records);
   for (std::size_t i = 0; i < batch.size(); ++i) {
     if (verdicts.empty() || verdicts[i].kind == Verdict::Kind::unavailable) {
       turn_away(batch[i].judged);
@@ -219,6 +221,20 @@ void Gateway::serve(const std::vector<Waiting>& batch, const TrustState* trust_s
     }
     batch[i].judged(verdicts[i]);
   }
+}
+
+Status Gateway::tell_witnesses(const std::vector<Verdict>& verdicts) {
+  std::vector<const Record*> records;
+  for (const Verdict& verdict : verdicts) {
+    if (verdict.record && verdict.kind != Verdict::Kind::unavailable)
+      records.push_back(&*verdict.record);
+  }
+  for (Witness* witness : witnesses_) QUORATE_CHECK(witness->saw_all(records));
+  return Done{};
+}
+
+void Gateway::raise_alarm(const std::string& what) {
+  for (Witness* witness : witnesses_) witness->alarm(what);
 }
 
 // None where the memory could not be written: then nobody of them was let in.

@@ -46,11 +46,13 @@ class Witness {
  public:
   virtual ~Witness() = default;
   virtual void saw(const Record& record) = 0;
-  // Those of one batch, on the judging thread, before any of them is answered.
-  virtual void saw_all(const std::vector<const Record*>& records) {
+  // Those of one batch, on the judging thread, before any of them is answered. If it fails, the
+  // batch is told 503, and witnesses that were added later hear only that, and an alarm.
+  [[nodiscard]] virtual Status saw_all(const std::vector<const Record*>& records) {
     for (const Record* record : records) saw(*record);
+    return Done{};
   }
-  // Somebody was told 503: too many waited, or the memory can't be written.
+  // Somebody was told 503: too many waited, or the memory or the log can't be written.
   virtual void turned_away() = 0;
   // The disk: what an operator must hear of.
   virtual void alarm(const std::string& /*what*/) {}
@@ -113,7 +115,7 @@ class Gateway final : public web::Service {
   };
 
   const Pages* pages_at(std::string_view path) const;
-  void ask(const web::Request& request, Endpoint endpoint, const Reply& reply);
+  void ask(const web::Request& request, Endpoint endpoint, Reply reply);
   void ask_many(const web::Request& request, const Reply& reply);
   void go_on(const std::shared_ptr<Evaluations>& evaluations, const std::string& peer,
              const Reply& reply);
@@ -124,6 +126,8 @@ class Gateway final : public web::Service {
   void run();
   void serve(const std::vector<Waiting>& batch, const TrustState* trust_state);
   std::vector<Verdict> judge_all(const std::vector<Waiting>& batch, const TrustState& trust_state);
+  Status tell_witnesses(const std::vector<Verdict>& verdicts);
+  void raise_alarm(const std::string& what);
   void turn_away(const Judged& judged);
 
   boost::asio::io_context& io_;

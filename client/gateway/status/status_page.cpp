@@ -78,7 +78,7 @@ void StatusPage::saw(const Record& record) {
 
 void StatusPage::turned_away() { count({now_ms(), status::Outcome::refused, "unavailable", ""}); }
 
-// Only its memory raises any.
+// Only its memory and its log raise any.
 void StatusPage::alarm(const std::string& what) {
   const std::lock_guard lock(mutex_);
   disk_problem_ = what;

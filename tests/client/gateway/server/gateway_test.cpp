@@ -16,7 +16,19 @@ class Counter final : public Witness {
  public:
   void saw(const Record& record) override { ++(record.decision.is_allowed() ? allowed : denied); }
   void turned_away() override { ++shed; }
-  std::atomic<int> allowed{0}, denied{0}, shed{0};
+  void alarm(const std::string&) override { ++alarms; }
+  std::atomic<int> allowed{0}, denied{0}, shed{0}, alarms{0};
+};
+
+class Log final : public Witness {
+ public:
+  void saw(const Record&) override {}
+  Status saw_all(const std::vector<const Record*>&) override {
+    if (is_full) return fail(Code::io, "no space left");
+    return Done{};
+  }
+  void turned_away() override {}
+  std::atomic<bool> is_full{false};
 };
 
 class Page final : public web::Service {
@@ -37,6 +49,7 @@ class Doorkeeper : public Site {
     gateway_.reset();
     gateway_ = std::make_unique<Gateway>(
         io_, *config_, *judge_, *memory_, [] { return now; }, limits);
+    gateway_->add(log_);
     gateway_->add(counter_);
     gateway_->add_pages("/status", page_, Guard::rule);
     gateway_->add_pages("/open", page_, Guard::none);
@@ -66,6 +79,7 @@ class Doorkeeper : public Site {
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_{
       io_.get_executor()};
   std::thread thread_{[this] { io_.run(); }};
+  Log log_;
   Counter counter_;
   Page page_;
   std::unique_ptr<Gateway> gateway_;
@@ -80,6 +94,16 @@ TEST_F(Doorkeeper, KeepsTheDoorShutUntilItHasLearnedSomething) {
   EXPECT_EQ(tell(nginx_with_attestation()).status, 503U);
   EXPECT_EQ(counter_.allowed, 1);
   EXPECT_EQ(counter_.shed, 2);
+}
+
+TEST_F(Doorkeeper, LetsNobodyInWhileItsLogCannotBeWritten) {
+  gateway_->learn(trust_state_);
+  log_.is_full = true;
+  EXPECT_EQ(tell(nginx_with_attestation()).status, 503U);
+  EXPECT_EQ(counter_.allowed, 0);
+  EXPECT_EQ(counter_.alarms, 1);
+  log_.is_full = false;
+  EXPECT_EQ(tell(nginx_with_attestation()).status, 200U);
 }
 
 TEST_F(Doorkeeper, TurnsAwayAtOnceWhenTooManyWait) {
