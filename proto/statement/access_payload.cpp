@@ -16,6 +16,7 @@ namespace quorate::statement {
 namespace {
 
 using nlohmann::json;
+using simdjson::dom::element;
 
 // RFC 7638 thumbprints and `x5t#S256`: base64url of 32 bytes, without padding.
 bool is_thumbprint(std::string_view text) {
@@ -40,22 +41,22 @@ Status read_confirmation(JsonFields& fields, AccessPayload& out) {
 }
 
 Status read_audience(JsonFields& fields, AccessPayload& out) {
-  QUORATE_TRY(const json* audience, fields.array("aud"));
-  if (audience->empty()) return fail(Code::malformed, "aud is empty");
-  if (audience->size() > audience_limit) {
+  QUORATE_TRY(const simdjson::dom::array audience, fields.array("aud"));
+  if (audience.size() == 0) return fail(Code::malformed, "aud is empty");
+  if (audience.size() > audience_limit) {
     return fail(Code::too_large,
                 "aud has more than " + std::to_string(audience_limit) + " entries");
   }
-  for (const json& entry : *audience) {
+  for (const element entry : audience) {
     if (!entry.is_string()) return fail(Code::malformed, "aud must be a list of texts");
-    out.aud.push_back(entry.get_ref<const std::string&>());
+    out.aud.emplace_back(entry.get_string().value());
   }
   return Done{};
 }
 
 Status read_seen(JsonFields& fields, AccessPayload& out) {
-  QUORATE_TRY(const json* seen, fields.array("ev"));
-  for (const json& entry : *seen) {
+  QUORATE_TRY(const simdjson::dom::array seen, fields.array("ev"));
+  for (const element entry : seen) {
     QUORATE_TRY(JsonFields evidence, JsonFields::of(entry, "ev"));
     QUORATE_TRY(std::string type, evidence.text("type"));
     QUORATE_TRY(std::string sha256, evidence.lower_hex(64, "sha256"));
@@ -125,7 +126,8 @@ struct AccessFormat final : PayloadFormat<Access, payload_limit> {
 const BodyFormat& access_format() { return instance<AccessFormat>; }
 
 Result<AccessPayload> parse_access(ByteView payload) {
-  QUORATE_TRY(const json value, parse_canonical(payload));
+  simdjson::dom::parser parser;
+  QUORATE_TRY(const element value, parse_canonical(parser, payload));
   QUORATE_TRY(JsonFields fields, JsonFields::of(value, "payload"));
   AccessPayload out;
   QUORATE_CHECK(fields.version());

@@ -3,23 +3,20 @@
 #include <algorithm>
 #include <set>
 
-#include <nlohmann/json.hpp>
-
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "proto/layout/sha256.h"
 #include "proto/statement/body_format.h"
-#include "proto/statement/canonical_json.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/json_fields.h"
 
 namespace quorate::statement {
 namespace {
 
-using nlohmann::json;
+using simdjson::dom::element;
 using Type = TrustRoot::Type;
 
-Result<ed25519::Point> read_point(const std::string& hex) {
+Result<ed25519::Point> read_point(std::string_view hex) {
   QUORATE_TRY(const auto bytes, from_hex_exactly<32>(hex));
   return ed25519::Point::parse(bytes);
 }
@@ -30,14 +27,14 @@ Status read_members(JsonFields& fields, TrustRoot& root) {
     return fail(Code::malformed, "the root " + root.name + " has members, but is of no threshold");
   }
   QUORATE_TRY(root.threshold, fields.number("t"));
-  QUORATE_TRY(const json* members, fields.array("members"));
-  if (members->size() > trust_root_member_limit) {
+  QUORATE_TRY(const simdjson::dom::array members, fields.array("members"));
+  if (members.size() > trust_root_member_limit) {
     return fail(Code::too_large, "the root " + root.name + " has more than 64 members");
   }
   std::set<ed25519::Point> seen;
-  for (const json& member : *members) {
+  for (const element member : members) {
     if (!member.is_string()) return fail(Code::malformed, "members are identity keys in hex");
-    QUORATE_TRY(const ed25519::Point identity, read_point(member.get_ref<const std::string&>()));
+    QUORATE_TRY(const ed25519::Point identity, read_point(member.get_string().value()));
     if (!seen.insert(identity).second) {
       return fail(Code::malformed, "the root " + root.name + " has a member twice");
     }
@@ -49,7 +46,7 @@ Status read_members(JsonFields& fields, TrustRoot& root) {
   return Done{};
 }
 
-Result<TrustRoot> read_root(const json& value) {
+Result<TrustRoot> read_root(element value) {
   QUORATE_TRY(JsonFields fields, JsonFields::of(value, "roots"));
   TrustRoot root;
   QUORATE_TRY(root.name, fields.name("name"));
@@ -75,13 +72,13 @@ Result<TrustRoot> read_root(const json& value) {
 }
 
 Status read_roots(JsonFields& fields, BundleContents& out) {
-  QUORATE_TRY(const json* roots, fields.array("roots"));
-  if (roots->size() > trust_root_limit) {
+  QUORATE_TRY(const simdjson::dom::array roots, fields.array("roots"));
+  if (roots.size() > trust_root_limit) {
     return fail(Code::too_large, "a bundle has at most 64 roots");
   }
   std::set<Bytes> keys;
   std::set<std::string> issuers;
-  for (const json& value : *roots) {
+  for (const element value : roots) {
     QUORATE_TRY(TrustRoot root, read_root(value));
     if (!out.roots.empty() && !(out.roots.back().name < root.name)) {
       return fail(Code::malformed, "roots ascend by name, each once");
@@ -148,7 +145,8 @@ const TrustRoot* BundleContents::find(std::string_view name) const {
 }
 
 Result<BundleContents> parse_bundle(ByteView payload) {
-  QUORATE_TRY(const json value, parse_canonical(payload));
+  simdjson::dom::parser parser;
+  QUORATE_TRY(const element value, parse_canonical(parser, payload));
   QUORATE_TRY(JsonFields fields, JsonFields::of(value, "payload"));
   BundleContents out;
   QUORATE_CHECK(fields.version());

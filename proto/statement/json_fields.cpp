@@ -6,28 +6,28 @@
 
 namespace quorate::statement {
 
-using nlohmann::json;
+using simdjson::dom::element;
 
-Result<JsonFields> JsonFields::of(const json& object, std::string_view what) {
-  if (!object.is_object()) return fail(Code::malformed, std::string(what) + " is not an object");
-  return JsonFields(object, what);
+Result<JsonFields> JsonFields::of(element value, std::string_view what) {
+  if (!value.is_object()) return fail(Code::malformed, std::string(what) + " is not an object");
+  return JsonFields(value.get_object().value(), what);
 }
 
 tl::unexpected<Error> JsonFields::wrong(std::string_view field, std::string_view why) const {
   return fail(Code::malformed, what_ + "." + std::string(field) + " " + std::string(why));
 }
 
-Result<const json*> JsonFields::take(const char* field) {
-  const auto found = object_->find(std::string_view(field));  // one strlen, not one a comparison
-  if (found == object_->end()) return wrong(field, "is missing");
+Result<element> JsonFields::take(const char* field) {
+  element found;
+  if (object_.at_key(field).get(found) != simdjson::SUCCESS) return wrong(field, "is missing");
   ++taken_;
-  return &*found;
+  return found;
 }
 
 Result<std::string> JsonFields::text(const char* field) {
-  QUORATE_TRY(const json* value, take(field));
-  if (!value->is_string()) return wrong(field, "must be a text");
-  return value->get_ref<const std::string&>();
+  QUORATE_TRY(const element value, take(field));
+  if (!value.is_string()) return wrong(field, "must be a text");
+  return std::string(value.get_string().value());
 }
 
 Result<std::optional<std::string>> JsonFields::text_if_present(const char* field) {
@@ -37,9 +37,9 @@ Result<std::optional<std::string>> JsonFields::text_if_present(const char* field
 }
 
 Result<std::uint64_t> JsonFields::number(const char* field) {
-  QUORATE_TRY(const json* value, take(field));
-  if (!value->is_number_unsigned()) return wrong(field, "must be an integer that is not negative");
-  return value->get<std::uint64_t>();
+  QUORATE_TRY(const element value, take(field));
+  if (!value.is_uint64()) return wrong(field, "must be an integer that is not negative");
+  return value.get_uint64().value();
 }
 
 Result<std::string> JsonFields::lower_hex(std::size_t digits, const char* field) {
@@ -59,14 +59,14 @@ Result<std::string> JsonFields::name(const char* field) {
 }
 
 Result<JsonFields> JsonFields::object(const char* field) {
-  QUORATE_TRY(const json* value, take(field));
-  return of(*value, what_ + "." + field);
+  QUORATE_TRY(const element value, take(field));
+  return of(value, what_ + "." + field);
 }
 
-Result<const json*> JsonFields::array(const char* field) {
-  QUORATE_TRY(const json* value, take(field));
-  if (!value->is_array()) return wrong(field, "must be a list");
-  return value;
+Result<simdjson::dom::array> JsonFields::array(const char* field) {
+  QUORATE_TRY(const element value, take(field));
+  if (!value.is_array()) return wrong(field, "must be a list");
+  return value.get_array().value();
 }
 
 Status JsonFields::version() {
@@ -76,7 +76,7 @@ Status JsonFields::version() {
 }
 
 Status JsonFields::finish() const {
-  if (taken_ != object_->size()) return fail(Code::malformed, what_ + " has an unknown field");
+  if (taken_ != object_.size()) return fail(Code::malformed, what_ + " has an unknown field");
   return Done{};
 }
 

@@ -8,16 +8,20 @@
 #include <string>
 #include <string_view>
 
-#include <nlohmann/json.hpp>
-
+#include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "proto/statement/json_document.h"
 
 namespace quorate::statement {
 
+// As that of canonical_json.h, without a copy: the result lies in `parser`.
+[[nodiscard]] Result<simdjson::dom::element> parse_canonical(simdjson::dom::parser& parser,
+                                                             ByteView text);
+
 class JsonFields {
  public:
-  // `object` outlives this. `what` is what messages call it: "sub".
-  [[nodiscard]] static Result<JsonFields> of(const nlohmann::json& object, std::string_view what);
+  // `value` is from parse_canonical(), whose parser outlives this. `what` is what messages call it: "sub".
+  [[nodiscard]] static Result<JsonFields> of(simdjson::dom::element value, std::string_view what);
 
   [[nodiscard]] Result<std::string> text(const char* field);
   [[nodiscard]] Result<std::optional<std::string>> text_if_present(const char* field);
@@ -26,18 +30,20 @@ class JsonFields {
   // In the form of a root's name.
   [[nodiscard]] Result<std::string> name(const char* field);
   [[nodiscard]] Result<JsonFields> object(const char* field);
-  [[nodiscard]] Result<const nlohmann::json*> array(const char* field);
+  [[nodiscard]] Result<simdjson::dom::array> array(const char* field);
   // `v`, which is 1.
   [[nodiscard]] Status version();
-  [[nodiscard]] bool has(const char* field) const { return object_->contains(field); }
+  [[nodiscard]] bool has(const char* field) const {
+    return object_.at_key(field).error() == simdjson::SUCCESS;
+  }
   [[nodiscard]] Status finish() const;
 
  private:
-  JsonFields(const nlohmann::json& object, std::string_view what) : object_(&object), what_(what) {}
-  Result<const nlohmann::json*> take(const char* field);
+  JsonFields(simdjson::dom::object object, std::string_view what) : object_(object), what_(what) {}
+  Result<simdjson::dom::element> take(const char* field);
   tl::unexpected<Error> wrong(std::string_view field, std::string_view why) const;
 
-  const nlohmann::json* object_;
+  simdjson::dom::object object_;
   std::string what_;
   std::size_t taken_ = 0;  // every field is asked for once
 };

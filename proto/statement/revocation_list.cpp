@@ -3,21 +3,18 @@
 #include <algorithm>
 #include <tuple>
 
-#include <nlohmann/json.hpp>
-
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/whole_number.h"
 #include "proto/ssh/armour.h"
 #include "proto/statement/body_format.h"
-#include "proto/statement/canonical_json.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/json_fields.h"
 
 namespace quorate::statement {
 namespace {
 
-using nlohmann::json;
+using simdjson::dom::element;
 
 constexpr std::size_t person_limit = 320;
 constexpr std::size_t fingerprint_characters = 43;
@@ -33,7 +30,7 @@ Status check_person(std::string_view person) {
   return Done{};
 }
 
-Result<RevocationEntry> read_entry(const json& entry) {
+Result<RevocationEntry> read_entry(element entry) {
   QUORATE_TRY(JsonFields fields, JsonFields::of(entry, "entries"));
   QUORATE_TRY(const std::string type, fields.text("type"));
   RevocationEntry out;
@@ -140,18 +137,19 @@ Result<RevokedSerial> parse_serial(std::string_view value) {
 }
 
 Result<RevocationContents> parse_revocation(ByteView payload) {
-  QUORATE_TRY(const json value, parse_canonical(payload));
+  simdjson::dom::parser parser;
+  QUORATE_TRY(const element value, parse_canonical(parser, payload));
   QUORATE_TRY(JsonFields fields, JsonFields::of(value, "payload"));
   RevocationContents out;
   QUORATE_CHECK(fields.version());
-  QUORATE_TRY(const json* entries, fields.array("entries"));
+  QUORATE_TRY(const simdjson::dom::array entries, fields.array("entries"));
   QUORATE_TRY(out.issued, fields.number("issued"));
   QUORATE_TRY(out.list, fields.name("list"));
   QUORATE_TRY(out.next_update, fields.number("next_update"));
   QUORATE_TRY(out.number, fields.number("number"));
   QUORATE_CHECK(fields.finish());
   if (out.number == 0) return fail(Code::malformed, "revocation lists are numbered from 1");
-  for (const json& entry : *entries) {
+  for (const element entry : entries) {
     QUORATE_TRY(RevocationEntry read, read_entry(entry));
     if (!out.entries.empty() && !ascends(out.entries.back(), read)) {
       return fail(Code::malformed, "revocation entries ascend by type and value, each once");
