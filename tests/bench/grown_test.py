@@ -64,4 +64,14 @@ def serves_auditors(quorum):
     assert "serial" in quorum.run("quorate revoke --list --json").stdout
 
 
+def a_pull_that_goes_over_to_packed_answers_is_whole():
+    verdicts = 5000  # ten answers, of which the first five may be plain
+    with LoadedQuorum(sys.argv[1]) as quorum:
+        quorum.prepare(2, 3, verdicts, SIGNERS)
+        quorum.start(*quorum.names())
+        quorum.run("quorate audit pull && quorate audit verify")
+        assert (quorum.home / "audit/alpha.texts").read_bytes().count(b"\0\0\0\6load-") >= verdicts
+
+
 leaves_the_rows_of_real_verdicts()
+a_pull_that_goes_over_to_packed_answers_is_whole()
