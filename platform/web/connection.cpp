@@ -324,16 +324,17 @@ void Connection::write(Answer answer) {
         return is_safe(header.first) && is_safe(header.second);
       });
   if (!is_whole) answer = {500, "text/plain; charset=utf-8", "no answer\n", {}};
-  answer_head_ = head_of(answer, is_last_);
-  if (has_body(answer.status) && !is_head_) answer_body_ = std::move(answer.body);
+  // One buffer: given a head and a long body, Beast's TLS stream sends the head alone, and succeeds.
+  written_ = head_of(answer, is_last_);
+  if (has_body(answer.status) && !is_head_) written_ += answer.body;
   close_after(limits_.request);
   asio::async_write(
-      transport_, std::array{asio::buffer(answer_head_), asio::buffer(answer_body_)},
+      transport_, asio::buffer(written_),
       [self = shared_from_this()](ErrorCode failed, std::size_t) { self->on_written(failed); });
 }
 
 void Connection::on_written(ErrorCode failed) {
-  std::string().swap(answer_body_);  // clear() would keep its memory
+  std::string().swap(written_);  // clear() would keep its memory
   if (failed) return end();
   if (!is_last_ && !is_finishing_) return wait();
   Transport::Secured* const secured = transport_.secured();

@@ -82,8 +82,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   boost::beast::flat_buffer buffer_;
   std::optional<Parser> parser_;
   Request request_;
-  std::string answer_head_;
-  std::string answer_body_;
+  std::string written_;  // the answer that is on its way
   std::function<void()> ended_;
   std::optional<Clock::time_point> idle_since_;
   std::size_t lingered_bytes_ = 0;
