@@ -238,6 +238,7 @@ Status run(const RunOptions& options) {
   spdlog::set_default_logger(std::make_shared<spdlog::logger>(
       "gateway", std::make_shared<spdlog::sinks::stderr_sink_mt>()));
   set_log_pattern(*spdlog::default_logger());
+  static_cast<void>(std::signal(SIGPIPE, SIG_IGN));  // whoever reads the log may go away
   QUORATE_TRY(Config config, read_config(options.config));
   for (const std::string& note : config.notes) spdlog::warn("{}", note);
   QUORATE_TRY(std::optional<login::Settings> login, read_login(config));
