@@ -2,7 +2,6 @@
 
 #include <openssl/err.h>
 #include <algorithm>
-#include <array>
 #include <atomic>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
