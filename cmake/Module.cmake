@@ -20,7 +20,7 @@ set(QUORATE_BY_THEMSELVES
 # the tests both compile and run quickly.
 set(QUORATE_CORES
   crypto/base crypto/dkg crypto/ed25519 crypto/frost crypto/rsa
-  proto/ceremony proto/ssh proto/layout proto/record proto/request proto/revocation proto/statement platform/sqlite proto/wire
+  proto/ceremony proto/ssh proto/layout proto/record proto/request proto/revocation proto/statement platform/sql platform/sqlite proto/wire
   node/attempts node/ceremony node/core node/custody node/journal node/ledger node/store node/trust
   client/ceremony_leader client/coordinator client/revocation
   sim/actors sim/availability sim/disk sim/field sim/hsm sim/net sim/oracle sim/run)

@@ -1,3 +1,3 @@
-foreach(module command_line open_file spill process text settings sqlite listener http web)
+foreach(module command_line open_file spill process text settings sql sqlite postgres listener http web)
   add_subdirectory(${module})
 endforeach()

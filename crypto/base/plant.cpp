@@ -99,6 +99,11 @@ constexpr auto all = std::to_array<Named>({
     {Bug::unchecked_path, "unchecked_path"},
     {Bug::blames_by_named_r, "blames_by_named_r"},
     {Bug::refuser_left_out, "refuser_left_out"},
+    {Bug::unproved_connection, "unproved_connection"},
+    {Bug::serves_before_proofs, "serves_before_proofs"},
+    {Bug::shows_without_turn, "shows_without_turn"},
+    {Bug::hello_outside_turn, "hello_outside_turn"},
+    {Bug::bucket_cached, "bucket_cached"},
     {Bug::canary, "canary"},
 });
 

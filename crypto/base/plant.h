@@ -109,6 +109,11 @@ enum class Bug {
   unchecked_path,
   blames_by_named_r,
   refuser_left_out,
+  unproved_connection,
+  serves_before_proofs,
+  shows_without_turn,
+  hello_outside_turn,
+  bucket_cached,
   canary,  // a property that fails after an hour of virtual time
 };
 

@@ -24,7 +24,7 @@
 #include "crypto/base/result.h"
 #include "node/archive/segment_file.h"
 #include "node/store/texts.h"
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 
 namespace quorate::archive {
 

@@ -20,7 +20,7 @@
 #include <vector>
 
 #include "crypto/base/result.h"
-#include "platform/sqlite/files.h"
+#include "platform/sql/files.h"
 #include "proto/layout/labelled.h"
 
 namespace quorate::archive {

@@ -13,6 +13,8 @@
 
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
+#include "node/config/database.h"
+#include "node/config/limits.h"
 #include "node/config/people.h"
 #include "node/config/person_file.h"
 #include "node/config/web.h"
@@ -62,6 +64,8 @@ struct NodeConfig {
   std::size_t threads = 0;                         // that compute a batch; 0: by the machine
   std::uint64_t keep_texts_s = 0;     // the ledger's texts of that age are erased; 0: never
   std::uint64_t archive_after_s = 0;  // its leaves of that age move to the archive; 0: never
+  std::optional<DatabaseSettings> database;  // none: SQLite, in node.db
+  Limits limits;
   CustodySettings custody;
   bool requires_memory_lock = false;  // [memory] require_lock: not to start without locked memory
   std::vector<Client> clients;

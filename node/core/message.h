@@ -39,6 +39,7 @@ struct Describe {
   bool with_letters = false;       // the same
   bool with_details = false;       // the client named the feature `details`
   bool with_cards = false;         // the client named the feature `cards`
+  bool with_replicas = false;      // the client named the feature `replicas`
 };
 
 struct Commit {

@@ -36,7 +36,7 @@
 #include "node/archive/archive.h"
 #include "node/store/texts.h"
 #include "node/store/verdicts.h"
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 #include "proto/record/merkle.h"
 #include "proto/record/packed.h"
 #include "proto/record/receipt.h"

@@ -15,7 +15,7 @@
 #include <string>
 
 #include "crypto/base/result.h"
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 #include "proto/record/merkle.h"
 #include "proto/record/veil.h"
 

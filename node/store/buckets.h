@@ -9,7 +9,7 @@
 #include <string>
 
 #include "crypto/base/result.h"
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 
 namespace quorate::store {
 

@@ -9,7 +9,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 #include "proto/layout/labelled.h"
 
 namespace quorate::store {

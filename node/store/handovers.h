@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 
 namespace quorate::store {
 

@@ -10,7 +10,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 
 namespace quorate::store {
 

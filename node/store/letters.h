@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 
 namespace quorate::store {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 #include "proto/layout/labelled.h"
 
 namespace quorate::store {

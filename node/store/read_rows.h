@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 
 namespace quorate::store {
 

@@ -10,7 +10,7 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "node/store/ceremonies.h"
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 
 namespace quorate::store {
 

@@ -17,7 +17,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 
 namespace quorate::store {
 

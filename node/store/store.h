@@ -24,7 +24,7 @@
 #include "node/store/roots.h"
 #include "node/store/texts.h"
 #include "node/store/verdicts.h"
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 
 namespace quorate::store {
 

@@ -22,7 +22,7 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "node/store/serials.h"
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 #include "proto/layout/labelled.h"
 
 namespace quorate::store {

@@ -33,7 +33,7 @@
 #include "crypto/base/result.h"
 #include "node/errands/errands.h"
 #include "node/trust/offered_batches.h"
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 #include "proto/revocation/entries.h"
 #include "proto/revocation/limits.h"
 #include "proto/revocation/list_signature.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 #include "proto/statement/bundle.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/statement.h"

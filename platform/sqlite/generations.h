@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <vector>
 
-#include "platform/sqlite/files.h"
+#include "platform/sql/files.h"
 
 namespace quorate::store {
 

@@ -5,7 +5,7 @@
 #include <sqlite3.h>
 
 #include "planting.h"
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 #include "platform/sqlite/generations.h"
 
 #if QUORATE_PLANT

@@ -26,6 +26,14 @@ inline constexpr std::string_view clock_off = "clock_off";
 // Warnings of the process around a node's core.
 inline constexpr std::string_view restart_needed = "restart_needed";
 inline constexpr std::string_view on_waiting_failed = "on_waiting_failed";
+// A replica refuses for these. Its database can't be reached or is not safe to use; lacks commits;
+// waits for the proofs of other replicas; has other settings than this replica.
+inline constexpr std::string_view database_unavailable = "database_unavailable";
+inline constexpr std::string_view database_rolled_back = "database_rolled_back";
+inline constexpr std::string_view proofs_missing = "proofs_missing";
+inline constexpr std::string_view settings_differ = "settings_differ";
+// A warning: another replica does not serve.
+inline constexpr std::string_view replica_down = "replica_down";
 
 // The newest revocation list that the node holds of a root.
 struct List {
@@ -36,12 +44,28 @@ struct List {
   std::uint64_t bytes = 0;
 };
 
+// One process of a node that keeps its data in PostgreSQL.
+struct Replica {
+  std::string name;
+  // serving; silent (not heard for ten seconds); joining (not yet noted by all others); waiting (for
+  // its own proof or that of another); halted (it knows commits that the database lacks);
+  // other_settings; clock_off. Readers accept other words.
+  std::string state;
+  std::string release;
+  std::uint64_t heard_s = 0;  // its last turn, by the clock of the database's server
+  bool is_self = false;       // the one that answers
+
+  friend bool operator==(const Replica&, const Replica&) = default;
+};
+inline constexpr std::size_t most_replicas = 64;
+
 struct Health {
   std::uint64_t time_s = 0;  // the node's clock; 0: it does not say
   std::vector<Fault> faults{};
   std::vector<List> lists{};
   std::uint64_t bundle_version = 0;  // 0: it holds none
   std::uint64_t bundle_expires = 0;
+  std::vector<Replica> replicas{};  // by name; none on SQLite
 };
 
 // The first fault for which the node refuses every request for this root, or null. With an empty

@@ -32,5 +32,7 @@ inline constexpr std::string_view guests_feature = "guests";
 inline constexpr std::string_view brief_feature = "brief";
 // `packed` in the ask `history`.
 inline constexpr std::string_view packed_feature = "packed";
+// `replicas` in the health of a description. The node sends them to a client that names this too.
+inline constexpr std::string_view replicas_feature = "replicas";
 
 }  // namespace quorate::layout

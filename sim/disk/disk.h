@@ -31,7 +31,7 @@
 #include <vector>
 
 #include "crypto/base/bytes.h"
-#include "platform/sqlite/files.h"
+#include "platform/sql/files.h"
 #include "sim/disk/content.h"
 #include "sim/world/queue.h"
 #include "sim/world/stream.h"

@@ -17,7 +17,7 @@
 
 #include "client/acme/store/invitations.h"
 #include "client/acme/store/rows.h"
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 
 namespace quorate::front_end {
 

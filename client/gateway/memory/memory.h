@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "crypto/base/result.h"
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 #include "proto/attestation/verify.h"
 #include "proto/layout/labelled.h"
 

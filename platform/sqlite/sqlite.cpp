@@ -1,4 +1,4 @@
-#include "platform/sqlite/database.h"
+#include "platform/sql/database.h"
 
 #include <sqlite3.h>
 

@@ -1,4 +1,4 @@
-#include "platform/sqlite/files.h"
+#include "platform/sql/files.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>

@@ -26,7 +26,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "platform/sqlite/files.h"
+#include "platform/sql/files.h"
 
 struct sqlite3;
 struct sqlite3_stmt;

@@ -1,0 +1,47 @@
+// What the operator's commands do to the replicas' tables. `database` has a server(). Except for
+// origin_of() and list(), the caller holds its lock, and no Replica watches this Database.
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/replicas/replica.h"
+
+namespace quorate::replicas {
+
+// Within a transaction of the caller's. No replica serves from the database until enable(). `origin`
+// is that of the node's ledger. `copy` is random: the move that fills the database knows it by that.
+using CopyId = ByteArray<16>;
+[[nodiscard]] Status create_tables(store::Database& database, const std::string& origin,
+                                   const CopyId& copy);
+
+struct Origin {
+  std::string origin;
+  CopyId copy;
+  bool is_enabled;
+};
+// None: the database has no such tables.
+[[nodiscard]] Result<std::optional<Origin>> origin_of(store::Database& database);
+
+// In a transaction of its own; it may be repeated. `first` becomes a replica that knows the ledger as
+// it is now, with a proof file.
+[[nodiscard]] Status enable(store::Database& database, ledger::Ledger& ledger, Entropy& entropy,
+                            const Own& first);
+
+// Those that were not struck off. `server_ms` is the server's clock.
+[[nodiscard]] Result<std::vector<health::Replica>> list(store::Database& database,
+                                                        const Bytes& run, std::uint64_t server_ms);
+
+// The others no longer wait for this replica's proof. In a transaction of its own. Fails with `usage`
+// and the way out where there is no such replica, where it is not silent, and where it has found
+// commits missing.
+[[nodiscard]] Status strike_off(store::Database& database, const std::string& name,
+                                std::uint64_t server_ms);
+
+// Before and after a command changes stored data: each replica reads everything again. In a
+// transaction of its own.
+[[nodiscard]] Status note_change(store::Database& database, Entropy& entropy);
+
+}  // namespace quorate::replicas
