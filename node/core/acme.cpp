@@ -6,6 +6,7 @@
 #include "node/acme/control.h"
 #include "node/core/judge.h"
 #include "node/core/limits.h"
+#include "node/core/sharing.h"
 #include "node/policy/profile.h"
 #include "proto/acme/finalize.h"
 #include "proto/x509/terms.h"
@@ -61,6 +62,7 @@ Answer answer_of(const EndedLook& ended) {
 }
 
 std::optional<Answer> Core::handle_acme(const Asked& asked, const Now& now) {
+  if (sharing_) return sharing_->handle_acme(asked, now);
   held_trust_.set_time(time_s(now));
   (void)parts_.store.database().recover();  // as in handle()
   return answer_acme(asked, now);
@@ -87,7 +89,7 @@ bool Core::is_front_end(const ed25519::Point& client) const {
 }
 
 Answered<Stamped> Core::stamp(const ed25519::Point& client, const Stamp& ask, const Now& now) {
-  if (!stamps_.count(client.bytes(), limits::stamps_a_minute, ticks(now)))
+  if (!stamps_.count(client.bytes(), config_.limits.stamps_a_minute, ticks(now)))
     return refuse({Code::busy, "this client asks for stamps too often"});
   QUORATE_TRY(const acme::Terms terms, acme::decode_terms(ask.terms));
   const statement::Statement trial = acme::trial_statement(terms);
@@ -100,7 +102,7 @@ Answered<Stamped> Core::stamp(const ed25519::Point& client, const Stamp& ask, co
 
 Answered<Done> Core::begin_look(const Asked& asked, const Now& now) {
   const Look& ask = std::get<Look>(asked.ask);
-  if (!asked_looks_.count(asked.client.bytes(), limits::looks_a_minute, ticks(now)))
+  if (!asked_looks_.count(asked.client.bytes(), config_.limits.looks_a_minute, ticks(now)))
     return refuse({Code::busy, "this client asks for looks too often"});
   QUORATE_TRY(const acme::Order order, acme::decode_order(ask.order));
   const acme::Terms& terms = order.terms;
@@ -174,7 +176,7 @@ Status Core::identify_subscriber(Judged& judged, const Root& root, const Time& t
   QUORATE_TRY(const acme::Evidence evidence, acme::evidence_in(judged.request));
   const acme::Terms& terms = evidence.order.terms;
   const ed25519::Point& self = parts_.identity.public_key();
-  if (!sightings_.count(judged.client, limits::sightings_a_minute, time.monotonic_ms,
+  if (!sightings_.count(judged.client, config_.limits.sightings_a_minute, time.monotonic_ms,
                         std::max(acme::count_sightings(evidence), limits::least_sightings))) {
     judged.wait_s = busy_wait_s;
     return fail(Code::busy, "this client brings too many sightings to verify");

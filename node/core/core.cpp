@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "crypto/base/invariant.h"
 #include "crypto/base/probe.h"
 #include "node/core/limits.h"
 #include "node/core/planted.h"
+#include "node/core/sharing.h"
 #include "node/migration/migration.h"
 #include "node/store/horizon.h"
 #include "proto/record/checkpoint.h"
@@ -15,11 +17,6 @@ namespace quorate::node {
 using ed25519::Point;
 
 namespace {
-
-// By the clock since boot, which counts the time that a machine sleeps. Nobody can set it either.
-Upkeep::Time time_for_upkeep(const Now& now) {
-  return {now.wall_ms, static_cast<std::int64_t>(now.wall_ms) - now.clocks.wall_minus_boot_ms};
-}
 
 // Less than a day is usual: the node was stopped for the operator to vouch.
 std::optional<std::string> warning_of_raising(std::uint64_t from_ms, std::uint64_t to_ms) {
@@ -32,11 +29,16 @@ std::optional<std::string> warning_of_raising(std::uint64_t from_ms, std::uint64
 
 }  // namespace
 
+// By the clock since boot, which counts the time that a machine sleeps. Nobody can set it either.
+Upkeep::Time Core::time_for_upkeep(const Now& now) {
+  return {now.wall_ms, static_cast<std::int64_t>(now.wall_ms) - now.clocks.wall_minus_boot_ms};
+}
+
 Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::HeldTrust held_trust,
            std::uint64_t latest_ms)
     : config_(parts.config),
-      parts_{config_,       parts.identity, parts.cosigner,    parts.store,   parts.custody,
-             parts.entropy, parts.spread,   parts.list_limits, parts.segments},
+      parts_{config_,       parts.identity, parts.cosigner,    parts.store,    parts.custody,
+             parts.entropy, parts.spread,   parts.list_limits, parts.segments, parts.replica},
       ledger_(std::move(ledger)),
       cosigner_(parts.store, ledger_->origin()),
       journal_(*ledger_, parts.identity, parts.entropy, latest_ms),
@@ -68,63 +70,85 @@ Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::He
       inbox_asks_(limits::minute_ms, limits::remembered),
       looks_(parts.identity) {}
 
+Core::~Core() = default;
+
 Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy, const Now& now,
                                           ClockWord word) {
-  QUORATE_TRY(auto ledger,
-              ledger::Ledger::open(parts.store.database(),
-                                   record::origin_of(parts.config.quorum, parts.config.name),
-                                   parts.identity.public_key()));
-  QUORATE_TRY(const ledger::Tree found, ledger->tree());
-  QUORATE_TRY(const std::uint64_t latest, ledger->last_record_ms());
-  QUORATE_TRY(trust::HeldTrust held_trust,
-              trust::HeldTrust::open(parts.store.database(), parts.list_limits));
+  store::Database& database = parts.store.database();
+  QUORATE_INVARIANT(parts.replica.has_value() == (database.server() != nullptr));
+  std::unique_ptr<Core> core;
+  {
+    QUORATE_TRY(const LockForStart lock, LockForStart::take(database));
+    QUORATE_TRY(
+        auto ledger,
+        ledger::Ledger::open(database, record::origin_of(parts.config.quorum, parts.config.name),
+                             parts.identity.public_key()));
+    QUORATE_TRY(const std::uint64_t latest, ledger->last_record_ms());
+    QUORATE_TRY(trust::HeldTrust held_trust, trust::HeldTrust::open(database, parts.list_limits));
+    core.reset(new Core(parts, std::move(ledger), std::move(held_trust),
+                        word == ClockWord::given ? 0 : latest));
+  }
+  QUORATE_CHECK(core->take_policy_unrecorded(std::move(policy)));
+  core->cards_.describe_self(core->config_, now.wall_ms / 1000);
+  if (parts.replica) {
+    QUORATE_TRY(core->sharing_, Sharing::open(*core, word));
+    QUORATE_CHECK(core->sharing_->try_to_start(now));
+  } else {
+    QUORATE_CHECK(core->begin_serving(now, word));
+  }
+  return core;
+}
+
+Status Core::begin_serving(const Now& now, ClockWord word) {
+  store::Store& store = parts_.store;
   const bool is_vouched = word == ClockWord::given;
-  std::unique_ptr<Core> core(
-      new Core(parts, std::move(ledger), std::move(held_trust), is_vouched ? 0 : latest));
   const Upkeep::Time moment = time_for_upkeep(now);
-  QUORATE_TRY(const auto horizon_ms, store::Horizon(parts.store.database()).time_ms());
-  QUORATE_CHECK(
-      core->upkeep_.load(moment, is_vouched ? Upkeep::Vouched::yes : Upkeep::Vouched::no));
-  core->journal_.set_horizon_ms(core->upkeep_.horizon_ms());
-  if (const auto time = core->journal_.judging_time_ms(now.wall_ms); !time) {
+  QUORATE_TRY(const ledger::Tree found, ledger_->tree());
+  QUORATE_TRY(const std::uint64_t latest, ledger_->last_record_ms());
+  QUORATE_TRY(const auto horizon_ms, store::Horizon(store.database()).time_ms());
+  QUORATE_CHECK(upkeep_.load(moment, is_vouched ? Upkeep::Vouched::yes : Upkeep::Vouched::no));
+  journal_.set_horizon_ms(upkeep_.horizon_ms());
+  if (!is_vouched) journal_.note_record_of(latest);
+  if (const auto time = journal_.judging_time_ms(now.wall_ms); !time) {
     return fail(time.error().code,
                 time.error().message + ", or vouch for it once with --accept-clock");
   }
-  QUORATE_CHECK(core->providers_.configure(policy.issuers, policy.pinned_keys));
-  core->policy_ = std::move(policy.policy);
-  core->issuers_ = std::move(policy.issuers);
-  core->pinned_keys_ = std::move(policy.pinned_keys);
-  core->held_trust_.set_time(core->time_s(now));
-  core->ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
-  QUORATE_CHECK(core->ceremonies_.start(now.wall_ms));
-  QUORATE_CHECK(core->inbox_.load());
-  QUORATE_CHECK(core->cards_.load());
-  core->cards_.describe_self(core->config_, now.wall_ms / 1000);
-  QUORATE_TRY(store::Transaction transaction, parts.store.begin());
-  QUORATE_CHECK(migration::upgrade(parts.store, found.size, std::min(latest, now.wall_ms)));
-  QUORATE_CHECK(parts.store.verdicts().serials().load());
-  QUORATE_CHECK(core->upkeep_.begin(moment));
-  QUORATE_CHECK(core->journal_.start(
-      {std::string(version), core->policy_.policies(), found.size, found.root}, now.wall_ms));
-  QUORATE_CHECK(core->record_people(core->policy_.people_json(), core->policy_.people_json(),
-                                    found.size, now));
-  QUORATE_CHECK(core->keep_profiles(core->policy_, found.size));
-  QUORATE_CHECK(core->journal_.seal());
+  held_trust_.set_time(time_s(now));
+  ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
+  QUORATE_CHECK(ceremonies_.start(now.wall_ms));
+  QUORATE_CHECK(inbox_.load());
+  QUORATE_CHECK(cards_.load());
+  QUORATE_TRY(store::Transaction transaction, store.begin());
+  QUORATE_CHECK(migration::upgrade(store, found.size, std::min(latest, now.wall_ms)));
+  QUORATE_CHECK(store.verdicts().serials().load());
+  QUORATE_CHECK(upkeep_.begin(moment));
+  QUORATE_CHECK(record_start(now));
   QUORATE_CHECK(transaction.commit());
-  if (auto warning = core->upkeep_.warning_of_lowering())
-    core->alarms_.push_back(*std::move(warning));
+  if (auto warning = upkeep_.warning_of_lowering()) alarms_.push_back(*std::move(warning));
   if (is_vouched && found.size > 0) {
     if (auto warning = warning_of_raising(horizon_ms.value_or(latest), now.wall_ms))
-      core->alarms_.push_back(*std::move(warning));
+      alarms_.push_back(*std::move(warning));
   }
   // What expired meanwhile ends after the start: nothing stands between a stop and what the start
   // found.
-  QUORATE_CHECK(core->ceremonies_.tidy(now.wall_ms));
-  QUORATE_CHECK(core->load_roots(now));
-  QUORATE_IF_PLANTED(nonces_on_disk, Planted::restore_nonces(*core));
-  QUORATE_IF_PLANTED(old_epoch_with_new_share, (void)Planted::take_confirmed_shares(*core));
-  return core;
+  QUORATE_CHECK(ceremonies_.tidy(now.wall_ms));
+  QUORATE_CHECK(load_roots(now));
+  QUORATE_IF_PLANTED(nonces_on_disk, Planted::restore_nonces(*this));
+  QUORATE_IF_PLANTED(old_epoch_with_new_share, (void)Planted::take_confirmed_shares(*this));
+  return Done{};
 }
+
+Status Core::record_start(const Now& now) {
+  QUORATE_TRY(const ledger::Tree found, ledger_->tree());
+  QUORATE_CHECK(journal_.start({std::string(version), policy_.policies(), found.size, found.root},
+                               now.wall_ms));
+  QUORATE_CHECK(record_people(policy_.people_json(), policy_.people_json(), found.size, now));
+  QUORATE_CHECK(keep_profiles(policy_, found.size));
+  if (sharing_) QUORATE_CHECK(sharing_->set_settings());
+  return journal_.seal();
+}
+
+bool Core::take_news_of_roots() { return sharing_ && sharing_->take_news_of_roots(); }
 
 std::vector<std::string> Core::take_alarms() {
   std::vector<std::string> alarms = std::exchange(alarms_, {});
@@ -133,7 +157,9 @@ std::vector<std::string> Core::take_alarms() {
   return alarms;
 }
 
-Status Core::stop(const Now& now) {
+Status Core::stop(const Now& now) { return sharing_ ? sharing_->stop(now) : record_stop(now); }
+
+Status Core::record_stop(const Now& now) {
   QUORATE_CHECK(flush_refusals(now));
   QUORATE_TRY(store::Transaction transaction, parts_.store.begin());
   QUORATE_CHECK(upkeep_.keep());
@@ -143,6 +169,10 @@ Status Core::stop(const Now& now) {
 }
 
 bool Core::tidy_up(const Now& now) {
+  return sharing_ ? sharing_->tidy_up(now) : work_on_upkeep(now);
+}
+
+bool Core::work_on_upkeep(const Now& now) {
   const bool is_more_due =
       upkeep_.work(time_for_upkeep(now), {config_.keep_texts_s, config_.archive_after_s});
   journal_.set_horizon_ms(upkeep_.horizon_ms());
@@ -152,6 +182,12 @@ bool Core::tidy_up(const Now& now) {
 std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, const Now& now,
                                                 std::vector<RsaWork>* deferred,
                                                 std::vector<PutOff>* put_off) {
+  return sharing_ ? sharing_->handle(asks, now, deferred, put_off)
+                  : answer_all(asks, now, deferred, put_off);
+}
+
+Core::Slots Core::answer_all(std::span<const Asked> asks, const Now& now,
+                             std::vector<RsaWork>* deferred, std::vector<PutOff>* put_off) {
   Slots slots(asks.size());
   upkeep_.count_asks(asks.size());
   ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
@@ -174,6 +210,7 @@ std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, con
   Batch batch;
   batch.deferred = deferred;
   decode_commitments(batch, asks);
+  if (sharing_) read_ahead(batch, asks, now);
   std::vector<std::size_t> commits;
   for (std::size_t place = 0; place < asks.size(); ++place) {
     const Point& client = asks[place].client;

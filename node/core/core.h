@@ -10,6 +10,9 @@
 // One call at a time. What is handed over together shares one sync of the disk. When handle()
 // returns a partial signature, its verdict is durable, and stands in the ledger that its receipt
 // shows.
+//
+// Where several processes share the database, each has a core, and each call that needs the database
+// is one turn at its lock (sharing.h).
 
 #pragma once
 
@@ -32,6 +35,7 @@
 #include "node/config/config.h"
 #include "node/core/admission.h"
 #include "node/core/message.h"
+#include "node/core/parts.h"
 #include "node/core/rsa_work.h"
 #include "node/custody/custody.h"
 #include "node/errands/errands.h"
@@ -54,45 +58,6 @@
 
 namespace quorate::node {
 
-// Readings of one moment, taken by the driver.
-struct Now {
-  std::uint64_t wall_ms = 0;  // unix time
-  custody::Clocks clocks{};
-};
-
-// For limits: a wall clock that is set back would stop them from ever forgetting.
-inline std::uint64_t ticks(const Now& now) {
-  if (QUORATE_PLANTED(limits_by_wall_clock)) return now.wall_ms;
-  return static_cast<std::uint64_t>(now.clocks.monotonic_ms);
-}
-
-// What lives as long as the core does, and longer.
-struct Parts {
-  const config::NodeConfig& config;  // as at the start: the core copies it, see Core::config()
-  const ed25519::SigningKey& identity;
-  const ed25519::SigningKey& cosigner;
-  store::Store& store;
-  custody::Custody& custody;
-  Entropy& entropy;
-  custody::Spread spread = custody::in_one_piece;
-  revocation::Limits list_limits{};
-  ledger::SegmentShape segments{};
-};
-
-// The node's policy; its issuers, with paths that do not depend on where the process runs; and the
-// texts of the key sets that they pin, by the issuers' names.
-struct PolicyFiles {
-  policy::Policy policy = policy::Policy::none();
-  std::vector<oidc::Issuer> issuers{};
-  std::map<std::string, std::string> pinned_keys{};
-};
-
-// All that a reload reads.
-struct NodeFiles {
-  config::NodeConfig config;
-  PolicyFiles policy;
-};
-
 struct Asked {
   ed25519::Point client;
   Ask ask;
@@ -108,9 +73,6 @@ struct PutOff {
   Errand errand;
 };
 
-// Whether the operator vouches for a clock that is behind the last record, or the horizon.
-enum class ClockWord { none, given };
-
 class Core {
  public:
   static constexpr std::size_t fresh_pairs = 2;  // that come with each answer
@@ -119,8 +81,14 @@ class Core {
   // expired, and records the start. Fails with `io`, with
   // `ledger_rewritten`, with `configuration` for pinned keys that are broken, and with
   // `clock_behind` unless the operator accepted the clock.
+  //
+  // A replica fails as Server::lock() does, too. One that may not serve yet starts all the same, says
+  // why to whoever asks, and records its start as soon as it may.
   [[nodiscard]] static Result<std::unique_ptr<Core>> start(const Parts& parts, PolicyFiles policy,
                                                            const Now& now, ClockWord word);
+  ~Core();
+  Core(const Core&) = delete;
+  Core& operator=(const Core&) = delete;
 
   // For the program and for tests; one call at a time, as with handle().
   ledger::Ledger& ledger() { return *ledger_; }
@@ -191,8 +159,11 @@ class Core {
   // failed.
   std::vector<std::string> take_alarms();
 
-  // What a Description says of the node's health. Writes nothing, and asks no token.
+  // What a Description says of the node's health. Alone on its database, a node writes nothing for
+  // this and asks no token. A replica takes a turn: call it each second, or the others hear nothing.
   health::Health report_health(const Now& now);
+  // Whether another replica has changed roots, ceremonies or what waits for people, since the last call.
+  bool take_news_of_roots();
   // What a Description has in the states of its roots: shares that are lost, damaged, or wait for a
   // hand-over. For the log.
   std::vector<health::Fault> faults_of_shares() const;
@@ -210,12 +181,31 @@ class Core {
   struct Entry;
   struct Batch;
   struct Planted;  // planted.h
+  class Sharing;   // sharing.h
   using Slots = std::vector<std::optional<Answer>>;
 
   Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::HeldTrust held_trust,
        std::uint64_t latest_ms);
 
-  [[nodiscard]] Status take_policy(Result<PolicyFiles> files, const Now& now);
+  // A start, and its records, which belong into a transaction.
+  [[nodiscard]] Status begin_serving(const Now& now, ClockWord word);
+  [[nodiscard]] Status record_start(const Now& now);
+  // The public calls, where no other process writes meanwhile.
+  Slots answer_all(std::span<const Asked> asks, const Now& now, std::vector<RsaWork>* deferred,
+                   std::vector<PutOff>* put_off);
+  bool work_on_upkeep(const Now& now);
+  health::Health own_health(const Now& now);
+  [[nodiscard]] Status record_stop(const Now& now);
+  static Upkeep::Time time_for_upkeep(const Now& now);
+
+  // policy.cpp. `config` will be in force together with the policy.
+  [[nodiscard]] Status reload(Result<PolicyFiles> files, const config::NodeConfig& config,
+                              const Now& now);
+  // `beside` is written in the same transaction.
+  [[nodiscard]] Status take_policy(PolicyFiles files, const std::function<Status()>& beside,
+                                   const Now& now);
+  [[nodiscard]] Status take_policy_unrecorded(PolicyFiles files);
+  void put_in_force(PolicyFiles files);
   // `from`: the first leaf under which those before them are no longer in force.
   [[nodiscard]] Status record_people(const std::string& before, const std::string& now_json,
                                      std::uint64_t from, const Now& now);
@@ -230,6 +220,8 @@ class Core {
   Answer answer(const ed25519::Point& client, const Cosign& ask, const Now& now);
 
   // describe.cpp
+  Description describe_from_memory(const ed25519::Point& client, const Describe& ask,
+                                   const Now& now) const;
   details::Details details_for(const ed25519::Point& client) const;
   std::vector<details::Successor> successors() const;
 
@@ -343,6 +335,7 @@ class Core {
   void begin_signing(Batch& batch, std::size_t place, const ed25519::Point& client,
                      const SignAsk& ask, const Now& now, Slots& slots);
   void decode_commitments(Batch& batch, std::span<const Asked> asks);
+  void read_ahead(const Batch& batch, std::span<const Asked> asks, const Now& now);
   [[nodiscard]] Result<Session> check_session(const Root& root, const ed25519::Point& client,
                                               Result<std::vector<frost::Commitment>> commitments,
                                               const Now& now);
@@ -479,6 +472,7 @@ class Core {
       0;  // since `uncounted_since_ms_`, without a record of their own
   std::uint64_t ceremonies_expired_ms_ = 0;  // when that was last looked at
   std::uint64_t uncounted_since_ms_ = 0;
+  std::unique_ptr<Sharing> sharing_;  // null where the database is this process's alone
 };
 
 }  // namespace quorate::node

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/core/core.h"
+#include "node/core/sharing.h"
 #include "version.h"
 
 namespace quorate::node {
@@ -45,8 +46,8 @@ details::Details Core::details_for(const ed25519::Point& client) const {
   return told;
 }
 
-Answer Core::answer(const ed25519::Point& client, const Describe& ask, const Now& now) {
-  if (is_guest(client)) return describe_to_guest(ask, now);
+Description Core::describe_from_memory(const ed25519::Point& client, const Describe& ask,
+                                       const Now& now) const {
   Description answer{parts_.identity.public_key().bytes(),
                      parts_.cosigner.public_key().bytes(),
                      parts_.config.name,
@@ -59,15 +60,25 @@ Answer Core::answer(const ed25519::Point& client, const Describe& ask, const Now
                      policy_trouble_,
                      {},
                      {}};
+  for (const auto& [id, root] : roots_) answer.roots.push_back(line_of(root, time_s(now)));
+  answer.refresh_every_s = parts_.config.refresh_every_s;
+  if (ask.with_details) answer.details = details_for(client);
+  return answer;
+}
+
+Answer Core::answer(const ed25519::Point& client, const Describe& ask, const Now& now) {
+  if (is_guest(client)) return describe_to_guest(ask, now);
+  Description answer = describe_from_memory(client, ask, now);
+  auto line = answer.roots.begin();
   for (const auto& [id, root] : roots_) {
-    answer.roots.push_back(line_of(root, time_s(now)));
+    RootLine& own = *line++;
     if (!ask.with_certificates || root.record.terms.empty()) continue;
-    if (const Status read = add_certificates(answer.roots.back(), id, time_s(now)); !read)
+    if (const Status read = add_certificates(own, id, time_s(now)); !read)
       return refused(refusal(read.error()));
   }
   if (ceremonies_.are_keys_left()) answer.custody += " (keys of old shares are not destroyed yet)";
-  answer.refresh_every_s = parts_.config.refresh_every_s;
-  answer.health = report_health(now);
+  answer.health = own_health(now);
+  if (sharing_) sharing_->add_health(answer.health, ask);
   auto note = ledger_->note();
   if (!note) return refused(refusal(note.error()));
   answer.checkpoint = std::move(*note);
@@ -83,7 +94,6 @@ Answer Core::answer(const ed25519::Point& client, const Describe& ask, const Now
   for (const store::WaitingRow& row : *waiting) {
     if (!row.is_rejected) answer.waiting.push_back({row.id, row.what, row.root, row.not_after});
   }
-  if (ask.with_details) answer.details = details_for(client);
   if (ask.with_cards) answer.cards = cards_.all();
   if (ask.with_letters && client == parts_.identity.public_key()) {
     auto letters = letters_for(client, {}, now);

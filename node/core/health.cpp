@@ -5,6 +5,7 @@
 #include "crypto/base/hex.h"
 #include "node/core/judge.h"
 #include "node/core/limits.h"
+#include "node/core/sharing.h"
 #include "node/policy/profile.h"
 #include "proto/layout/reader.h"
 #include "proto/statement/x509.h"
@@ -42,6 +43,10 @@ health::Fault fault_of_pinned_keys(const std::string& issuer, const std::string&
 }  // namespace
 
 health::Health Core::report_health(const Now& now) {
+  return sharing_ ? sharing_->report_health(now) : own_health(now);
+}
+
+health::Health Core::own_health(const Now& now) {
   health::Health out{now.wall_ms / 1000};
   held_trust_.set_time(time_s(now));
   const std::string disk = parts_.store.database().write_problem();

@@ -1,5 +1,6 @@
 // How often one client, one person or one request may come to this node, and how many seconds it
 // tells whoever comes more often to wait (docs/reference/protocol.md, "Signing"). attempts.h counts.
+// Those that an operator may set are in node/config/limits.h. Each replica counts for itself.
 
 #pragma once
 
@@ -15,9 +16,6 @@ inline constexpr std::size_t remembered =
     4096;  // clients, persons or requests, of each kind of limit
 
 // Of a client.
-inline constexpr std::size_t commits_a_second = 200;
-// Twice what a client can ever hold here. Each takes two multiplications of this node's one thread.
-inline constexpr std::size_t pairs_a_second = 2048;
 // What brings something new counts against neither: no revocation waits for a limit.
 inline constexpr std::size_t refused_publishes_a_minute = 30;
 inline constexpr std::size_t idle_publishes_a_minute = 600;
@@ -31,16 +29,11 @@ inline constexpr std::size_t cards_a_minute = 1024;     // that it brings
 inline constexpr std::size_t inbox_asks_a_minute = 3000;
 inline constexpr std::size_t letters_brought_a_minute = 240;  // requests, approvals and declines
 // For guests, node/guests/passes.h has the limits.
-// For ACME. node/acme/looks.h has the limits on looks under way.
-inline constexpr std::size_t stamps_a_minute = 6000;
-inline constexpr std::size_t looks_a_minute = 6000;
-inline constexpr std::size_t sightings_a_minute = 60'000;  // to verify
-// Evidence counts as at least so many, for its JWS and its CSR. Each stamp leaves room for two tries.
-inline constexpr std::size_t least_sightings = sightings_a_minute / (2 * stamps_a_minute);
+// ACME evidence counts as at least so many sightings, for its JWS and its CSR. With the usual limits
+// each stamp leaves room for two tries.
+inline constexpr std::size_t least_sightings = 5;
 
-// Of a person. Far above what people and build farms ask, and far below what would fill a disk
-// overnight.
-inline constexpr std::size_t approvals_a_minute = 6000;
+// For a person beyond `approvals_a_minute`.
 inline constexpr std::uint32_t approvals_wait_s = 10;
 
 // Refusals that are written down; the rest is counted.

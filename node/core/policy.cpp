@@ -2,6 +2,7 @@
 
 #include "crypto/base/printable.h"
 #include "node/core/core.h"
+#include "node/core/sharing.h"
 #include "node/core/veiler.h"
 
 namespace quorate::node {
@@ -38,7 +39,19 @@ Status Core::keep_profiles(const policy::Policy& policy, std::uint64_t from) {
 }
 
 Status Core::reload(Result<PolicyFiles> files, const Now& now) {
-  Status taken = take_policy(std::move(files), now);
+  return reload(std::move(files), config_, now);
+}
+
+Status Core::reload(Result<PolicyFiles> files, const config::NodeConfig& config, const Now& now) {
+  Status taken = Done{};
+  if (!files) {
+    taken = tl::unexpected(files.error());
+  } else if (sharing_) {
+    taken = sharing_->take_policy(*std::move(files), config, now);
+  } else {
+    taken = take_policy(
+        *std::move(files), [] { return Status(Done{}); }, now);
+  }
   policy_trouble_ = taken ? std::string() : taken.error().message;
   // It may quote the file, and must fit into every description of this node.
   constexpr std::size_t longest_trouble = 4096;
@@ -49,9 +62,9 @@ Status Core::reload(Result<PolicyFiles> files, const Now& now) {
 
 // Only the policy can fail to be taken, so it goes first.
 Result<std::vector<std::string>> Core::reload_all(Result<NodeFiles> files, const Now& now) {
-  QUORATE_CHECK(reload(
-      files ? Result<PolicyFiles>(std::move(files->policy)) : tl::unexpected(files.error()), now));
+  if (!files) return tl::unexpected(reload(tl::unexpected(files.error()), now).error());
   config::Applied applied = config::apply_changes(config_, std::move(files->config));
+  QUORATE_CHECK(reload(std::move(files->policy), applied.config, now));
   for (const config::Client& client : config_.clients) {
     if (applied.config.find_client(client.identity) == nullptr)
       parts_.custody.drop_nonces_of_peer(client.identity.bytes());
@@ -61,9 +74,8 @@ Result<std::vector<std::string>> Core::reload_all(Result<NodeFiles> files, const
   return std::move(applied.needs_restart);
 }
 
-Status Core::take_policy(Result<PolicyFiles> files, const Now& now) {
-  if (!files) return tl::unexpected(files.error());
-  policy::Policy& next = files->policy;
+Status Core::take_policy(PolicyFiles files, const std::function<Status()>& beside, const Now& now) {
+  const policy::Policy& next = files.policy;
   QUORATE_TRY(store::Transaction transaction, parts_.store.begin());
   if (next.policies() != policy_.policies()) {
     QUORATE_CHECK(journal_.policy_change({policy_.policies(), next.policies()}, now.wall_ms));
@@ -75,9 +87,10 @@ Status Core::take_policy(Result<PolicyFiles> files, const Now& now) {
   }
   QUORATE_TRY(const ledger::Tree recorded, ledger_->tree());
   QUORATE_CHECK(keep_profiles(next, recorded.size));
+  QUORATE_CHECK(beside());
   QUORATE_CHECK(journal_.seal());
   // Keys that are pinned and broken refuse the whole policy, before anything of it is written.
-  QUORATE_CHECK(providers_.configure(files->issuers, files->pinned_keys));
+  QUORATE_CHECK(providers_.configure(files.issuers, files.pinned_keys));
   // A commit that fails with the disk may stand, and with it the record of the change: then the new
   // policy is in force, and nothing is judged by it before the database has recovered.
   const store::Database& database = parts_.store.database();
@@ -86,11 +99,22 @@ Status Core::take_policy(Result<PolicyFiles> files, const Now& now) {
     QUORATE_CHECK(providers_.configure(issuers_, pinned_keys_));
     return durable;
   }
-  policy_ = std::move(next);
-  issuers_ = std::move(files->issuers);
-  pinned_keys_ = std::move(files->pinned_keys);
-  stale_issuers_.clear();
+  put_in_force(std::move(files));
   return Done{};
+}
+
+// Where a start's record will name it, or another replica has recorded it.
+Status Core::take_policy_unrecorded(PolicyFiles files) {
+  QUORATE_CHECK(providers_.configure(files.issuers, files.pinned_keys));
+  put_in_force(std::move(files));
+  return Done{};
+}
+
+void Core::put_in_force(PolicyFiles files) {
+  policy_ = std::move(files.policy);
+  issuers_ = std::move(files.issuers);
+  pinned_keys_ = std::move(files.pinned_keys);
+  stale_issuers_.clear();
 }
 
 }  // namespace quorate::node

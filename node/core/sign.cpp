@@ -201,7 +201,7 @@ Answered<Done> Core::check_limits(const Entry& entry, const Now& now) {
                       " sessions for this request within ten minutes; wait, or ask anew");
   }
   const std::string& person = entry.judged.requester->person;
-  if (!approvals_.count(bytes_of(person), limits::approvals_a_minute, ticks(now))) {
+  if (!approvals_.count(bytes_of(person), config_.limits.approvals_a_minute, ticks(now))) {
     Refusal limited{{Code::rate_limited, person +
                                              " was given as many signatures as this node gives one"
                                              " person in a minute; ask again later"}};

@@ -11,6 +11,8 @@
 
 #pragma once
 
+#include <algorithm>
+
 #include "crypto/base/entropy.h"
 #include "crypto/base/result.h"
 #include "crypto/ed25519/signing_key.h"
@@ -36,6 +38,9 @@ class Journal {
   // Requests that had ended a day before this time may be forgotten (node/upkeep/upkeep.h). A clock
   // that is further behind would bring them to life.
   void set_horizon_ms(std::uint64_t horizon_ms) { horizon_ms_ = horizon_ms; }
+
+  // For a record that another process of this node wrote.
+  void note_record_of(std::uint64_t time_ms) { latest_ms_ = std::max(latest_ms_, time_ms); }
 
   // The time to judge by. Fails with `clock_behind`.
   [[nodiscard]] Result<std::uint64_t> judging_time_ms(std::uint64_t clock_ms) const;

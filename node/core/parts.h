@@ -1,0 +1,67 @@
+// What a core is given: the time, what it needs of the world, and the operator's files.
+
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "crypto/base/entropy.h"
+#include "crypto/base/plant.h"
+#include "crypto/ed25519/signing_key.h"
+#include "node/config/config.h"
+#include "node/custody/custody.h"
+#include "node/ledger/aging.h"
+#include "node/policy/policy.h"
+#include "node/replicas/replica.h"
+#include "node/store/store.h"
+#include "proto/oidc/issuer.h"
+#include "proto/revocation/limits.h"
+
+namespace quorate::node {
+
+// Readings of one moment, taken by the driver.
+struct Now {
+  std::uint64_t wall_ms = 0;  // unix time
+  custody::Clocks clocks{};
+};
+
+// For limits: a wall clock that is set back would stop them from ever forgetting.
+inline std::uint64_t ticks(const Now& now) {
+  if (QUORATE_PLANTED(limits_by_wall_clock)) return now.wall_ms;
+  return static_cast<std::uint64_t>(now.clocks.monotonic_ms);
+}
+
+// What lives as long as the core does, and longer.
+struct Parts {
+  const config::NodeConfig& config;  // as at the start: the core copies it, see Core::config()
+  const ed25519::SigningKey& identity;
+  const ed25519::SigningKey& cosigner;
+  store::Store& store;
+  custody::Custody& custody;
+  Entropy& entropy;
+  custody::Spread spread = custody::in_one_piece;
+  revocation::Limits list_limits{};
+  ledger::SegmentShape segments{};
+  std::optional<replicas::Own> replica{};  // exactly where the store's database has a server()
+};
+
+// The node's policy; its issuers, with paths that do not depend on where the process runs; and the
+// texts of the key sets that they pin, by the issuers' names.
+struct PolicyFiles {
+  policy::Policy policy = policy::Policy::none();
+  std::vector<oidc::Issuer> issuers{};
+  std::map<std::string, std::string> pinned_keys{};
+};
+
+// All that a reload reads.
+struct NodeFiles {
+  config::NodeConfig config;
+  PolicyFiles policy;
+};
+
+// Whether the operator vouches for a clock that is behind the last record, or the horizon.
+enum class ClockWord { none, given };
+
+}  // namespace quorate::node

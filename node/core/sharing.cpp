@@ -1,0 +1,308 @@
+#include "node/core/sharing.h"
+
+#include <algorithm>
+
+#include "crypto/base/invariant.h"
+#include "crypto/base/probe.h"
+#include "proto/layout/labelled.h"
+#include "proto/layout/writer.h"
+
+namespace quorate::node {
+
+using replicas::Length;
+
+namespace {
+
+// All in which two replicas must agree, or the answer would depend on which of them a client meets.
+// Replicas of two releases compare it during an upgrade, so these bytes never change.
+layout::Hash hash_of_settings(const policy::Policy& policy,
+                              const std::map<std::string, std::string>& pinned_keys,
+                              const config::NodeConfig& config) {
+  layout::Writer out;
+  out.raw(policy.file_hash()).u64(pinned_keys.size());
+  for (const auto& [issuer, keys] : pinned_keys) out.blob(bytes_of(issuer)).blob(bytes_of(keys));
+  std::map<ed25519::Point, const config::Client*> clients;
+  for (const config::Client& client : config.clients) clients.emplace(client.identity, &client);
+  out.u64(clients.size());
+  for (const auto& [identity, client] : clients) {
+    out.raw(identity.bytes()).blob(bytes_of(client->person)).count(client->roles.size());
+    for (const config::ClientRole role : client->roles) out.str(name(role));
+  }
+  out.u64(config.people.keys().size());
+  for (const auto& [key, person] : config.people.keys()) {
+    out.blob(key.blob()).blob(bytes_of(person));
+    for (const auto role : {config::PersonRole::administrator, config::PersonRole::operator_})
+      out.u8(config.people.has_role(person, role) ? 1 : 0);
+  }
+  out.u64(config.administrators_needed).u64(config.refresh_every_s).u64(config.retire_wait_s);
+  out.u64(config.keep_texts_s).u64(config.archive_after_s);
+  return layout::hash("replica-settings", out.bytes());
+}
+
+// A step may wait long for the token. Fetching a certificate does not.
+bool is_long_step(const Asked& asked) {
+  const auto* const step = std::get_if<CeremonyAsk>(&asked.ask);
+  return step != nullptr && !std::holds_alternative<ceremony::ask::Fetch>(*step);
+}
+
+}  // namespace
+
+Result<LockForStart> LockForStart::take(store::Database& database) {
+  store::Server* const server = database.server();
+  // Reading long revocation lists takes seconds.
+  if (server != nullptr) QUORATE_CHECK(server->lock({.wait_ms = 2000, .idle_ms = 60'000}));
+  return LockForStart(server);
+}
+
+LockForStart::~LockForStart() {
+  if (server_ != nullptr) server_->unlock();
+}
+
+Core::Sharing::Sharing(Core& core, std::unique_ptr<replicas::Replica> replica, ClockWord word)
+    : core_(core),
+      replica_(std::move(replica)),
+      word_(word),
+      settings_(hash_of_settings(core.policy_, core.pinned_keys_, core.config_)) {}
+
+Result<std::unique_ptr<Core::Sharing>> Core::Sharing::open(Core& core, ClockWord word) {
+  const Parts& parts = core.parts_;
+  QUORATE_INVARIANT(parts.replica.has_value());
+  QUORATE_TRY(auto replica, replicas::Replica::open(parts.store.database(), *core.ledger_,
+                                                    parts.entropy, *parts.replica));
+  return std::unique_ptr<Sharing>(new Sharing(core, std::move(replica), word));
+}
+
+Status Core::Sharing::try_to_start(const Now& now) {
+  Status started = serve(Length::usual, now, [](const Turn&) { return Status(Done{}); });
+  if (started) return started;
+  const Code code = started.error().code;
+  return code == Code::clock_behind || code == Code::ledger_rewritten ? started : Status(Done{});
+}
+
+Status Core::Sharing::in_turn(Length length, const Now& now, const Work& work) {
+  QUORATE_TRY(const Turn turn, replica_->begin(settings_, length, now.wall_ms));
+  stale_ |= turn.stale;
+  core_.parts_.store.forget_turn();
+  Status done = work(turn);
+  core_.parts_.store.forget_turn();
+  Status ended = replica_->end();
+  if (!ended) {
+    QUORATE_REACHED("core: a turn failed");
+    is_memory_durable_ = false;
+    return ended;
+  }
+  if (done) is_memory_durable_ = true;
+  return done;
+}
+
+Status Core::Sharing::serve(Length length, const Now& now, const Work& work) {
+  Status served = in_turn(length, now, [&](const Turn& turn) -> Status {
+    QUORATE_CHECK(prepare_to_serve(turn, now));
+    return work(turn);
+  });
+  if (served) {
+    served_at_ms_ = ticks(now);
+  } else if (ticks(now) - served_at_ms_ >= replicas::Replica::silent_ms) {
+    // The others may have ended the epoch of those shares.
+    core_.parts_.custody.close_all_shares();
+  }
+  return served;
+}
+
+Status Core::Sharing::prepare_to_serve(const Turn& turn, const Now& now) {
+  const bool sets_settings = !has_started_ && (turn.may_set_settings || was_reloaded_);
+  if (turn.settings != settings_ && !sets_settings) {
+    QUORATE_REACHED("core: a replica has other settings");
+    return fail(Code::busy,
+                "this replica's policy or clients are not those in force at the node: give all "
+                "replicas the same files, and reload each");
+  }
+  QUORATE_CHECK(read_again(now));
+  if (!has_started_) {
+    QUORATE_CHECK(core_.begin_serving(now, word_));
+    has_started_ = true;
+    ends_with_stop_ = false;
+  }
+  // Auditors take any other record after a stop for a forgery.
+  if (ends_with_stop_) QUORATE_CHECK(write_start(now));
+  // Last, since it may write. An idle replica drops the shares of ended epochs here.
+  if (core_.are_roots_old_) return core_.load_roots(now);
+  return Done{};
+}
+
+// What fails stays stale. Writes nothing.
+Status Core::Sharing::read_again(const Now& now) {
+  if (stale_.ledger) QUORATE_CHECK(follow_ledger());
+  stale_.ledger = false;
+  if (std::exchange(stale_.trust, false)) core_.held_trust_.read_again();
+  if (stale_.roots) {
+    core_.are_roots_old_ = true;
+    core_.handovers_.read_again();
+    QUORATE_CHECK(core_.ceremonies_.read_again(now.wall_ms));
+    has_news_of_roots_ = true;
+  }
+  stale_.roots = false;
+  if (stale_.inbox) QUORATE_CHECK(core_.inbox_.load());
+  stale_.inbox = false;
+  if (stale_.cards) {
+    QUORATE_CHECK(core_.cards_.load());
+    has_news_of_roots_ = true;  // a newcomer's card gives what waits its name
+  }
+  stale_.cards = false;
+  return Done{};
+}
+
+Status Core::Sharing::follow_ledger() {
+  if (!has_started_) return Done{};  // the start reads the times, and writes after any stop
+  QUORATE_TRY(const ledger::Tree tree, core_.ledger_->tree());
+  if (tree.size > 0) {
+    QUORATE_TRY(const record::Leaf last, core_.ledger_->leaf(tree.size - 1));
+    core_.journal_.note_record_of(last.record.time_ms);
+    ends_with_stop_ = std::holds_alternative<record::Stop>(last.record.body);
+  }
+  QUORATE_CHECK(core_.upkeep_.read_again());
+  core_.journal_.set_horizon_ms(core_.upkeep_.horizon_ms());
+  return Done{};
+}
+
+Status Core::Sharing::write_start(const Now& now) {
+  QUORATE_TRY(store::Transaction transaction, core_.parts_.store.begin());
+  QUORATE_CHECK(core_.record_start(now));
+  QUORATE_CHECK(transaction.commit());
+  ends_with_stop_ = false;
+  return Done{};
+}
+
+Core::Slots Core::Sharing::handle(std::span<const Asked> asks, const Now& now,
+                                  std::vector<RsaWork>* deferred, std::vector<PutOff>* put_off) {
+  const bool is_long = std::ranges::any_of(asks, [&](const Asked& asked) {
+    return is_long_step(asked) && !core_.is_guest(asked.client);
+  });
+  Slots slots;
+  std::vector<RsaWork> owed;
+  std::vector<PutOff> waiting;
+  const Status served = serve(is_long ? Length::ceremony : Length::usual, now, [&](const Turn&) {
+    slots = core_.answer_all(asks, now, deferred != nullptr ? &owed : nullptr,
+                             put_off != nullptr ? &waiting : nullptr);
+    return Status(Done{});
+  });
+  if (served) {
+    if (deferred != nullptr) std::ranges::move(owed, std::back_inserter(*deferred));
+    if (put_off != nullptr) std::ranges::move(waiting, std::back_inserter(*put_off));
+    return slots;
+  }
+  Slots refusals(asks.size());
+  for (std::size_t place = 0; place < asks.size(); ++place) {
+    // A look that has begun gets its one answer when it ends.
+    const bool has_begun =
+        !slots.empty() && !slots[place] && std::holds_alternative<Look>(asks[place].ask);
+    if (!has_begun) refusals[place] = answer_unserved(asks[place], served.error(), now);
+  }
+  return refusals;
+}
+
+std::optional<Answer> Core::Sharing::handle_acme(const Asked& asked, const Now& now) {
+  return std::move(handle({&asked, 1}, now, nullptr, nullptr).front());
+}
+
+// Whoever asks how the node is hears why it refuses, and nothing that a failover could take back.
+Answer Core::Sharing::answer_unserved(const Asked& asked, const Error& why, const Now& now) const {
+  if (core_.is_guest(asked.client)) {
+    // The reason names servers and replicas.
+    return core_.refused(refusal({why.code, "this node can't serve now; its operator sees why"}));
+  }
+  const auto* const ask = std::get_if<Describe>(&asked.ask);
+  if (ask == nullptr) return core_.refused(refusal(why));
+  Description description = core_.describe_from_memory(asked.client, *ask, now);
+  if (!is_memory_durable_) description.roots.clear();
+  description.health = health_unserved(why, now);
+  if (!ask->with_replicas) description.health.replicas.clear();
+  return description;
+}
+
+health::Health Core::Sharing::health_unserved(const Error& why, const Now& now) const {
+  health::Health out{now.wall_ms / 1000, replica_->faults()};
+  if (health::refusing(out.faults, "") == nullptr) {
+    const Error cause = refusal(why).error;
+    out.faults.insert(out.faults.begin(), {std::string(name(cause.code)), "", cause.message, true});
+  }
+  out.replicas = replica_->all();
+  return out;
+}
+
+void Core::Sharing::add_health(health::Health& health, const Describe& ask) const {
+  for (health::Fault& fault : replica_->faults()) health.faults.push_back(std::move(fault));
+  if (ask.with_replicas) health.replicas = replica_->all();
+}
+
+health::Health Core::Sharing::report_health(const Now& now) {
+  health::Health out;
+  const Status served = serve(Length::usual, now, [&](const Turn&) {
+    out = core_.own_health(now);
+    return Status(Done{});
+  });
+  if (!served) return health_unserved(served.error(), now);
+  add_health(out, {.with_replicas = true});
+  return out;
+}
+
+bool Core::Sharing::tidy_up(const Now& now) {
+  const Upkeep::Time time = time_for_upkeep(now);
+  if (!has_started_ || !core_.upkeep_.is_due(time)) return false;
+  bool has_worked = false;
+  bool is_more_due = false;
+  const Status served = serve(Length::usual, now, [&](const Turn& turn) {
+    has_worked = turn.is_keeper;
+    if (has_worked) is_more_due = core_.work_on_upkeep(now);
+    return Status(Done{});
+  });
+  if (served && has_worked) return is_more_due;
+  core_.upkeep_.stand_by(time);
+  return false;
+}
+
+// A replica that may not serve writes nothing, not even its stop.
+Status Core::Sharing::stop(const Now& now) {
+  if (!has_started_) return Done{};
+  bool may_write = false;
+  Status stopped = serve(Length::usual, now, [&](const Turn&) {
+    may_write = true;
+    return core_.record_stop(now);
+  });
+  if (stopped || may_write) return stopped;
+  core_.alarms_.push_back("the stop is not recorded: " + stopped.error().message);
+  return Done{};
+}
+
+Status Core::Sharing::take_policy(PolicyFiles files, const config::NodeConfig& config,
+                                  const Now& now) {
+  const layout::Hash next = hash_of_settings(files.policy, files.pinned_keys, config);
+  if (!has_started_) {
+    QUORATE_CHECK(core_.take_policy_unrecorded(std::move(files)));
+    settings_ = next;
+    was_reloaded_ = true;
+    return Done{};
+  }
+  PolicyFiles before{core_.policy_, core_.issuers_, core_.pinned_keys_};
+  const layout::Hash hash_before = settings_;
+  Status taken = in_turn(Length::usual, now, [&](const Turn& turn) -> Status {
+    if (turn.settings == settings_) {
+      QUORATE_CHECK(prepare_to_serve(turn, now));
+      settings_ = next;
+      return core_.take_policy(
+          std::move(files), [this] { return set_settings(); }, now);
+    }
+    QUORATE_CHECK(read_again(now));
+    QUORATE_CHECK(core_.take_policy_unrecorded(std::move(files)));
+    settings_ = next;
+    // This replica does not know the policy that is in force, so it can't record a change from that.
+    return turn.settings == next ? Status(Done{}) : write_start(now);
+  });
+  if (taken) return taken;
+  // If the commit stands all the same, this replica now has other settings than the node, and says so.
+  settings_ = hash_before;
+  QUORATE_CHECK(core_.take_policy_unrecorded(std::move(before)));
+  return taken;
+}
+
+}  // namespace quorate::node
