@@ -17,17 +17,19 @@ constexpr std::size_t addresses_remembered = 8192;
 Looks::Looks(const ed25519::SigningKey& identity)
     : identity_(identity), connections_(connections_window_ms, addresses_remembered) {}
 
-Status Looks::begin(Wanted wanted, const validation::Settings& settings, const Time& time) {
-  if (running_.size() >= most_under_way) return fail(Code::busy, "too many looks are under way");
+Status Looks::begin(Wanted wanted, const validation::Settings& settings, const Time& time,
+                    const LookLimits& limits) {
+  if (running_.size() >= limits.under_way) return fail(Code::busy, "too many looks are under way");
   const auto of_client = std::ranges::count_if(
       running_, [&](const auto& one) { return one.second.client == wanted.client; });
-  if (static_cast<std::size_t>(of_client) >= most_of_a_client)
+  if (static_cast<std::size_t>(of_client) >= limits.of_a_client)
     return fail(Code::busy, "too many looks of this client are under way");
   const std::uint64_t key = ++last_number_;
   const acme::Method method = wanted.task.method;
-  running_.emplace(key, Running{wanted.tag, wanted.client, wanted.order, wanted.place, method,
-                                time.monotonic_ms + validation::look_limit_ms,
-                                validation::Look(settings, std::move(wanted.task))});
+  running_.emplace(
+      key, Running{wanted.tag, wanted.client, wanted.order, wanted.place, method,
+                   time.monotonic_ms + validation::look_limit_ms, limits.connections_a_minute,
+                   validation::Look(settings, std::move(wanted.task))});
   take_step(key, running_.at(key).look.start(time.monotonic_ms), time);
   return Done{};
 }
@@ -57,7 +59,7 @@ void Looks::take_step(std::uint64_t key, validation::Step step, const Time& time
   for (validation::Request& request : step.probes) {
     const probe::Endpoint* const to = probe::destination(request.probe);
     if (to != nullptr &&
-        !connections_.count(to->address, connections_a_minute, time.monotonic_ms)) {
+        !connections_.count(to->address, running.connections_a_minute, time.monotonic_ms)) {
       const std::string address = probe::address_text(to->address);
       return end(key, fail(Code::busy, "this node has connected to " + address + " too often"),
                  time);

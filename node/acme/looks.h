@@ -39,12 +39,15 @@ struct LookActions {
   std::vector<EndedLook> ended;
 };
 
+// From [limits] of node.toml.
+struct LookLimits {
+  std::size_t under_way = 128;
+  std::size_t of_a_client = 48;
+  std::size_t connections_a_minute = 600;  // to one address
+};
+
 class Looks {
  public:
-  static constexpr std::size_t most_under_way = 128;
-  static constexpr std::size_t most_of_a_client = 48;
-  static constexpr std::size_t connections_a_minute = 600;  // to one address
-
   struct Time {
     std::uint64_t unix_s;
     std::uint64_t monotonic_ms;
@@ -61,7 +64,8 @@ class Looks {
   explicit Looks(const ed25519::SigningKey& identity);
 
   // Fails with `busy`. Otherwise the look ends in the actions, perhaps in the very next ones.
-  [[nodiscard]] Status begin(Wanted wanted, const validation::Settings& settings, const Time& time);
+  [[nodiscard]] Status begin(Wanted wanted, const validation::Settings& settings, const Time& time,
+                             const LookLimits& limits = {});
   // `answer` is what the prober sent, without the length in front; or `expired`; or any other error,
   // if the prober could not be reached or hung up. Tickets that are not open are passed over.
   void probed(std::uint64_t ticket, const Result<Bytes>& answer, const Time& time);
@@ -75,6 +79,7 @@ class Looks {
     std::size_t place;
     acme::Method method;
     std::uint64_t deadline_ms;
+    std::size_t connections_a_minute;  // the limit when it began
     validation::Look look;
     std::vector<std::uint64_t> tickets{};  // that are open
   };

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/config/config.h"
+#include "node/config/scale.h"
 
 namespace quorate::config {
 namespace {
@@ -35,9 +36,16 @@ Applied apply_changes(const NodeConfig& running, NodeConfig wanted) {
   note("memory", running.requires_memory_lock == wanted.requires_memory_lock);
   note("validation", has_same_validation(running, wanted));
   note("web", running.web == wanted.web);
+  const DatabaseSettings database = running.database.value_or(DatabaseSettings());
+  const DatabaseSettings wanted_database = wanted.database.value_or(DatabaseSettings());
+  note("database", database.url == wanted_database.url);
+  note("database_password_file", database.password_file == wanted_database.password_file);
+  note("replica", database.replica == wanted_database.replica);
 
   // From the running one, so that a key which is added later stays as it is until it is named here.
   NodeConfig next = running;
+  for (std::string& key : apply_limits(next.limits, wanted.limits))
+    needs_restart.push_back(std::move(key));
   next.address = std::move(wanted.address);
   next.on_waiting = std::move(wanted.on_waiting);
   next.administrators_needed = wanted.administrators_needed;

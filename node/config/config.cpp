@@ -4,6 +4,7 @@
 
 #include "crypto/base/hex.h"
 #include "node/config/drop_ins.h"
+#include "node/config/scale.h"
 #include "node/config/validation.h"
 #include "platform/settings/address.h"
 #include "platform/settings/settings.h"
@@ -233,6 +234,8 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file,
     QUORATE_TRY(const std::int64_t threads, section.integer("threads", 1, 64));
     config.threads = static_cast<std::size_t>(threads);
   }
+  QUORATE_CHECK(read_database(section, config));
+  QUORATE_CHECK(read_limits(section, file, config));
   QUORATE_CHECK(read_custody(section, config.custody));
   QUORATE_CHECK(read_memory(section, config));
   QUORATE_CHECK(read_validation(section, config));

@@ -62,8 +62,8 @@ struct NodeConfig {
   std::uint64_t refresh_every_s = 0;  // shares of that age are refreshed without them; 0: never
   std::uint64_t retire_wait_s = 7ULL * 24 * 3600;  // from a retirement to the share's end, at least
   std::size_t threads = 0;                         // that compute a batch; 0: by the machine
-  std::uint64_t keep_texts_s = 0;     // the ledger's texts of that age are erased; 0: never
-  std::uint64_t archive_after_s = 0;  // its leaves of that age move to the archive; 0: never
+  std::uint64_t keep_texts_s = 0;            // the ledger's texts of that age are erased; 0: never
+  std::uint64_t archive_after_s = 0;         // its leaves of that age move to the archive; 0: never
   std::optional<DatabaseSettings> database;  // none: SQLite, in node.db
   Limits limits;
   CustodySettings custody;
@@ -90,11 +90,12 @@ struct NodeConfig {
 // What a running node makes of a changed node.toml.
 struct Applied {
   // Clients, persons and their roles, `administrators_needed`, `refresh_every`, `retire_wait`,
-  // `keep_texts`, `archive_after`, `address` and `on_waiting` as they are wanted; all else as it is
-  // running.
+  // `keep_texts`, `archive_after`, `address`, `on_waiting` and the core's limits as they are wanted;
+  // all else as it is running.
   NodeConfig config;
   // What differs besides: "name", "quorum", "operator", "listen", "threads", "custody", "memory",
-  // "validation", "web", in this order.
+  // "validation", "web", "database", "database_password_file", "replica", and each limit of sockets
+  // and queues, as "limits.queue", in this order.
   std::vector<std::string> needs_restart;
 };
 Applied apply_changes(const NodeConfig& running, NodeConfig wanted);

@@ -20,6 +20,20 @@ struct Limits {
   // overnight.
   std::size_t approvals_a_minute = 6000;
 
+  // Looks under way (node/acme/looks.h), and the connections that they make to one address.
+  std::size_t looks = 128;
+  std::size_t looks_of_a_client = 48;
+  std::size_t probes_of_an_address_a_minute = 600;
+
+  // The rest belongs to the sockets and queues of node/server, and takes a restart.
+  std::size_t connections = 1024;
+  std::size_t connections_of_a_client = 8;
+  std::size_t asks_of_a_connection = 64;  // that have no answer yet
+  std::size_t queue = 512;                // asks that wait for the core
+  std::size_t queue_of_a_client = 128;
+  std::size_t rsa_queue = 128;  // asks for an RSA partial that have no answer yet
+  std::size_t rsa_queue_of_a_client = 32;
+
   friend bool operator==(const Limits&, const Limits&) = default;
 };
 
