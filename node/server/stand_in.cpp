@@ -52,6 +52,8 @@ void StandIn::remember(const wire::v1::Answer& answer) {
   // They were for the client that asked then, and an older client can't read them.
   last_->mutable_description()->clear_details();
   last_->mutable_description()->clear_cards();
+  if (last_->description().has_health())
+    last_->mutable_description()->mutable_health()->clear_replicas();
 }
 
 void StandIn::wait(const std::shared_ptr<Asked>& asked) {

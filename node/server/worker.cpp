@@ -50,6 +50,13 @@ void Worker::post(Task task) {
   changed_.notify_one();
 }
 
+void Worker::post_chore(Task chore) {
+  const std::lock_guard lock(mutex_);
+  if (is_stopping_) return;
+  chores_.push_back(std::move(chore));
+  changed_.notify_one();
+}
+
 void Worker::retry_parked() {
   const std::lock_guard lock(mutex_);
   for (; !parked_.empty(); parked_.pop_back()) {  // the last first, so that the first ends in front
@@ -69,19 +76,24 @@ void Worker::stop() {
 }
 
 void Worker::run() {
+  const auto has_asks = [this] { return waiting_ > 0 || !guests_.empty(); };
+  bool is_batch_next = false;  // a chore has run since the last
   while (true) {
     std::unique_lock lock(mutex_);
-    changed_.wait(lock, [this] {
-      return is_stopping_ || !tasks_.empty() || waiting_ > 0 || !guests_.empty();
-    });
+    changed_.wait(
+        lock, [&] { return is_stopping_ || !tasks_.empty() || !chores_.empty() || has_asks(); });
     if (is_stopping_) break;
-    if (!tasks_.empty()) {
-      const Task task = std::move(tasks_.front());
-      tasks_.pop_front();
+    const bool takes_chore = tasks_.empty() && !chores_.empty() && !(is_batch_next && has_asks());
+    if (takes_chore || !tasks_.empty()) {
+      std::deque<Task>& from = takes_chore ? chores_ : tasks_;
+      const Task task = std::move(from.front());
+      from.pop_front();
       lock.unlock();
       task();
+      is_batch_next = is_batch_next || takes_chore;
       continue;
     }
+    is_batch_next = false;
     std::vector<Waiting> batch = take_batch();
     lock.unlock();
     const std::size_t asks = batch.size();

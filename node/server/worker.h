@@ -87,6 +87,9 @@ class Worker : public Service {
   // Has the task run on the worker's thread, before asks that wait. From any thread. Once the
   // worker is stopping it is dropped.
   void post(Task task);
+  // The same for what comes again and again, on a timer: asks that wait get a batch between any two
+  // chores. Else chores that each wait for a database could keep the thread among themselves.
+  void post_chore(Task chore);
 
   // Hands over what is parked once more, before what else its clients ask, and whether or not the
   // queue is full. From a task.
@@ -121,6 +124,7 @@ class Worker : public Service {
   std::mutex mutex_;            // guards what follows
   std::condition_variable changed_;
   std::deque<Task> tasks_;
+  std::deque<Task> chores_;
   std::map<ed25519::Point, std::deque<Waiting>> queues_;  // per client, none of them empty
   std::deque<ed25519::Point> turns_;                      // whose queue is next; each client once
   std::size_t waiting_ = 0;                               // in all queues together

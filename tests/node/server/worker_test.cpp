@@ -81,6 +81,34 @@ TEST(Worker, AnswersLeaveBeforeWhatComesAfterTheirBatch) {
   EXPECT_FALSE(served[2].do_others_wait);
 }
 
+TEST(Worker, AsksGetABatchBetweenAnyTwoChoresAndTasksComeBeforeBoth) {
+  Replies replies;
+  Gate gate;
+  std::string order;
+  const auto core = [&](std::span<const Worker::Asked> asks) {
+    order += "ask ";
+    return answer_all(asks.size());
+  };
+  Worker worker(core, {.batch = 1});
+  worker.post([&] { gate.pass(); });
+  gate.await_arrival();
+  for (std::uint64_t i = 0; i < 3; ++i) worker.ask({key(1).public_key()}, ask(i), replies.next());
+  for (int i = 0; i < 2; ++i) worker.post_chore([&] { order += "chore "; });
+  worker.post([&] { order += "task "; });
+  gate.open();
+  replies.await(3);
+  worker.stop();
+  EXPECT_EQ(order, "task chore ask chore ask ask ");
+}
+
+TEST(Worker, ChoresWaitForNoAskThatNeverComes) {
+  std::promise<void> second;
+  Worker worker([](std::span<const Worker::Asked> asks) { return answer_all(asks.size()); }, {});
+  worker.post_chore([] {});
+  worker.post_chore([&] { second.set_value(); });
+  EXPECT_EQ(second.get_future().wait_for(std::chrono::seconds(30)), std::future_status::ready);
+}
+
 TEST(Worker, HandsOverWithTheClientsKeyAndAnswersEachAskWithItsOwn) {
   Replies replies;
   const auto core = [](std::span<const Worker::Asked> asks) {
