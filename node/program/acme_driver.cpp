@@ -18,6 +18,14 @@ constexpr std::uint64_t prober_believed_ms = 100;
 // With room for comments: the records themselves have a smaller limit.
 constexpr std::size_t anchors_file_limit = std::size_t{1024} * 1024;
 
+// A refusal for a limit is `busy` too, but comes at once, and says nothing of the next ask.
+bool has_waited_in_vain(const Answer& answer, std::uint64_t took_ms) {
+  const auto* const refused = std::get_if<Refused>(&answer);
+  if (refused == nullptr || took_ms < 1000) return false;
+  const Code code = refused->refusal.error.code;
+  return code == Code::busy || code == Code::ledger_unavailable || code == Code::rolled_back;
+}
+
 }  // namespace
 
 Status complete_validation(config::NodeConfig& config, const std::filesystem::path& directory) {
@@ -36,6 +44,7 @@ Status complete_validation(config::NodeConfig& config, const std::filesystem::pa
 Status AcmeDriver::start(const config::NodeConfig& config, Core& core, server::Worker& worker) {
   core_ = &core;
   worker_ = &worker;
+  is_replica_ = config.database.has_value();
   if (!config.validation) return Done{};
   const auto tell = [this](std::uint64_t ticket, Result<Bytes> answer) {
     worker_->post([this, ticket, told = std::move(answer)] {
@@ -78,7 +87,10 @@ bool AcmeDriver::takes(const server::Worker::Asked& raw, const Ask& ask, std::si
   recorder_.asks(std::array{&raw}, now);
   const std::uint64_t tag = ++last_tag_;
   const std::optional<Answer> answer =
-      core_->handle_acme({raw.client, ask, raw.protocol, tag}, now);
+      stalled_ && !raw.is_guest ? stalled_
+                                : core_->handle_acme({raw.client, ask, raw.protocol, tag}, now);
+  if (is_replica_ && answer && has_waited_in_vain(*answer, ticks(read_clocks()) - ticks(now)))
+    stalled_ = answer;
   recorder_.answers({&answer, 1}, now);
   if (!answer) {
     parked_.emplace(tag, worker_->take_reply(place));

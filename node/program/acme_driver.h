@@ -36,6 +36,9 @@ class AcmeDriver {
   // From the worker's Handle. True if `ask`, which is `raw` decoded, is a stamp or a look: then its
   // reply has been taken from the worker.
   bool takes(const server::Worker::Asked& raw, const Ask& ask, std::size_t place);
+  // Before the first of a batch. On a replica each is a turn: where one has waited for the database in
+  // vain, the rest of its batch get the same refusal at once.
+  void begin_batch() { stalled_.reset(); }
 
  private:
   void keep_checking();
@@ -52,6 +55,8 @@ class AcmeDriver {
   std::optional<std::uint64_t> reached_ms_;                 // of the last check, if it succeeded
   std::map<std::uint64_t, server::Service::Reply> parked_;  // by the look's tag
   std::uint64_t last_tag_ = 0;
+  bool is_replica_ = false;
+  std::optional<Answer> stalled_;
 };
 
 }  // namespace quorate::node

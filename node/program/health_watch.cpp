@@ -11,12 +11,14 @@
 namespace quorate::node {
 
 // The next look is due only after this one, so that looks do not pile up behind a token that hangs.
-void HealthWatch::keep_looking(server::Worker& worker, Core& core, store::Database& database) {
-  const auto again = [this, &worker, &core, &database](const boost::system::error_code& cancelled) {
-    if (!cancelled) keep_looking(worker, core, database);
+void HealthWatch::keep_looking(server::Worker& worker, Core& core, store::Database& database,
+                               const Afterwards& afterwards) {
+  const auto again = [this, &worker, &core, &database,
+                      afterwards](const boost::system::error_code& cancelled) {
+    if (!cancelled) keep_looking(worker, core, database, afterwards);
   };
-  worker.post([this, &core, &database, again] {
-    look(core, database, read_clocks());
+  worker.post_chore([this, &core, &database, afterwards, again] {
+    afterwards(look(core, database, read_clocks()));
     boost::asio::post(io_, [this, again] {
       timer_.expires_after(std::chrono::seconds(1));
       timer_.async_wait(again);
@@ -53,9 +55,11 @@ void HealthWatch::add_warnings(health::Health& own) const {
   }
 }
 
-void HealthWatch::look(Core& core, store::Database& database, const Now& now) {
+bool HealthWatch::look(Core& core, store::Database& database, const Now& now) {
   database.look_at_disk();
   health::Health own = core.report_health(now);
+  readiness_.note(own.faults, std::chrono::steady_clock::now());
+  const bool serves = health::refusing(own.faults, "") == nullptr;
   add_clock(own, now);
   add_warnings(own);
   for (health::Fault& fault : core.faults_of_shares()) own.faults.push_back(std::move(fault));
@@ -65,6 +69,7 @@ void HealthWatch::look(Core& core, store::Database& database, const Now& now) {
                 printable(fault.words));
   }
   for (const std::string& line : news.over) spdlog::info("{}", line);
+  return serves;
 }
 
 }  // namespace quorate::node

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <functional>
 #include <span>
 
 #include <boost/asio/io_context.hpp>
@@ -10,6 +11,7 @@
 
 #include "node/core/core.h"
 #include "node/notify/notifier.h"
+#include "node/program/ready_route.h"
 #include "node/server/worker.h"
 #include "node/status/client_clocks.h"
 #include "node/status/fault_log.h"
@@ -21,8 +23,14 @@ class HealthWatch {
   HealthWatch(boost::asio::io_context& io, const notify::Notifier& notifier)
       : io_(io), notifier_(notifier), timer_(io) {}
 
-  // Looks now, and then every second for as long as `io` runs. From any thread.
-  void keep_looking(server::Worker& worker, Core& core, store::Database& database);
+  // Looks now, and then every second for as long as `io` runs. From any thread. For a replica each
+  // look is a turn, by which the others know that it lives. `afterwards` is told whether the core serves.
+  using Afterwards = std::function<void(bool serves)>;
+  void keep_looking(server::Worker& worker, Core& core, store::Database& database,
+                    const Afterwards& afterwards);
+
+  // As of the last look. From any thread.
+  const Readiness& readiness() const { return readiness_; }
 
   // Before the core handles these: a `describe` brings its client's time, and is to be answered with
   // the disk as it is now.
@@ -37,7 +45,8 @@ class HealthWatch {
   void note_restart(std::vector<std::string> keys) { needs_restart_ = std::move(keys); }
 
  private:
-  void look(Core& core, store::Database& database, const Now& now);
+  // Whether the core serves.
+  bool look(Core& core, store::Database& database, const Now& now);
 
   boost::asio::io_context& io_;
   const notify::Notifier& notifier_;
@@ -45,6 +54,7 @@ class HealthWatch {
   std::vector<std::string> needs_restart_;
   ClientClocks clocks_;
   FaultLog log_;
+  Readiness readiness_;
 };
 
 }  // namespace quorate::node

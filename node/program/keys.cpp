@@ -4,6 +4,8 @@
 #include "node/custody/pin.h"
 #include "node/custody/pkcs11/backend.h"
 #include "node/custody/pkcs11/uri.h"
+#include "node/program/database.h"
+#include "node/program/system.h"
 #include "platform/sqlite/generations.h"
 
 namespace quorate::node {
@@ -72,6 +74,14 @@ Result<std::unique_ptr<custody::Backend>> open_files(const std::filesystem::path
   return as_written ? std::move(as_written) : std::move(opened);
 }
 
+// A mistake elsewhere in a node's files must not keep its operator from node.db.
+bool names_database(const std::filesystem::path& directory) {
+  const Result<std::string> text = read_text(directory / "node.toml");
+  if (!text) return false;
+  const Result<settings::Section> top = settings::Section::parse(*text, "node.toml");
+  return top && top->has("database");
+}
+
 }  // namespace
 
 Result<std::unique_ptr<custody::Backend>> open_backend(
@@ -113,12 +123,16 @@ Result<Keys> open_keys(custody::Custody& custody, store::Store& store) {
 }
 
 Result<std::unique_ptr<store::Store>> store_of_stopped(const std::filesystem::path& directory) {
+  if (names_database(directory)) {
+    QUORATE_TRY(const config::NodeConfig config, read_config(directory));
+    return open_store(directory, config);
+  }
   std::error_code error;
   if (!std::filesystem::exists(store::newest_generation(directory / "node.db"), error)) {
     return fail(Code::configuration, directory.string() + " has no node.db");
   }
-  auto store = store::Store::open(directory / "node.db");
-  if (!store) {
+  auto store = open_store(directory, config::NodeConfig());
+  if (!store && store.error().code != Code::configuration) {
     return fail(store.error().code,
                 store.error().message + " (a running node locks its database: stop it first)");
   }

@@ -42,7 +42,8 @@ struct Keys {
 // Opens them again. Fails with the token's state where it is away, blob_damaged where they are.
 [[nodiscard]] Result<Keys> open_keys(custody::Custody& custody, store::Store& store);
 
-// For commands: the store of a node that does not run. Makes none.
+// For commands: the store of a node that does not run. Makes none. On PostgreSQL it is open_store(), and
+// replicas may be running: whoever writes takes the server's lock.
 [[nodiscard]] Result<std::unique_ptr<store::Store>> store_of_stopped(
     const std::filesystem::path& directory);
 

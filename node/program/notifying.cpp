@@ -4,6 +4,7 @@
 #include <spdlog/spdlog.h>
 
 #include "node/program/clocks.h"
+#include "node/program/rsa_signer.h"
 #include "node/program/running_node.h"
 #include "node/program/waiting_folder.h"
 #include "proto/ceremony/format.h"
@@ -42,13 +43,37 @@ void RunningNode::take_words() {
   say_alarms();
 }
 
-void RunningNode::show_waiting() {
+void RunningNode::show_waiting(Notify of_new) {
+  if (replica_ && !is_serving_) return;  // follow_database() makes up for it
   const WaitingFolder waiting(options_.directory);
   const Status shown = waiting.show(*store_, keys_->identity.public_key(), config_.name);
   if (!shown)
     spdlog::warn("can't update the list of ceremonies that wait for the operator: {}",
                  shown.error().message);
-  notify_of_ceremonies(waiting.ids());
+  const std::vector<ceremony::Id> ids = waiting.ids();
+  if (of_new == Notify::no) notified_.insert(ids.begin(), ids.end());
+  notify_of_ceremonies(ids);
+}
+
+// A replica that refuses reads nothing beside its turns: its database is away, or not to be believed.
+// That also holds back what a node on SQLite does at its start, so that no word is spent on a refusal.
+void RunningNode::follow_database(bool serves) {
+  if (!replica_) return;
+  say_alarms();
+  const bool has_returned = !std::exchange(is_serving_, serves) && serves;
+  if (!has_returned) return follow_replicas();
+  (void)core_->take_news_of_roots();
+  note_roots(read_clocks());
+  if (std::exchange(has_served_, true)) return show_waiting();
+  check_rsa_shares(*rsa_, *core_, *custody_);
+  take_words();
+}
+
+// The replica that took a proposal has told the operator of it.
+void RunningNode::follow_replicas() {
+  if (!is_serving_ || !core_->take_news_of_roots()) return;
+  note_roots(read_clocks());
+  show_waiting(Notify::no);
 }
 
 void RunningNode::notify_of_letters() {

@@ -8,10 +8,12 @@
 namespace quorate::node {
 
 PageServer::PageServer(boost::asio::io_context& io, config::WebSettings settings,
-                       status::Endpoint::Look look, Patience patience, GiveUp give_up)
+                       status::Endpoint::Look look, ReadyRoute::Obstacle obstacle,
+                       Patience patience, GiveUp give_up)
     : io_(io),
       settings_(std::move(settings)),
       look_(std::move(look)),
+      obstacle_(std::move(obstacle)),
       patience_(std::move(patience)),
       give_up_(std::move(give_up)),
       pause_(io) {}
@@ -46,11 +48,12 @@ void PageServer::try_again_after(const Error& error) {
 
 Status PageServer::serve(const listener::Place& place) {
   using For = status::Endpoint::For;
-  endpoint_ = std::make_unique<status::Endpoint>(
-      look_, place.address.address().is_loopback() ? For::loopback : For::anybody);
+  const For whom = place.address.address().is_loopback() ? For::loopback : For::anybody;
+  endpoint_ = std::make_unique<status::Endpoint>(look_, whom);
+  route_ = std::make_unique<ReadyRoute>(*endpoint_, whom, obstacle_);
   web::Settings where;
   where.listen = place.address;
-  QUORATE_TRY(server_, web::Server::open(io_, where, *endpoint_));
+  QUORATE_TRY(server_, web::Server::open(io_, where, *route_));
   const auto warning = place.loopback_warning();
   if (warning && settings_.is_public) spdlog::warn("status page: {}", *warning);
   const settings::Address bound{place.address.address().to_string(), server_->port()};

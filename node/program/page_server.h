@@ -1,4 +1,4 @@
-// Serves a node's status page and metrics at the address of [web]. That may be on another network
+// Serves a node's status page, metrics and /ready at the address of [web]. That may be on another network
 // than the node's own, and come up later: the node signs meanwhile.
 
 #pragma once
@@ -13,6 +13,7 @@
 
 #include "node/config/web.h"
 #include "node/program/patience.h"
+#include "node/program/ready_route.h"
 #include "platform/listener/place.h"
 #include "proto/status/http/endpoint.h"
 
@@ -23,7 +24,7 @@ class PageServer {
   using GiveUp = std::function<void(const Error&)>;
 
   PageServer(boost::asio::io_context& io, config::WebSettings settings, status::Endpoint::Look look,
-             Patience patience, GiveUp give_up);
+             ReadyRoute::Obstacle obstacle, Patience patience, GiveUp give_up);
 
   // Tries at once, and then for as long as `io` runs and the patience lasts. Calls `give_up` when
   // that ends, when the port is taken, or when the address is not loopback and not `public`.
@@ -37,9 +38,11 @@ class PageServer {
   boost::asio::io_context& io_;
   config::WebSettings settings_;
   status::Endpoint::Look look_;
+  ReadyRoute::Obstacle obstacle_;
   Patience patience_;
   GiveUp give_up_;
   std::unique_ptr<status::Endpoint> endpoint_;
+  std::unique_ptr<ReadyRoute> route_;
   std::unique_ptr<web::Server> server_;
   boost::asio::steady_timer pause_;
   // A silent name server must not hold up the node's sockets. Last, so that it is joined first.

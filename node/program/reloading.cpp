@@ -6,6 +6,7 @@
 #include "node/program/clocks.h"
 #include "node/program/running_node.h"
 #include "node/program/system.h"
+#include "node/program/waiting_folder.h"
 #include "platform/text/joined.h"
 #include "proto/card/node_card.h"
 #include "proto/layout/sha256.h"
@@ -60,6 +61,12 @@ void RunningNode::reload() {
     recording::PolicyTexts texts;
     if (options_.record) texts = texts_of(options_.directory, read);
     worker_->post([this, at_sockets, read = std::move(read), texts = std::move(texts)]() mutable {
+      // `accept` sends SIGHUP too. A reload makes this replica's files the node's, and they may be
+      // older than those of the others.
+      if (replica_ && read && read->digest == report_.digest &&
+          WaitingFolder(options_.directory).has_words()) {
+        return take_words();
+      }
       boost::asio::post(io_, std::bind_front(at_sockets, hand_to_core(std::move(read), texts)));
       worker_->retry_parked();
       take_words();

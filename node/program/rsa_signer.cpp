@@ -23,8 +23,10 @@ void pay_partials(const std::vector<OwedPartial>& owed) {
 }  // namespace
 
 server::RsaQueue::Limits rsa_limits(const config::NodeConfig& config, std::size_t threads) {
-  if (config.custody.kind == config::CustodySettings::Kind::file) return {threads};
-  return {std::min(threads, custody::pkcs11::usual_sessions - 1)};
+  const bool has_token = config.custody.kind == config::CustodySettings::Kind::pkcs11;
+  return {.threads = has_token ? std::min(threads, custody::pkcs11::usual_sessions - 1) : threads,
+          .asks = config.limits.rsa_queue,
+          .per_client = config.limits.rsa_queue_of_a_client};
 }
 
 void check_rsa_shares(server::RsaQueue& queue, const Core& core, custody::Custody& custody) {

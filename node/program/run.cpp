@@ -52,6 +52,12 @@ void report_while_waiting(const fs::path& directory, const config::NodeConfig& f
                                      config::apply_changes(first, read->config).needs_restart});
 }
 
+// What a replica meets where its server is away, or its lock is kept.
+bool may_pass(const Error& error) {
+  return error.code == Code::io || error.code == Code::busy ||
+         error.code == Code::ledger_unavailable || error.code == Code::rolled_back;
+}
+
 }  // namespace
 
 RunningNode::RunningNode(const RunOptions& options)
@@ -65,17 +71,26 @@ Status RunningNode::run() {
   config_ = std::move(first.config);
   QUORATE_CHECK(complete_validation(config_, directory));
   if (config_.requires_memory_lock) QUORATE_CHECK(custody::check_memory_lock());
+  if (config_.database) QUORATE_CHECK(become_replica());
   QUORATE_CHECK(begin_test_modes(options_, config_.listen_host));
   custody::pkcs11::use_softhsm_configuration(directory);
-  QUORATE_TRY(store_, store::Store::open(directory / "node.db"));
+  const auto open = [&]() -> Status {
+    QUORATE_TRY(store_, open_store(directory, config_));
+    return Done{};
+  };
+  if (!replica_) QUORATE_CHECK(open());  // which locks the folder, too
   const PidFile pid(directory / "pid");
   // Tells commands that the files are yet to be read. If it can't be written, the next report says so.
   (void)folder::write_reload_report(directory, {folder::this_process(), 0, 0, first.digest});
   watch_signals();
+  if (replica_) QUORATE_CHECK(await_database(open));
+  if (is_stopping_) return Done{};
   QUORATE_CHECK(open_custody());
   if (is_stopping_) return Done{};
   threads_.emplace(config_.threads);
-  QUORATE_CHECK(wait_out(Code::clock_behind, [&] { return start_core(); }));
+  const auto start = [this] { return start_core(); };
+  QUORATE_CHECK(
+      wait_out(Code::clock_behind, [&] { return replica_ ? await_database(start) : start(); }));
   if (!core_) return Done{};
   QUORATE_CHECK(start_worker());
   QUORATE_CHECK(listen());
@@ -89,16 +104,41 @@ Status RunningNode::run() {
   files_.join();
   worker_->stop();
   rsa_->stop();
-  Status stopped = core_->stop(read_clocks());
-  say_alarms();
-  if (stopped) spdlog::info("stopped");
+  const Status stopped = stop_core();
   return page_outcome_ ? stopped : page_outcome_;
+}
+
+Status RunningNode::become_replica() {
+  if (options_.record) {
+    return fail(Code::configuration,
+                "--record is for a node on SQLite: a replica's recording would lack what the other "
+                "replicas did, and could not be replayed. Run it without --record");
+  }
+  QUORATE_TRY(replica_, own_replica(options_.directory, config_));
+  QUORATE_TRY(folder_lock_, lock_replica_folder(options_.directory));
+  return Done{};
+}
+
+// Without an end, as for the token. Succeeds also where the node is told to stop.
+Status RunningNode::await_database(const std::function<Status()>& attempt) {
+  for (Complaint complaint; !is_stopping_;) {
+    Status done = attempt();
+    if (done || !may_pass(done.error())) return done;
+    complaint.say("database: " + done.error().message);
+    io_.restart();
+    io_.run_for(retry_pause);
+  }
+  return Done{};
 }
 
 Status RunningNode::open_custody() {
   // Without its token the node can't even show who it is. It waits, and says for what.
   Complaint complaint;
   for (;;) {
+    if (replica_) {
+      QUORATE_CHECK(await_database([this] { return store_->database().server()->connect(); }));
+      if (is_stopping_) return Done{};
+    }
     QUORATE_TRY(const bool is_open, try_custody(complaint));
     if (is_open || is_stopping_) return Done{};
     io_.restart();
@@ -108,6 +148,10 @@ Status RunningNode::open_custody() {
 
 Result<bool> RunningNode::try_custody(Complaint& complaint) {
   const auto failed = [&](const Error& error) -> Result<bool> {
+    if (error.code == Code::io && has_lost_database()) {
+      complaint.say("database: " + error.message);
+      return false;
+    }
     if (error.code == Code::configuration || error.code == Code::io) {
       return tl::unexpected(error);
     }
@@ -132,6 +176,9 @@ Result<bool> RunningNode::try_custody(Complaint& complaint) {
   return true;
 }
 
+// A connection that is lost stays lost until somebody connects again.
+bool RunningNode::has_lost_database() { return replica_ && !store_->fact(token_fact); }
+
 // Tries until `attempt` no longer fails with `passing`, the wait is over, or the node is told to stop.
 Status RunningNode::wait_out(Code passing, const std::function<Status()>& attempt) {
   for (Patience patience(options_.wait); !is_stopping_;) {
@@ -148,6 +195,7 @@ Status RunningNode::start_core() {
     threads_->spread(count, work);
   };
   Parts parts{config_, keys_->identity, keys_->cosigner, *store_, *custody_, entropy_, spread};
+  parts.replica = replica_;
   if (options_.has_small_segments) parts.segments = {.level = 4, .newest_kept = 16};
   const ClockWord word =
       options_.accept_clock == AcceptClock::yes ? ClockWord::given : ClockWord::none;
@@ -180,17 +228,20 @@ Status RunningNode::start_core() {
 }
 
 Status RunningNode::start_worker() {
-  for (const Bytes& record : root_records()) status_page_.know(record);
+  if (!replica_) {
+    for (const Bytes& record : root_records()) status_page_.know(record);
+  }
   // The operator has heard of those from the process before.
   for (const ceremony::Id& id : WaitingFolder(options_.directory).ids()) notified_.insert(id);
   worker_ = std::make_unique<server::Worker>(
       [this](std::span<const server::Worker::Asked> asks) { return answer(asks); },
-      server::Worker::Limits{},
+      server::Worker::Limits{.queue = config_.limits.queue,
+                             .per_client = config_.limits.queue_of_a_client},
       [this](const server::Worker::Served& served) { upkeep_.after_batch(served); });
   const server::RsaQueue::Limits of_rsa = rsa_limits(config_, threads_->count());
   owed_partials_.emplace(OwedPartials::Limits{of_rsa.threads, RsaWork::most_together});
   rsa_.emplace(*worker_, of_rsa);
-  check_rsa_shares(*rsa_, *core_, *custody_);
+  if (!replica_) check_rsa_shares(*rsa_, *core_, *custody_);
   fetcher_ = std::make_unique<oidc::Fetcher>(
       [this](std::uint64_t ticket, const Result<oidc::Documents>& answer) {
         worker_->post([this, ticket, answer] { on_fetched(ticket, answer); });
@@ -224,6 +275,9 @@ Status RunningNode::listen() {
   upkeep_.start(*worker_, *core_, store_->database(), [this] { say_alarms(); });
   server::Settings settings;
   settings.listen = place.address;
+  settings.limits.connections = config_.limits.connections;
+  settings.limits.connections_per_client = config_.limits.connections_of_a_client;
+  settings.limits.asks_in_flight = config_.limits.asks_of_a_connection;
   settings.met_stranger = std::bind_front(&RunningNode::log_stranger, this);
   QUORATE_TRY(server_, server::Server::open(
                            io_, keys_->identity, settings,
@@ -236,11 +290,13 @@ Status RunningNode::listen() {
   spdlog::info("{} of quorum {}, custody {}, listening on {}", config_.name, config_.quorum,
                custody_->description(), place.text());
   spdlog::info("identity {}", to_hex(keys_->identity.public_key().bytes()));
+  if (replica_) spdlog::info("replica {}, on PostgreSQL", replica_->name);
   if (rude_) start_rudeness(*rude_, *server_, options_.rude->seed);
   close_shares();
-  worker_->post([this] { take_words(); });
+  if (!replica_) worker_->post([this] { take_words(); });
   keep_time();
-  health_.keep_looking(*worker_, *core_, store_->database());
+  health_.keep_looking(*worker_, *core_, store_->database(),
+                       [this](bool serves) { follow_database(serves); });
   if (admission_.clients.empty() && !admission_.admits_guests) {
     spdlog::warn("this node knows no client, so nobody may connect: `quorate-node admit` adds one");
   }
@@ -262,8 +318,10 @@ void RunningNode::keep_time() {
   idle_.expires_after(idle_poll);
   idle_.async_wait([this](const boost::system::error_code& cancelled) {
     if (cancelled) return;
-    worker_->post([this] {
+    worker_->post_chore([this] {
+      if (replica_ && !is_serving_) return;
       core_->handle({}, read_clocks());
+      follow_replicas();
       show_waiting();
       say_alarms();
     });
@@ -298,6 +356,17 @@ void RunningNode::stop() {
   } else {
     io_.stop();
   }
+}
+
+Status RunningNode::stop_core() {
+  Status stopped = core_->stop(read_clocks());
+  say_alarms();
+  if (!stopped && replica_) {  // to the others it is as if the machine had gone
+    spdlog::warn("the stop may not be recorded: {}", stopped.error().message);
+    stopped = Done{};
+  }
+  if (stopped) spdlog::info("stopped");
+  return stopped;
 }
 
 Status run(const RunOptions& options) {

@@ -36,8 +36,9 @@ struct RunOptions {
   bool has_small_segments = false;
 };
 
-// Logs to standard error. While the token, the address or the right time is missing at the start it
-// waits, and says so. Fails with `configuration` for what a person must mend, `io`, `clock_behind`.
+// Logs to standard error. While the database's server, the token, the address or the right time is
+// missing at the start it waits, and says so. Fails with `configuration` for what a person must mend,
+// `io`, `clock_behind`. Once it listens, nothing that happens to a database's server ends it.
 [[nodiscard]] Status run(const RunOptions& options);
 
 }  // namespace quorate::node

@@ -20,6 +20,13 @@ std::vector<Bytes> RunningNode::root_records() {
   return records;
 }
 
+// Where they may have changed.
+void RunningNode::note_roots(const Now& now) {
+  const std::vector<Bytes> roots = root_records();
+  for (const Bytes& record : roots) status_page_.know(record);
+  if (recorder_.is_on()) recorder_.roots(roots, now);
+}
+
 // On the worker's thread, like everything that touches the core.
 std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
     std::span<const server::Worker::Asked> asks) {
@@ -30,6 +37,7 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
   bool has_ceremony = false;
   bool has_cards = false;
   decoded.reserve(asks.size());
+  acme_.begin_batch();
   for (std::size_t i = 0; i < asks.size(); ++i) {
     Result<Ask> ask = decode(asks[i].ask);
     if (ask && asks[i].is_guest) {
@@ -78,11 +86,8 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
   recorder_.answers(said, now);
   // A newcomer's card comes after the proposal, and gives `accept` its name.
   if (has_ceremony || has_cards) show_waiting();
-  if (has_ceremony) {
-    const std::vector<Bytes> roots = root_records();
-    for (const Bytes& record : roots) status_page_.know(record);
-    if (recorder_.is_on()) recorder_.roots(roots, now);
-  }
+  if (has_ceremony) note_roots(now);
+  follow_replicas();
   const auto took_us = static_cast<std::uint64_t>(read_clock_us(CLOCK_MONOTONIC) - began_us);
   for (std::size_t i = 0; i < places.size(); ++i) {
     if (said[i]) answers[places[i]] = send_off(*formatted[i], *std::move(said[i]), now, took_us);
@@ -137,10 +142,12 @@ void RunningNode::open_status_page() {
                                           .guests_admitted = server_->guests_admitted(),
                                           .guests_displaced = server_->guests().displaced(),
                                           .turned_away = server_->turned_away()};
-    worker_->post([this, started_ms, names, connections, tell = std::move(tell)] {
+    worker_->post_chore([this, started_ms, names, connections, tell = std::move(tell)] {
       const Now now = read_clocks();
       store_->database().look_at_disk();
-      Answer self = ask_self(Describe{.with_certificates = true, .with_letters = true}, now);
+      Describe everything{.with_certificates = true, .with_letters = true};
+      everything.with_replicas = true;
+      Answer self = ask_self(everything, now);
       if (auto* const said = std::get_if<Description>(&self)) {
         health_.add_clock(said->health, now);
         health_.add_warnings(said->health);
@@ -155,13 +162,21 @@ void RunningNode::open_status_page() {
       say_alarms();
     });
   };
-  page_server_.emplace(io_, *config_.web, look, Patience(options_.wait),
-                       [this](const Error& error) {
-                         if (is_stopping_) return;
-                         page_outcome_ = tl::unexpected(error);
-                         stop();
-                       });
+  page_server_.emplace(
+      io_, *config_.web, look, [this] { return obstacle(); }, Patience(options_.wait),
+      [this](const Error& error) {
+        if (is_stopping_) return;
+        page_outcome_ = tl::unexpected(error);
+        stop();
+      });
   page_server_->open();
+}
+
+// On the thread of the sockets.
+std::string RunningNode::obstacle() const {
+  if (is_stopping_) return "stopping";
+  if (custody_->health().state != custody::State::ready) return "custody";
+  return health_.readiness().obstacle(std::chrono::steady_clock::now());
 }
 
 void RunningNode::log_stranger(const ed25519::Point& key, const boost::asio::ip::address& from,

@@ -18,6 +18,7 @@
 #include "node/folder/reload_report.h"
 #include "node/notify/notifier.h"
 #include "node/program/acme_driver.h"
+#include "node/program/database.h"
 #include "node/program/health_watch.h"
 #include "node/program/keys.h"
 #include "node/program/log.h"
@@ -56,8 +57,11 @@ class RunningNode {
   };
 
   // run.cpp: from the start to the stop.
+  Status become_replica();
+  Status await_database(const std::function<Status()>& attempt);
   Status open_custody();
   Result<bool> try_custody(Complaint& complaint);
+  bool has_lost_database();
   Status wait_out(Code passing, const std::function<Status()>& attempt);
   Status start_core();
   Status start_worker();
@@ -67,6 +71,7 @@ class RunningNode {
   void keep_time();
   void watch_signals();
   void stop();
+  Status stop_core();
 
   // running_node.cpp: answers and the status page.
   std::vector<std::optional<wire::v1::Answer>> answer(std::span<const server::Worker::Asked> asks);
@@ -74,11 +79,13 @@ class RunningNode {
                             std::uint64_t took_us);
   Answer ask_self(Ask what, const Now& now);
   std::vector<Bytes> root_records();
+  void note_roots(const Now& now);
   void say_alarms();
   void on_fetched(std::uint64_t ticket, const Result<oidc::Documents>& answer);
   void log_stranger(const ed25519::Point& key, const boost::asio::ip::address& from,
                     server::Stranger stranger);
   void open_status_page();
+  std::string obstacle() const;
 
   // reloading.cpp, in the order of a reload.
   void reload();
@@ -91,7 +98,10 @@ class RunningNode {
   // notifying.cpp: what waits for people.
   static void log_notification(const notify::Event& event, const notify::Outcome& outcome);
   void take_words();
-  void show_waiting();
+  enum class Notify { no, yes };
+  void show_waiting(Notify of_new = Notify::yes);
+  void follow_database(bool serves);
+  void follow_replicas();
   void notify_of_letters();
   void notify_of_ceremonies(const std::vector<ceremony::Id>& ids);
 
@@ -99,7 +109,9 @@ class RunningNode {
   boost::asio::io_context io_;
   boost::asio::signal_set signals_;
   SystemEntropy entropy_;
-  config::NodeConfig config_;  // as at the start; the core has the one in force
+  config::NodeConfig config_;             // as at the start; the core has the one in force
+  std::optional<replicas::Own> replica_;  // none on SQLite
+  OpenFile folder_lock_;                  // of a replica
   std::unique_ptr<store::Store> store_;
   std::unique_ptr<custody::Backend> backend_;
   std::unique_ptr<custody::Custody> custody_;
@@ -117,7 +129,9 @@ class RunningNode {
   folder::ReloadReport report_;
   Inventory inventory_;
   std::set<ceremony::Id> notified_;
-  StrangerLog guest_log_;  // of their refused ID tokens
+  StrangerLog guest_log_;    // of their refused ID tokens
+  bool is_serving_ = false;  // of a replica: at the last look at its health
+  bool has_served_ = false;  // at any
 
   std::optional<OwedPartials> owed_partials_;
   std::optional<server::RsaQueue> rsa_;  // outlives the worker, whose replies come through it

@@ -13,6 +13,9 @@ namespace {
 constexpr std::int64_t upkeep_tick_us = 1'000'000;
 // A large batch leaves more rows behind than one slice takes, and its asks have waited anyway.
 constexpr std::size_t asks_of_slice = 64;
+// A replica's slice that took so long has waited for the server or its lock, and so would the next.
+constexpr std::int64_t stalled_slice_us = 1'000'000;
+constexpr std::int64_t rest_after_stall_us = 10'000'000;
 
 }  // namespace
 
@@ -50,7 +53,7 @@ void UpkeepDriver::tick() {
   boost::asio::post(io_, [this, pause] {
     timer_.expires_after(pause);
     timer_.async_wait([this](const boost::system::error_code& cancelled) {
-      if (!cancelled) worker_->post([this] { tick(); });
+      if (!cancelled) worker_->post_chore([this] { tick(); });
     });
   });
 }
@@ -73,6 +76,8 @@ void UpkeepDriver::work(std::size_t most_slices) {
   const std::int64_t ended_us = read_clock_us(CLOCK_MONOTONIC);
   const bool do_asks_come = began_us - served_at_us_ < upkeep_tick_us;
   rests_until_us_ = ended_us + (do_asks_come ? 2 * (ended_us - began_us) : 0);
+  if (database_->server() != nullptr && !is_more_due_ && ended_us - began_us >= stalled_slice_us)
+    rests_until_us_ = std::max(rests_until_us_, ended_us + rest_after_stall_us);
 }
 
 }  // namespace quorate::node

@@ -130,6 +130,13 @@ Status WaitingFolder::take_words(const std::function<Answer(ceremony::Ask)>& ask
   return Done{};
 }
 
+bool WaitingFolder::has_words() const {
+  return std::ranges::any_of(ids(), [this](const ceremony::Id& id) {
+    return read_text(file(id, suffix_of(Word::accept))).has_value() ||
+           read_text(file(id, suffix_of(Word::reject))).has_value();
+  });
+}
+
 Result<ceremony::WaitingFile> WaitingFolder::read(const ceremony::Id& id) const {
   QUORATE_TRY(const std::string text, read_text(file(id)));
   return ceremony::decode_waiting_file(text);

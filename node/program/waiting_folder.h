@@ -1,4 +1,4 @@
-// DIR/waiting/: between a running node, which has its database for itself, and `quorate-node accept`
+// DIR/waiting/: between a running node, which alone may judge a word, and `quorate-node accept`
 // at the same machine. Nothing rests on who may write there: a word is judged as one from a client is.
 //
 //   ID          what waits (proto/ceremony/waiting_file.h)                      by the node
@@ -28,6 +28,7 @@ class WaitingFolder {
   [[nodiscard]] Status show(store::Store& store, const ed25519::Point& identity,
                             const std::string& name) const;
   [[nodiscard]] Status take_words(const std::function<Answer(ceremony::Ask)>& ask) const;
+  bool has_words() const;
 
   // The command's side.
   std::vector<ceremony::Id> ids() const;
