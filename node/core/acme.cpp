@@ -126,8 +126,11 @@ Answered<Done> Core::begin_look(const Asked& asked, const Now& now) {
       rules->identity,
       rules->caa_must_pin_account() ? validation::Pinning::caa : validation::Pinning::none,
       now_s};
-  QUORATE_CHECK(looks_.begin({asked.tag, asked.client.bytes(), id, ask.place, std::move(task)},
-                             *parts_.config.validation, {now_s, ticks(now)}));
+  const config::Limits& most = config_.limits;
+  QUORATE_CHECK(
+      looks_.begin({asked.tag, asked.client.bytes(), id, ask.place, std::move(task)},
+                   *parts_.config.validation, {now_s, ticks(now)},
+                   {most.looks, most.looks_of_a_client, most.probes_of_an_address_a_minute}));
   return Done{};
 }
 

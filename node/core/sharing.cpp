@@ -211,6 +211,9 @@ Answer Core::Sharing::answer_unserved(const Asked& asked, const Error& why, cons
     // The reason names servers and replicas.
     return core_.refused(refusal({why.code, "this node can't serve now; its operator sees why"}));
   }
+  // A leader gives a ceremony up at `rolled_back`, but this one goes on when the database is back.
+  if (why.code == Code::rolled_back && std::holds_alternative<CeremonyAsk>(asked.ask))
+    return core_.refused(refusal({Code::ledger_unavailable, why.message}));
   const auto* const ask = std::get_if<Describe>(&asked.ask);
   if (ask == nullptr) return core_.refused(refusal(why));
   Description description = core_.describe_from_memory(asked.client, *ask, now);
