@@ -77,9 +77,9 @@ class LogBook final : public Witness {
     gathered_.str("");
     if (is_written) return Done{};
     gathered_ << '\n';  // the next line must not go on from half of one
-    return fail(
-        Code::io,
-        "decisions could not be written to the log, and were answered with 503: " + why.message());
+    return fail(Code::io,
+                "decisions could not be written to the log, and were answered with 503: " +
+                    why.message() + ". Make room where standard error goes");
   }
   // One line for many: who can make us busy must not fill the disk as well.
   void turned_away() override {
