@@ -7,7 +7,11 @@
 // With $QUORATE_TEST_CRASH_WIDELY there are more: around a node's transaction that takes a revocation
 // list or ends a hand-over, and before all that the leader sends, since it writes nothing of either.
 // In an ACME front end there is one before and one after each transaction that stores something.
-// The file $QUORATE_TEST_CRASH_LOG gets a byte for each point that is passed.
+// With $QUORATE_TEST_CRASH_MOVING, for `database move`, there is one before each sync, renaming and
+// removal of a file, and one after each commit that PostgreSQL reports in the clear.
+//
+// The file $QUORATE_TEST_CRASH_LOG gets a byte for each point that is passed: `c` for such a commit.
+// With $QUORATE_TEST_CRASH_FREEZES the process is stopped at its point, and not killed.
 
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -30,21 +34,26 @@ Function* real(const char* name) {
   return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
 }
 
-void pass_point() {
+// NOLINTNEXTLINE(concurrency-mt-unsafe): nobody writes the environment by now
+bool is_set(const char* variable) { return std::getenv(variable) != nullptr; }
+
+void pass_point(char kind = '.') {
   static std::atomic<long> passed = 0;
-  // NOLINTNEXTLINE(concurrency-mt-unsafe): nobody writes the environment by now
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): as above
   if (const char* const log = std::getenv("QUORATE_TEST_CRASH_LOG")) {
     const int file = ::openat(AT_FDCWD, log, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
-    if (::write(file, ".", 1) != 1) std::abort();
+    if (::write(file, &kind, 1) != 1) std::abort();
     (void)::close(file);
   }
   // NOLINTNEXTLINE(concurrency-mt-unsafe): as above
   const char* const order = std::getenv("QUORATE_TEST_CRASH_AT");
-  if (order != nullptr && ++passed == std::strtol(order, nullptr, 10)) (void)::raise(SIGKILL);
+  if (order != nullptr && ++passed == std::strtol(order, nullptr, 10))
+    (void)::raise(is_set("QUORATE_TEST_CRASH_FREEZES") ? SIGSTOP : SIGKILL);
 }
 
-// NOLINTNEXTLINE(concurrency-mt-unsafe): as above
-bool crashes_widely() { return std::getenv("QUORATE_TEST_CRASH_WIDELY") != nullptr; }
+bool crashes_widely() { return is_set("QUORATE_TEST_CRASH_WIDELY"); }
+
+bool is_moving() { return is_set("QUORATE_TEST_CRASH_MOVING"); }
 
 bool is_leader() { return std::string_view(program_invocation_short_name) == "quorate"; }
 
@@ -90,12 +99,39 @@ extern "C" int open(const char* path, int flags, ...) {
 }
 
 extern "C" int remove(const char* path) noexcept {
-  if (is_token_object(path)) pass_point();
+  if (is_token_object(path) || is_moving()) pass_point();
   return real<int(const char*)>("remove")(path);
 }
 
+extern "C" int unlink(const char* path) noexcept {
+  if (is_moving() && ::access(path, F_OK) == 0) pass_point();
+  return ::unlinkat(AT_FDCWD, path, 0);
+}
+
+extern "C" int rename(const char* from, const char* to) noexcept {
+  if (is_moving()) pass_point();
+  return real<int(const char*, const char*)>("rename")(from, to);
+}
+
+extern "C" int fdatasync(int descriptor) {
+  static const auto sync = real<int(int)>("fdatasync");
+  if (is_moving()) pass_point();
+  return sync(descriptor);
+}
+
+extern "C" ssize_t recv(int socket, void* bytes, size_t size, int flags) {
+  static const auto receive = real<ssize_t(int, void*, size_t, int)>("recv");
+  constexpr std::string_view committed("C\0\0\0\13COMMIT", 11);  // PostgreSQL's CommandComplete
+  const ssize_t length = receive(socket, bytes, size, flags);
+  if (length > 0 && is_moving()) {
+    const std::string_view said(static_cast<const char*>(bytes), static_cast<size_t>(length));
+    if (said.find(committed) != std::string_view::npos) pass_point('c');
+  }
+  return length;
+}
+
 extern "C" int fsync(int descriptor) {
-  if (is_leader()) pass_point();
+  if (is_leader() || is_moving()) pass_point();
   const int result = real<int(int)>("fsync")(descriptor);
   std::error_code ignored;
   const auto file =

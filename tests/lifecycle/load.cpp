@@ -7,6 +7,9 @@
 //   --clients N           so many clients, 2 at least, in place of the home's identity
 //   --nodes A,B           no others are asked
 //   --answers brief|full  whether nodes may answer briefly, as they may unless told
+//   --answers partials    of an RSA root: only the first node is asked, and its partial signatures are
+//                         counted, neither checked nor combined
+//   --retry-for SECONDS   a request that fails is asked again after a pause, until it is so old
 //
 // Without HOME it prints the keys that it asks with: those of the clients if any are named, else the people's.
 
@@ -21,6 +24,7 @@
 #include <iostream>
 #include <nlohmann/json.hpp>
 
+#include "client/driver/answer.h"
 #include "client/driver/signing.h"
 #include "client/home/identity.h"
 #include "client/home/known_roots.h"
@@ -41,6 +45,7 @@ constexpr std::size_t lanes_of_connection = 60;
 constexpr std::size_t rsa_lanes = 32;  // all that they allow a client of an RSA root
 constexpr std::size_t connections_of_one_client = 2;
 constexpr int most_attempts = 3;
+constexpr std::chrono::milliseconds retry_pause{500};
 // At a given rate, about so many signatures a second are verified a second time.
 constexpr std::uint64_t verified_again = 200;
 
@@ -50,6 +55,8 @@ struct Options {
   std::size_t clients = 0;
   std::string nodes;
   bool may_be_brief = true;
+  bool counts_partials = false;
+  std::optional<std::chrono::seconds> retry_for;
 };
 
 class Load {
@@ -59,7 +66,10 @@ class Load {
         root_(home::KnownRoots(home).find(options.words[1]).value()),
         root_key_(root_.public_key()),
         rate_(std::stoul(options.words[2])),
+        counts_partials_(options.counts_partials),
+        retry_for_(options.retry_for),
         people_(load_people(options.people)) {
+    QUORATE_INVARIANT(!counts_partials_ || !root_.signs_in_sessions());
     randombytes_buf(&series_, sizeof series_);
     const auto named = split(options.nodes, ',');
     std::erase_if(roster_.nodes, [&](const home::RosterNode& node) {
@@ -74,7 +84,7 @@ class Load {
     const std::size_t count =
         root_.signs_in_sessions() ? lanes_of_connection * quorums_.size() : rsa_lanes;
     for (std::size_t i = 0; i < count; ++i)
-      free_.push_back(&lanes_.emplace_back(Lane{quorums_[i % quorums_.size()].get()}));
+      free_.push_back(&lanes_.emplace_back(Lane{quorums_[i % quorums_.size()].get(), i}));
   }
 
   void run() {
@@ -113,6 +123,7 @@ class Load {
  private:
   struct Lane {
     NodeConnections* quorum;
+    std::size_t number;
     std::unique_ptr<driver::Signing> signing{};
     Clock::time_point due{};
     int attempts = 0;
@@ -154,10 +165,28 @@ class Load {
     const request::Request request = who.request(statement::encode(asked));
     lane.id = statement::request_id(request.statement);
     lane.request = request::encode(request);
-    lane.message = statement::to_be_signed(asked, root_key_, root_.terms).value();
     lane.due = due;
     lane.attempts = 0;
+    if (counts_partials_) {
+      ask_for_partial(lane);
+      return;
+    }
+    lane.message = statement::to_be_signed(asked, root_key_, root_.terms).value();
     ask(lane);
+  }
+
+  void ask_for_partial(Lane& lane) {
+    lane.quorum->links().front()->ask(
+        driver::sign_ask(root_, lane.request, {}),
+        [this, &lane](const wire::v1::Answer& answer) {
+          if (answer.has_partial()) {
+            count_success(lane);
+            return;
+          }
+          std::cerr << driver::refusal(answer.refused()).message << "\n";
+          count_failure(lane);
+        },
+        lane.number);
   }
 
   void ask(Lane& lane) {
@@ -178,24 +207,37 @@ class Load {
         QUORATE_INVARIANT(ed25519::verifies(root_.group_key(), lane.message, finished->signature));
       }
       if (finished->is_brief) ++figures_.brief;
-      if (!std::exchange(is_ready_, true)) std::cout << "ready" << std::endl;
-      figures_.waits_ms.push_back(ms_between(lane.due, Clock::now()));
       for (const coordinator::NodeReport& node : finished->nodes) {
         if (node.verdict && node.verdict->in_ledger)
           figures_.checkpoints.emplace(node.node, node.verdict->in_ledger->size);
       }
-      free_.push_back(&lane);
+      count_success(lane);
       return;
     }
     std::cerr << std::get<coordinator::Failed>(end).report.summary() << "\n";
-    QUORATE_INVARIANT(figures_.failed < 100);
-    if (++lane.attempts == most_attempts) {
-      ++figures_.failed;
-      free_.push_back(&lane);
-    } else {
-      ++figures_.retried;
-      ask(lane);
+    if (retry_for_ ? Clock::now() - lane.due > *retry_for_ : ++lane.attempts == most_attempts) {
+      count_failure(lane);
+      return;
     }
+    ++figures_.retried;
+    if (!retry_for_) {
+      ask(lane);
+      return;
+    }
+    const auto pause = std::make_shared<boost::asio::steady_timer>(loop_, retry_pause);
+    pause->async_wait([this, &lane, pause](auto) { ask(lane); });
+  }
+
+  void count_success(Lane& lane) {
+    if (!std::exchange(is_ready_, true)) std::cout << "ready" << std::endl;
+    figures_.waits_ms.push_back(ms_between(lane.due, Clock::now()));
+    free_.push_back(&lane);
+  }
+
+  void count_failure(Lane& lane) {
+    QUORATE_INVARIANT(figures_.failed < 100);
+    ++figures_.failed;
+    free_.push_back(&lane);
   }
 
   boost::asio::io_context loop_;
@@ -203,6 +245,8 @@ class Load {
   ceremony::EpochRecord root_;
   ssh::PublicKey root_key_;
   std::uint64_t rate_;
+  bool counts_partials_;
+  std::optional<std::chrono::seconds> retry_for_;
   std::vector<LoadPerson> people_;
   std::vector<std::unique_ptr<NodeConnections>> quorums_;
   std::deque<Lane> lanes_;
@@ -230,6 +274,10 @@ std::optional<Options> read_options(const std::vector<std::string>& words) {
       options.nodes = words[i];
     } else if (word == "--answers" && (words[i] == "brief" || words[i] == "full")) {
       options.may_be_brief = words[i] == "brief";
+    } else if (word == "--answers" && words[i] == "partials") {
+      options.counts_partials = true;
+    } else if (word == "--retry-for") {
+      options.retry_for = std::chrono::seconds(std::stol(words[i]));
     } else {
       return std::nullopt;
     }
