@@ -85,6 +85,11 @@ void check_node(const NodeStatus& node, Checks& out) {
       check.next = "df -h " + folder_of({name});
     } else if (code == health::restart_needed) {
       check.next = "sudo systemctl restart quorate-node@" + name;
+    } else if (code == health::database_unavailable || code == health::settings_differ) {
+      check.next = "quorate-node check " + folder_of({name});
+    } else if (code == health::database_rolled_back || code == health::proofs_missing ||
+               code == health::replica_down) {
+      check.next = "quorate-node database status " + folder_of({name});
     } else if (code == "no_profile" || code == "no_crl_profile") {
       check.next = "quorate-node policy check " + folder_of({name});
     }

@@ -138,7 +138,7 @@ void check_spare_nodes(const status::StatusReport& report, Checks& out) {
 void check_default_roots(const Facts& facts, Checks& out) {
   const status::StatusReport& report = *facts.quorum;
   const bool is_all_seen = std::ranges::all_of(report.nodes, [](const status::NodeStatus& node) {
-    return node.is_reachable || node.is_without_root;
+    return node.shows_roots() || node.is_without_root;
   });
   if (report.roots.empty() && is_all_seen) {
     out.push_back({Level::problem, "no_roots", "the quorum has no root yet",

@@ -154,8 +154,8 @@ void Link::on_answer(std::size_t lane, std::uint64_t number,
   if (answer->has_description()) {
     const auto& features = answer->description().features();
     is_described_ = true;
-    offers_brief_ = std::count(features.begin(), features.end(), layout::brief_feature) > 0;
-    offers_packed_ = std::count(features.begin(), features.end(), layout::packed_feature) > 0;
+    features_.clear();
+    features_.insert(features.begin(), features.end());
   }
   if (overheard_) overheard_(answer);
   const auto asked = open_.find(lane);
@@ -171,8 +171,7 @@ void Link::on_lost(const Error& why) {
   connection_.reset();
   open_.clear();
   is_described_ = false;
-  offers_brief_ = false;
-  offers_packed_ = false;
+  features_.clear();
   problem_ = why;
   if (overheard_) overheard_(tl::unexpected(why));
   pause_timer_.expires_after(jittered(pause_));

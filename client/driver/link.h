@@ -11,7 +11,9 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 
 #include "client/driver/connection.h"
 #include "client/driver/timer.h"
@@ -81,8 +83,7 @@ class Link {
   const std::optional<Error>& problem() const { return problem_; }
   layout::Protocol protocol() const { return protocol_; }  // of the last connection, if any
   // Whether the node has named the feature on this connection. An older one would close it.
-  bool offers_brief() const { return offers_brief_; }
-  bool offers_packed() const { return offers_packed_; }
+  bool offers(std::string_view feature) const { return features_.contains(feature); }
   // Has the node describe itself, once for each connection and beside all lanes.
   void learn_features();
 
@@ -123,9 +124,8 @@ class Link {
   std::uint64_t round_ = 0;  // attempts of earlier rounds are not listened to
   Timer head_start_;
   bool has_moved_ = false;
-  bool is_described_ = false;  // on this connection, or about to be
-  bool offers_brief_ = false;
-  bool offers_packed_ = false;
+  bool is_described_ = false;                    // on this connection, or about to be
+  std::set<std::string, std::less<>> features_;  // that it has named on this connection
   std::function<void(const Result<wire::v1::Answer>&)> overheard_;
   std::map<std::size_t, Question> open_;  // by lane
   std::uint64_t questions_ = 0;

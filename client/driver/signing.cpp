@@ -96,7 +96,8 @@ bool Signing::wants_brief(const coordinator::Task& task) {
       !quorum_.may_ask_briefly())
     return false;
   for (const auto& [who, link] : links_) link->learn_features();
-  return std::ranges::any_of(links_, [](const auto& one) { return one.second->offers_brief(); });
+  return std::ranges::any_of(
+      links_, [](const auto& one) { return one.second->offers(layout::brief_feature); });
 }
 
 void Signing::fetch_commitments() {
@@ -190,7 +191,7 @@ void Signing::perform(epochs::Ask&& action) {
   const auto attempt =
       static_cast<std::uint32_t>(action.attempt);  // so the callback is not allocated
   auto* const sign = std::get_if<coordinator::AskToSign>(&action.what);
-  if (sign != nullptr && !link.offers_brief()) sign->is_brief = false;
+  if (sign != nullptr && !link.offers(layout::brief_feature)) sign->is_brief = false;
   // Asked already, before there was a coordinator? Then that answer serves.
   if (sign == nullptr && link.is_awaited(lane(attempt))) return;
   const ceremony::EpochRecord& record = follower_->record_of(attempt);

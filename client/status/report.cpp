@@ -100,6 +100,9 @@ std::string member_problem(const ceremony::EpochRecord& record,
     if (root.record != record) return "it describes an " + epoch + " that too few vouch for";
     return description.custody_state == "ready" ? "" : description.custody_state;
   }
+  // A replica that has not read its database yet names no roots, and has lost none.
+  const health::Fault* const fault = health::refusing(description.health.faults, "");
+  if (fault != nullptr && description.checkpoint.empty()) return fault->code;
   return "it does not know this root";
 }
 
@@ -125,6 +128,11 @@ std::string fault_code(const StatusReport& report, const std::string& node, std:
   const auto found = std::ranges::find(report.nodes, node, &NodeStatus::name);
   const health::Fault* const fault = health::refusing(found->faults, root);
   return fault == nullptr ? "" : fault->code;
+}
+
+bool is_reported_for_all(const health::Health& reported, const std::string& code) {
+  const health::Fault* const fault = health::refusing(reported.faults, "");
+  return fault != nullptr && fault->code == code;
 }
 
 void add_successor(RootStatus& root, const driver::NodeDescription& member) {
@@ -197,7 +205,8 @@ RootStatus root_status(const home::Roster& roster, const driver::UpdatedRoot& up
     added.is_node_at_fault =
         !is_usable &&
         (!answer->description || added.problem == answer->description->custody_state ||
-         added.problem == fault_code(report, answer->node.name, ""));
+         added.problem == fault_code(report, answer->node.name, "") ||
+         is_reported_for_all(answer->description->health, added.problem));
   }
   root.life = life_of(record, updated.is_imported, holders, report.now_s);
   return root;

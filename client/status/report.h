@@ -48,6 +48,10 @@ struct NodeStatus {
   // There are roots, and it is a member of none. Its absence and its policy are no fault.
   bool is_without_root = false;
 
+  // A replica without its database answers, but with a fault in place of its ledger and its roots.
+  bool shows_roots() const {
+    return is_reachable && (ledger || health::refusing(health.faults, "") == nullptr);
+  }
   bool takes_for_guest() const { return caller && caller->is_guest(); }
   // Its policy is compared with the others'. A guest is not told all of it.
   bool shows_policy() const { return is_reachable && !is_without_root && !takes_for_guest(); }

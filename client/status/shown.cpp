@@ -5,6 +5,7 @@
 #include "client/coordinator/own_name.h"
 #include "client/home/blames.h"
 #include "crypto/base/hex.h"
+#include "proto/status/replicas.h"
 
 namespace quorate::status {
 namespace {
@@ -49,6 +50,7 @@ status::Node shown(const NodeStatus& node) {
   out.is_rewritten = node.is_rewritten;
   out.unaccepted = node.unaccepted;
   out.faults = node.faults;
+  out.replicas = replicas_of(node.health);
   out.problem = problem_of(node);
   if (node.ledger) {
     out.ledger = status::Ledger{node.ledger->tree.size, to_hex(node.ledger->tree.root), {}};

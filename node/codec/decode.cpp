@@ -118,7 +118,8 @@ Result<Ask> decode_describe(const v1::Describe& message) {
     return std::count(message.features().begin(), message.features().end(), feature) > 0;
   };
   return Ask(Describe{.with_details = names(layout::details_feature),
-                      .with_cards = names(layout::cards_feature)});
+                      .with_cards = names(layout::cards_feature),
+                      .with_replicas = names(layout::replicas_feature)});
 }
 
 Result<Ask> decode_inbox(const v1::Inbox& message) {

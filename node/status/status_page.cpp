@@ -9,6 +9,7 @@
 #include "proto/statement/statement.h"
 #include "proto/status/faults.h"
 #include "proto/status/life.h"
+#include "proto/status/replicas.h"
 
 namespace quorate::node {
 namespace {
@@ -85,6 +86,7 @@ status::Node self_of(const Description& self, const std::string& quorum, ShowNam
   node.is_reachable = true;
   node.custody = self.custody;
   node.custody_state = self.custody_state;
+  node.replicas = status::replicas_of(self.health);
   if (!self.policy_trouble.empty()) {  // the error may quote a person's file
     node.problem =
         "its newer policy.toml is not in force: " +

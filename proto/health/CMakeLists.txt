@@ -1,4 +1,5 @@
-# What a node reports of its own health: why it refuses, and when its lists and its bundle end.
+# What a node reports of its own health: why it refuses, when its lists and its bundle end, and its replicas.
 quorate_module(proto/health
-  SOURCES health.cpp
-  PUBLIC quorate::crypto_base)
+  SOURCES health.cpp replicas.cpp
+  PUBLIC quorate::crypto_base
+  PRIVATE quorate::proto_layout)

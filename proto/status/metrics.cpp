@@ -7,6 +7,8 @@
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 
+#include "proto/status/replicas.h"
+
 namespace quorate::status {
 namespace {
 
@@ -199,7 +201,38 @@ void add_faults(Families& families, const std::vector<Node>& nodes) {
   }
 }
 
+void add_replicas(Families& families, const std::vector<Node>& nodes) {
+  families.begin("quorate_replica_info", MetricType::Gauge,
+                 "1 for each replica of the node, with its state and its release");
+  for (const Node& node : nodes) {
+    for (const health::Replica& one : node.replicas) {
+      families.gauge({{"node", node.name},
+                      {"replica", one.name},
+                      {"state", one.state},
+                      {"release", one.release}},
+                     1);
+    }
+  }
+  families.begin("quorate_replica_serving", MetricType::Gauge, "Whether the replica serves");
+  for (const Node& node : nodes) {
+    for (const health::Replica& one : node.replicas)
+      families.gauge({{"node", node.name}, {"replica", one.name}}, truth(is_serving(one)));
+  }
+  families.begin("quorate_replica_heard_timestamp_seconds", MetricType::Gauge,
+                 "When the replica last had its turn, by the clock of the database's server");
+  for (const Node& node : nodes) {
+    for (const health::Replica& one : node.replicas)
+      families.gauge({{"node", node.name}, {"replica", one.name}},
+                     static_cast<double>(one.heard_s));
+  }
+}
+
 void add_own_health(Families& families, const std::string& node, const health::Health& own) {
+  families.begin("quorate_own_replica_info", MetricType::Gauge,
+                 "1, with the node that this process is a replica of, and its name there");
+  for (const health::Replica& one : own.replicas) {
+    if (one.is_self) families.gauge({{"node", node}, {"replica", one.name}}, 1);
+  }
   families.begin("quorate_clock_timestamp_seconds", MetricType::Gauge, "The node's clock");
   if (own.time_s != 0) families.gauge({{"node", node}}, static_cast<double>(own.time_s));
   const auto each = [&](std::uint64_t health::List::*value) {
@@ -300,6 +333,7 @@ std::string metrics(const Overview& overview) {
   add_issued(families, overview.roots);
   add_nodes(families, overview.nodes);
   add_faults(families, overview.nodes);
+  add_replicas(families, overview.nodes);
   add_own_health(families, overview.name, overview.own);
   add_documents(families, overview.documents);
   for (const Figure& figure : overview.extras.figures) add_figure(families, figure);

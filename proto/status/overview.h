@@ -117,6 +117,7 @@ struct Node {
   bool is_rewritten = false;  // it showed a smaller ledger than before, or another
   std::vector<Unaccepted> unaccepted{};
   std::vector<health::Fault> faults{};
+  std::vector<health::Replica> replicas{};  // none on SQLite
 
   bool has_custody() const { return custody_state == "ready"; }
 };

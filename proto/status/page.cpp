@@ -7,6 +7,7 @@
 #include "platform/text/joined.h"
 #include "proto/status/html.h"
 #include "proto/status/look.h"
+#include "proto/status/replicas.h"
 
 namespace quorate::status {
 namespace {
@@ -95,7 +96,14 @@ Html certificates_of(const Root& root, std::uint64_t now_s) {
 Html roots_of(const Overview& overview) {
   Html out;
   out.add("<h2>Roots</h2>");
-  if (overview.roots.empty()) return out.add("<p class=\"panel quiet\">None yet.</p>");
+  if (overview.roots.empty()) {
+    const bool may_have_some = std::ranges::any_of(overview.nodes, [](const Node& node) {
+      return !node.ledger && health::refusing(node.faults, "") != nullptr;
+    });
+    out.add("<p class=\"panel quiet\">");
+    return out.add(may_have_some ? Markup("None can be shown now.") : Markup("None yet."))
+        .add("</p>");
+  }
   out.add("<ul class=\"cards\">");
   for (const Root& root : overview.roots) {
     out.add("<li><div class=\"top\"><h3>").say(root.name).add("</h3><span class=\"quiet\">");
@@ -139,6 +147,17 @@ Html ledger_of(const Ledger& ledger) {
   return out.add("</dd>");
 }
 
+Html replica_facts(const std::vector<health::Replica>& replicas) {
+  Html out;
+  if (replicas.empty()) return out;
+  out.add("<dt>replicas</dt><dd class=\"");
+  out.add(std::ranges::all_of(replicas, is_serving) ? Markup("good") : Markup("worn")).add("\">");
+  out.say(format_replicas(replicas)).add("</dd>");
+  const auto self = std::ranges::find_if(replicas, &health::Replica::is_self);
+  if (self != replicas.end()) out.add("<dt>answered by</dt><dd>").say(self->name).add("</dd>");
+  return out;
+}
+
 Html nodes_of(const Overview& overview) {
   Html out;
   if (overview.nodes.empty()) return out;
@@ -156,6 +175,7 @@ Html nodes_of(const Overview& overview) {
       out.add("</dd><dt>version</dt><dd>").say(node.version).add("</dd>");
     }
     if (node.ledger) out.add(ledger_of(*node.ledger));
+    out.add(replica_facts(node.replicas));
     out.add("</dl>");
     if (!node.problem.empty()) out.add("<p class=\"bad\">").say(node.problem).add("</p>");
     out.add("</li>");

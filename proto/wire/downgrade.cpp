@@ -9,7 +9,21 @@
 namespace quorate::wire {
 namespace {
 
+// A replica that can't use its database describes itself by a fault alone. Without that, it would seem
+// to be well and to have lost its roots.
+void refuse_without_ledger(v1::Answer& answer) {
+  if (!answer.has_description() || !answer.description().checkpoint().empty()) return;
+  for (const v1::Fault& fault : answer.description().health().faults()) {
+    if (fault.refuses() == 0 || !fault.root().empty()) continue;
+    const std::string words = fault.words();  // the description ends with the next line
+    answer.mutable_refused()->set_code(number(Code::ledger_unavailable));
+    answer.mutable_refused()->set_reason(words);
+    return;
+  }
+}
+
 void downgrade_to_second(v1::Answer& answer) {
+  refuse_without_ledger(answer);
   if (answer.has_refused()) {
     v1::Refused& refused = *answer.mutable_refused();
     if (refused.code() / 10 == number(Code::handover_pending) / 10) {

@@ -8,6 +8,7 @@
 namespace quorate::wire {
 
 // For `quorate/2`: leaves out the fields of `quorate/3` and all of version 3, and says 310 for the codes 32x, 404 for 42x.
+// A description that has a refusing fault in place of a checkpoint becomes the refusal 406.
 // For `quorate/1` also those of `quorate/2`, proposals of other kinds than `create`, and all of version 2.
 void downgrade(v1::Answer& answer, layout::Protocol protocol);
 

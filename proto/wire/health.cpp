@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/printable.h"
+#include "proto/health/replicas.h"
 #include "proto/layout/reader.h"
 
 namespace quorate::wire {
@@ -36,6 +37,7 @@ Result<health::Health> decode(const v1::Health& message) {
     out.lists.push_back(
         {list.root(), list.number(), list.issued(), list.next_update(), list.size()});
   }
+  QUORATE_TRY(out.replicas, health::decode_replicas(bytes_of(message.replicas())));
   return out;
 }
 
@@ -59,6 +61,8 @@ v1::Health message_of(const health::Health& reported) {
   }
   message.set_bundle_version(reported.bundle_version);
   message.set_bundle_expires(reported.bundle_expires);
+  const Bytes replicas = health::encode_replicas(reported.replicas);
+  message.set_replicas(std::string(text_of(replicas)));
   return message;
 }
 

@@ -6,6 +6,7 @@
 #include "crypto/base/hex.h"
 #include "platform/text/joined.h"
 #include "proto/ceremony/format.h"
+#include "proto/status/replicas.h"
 
 namespace quorate::cli {
 namespace {
@@ -60,6 +61,8 @@ std::string format_nodes(const std::vector<NodeStatus>& nodes) {
              to_hex(node.ledger->tree.root).substr(0, 16);
     }
     out += "\n" + format_blames(node);
+    if (!node.health.replicas.empty())
+      out += "    replicas: " + status::format_replicas(status::replicas_of(node.health)) + "\n";
     if (node.is_without_root) out += "    it belongs to no root\n";
     if (!node.rude.empty()) out += "    RUDE, as it was told to be; " + node.rude + "\n";
     if (!node.policy_trouble.empty()) {
@@ -167,6 +170,18 @@ Json faults_json(const NodeStatus& node) {
   return out;
 }
 
+Json replicas_json(const NodeStatus& node) {
+  Json out = Json::array();
+  for (const health::Replica& one : status::replicas_of(node.health)) {
+    out.push_back({{"name", one.name},
+                   {"state", one.state},
+                   {"release", one.release},
+                   {"heard", one.heard_s},
+                   {"answered", one.is_self}});
+  }
+  return out;
+}
+
 std::string trouble_of(const NodeStatus& node) {
   const health::Fault* const fault = health::refusing(node.faults, "");
   return node.problem.empty() && fault != nullptr ? fault->words : node.problem;
@@ -267,7 +282,7 @@ std::string format_client(const StatusReport& report) {
 }
 
 std::string format_no_roots(const StatusReport& report) {
-  if (std::ranges::all_of(report.nodes, &NodeStatus::is_reachable))
+  if (std::ranges::all_of(report.nodes, &NodeStatus::shows_roots))
     return "  none yet: `quorate setup roots` makes the usual ones, `quorate root create` any "
            "other\n";
   return "  none is known here, and not every node could be asked\n";
@@ -307,7 +322,7 @@ Exit exit_of(const StatusReport& report) {
   const bool has_dead_root = std::ranges::any_of(report.roots, [](const RootStatus& root) {
     return root.life.is_in_use() && root.survives() < 0;
   });
-  const bool has_node = std::ranges::any_of(report.nodes, &NodeStatus::is_reachable);
+  const bool has_node = std::ranges::any_of(report.nodes, &NodeStatus::shows_roots);
   return has_dead_root || !has_node ? Exit::too_few : Exit::done;
 }
 
@@ -347,6 +362,7 @@ Json json_of(const home::Roster& roster, const StatusReport& report) {
                      {"reachable", node.is_reachable},
                      {"trouble", trouble_of(node)},
                      {"faults", faults_json(node)},
+                     {"replicas", replicas_json(node)},
                      {"custody", node.custody},
                      {"custody_state", node.custody_state},
                      {"version", node.version},

@@ -188,8 +188,9 @@ class Pulling {
     // A short pull is over before the node could say that it packs.
     if (puller.pull.target_size() > puller.pull.reached() + audit::leaves_per_ask)
       puller.link->learn_features();
-    const driver::HistoryForm form =
-        puller.link->offers_packed() ? driver::HistoryForm::packed : driver::HistoryForm::plain;
+    const driver::HistoryForm form = puller.link->offers(layout::packed_feature)
+                                         ? driver::HistoryForm::packed
+                                         : driver::HistoryForm::plain;
     while (const std::optional<audit::HistoryAsk> next = puller.pull.next()) {
       puller.link->ask(
           driver::history_ask(*next, form),

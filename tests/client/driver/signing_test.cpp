@@ -120,7 +120,7 @@ TEST_F(DriverSigning, AsksBrieflyOnlyBesideOthersAndOnlyWhoNamedTheFeatureOnThis
   sign_together(2, record::Use::kept);
   EXPECT_EQ(nodes_.node(0).asked_briefly, 0);  // these had not heard the feature yet
   const Link& alpha = *quorum_->links()[0];
-  quorum_->run_until([&] { return alpha.offers_brief(); });
+  quorum_->run_until([&] { return alpha.offers(layout::brief_feature); });
 
   sign_together(1, record::Use::kept);
   sign_together(3, record::Use::handed_on);
@@ -131,7 +131,7 @@ TEST_F(DriverSigning, AsksBrieflyOnlyBesideOthersAndOnlyWhoNamedTheFeatureOnThis
 
   nodes_.stop(0);
   ASSERT_EQ(heard(describe(*quorum_, patience, Patience::first_failure)).size(), 1u);
-  EXPECT_FALSE(alpha.offers_brief());
+  EXPECT_FALSE(alpha.offers(layout::brief_feature));
 }
 
 // What JSON lists as signers, and what an attestation takes from one node.
