@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "crypto/base/invariant.h"
+#include "crypto/base/plant.h"
+#include "node/store/columns.h"
 
 namespace quorate::store {
 namespace {
@@ -35,17 +37,63 @@ Status Buckets::create(Database& database) {
   return database.run("CREATE INDEX IF NOT EXISTS bucket_by_full ON bucket (full_ms)");
 }
 
+void Buckets::hold_back() {
+  if (database_.server() != nullptr) holds_in_ = database_.begun();
+}
+
+Status Buckets::write_held_back() {
+  if (!std::exchange(holds_in_, std::nullopt)) return Done{};
+  for (const auto& [name, taken] : std::exchange(held_back_.get(), {}))
+    QUORATE_CHECK(write(name, taken));
+  return Done{};
+}
+
+// What is held back belongs to its transaction, and ends with that.
+void Buckets::forget_turn() {
+  if (!QUORATE_PLANTED(bucket_cached)) known_.forget();
+}
+
+Result<std::optional<Buckets::Stored>> Buckets::find(const std::string& name) {
+  const bool is_shared = database_.server() != nullptr;
+  if (is_shared) {
+    const auto& held = held_back_.get();
+    if (const auto taken = held.find(name); taken != held.end())
+      return std::optional<Stored>(taken->second.stored);
+    const auto& known = known_.get();
+    if (const auto row = known.find(name); row != known.end()) return row->second;
+  }
+  QUORATE_TRY(Query query,
+              database_.query("SELECT owed, seconds, updated_ms FROM bucket WHERE name = ?1"));
+  QUORATE_TRY(const bool has_row, query.bind(1, name).step());
+  std::optional<Stored> stored;
+  if (has_row) {
+    stored = Stored{static_cast<std::uint64_t>(query.integer(0)),
+                    static_cast<std::uint64_t>(query.integer(1)),
+                    static_cast<std::uint64_t>(query.integer(2))};
+  }
+  if (is_shared) known_.get().emplace(name, stored);
+  return stored;
+}
+
+Status Buckets::write(const std::string& name, const Taken& taken) {
+  QUORATE_TRY(Query query,
+              database_.query("INSERT INTO bucket (name, owed, seconds, updated_ms, full_ms)"
+                              " VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT (name) DO UPDATE SET"
+                              " owed = ?2, seconds = ?3, updated_ms = ?4, full_ms = ?5"));
+  query.bind(1, name).bind(2, as_bits(taken.stored.owed)).bind(3, as_bits(taken.stored.seconds));
+  query.bind(4, as_bits(taken.stored.updated_ms)).bind(5, as_bits(taken.full_ms));
+  QUORATE_CHECK(query.run());
+  if (database_.server() != nullptr) known_.get().insert_or_assign(name, taken.stored);
+  return Done{};
+}
+
 Result<Buckets::Row> Buckets::read(const std::string& name, const Rate& rate,
                                    std::uint64_t now_ms) {
   QUORATE_INVARIANT(rate.count >= 1 && rate.count <= Rate::most_count);
   QUORATE_INVARIANT(rate.seconds >= 1 && rate.seconds <= Rate::longest_s);
-  QUORATE_TRY(Query query,
-              database_.query("SELECT owed, seconds, updated_ms FROM bucket WHERE name = ?1"));
-  QUORATE_TRY(const bool found, query.bind(1, name).step());
-  if (!found) return Row{0, now_ms};
-  const auto owed = static_cast<std::uint64_t>(query.integer(0));
-  const auto seconds = static_cast<std::uint64_t>(query.integer(1));
-  const auto updated_ms = static_cast<std::uint64_t>(query.integer(2));
+  QUORATE_TRY(const std::optional<Stored> stored, find(name));
+  if (!stored) return Row{0, now_ms};
+  const auto [owed, seconds, updated_ms] = *stored;
   if (seconds == 0 || seconds > Rate::longest_s || owed > Rate::most_count * seconds * 1000) {
     return fail(Code::io, "the bucket " + name + " in the node's database is damaged");
   }
@@ -70,24 +118,29 @@ Result<std::uint64_t> Buckets::wait_ms(const std::string& name, const Rate& rate
 Status Buckets::take(const std::string& name, const Rate& rate, std::uint64_t now_ms) {
   QUORATE_TRY(const Row row, read(name, rate, now_ms));
   const std::uint64_t owed = std::min(row.owed + price(rate), rate.count * price(rate));
-  {
-    QUORATE_TRY(Query query, database_.query("INSERT OR REPLACE INTO bucket (name, owed, seconds, "
-                                             "updated_ms, full_ms) VALUES (?1, ?2, ?3, ?4, ?5)"));
-    const std::uint64_t full_ms = row.updated_ms + (owed + rate.count - 1) / rate.count;
-    QUORATE_CHECK(query.bind(1, name)
-                      .bind(2, static_cast<std::int64_t>(owed))
-                      .bind(3, static_cast<std::int64_t>(rate.seconds))
-                      .bind(4, static_cast<std::int64_t>(row.updated_ms))
-                      .bind(5, static_cast<std::int64_t>(full_ms))
-                      .run());
+  const Taken taken{{owed, rate.seconds, row.updated_ms},
+                    row.updated_ms + (owed + rate.count - 1) / rate.count};
+  if (holds_in_ == database_.begun() && database_.is_in_transaction()) {
+    held_back_.get().insert_or_assign(name, taken);
+  } else {
+    QUORATE_CHECK(write(name, taken));
   }
+  return forget_full(now_ms);
+}
+
+// Memory may keep a bucket that this deletes: a full one gives what a new one gives.
+Status Buckets::forget_full(std::uint64_t now_ms) {
   // Once in a transaction, and then for all that were taken since.
   to_forget_ += forgotten_at_once;
   if (forgot_in_ == database_.begun()) return Done{};
   forgot_in_ = database_.begun();
+  // Of an IN, PostgreSQL may make a join that reads the whole table.
   QUORATE_TRY(Query query,
-              database_.query("DELETE FROM bucket WHERE name IN "
-                              "(SELECT name FROM bucket WHERE full_ms <= ?1 LIMIT ?2)"));
+              database_.query(database_.dialect() == Dialect::sqlite
+                                  ? "DELETE FROM bucket WHERE name IN (SELECT name FROM bucket"
+                                    " WHERE full_ms <= ?1 LIMIT ?2)"
+                                  : "DELETE FROM bucket WHERE name = ANY (ARRAY(SELECT name FROM"
+                                    " bucket WHERE full_ms <= ?1 ORDER BY full_ms LIMIT ?2))"));
   return query.bind(1, static_cast<std::int64_t>(now_ms))
       .bind(2, std::exchange(to_forget_, 0))
       .run();

@@ -1,14 +1,18 @@
 // Token buckets that survive a restart: full at first, one token a use, `count` of them refilled in
 // `seconds`, evenly. Counted in whole numbers, so that nothing is lost to rounding; a clock that is
 // set back refills nothing until it has caught up.
+//
+// On a shared database a bucket is read once a turn, and written once in each transaction of the Store.
 
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
 #include "crypto/base/result.h"
+#include "node/store/remembered.h"
 #include "platform/sql/database.h"
 
 namespace quorate::store {
@@ -27,7 +31,7 @@ class Buckets {
  public:
   explicit Buckets(Database& database) : database_(database) {}
 
-  // In a database that has none yet.
+  // In a file that has none yet.
   [[nodiscard]] static Status create(Database& database);
 
   // Milliseconds until the bucket of this name would give a token; 0: now. Another rate than before
@@ -40,12 +44,36 @@ class Buckets {
   [[nodiscard]] Status take(const std::string& name, const Rate& rate, std::uint64_t now_ms);
 
  private:
+  friend class Store;
+  friend class Transaction;
+  // For the transaction that has just begun, whose commit then comes after write_held_back(). In any
+  // other, take() writes at once.
+  void hold_back();
+  [[nodiscard]] Status write_held_back();
+  void forget_turn();
+
+  struct Stored {
+    std::uint64_t owed;  // in units
+    std::uint64_t seconds;
+    std::uint64_t updated_ms;
+  };
+  struct Taken {
+    Stored stored;
+    std::uint64_t full_ms;
+  };
   struct Row;
   [[nodiscard]] Result<Row> read(const std::string& name, const Rate& rate, std::uint64_t now_ms);
+  [[nodiscard]] Result<std::optional<Stored>> find(const std::string& name);
+  [[nodiscard]] Status write(const std::string& name, const Taken& taken);
+  [[nodiscard]] Status forget_full(std::uint64_t now_ms);
 
   Database& database_;
   std::int64_t to_forget_ = 0;
   std::optional<std::uint64_t> forgot_in_;  // Database::begun()
+  std::optional<std::uint64_t> holds_in_;   // the same
+  // Only of a shared database: what the table has, and what it is yet to get.
+  Remembered<std::map<std::string, std::optional<Stored>>> known_{database_};
+  Remembered<std::map<std::string, Taken>> held_back_{database_};
 };
 
 }  // namespace quorate::store

@@ -105,8 +105,13 @@ Result<std::optional<CeremonyRow>> Ceremonies::find(const Hash& id) {
 }
 
 Result<std::optional<CeremonyRow>> Ceremonies::certified(const Hash& transcript) {
-  static const std::string sql =
+  // A record ends in its transcript. Each is the expression that its schema has an index on.
+  static const std::string on_sqlite =
       std::string(columns) + "WHERE substr(record, -32) = ?1 AND +state = 4";
+  static const std::string on_postgres =
+      std::string(columns) +
+      "WHERE substr(record, length(record) - 31) = ?1 AND +state = 4 ORDER BY number";
+  const std::string& sql = database_.dialect() == Dialect::sqlite ? on_sqlite : on_postgres;
   QUORATE_TRY(Query query, database_.query(sql.c_str()));
   return read_first(query.bind(1, transcript));
 }
@@ -121,20 +126,21 @@ Result<std::vector<CeremonyRow>> Ceremonies::unfinished(const std::string& root)
 Result<std::vector<CeremonyRow>> Ceremonies::reshares(const std::string& root) {
   static const std::string sql =
       std::string(columns) +
-      "WHERE state IN (1, 2, 3, 4, 5) AND root = ?1 AND substr(proposal, 2, 1) IN (x'03', x'83')";
+      "WHERE state IN (1, 2, 3, 4, 5) AND root = ?1 AND substr(proposal, 2, 1) IN (?2, ?3)"
+      " ORDER BY state, number";
   QUORATE_TRY(Query query, database_.query(sql.c_str()));
-  return read_all(query.bind(1, root));
+  return read_all(query.bind(1, root).bind(2, ByteArray<1>{0x03}).bind(3, ByteArray<1>{0x83}));
 }
 
 Result<std::vector<CeremonyRow>> Ceremonies::of_state(CeremonyState state) {
-  static const std::string sql = std::string(columns) + "WHERE state = ?1";
+  static const std::string sql = std::string(columns) + "WHERE state = ?1 ORDER BY root, number";
   QUORATE_TRY(Query query, database_.query(sql.c_str()));
   query.bind(1, static_cast<std::int64_t>(state));
   return read_all(query);
 }
 
 Result<Ceremonies::Open> Ceremonies::count_open(const std::string& root) {
-  QUORATE_TRY(Query query, database_.query("SELECT count(*), coalesce(sum(root = ?1), 0)"
+  QUORATE_TRY(Query query, database_.query("SELECT count(*), count(CASE WHEN root = ?1 THEN 1 END)"
                                            " FROM ceremony WHERE state IN (1, 2)"));
   query.bind(1, root);
   QUORATE_TRY(const bool has_row, query.step());
@@ -159,9 +165,10 @@ Result<std::vector<CeremonyRow>> Ceremonies::newest(std::size_t most) {
 Status Ceremonies::put(const CeremonyRow& row) {
   QUORATE_TRY(Query query,
               database_.query(
-                  "INSERT INTO ceremony (id, proposal, root, not_after, state, hello, receive_keys,"
-                  " hellos, deal, deals, answer, record, candidate_key, candidate, confirms)"
-                  " VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15)"
+                  "INSERT INTO ceremony (number, id, proposal, root, not_after, state, hello,"
+                  " receive_keys, hellos, deal, deals, answer, record, candidate_key, candidate,"
+                  " confirms) VALUES ((SELECT coalesce(max(number), 0) + 1 FROM ceremony),"
+                  " ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15)"
                   " ON CONFLICT (id) DO UPDATE SET state = ?5, receive_keys = ?7, hellos = ?8,"
                   " deal = ?9, deals = ?10, answer = ?11, record = ?12, candidate_key = ?13,"
                   " candidate = ?14, confirms = ?15"));

@@ -10,7 +10,9 @@ Status Consents::put(const layout::Hash& id, const std::vector<Consent>& consent
   QUORATE_CHECK(before.bind(1, id).run());
   std::int64_t place = 0;
   for (const Consent& consent : consents) {
-    QUORATE_TRY(Query query, database_.query("INSERT INTO consent VALUES (?1, ?2, ?3, ?4, ?5)"));
+    QUORATE_TRY(Query query,
+                database_.query("INSERT INTO consent (id, place, role, person, signature)"
+                                " VALUES (?1, ?2, ?3, ?4, ?5)"));
     query.bind(1, id).bind(2, place++).bind(3, static_cast<std::int64_t>(consent.role));
     QUORATE_CHECK(query.bind(4, consent.person).bind(5, consent.signature).run());
   }
@@ -48,7 +50,11 @@ Result<std::optional<WaitingRow>> Consents::waiting(const layout::Hash& id) {
 }
 
 Status Consents::put(const WaitingRow& row) {
-  QUORATE_TRY(Query query, database_.query("REPLACE INTO waiting VALUES (?1, ?2, ?3, ?4, ?5, ?6)"));
+  QUORATE_TRY(Query query,
+              database_.query(
+                  "INSERT INTO waiting (id, what, root, body, not_after, rejected)"
+                  " VALUES (?1, ?2, ?3, ?4, ?5, ?6) ON CONFLICT (id)"
+                  " DO UPDATE SET what = ?2, root = ?3, body = ?4, not_after = ?5, rejected = ?6"));
   query.bind(1, row.id).bind(2, row.what).bind(3, row.root).bind(4, row.body);
   query.bind(5, static_cast<std::int64_t>(row.not_after));
   return query.bind(6, static_cast<std::int64_t>(row.is_rejected)).run();

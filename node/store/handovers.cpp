@@ -24,8 +24,10 @@ Result<std::vector<HandOverRow>> HandOvers::of_root(const ByteArray<32>& root_id
 }
 
 Status HandOvers::put(const HandOverRow& row) {
-  QUORATE_TRY(Query query, database_.query("INSERT INTO handover VALUES (?1, ?2, ?3, ?4, ?5, ?6)"
-                                           " ON CONFLICT DO NOTHING"));
+  QUORATE_TRY(
+      Query query,
+      database_.query("INSERT INTO handover (root_id, transcript, epoch, proposal, since, state)"
+                      " VALUES (?1, ?2, ?3, ?4, ?5, ?6) ON CONFLICT DO NOTHING"));
   query.bind(1, row.root_id).bind(2, row.transcript).bind(3, static_cast<std::int64_t>(row.epoch));
   query.bind(4, row.proposal).bind(5, static_cast<std::int64_t>(row.since_s));
   return query.bind(6, static_cast<std::int64_t>(row.state)).run();

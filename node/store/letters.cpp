@@ -18,7 +18,8 @@ Result<std::optional<Bytes>> letter_request(Database& database, const ByteArray<
 Status put_letter(Database& database, const ByteArray<32>& id, std::uint64_t not_after,
                   ByteView notes, ByteView request) {
   QUORATE_TRY(Query query,
-              database.query("INSERT INTO letter VALUES (?1, ?2, ?3, ?4)"
+              database.query("INSERT INTO letter (rowid, id, not_after, notes, request) VALUES"
+                             " ((SELECT coalesce(max(rowid), 0) + 1 FROM letter), ?1, ?2, ?3, ?4)"
                              " ON CONFLICT (id) DO UPDATE SET notes = ?3, request = ?4"));
   query.bind(1, id).bind(2, static_cast<std::int64_t>(not_after));
   return query.bind(3, notes).bind(4, request).run();

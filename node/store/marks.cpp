@@ -28,7 +28,9 @@ Result<bool> Marks::has(Mark mark, const layout::Hash& ceremony) {
 }
 
 Status Marks::put(const MarkRow& row) {
-  QUORATE_TRY(Query query, database_.query("REPLACE INTO mark VALUES (?1, ?2, ?3, ?4)"));
+  QUORATE_TRY(Query query, database_.query("INSERT INTO mark (mark, ceremony, root, number)"
+                                           " VALUES (?1, ?2, ?3, ?4) ON CONFLICT (mark, ceremony)"
+                                           " DO UPDATE SET root = ?3, number = ?4"));
   query.bind(1, static_cast<std::int64_t>(row.mark)).bind(2, row.ceremony).bind(3, row.root);
   return query.bind(4, static_cast<std::int64_t>(row.number)).run();
 }

@@ -1,6 +1,6 @@
 #include "node/store/releases.h"
 
-#include "node/store/read_rows.h"
+#include "node/store/pages.h"
 #include "node/store/texts.h"
 #include "proto/layout/labelled.h"
 
@@ -16,10 +16,9 @@ Result<std::optional<ReleasedName>> Releases::find_name(const Id& root, const st
 }
 
 Status Releases::put_name(const Id& root, const std::string& name, const ReleasedName& released) {
-  QUORATE_TRY(
-      Query query,
-      database_.query(
-          "INSERT INTO released VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO UPDATE SET content = ?3"));
+  QUORATE_TRY(Query query, database_.query("INSERT INTO released (root_id, name, content, since)"
+                                           " VALUES (?1, ?2, ?3, ?4) ON CONFLICT (root_id, name)"
+                                           " DO UPDATE SET content = ?3"));
   return query.bind(1, root)
       .bind(2, name)
       .bind(3, released.content)
@@ -28,30 +27,44 @@ Status Releases::put_name(const Id& root, const std::string& name, const Release
 }
 
 Status Releases::merge_name(const Id& root, const std::string& name, const ReleasedName& released) {
-  QUORATE_TRY(
-      Query query,
-      database_.query("INSERT INTO released VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO UPDATE SET"
-                      " since = min(since, ?4), content = iif(content = ?3, ?3, 'in doubt')"));
+  QUORATE_TRY(Query query, database_.query("INSERT INTO released (root_id, name, content, since)"
+                                           " VALUES (?1, ?2, ?3, ?4) ON CONFLICT (root_id, name)"
+                                           " DO UPDATE SET since = CASE WHEN released.since < ?4"
+                                           " THEN released.since ELSE ?4 END,"
+                                           " content = CASE WHEN released.content = ?3"
+                                           " THEN released.content ELSE 'in doubt' END"));
   query.bind(1, root).bind(2, name).bind(3, released.content);
   return query.bind(4, static_cast<std::int64_t>(released.since_s)).run();
 }
 
 Result<std::vector<std::pair<std::string, ReleasedName>>> Releases::names(const Id& root) {
-  using Row = std::pair<std::string, ReleasedName>;
-  QUORATE_TRY(Query query, database_.query("SELECT name, content, since FROM released"
-                                           " WHERE root_id = ?1 ORDER BY name"));
-  return read_rows<Row>(query.bind(1, root), [](const Query& row) -> Result<Row> {
-    return Row{row.text(0), {row.text(1), static_cast<std::uint64_t>(row.integer(2))}};
-  });
+  QUORATE_TRY(Query query,
+              database_.query("SELECT name, content, since FROM released"
+                              " WHERE root_id = ?1 AND name >= ?2 ORDER BY name LIMIT ?3"));
+  query.bind(1, root).bind(3, Pages::most_rows);
+  std::vector<std::pair<std::string, ReleasedName>> all;
+  // Each page but the first begins with the last name of the one before.
+  for (std::string last;; last = all.back().first) {
+    query.bind(2, last);
+    std::int64_t rows = 0;
+    for (;; ++rows) {
+      QUORATE_TRY(const bool has_row, query.step());
+      if (!has_row) break;
+      if (rows == 0 && !all.empty() && query.text(0) == last) continue;
+      all.emplace_back(query.text(0),
+                       ReleasedName{query.text(1), static_cast<std::uint64_t>(query.integer(2))});
+    }
+    if (rows < Pages::most_rows) return all;
+    query.reset();
+  }
 }
 
 Result<std::optional<KeptStatement>> Releases::find_statement(const Id& request) {
   QUORATE_TRY(
       Query query,
-      database_.query(
-          "SELECT statement, first FROM kept_statement WHERE request_id = ?1"
-          " UNION ALL SELECT text, x'' FROM veiled WHERE veil = ?1 AND salt = zeroblob(16)"));
-  QUORATE_TRY(const bool has_row, query.bind(1, request).step());
+      database_.query("SELECT statement, first FROM kept_statement WHERE request_id = ?1"
+                      " UNION ALL SELECT text, NULL FROM veiled WHERE veil = ?1 AND salt = ?2"));
+  QUORATE_TRY(const bool has_row, query.bind(1, request).bind(2, ByteArray<16>{}).step());
   if (has_row) return KeptStatement{query.blob(0), query.blob(1)};
   QUORATE_TRY(std::optional<Bytes> statement, Texts(database_).statement(request));
   if (!statement) return std::nullopt;
@@ -59,16 +72,16 @@ Result<std::optional<KeptStatement>> Releases::find_statement(const Id& request)
 }
 
 Status Releases::put_statement(const Id& request, const KeptStatement& kept) {
-  QUORATE_TRY(
-      Query query,
-      database_.query("INSERT INTO kept_statement VALUES (?1, ?2, ?3) ON CONFLICT DO NOTHING"));
+  QUORATE_TRY(Query query,
+              database_.query("INSERT INTO kept_statement (request_id, first, statement)"
+                              " VALUES (?1, ?2, ?3) ON CONFLICT DO NOTHING"));
   return query.bind(1, request).bind(2, kept.first).bind(3, kept.statement).run();
 }
 
 Result<bool> Releases::erase_statement(const Id& request) {
-  QUORATE_TRY(Query query,
-              database_.query("DELETE FROM kept_statement WHERE request_id = ?1 RETURNING 1"));
-  return query.bind(1, request).step();
+  QUORATE_TRY(Query query, database_.query("DELETE FROM kept_statement WHERE request_id = ?1"));
+  QUORATE_TRY(const std::uint64_t erased, query.bind(1, request).run_and_count());
+  return erased > 0;
 }
 
 Result<Bytes> Releases::certificate(const Id& root) {
@@ -79,7 +92,9 @@ Result<Bytes> Releases::certificate(const Id& root) {
 }
 
 Status Releases::put_certificate(const Id& root, ByteView certificate) {
-  QUORATE_TRY(Query query, database_.query("REPLACE INTO root_certificate VALUES (?1, ?2)"));
+  QUORATE_TRY(Query query,
+              database_.query("INSERT INTO root_certificate (root_id, certificate) VALUES (?1, ?2)"
+                              " ON CONFLICT (root_id) DO UPDATE SET certificate = ?2"));
   return query.bind(1, root).bind(2, certificate).run();
 }
 

@@ -16,7 +16,9 @@ Result<std::vector<RetirementRow>> Retirements::of_root(const ByteArray<32>& roo
 }
 
 Status Retirements::put(const RetirementRow& row) {
-  QUORATE_TRY(Query query, database_.query("REPLACE INTO retirement VALUES (?1, ?2, ?3, ?4)"));
+  QUORATE_TRY(Query query, database_.query("INSERT INTO retirement (root_id, body, ends, done)"
+                                           " VALUES (?1, ?2, ?3, ?4) ON CONFLICT (root_id, body)"
+                                           " DO UPDATE SET ends = ?3, done = ?4"));
   query.bind(1, row.root_id).bind(2, row.body).bind(3, static_cast<std::int64_t>(row.ends));
   return query.bind(4, static_cast<std::int64_t>(row.is_done)).run();
 }

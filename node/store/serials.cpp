@@ -62,6 +62,7 @@ void Serials::set_live(const Row& row, bool is_there) {
 }
 
 Status Serials::load() {
+  if (database_.server() != nullptr) return Done{};
   is_loaded_ = false;
   live_.clear();
   unsure_.clear();
@@ -112,7 +113,36 @@ Status Serials::settle() {
   return Done{};
 }
 
+Serials::Taken* Serials::known(const Id& root_id, std::uint64_t serial) {
+  Known& all = known_.get();
+  const auto found = all.find({root_id, serial});
+  return found == all.end() ? nullptr : &found->second;
+}
+
+Result<Serials::Taken> Serials::look_up(const Id& root_id, std::uint64_t serial) {
+  if (const Taken* const taken = known(root_id, serial)) return *taken;
+  QUORATE_TRY(
+      Query query,
+      database_.query("SELECT request_id FROM serial WHERE root_id = ?1 AND serial = ?2"
+                      " UNION ALL SELECT NULL FROM live WHERE root_id = ?1 AND serial = ?2"));
+  query.bind(1, root_id).bind(2, as_bits(serial));
+  for (Taken taken;;) {
+    QUORATE_TRY(const bool has_row, query.step());
+    if (!has_row) return taken;
+    if (query.is_null(0)) {
+      taken.is_live = true;
+    } else {
+      QUORATE_TRY(taken.for_ever_by, exactly<32>(query.view(0)));
+    }
+  }
+}
+
 Result<std::optional<Serials::Holder>> Serials::holder(const Id& root_id, std::uint64_t serial) {
+  if (database_.server() != nullptr) {
+    QUORATE_TRY(const Taken taken, look_up(root_id, serial));
+    if (!taken.for_ever_by && !taken.is_live) return std::optional<Holder>();
+    return std::optional<Holder>(Holder{taken.for_ever_by});
+  }
   QUORATE_CHECK(settle());
   if (serial < first_derived || has_derived_for_ever_) {
     QUORATE_TRY(Query query, database_.query("SELECT request_id FROM serial WHERE root_id = ?1 AND"
@@ -127,17 +157,33 @@ Result<std::optional<Serials::Holder>> Serials::holder(const Id& root_id, std::u
   return std::optional<Holder>(Holder{std::nullopt});
 }
 
+Status Serials::put_live(const Row& row) {
+  QUORATE_TRY(Query query, database_.query("INSERT INTO live (valid_before, leaf, root_id, serial)"
+                                           " VALUES (?1, ?2, ?3, ?4)"));
+  query.bind(1, row.valid_before).bind(2, row.leaf).bind(3, row.root_id);
+  return query.bind(4, as_bits(row.serial)).run();
+}
+
+Status Serials::take_shared(const Certificate& certificate, const Id& request_id,
+                            std::uint64_t leaf) {
+  const auto& [root_id, serial, valid_before] = certificate;
+  if (serial < first_derived) return take_for_ever(root_id, serial, request_id);
+  QUORATE_TRY(const Taken before, look_up(root_id, serial));
+  if (before.is_live || before.for_ever_by) return Done{};
+  QUORATE_CHECK(put_live({as_time(valid_before), as_bits(leaf), root_id, serial}));
+  if (Taken* const taken = known(root_id, serial)) taken->is_live = true;
+  return Done{};
+}
+
 Status Serials::take(const Certificate& certificate, const Id& request_id, std::uint64_t leaf) {
+  if (database_.server() != nullptr) return take_shared(certificate, request_id, leaf);
   QUORATE_CHECK(settle());
   if (is_live(certificate.root_id, certificate.serial)) return Done{};
   if (certificate.serial < first_derived || size_ >= most_in_memory_)
     return take_for_ever(certificate.root_id, certificate.serial, request_id);
   const Row row{as_time(certificate.valid_before), as_bits(leaf), certificate.root_id,
                 certificate.serial};
-  QUORATE_TRY(Query query, database_.query("INSERT INTO live (valid_before, leaf, root_id, serial)"
-                                           " VALUES (?1, ?2, ?3, ?4)"));
-  query.bind(1, row.valid_before).bind(2, row.leaf).bind(3, row.root_id);
-  QUORATE_CHECK(query.bind(4, as_bits(row.serial)).run());
+  QUORATE_CHECK(put_live(row));
   unsure_.push_back(row);
   set_live(row, true);
   return Done{};
@@ -148,12 +194,16 @@ Status Serials::take_for_ever(const Id& root_id, std::uint64_t serial, const Id&
   QUORATE_TRY(Query query,
               database_.query("INSERT INTO serial (root_id, serial, request_id)"
                               " VALUES (?1, ?2, ?3) ON CONFLICT (root_id, serial) DO NOTHING"));
-  return query.bind(1, root_id).bind(2, as_bits(serial)).bind(3, request_id).run();
+  QUORATE_CHECK(query.bind(1, root_id).bind(2, as_bits(serial)).bind(3, request_id).run());
+  Taken* const taken = known(root_id, serial);
+  if (taken != nullptr && !taken->for_ever_by) taken->for_ever_by = request_id;
+  return Done{};
 }
 
 Result<std::size_t> Serials::prune(std::uint64_t horizon_s, std::size_t most) {
   if (horizon_s <= kept_s) return std::size_t{0};
-  QUORATE_CHECK(settle());
+  const bool is_shared = database_.server() != nullptr;
+  if (!is_shared) QUORATE_CHECK(settle());
   QUORATE_TRY(Query due,
               database_.query("SELECT valid_before, leaf, root_id, serial FROM live WHERE"
                               " valid_before < ?1 ORDER BY valid_before, leaf LIMIT ?2"));
@@ -167,6 +217,10 @@ Result<std::size_t> Serials::prune(std::uint64_t horizon_s, std::size_t most) {
   QUORATE_TRY(Query query,
               database_.query("DELETE FROM live WHERE (valid_before, leaf) <= (?1, ?2)"));
   QUORATE_CHECK(query.bind(1, rows.back().valid_before).bind(2, rows.back().leaf).run());
+  if (is_shared) {
+    known_.forget();
+    return rows.size();
+  }
   for (const Row& row : rows) {
     unsure_.push_back(row);
     set_live(row, false);

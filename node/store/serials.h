@@ -5,6 +5,9 @@
 // `live`, in the order in which certificates end, and is looked up in memory, where it takes about
 // seven bytes. Memory is bounded: while it is full, derived serials go into `serial`, too.
 //
+// A shared database has an index on `live` instead. Memory then holds only what Verdicts::read_ahead()
+// has read in this turn.
+//
 // What writes does so inside a transaction of the caller's. What that rolls back was never there.
 
 #pragma once
@@ -13,10 +16,12 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "node/store/remembered.h"
 #include "platform/sql/database.h"
 
 namespace quorate::store {
@@ -37,7 +42,7 @@ class Serials {
   explicit Serials(Database& database, std::size_t most_in_memory = 10'500'000)
       : database_(database), most_in_memory_(most_in_memory) {}
 
-  // Reads `live`, which the first of the other calls would do otherwise.
+  // Reads `live`, which the first of the other calls would do otherwise. Not of a shared database.
   [[nodiscard]] Status load();
 
   struct Holder {
@@ -59,6 +64,19 @@ class Serials {
   [[nodiscard]] Result<std::size_t> prune(std::uint64_t horizon_s, std::size_t most);
 
  private:
+  friend class Verdicts;  // which reads ahead
+
+  // On a shared database.
+  struct Taken {
+    std::optional<Id> for_ever_by;  // its row of `serial`
+    bool is_live = false;
+  };
+  using Known = std::map<std::pair<Id, std::uint64_t>, Taken>;
+  Taken* known(const Id& root_id, std::uint64_t serial);  // null: it was not read ahead
+  [[nodiscard]] Result<Taken> look_up(const Id& root_id, std::uint64_t serial);
+  [[nodiscard]] Status take_shared(const Certificate& certificate, const Id& request_id,
+                                   std::uint64_t leaf);
+
   // The two highest bytes of a serial choose a bucket, which holds the other six, sorted.
   using Rest = ByteArray<6>;
   using Bucket = std::vector<Rest>;
@@ -71,6 +89,7 @@ class Serials {
     std::uint64_t serial;
   };
 
+  [[nodiscard]] Status put_live(const Row& row);
   Bucket& bucket_of(const Id& root_id, std::uint64_t serial);
   bool is_live(const Id& root_id, std::uint64_t serial) const;
   void set_live(const Row& row, bool is_there);
@@ -88,6 +107,7 @@ class Serials {
   std::vector<Row> unsure_;
   std::uint64_t begun_ = 0;  // the database's counts at the last settle()
   std::uint64_t rolled_back_ = 0;
+  Remembered<Known> known_{database_};
 };
 
 }  // namespace quorate::store

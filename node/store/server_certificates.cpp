@@ -38,8 +38,10 @@ Status put_server_certificate(Database& database, const ByteArray<32>& root_id,
   QUORATE_TRY(
       Query put,
       database.query(
-          "INSERT INTO server_certificate VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE SET "
-          "request_id = ?3, valid_after = ?4, valid_before = ?5 WHERE valid_after <= ?4"));
+          "INSERT INTO server_certificate (root_id, name, request_id, valid_after, valid_before)"
+          " VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT (root_id, name)"
+          " DO UPDATE SET request_id = ?3, valid_after = ?4, valid_before = ?5"
+          " WHERE server_certificate.valid_after <= ?4"));
   put.bind(1, root_id).bind(2, certificate.name).bind(3, certificate.request_id);
   put.bind(4, static_cast<std::int64_t>(certificate.valid_after));
   return put.bind(5, static_cast<std::int64_t>(certificate.valid_before)).run();

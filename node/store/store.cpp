@@ -4,7 +4,11 @@
 #include <array>
 
 #include "crypto/base/invariant.h"
+#include "node/store/postgres_schema.h"
+#include "node/store/tables.h"
+#include "platform/sql/server.h"
 #include "platform/sqlite/generations.h"
+#include "platform/sqlite/sqlite.h"
 
 namespace quorate::store {
 namespace {
@@ -13,6 +17,9 @@ constexpr std::int64_t layout_version = 2;
 constexpr std::int64_t layout_with_epochs = 3;
 // In the newest layout: there, whatever it says, where the way back leads to layout 3.
 constexpr std::string_view barred_fact = "needs-layout-3";
+// Of a file whose node has moved to a server. Below zero, where no later layout will be.
+constexpr std::int64_t layout_of_moved = -1;
+constexpr std::string_view moved_fact = "moved-to";
 
 constexpr const char* tables = R"(
 CREATE TABLE fact (name TEXT PRIMARY KEY, value BLOB NOT NULL) STRICT;
@@ -172,6 +179,18 @@ Result<bool> has_all_tables(Database& database) {
   }
 }
 
+Status run_each(Database& database, std::string_view sql) {
+  for (const std::string& statement : statements(sql))
+    QUORATE_CHECK(database.run(statement.c_str()));
+  return Done{};
+}
+
+tl::unexpected<Error> has_no_tables() {
+  return fail(Code::configuration,
+              "the database has no tables of a node; check its name in `database`, or fill it with "
+              "`quorate-node database move`");
+}
+
 }  // namespace
 
 Transaction::~Transaction() {
@@ -180,7 +199,12 @@ Transaction::~Transaction() {
 
 Status Transaction::commit() {
   QUORATE_INVARIANT(database_ != nullptr);
-  return std::exchange(database_, nullptr)->commit();
+  Database& database = *std::exchange(database_, nullptr);
+  if (Status written = buckets_->write_held_back(); !written) {
+    database.roll_back();
+    return written;
+  }
+  return database.commit();
 }
 
 Store::Store(std::unique_ptr<Database> database)
@@ -191,7 +215,7 @@ Store::Store(std::unique_ptr<Database> database)
       buckets_(*database_) {}
 
 Result<std::unique_ptr<Store>> Store::open(const std::filesystem::path& file, Files& files) {
-  QUORATE_TRY(std::unique_ptr<Database> database, Database::open(file, files));
+  QUORATE_TRY(std::unique_ptr<Database> database, Sqlite::open(file, files));
   std::unique_ptr<Store> store(new Store(std::move(database)));
   if (const Status made = store->create_tables(); !made) {
     return fail(made.error().code, file.string() + ": " + made.error().message);
@@ -201,6 +225,62 @@ Result<std::unique_ptr<Store>> Store::open(const std::filesystem::path& file, Fi
     files.remove(older);
   }
   return store;
+}
+
+Result<std::unique_ptr<Store>> Store::open(std::unique_ptr<Database> database) {
+  if (Server* const server = database->server()) QUORATE_CHECK(server->connect());
+  std::unique_ptr<Store> store(new Store(std::move(database)));
+  QUORATE_CHECK(store->check_shared());
+  return store;
+}
+
+Status Store::check_shared() {
+  const bool is_postgres = database_->dialect() == Dialect::postgres;
+  QUORATE_TRY(const std::set<std::string> there, tables_in(*database_));
+  if (!there.contains(is_postgres ? postgres_layout_table : "fact")) return has_no_tables();
+  QUORATE_TRY(const std::int64_t version, layout_number());
+  if (version > newest_layout) {
+    return fail(Code::configuration, "the database was written by a newer release (layout " +
+                                         std::to_string(version) + "); run that release here, too");
+  }
+  if (version < (is_postgres ? newest_layout : layout_version)) {
+    return fail(Code::io, "the database says that it has layout " + std::to_string(version) +
+                              ", which no release wrote there; bring back the whole database");
+  }
+  if (is_postgres) return check_postgres_tables(*database_);
+  QUORATE_CHECK(check_tables(tables));
+  QUORATE_CHECK(check_tables(tables_of_epochs));
+  for (const char* sql : later_tables) QUORATE_CHECK(check_tables(sql));
+  return Done{};
+}
+
+Result<std::unique_ptr<Store>> Store::create(std::unique_ptr<Database> database, const Also& also) {
+  std::unique_ptr<Store> store(new Store(std::move(database)));
+  Database& empty = *store->database_;
+  const bool is_postgres = empty.dialect() == Dialect::postgres;
+  if (is_postgres) QUORATE_CHECK(check_right_to_make_tables(empty));
+  QUORATE_TRY(Transaction transaction, store->begin());
+  if (also) QUORATE_CHECK(also(empty));
+  if (is_postgres) {
+    QUORATE_CHECK(run_each(empty, postgres_schema()));
+    QUORATE_TRY(Query query, empty.query("INSERT INTO layout (number) VALUES (?1)"));
+    QUORATE_CHECK(query.bind(1, newest_layout).run());
+  } else {
+    QUORATE_CHECK(store->add_first_tables());
+    QUORATE_CHECK(add_tables_of_trust(empty));
+    QUORATE_CHECK(store->enter_newest_layout());
+  }
+  QUORATE_CHECK(transaction.commit());
+  return store;
+}
+
+Status Store::drop_tables(Database& database) {
+  const auto drop = [&](std::string_view name) {
+    return database.run(("DROP TABLE IF EXISTS " + std::string(name)).c_str());
+  };
+  for (const Table& table : all_tables()) QUORATE_CHECK(drop(table.name));
+  if (database.dialect() == Dialect::postgres) return drop(postgres_layout_table);
+  return database.run("PRAGMA user_version = 0");
 }
 
 Status Store::create_tables() {
@@ -215,18 +295,26 @@ Status Store::create_tables() {
     QUORATE_CHECK(add_later_tables());
     return transaction.commit();
   }
+  if (version == layout_of_moved) {
+    return fail(
+        Code::configuration,
+        "this node has moved to PostgreSQL, and there is no way back; if node.toml does not "
+        "name that `database` yet, run the same `quorate-node database move` again");
+  }
   if (version != 0) {
     return fail(Code::io, "the database was written by another release (layout " +
                               std::to_string(version) + ")");
   }
-  for (const std::string& statement : statements(tables)) {
-    QUORATE_CHECK(database_->run(statement.c_str()));
-  }
+  QUORATE_CHECK(add_first_tables());
+  return transaction.commit();
+}
+
+Status Store::add_first_tables() {
+  QUORATE_CHECK(run_each(*database_, tables));
   QUORATE_CHECK(Buckets::create(*database_));
   QUORATE_CHECK(add_tables_of_epochs());
   QUORATE_CHECK(add_later_tables());
-  QUORATE_CHECK(database_->run("PRAGMA user_version = 2"));
-  return transaction.commit();
+  return database_->run("PRAGMA user_version = 2");
 }
 
 Status Store::add_later_tables() {
@@ -243,30 +331,56 @@ Status Store::add_tables_of_epochs() {
     QUORATE_TRY(const bool are_there, query.step());
     if (are_there) return Done{};
   }
-  for (const std::string& statement : statements(tables_of_epochs)) {
-    QUORATE_CHECK(database_->run(statement.c_str()));
-  }
+  QUORATE_CHECK(run_each(*database_, tables_of_epochs));
   return database_->run(mark_keys_left);
 }
 
 Status Store::add_tables(std::string_view sql) {
   {
-    QUORATE_TRY(Query query, database_->query("SELECT 1 FROM sqlite_master WHERE instr(?1, 'CREATE "
-                                              "' || upper(type) || ' ' || name || ' ')"));
+    QUORATE_TRY(
+        Query query,
+        database_->query("SELECT 1 FROM sqlite_master"
+                         " WHERE instr(?1, 'CREATE ' || upper(type) || ' ' || name || ' ')"));
     const std::string text(sql);
     QUORATE_TRY(const bool is_one_there, query.bind(1, text).step());
     if (is_one_there) return check_tables(sql);
   }
-  for (const std::string& statement : statements(sql))
-    QUORATE_CHECK(database_->run(statement.c_str()));
-  return Done{};
+  return run_each(*database_, sql);
 }
 
 Result<std::int64_t> Store::layout_number() {
-  QUORATE_TRY(Query query, database_->query("PRAGMA user_version"));
+  const bool is_file = database_->dialect() == Dialect::sqlite;
+  QUORATE_TRY(Query query,
+              database_->query(is_file ? "PRAGMA user_version" : "SELECT max(number) FROM layout"));
   QUORATE_TRY(const bool has_row, query.step());
-  QUORATE_INVARIANT(has_row);
-  return query.integer(0);
+  return has_row ? query.integer(0) : std::int64_t{0};
+}
+
+Status Store::bar_all_releases(ByteView copy_id) {
+  QUORATE_INVARIANT(database_->dialect() == Dialect::sqlite);
+  static_assert(layout_of_moved == -1);
+  QUORATE_TRY(Transaction transaction, begin());
+  QUORATE_CHECK(put_fact(moved_fact, copy_id));
+  QUORATE_CHECK(database_->run("PRAGMA user_version = -1"));
+  return transaction.commit();
+}
+
+Result<std::optional<Bytes>> Store::moved_to(const std::filesystem::path& file, Files& files) {
+  const std::filesystem::path newest = newest_generation(file, files);
+  const auto names = files.names_in(std::filesystem::absolute(newest).parent_path());
+  if (std::ranges::count(names, newest.filename().string()) == 0) return std::optional<Bytes>();
+  QUORATE_TRY(std::unique_ptr<Database> database, Sqlite::open(file, files));
+  Store store(std::move(database));
+  QUORATE_TRY(const std::int64_t version, store.layout_number());
+  if (version != layout_of_moved) return std::optional<Bytes>();
+  // Our SQL must not meet a file without that table.
+  QUORATE_TRY(const std::set<std::string> there, tables_in(store.database()));
+  if (there.contains("fact")) {
+    QUORATE_TRY(std::optional<Bytes> copy_id, store.fact(moved_fact));
+    if (copy_id) return copy_id;
+  }
+  return fail(Code::io,
+              file.string() + ": its node has moved, but it does not say to which database");
 }
 
 Status Store::bar_older_releases() {
@@ -276,12 +390,14 @@ Status Store::bar_older_releases() {
 }
 
 Status Store::enter_newest_layout() {
+  if (database_->dialect() == Dialect::postgres) return Done{};
   QUORATE_TRY(const std::int64_t version, layout_number());
   if (version == layout_with_epochs) QUORATE_CHECK(put_fact(barred_fact, {}));
   return database_->run("PRAGMA user_version = 4");
 }
 
 Status Store::leave_newest_layout() {
+  QUORATE_INVARIANT(database_->dialect() == Dialect::sqlite);
   QUORATE_TRY(const std::optional<Bytes> is_barred, fact(barred_fact));
   return database_->run(is_barred ? "PRAGMA user_version = 3" : "PRAGMA user_version = 2");
 }
@@ -302,7 +418,13 @@ Status Store::check_tables(std::string_view sql) {
 
 Result<Transaction> Store::begin() {
   QUORATE_CHECK(database_->begin());
-  return Transaction(*database_);
+  buckets_.hold_back();
+  return Transaction(*database_, buckets_);
+}
+
+void Store::forget_turn() {
+  verdicts_.forget_turn();
+  buckets_.forget_turn();
 }
 
 Result<std::optional<Bytes>> Store::fact(std::string_view name) {

@@ -1,4 +1,5 @@
-// A node's whole durable memory: one file, one writer, one transaction at a time.
+// A node's whole durable memory: one database, one writer, one transaction at a time. The database is
+// a file, or it is on a server, where the node's replicas take turns at being that writer.
 //
 //   QUORATE_TRY(Transaction transaction, store.begin());
 //   QUORATE_CHECK(store.verdicts().put(...));
@@ -9,6 +10,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -30,7 +32,8 @@ namespace quorate::store {
 
 class Transaction {
  public:
-  Transaction(Transaction&& other) noexcept : database_(std::exchange(other.database_, nullptr)) {}
+  Transaction(Transaction&& other) noexcept
+      : database_(std::exchange(other.database_, nullptr)), buckets_(other.buckets_) {}
   Transaction& operator=(Transaction&&) = delete;
   Transaction(const Transaction&) = delete;
   Transaction& operator=(const Transaction&) = delete;
@@ -40,19 +43,38 @@ class Transaction {
 
  private:
   friend class Store;
-  explicit Transaction(Database& database) : database_(&database) {}
+  Transaction(Database& database, Buckets& buckets) : database_(&database), buckets_(&buckets) {}
   Database* database_;
+  Buckets* buckets_;
 };
 
 class Store {
  public:
   // Opens the node's database, or makes one. Fails with `io`, naming the file, and where another
-  // process has it open.
+  // process has it open; with `configuration` where the node has moved to a server.
   // `files` outlives the store.
   [[nodiscard]] static Result<std::unique_ptr<Store>> open(const std::filesystem::path& file,
                                                            Files& files = real_files());
 
+  // A database that others share, in either dialect. Connects, and only reads. Fails as
+  // Server::connect() does, with `configuration` where it has no tables of a node or a newer layout, and
+  // with `io` where a table was changed.
+  [[nodiscard]] static Result<std::unique_ptr<Store>> open(std::unique_ptr<Database> database);
+
+  // Makes all tables in a database that has none of them, empty and in the newest layout. That is one
+  // transaction, and `also` runs in it first: it may drop_tables(), and make tables of its own. The
+  // caller has connected. Fails with `configuration` where the role may not make tables, and with `io`.
+  using Also = std::function<Status(Database&)>;
+  [[nodiscard]] static Result<std::unique_ptr<Store>> create(std::unique_ptr<Database> database,
+                                                             const Also& also = {});
+  // Whichever are there of those that create() makes. In a transaction of the caller's.
+  [[nodiscard]] static Status drop_tables(Database& database);
+
   [[nodiscard]] Result<Transaction> begin();
+
+  // On a shared database verdicts() and buckets() remember what they have read, which holds only as long
+  // as the server's lock is held. This drops it, and so does any roll-back.
+  void forget_turn();
 
   Ceremonies& ceremonies() { return ceremonies_; }
   Roots& roots() { return roots_; }
@@ -68,7 +90,7 @@ class Store {
   // Which releases open the file: one that does not know the number refuses. open() makes the tables of
   // all layouts and leaves the number as it is; node/migration moves the rows.
   //   2, 3   verdicts under random keys. The oldest releases know only 2
-  //   4      verdicts in order of time
+  //   4      verdicts in order of time. PostgreSQL never had another
   static constexpr std::int64_t newest_layout = 4;
   [[nodiscard]] Result<std::int64_t> layout_number();
   // For node/migration, in its transactions. The way back leads to the lowest that the data allows.
@@ -79,16 +101,26 @@ class Store {
   // more would misread it, and does not open the file from then on, not even after a downgrade.
   [[nodiscard]] Status bar_older_releases();
 
+  // Of a file whose rows were copied to a server, in a transaction of its own: from now on no release
+  // opens the file, and open() says that the node has moved. `copy_id` names the copy.
+  [[nodiscard]] Status bar_all_releases(ByteView copy_id);
+  // The `copy_id` of a file that was barred so. None: it is not barred, or there is no such file. Makes
+  // none, and changes no row. Fails with `io`, also where another store has the file open.
+  [[nodiscard]] static Result<std::optional<Bytes>> moved_to(const std::filesystem::path& file,
+                                                             Files& files = real_files());
+
   // What `init` writes once: the sealed identity, the canary, the name.
   [[nodiscard]] Result<std::optional<Bytes>> fact(std::string_view name);
   [[nodiscard]] Status put_fact(std::string_view name, ByteView value);
 
-  // For modules with tables of their own in the same file, and in the same transactions.
+  // For modules with tables of their own in the same database, and in the same transactions.
   Database& database() { return *database_; }
 
  private:
   explicit Store(std::unique_ptr<Database> database);
   [[nodiscard]] Status create_tables();
+  [[nodiscard]] Status add_first_tables();
+  [[nodiscard]] Status check_shared();
   [[nodiscard]] Status add_tables_of_epochs();
   [[nodiscard]] Status add_later_tables();
   [[nodiscard]] Status add_tables(std::string_view sql);  // or checks them, where one is there

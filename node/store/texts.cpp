@@ -29,14 +29,38 @@ record::PackedTexts stored_form(std::span<const AnyText> texts) {
   return packed;
 }
 
-// Of a query whose first column is `texts`.
-Result<std::optional<Bytes>> statement_in_row(Query& query) {
-  QUORATE_TRY(const bool has_row, query.step());
-  if (!has_row) return std::optional<Bytes>();
-  QUORATE_TRY(std::vector<Text> texts, decode_texts(query.view(0)));
+Result<std::optional<Bytes>> statement_among(ByteView stored) {
+  QUORATE_TRY(std::vector<Text> texts, decode_texts(stored));
   const auto statement = std::ranges::find(texts, without_salt, &Text::salt);
   if (statement == texts.end()) return std::optional<Bytes>();
   return std::optional<Bytes>(std::move(statement->text));
+}
+
+// Of a query whose first column is `texts`, or NULL.
+Result<std::optional<Bytes>> first_statement_in_rows(Query& query) {
+  for (;;) {
+    QUORATE_TRY(const bool has_row, query.step());
+    if (!has_row) return std::optional<Bytes>();
+    if (query.is_null(0)) continue;
+    QUORATE_TRY(std::optional<Bytes> statement, statement_among(query.view(0)));
+    if (statement) return statement;
+  }
+}
+
+// Says how many texts there were.
+Result<std::uint64_t> erase_texts_at_once(Database& database, std::uint64_t from,
+                                          std::uint64_t to) {
+  QUORATE_TRY(Query query,
+              database.query("DELETE FROM text WHERE leaf >= ?1 AND leaf < ?2 RETURNING texts"));
+  query.bind(1, as_bits(from)).bind(2, as_bits(to));
+  std::uint64_t erased = 0;
+  for (;;) {
+    QUORATE_TRY(const bool has_row, query.step());
+    if (!has_row) return erased;
+    // What is damaged goes all the same.
+    const auto texts = decode_texts(query.view(0));
+    erased += texts ? texts->size() : 1;
+  }
 }
 
 // Of a query for one min(); beyond_all_leaves where there is none.
@@ -87,37 +111,36 @@ Status Texts::keep(std::uint64_t leaf, std::span<const VeiledText> texts) {
 }
 
 Result<Texts::Range> Texts::range(std::uint64_t from) {
-  QUORATE_TRY(Query query,
-              database_.query("SELECT leaf, texts FROM text WHERE leaf >= ?1 ORDER BY leaf"));
-  query.bind(1, as_bits(from));
-  return Range(std::move(query));
+  QUORATE_TRY(Pages rows, Pages::from(database_,
+                                      "SELECT leaf, texts FROM text WHERE leaf >= ?1"
+                                      " ORDER BY leaf LIMIT ?2",
+                                      as_bits(from)));
+  return Range(std::move(rows));
 }
 
 Result<ByteView> Texts::Range::of(std::uint64_t leaf) {
   while (!at_ || *at_ < leaf) {
-    QUORATE_TRY(const bool has_row, query_.step());
-    at_ = has_row ? leaf_in_column(query_, 0) : beyond_all_leaves;
+    QUORATE_TRY(const bool has_row, rows_.step());
+    at_ = has_row ? leaf_in_column(rows_.row(), 0) : beyond_all_leaves;
   }
-  return *at_ == leaf ? query_.view(1) : ByteView();
+  return *at_ == leaf ? rows_.row().view(1) : ByteView();
 }
 
 Result<std::uint64_t> Texts::erase(std::uint64_t from, std::uint64_t to) {
-  QUORATE_TRY(Query query,
-              database_.query("DELETE FROM text WHERE leaf >= ?1 AND leaf < ?2 RETURNING texts"));
-  query.bind(1, as_bits(from)).bind(2, as_bits(to));
+  if (database_.server() == nullptr) return erase_texts_at_once(database_, from, to);
   std::uint64_t erased = 0;
-  for (;;) {
-    QUORATE_TRY(const bool has_row, query.step());
-    if (!has_row) return erased;
-    // What is damaged goes all the same.
-    const auto texts = decode_texts(query.view(0));
-    erased += texts ? texts->size() : 1;
+  while (from < to) {
+    const std::uint64_t end = from + std::min<std::uint64_t>(to - from, Pages::most_rows);
+    QUORATE_TRY(const std::uint64_t of_page, erase_texts_at_once(database_, from, end));
+    erased += of_page;
+    from = end;
   }
+  return erased;
 }
 
 Status Texts::keep_shared(Shared kind, std::span<const VeiledText> texts, std::uint64_t from) {
   QUORATE_TRY(Query in_force, database_.query("SELECT hash, salt FROM shared_text"
-                                              " WHERE until IS NULL"));
+                                              " WHERE until IS NULL ORDER BY number"));
   QUORATE_TRY(const std::vector<VeiledText> before,
               read_rows<VeiledText>(in_force, [](const Query& row) -> Result<VeiledText> {
                 QUORATE_TRY(const Hash hash, exactly<32>(row.blob(0)));
@@ -136,8 +159,10 @@ Status Texts::keep_shared(Shared kind, std::span<const VeiledText> texts, std::u
   for (const VeiledText& text : texts) {
     if (is_among(before, text)) continue;
     QUORATE_TRY(Query put,
-                database_.query("INSERT INTO shared_text (hash, since, salt, text) VALUES (?1, ?2,"
-                                " ?3, ?4) ON CONFLICT (hash) DO UPDATE SET until = NULL"));
+                database_.query("INSERT INTO shared_text (number, hash, since, salt, text)"
+                                " VALUES ((SELECT coalesce(max(number), 0) + 1"
+                                " FROM shared_text), ?1, ?2, ?3, ?4) ON CONFLICT (hash)"
+                                " DO UPDATE SET until = NULL"));
     put.bind(1, text.veil).bind(2, as_bits(from > 0 ? from - 1 : 0));
     QUORATE_CHECK(put.bind(3, text.salt).bind_view(4, text.text).run());
   }
@@ -165,7 +190,8 @@ Result<std::optional<Text>> Texts::find(const Hash& veil) {
 }
 
 Result<std::vector<Texts::InForce>> Texts::shared() {
-  QUORATE_TRY(Query query, database_.query("SELECT hash, since, until FROM shared_text"));
+  QUORATE_TRY(Query query,
+              database_.query("SELECT hash, since, until FROM shared_text ORDER BY number"));
   return read_rows<InForce>(query, [](const Query& row) -> Result<InForce> {
     QUORATE_TRY(const Hash hash, exactly<32>(row.blob(0)));
     InForce text{hash, leaf_in_column(row, 1), std::nullopt};
@@ -182,23 +208,26 @@ Status Texts::erase_shared(const Hash& hash) {
 Result<std::optional<Bytes>> Texts::statement(const Hash& request_id) {
   QUORATE_TRY(const std::uint64_t covered, mark(Mark::found));
   QUORATE_TRY(const std::uint64_t first_run, first_run_of_found(database_));
-  QUORATE_TRY(Query indexed,
-              database_.query("SELECT texts FROM found CROSS JOIN text WHERE run = ?1 AND id = ?2"
-                              " AND text.leaf = found.leaf AND request_id = ?3"));
-  indexed.bind(2, short_id(request_id)).bind(3, request_id);
-  for (std::uint64_t run = covered / leaves_of_run; run > first_run; --run) {
-    QUORATE_TRY(auto statement, statement_in_row(indexed.bind(1, as_bits(run - 1))));
+  if (const std::uint64_t runs = covered / leaves_of_run; runs > first_run) {
+    // One look-up for each run, the newest first.
+    QUORATE_TRY(Query indexed,
+                database_.query("WITH RECURSIVE runs (n) AS (SELECT CAST(?1 AS bigint) UNION ALL"
+                                " SELECT n - 1 FROM runs WHERE n > ?2) SELECT (SELECT texts FROM"
+                                " found CROSS JOIN text WHERE run = n AND id = ?3 AND"
+                                " text.leaf = found.leaf AND request_id = ?4 LIMIT 1) FROM runs"));
+    indexed.bind(1, as_bits(runs - 1)).bind(2, as_bits(first_run));
+    indexed.bind(3, short_id(request_id)).bind(4, request_id);
+    QUORATE_TRY(auto statement, first_statement_in_rows(indexed));
     if (statement) return statement;
-    indexed.reset();
   }
   QUORATE_TRY(Query newer, database_.query("SELECT texts FROM text WHERE leaf >= ?1 AND"
                                            " request_id = ?2 ORDER BY leaf DESC LIMIT 1"));
-  return statement_in_row(newer.bind(1, as_bits(covered)).bind(2, request_id));
+  return first_statement_in_rows(newer.bind(1, as_bits(covered)).bind(2, request_id));
 }
 
 Result<std::vector<Texts::Found>> Texts::statements_in(std::uint64_t from, std::uint64_t to) {
   QUORATE_TRY(Query query, database_.query("SELECT request_id, leaf FROM text WHERE leaf >= ?1 AND"
-                                           " leaf < ?2 AND length(request_id) = 32"));
+                                           " leaf < ?2 AND length(request_id) = 32 ORDER BY leaf"));
   query.bind(1, as_bits(from)).bind(2, as_bits(to));
   return read_rows<Found>(query, [](const Query& row) -> Result<Found> {
     QUORATE_TRY(const Hash request_id, exactly<32>(row.blob(0)));
@@ -226,10 +255,19 @@ Result<bool> Texts::has_idle_found() {
 
 Status Texts::drop_idle_found(std::uint64_t most_rows) {
   QUORATE_TRY(const std::uint64_t first_needed, first_run_of_texts(database_));
+  // In two statements: with this one as a subquery, SQLite would go through the whole run.
+  QUORATE_TRY(Query last,
+              database_.query("SELECT run, id, leaf FROM (SELECT run, id, leaf FROM found"
+                              " WHERE run < ?1 ORDER BY run, id, leaf LIMIT ?2) AS slice"
+                              " ORDER BY run DESC, id DESC, leaf DESC LIMIT 1"));
+  QUORATE_TRY(const bool has_row,
+              last.bind(1, as_bits(first_needed)).bind(2, as_bits(most_rows)).step());
+  if (!has_row) return Done{};
   QUORATE_TRY(Query query,
-              database_.query("DELETE FROM found WHERE (run, id, leaf) IN (SELECT run, id, leaf"
-                              " FROM found WHERE run < ?1 ORDER BY run, id, leaf LIMIT ?2)"));
-  return query.bind(1, as_bits(first_needed)).bind(2, as_bits(most_rows)).run();
+              database_.query("DELETE FROM found WHERE (run, id, leaf) <= (?1, ?2, ?3)"));
+  query.bind(1, last.integer(0)).bind(2, last.integer(1)).bind(3, last.integer(2));
+  last.reset();
+  return query.run();
 }
 
 Result<std::uint64_t> Texts::mark(Mark mark) {
@@ -247,8 +285,8 @@ Status Texts::set_mark(Mark mark, std::uint64_t leaf) {
 
 Result<bool> Texts::erase_veiled(const Hash& veil) {
   QUORATE_TRY(Query query, database_.query("DELETE FROM veiled WHERE veil = ?1"));
-  QUORATE_CHECK(query.bind(1, veil).run());
-  return database_.changes() > 0;
+  QUORATE_TRY(const std::uint64_t erased, query.bind(1, veil).run_and_count());
+  return erased > 0;
 }
 
 Result<bool> Texts::has_veiled() {
@@ -257,8 +295,10 @@ Result<bool> Texts::has_veiled() {
 }
 
 Status Texts::erase_any_veiled(std::uint64_t most_rows) {
-  QUORATE_TRY(Query query, database_.query("DELETE FROM veiled WHERE veil IN"
-                                           " (SELECT veil FROM veiled LIMIT ?1)"));
+  QUORATE_TRY(Query query,
+              database_.query("DELETE FROM veiled WHERE veil <= (SELECT veil FROM (SELECT veil"
+                              " FROM veiled ORDER BY veil LIMIT ?1) AS slice"
+                              " ORDER BY veil DESC LIMIT 1)"));
   return query.bind(1, as_bits(most_rows)).run();
 }
 
@@ -272,10 +312,7 @@ Status Texts::put_veiled(const Hash& veil, const Text& text) {
 
 Status Texts::write_back() {
   QUORATE_TRY(const std::uint64_t segment, least_of(database_, "SELECT min(number) FROM segment"));
-  if (segment != beyond_all_leaves) {
-    return fail(Code::usage,
-                "this node has moved records to its archive, which older releases can't read");
-  }
+  if (segment != beyond_all_leaves) return fail(Code::usage, why_archive_bars_way_back);
   QUORATE_TRY(Query rows, database_.query("SELECT request_id, texts FROM text"));
   for (;;) {
     QUORATE_TRY(const bool has_row, rows.step());

@@ -18,6 +18,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "node/store/pages.h"
 #include "platform/sql/database.h"
 #include "proto/layout/labelled.h"
 #include "proto/record/packed.h"
@@ -76,9 +77,9 @@ class Texts {
 
    private:
     friend class Texts;
-    explicit Range(Query query) : query_(std::move(query)) {}
-    Query query_;
-    std::optional<std::uint64_t> at_;  // the leaf of the query's row; the largest number at the end
+    explicit Range(Pages rows) : rows_(std::move(rows)) {}
+    Pages rows_;
+    std::optional<std::uint64_t> at_;  // the leaf of the current row; the largest number at the end
   };
   [[nodiscard]] Result<Range> range(std::uint64_t from);
 
@@ -145,6 +146,8 @@ class Texts {
   // The downgrade: moves all texts to `veiled`, and empties the tables above. Fails with `usage`
   // once the archive has a segment.
   [[nodiscard]] Status write_back();
+  static constexpr const char* why_archive_bars_way_back =
+      "this node has moved records to its archive, which older releases can't read";
 
  private:
   [[nodiscard]] Status put_veiled(const Hash& veil, const Text& text);

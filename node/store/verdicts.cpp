@@ -4,6 +4,7 @@
 
 #include "crypto/base/plant.h"
 #include "node/store/columns.h"
+#include "node/store/pages.h"
 #include "node/store/read_rows.h"
 #include "node/store/texts.h"
 #include "proto/record/record.h"
@@ -34,11 +35,9 @@ Query& bind_answer(Query& query, std::uint64_t leaf, const AnswerRow& row) {
   return query.bind(8, row.proof);
 }
 
-// Says how many rows it deleted.
-Result<std::size_t> delete_by_number(Database& database, const char* sql, std::int64_t number) {
+Status delete_by_number(Database& database, const char* sql, std::int64_t number) {
   QUORATE_TRY(Query query, database.query(sql));
-  QUORATE_CHECK(query.bind(1, number).run());
-  return static_cast<std::size_t>(database.changes());
+  return query.bind(1, number).run();
 }
 
 Result<bool> has_any_row(Database& database, const char* sql) {
@@ -46,13 +45,37 @@ Result<bool> has_any_row(Database& database, const char* sql) {
   return query.step();
 }
 
+Status check_old_verdicts(Database& database, std::uint64_t size,
+                          const Verdicts::RecordOf& record_of) {
+  QUORATE_TRY(Pages old, Pages::from(database,
+                                     "SELECT leaf, record FROM verdict WHERE leaf >= ?1"
+                                     " ORDER BY leaf LIMIT ?2",
+                                     Pages::lowest));
+  for (;;) {
+    QUORATE_TRY(const bool has_row, old.step());
+    if (!has_row) return Done{};
+    const auto leaf = static_cast<std::uint64_t>(old.row().integer(0));
+    if (leaf >= size) return answer_rewritten(leaf, "names no leaf");
+    QUORATE_TRY(const Bytes stands, record_of(leaf));
+    if (stands != old.row().blob(1))
+      return answer_rewritten(leaf, "is not the one that stands there");
+  }
+}
+
 }  // namespace
 
 Result<std::vector<std::uint64_t>> Verdicts::leaves_of(std::uint64_t not_after,
                                                        const Hash& request_id) {
+  const Asked key{as_time(not_after), short_id(request_id)};
+  const auto& known = known_.get().leaves;
+  if (const auto found = known.find(key); found != known.end()) return found->second;
+  return query_leaves(key);
+}
+
+Result<std::vector<std::uint64_t>> Verdicts::query_leaves(const Asked& key) {
   QUORATE_TRY(Query query, database_.query("SELECT leaf FROM asked WHERE not_after = ?1 AND"
                                            " request = ?2 ORDER BY leaf"));
-  query.bind(1, as_time(not_after)).bind(2, short_id(request_id));
+  query.bind(1, key.first).bind(2, key.second);
   return read_rows<std::uint64_t>(query, [](const Query& row) -> Result<std::uint64_t> {
     return static_cast<std::uint64_t>(row.integer(0));
   });
@@ -80,8 +103,11 @@ Status Verdicts::put(std::uint64_t not_after, const Hash& request_id, std::uint6
                      const AnswerRow& row) {
   QUORATE_TRY(Query asked,
               database_.query("INSERT INTO asked (not_after, request, leaf) VALUES (?1, ?2, ?3)"));
-  asked.bind(1, as_time(not_after)).bind(2, short_id(request_id));
-  QUORATE_CHECK(asked.bind(3, as_bits(leaf)).run());
+  const Asked key{as_time(not_after), short_id(request_id)};
+  QUORATE_CHECK(asked.bind(1, key.first).bind(2, key.second).bind(3, as_bits(leaf)).run());
+  auto& known = known_.get().leaves;
+  if (const auto found = known.find(key); found != known.end())
+    found->second.insert(std::ranges::upper_bound(found->second, leaf), leaf);
   QUORATE_TRY(
       Query query,
       database_.query("INSERT INTO answer (leaf, person, policy_file, lists, stands_until,"
@@ -99,10 +125,21 @@ Status Verdicts::renew(std::uint64_t leaf, const AnswerRow& row) {
 Status Verdicts::spend(std::uint64_t made_s, const ByteArray<32>& hiding) {
   // Both bugs are in the pool of nonces, and this table would hide them.
   if (QUORATE_PLANTED(nonce_kept_after_use) || QUORATE_PLANTED(nonces_on_disk)) return Done{};
-  QUORATE_TRY(Query insert, database_.query("INSERT INTO spent_nonce (made, hiding) VALUES (?1, ?2)"
-                                            " ON CONFLICT DO NOTHING"));
-  QUORATE_CHECK(insert.bind(1, as_time(made_s)).bind(2, hiding).run());
-  if (database_.changes() == 1) return Done{};
+  const Nonce key{as_time(made_s), hiding};
+  auto& known = known_.get().is_spent;
+  const auto found = known.find(key);
+  if (found == known.end()) {
+    QUORATE_TRY(Query insert, database_.query("INSERT INTO spent_nonce (made, hiding)"
+                                              " VALUES (?1, ?2) ON CONFLICT DO NOTHING"));
+    QUORATE_TRY(const std::uint64_t inserted,
+                insert.bind(1, key.first).bind(2, hiding).run_and_count());
+    if (inserted == 1) return Done{};
+  } else if (!std::exchange(found->second, true)) {
+    // Without ON CONFLICT: should the row be there after all, the commit fails.
+    QUORATE_TRY(Query insert,
+                database_.query("INSERT INTO spent_nonce (made, hiding) VALUES (?1, ?2)"));
+    return insert.bind(1, key.first).bind(2, hiding).run();
+  }
   return fail(Code::nonce_spent,
               "this commitment was spent before: was this machine resumed from a snapshot?");
 }
@@ -126,16 +163,25 @@ Result<std::size_t> Verdicts::prune_answers(std::uint64_t before_s, std::size_t 
   };
   QUORATE_TRY(const std::vector<Key> keys, read_rows<Key>(due, read));
   if (keys.empty()) return std::size_t{0};
+  known_.forget();
+  const Key& last = keys.back();
+  // Of an IN, PostgreSQL may make a join that reads the whole table.
+  QUORATE_TRY(Query answers,
+              database_.query(database_.dialect() == Dialect::sqlite
+                                  ? "DELETE FROM answer WHERE leaf IN (SELECT leaf FROM asked WHERE"
+                                    " (not_after, request, leaf) <= (?1, ?2, ?3)) RETURNING leaf"
+                                  : "DELETE FROM answer WHERE leaf = ANY (ARRAY(SELECT leaf FROM"
+                                    " asked WHERE (not_after, request, leaf) <= (?1, ?2, ?3)))"
+                                    " RETURNING leaf"));
+  answers.bind(1, last[0]).bind(2, last[1]).bind(3, last[2]);
   std::int64_t highest = -1;
-  QUORATE_TRY(Query answers, database_.query("DELETE FROM answer WHERE leaf = ?1"));
-  for (const Key& key : keys) {
-    QUORATE_CHECK(answers.bind(1, key[2]).run());
-    if (database_.changes() > 0) highest = std::max(highest, key[2]);
-    answers.reset();
+  for (;;) {
+    QUORATE_TRY(const bool has_row, answers.step());
+    if (!has_row) break;
+    highest = std::max(highest, answers.integer(0));
   }
   QUORATE_TRY(Query asked, database_.query("DELETE FROM asked WHERE (not_after, request, leaf) <="
                                            " (?1, ?2, ?3)"));
-  const Key& last = keys.back();
   QUORATE_CHECK(asked.bind(1, last[0]).bind(2, last[1]).bind(3, last[2]).run());
   if (highest >= 0) QUORATE_CHECK(note_pruned(highest));
   return keys.size();
@@ -151,6 +197,7 @@ Result<std::size_t> Verdicts::prune_nonces(std::uint64_t before_s, std::size_t m
   };
   QUORATE_TRY(const std::vector<Key> keys, read_rows<Key>(due, read));
   if (keys.empty()) return std::size_t{0};
+  known_.forget();
   QUORATE_TRY(Query query,
               database_.query("DELETE FROM spent_nonce WHERE (made, hiding) <= (?1, ?2)"));
   QUORATE_CHECK(query.bind(1, keys.back().first).bind(2, keys.back().second).run());
@@ -161,18 +208,23 @@ Result<std::size_t> Verdicts::prune_nonces(std::uint64_t before_s, std::size_t m
 Result<bool> Verdicts::prune_old_tables(std::size_t most) {
   QUORATE_TRY(const bool has_spent, has_any_row(database_, "SELECT 1 FROM spent LIMIT 1"));
   if (has_spent) {
-    QUORATE_CHECK(delete_by_number(
-        database_,
-        "DELETE FROM spent WHERE hiding IN (SELECT hiding FROM spent ORDER BY hiding LIMIT ?1)",
-        as_time(most)));
+    QUORATE_CHECK(
+        delete_by_number(database_,
+                         "DELETE FROM spent WHERE hiding <= (SELECT hiding FROM (SELECT hiding"
+                         " FROM spent ORDER BY hiding LIMIT ?1) AS slice"
+                         " ORDER BY hiding DESC LIMIT 1)",
+                         as_time(most)));
     return true;
   }
   QUORATE_TRY(const bool has_listed, has_any_row(database_, "SELECT 1 FROM listed LIMIT 1"));
   if (has_listed) {
-    QUORATE_CHECK(delete_by_number(database_,
-                                   "DELETE FROM listed WHERE (request_id, evidence) IN (SELECT"
-                                   " request_id, evidence FROM listed ORDER BY 1, 2 LIMIT ?1)",
-                                   as_time(most)));
+    QUORATE_CHECK(
+        delete_by_number(database_,
+                         "DELETE FROM listed"
+                         " WHERE (request_id, evidence) <= (SELECT request_id, evidence"
+                         " FROM (SELECT request_id, evidence FROM listed"
+                         " ORDER BY 1, 2 LIMIT ?1) AS slice ORDER BY 1 DESC, 2 DESC LIMIT 1)",
+                         as_time(most)));
     return true;
   }
   QUORATE_TRY(Query due, database_.query("SELECT max(leaf) FROM (SELECT leaf FROM verdict ORDER BY"
@@ -198,6 +250,7 @@ Result<bool> Verdicts::prune(std::uint64_t horizon_s, std::size_t most_rows) {
 }
 
 Result<std::size_t> Verdicts::erase_of_leaf(std::uint64_t leaf) {
+  known_.forget();
   const std::int64_t number = as_bits(leaf);
   QUORATE_TRY(Query old, database_.query("SELECT request_id FROM verdict WHERE leaf = ?1"));
   QUORATE_TRY(const bool was_old, old.bind(1, number).step());
@@ -208,8 +261,9 @@ Result<std::size_t> Verdicts::erase_of_leaf(std::uint64_t leaf) {
     QUORATE_CHECK(unlist.run());
     QUORATE_CHECK(delete_by_number(database_, "DELETE FROM verdict WHERE leaf = ?1", number));
   }
-  QUORATE_TRY(const std::size_t erased,
-              delete_by_number(database_, "DELETE FROM answer WHERE leaf = ?1", number));
+  QUORATE_TRY(Query erase, database_.query("DELETE FROM answer WHERE leaf = ?1"));
+  QUORATE_TRY(const std::uint64_t count, erase.bind(1, number).run_and_count());
+  const auto erased = static_cast<std::size_t>(count);
   if (erased == 0) return std::size_t{was_old ? 1U : 0U};
 
   // A leaf that has gone to the archive is long over, and pruning takes its row of `asked`.
@@ -237,29 +291,45 @@ Result<std::optional<std::uint64_t>> Verdicts::highest_leaf() {
   return std::optional<std::uint64_t>(static_cast<std::uint64_t>(query.integer(0)));
 }
 
-Status Verdicts::check_all(std::uint64_t size, const RecordOf& record_of) {
-  QUORATE_TRY(Query old, database_.query("SELECT leaf, record FROM verdict"));
-  for (;;) {
-    QUORATE_TRY(const bool has_row, old.step());
-    if (!has_row) break;
-    const auto leaf = static_cast<std::uint64_t>(old.integer(0));
-    if (leaf >= size) return answer_rewritten(leaf, "names no leaf");
-    QUORATE_TRY(const Bytes stands, record_of(leaf));
-    if (stands != old.blob(1)) return answer_rewritten(leaf, "is not the one that stands there");
+Status Verdicts::check_found(const Ahead& requests, const std::vector<std::uint64_t>& leaves) {
+  QUORATE_CHECK(read_ahead(requests));
+  for (std::size_t i = 0; i < leaves.size(); ++i) {
+    const auto& [not_after, request_id] = requests.requests[i];
+    QUORATE_TRY(const auto found, leaves_of(not_after, request_id));
+    if (!std::binary_search(found.begin(), found.end(), leaves[i]))
+      return answer_rewritten(leaves[i], "is not found by the request that stands there");
   }
-  QUORATE_TRY(Query answers, database_.query("SELECT leaf FROM answer"));
+  return Done{};
+}
+
+Status Verdicts::check_all(std::uint64_t size, const RecordOf& record_of) {
+  QUORATE_CHECK(check_old_verdicts(database_, size, record_of));
+  QUORATE_TRY(Pages answers, Pages::from(database_,
+                                         "SELECT leaf FROM answer WHERE leaf >= ?1"
+                                         " ORDER BY leaf LIMIT ?2",
+                                         Pages::lowest));
+  const std::int64_t at_once = database_.server() == nullptr ? 1 : Pages::most_rows;
+  Ahead requests;
+  std::vector<std::uint64_t> leaves;
+  const auto check_gathered = [&] {
+    // With a memory of its own, since the caller may have no turn that would end.
+    Status checked = Verdicts(database_).check_found(requests, leaves);
+    requests.requests.clear();
+    leaves.clear();
+    return checked;
+  };
   for (;;) {
     QUORATE_TRY(const bool has_row, answers.step());
-    if (!has_row) return Done{};
-    const auto leaf = static_cast<std::uint64_t>(answers.integer(0));
+    if (!has_row) return check_gathered();
+    const auto leaf = static_cast<std::uint64_t>(answers.row().integer(0));
     if (leaf >= size) return answer_rewritten(leaf, "names no leaf");
     QUORATE_TRY(const Bytes stands, record_of(leaf));
     const auto decoded = record::decode(stands);
     const auto* verdict = decoded ? std::get_if<record::Verdict>(&decoded->body) : nullptr;
     if (verdict == nullptr) return answer_rewritten(leaf, "is not the one that stands there");
-    QUORATE_TRY(const auto leaves, leaves_of(verdict->not_after, verdict->request_id));
-    if (!std::binary_search(leaves.begin(), leaves.end(), leaf))
-      return answer_rewritten(leaf, "is not found by the request that stands there");
+    requests.requests.emplace_back(verdict->not_after, verdict->request_id);
+    leaves.push_back(leaf);
+    if (std::ssize(leaves) == at_once) QUORATE_CHECK(check_gathered());
   }
 }
 

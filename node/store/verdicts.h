@@ -15,12 +15,15 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "node/store/remembered.h"
 #include "node/store/serials.h"
 #include "platform/sql/database.h"
 #include "proto/layout/labelled.h"
@@ -64,6 +67,19 @@ class Verdicts {
 
   Serials& serials() { return serials_; }
 
+  // The keys that a batch will ask for.
+  struct Ahead {
+    std::vector<std::pair<std::uint64_t, Hash>> requests{};         // not_after, request id
+    std::vector<std::pair<Serials::Id, std::uint64_t>> serials{};   // root id, serial
+    std::vector<std::pair<std::uint64_t, ByteArray<32>>> nonces{};  // made_s, hiding
+  };
+  // With the server's lock held: reads them all in one round trip. Until forget_turn() or a roll-back,
+  // leaves_of(), spend(), Serials::holder() and take() then need none for these keys, and see what was
+  // written through this object meanwhile. Other keys are queried. A key may be named twice, or never
+  // be used. Does nothing where the database has no server.
+  [[nodiscard]] Status read_ahead(const Ahead& ahead);
+  void forget_turn();
+
   // The leaves of this request's verdicts, the oldest first. One may be of another request whose id
   // begins alike.
   [[nodiscard]] Result<std::vector<std::uint64_t>> leaves_of(std::uint64_t not_after,
@@ -91,8 +107,8 @@ class Verdicts {
   // The highest leaf that a stored answer names, or a pruned one named: the ledger is longer.
   [[nodiscard]] Result<std::optional<std::uint64_t>> highest_leaf();
   // For `ledger verify`, which has no key: each stored answer is that of a verdict among the first
-  // `size` leaves, and is found by its request. `record_of` gives the record in a leaf. Fails with
-  // `ledger_rewritten`, `io`, and as `record_of` does.
+  // `size` leaves, and is found by its request. `record_of` gives the record in a leaf; the leaves
+  // ascend, once for each layout. Fails with `ledger_rewritten`, `io`, and as `record_of` does.
   using RecordOf = std::function<Result<Bytes>(std::uint64_t leaf)>;
   [[nodiscard]] Status check_all(std::uint64_t size, const RecordOf& record_of);
 
@@ -103,8 +119,22 @@ class Verdicts {
   [[nodiscard]] Result<bool> prune_old_tables(std::size_t most);  // as prune()
   [[nodiscard]] Status note_pruned(std::int64_t leaf);
 
+  using Asked = std::pair<std::int64_t, std::int64_t>;  // not_after and request, as in `asked`
+  using Nonce = std::pair<std::int64_t, ByteArray<32>>;
+  struct Known {
+    std::map<Asked, std::vector<std::uint64_t>> leaves;
+    std::map<Nonce, bool> is_spent;
+  };
+  [[nodiscard]] Result<std::vector<std::uint64_t>> query_leaves(const Asked& key);
+  // read_ahead.cpp. Both fill in the values of the keys that they are given.
+  [[nodiscard]] Status read_at_once(Known& known, Serials::Known& serials);
+  [[nodiscard]] Status read_one_by_one(Known& known, Serials::Known& serials);
+  // That each of these requests leads to the leaf at its place.
+  [[nodiscard]] Status check_found(const Ahead& requests, const std::vector<std::uint64_t>& leaves);
+
   Database& database_;
   Serials serials_;
+  Remembered<Known> known_{database_};
 };
 
 }  // namespace quorate::store

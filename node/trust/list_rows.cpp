@@ -32,6 +32,17 @@ Status write_list_row(Query& query, const ListRow& row) {
   return query.bind(7, row.payload).bind(8, row.signature).run();
 }
 
+// The statement that writes these rows over the kept ones of the same documents.
+std::string kept_list_from(const std::string& rows) {
+  return "INSERT INTO holding_list_kept (root_id, number, document, list, issued, next_update,"
+         " payload, signature) " +
+         rows +
+         " ON CONFLICT (root_id, document)"
+         " DO UPDATE SET number = excluded.number, list = excluded.list,"
+         " issued = excluded.issued, next_update = excluded.next_update,"
+         " payload = excluded.payload, signature = excluded.signature";
+}
+
 Result<std::vector<Hash>> read_hashes(Query& query) {
   return store::read_rows<Hash>(query, [](const Query& row) { return exactly<32>(row.blob(0)); });
 }
@@ -53,14 +64,16 @@ Result<std::vector<RootId>> Rows::list_roots() {
 Result<std::vector<ListRow>> Rows::lists(const RootId& root_id) {
   QUORATE_TRY(Query query,
               database_.query("SELECT number, document, list, issued, next_update, payload,"
-                              " signature FROM holding_list WHERE root_id = ?1"));
+                              " signature FROM holding_list WHERE root_id = ?1"
+                              " ORDER BY number, document"));
   return read_list_rows(query, root_id);
 }
 
 Result<std::vector<ListRow>> Rows::kept_lists(const RootId& root_id) {
   QUORATE_TRY(Query query,
               database_.query("SELECT number, document, list, issued, next_update, payload,"
-                              " signature FROM holding_list_kept WHERE root_id = ?1"));
+                              " signature FROM holding_list_kept WHERE root_id = ?1"
+                              " ORDER BY document"));
   return read_list_rows(query, root_id);
 }
 
@@ -68,8 +81,9 @@ Result<ListRow> Rows::list(const RootId& root_id, const Hash& document) {
   QUORATE_TRY(
       Query query,
       database_.query("SELECT number, document, list, issued, next_update, payload, signature"
-                      " FROM (SELECT * FROM holding_list UNION ALL SELECT * FROM"
-                      " holding_list_kept) WHERE root_id = ?1 AND document = ?2"));
+                      " FROM holding_list WHERE root_id = ?1 AND document = ?2 UNION ALL"
+                      " SELECT number, document, list, issued, next_update, payload, signature"
+                      " FROM holding_list_kept WHERE root_id = ?1 AND document = ?2"));
   QUORATE_TRY(std::vector<ListRow> rows, read_list_rows(query.bind(2, document), root_id));
   if (rows.empty()) return fail(Code::io, "a revocation list vanished while it was read");
   return std::move(rows.front());
@@ -77,23 +91,25 @@ Result<ListRow> Rows::list(const RootId& root_id, const Hash& document) {
 
 Status Rows::put_list(const ListRow& row, const std::vector<RevocationEntry>& entries) {
   QUORATE_TRY(Query query,
-              database_.query("INSERT INTO holding_list VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)"));
+              database_.query(
+                  "INSERT INTO holding_list (root_id, number, document, list, issued, next_update,"
+                  " payload, signature) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)"));
   QUORATE_CHECK(write_list_row(query, row));
   return put_entries(row.root_id, entries, row.number);
 }
 
 Status Rows::put_kept_list(const ListRow& row) {
-  QUORATE_TRY(
-      Query query,
-      database_.query("REPLACE INTO holding_list_kept VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)"));
+  static const std::string sql = kept_list_from("VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)");
+  QUORATE_TRY(Query query, database_.query(sql.c_str()));
   return write_list_row(query, row);
 }
 
 Status Rows::keep_older_lists(const RootId& root_id, std::uint64_t number) {
+  static const std::string keep = kept_list_from(
+      "SELECT root_id, number, document, list, issued, next_update, payload, signature"
+      " FROM holding_list WHERE root_id = ?1 AND number < ?2");
   for (const char* sql :
-       {"REPLACE INTO holding_list_kept SELECT * FROM holding_list WHERE root_id = ?1 AND number < "
-        "?2",
-        "DELETE FROM holding_list WHERE root_id = ?1 AND number < ?2",
+       {keep.c_str(), "DELETE FROM holding_list WHERE root_id = ?1 AND number < ?2",
         "DELETE FROM holding_entry WHERE root_id = ?1 AND listed BETWEEN 1 AND ?2 - 1"}) {
     QUORATE_TRY(Query query, database_.query(sql));
     QUORATE_CHECK(query.bind(1, root_id).bind(2, column(number)).run());
@@ -136,7 +152,9 @@ Result<std::uint64_t> Rows::freed_up_to(const RootId& root_id) {
 }
 
 Status Rows::put_freed_up_to(const RootId& root_id, std::uint64_t number) {
-  QUORATE_TRY(Query query, database_.query("REPLACE INTO holding_list_freed VALUES (?1, ?2)"));
+  QUORATE_TRY(Query query,
+              database_.query("INSERT INTO holding_list_freed (root_id, number) VALUES (?1, ?2)"
+                              " ON CONFLICT (root_id) DO UPDATE SET number = ?2"));
   return query.bind(1, root_id).bind(2, column(number)).run();
 }
 
@@ -156,7 +174,9 @@ Status Rows::put_entries(const RootId& root_id, const std::vector<RevocationEntr
   QUORATE_TRY(Query query,
               database_.query("INSERT INTO holding_entry (root_id, type, value, until, listed)"
                               " VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT (root_id, type, value)"
-                              " DO UPDATE SET until = max(until, ?4), listed = max(listed, ?5)"));
+                              " DO UPDATE SET until = CASE WHEN holding_entry.until < ?4 THEN ?4"
+                              " ELSE holding_entry.until END, listed = CASE WHEN"
+                              " holding_entry.listed < ?5 THEN ?5 ELSE holding_entry.listed END"));
   for (const RevocationEntry& entry : entries) {
     query.bind(1, root_id).bind(2, static_cast<std::int64_t>(entry.type)).bind(3, entry.value);
     QUORATE_CHECK(query.bind(4, column(entry.until)).bind(5, column(listed)).run());
@@ -166,6 +186,8 @@ Status Rows::put_entries(const RootId& root_id, const std::vector<RevocationEntr
 }
 
 Status Rows::drop_approved_entries() {
+  // No such release opens a shared database, and a start must not write to one outside of a turn.
+  if (database_.server() != nullptr) return Done{};
   QUORATE_CHECK(database_.run("DELETE FROM holding_entry WHERE listed = 0"));
   return database_.run("DELETE FROM holding_list_approved WHERE number > 0");
 }
@@ -182,7 +204,8 @@ Result<std::optional<Bytes>> Rows::batch(const Hash& hash) {
 }
 
 Status Rows::put_batch(const Hash& hash, ByteView batch) {
-  QUORATE_TRY(Query query, database_.query("REPLACE INTO holding_batch VALUES (?1, ?2)"));
+  QUORATE_TRY(Query query, database_.query("INSERT INTO holding_batch (hash, batch) VALUES (?1, ?2)"
+                                           " ON CONFLICT (hash) DO UPDATE SET batch = ?2"));
   return query.bind(1, hash).bind(2, batch).run();
 }
 
@@ -191,7 +214,9 @@ Status Rows::drop_batch(const Hash& hash) {
 }
 
 Result<std::vector<HeededRow>> Rows::heeded() {
-  QUORATE_TRY(Query query, database_.query("SELECT root_id, key, forgotten FROM holding_heeded"));
+  QUORATE_TRY(
+      Query query,
+      database_.query("SELECT root_id, key, forgotten FROM holding_heeded ORDER BY root_id"));
   return store::read_rows<HeededRow>(query, [](const Query& row) -> Result<HeededRow> {
     QUORATE_TRY(const RootId root_id, exactly<32>(row.blob(0)));
     return HeededRow{root_id, row.blob(1), row.integer(2) != 0};
@@ -199,7 +224,9 @@ Result<std::vector<HeededRow>> Rows::heeded() {
 }
 
 Status Rows::put_heeded(const HeededRow& row) {
-  QUORATE_TRY(Query query, database_.query("REPLACE INTO holding_heeded VALUES (?1, ?2, ?3)"));
+  QUORATE_TRY(Query query, database_.query("INSERT INTO holding_heeded (root_id, key, forgotten)"
+                                           " VALUES (?1, ?2, ?3) ON CONFLICT (root_id)"
+                                           " DO UPDATE SET key = ?2, forgotten = ?3"));
   query.bind(1, row.root_id).bind(2, row.key);
   return query.bind(3, static_cast<std::int64_t>(row.is_forgotten)).run();
 }

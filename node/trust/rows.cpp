@@ -1,6 +1,7 @@
 #include "node/trust/rows.h"
 
 #include "node/store/exactly.h"
+#include "node/store/tables.h"
 #include "node/trust/held_trust.h"
 #include "proto/layout/reader.h"
 #include "proto/layout/writer.h"
@@ -10,39 +11,6 @@ namespace quorate::node::trust {
 using store::Query;
 
 namespace {
-
-constexpr const char* tables[] = {
-    "CREATE TABLE IF NOT EXISTS holding_list (root_id BLOB NOT NULL, number INTEGER NOT NULL,"
-    " document BLOB NOT NULL, list TEXT NOT NULL, issued INTEGER NOT NULL,"
-    " next_update INTEGER NOT NULL, payload BLOB NOT NULL, signature BLOB NOT NULL,"
-    " UNIQUE (root_id, number, document)) STRICT",
-    "CREATE TABLE IF NOT EXISTS holding_list_name (root_id BLOB PRIMARY KEY, list TEXT NOT NULL)"
-    " STRICT, WITHOUT ROWID",
-    "CREATE TABLE IF NOT EXISTS holding_list_approved (root_id BLOB NOT NULL,"
-    " number INTEGER NOT NULL, document BLOB NOT NULL, issued INTEGER NOT NULL,"
-    " PRIMARY KEY (root_id, number)) STRICT, WITHOUT ROWID",
-    "CREATE TABLE IF NOT EXISTS holding_entry (root_id BLOB NOT NULL, type INTEGER NOT NULL,"
-    " value TEXT NOT NULL, until INTEGER NOT NULL, listed INTEGER NOT NULL,"
-    " PRIMARY KEY (root_id, type, value)) STRICT, WITHOUT ROWID",
-    "CREATE TABLE IF NOT EXISTS holding_bundle (version INTEGER PRIMARY KEY, hash BLOB NOT NULL,"
-    " expires INTEGER NOT NULL, list TEXT NOT NULL, list_root BLOB NOT NULL,"
-    " payload BLOB NOT NULL, signatures BLOB NOT NULL) STRICT",
-    "CREATE TABLE IF NOT EXISTS holding_bundle_approved (version INTEGER PRIMARY KEY,"
-    " hash BLOB NOT NULL) STRICT",
-    "CREATE TABLE IF NOT EXISTS holding_bundle_split (version INTEGER PRIMARY KEY,"
-    " hash BLOB NOT NULL, payload BLOB NOT NULL, signatures BLOB NOT NULL) STRICT",
-    "CREATE TABLE IF NOT EXISTS holding_bundle_trusted (one INTEGER PRIMARY KEY CHECK (one = 1),"
-    " hash BLOB NOT NULL) STRICT",
-    "CREATE TABLE IF NOT EXISTS holding_list_kept (root_id BLOB NOT NULL, number INTEGER NOT NULL,"
-    " document BLOB NOT NULL, list TEXT NOT NULL, issued INTEGER NOT NULL,"
-    " next_update INTEGER NOT NULL, payload BLOB NOT NULL, signature BLOB NOT NULL,"
-    " UNIQUE (root_id, document)) STRICT",
-    "CREATE TABLE IF NOT EXISTS holding_list_freed (root_id BLOB PRIMARY KEY,"
-    " number INTEGER NOT NULL) STRICT, WITHOUT ROWID",
-    "CREATE TABLE IF NOT EXISTS holding_batch (hash BLOB PRIMARY KEY, batch BLOB NOT NULL) STRICT",
-    "CREATE TABLE IF NOT EXISTS holding_heeded (root_id BLOB PRIMARY KEY, key BLOB NOT NULL,"
-    " forgotten INTEGER NOT NULL) STRICT, WITHOUT ROWID",
-};
 
 // Numbers and times of canonical JSON are below 2^53.
 std::int64_t integer(std::uint64_t value) { return static_cast<std::int64_t>(value); }
@@ -83,10 +51,7 @@ Result<std::optional<BundleRow>> read_bundle(Query& query) {
 
 }  // namespace
 
-Status Rows::create_tables() {
-  for (const char* table : tables) QUORATE_CHECK(database_.run(table));
-  return Done{};
-}
+Status Rows::create_tables() { return store::add_tables_of_trust(database_); }
 
 Status Rows::run(const char* sql, std::uint64_t number) {
   QUORATE_TRY(Query query, database_.query(sql));
