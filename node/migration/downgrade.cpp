@@ -1,4 +1,3 @@
-#include "crypto/base/invariant.h"
 #include "node/migration/migration.h"
 #include "node/store/columns.h"
 #include "node/store/exactly.h"
@@ -73,13 +72,19 @@ Status write_serials_back(store::Store& store, ledger::Ledger& ledger) {
 Result<std::uint64_t> downgrade(store::Store& store, ledger::Ledger& ledger,
                                 const ed25519::SigningKey& identity,
                                 const ledger::Progress& progress) {
-  // With a segment write_back() refuses, and nobody should wait for the whole archive to be read first.
+  if (store.database().server() != nullptr) {
+    return fail(
+        Code::usage,
+        "this node keeps its data in PostgreSQL, which has no older layout; there is no way "
+        "back to SQLite, or to a release without replicas");
+  }
+  // write_back() would refuse too, but only after the whole archive has been read.
   QUORATE_TRY(const archive::Extent archived, ledger.archive().extent());
-  const bool is_verified = archived.segments == 0;
-  if (is_verified) QUORATE_CHECK(ledger.verify_all(progress));
+  if (archived.segments > 0) return fail(Code::usage, store::Texts::why_archive_bars_way_back);
+  // Only a verdict whose leaf leads to the checkpoint is signed.
+  QUORATE_CHECK(ledger.verify_all(progress));
   QUORATE_TRY(store::Transaction transaction, store.begin());
   QUORATE_CHECK(store.texts().write_back());
-  QUORATE_INVARIANT(is_verified);  // only a verdict whose leaf leads to the checkpoint is signed
   QUORATE_TRY(const std::uint64_t verdicts,
               write_verdicts_back(store, ledger, VerdictKey(identity)));
   QUORATE_CHECK(write_serials_back(store, ledger));

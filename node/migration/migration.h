@@ -22,7 +22,7 @@ namespace quorate::node::migration {
 // Of a node that does not run, in layout 4; the store is of no use afterwards. Checks the whole ledger.
 // Then, in one transaction, it writes all rows into the old tables, signed once their MACs have held,
 // and empties the new ones. Returns how many verdicts that were. Fails, and changes nothing, with
-//   usage              the archive has a segment
+//   usage              the archive has a segment, or the database is on a server
 //   ledger_rewritten   the ledger, or a stored verdict, is not what this node wrote
 //   io
 [[nodiscard]] Result<std::uint64_t> downgrade(store::Store& store, ledger::Ledger& ledger,
