@@ -105,6 +105,7 @@ Status Verdicts::put(std::uint64_t not_after, const Hash& request_id, std::uint6
               database_.query("INSERT INTO asked (not_after, request, leaf) VALUES (?1, ?2, ?3)"));
   const Asked key{as_time(not_after), short_id(request_id)};
   QUORATE_CHECK(asked.bind(1, key.first).bind(2, key.second).bind(3, as_bits(leaf)).run());
+  known_.get().unanswered = {};
   auto& known = known_.get().leaves;
   if (const auto found = known.find(key); found != known.end())
     found->second.insert(std::ranges::upper_bound(found->second, leaf), leaf);
@@ -249,9 +250,25 @@ Result<bool> Verdicts::prune(std::uint64_t horizon_s, std::size_t most_rows) {
   return prune_old_tables(std::max(most_rows, 3 * most) - answers - nonces - freed);
 }
 
+Result<bool> Verdicts::is_unanswered(std::int64_t leaf) {
+  if (const auto [from, to] = known_.get().unanswered; from <= leaf && leaf < to) return true;
+  QUORATE_TRY(Query query,
+              database_.query("SELECT min(leaf) FROM (SELECT min(leaf) AS leaf FROM answer"
+                              " WHERE leaf >= ?1 UNION ALL SELECT min(leaf) FROM verdict"
+                              " WHERE leaf >= ?1) AS each_table"));
+  QUORATE_TRY(const bool has_row, query.bind(1, leaf).step());
+  const std::int64_t next = has_row && !query.is_null(0) ? query.integer(0) : INT64_MAX;
+  known_.get().unanswered = {leaf, next};
+  return leaf < next;
+}
+
 Result<std::size_t> Verdicts::erase_of_leaf(std::uint64_t leaf) {
-  known_.forget();
   const std::int64_t number = as_bits(leaf);
+  if (database_.server() != nullptr) {
+    QUORATE_TRY(const bool has_none, is_unanswered(number));
+    if (has_none) return std::size_t{0};
+  }
+  known_.forget();
   QUORATE_TRY(Query old, database_.query("SELECT request_id FROM verdict WHERE leaf = ?1"));
   QUORATE_TRY(const bool was_old, old.bind(1, number).step());
   if (was_old) {

@@ -101,7 +101,8 @@ class Verdicts {
   // tables of older layouts. True: more may be left. Writes nothing where nothing is due. Only after
   // the migration.
   [[nodiscard]] Result<bool> prune(std::uint64_t horizon_s, std::size_t most_rows);
-  // Whether this leaf had a stored answer, in any layout: 1 or 0.
+  // Whether this leaf had a stored answer, in any layout: 1 or 0. A server is asked once for a run of
+  // ascending leaves that have none, which is the rule where pruning came first.
   [[nodiscard]] Result<std::size_t> erase_of_leaf(std::uint64_t leaf);
 
   // The highest leaf that a stored answer names, or a pruned one named: the ledger is longer.
@@ -124,7 +125,10 @@ class Verdicts {
   struct Known {
     std::map<Asked, std::vector<std::uint64_t>> leaves;
     std::map<Nonce, bool> is_spent;
+    // The leaves from the first to before the second have no stored answer.
+    std::pair<std::int64_t, std::int64_t> unanswered{};
   };
+  [[nodiscard]] Result<bool> is_unanswered(std::int64_t leaf);
   [[nodiscard]] Result<std::vector<std::uint64_t>> query_leaves(const Asked& key);
   // read_ahead.cpp. Both fill in the values of the keys that they are given.
   [[nodiscard]] Status read_at_once(Known& known, Serials::Known& serials);
