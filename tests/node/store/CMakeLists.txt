@@ -1,3 +1,11 @@
+set(on_both_drivers
+  buckets_test.cpp store_test.cpp tables_test.cpp texts_test.cpp trust_rows_test.cpp verdicts_test.cpp)
+
 quorate_test(node_store_test
-  SOURCES buckets_test.cpp failing_disk_test.cpp store_test.cpp verdicts_test.cpp
-  LINK quorate::node_store SQLite::SQLite3)
+  SOURCES ${on_both_drivers} failing_disk_test.cpp file_test.cpp on_sqlite.cpp
+  LINK quorate::node_store quorate::node_trust quorate::platform_sqlite SQLite::SQLite3)
+
+# Together, so that one server does for all, and no suite has the name of one above.
+quorate_test(node_store_on_postgres_test TOGETHER LABELS heavy
+  SOURCES ${on_both_drivers} on_postgres.cpp
+  LINK quorate::node_store quorate::node_trust quorate::platform_postgres quorate_test_postgres)

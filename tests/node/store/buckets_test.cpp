@@ -2,9 +2,7 @@
 
 #include "node/store/buckets.h"
 
-#include <gtest/gtest.h>
-
-#include "tests/support/temporary_folder.h"
+#include "tests/node/store/test_database.h"
 
 namespace quorate::store {
 namespace {
@@ -12,30 +10,16 @@ namespace {
 constexpr std::uint64_t start = 1'800'000'000'000;
 constexpr Rate twenty_an_hour{20, 3600};
 
-class BucketsTest : public ::testing::Test {
+class BucketsTest : public WithStore {
  protected:
-  BucketsTest() { open(); }
-  void open() {
-    database_.reset();
-    database_ = Database::open(folder_ / "node.db").value();
-    EXPECT_TRUE(Buckets::create(*database_).has_value());
-  }
   std::uint64_t wait(const std::string& name, const Rate& rate, std::uint64_t now) {
-    return Buckets(*database_).wait_ms(name, rate, now).value();
+    return store_->buckets().wait_ms(name, rate, now).value();
   }
   void take(const std::string& name, const Rate& rate, std::uint64_t now) {
-    ASSERT_TRUE(database_->begin().has_value());
-    ASSERT_TRUE(Buckets(*database_).take(name, rate, now).has_value());
-    ASSERT_TRUE(database_->commit().has_value());
+    store_->forget_turn();
+    commit([&] { return store_->buckets().take(name, rate, now); });
   }
-  std::int64_t rows() {
-    Query query = database_->query("SELECT count(*) FROM bucket").value();
-    EXPECT_TRUE(query.step().value());
-    return query.integer(0);
-  }
-
-  testing::TemporaryFolder folder_;
-  std::unique_ptr<Database> database_;
+  std::int64_t rows() { return count("bucket"); }
 };
 
 TEST_F(BucketsTest, AFullBucketGivesAsManyAsItHoldsAndThenOneByOne) {
@@ -53,7 +37,7 @@ TEST_F(BucketsTest, AFullBucketGivesAsManyAsItHoldsAndThenOneByOne) {
 
 TEST_F(BucketsTest, ARestartForgetsNothing) {
   for (int i = 0; i < 20; ++i) take("a", twenty_an_hour, start);
-  open();
+  reopen();
   EXPECT_EQ(wait("a", twenty_an_hour, start), 180'000u);
 }
 
@@ -67,10 +51,36 @@ TEST_F(BucketsTest, AClockSetBackRefillsNothingAndNeitherDoesItsWayForward) {
 
 TEST_F(BucketsTest, WhatWasNotCommittedWasNotTaken) {
   const Rate once{1, 60};
-  ASSERT_TRUE(database_->begin().has_value());
-  ASSERT_TRUE(Buckets(*database_).take("a", once, start).has_value());
-  database_->roll_back();
+  {
+    const Transaction lost = store_->begin().value();
+    ASSERT_TRUE(store_->buckets().take("a", once, start).has_value());
+    EXPECT_EQ(wait("a", once, start), 60'000u);
+  }
   EXPECT_EQ(wait("a", once, start), 0u);
+  take("b", once, start);
+  EXPECT_EQ(rows(), 1);
+}
+
+TEST_F(BucketsTest, AllThatOneTransactionTakesIsCountedAndStored) {
+  commit([&]() -> Status {
+    for (int i = 0; i < 20; ++i) {
+      EXPECT_EQ(wait("a", twenty_an_hour, start), 0u) << i;
+      QUORATE_CHECK(store_->buckets().take("a", twenty_an_hour, start));
+    }
+    EXPECT_EQ(wait("a", twenty_an_hour, start), 180'000u);
+    store_->forget_turn();
+    return Done{};
+  });
+  reopen();
+  EXPECT_EQ(wait("a", twenty_an_hour, start), 180'000u);
+}
+
+TEST_F(BucketsTest, WhatIsTakenInATransactionOfTheDatabaseItselfIsStoredToo) {
+  take("a", twenty_an_hour, start);
+  ASSERT_TRUE(database().begin().has_value());
+  ASSERT_TRUE(store_->buckets().take("b", twenty_an_hour, start).has_value());
+  ASSERT_TRUE(database().commit().has_value());
+  EXPECT_EQ(rows(), 2);
 }
 
 TEST_F(BucketsTest, AnotherRateKeepsWhatWasTaken) {

@@ -5,6 +5,7 @@
 
 #include "node/store/store.h"
 #include "platform/sqlite/generations.h"
+#include "platform/sqlite/sqlite.h"
 #include "tests/support/failing_disk.h"
 #include "tests/support/temporary_folder.h"
 
@@ -180,7 +181,7 @@ TEST_F(FailingDiskTest, ALogThatNobodyEmptiesDoesNotGrowWithoutEnd) {
 
 TEST(Statements, AreKnownByTheirTextWhereverItStands) {
   const TemporaryFolder folder;
-  const std::unique_ptr<Database> database = Database::open(folder / "any.db").value();
+  const std::unique_ptr<Database> database = Sqlite::open(folder / "any.db").value();
   std::string sql = "SELECT 1";
   for (const char digit : {'1', '2', '1'}) {
     sql.back() = digit;

@@ -2,28 +2,18 @@
 
 #include "node/store/store.h"
 
-#include <sys/stat.h>
-
-#include <gtest/gtest.h>
-
+#include "node/store/horizon.h"
 #include "node/store/letters.h"
 #include "node/store/node_cards.h"
-#include "tests/support/temporary_folder.h"
+#include "node/store/seen_clients.h"
+#include "node/store/server_certificates.h"
+#include "tests/node/store/test_database.h"
 
 namespace quorate::store {
 namespace {
 
-using testing::TemporaryFolder;
-
-class StoreTest : public ::testing::Test {
+class StoreTest : public WithStore {
  protected:
-  void SetUp() override { reopen(); }
-  void reopen() {
-    store_.reset();
-    auto store = Store::open(folder_ / "node.db");
-    ASSERT_TRUE(store.has_value()) << store.error().message;
-    store_ = std::move(*store);
-  }
   static CeremonyRow ceremony(std::uint8_t id, const std::string& root) {
     CeremonyRow row;
     row.id.fill(id);
@@ -34,40 +24,15 @@ class StoreTest : public ::testing::Test {
     row.receive_keys = {6};
     return row;
   }
-  void commit(const std::function<Status()>& work) {
-    auto transaction = store_->begin();
-    ASSERT_TRUE(transaction.has_value());
-    ASSERT_TRUE(work().has_value());
-    ASSERT_TRUE(transaction->commit().has_value());
+  static std::vector<int> ids(const std::vector<CeremonyRow>& rows) {
+    std::vector<int> all;
+    all.reserve(rows.size());
+    for (const CeremonyRow& row : rows) all.push_back(row.id[0]);
+    return all;
   }
 
-  TemporaryFolder folder_;
-  std::unique_ptr<Store> store_;
+  const Hash root_{1};
 };
-
-TEST_F(StoreTest, OneFromBeforeLettersAndCardsOpensAndGetsTheirTables) {
-  const Bytes fact = {1, 2, 3};
-  ASSERT_TRUE(store_->put_fact("kept", fact));
-  ASSERT_TRUE(store_->database().run("DROP TABLE letter"));
-  ASSERT_TRUE(store_->database().run("DROP TABLE node_card"));
-  reopen();
-  ASSERT_TRUE(store_);
-  EXPECT_EQ(store_->fact("kept").value(), fact);
-  EXPECT_TRUE(letter_notes(store_->database()));
-  EXPECT_TRUE(node_cards(store_->database()));
-}
-
-TEST_F(StoreTest, FileIsTheOwnersOnly) {
-  struct stat status {};
-  ASSERT_EQ(::stat((folder_ / "node.db").c_str(), &status), 0);
-  EXPECT_EQ(status.st_mode & 0777, 0600u);
-}
-
-TEST_F(StoreTest, SecondProcessIsRefused) {
-  const auto second = Store::open(folder_ / "node.db");
-  ASSERT_FALSE(second.has_value());
-  EXPECT_EQ(second.error().code, Code::io);
-}
 
 TEST_F(StoreTest, WhatIsNotCommittedIsGone) {
   {
@@ -123,59 +88,153 @@ TEST_F(StoreTest, CountsOpenCeremoniesOnly) {
   EXPECT_EQ(open.in_all, 2u);
 }
 
-TEST_F(StoreTest, TheLayoutIsNeverLoweredButByTheWayBack) {
-  EXPECT_EQ(store_->layout_number().value(), 2);
-  commit([&] { return store_->enter_newest_layout(); });
-  commit([&] { return store_->leave_newest_layout(); });
-  EXPECT_EQ(store_->layout_number().value(), 2);
-  commit([&] { return store_->enter_newest_layout(); });
-  commit([&] { return store_->bar_older_releases(); });
-  reopen();
-  EXPECT_EQ(store_->layout_number().value(), 4);
-  commit([&] { return store_->leave_newest_layout(); });
-  EXPECT_EQ(store_->layout_number().value(), 3);
+TEST_F(StoreTest, CeremoniesKeepTheOrderInWhichTheyBegan) {
+  commit([&]() -> Status {
+    for (const std::uint8_t id : ByteArray<4>{3, 1, 2, 3})
+      QUORATE_CHECK(store_->ceremonies().put(ceremony(id, "files")));
+    return Done{};
+  });
+  Ceremonies& all = store_->ceremonies();
+  EXPECT_EQ(ids(all.unfinished("files").value()), (std::vector{3, 1, 2}));
+  EXPECT_EQ(ids(all.of_state(CeremonyState::hello_sent).value()), (std::vector{3, 1, 2}));
+  EXPECT_EQ(ids(all.newest(2).value()), (std::vector{2, 1}));
 }
 
-TEST_F(StoreTest, OneThatBarredTheOldestReleasesStillDoesAfterTheWayBack) {
-  commit([&] { return store_->bar_older_releases(); });
-  commit([&] { return store_->enter_newest_layout(); });
-  commit([&] { return store_->leave_newest_layout(); });
-  EXPECT_EQ(store_->layout_number().value(), 3);
+TEST_F(StoreTest, CeremoniesAreFoundByTheEndOfTheirRecordTheirKindAndTheirName) {
+  CeremonyRow active = ceremony(1, "files");
+  active.state = CeremonyState::active;
+  active.record = Bytes(40, 8);
+  append(active.record, Hash{9});
+  CeremonyRow reshare = ceremony(2, "files");
+  reshare.proposal = {1, 0x83, 0};
+  commit([&]() -> Status {
+    QUORATE_CHECK(store_->ceremonies().put(active));
+    return store_->ceremonies().put(reshare);
+  });
+  Ceremonies& all = store_->ceremonies();
+  EXPECT_EQ(all.certified(Hash{9}).value().value().id, active.id);
+  EXPECT_FALSE(all.certified(Hash{8}).value().has_value());
+  EXPECT_EQ(ids(all.reshares("files").value()), std::vector{2});
+  Hash namesake = active.id;
+  EXPECT_FALSE(all.has_namesake(namesake).value());
+  namesake.back() = 0;
+  EXPECT_TRUE(all.has_namesake(namesake).value());
 }
 
-TEST(Database, FullDiskFailsTheTransactionAndLosesNothing) {
-  const TemporaryFolder folder;
-  const auto database = Database::open(folder / "full.db").value();
-  ASSERT_TRUE(database->run("CREATE TABLE thing (bytes BLOB)"));
-  ASSERT_TRUE(database->run("INSERT INTO thing VALUES (x'01')"));
-  ASSERT_TRUE(database->run("PRAGMA max_page_count = 4"));
-  ASSERT_TRUE(database->begin());
-  const Status inserted = database->run("INSERT INTO thing VALUES (zeroblob(100000))");
-  ASSERT_FALSE(inserted.has_value());
-  EXPECT_EQ(inserted.error().code, Code::io);
-  database->roll_back();
-  // Room again, and everything is as it was.
-  ASSERT_TRUE(database->run("PRAGMA max_page_count = 1000"));
-  ASSERT_TRUE(database->begin());
-  ASSERT_TRUE(database->run("INSERT INTO thing VALUES (zeroblob(100000))"));
-  ASSERT_TRUE(database->commit());
-  auto count = database->query("SELECT count(*) FROM thing").value();
-  ASSERT_TRUE(count.step().value());
-  EXPECT_EQ(count.integer(0), 2);
+TEST_F(StoreTest, RootsSortByTheirBytesAndMayLoseTheirShare) {
+  RootRow row{};
+  commit([&]() -> Status {
+    for (const char* name : {"ab", "B", "a-c"}) {
+      row.name = name;
+      ++row.root_id[0];
+      row.share = SealedShare{{1}, {2}};
+      QUORATE_CHECK(store_->roots().put(row));
+    }
+    row.share.reset();
+    return store_->roots().put(row);
+  });
+  const std::vector<RootRow> all = store_->roots().all().value();
+  ASSERT_EQ(all.size(), 3u);
+  EXPECT_EQ(all[0].name + " " + all[1].name + " " + all[2].name, "B a-c ab");
+  EXPECT_TRUE(all[0].share.has_value());
+  EXPECT_FALSE(store_->roots().find("a-c").value().value().share.has_value());
+  EXPECT_EQ(store_->roots().name_of(row.root_id).value(), "a-c");
 }
 
-TEST(Database, NamesTheFileThatItCannotOpen) {
-  const TemporaryFolder folder;
-  const auto database = Database::open(folder / "missing" / "node.db");
-  ASSERT_FALSE(database.has_value());
-  EXPECT_EQ(database.error().code, Code::io);
-  EXPECT_NE(database.error().message.find("missing/node.db"), std::string::npos);
+TEST_F(StoreTest, ARowThatIsPutAgainTakesThePlaceOfTheOldOne) {
+  for (const std::uint8_t value : ByteArray<2>{1, 2}) {
+    commit([&]() -> Status {
+      QUORATE_CHECK(store_->marks().put({Mark::timed, {5}, "files", value}));
+      QUORATE_CHECK(store_->retirements().put({root_, {5}, value, value == 2}));
+      QUORATE_CHECK(store_->consents().put(WaitingRow{{5}, "retire", "files", {value}, value}));
+      QUORATE_CHECK(store_->consents().put({5}, {{Consent::Role::administrator, "", {value}}}));
+      QUORATE_CHECK(store_->releases().put_certificate(root_, Bytes{value}));
+      QUORATE_CHECK(Horizon(database()).put(value));
+      return put_seen_client(database(), root_, {SeenClient::Why::turned_away, {5}, value, value});
+    });
+  }
+  EXPECT_EQ(store_->marks().all(Mark::timed).value().at(0).number, 2u);
+  EXPECT_TRUE(store_->retirements().of_root(root_).value().at(0).is_done);
+  EXPECT_EQ(store_->consents().waiting().value().at(0).body, Bytes{2});
+  EXPECT_EQ(store_->consents().administrators({5}).value(), std::vector<Bytes>(1, Bytes{2}));
+  EXPECT_EQ(store_->releases().certificate(root_).value(), Bytes{2});
+  EXPECT_EQ(Horizon(database()).time_ms().value(), 2u);
+  EXPECT_EQ(seen_clients(database(), root_).value().at(0).time_s, 2u);
 }
 
-TEST(Database, OddFileNamesArePathsAndNotOptions) {
-  const TemporaryFolder folder;
-  ASSERT_TRUE(Database::open(folder / "a?mode=memory#%41.db").has_value());
-  EXPECT_TRUE(std::filesystem::exists(folder / "a?mode=memory#%41.db"));
+TEST_F(StoreTest, AHandOverThatIsThereStaysUntilItsWaitEnds) {
+  using State = HandOverRow::State;
+  commit([&]() -> Status {
+    QUORATE_CHECK(store_->handovers().put({root_, {1}, 1, {}, 0, State::waiting}));
+    QUORATE_CHECK(store_->handovers().put({root_, {2}, 2, {}, 0, State::waiting}));
+    QUORATE_CHECK(store_->handovers().put({root_, {2}, 2, {}, 0, State::none}));
+    return store_->handovers().end_waiting(root_, 1, State::done);
+  });
+  const auto rows = store_->handovers().of_root(root_).value();
+  EXPECT_EQ(rows.at(0).state, State::waiting);
+  EXPECT_EQ(rows.at(1).state, State::done);
+}
+
+TEST_F(StoreTest, LettersAndCardsKeepTheirOrder) {
+  const std::vector<layout::Signed> cards{{{9}, {}}, {{1}, {}}};
+  commit([&]() -> Status {
+    QUORATE_CHECK(put_letter(database(), {9}, 50, Bytes{1}, {}));
+    QUORATE_CHECK(put_letter(database(), {5}, 10, Bytes{2}, {}));
+    QUORATE_CHECK(put_letter(database(), {1}, 50, Bytes{3}, {}));
+    QUORATE_CHECK(put_letter(database(), {9}, 50, Bytes{4}, {}));
+    QUORATE_CHECK(remove_expired_letters(database(), 10));
+    QUORATE_CHECK(put_node_cards(database(), {cards[1]}));
+    return put_node_cards(database(), cards);
+  });
+  EXPECT_EQ(letter_notes(database()).value(), (std::vector{Bytes{4}, Bytes{3}}));
+  EXPECT_EQ(node_cards(database()).value(), cards);
+}
+
+TEST_F(StoreTest, AServerKeepsTheCertificateThatBeganLast) {
+  commit([&]() -> Status {
+    QUORATE_CHECK(put_server_certificate(database(), root_, {"www", {1}, 20, 90}, 30));
+    QUORATE_CHECK(put_server_certificate(database(), root_, {"www", {2}, 30, 80}, 30));
+    return put_server_certificate(database(), root_, {"www", {3}, 10, 99}, 30);
+  });
+  EXPECT_EQ(server_certificates(database(), root_, 30).value().at(0).request_id, Hash{2});
+}
+
+TEST_F(StoreTest, AReleasedNameKeepsItsFirstTimeAndIsInDoubtWhereMembersDiffer) {
+  Releases releases = store_->releases();
+  commit([&]() -> Status {
+    for (const char* name : {"alike", "other"}) {
+      QUORATE_CHECK(releases.put_name(root_, name, {"old", 20}));
+      QUORATE_CHECK(releases.put_name(root_, name, {"new", 30}));
+    }
+    QUORATE_CHECK(releases.merge_name(root_, "alike", {"new", 25}));
+    return releases.merge_name(root_, "other", {"old", 10});
+  });
+  const ReleasedName alike = releases.find_name(root_, "alike").value().value();
+  const ReleasedName other = releases.find_name(root_, "other").value().value();
+  EXPECT_EQ(alike.content, "new");
+  EXPECT_EQ(alike.since_s, 20u);
+  EXPECT_EQ(other.content, "in doubt");
+  EXPECT_EQ(other.since_s, 10u);
+}
+
+TEST_F(StoreTest, AllReleasedNamesAreListedOnceHoweverManyAndLongTheyAre) {
+  std::vector<std::string> names;
+  for (std::int64_t i = 0; i <= 2 * Pages::most_rows; ++i)
+    names.push_back("v" + std::to_string(10'000 + i));
+  // As long as a name gets, and of bytes that no server can compress.
+  std::string& longest = names.emplace_back("w");
+  for (Hash noise{}; longest.size() < 1024; longest += text_of(noise))
+    noise = layout::hash("noise", noise);
+  commit([&]() -> Status {
+    for (const std::string& name : names)
+      QUORATE_CHECK(store_->releases().put_name(root_, name, {"", 1}));
+    return Done{};
+  });
+  const auto rows = store_->releases().names(root_).value();
+  std::vector<std::string> listed;
+  listed.reserve(rows.size());
+  for (const auto& row : rows) listed.push_back(row.first);
+  EXPECT_EQ(listed, names);
 }
 
 }  // namespace

@@ -1,29 +1,17 @@
 // The rows that verdicts leave: found while they are needed, and gone when they are over.
 
-#include <gtest/gtest.h>
-
-#include "node/store/store.h"
-#include "tests/support/temporary_folder.h"
+#include "tests/node/store/test_database.h"
 
 namespace quorate::store {
 namespace {
 
-class VerdictRows : public ::testing::Test {
+class VerdictRows : public WithStore {
  protected:
   static constexpr std::uint64_t noon = 1'800'000'000;
   static constexpr std::uint64_t derived = 0xffff'ffff'ffff'fffe;  // above SQLite's integers
   static constexpr std::uint64_t for_ever = UINT64_MAX;
 
-  void reopen() {
-    store_.reset();
-    store_ = Store::open(folder_ / "node.db").value();
-  }
   Verdicts& rows() { return store_->verdicts(); }
-  void commit(const std::function<Status()>& work) {
-    Transaction transaction = store_->begin().value();
-    ASSERT_TRUE(work().has_value());
-    ASSERT_TRUE(transaction.commit().has_value());
-  }
   Status take(std::uint64_t serial, std::uint64_t valid_before, std::uint64_t leaf) {
     return rows().serials().take({root_, serial, valid_before}, {1}, leaf);
   }
@@ -39,14 +27,7 @@ class VerdictRows : public ::testing::Test {
       if (!has_more) return slices;
     }
   }
-  std::int64_t count(const std::string& table) {
-    Query query = store_->database().query(("SELECT count(*) FROM " + table).c_str()).value();
-    EXPECT_TRUE(query.step().value());
-    return query.integer(0);
-  }
 
-  testing::TemporaryFolder folder_;
-  std::unique_ptr<Store> store_ = Store::open(folder_ / "node.db").value();
   ByteArray<32> root_{1};
 };
 
@@ -79,12 +60,21 @@ TEST_F(VerdictRows, AnswersAreFoundByTheirRequestUntilADayAfterItsEnd) {
 
 TEST_F(VerdictRows, PruningEmptiesTheTablesOfOlderLayouts) {
   for (const char* sql :
-       {"INSERT INTO spent VALUES (x'01'), (x'02'), (x'03'), (x'04')",
-        "INSERT INTO listed SELECT hiding, x'', x'' FROM spent",
-        "INSERT INTO verdict SELECT NULL, hiding, '', 1, 0, x'', 0, x'', x'', x'', x'',"
-        " CAST(hex(hiding) AS INTEGER), x'', 0, x'' FROM spent"}) {
-    ASSERT_TRUE(store_->database().run(sql));
+       {"INSERT INTO spent (hiding) VALUES (?1)",
+        "INSERT INTO listed (request_id, evidence, vouched) VALUES (?1, ?1, ?1)"}) {
+    for (std::uint8_t i = 1; i <= 4; ++i)
+      ASSERT_TRUE(database().query(sql).value().bind(1, Bytes{i}).run());
   }
+  for (std::int64_t leaf = 1; leaf <= 4; ++leaf) {
+    Query query = database()
+                      .query(
+                          "INSERT INTO verdict VALUES (?1, ?2, ?3, 1, 0, ?2, 0, ?2, ?2, ?2, ?2, "
+                          "?1, ?2, 0, ?2)")
+                      .value();
+    ASSERT_TRUE(query.bind(1, leaf).bind(2, Bytes{1}).bind(3, std::string("alice")).run());
+  }
+  ASSERT_TRUE(rows().prune(noon, 3));
+  EXPECT_EQ(count("spent"), 1) << "a slice is no larger than it may be";
   EXPECT_GT(prune(noon, 3), 3);
   EXPECT_EQ(count("spent") + count("listed") + count("verdict"), 0);
   EXPECT_EQ(rows().highest_leaf().value().value(), 4u);
@@ -122,6 +112,7 @@ TEST_F(VerdictRows, WhatARollBackUndidIsUndoneInMemory) {
 }
 
 TEST_F(VerdictRows, SerialsBeyondTheRoomInMemoryAreKeptOnDisk) {
+  if (database().server() != nullptr) GTEST_SKIP() << "a server keeps none in memory";
   Serials small(store_->database(), 1);
   commit([&]() -> Status {
     QUORATE_CHECK(small.take({root_, derived, noon}, {1}, 1));
@@ -130,6 +121,107 @@ TEST_F(VerdictRows, SerialsBeyondTheRoomInMemoryAreKeptOnDisk) {
   EXPECT_EQ(count("live"), 1);
   EXPECT_TRUE(small.holder(root_, derived - 1).value().has_value());
   EXPECT_TRUE(is_taken(derived - 1)) << "by one that has read it all anew";
+}
+
+TEST_F(VerdictRows, KeysThatWereReadAheadShowWhatIsStoredAndWhatTheBatchHasWritten) {
+  commit([&]() -> Status {
+    QUORATE_CHECK(rows().put(for_ever, {0xff}, 2, {}));
+    QUORATE_CHECK(rows().put(for_ever, {0xff}, 1, {}));
+    QUORATE_CHECK(rows().spend(noon, {2}));
+    QUORATE_CHECK(take(derived, noon, 1));
+    return take(7, noon, 2);
+  });
+  const Verdicts::Ahead ahead{
+      {{for_ever, {0xff}}, {noon, {0xff}}, {for_ever, {0xff}}},
+      {{root_, derived}, {root_, derived - 1}, {root_, 7}, {root_, 8}, {{0}, 7}},
+      {{noon, {1}}, {noon, {2}}, {noon, {3}}}};
+  ASSERT_TRUE(rows().read_ahead(ahead));
+  EXPECT_EQ(rows().leaves_of(for_ever, {0xff}).value(), (std::vector<std::uint64_t>{1, 2}));
+  EXPECT_TRUE(rows().leaves_of(noon, {0xff}).value().empty());
+  EXPECT_TRUE(is_taken(derived));
+  EXPECT_FALSE(is_taken(derived - 1));
+  EXPECT_FALSE(is_taken(8));
+  EXPECT_FALSE(rows().serials().holder({0}, 7).value().has_value());
+  commit([&]() -> Status {
+    EXPECT_EQ(rows().spend(noon, {2}).error().code, Code::nonce_spent);
+    QUORATE_CHECK(rows().spend(noon, {1}));
+    EXPECT_EQ(rows().spend(noon, {1}).error().code, Code::nonce_spent);
+    QUORATE_CHECK(rows().put(noon, {0xff}, 3, {}));
+    QUORATE_CHECK(take(derived - 1, noon, 3));
+    QUORATE_CHECK(take(derived - 1, noon, 4));
+    QUORATE_CHECK(rows().serials().take({root_, 7, noon}, {2}, 5));
+    QUORATE_CHECK(take(8, noon, 6));
+    EXPECT_EQ(rows().leaves_of(noon, {0xff}).value(), std::vector<std::uint64_t>{3});
+    EXPECT_TRUE(is_taken(derived - 1) && is_taken(8));
+    EXPECT_EQ(rows().serials().holder(root_, 7).value().value().request_id, Hash{1});
+    return Done{};
+  });
+  EXPECT_EQ(count("spent_nonce"), 2);
+  EXPECT_EQ(count("live"), 2);
+}
+
+TEST_F(VerdictRows, WhatWasReadAheadDoesNotOutlastARollBackOrPruning) {
+  const Verdicts::Ahead ahead{{{noon, {1}}}, {{root_, derived}}, {{noon, {1}}}};
+  const auto write = [&]() -> Status {
+    QUORATE_CHECK(rows().read_ahead(ahead));
+    QUORATE_CHECK(rows().spend(noon, {1}));
+    QUORATE_CHECK(rows().put(noon, {1}, 1, {}));
+    return take(derived, noon, 1);
+  };
+  {
+    const Transaction lost = store_->begin().value();
+    ASSERT_TRUE(write());
+  }
+  EXPECT_TRUE(rows().leaves_of(noon, {1}).value().empty());
+  EXPECT_FALSE(is_taken(derived));
+  commit(write);
+  prune(2 * noon);
+  EXPECT_TRUE(rows().leaves_of(noon, {1}).value().empty());
+  EXPECT_FALSE(is_taken(derived));
+}
+
+TEST_F(VerdictRows, TheCheckOfAllAnswersFindsOneThatItsRequestDoesNotLeadTo) {
+  static constexpr std::uint64_t size = Pages::most_rows + 70;
+  const auto record_of = [](std::uint64_t leaf) -> Result<Bytes> {
+    record::Verdict verdict{};
+    verdict.kind = 1;
+    verdict.document = {1};
+    verdict.decision = record::Decision::approve;
+    verdict.not_after = noon + leaf;
+    record::Record stands{};
+    stands.body = verdict;
+    return record::encode(stands);
+  };
+  commit([&]() -> Status {
+    for (std::uint64_t leaf = 0; leaf < size; ++leaf)
+      QUORATE_CHECK(rows().put(noon + leaf, {}, leaf, {}));
+    return Done{};
+  });
+  const Status sound = rows().check_all(size, record_of);
+  ASSERT_TRUE(sound) << sound.error().message;
+  EXPECT_EQ(rows().check_all(size - 1, record_of).error().code, Code::ledger_rewritten);
+  for (const std::int64_t leaf : {std::int64_t{size - 1}, std::int64_t{3}}) {
+    ASSERT_TRUE(database().query("DELETE FROM asked WHERE leaf = ?1").value().bind(1, leaf).run());
+    const Status checked = rows().check_all(size, record_of);
+    ASSERT_FALSE(checked);
+    EXPECT_NE(checked.error().message.find("leaf " + std::to_string(leaf) + " "),
+              std::string::npos);
+  }
+}
+
+TEST_F(VerdictRows, AnAnswerIsRenewedAndErasedByItsLeaf) {
+  AnswerRow row;
+  row.person = "alice";
+  commit([&]() -> Status {
+    QUORATE_CHECK(rows().put(noon, {1}, 5, {}));
+    return rows().renew(5, row);
+  });
+  EXPECT_EQ(rows().answer(5).value().person, "alice");
+  for (std::uint64_t leaf = 3; leaf < 8; ++leaf)
+    EXPECT_EQ(rows().erase_of_leaf(leaf).value(), leaf == 5 ? 1u : 0u) << leaf;
+  EXPECT_EQ(rows().erase_of_leaf(5).value(), 0u);
+  commit([&] { return rows().put(noon, {2}, 9, {}); });
+  EXPECT_EQ(rows().erase_of_leaf(9).value(), 1u) << "one that came after the others were erased";
 }
 
 }  // namespace
