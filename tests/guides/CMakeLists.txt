@@ -8,3 +8,6 @@ foreach(test chores crowd hostile)
 endforeach()
 add_test(NAME guides_messages_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/messages_test.py)
 set_tests_properties(guides_messages_test PROPERTIES TIMEOUT 120)
+add_test(NAME guides_replicas_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/replicas_test.py ${PROJECT_BINARY_DIR}/bin)
+set_tests_properties(guides_replicas_test PROPERTIES TIMEOUT 1200 LABELS "end_to_end;heavy"  # PostgreSQL, HAProxy
+  ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/replicas)

@@ -4,6 +4,7 @@ A prompt names the place: `alice@desk$` is Alice on desk, and `alpha#` is root o
 Comments in the page, which readers don't see, say what a reader is told in words:
 
     <!-- also: bravo charlie -->                  the next block is typed for these too, with their names in alpha's place
+    <!-- again: db2 for db1 -->                   the next block is typed once more, with the first name in the place of the second
     <!-- carry: alpha:a.card to alice@desk -->    somebody sends a file or a folder
     <!-- exit: 1 -->                              the commands of the next block end with this code
     <!-- wait: desk -->                           the command that waits on this machine ends before the page goes on
@@ -61,16 +62,18 @@ def steps_of(page, successors=None):
         if title:
             heading = title
         elif word == "also":
-            also = [(successors or {}).get(name, name) for name in rest.split()]
+            also = [("alpha", (successors or {}).get(name, name)) for name in rest.split()]
+        elif word == "again":
+            also = [tuple(reversed(rest.split(" for ")))]
         elif word == "exit":
             exit = int(rest)
         elif word:
             assert word in ("carry", "wait"), f"{page}: a comment that means nothing: {word}"
             yield heading, word, rest
         else:
-            for name in ["alpha", *also]:
+            for written, name in [("alpha", "alpha"), *also]:
                 for place, line in commands_in(block):
-                    yield heading, "type", Command(place.replace("alpha", name), line.replace("alpha", name), exit)
+                    yield heading, "type", Command(place.replace(written, name), line.replace(written, name), exit)
             also, exit = [], 0
 
 
