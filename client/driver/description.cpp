@@ -26,6 +26,15 @@ Result<Description> description_of(const wire::v1::Answer& answer, const home::R
 }  // namespace
 
 Result<Description> decode(const wire::v1::Description& message, const home::RosterNode& node) {
+  QUORATE_TRY(Description out, decode_to_show(message, node));
+  const health::Fault* const fault = health::refusing(out.health.faults, "");
+  if (fault != nullptr && out.checkpoint.empty())
+    return fail(Code::ledger_unavailable, fault->code + ": " + fault->words);
+  return out;
+}
+
+Result<Description> decode_to_show(const wire::v1::Description& message,
+                                   const home::RosterNode& node) {
   if (!std::ranges::equal(wire::view(message.identity()), node.identity.bytes())) {
     return fail(Code::not_pinned, "it names another identity key than its channel has");
   }

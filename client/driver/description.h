@@ -63,8 +63,13 @@ struct NodeDescription {
 };
 
 // `malformed`, and `not_pinned` where the node names another identity than its channel's.
+// `ledger_unavailable` where a fault that refuses all roots stands in place of the checkpoint: a replica
+// that may not serve has not looked into its database, so what it leaves out is not missing.
 [[nodiscard]] Result<Description> decode(const wire::v1::Description& message,
                                          const home::RosterNode& node);
+// The same, but it takes that description too. For whoever only shows it.
+[[nodiscard]] Result<Description> decode_to_show(const wire::v1::Description& message,
+                                                 const home::RosterNode& node);
 
 // Asks all nodes; the answers in the roster's order. A node that fails has an error that says why:
 // `unreachable`, `timed_out`, `malformed`, what it refused with, ...

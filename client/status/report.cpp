@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/coordinator/own_name.h"
+#include "client/driver/round.h"
 #include "client/driver/updating_roots.h"
 #include "client/home/known_roots.h"
 #include "crypto/base/hex.h"
@@ -287,9 +288,20 @@ SeenHeads see_heads(const home::Home& home, const home::Roster& roster,
 
 driver::UpdatedRoots look_at(driver::NodeConnections& quorum, const home::Home& home,
                              const home::Roster& roster, driver::Milliseconds timeout) {
-  return driver::update_roots(
-      quorum, {home::KnownRoots(home), roster, timeout, driver::NewRoots::leave_unpinned},
-      driver::describe(quorum, timeout, driver::Patience::first_failure));
+  const driver::Answers said = driver::ask_all(quorum, driver::describe_questions(quorum), timeout,
+                                               driver::Patience::first_failure);
+  const std::vector<driver::NodeDescription> first = driver::descriptions(quorum, said);
+  driver::UpdatedRoots seen = driver::update_roots(
+      quorum, {home::KnownRoots(home), roster, timeout, driver::NewRoots::leave_unpinned}, first);
+  // A replica that may not serve has had no say about roots, but it has answered, and says why.
+  for (std::size_t i = 0; i < first.size(); ++i) {
+    if (first[i].description || !said[i] || !said[i]->has_description()) continue;
+    for (driver::NodeDescription& answer : seen.answers) {
+      if (answer.description || answer.node.identity != first[i].node.identity) continue;
+      answer.description = driver::decode_to_show(said[i]->description(), answer.node);
+    }
+  }
+  return seen;
 }
 
 StatusReport judge(const ed25519::Point& client, const home::Roster& roster,

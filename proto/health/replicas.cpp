@@ -1,6 +1,7 @@
 #include "proto/health/replicas.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 
 #include "crypto/base/printable.h"
@@ -36,7 +37,7 @@ Result<Replica> read_replica(layout::Reader& reader) {
 }  // namespace
 
 Bytes encode_replicas(std::vector<Replica> replicas) {
-  std::ranges::stable_partition(replicas, &Replica::is_self);
+  std::ranges::stable_sort(replicas, std::greater<>(), &Replica::is_self);
   std::map<std::string, const Replica*> by_name;
   for (const Replica& one : replicas) {
     if (one.name.empty() || by_name.size() == most_replicas) continue;
