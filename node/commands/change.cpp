@@ -125,10 +125,8 @@ Result<Reloaded> reload_files(const fs::path& directory, const folder::Folder& w
     const bool is_waiting = report->count == 0;
     if (report->error.empty() && report->digest == wanted.digest) {
       if (is_waiting) {
-        std::cout
-            << name
-            << " serves nobody yet: it waits for its HSM or its clock, and its log says which. "
-               "It reads the files when it starts.\n";
+        std::cout << name << " serves nobody yet: it waits for " << what_start_needs(wanted)
+                  << ", and its log says which. It reads the files when it starts.\n";
       } else {
         std::cout << "In force at " << name << ".\n";
       }
@@ -180,11 +178,21 @@ Result<Reloaded> change_files(const Arguments& arguments, const Planner& planner
   for (const auto& [path, text] : trial.plan.changes)
     std::cout << (text ? "Wrote " : "Removed ") << (directory / path).string() << ".\n";
   QUORATE_TRY(const folder::Folder written, folder::load(directory));
+  if (written.config.database && !trial.plan.changes.empty()) {
+    std::cout
+        << "note: this changed one replica's files. If the node has others, do the same there: "
+           "a replica refuses\nwhile its policy or its people are not those that were loaded "
+           "last\n";
+  }
   return reload_files(directory, written);
 }
 
 int exit_of(const Arguments& arguments, const Reloaded& reloaded) {
   return reloaded.is_settled() || arguments.is_dry_run ? 0 : exit_refused;
+}
+
+std::string what_start_needs(const folder::Folder& files) {
+  return files.config.database ? "its database, its HSM or its clock" : "its HSM or its clock";
 }
 
 std::vector<std::string> all_warnings(const folder::Folder& files) {

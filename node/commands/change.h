@@ -47,6 +47,9 @@ int exit_of(const Arguments& arguments, const Reloaded& reloaded);
 [[nodiscard]] Result<Reloaded> reload_files(const std::filesystem::path& directory,
                                             const folder::Folder& wanted);
 
+// `its HSM or its clock`
+std::string what_start_needs(const folder::Folder& files);
+
 // Those of the folder and of its policy.
 std::vector<std::string> all_warnings(const folder::Folder& files);
 

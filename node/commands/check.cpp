@@ -13,6 +13,7 @@
 #include "node/folder/reload_report.h"
 #include "node/policy/profile.h"
 #include "node/program/acme_driver.h"
+#include "node/program/database.h"
 #include "node/setup/people_words.h"
 #include "platform/listener/place.h"
 #include "platform/text/joined.h"
@@ -70,12 +71,26 @@ void check_web(const config::WebSettings& web, Findings& findings) {
   }
 }
 
+void check_database(const fs::path& directory, const config::NodeConfig& config,
+                    Findings& findings) {
+  if (!config.database) return;
+  if (const auto own = own_replica(directory, config); !own)
+    findings.mistakes.push_back(own.error().message);
+  if (const auto store = open_store(directory, config); !store)
+    findings.mistakes.push_back(store.error().message);
+  const std::string& file = config.database->password_file;
+  if (file.starts_with("/home/") || file.starts_with("/root/"))
+    findings.warnings.push_back("the systemd service can't see " + file +
+                                ", of `database_password_file`");
+}
+
 Findings look_over(const fs::path& directory, const folder::Folder& files) {
   Findings findings{{}, all_warnings(files)};
   config::NodeConfig config = files.config;
   findings.take(check_pin_file(directory, config.custody));
   findings.take(complete_validation(config, directory));
   findings.take(check_issuer_files(files.policy));
+  check_database(directory, config, findings);
   if (config.web) check_web(*config.web, findings);
   if (!config.on_waiting.empty()) {
     const std::string& program = config.on_waiting.front();
@@ -114,7 +129,8 @@ Standing standing_of(const fs::path& directory, const folder::Folder& files) {
             "The node runs, and has not said which files it has. It may be of an older release."};
   }
   if (report->count == 0)
-    return {"starting", "The node waits for its HSM or its clock, and reads them when it starts.",
+    return {"starting",
+            "The node waits for " + what_start_needs(files) + ", and reads them when it starts.",
             report->needs_restart};
   if (report->digest == files.digest)
     return {"in-force", "The running node has them in force.", report->needs_restart};

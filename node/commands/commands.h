@@ -41,6 +41,8 @@ struct Arguments {
   std::string ca_file;                     // allow-login
   std::string by, renewals_from;           // replace-root, with `root`
   std::string address, listen;             // move
+  std::string url, password_file;          // database move
+  std::string replica;                     // database move, database accept
 };
 
 // Each returns its exit code: 0, or this one. An error means that it could not do its work at all.
@@ -61,9 +63,9 @@ inline constexpr int exit_refused = 1;
 [[nodiscard]] Result<int> reload_node(const Arguments& arguments);
 [[nodiscard]] Result<int> print_card(const Arguments& arguments);
 [[nodiscard]] Result<int> export_node(const Arguments& arguments);
-// custody.cpp: the node must be stopped.
+// custody.cpp: a node on SQLite must be stopped.
 [[nodiscard]] Result<int> bench_custody(const Arguments& arguments);
-// ledger.cpp and trust.cpp: the node must be stopped, and the HSM is not needed.
+// ledger.cpp and trust.cpp: a node on SQLite must be stopped, and the HSM is not needed.
 [[nodiscard]] Result<int> verify_ledger(const Arguments& arguments);
 [[nodiscard]] Result<int> erase_ledger(const Arguments& arguments);
 [[nodiscard]] Result<int> free_bundle(const Arguments& arguments);
@@ -73,6 +75,10 @@ inline constexpr int exit_refused = 1;
 [[nodiscard]] Result<int> forget_list(const Arguments& arguments);
 // ledger.cpp: the node must be stopped, and the HSM is needed.
 [[nodiscard]] Result<int> downgrade_database(const Arguments& arguments);
+// database.cpp: only the first needs a stopped node, and none needs the HSM.
+[[nodiscard]] Result<int> move_database(const Arguments& arguments);
+[[nodiscard]] Result<int> show_database(const Arguments& arguments);
+[[nodiscard]] Result<int> accept_loss_of_replica(const Arguments& arguments);
 // policy.cpp: these need neither the HSM nor the database, so the node may be running.
 [[nodiscard]] Result<int> check_policy(const Arguments& arguments);
 [[nodiscard]] Result<int> explain_policy(const Arguments& arguments);

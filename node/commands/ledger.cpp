@@ -8,6 +8,8 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
 #include "node/commands/commands.h"
+#include "node/commands/inputs.h"
+#include "node/commands/stored.h"
 #include "node/custody/pkcs11/softhsm.h"
 #include "node/ledger/erasure.h"
 #include "node/ledger/ledger.h"
@@ -15,6 +17,7 @@
 #include "node/program/clocks.h"
 #include "node/program/keys.h"
 #include "node/program/system.h"
+#include "platform/sql/server.h"
 
 namespace quorate::node {
 
@@ -44,9 +47,14 @@ struct Opened {
   std::unique_ptr<store::Store> store;
 };
 
-Result<Opened> open_directory(const fs::path& directory) {
+enum class Use { read, change };
+
+Result<Opened> open_directory(const fs::path& directory, Use use) {
   QUORATE_TRY(const config::NodeConfig config, read_config(directory));
-  QUORATE_TRY(std::unique_ptr<store::Store> store, store_of_stopped(directory));
+  QUORATE_TRY(std::unique_ptr<store::Store> store,
+              use == Use::change ? store_to_change(directory) : store_of_stopped(directory));
+  store::Server* const server = store->database().server();
+  if (server != nullptr && use == Use::read) QUORATE_CHECK(server->read_snapshot());
   QUORATE_TRY(const ed25519::Point identity, public_identity(*store));
   return Opened{record::origin_of(config.quorum, config.name), identity, std::move(store)};
 }
@@ -72,10 +80,17 @@ Result<std::uint64_t> parse_date(const std::string& text) {
 }  // namespace
 
 Result<int> verify_ledger(const Arguments& arguments) {
-  QUORATE_TRY(const Opened opened, open_directory(arguments.directory));
+  QUORATE_TRY(const Opened opened, open_directory(arguments.directory, Use::read));
   QUORATE_TRY(const auto ledger,
               ledger::Ledger::open(opened.store->database(), opened.origin, opened.identity));
-  QUORATE_CHECK(ledger->verify_all(Reporter()));
+  if (const Status whole = ledger->verify_all(Reporter()); !whole) {
+    // The snapshot holds for the database, and not for the archive's files.
+    const bool may_pass =
+        whole.error().code == Code::io && opened.store->database().server() != nullptr;
+    return fail(whole.error().code,
+                whole.error().message +
+                    (may_pass ? " (if a replica has erased texts meanwhile, run this again)" : ""));
+  }
   QUORATE_TRY(const ledger::Tree tree, ledger->tree());
   const std::string root = to_hex(tree.root);
   const std::string identity = to_hex(opened.identity.bytes());
@@ -97,11 +112,17 @@ Result<int> verify_ledger(const Arguments& arguments) {
 
 Result<int> erase_ledger(const Arguments& arguments) {
   QUORATE_TRY(const std::uint64_t before_ms, parse_date(arguments.before));
-  QUORATE_TRY(const Opened opened, open_directory(arguments.directory));
+  QUORATE_TRY(const Opened opened, open_directory(arguments.directory, Use::change));
   QUORATE_TRY(const auto ledger,
               ledger::Ledger::open(opened.store->database(), opened.origin, opened.identity));
   QUORATE_TRY(const ledger::Erased erased,
               ledger::erase(*opened.store, *ledger, before_ms, read_clocks().wall_ms, Reporter()));
+  QUORATE_CHECK(finish_change(*opened.store));
+  if (opened.store->database().server() != nullptr) {
+    tell(
+        "PostgreSQL keeps copies of what was erased: in dead rows until they are vacuumed and "
+        "overwritten, in its logs, and in standbys and backups. Ask its administrators");
+  }
   if (arguments.as_json) {
     (void)std::puts(json{{"result", "erased"},
                          {"records", erased.records},
@@ -121,7 +142,12 @@ Result<int> erase_ledger(const Arguments& arguments) {
 Result<int> downgrade_database(const Arguments& arguments) {
   const fs::path directory = arguments.directory;
   QUORATE_TRY(const config::NodeConfig config, read_config(directory));
-  QUORATE_TRY(const Opened opened, open_directory(directory));
+  if (config.database) {
+    return fail(Code::usage,
+                "this node keeps its data in PostgreSQL, and there is no way back to node.db or to "
+                "a release that needs it. To leave PostgreSQL, replace the node by a new one");
+  }
+  QUORATE_TRY(const Opened opened, open_directory(directory, Use::change));
   store::Store& store = *opened.store;
   QUORATE_TRY(const std::int64_t before, store.layout_number());
   std::uint64_t verdicts = 0;

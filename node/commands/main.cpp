@@ -126,7 +126,8 @@ void add_run(CLI::App& app, RunOptions& options, bool& accept_clock) {
       "Example:\n  quorate-node run /var/lib/quorate/alpha");
 }
 
-constexpr const char* of_stopped = "The directory of a stopped node";
+constexpr const char* of_stopped =
+    "The directory of a stopped node, or of any replica of one on PostgreSQL";
 
 CLI::App* add_group(CLI::App& app, const char* name, const char* help) {
   return app.add_subcommand(name, help)->require_subcommand(1);
@@ -168,17 +169,64 @@ void add_ledger(CLI::App& app, Commands& all) {
       "Example:\n  quorate-node ledger erase /var/lib/quorate/alpha --before 2026-01-01");
 }
 
+void add_replicas(CLI::App* database, Commands& all) {
+  CLI::App* move =
+      all.add(database, "move", "Move a stopped node's data from node.db to PostgreSQL",
+              "The directory of a stopped node", as_owner<quorate::node::move_database>);
+  move->add_option("--to", all.arguments.url, "An empty database, as a URL without a password")
+      ->type_name("URL")
+      ->required();
+  move->add_option("--password-file", all.arguments.password_file,
+                   "The file with the password; the node will read it at each connection")
+      ->type_name("FILE");
+  move->add_option("--replica", all.arguments.replica,
+                   "This folder's name among the node's replicas (default: the machine's name)")
+      ->type_name("NAME");
+  all.add_json(move);
+  move->footer(
+      "It copies and compares all tables, verifies the ledger in the copy, and writes the settings "
+      "into\n"
+      "node.toml. There is no way back: node.db is left without data, and no release runs on it.\n"
+      "If it fails or is killed, run the same command again. It does not need the HSM.\n"
+      "Example:\n  quorate-node database move /var/lib/quorate/alpha \\\n"
+      "    --to 'postgresql://alpha@db.example/alpha?sslmode=verify-full' \\\n"
+      "    --password-file /var/lib/quorate/alpha/database-password");
+  const char* const of_any = "The directory of any of the node's replicas";
+  CLI::App* status =
+      all.add(database, "status", "Show where the node keeps its data, and its replicas", of_any,
+              as_owner<quorate::node::show_database>);
+  all.add_json(status);
+  status->footer(
+      "It asks the database, so no replica needs to run. Exits with 1 if none of them serves.\n"
+      "Example:\n  quorate-node database status /var/lib/quorate/alpha");
+  CLI::App* accept = all.add(database, "accept",
+                             "Strike off a dead replica, so that the others stop waiting for it",
+                             of_any, as_owner<quorate::node::accept_loss_of_replica>);
+  accept->add_option("NAME", all.arguments.replica, "The replica that is gone for good")
+      ->required();
+  accept->add_flag("--yes", all.arguments.is_answered, "Do not ask for confirmation");
+  accept->footer(
+      "After each start of the database's server, the node signs nothing until every replica has\n"
+      "proved that no commit is missing. A dead replica may have been the only one to know of a "
+      "lost\n"
+      "commit: use this only if you know that the database has lost none.\n"
+      "Example:\n  quorate-node database accept /var/lib/quorate/alpha host-b");
+}
+
 void add_database(CLI::App& app, Commands& all) {
-  CLI::App* database = add_group(app, "database", "Prepare a stopped node for an older release");
+  CLI::App* database =
+      add_group(app, "database",
+                "Move a node to PostgreSQL, manage its replicas, or go back to an older release");
+  add_replicas(database, all);
   CLI::App* downgrade =
       all.add(database, "downgrade", "Write the database in the layout that older releases read",
-              of_stopped, as_owner<quorate::node::downgrade_database>);
+              "The directory of a stopped node", as_owner<quorate::node::downgrade_database>);
   all.add_json(downgrade);
   downgrade->footer(
       "`run` migrates the database, and older releases refuse it from then on. This command is the "
       "only way back: never restore a copy of node.db.\n"
       "It needs the HSM. If it fails, nothing has changed. A node that has moved records to its "
-      "archive can't go back.\n"
+      "archive can't go back, nor can one on PostgreSQL.\n"
       "Example:\n  quorate-node database downgrade /var/lib/quorate/alpha");
 }
 

@@ -8,6 +8,7 @@
 #include <csignal>
 #include <thread>
 
+#include "node/program/database.h"
 #include "node/program/system.h"
 #include "platform/process/pidfd.h"
 #include "platform/sqlite/generations.h"
@@ -19,16 +20,21 @@ namespace fs = std::filesystem;
 namespace {
 
 // 0 for a process that we can't see; none where nobody has it.
-Result<std::optional<pid_t>> database_holder(const fs::path& directory) {
-  const fs::path database = store::newest_generation(directory / "node.db");
-  const OpenFile file(::open(database.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+Result<std::optional<pid_t>> lock_holder(const fs::path& locked) {
+  const OpenFile file(::open(locked.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   if (file.number() < 0 && errno == ENOENT) return std::optional<pid_t>();
   struct flock all {};
   all.l_type = F_WRLCK;
   all.l_whence = SEEK_SET;
   if (file.number() < 0 || ::fcntl(file.number(), F_GETLK, &all) != 0)
-    return cannot("read", database.string());
+    return cannot("read", locked.string());
   return all.l_type == F_UNLCK ? std::optional<pid_t>() : std::optional<pid_t>(all.l_pid);
+}
+
+Result<std::optional<pid_t>> database_holder(const fs::path& directory) {
+  QUORATE_TRY(const std::optional<pid_t> replica, lock_holder(directory / replica_lock_file));
+  if (replica) return replica;
+  return lock_holder(store::newest_generation(directory / "node.db"));
 }
 
 }  // namespace

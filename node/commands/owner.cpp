@@ -88,7 +88,9 @@ bool has_files_of_root(const Way& way) {
     return ::lstat((way.steps.back().place / file).c_str(), &status) == 0 &&
            S_ISREG(status.st_mode) && status.st_uid == 0;
   };
-  return way.absent.empty() && is_roots("node.db") && is_roots("node.toml");
+  // A replica may have no node.db.
+  return way.absent.empty() && (is_roots("node.db") || is_roots(replica_lock_file)) &&
+         is_roots("node.toml");
 }
 
 // The folder's files choose a library to load and a program to run. A command that stays root trusts

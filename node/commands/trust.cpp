@@ -3,7 +3,7 @@
 #include "crypto/base/hex.h"
 #include "node/commands/commands.h"
 #include "node/commands/owner.h"
-#include "node/program/keys.h"
+#include "node/commands/stored.h"
 #include "node/program/system.h"
 #include "node/store/store.h"
 #include "node/trust/held_trust.h"
@@ -50,11 +50,12 @@ Result<trust::RootId> heeded_root_called(const std::string& word, store::Store& 
 }  // namespace
 
 Result<int> free_bundle(const Arguments& arguments) {
-  QUORATE_TRY(const auto store, store_of_stopped(arguments.directory));
+  QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
   QUORATE_TRY(HeldTrust held_trust, HeldTrust::open(store->database()));
   QUORATE_TRY(const bool was_bound, held_trust.free_bundle(arguments.version));
   QUORATE_CHECK(transaction.commit());
+  QUORATE_CHECK(finish_change(*store));
   (void)std::printf(was_bound ? "version %llu is free: the node may sign another bundle of it\n"
                               : "version %llu was not bound to any bundle; nothing has changed\n",
                     static_cast<unsigned long long>(arguments.version));
@@ -64,22 +65,24 @@ Result<int> free_bundle(const Arguments& arguments) {
 Result<int> trust_bundle(const Arguments& arguments) {
   const auto hash = from_hex_exactly<32>(arguments.sha256);
   if (!hash) return fail(Code::usage, "SHA256: " + hash.error().message);
-  QUORATE_TRY(const auto store, store_of_stopped(arguments.directory));
+  QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
   QUORATE_TRY(HeldTrust held_trust, HeldTrust::open(store->database()));
   QUORATE_CHECK(held_trust.trust_bundle(*hash));
   QUORATE_CHECK(transaction.commit());
+  QUORATE_CHECK(finish_change(*store));
   (void)std::printf("the chain of bundles may start with %s\n", arguments.sha256.c_str());
   return 0;
 }
 
 Result<int> free_list(const Arguments& arguments) {
-  QUORATE_TRY(const auto store, store_of_stopped(arguments.directory));
+  QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
   QUORATE_TRY(HeldTrust held_trust, open_with_roots(*store));
   QUORATE_TRY(const trust::RootId root_id, heeded_root_called(arguments.root, *store, held_trust));
   QUORATE_TRY(const std::uint64_t freed, held_trust.free_list(root_id));
   QUORATE_CHECK(transaction.commit());
+  QUORATE_CHECK(finish_change(*store));
   (void)std::printf("lists dropped: %llu\n", static_cast<unsigned long long>(freed));
   return freed > 0 ? 0 : exit_refused;
 }
@@ -89,24 +92,26 @@ Result<int> trust_list(const Arguments& arguments) {
   const Result<ssh::PublicKey> key = ssh::read_key(text);
   if (!key) return fail(Code::usage, arguments.key + ": " + key.error().message);
   QUORATE_CHECK(become_owner(arguments.directory));
-  QUORATE_TRY(const auto store, store_of_stopped(arguments.directory));
+  QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
   QUORATE_TRY(HeldTrust held_trust, open_with_roots(*store));
   QUORATE_CHECK(held_trust.heed(*key));
   QUORATE_CHECK(transaction.commit());
-  (void)std::printf(
-      "the node heeds the lists of %s: start it, and `quorate revoke --renew` brings them\n",
-      key->fingerprint().c_str());
+  QUORATE_CHECK(finish_change(*store));
+  const bool is_stopped = store->database().server() == nullptr;
+  (void)std::printf("the node heeds the lists of %s: %s`quorate revoke --renew` brings them\n",
+                    key->fingerprint().c_str(), is_stopped ? "start it, and " : "");
   return 0;
 }
 
 Result<int> forget_list(const Arguments& arguments) {
-  QUORATE_TRY(const auto store, store_of_stopped(arguments.directory));
+  QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
   QUORATE_TRY(HeldTrust held_trust, open_with_roots(*store));
   QUORATE_TRY(const trust::RootId root_id, heeded_root_called(arguments.root, *store, held_trust));
   QUORATE_CHECK(held_trust.forget_lists(root_id));
   QUORATE_CHECK(transaction.commit());
+  QUORATE_CHECK(finish_change(*store));
   (void)std::printf("the node has dropped the lists of %s, and takes none of it again\n",
                     to_hex(root_id).c_str());
   return 0;

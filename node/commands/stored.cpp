@@ -1,0 +1,37 @@
+#include "node/commands/stored.h"
+
+#include "crypto/base/system_entropy.h"
+#include "node/program/keys.h"
+#include "node/replicas/administer.h"
+#include "platform/sql/server.h"
+
+namespace quorate::node {
+
+Result<std::unique_ptr<store::Store>> store_to_change(const std::filesystem::path& directory) {
+  // `ledger erase` says nothing to the server while it rewrites a file of the archive.
+  constexpr store::Server::Patience patience{.wait_ms = 30'000, .idle_ms = 600'000};
+  QUORATE_TRY(std::unique_ptr<store::Store> store, store_of_stopped(directory));
+  store::Database& database = store->database();
+  if (database.server() == nullptr) return store;
+  QUORATE_TRY(const store::Server::Locked locked, database.server()->lock(patience));
+  QUORATE_CHECK(replicas::check_proved(database, locked.run));
+  // Now, because the command may be killed halfway.
+  SystemEntropy entropy;
+  QUORATE_CHECK(replicas::note_change(database, entropy));
+  return store;
+}
+
+Status finish_change(store::Store& store) {
+  store::Database& database = store.database();
+  if (database.server() == nullptr) return Done{};
+  SystemEntropy entropy;
+  const Status noted = replicas::note_change(database, entropy);
+  database.server()->unlock();
+  if (noted) return Done{};
+  return fail(noted.error().code,
+              noted.error().message +
+                  ". The change was made, but a failover could lose it unnoticed: run this command "
+                  "again");
+}
+
+}  // namespace quorate::node
