@@ -3,14 +3,26 @@
 groups:
   - name: quorate
     rules:
+      # The targets that are replicas, each with the name of its node.
+      - record: quorate:replica_of
+        expr: topk by (job, instance) (1, max by (job, instance, node) (last_over_time(quorate_own_replica_info[7d])))
+      # The targets that can't sign with a root. A replica without its database may name no roots at all.
+      - record: quorate:unusable_shares
+        expr: >-
+          quorate_root_share_usable == 0
+          or (last_over_time(quorate_root_share_usable[7d]) and on (job, instance) (
+            up == 0 or quorate_node_up == 0
+            or quorate_node_fault{code=~"database_unavailable|database_rolled_back|proofs_missing|settings_differ"}))
       # What a gateway's quorate_root_spare_nodes says, from the nodes alone. Only members that are seen to
-      # fail count, so a Prometheus that scrapes some of them raises no false alarm.
+      # fail count, so a Prometheus that scrapes some of them raises no false alarm. A node's replicas count
+      # once, and only if none of them can sign.
       - record: quorate:spare_nodes
         expr: >-
           max by (root) (last_over_time(quorate_root_redundancy[7d]))
           - count by (root) (
-            quorate_root_share_usable == 0
-            or (last_over_time(quorate_root_share_usable[7d]) and on (job, instance) (up == 0 or quorate_node_up == 0)))
+            (quorate:unusable_shares unless on (job, instance) quorate:replica_of)
+            or (max by (root, node) (quorate:unusable_shares * on (job, instance) group_left (node) quorate:replica_of)
+              unless max by (root, node) (quorate_root_share_usable * on (job, instance) group_left (node) quorate:replica_of) == 1))
       - alert: QuorateRootCannotSign
         expr: min by (root) (quorate_root_spare_nodes or quorate:spare_nodes) < 0
         for: 1m
@@ -24,10 +36,21 @@ groups:
         annotations:
           summary: "Root {{ $labels.root }} has no spare node: the next one that fails stops it"
       - alert: QuorateNodeRefuses
-        expr: max by (node, code, root) (quorate_node_fault{refuses="true", code!="clock_off"}) > 0
+        expr: max by (node, code, root) (quorate_node_fault{refuses="true", code!~"clock_off|database_rolled_back"}) > 0
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.node }} signs nothing{{ with $labels.root }} with root {{ . }}{{ end }}: {{ $labels.code }}; `quorate status` says what to do"
+      - alert: QuorateDatabaseRolledBack
+        expr: max by (node) (quorate_node_fault{code="database_rolled_back"}) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "The database of {{ $labels.node }} has lost commits, so it signs nothing until the right one is back"
+      - alert: QuorateReplicaDown
+        expr: max by (node, replica) (quorate_replica_serving) == 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Replica {{ $labels.replica }} of {{ $labels.node }} does not serve, and after a restart of the database the others wait for it"
       - alert: QuorateClockOff
         expr: >-
           max by (node) (abs(quorate_clock_timestamp_seconds - timestamp(quorate_clock_timestamp_seconds)) > 120

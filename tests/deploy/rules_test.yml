@@ -359,6 +359,40 @@ tests:
           - exp_labels: {severity: ticket, node: alpha, code: archive_damaged}
             exp_annotations: {summary: "alpha reports archive_damaged: quorate status says what to do"}
 
+  - name: the two replicas of a node fail one after the other, and count as one node
+    interval: 1m
+    input_series:
+      - {series: 'quorate_root_redundancy{root="files", job="quorate-node", instance="a"}', values: '1x9 stale'}
+      - {series: 'quorate_root_share_usable{root="files", job="quorate-node", instance="a"}', values: '1x9 stale'}
+      - {series: 'quorate_own_replica_info{node="alpha", replica="a", job="quorate-node", instance="a"}', values: '1x9 stale'}
+      - {series: 'up{job="quorate-node", instance="a"}', values: '1x9 0x110'}
+      - {series: 'quorate_root_share_usable{root="files", job="quorate-node", instance="b"}', values: '1x59 stale'}
+      - {series: 'quorate_own_replica_info{node="alpha", replica="b", job="quorate-node", instance="b"}', values: '1x120'}
+      - {series: 'up{job="quorate-node", instance="b"}', values: '1x120'}
+      - {series: 'quorate_replica_serving{node="alpha", replica="a", job="quorate-node", instance="b"}', values: '1x9 0x110'}
+      - series: 'quorate_node_fault{node="alpha", code="database_rolled_back", refuses="true", job="quorate-node", instance="b"}'
+        values: '_x60 1x60'
+    alert_rule_test:
+      - {eval_time: 12m, alertname: QuorateReplicaDown}  # an upgrade is no news
+      - eval_time: 20m
+        alertname: QuorateReplicaDown
+        exp_alerts:
+          - exp_labels: {severity: ticket, node: alpha, replica: a}
+            exp_annotations: {summary: "Replica a of alpha does not serve, and after a restart of the database the others wait for it"}
+      - {eval_time: 55m, alertname: QuorateRootSurvivesNoFailure}
+      - {eval_time: 55m, alertname: QuorateDatabaseRolledBack}
+      - eval_time: 61m
+        alertname: QuorateDatabaseRolledBack
+        exp_alerts:
+          - exp_labels: {severity: page, node: alpha}
+            exp_annotations: {summary: "The database of alpha has lost commits, so it signs nothing until the right one is back"}
+      - {eval_time: 100m, alertname: QuorateRootCannotSign}
+      - eval_time: 100m
+        alertname: QuorateRootSurvivesNoFailure
+        exp_alerts:
+          - exp_labels: {severity: ticket, root: files}
+            exp_annotations: {summary: "Root files has no spare node: the next one that fails stops it"}
+
   - name: a restart is forgotten, and strangers come
     interval: 1m
     input_series:
