@@ -16,6 +16,8 @@ namespace quorate::replicas {
 using CopyId = ByteArray<16>;
 [[nodiscard]] Status create_tables(store::Database& database, const std::string& origin,
                                    const CopyId& copy);
+// Within a transaction of the caller's, for a move that begins again. Those that are there.
+[[nodiscard]] Status drop_tables(store::Database& database);
 
 struct Origin {
   std::string origin;
@@ -26,13 +28,18 @@ struct Origin {
 [[nodiscard]] Result<std::optional<Origin>> origin_of(store::Database& database);
 
 // In a transaction of its own; it may be repeated. `first` becomes a replica that knows the ledger as
-// it is now, with a proof file.
+// it is now, with a proof file. Fails with `rolled_back` where it has such a file already, and that
+// knows commits which the database lacks.
 [[nodiscard]] Status enable(store::Database& database, ledger::Ledger& ledger, Entropy& entropy,
                             const Own& first);
 
-// Those that were not struck off. `server_ms` is the server's clock.
-[[nodiscard]] Result<std::vector<health::Replica>> list(store::Database& database,
-                                                        const Bytes& run, std::uint64_t server_ms);
+// Those that were not struck off, by name. `server_ms` is the server's clock.
+[[nodiscard]] Result<std::vector<health::Replica>> list(store::Database& database, const Bytes& run,
+                                                        std::uint64_t server_ms);
+
+// For a command that is about to write. Fails as Replica::begin() does, unless every replica has proved
+// in this run of the server that the database lacks nothing.
+[[nodiscard]] Status check_proved(store::Database& database, const Bytes& run);
 
 // The others no longer wait for this replica's proof. In a transaction of its own. Fails with `usage`
 // and the way out where there is no such replica, where it is not silent, and where it has found

@@ -25,7 +25,7 @@
 namespace quorate::replicas {
 
 struct Own {
-  std::string name;     // among the node's replicas
+  std::string name;     // among the node's replicas: layout::is_name()
   std::string release;  // of this program
   // Where its proof file is, `replica-NAME.proof`: reached through the database's files().
   std::filesystem::path folder;
@@ -52,8 +52,9 @@ class Replica {
   static constexpr std::uint64_t silent_ms = 10'000;
   static constexpr std::uint64_t largest_clock_difference_ms = 120'000;
 
-  // Reads the proof file, or makes one. Does not ask the server. Fails with `io`. The first three
-  // outlive the replica, and `database` has a server().
+  // Reads the proof file, or makes one. Does not ask the server. Fails with `io`, also where the file
+  // is damaged or another replica's, and with `configuration` for a bad name. The first three outlive
+  // the replica, and `database` has a server().
   [[nodiscard]] static Result<std::unique_ptr<Replica>> open(store::Database& database,
                                                              ledger::Ledger& ledger,
                                                              Entropy& entropy, Own own);
@@ -62,16 +63,21 @@ class Replica {
   Replica& operator=(const Replica&) = delete;
 
   struct Turn {
-    Stale stale;             // since the last turn that was given; everything at the first
-    bool is_alone = false;   // all others are silent
+    // Since the last turn that was given. Everything at the first, after one that failed, and on a new
+    // connection.
+    Stale stale;
+    // The node's; zeros where none were ever set. If they are not those that were given, the caller
+    // sets its own, or writes nothing and refuses with `busy`.
+    ledger::Hash settings{};
+    // All other replicas that have the node's are silent. For `silent_ms` after this one could not get
+    // the lock, none counts as silent.
+    bool may_set_settings = false;
     bool is_keeper = false;  // this replica prunes, erases and archives: one at a time does
-    // The node's settings are not those that were given. The caller sets them, or writes nothing and
-    // refuses with `busy`. Also true where none were ever set.
-    bool has_other_settings = false;
   };
   // Takes the lock, and gives the proof that is due. `settings` is the hash of this replica's policy and
-  // of who may connect and administer. Where it fails the lock is not held, and fault() says why:
-  //   ledger_unavailable   no usable server; or replicas have yet to give their proofs
+  // of who may connect and administer. Where it fails the lock is not held, and faults() says why:
+  //   ledger_unavailable   no usable server or proof file; replicas have yet to give their proofs, or
+  //                        to note this one; another replica has its name, or a later process its place
   //   rolled_back          a replica knows a commit that the database lacks
   //   busy                 another replica keeps the lock; or the clock is not the server's
   [[nodiscard]] Result<Turn> begin(const ledger::Hash& settings, Length length,
