@@ -76,6 +76,12 @@ std::string_view name(WrapMode mode);
 // A fresh key that protects one blob.
 using DataKey = SecretBytes<32>;
 
+// What a data key has encrypted, with its tag, and the associated data of that.
+struct Payload {
+  ByteView ciphertext;
+  ByteView aad;
+};
+
 // Wraps data keys under one of its own keys. `aad` is bound to the result where the mode can.
 class DataKeyWrapper {
  public:
@@ -88,6 +94,12 @@ class DataKeyWrapper {
   // to blame, and with blob_damaged when the token is well and refuses these bytes.
   [[nodiscard]] virtual Result<DataKey> unwrap(const KeyId& key, ByteView wrapped,
                                                ByteView aad) = 0;
+  // The same for a wrapper that may have several keys of one name: the right one gives the data key
+  // that opens `payload`. Not every mode can tell that by itself.
+  [[nodiscard]] virtual Result<DataKey> unwrap_for(const KeyId& key, ByteView wrapped, ByteView aad,
+                                                   const Payload& /*payload*/) {
+    return unwrap(key, wrapped, aad);
+  }
 };
 
 // A token that holds RSA shares and raises numbers to them itself: resident custody. A share goes by
@@ -98,10 +110,16 @@ class ResidentShares {
 
   // Whether the operator wants new shares there. Those that are there stay, either way.
   virtual bool is_chosen() const = 0;
-  // In the place of what is there under this id.
-  [[nodiscard]] virtual Status store(const KeyId& key, ByteView modulus, ByteView share) = 0;
+
+  struct Name {
+    KeyId key;
+    // A hash of its verification key. Two attempts at one ceremony may give different shares.
+    ByteArray<16> fingerprint;
+  };
+  // In the place of what is there under this key; in a token that replicas share, beside it.
+  [[nodiscard]] virtual Status store(const Name& name, ByteView modulus, ByteView share) = 0;
   // `base` and the result are as long as the modulus.
-  [[nodiscard]] virtual Result<Bytes> raise(const KeyId& key, ByteView base) = 0;
+  [[nodiscard]] virtual Result<Bytes> raise(const Name& name, ByteView base) = 0;
 };
 
 class Backend : public DataKeyWrapper {
@@ -113,6 +131,12 @@ class Backend : public DataKeyWrapper {
   [[nodiscard]] virtual Status destroy_key(const KeyId& key) = 0;
   // Where one key seals everything, every key is there.
   [[nodiscard]] virtual Result<bool> has_key(const KeyId& key) = 0;
+
+  // From now on other processes make and destroy keys here too, and no lock keeps them from doing so
+  // at the same moment: one that was frozen goes on where it stopped. So making a key never replaces
+  // or destroys one, since any that is there may be in use. Where that leaves two of one name, what
+  // was sealed under either opens, and destroy_key() destroys both.
+  virtual void share_with_replicas() {}
 
   // The node's own key, made at `init`: for the identity key, the cosigner key and the canary.
   virtual KeyId seal_key() const = 0;

@@ -67,9 +67,10 @@ Result<Secret> open_blob_as(DataKeyWrapper& wrapper, const Place& place, ByteVie
   }
 
   const ByteView wrapped = blob.subspan(key_part_size + 2, wrapped_size);
-  QUORATE_TRY(const DataKey data_key, wrapper.unwrap(place.key, wrapped, expected));
   const Bytes aad = associated_data(blob.first(header_size), place);
   const ByteView sealed = blob.subspan(start);
+  QUORATE_TRY(const DataKey data_key,
+              wrapper.unwrap_for(place.key, wrapped, expected, {sealed, aad}));
   QUORATE_TRY(Secret secret, make(sealed.size() - tag_size));
   if (crypto_aead_xchacha20poly1305_ietf_decrypt(
           secret.writable().data(), nullptr, nullptr, sealed.data(), sealed.size(), aad.data(),
@@ -126,6 +127,16 @@ Result<SecretBytes<32>> open_key_blob(DataKeyWrapper& wrapper, const Place& plac
         if (size != 32) return damaged(place, "has changed, or holds no key of 32 bytes");
         return SecretBytes<32>();
       });
+}
+
+bool is_opened_by(const Payload& payload, const DataKey& data_key) {
+  QUORATE_INVARIANT(payload.ciphertext.size() > tag_size);
+  const std::size_t size = payload.ciphertext.size() - tag_size;
+  // Without a place for the plain text, libsodium only checks the tag.
+  return crypto_aead_xchacha20poly1305_ietf_decrypt_detached(
+             nullptr, nullptr, payload.ciphertext.data(), size,
+             payload.ciphertext.subspan(size).data(), payload.aad.data(), payload.aad.size(),
+             zero_nonce.data(), data_key.expose().data()) == 0;
 }
 
 Result<Bytes> seal_canary(DataKeyWrapper& wrapper, const KeyId& seal_key, Entropy& entropy) {

@@ -54,4 +54,7 @@ inline constexpr std::size_t largest_blob = largest_secret + 1024;
                                         Entropy& entropy);
 [[nodiscard]] Status open_canary(DataKeyWrapper& wrapper, const KeyId& seal_key, ByteView canary);
 
+// For DataKeyWrapper::unwrap_for(). Decrypts nothing.
+bool is_opened_by(const Payload& payload, const DataKey& data_key);
+
 }  // namespace quorate::custody

@@ -64,6 +64,11 @@ void Custody::note_problem(const KeyId& key, const Error* error) {
   }
 }
 
+void Custody::note_share_problem(const KeyId& key, const Error& error) {
+  const std::lock_guard lock(problems_mutex_);
+  problems_[key] = error.message;
+}
+
 void Custody::close_shares(const Clocks& clocks) {
   if (!open_shares_.is_on()) return;
   if (backend_.health().state == State::ready) {
@@ -73,13 +78,15 @@ void Custody::close_shares(const Clocks& clocks) {
   }
 }
 
-Status Custody::destroy(const KeyId& key) {
+void Custody::forget(const KeyId& key) {
   open_shares_.forget(key);
-  {
-    const std::lock_guard lock(problems_mutex_);
-    resident_.erase(key);
-    problems_.erase(key);
-  }
+  const std::lock_guard lock(problems_mutex_);
+  resident_.erase(key);
+  problems_.erase(key);
+}
+
+Status Custody::destroy(const KeyId& key) {
+  forget(key);
   return backend_.destroy_key(key);
 }
 

@@ -198,6 +198,12 @@ class Custody {
   // damaged, its key missing, or refused by a token that is well otherwise. Else empty.
   std::string share_problem(const KeyId& key) const;
 
+  // For one who knows that without trying. It holds until the share opens, or forget().
+  void note_share_problem(const KeyId& key, const Error& error);
+
+  // Once, before the first key is made or used: see Backend::share_with_replicas().
+  void share_with_replicas() { backend_.share_with_replicas(); }
+
   // The node's own Ed25519 keys, under its seal key. Purpose is `identity` or `cosigner`.
   [[nodiscard]] Result<Bytes> seal_seed(Purpose purpose, const SecretBytes<32>& seed);
   [[nodiscard]] Result<SecretBytes<32>> open_seed(Purpose purpose, ByteView sealed);
@@ -290,11 +296,15 @@ class Custody {
 
   // After this no copy of what was sealed under the key opens again. Idempotent.
   [[nodiscard]] Status destroy(const KeyId& key);
+  // Closes the share under this key, and forgets its problem. The token is not asked.
+  void forget(const KeyId& key);
   [[nodiscard]] Result<bool> has_key(const KeyId& key) { return backend_.has_key(key); }
 
   // Closes the shares whose time is over, or all where the backend is not ready: now and then, since
   // nobody may ask for one again.
   void close_shares(const Clocks& clocks);
+  // The next use of each needs the token again.
+  void close_all_shares() { open_shares_.forget_all(); }
 
   // An epoch that became active, a root that ended: its pairs go.
   void drop_nonces(const RootId& root);

@@ -23,6 +23,14 @@ const Bytes& verification_key(const RsaShareRef& share) {
   return share.sharing.verification_keys[share.holder.number() - 1U];
 }
 
+ResidentShares::Name resident_name(const RsaShareRef& share) {
+  ResidentShares::Name name{share.key, {}};
+  const Bytes& key = verification_key(share);
+  QUORATE_INVARIANT(crypto_generichash(name.fingerprint.data(), name.fingerprint.size(), key.data(),
+                                       key.size(), nullptr, 0) == 0);
+  return name;
+}
+
 rsa::Share read_share(const RsaShareRef& share, const GuardedMemory& opened) {
   return {share.holder.number(), rsa::SecretInteger(opened.expose())};
 }
@@ -55,7 +63,7 @@ Status check_known_answer(ResidentShares& token, const RsaShareRef& share) {
   for (; expected.bits() + 8 > modulus.value().bits() && exponent < most_tries; ++exponent)
     expected = modulus.product(expected, key);
   const rsa::Integer base = modulus.power(rsa::Integer(share.sharing.base), rsa::Integer(exponent));
-  QUORATE_TRY(const Bytes answer, token.raise(share.key, base.bytes(modulus.size())));
+  QUORATE_TRY(const Bytes answer, token.raise(resident_name(share), base.bytes(modulus.size())));
   if (answer == expected.bytes(modulus.size())) return Done{};
   return rsa_problem(share, Code::blob_damaged,
                      "the token computes wrong numbers with it; this token needs rsa_shares = "
@@ -181,7 +189,7 @@ Result<RsaCandidate> Custody::rsa_keep(const RsaDraft& draft) {
   ResidentShares* token = draft.may_be_resident ? backend_.resident_shares() : nullptr;
   if (token != nullptr && token->is_chosen()) {
     const std::size_t size = (read_share(kept, secret).secret.bits() + 7) / 8;
-    QUORATE_CHECK(token->store(kept.key, kept.sharing.modulus, to_seal.last(size)));
+    QUORATE_CHECK(token->store(resident_name(kept), kept.sharing.modulus, to_seal.last(size)));
     to_seal = resident_mark;
   }
   QUORATE_TRY(kept.sealed, seal_blob(backend_, rsa_share_place(kept), to_seal, entropy_));
@@ -229,12 +237,13 @@ Status Custody::rsa_check(const RsaShareRef& share) {
 // Twice: a token's result can't be checked otherwise, and two partials for one document convict.
 Result<Bytes> Custody::raise_in_token(const RsaShareRef& share, ByteView base) {
   ResidentShares& token = *backend_.resident_shares();
-  Result<Bytes> power = token.raise(share.key, base);
+  const ResidentShares::Name name = resident_name(share);
+  Result<Bytes> power = token.raise(name, base);
   if (!power) {
     note_problem(share.key, &power.error());
     return power;
   }
-  QUORATE_TRY(const Bytes again, token.raise(share.key, base));
+  QUORATE_TRY(const Bytes again, token.raise(name, base));
   if (again != *power || !rsa::can_be_partial(share.sharing, again)) return miscomputed(share);
   return power;
 }

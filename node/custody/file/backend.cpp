@@ -155,19 +155,29 @@ class FileBackend final : public Backend {
   Status create_key(const KeyId& key, Entropy& entropy) override {
     const std::lock_guard lock(writing_);
     QUORATE_TRY(const bool exists, has_key(key));
-    if (exists) return Done{};
+    // Another replica may have died before it synced the key that it made.
+    if (exists) return is_shared_ ? sync_folder(keys_path(directory_)) : Done{};
     SecretBytes<32> fresh;
     entropy.fill(fresh.writable());
     Bytes content(4);
     std::copy_n("QFK1", 4, content.begin());
     append(content, box(passphrase_key_, fresh, key_file_aad(key), entropy));
-    return write_file(key_path(directory_, key), content);
+    if (!is_shared_) return write_file(key_path(directory_, key), content);
+    const ByteView nonce = ByteView(content).subspan(4, nonce_size);
+    return write_file_once(key_path(directory_, key), content, to_hex(nonce));
   }
 
   Status destroy_key(const KeyId& key) override {
     const std::lock_guard lock(writing_);
     QUORATE_CHECK(check_present());
+    // An unfinished file may be a second name of the key.
+    if (is_shared_) QUORATE_CHECK(remove_unfinished(key_path(directory_, key)));
     return remove_file(key_path(directory_, key));
+  }
+
+  void share_with_replicas() override {
+    const std::lock_guard lock(writing_);
+    is_shared_ = true;
   }
 
   Result<bool> has_key(const KeyId& key) override {
@@ -212,6 +222,7 @@ class FileBackend final : public Backend {
   KeyId seal_key_;
   SecretBytes<32> passphrase_key_;
   std::mutex writing_;
+  bool is_shared_ = false;  // under that mutex
 };
 
 }  // namespace

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <filesystem>
+#include <string>
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
@@ -12,6 +13,16 @@ namespace quorate::custody::file {
 
 // Replaces what is there. Mode 0600. Fails with `io`.
 [[nodiscard]] Status write_file(const std::filesystem::path& path, ByteView content);
+
+// For a file that several processes may make at once: the first one's stays. `unique` is part of the
+// name under which it is written, and no other process has the same. Fails with `io`.
+[[nodiscard]] Status write_file_once(const std::filesystem::path& path, ByteView content,
+                                     const std::string& unique);
+// What the two calls above leave of this file if they are interrupted. Not synced. Fails with `io`.
+[[nodiscard]] Status remove_unfinished(const std::filesystem::path& path);
+
+// Fails with `io`.
+[[nodiscard]] Status sync_folder(const std::filesystem::path& folder);
 
 // Fails with `key_missing` when there is no such file, `io` when it can't be read or is larger than
 // `limit`.

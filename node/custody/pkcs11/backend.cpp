@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
+#include "node/custody/blob.h"
 #include "node/custody/guarded.h"
 #include "node/custody/pkcs11/engine.h"
 #include "node/custody/pkcs11/softhsm.h"
@@ -37,6 +38,44 @@ class JobFor final : public Job {
   std::optional<T> result_;
 };
 
+// Unwraps with whichever key of that name gives the payload's data key. It owns its bytes, as a job must.
+struct Unwrapping {
+  KeyId key;
+  Bytes wrapped;
+  Bytes aad;
+  Bytes payload;
+  Bytes payload_aad;
+
+  // Where none does, the answer is that of the first.
+  Answer<DataKey> in(Connection& connection, Session& session) const {
+    QUORATE_TRY(const ObjectHandle first, connection.handle(session, key));
+    Answer<DataKey> of_first = session.unwrap(first, wrapped, aad);
+    if (fits(of_first)) return of_first;
+    renew(session);
+    const Answer<std::vector<ObjectHandle>> all = session.find_usable(key);
+    if (!all) return of_first;
+    for (const ObjectHandle other : *all) {
+      if (other == first) continue;
+      Answer<DataKey> of_other = session.unwrap(other, wrapped, aad);
+      if (fits(of_other)) {
+        connection.remember_handle(key, other);
+        return of_other;
+      }
+      renew(session);
+    }
+    return of_first;
+  }
+
+  bool fits(const Answer<DataKey>& data_key) const {
+    return data_key && is_opened_by({payload, payload_aad}, *data_key);
+  }
+
+  // A wrong key may leave the session stuck in the middle of an operation.
+  static void renew(Session& session) {
+    if (Answer<Session> another = session.open_another()) session = *std::move(another);
+  }
+};
+
 class TokenBackend final : public Backend, private ResidentShares {
  public:
   explicit TokenBackend(std::shared_ptr<Engine> engine) : engine_(std::move(engine)) {}
@@ -50,6 +89,7 @@ class TokenBackend final : public Backend, private ResidentShares {
   std::string description() const override { return "pkcs11"; }
   ResidentShares* resident_shares() override { return this; }
   void retry_now() override { engine_->retry_now(); }
+  void share_with_replicas() override { engine_->connection().share(); }
 
   Result<Bytes> wrap(const KeyId& key, const DataKey& data_key, ByteView aad,
                      Entropy& entropy) override {
@@ -82,6 +122,22 @@ class TokenBackend final : public Backend, private ResidentShares {
         Code::blob_damaged);
   }
 
+  Result<DataKey> unwrap_for(const KeyId& key, ByteView wrapped, ByteView aad,
+                             const Payload& payload) override {
+    if (!engine_->connection().may_have_namesakes(key) ||
+        !is_wrapped_size(sealing().way, wrapped.size())) {
+      return unwrap(key, wrapped, aad);
+    }
+    const auto copy = [](ByteView bytes) { return Bytes(bytes.begin(), bytes.end()); };
+    Unwrapping unwrapping{key, copy(wrapped), copy(aad), copy(payload.ciphertext),
+                          copy(payload.aad)};
+    return run<DataKey>(
+        [this_engine = engine_.get(), unwrapping = std::move(unwrapping)](Session& session) {
+          return unwrapping.in(this_engine->connection(), session);
+        },
+        Code::blob_damaged);
+  }
+
   Status create_key(const KeyId& key, Entropy&) override {
     if (sealing().shares == Sealing::Shares::seal_key) return is_well();
     const bool is_pair = wrap_mode() == WrapMode::rsa_oaep;
@@ -89,7 +145,10 @@ class TokenBackend final : public Backend, private ResidentShares {
         [this_engine = engine_.get(), key,
          one_at_a_time = creating_](Session& session) -> Answer<Done> {
           const std::lock_guard lock(*one_at_a_time);
-          const auto existing = find_surely(*this_engine, session, key);
+          auto existing = find_surely(*this_engine, session, key);
+          // A replica that is frozen while it makes a key must not hold up the others.
+          if (existing && !existing->empty() && this_engine->connection().is_shared())
+            existing = session.find_usable(key);
           if (!existing) return tl::unexpected(existing.error());
           if (!existing->empty()) return Done{};
           const auto made = session.generate(key);
@@ -138,14 +197,20 @@ class TokenBackend final : public Backend, private ResidentShares {
 
   bool is_chosen() const override { return engine_->connection().config().keeps_rsa_shares; }
 
-  Status store(const KeyId& key, ByteView modulus, ByteView share) override {
+  Status store(const Name& name, ByteView modulus, ByteView share) override {
     const auto secret = std::make_shared<GuardedMemory>(share.size());  // as in wrap()
     std::ranges::copy(share, secret->writable().begin());
-    const Status stored = run<Done>([key, modulus = Bytes(modulus.begin(), modulus.end()), secret,
+    const Status stored = run<Done>([name, modulus = Bytes(modulus.begin(), modulus.end()), secret,
+                                     is_shared = engine_->connection().is_shared(),
                                      one_at_a_time = creating_](Session& session) -> Answer<Done> {
       const std::lock_guard lock(*one_at_a_time);
-      QUORATE_CHECK(remove_resident(session, key));
-      return session.create_resident(key, modulus, secret->expose());
+      if (!is_shared) {
+        QUORATE_CHECK(remove_resident(session, name.key));
+        return session.create_resident(name.key, {}, modulus, secret->expose());
+      }
+      QUORATE_TRY(const auto same, session.find_resident(name.key, name.fingerprint));
+      if (!same.empty()) return Done{};
+      return session.create_resident(name.key, name.fingerprint, modulus, secret->expose());
     });
     if (!stored)
       return fail(
@@ -155,10 +220,18 @@ class TokenBackend final : public Backend, private ResidentShares {
     return sync_token(engine_->connection().config().token_folder);
   }
 
-  Result<Bytes> raise(const KeyId& key, ByteView base) override {
+  Result<Bytes> raise(const Name& name, ByteView base) override {
     return run<Bytes>(
-        [key, base = Bytes(base.begin(), base.end())](Session& session) -> Answer<Bytes> {
-          QUORATE_TRY(const auto found, session.find_resident(key));
+        [name, base = Bytes(base.begin(), base.end()),
+         is_shared = engine_->connection().is_shared()](Session& session) -> Answer<Bytes> {
+          std::vector<ObjectHandle> found;
+          if (is_shared) {
+            QUORATE_TRY(found, session.find_resident(name.key, name.fingerprint));
+          }
+          // One that was stored before the node had replicas has no fingerprint.
+          if (found.empty()) {
+            QUORATE_TRY(found, session.find_resident(name.key, {}));
+          }
           if (found.empty())
             return problem(Remedy::missing, "the token has lost this root's RSA share");
           return session.raise(found.front(), base);
@@ -167,9 +240,9 @@ class TokenBackend final : public Backend, private ResidentShares {
 
   // Whether there was one.
   static Answer<bool> remove_resident(Session& session, const KeyId& key) {
-    QUORATE_TRY(const auto found, session.find_resident(key));
+    QUORATE_TRY(const auto found, session.find_resident(key, {}));
     for (const ObjectHandle handle : found) QUORATE_CHECK(session.destroy(handle));
-    QUORATE_TRY(const auto left, session.find_resident(key));
+    QUORATE_TRY(const auto left, session.find_resident(key, {}));
     if (!left.empty())
       return problem(Remedy::report, "a destroyed RSA share is still in the token");
     return !found.empty();

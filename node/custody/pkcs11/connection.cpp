@@ -195,13 +195,24 @@ Answer<ObjectHandle> Connection::handle(const Session& session, const KeyId& key
     const std::lock_guard lock(handles_mutex_);
     if (const auto known = handles_.find(key); known != handles_.end()) return known->second;
   }
-  Answer<ObjectHandle> found = session.find_one(key);
-  if (found) {
-    const std::lock_guard lock(handles_mutex_);
-    if (handles_.size() >= most_handles) handles_.clear();
-    handles_[key] = *found;
+  std::vector<ObjectHandle> usable;
+  if (may_have_namesakes(key)) {
+    QUORATE_TRY(usable, session.find_usable(key));
   }
+  // Where none is usable, find_one() says why.
+  Answer<ObjectHandle> found = usable.empty() ? session.find_one(key) : usable.front();
+  if (found) remember_handle(key, *found);
   return found;
+}
+
+void Connection::remember_handle(const KeyId& key, ObjectHandle handle) {
+  const std::lock_guard lock(handles_mutex_);
+  if (handles_.size() >= most_handles) handles_.clear();
+  handles_[key] = handle;
+}
+
+bool Connection::may_have_namesakes(const KeyId& key) const {
+  return is_shared_ && key.kind != KeyKind::seal && sealing_->shares == Sealing::Shares::own_keys;
 }
 
 void Connection::forget_handles() {

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -47,7 +48,14 @@ class Connection {
 
   // From memory, or found in the token and checked.
   Answer<ObjectHandle> handle(const Session& session, const KeyId& key);
+  void remember_handle(const KeyId& key, ObjectHandle handle);
   void forget_handles();
+
+  // Backend::share_with_replicas().
+  void share() { is_shared_ = true; }
+  bool is_shared() const { return is_shared_; }
+  // Whether several keys of this name are no fault. Replicas never make a seal key.
+  bool may_have_namesakes(const KeyId& key) const;
 
   // Whether the token is well: finds the seal key anew and opens the canary with it.
   Answer<Done> check_canary(const Session& session) const;
@@ -70,6 +78,7 @@ class Connection {
   const std::shared_ptr<const Sealing> sealing_;  // for the sessions, too
   const std::shared_ptr<Module> module_;
   void* const functions_;
+  std::atomic<bool> is_shared_ = false;
 
   std::mutex link_mutex_;  // held while linking; what follows belongs to it
   std::uint64_t generation_ = 0;

@@ -191,6 +191,18 @@ Answer<ObjectHandle> Session::find_one(const KeyId& asked) const {
   return found->front();
 }
 
+Answer<std::vector<ObjectHandle>> Session::find_usable(const KeyId& key) const {
+  QUORATE_TRY(const std::vector<ObjectHandle> found, find_all(key));
+  std::vector<ObjectHandle> usable;
+  for (const ObjectHandle handle : found) {
+    const Answer<Done> checked = check_attributes(handle);
+    if (!checked && checked.error().remedy != Remedy::report)
+      return tl::unexpected(checked.error());
+    if (checked) usable.push_back(handle);
+  }
+  return usable;
+}
+
 Answer<Done> Session::check_attributes(ObjectHandle key) const {
   struct Demand {
     CK_ATTRIBUTE_TYPE type;
@@ -302,21 +314,24 @@ Answer<RsaPublicKey> Session::public_key_of(ObjectHandle key) const {
   return problem(Remedy::report, "the token does not tell the public half of the key pair");
 }
 
-Answer<std::vector<ObjectHandle>> Session::find_resident(const KeyId& key) const {
+Answer<std::vector<ObjectHandle>> Session::find_resident(const KeyId& key,
+                                                         ByteView fingerprint) const {
   CK_OBJECT_CLASS object_class = CKO_PRIVATE_KEY;
   const std::string label = resident_label(key);
-  return find_objects(table(functions_), handle_,
-                      {attribute(CKA_CLASS, object_class), attribute(CKA_LABEL, bytes_of(label))});
+  std::vector wanted = {attribute(CKA_CLASS, object_class), attribute(CKA_LABEL, bytes_of(label))};
+  if (!fingerprint.empty()) wanted.push_back(attribute(CKA_ID, ByteView(fingerprint)));
+  return find_objects(table(functions_), handle_, std::move(wanted));
 }
 
-Answer<Done> Session::create_resident(const KeyId& key, ByteView modulus, ByteView share) const {
+Answer<Done> Session::create_resident(const KeyId& key, ByteView fingerprint, ByteView modulus,
+                                      ByteView share) const {
   CK_OBJECT_CLASS object_class = CKO_PRIVATE_KEY;
   CK_KEY_TYPE type = CKK_DH;
   CK_BBOOL yes = CK_TRUE;
   CK_BBOOL no = CK_FALSE;
   CK_BYTE generator = 4;  // never used
   const std::string label = resident_label(key);
-  // No CKA_ID: destroy() would take the share key's public half for this key's.
+  // Not the share key's CKA_ID: destroy() would take that key's public half for this key's.
   std::vector wanted = {attribute(CKA_CLASS, object_class),
                         attribute(CKA_KEY_TYPE, type),
                         attribute(CKA_LABEL, bytes_of(label)),
@@ -328,6 +343,7 @@ Answer<Done> Session::create_resident(const KeyId& key, ByteView modulus, ByteVi
                         attribute(CKA_PRIME, modulus),
                         attribute(CKA_BASE, generator),
                         attribute(CKA_VALUE, share)};
+  if (!fingerprint.empty()) wanted.push_back(attribute(CKA_ID, ByteView(fingerprint)));
   ObjectHandle made = 0;
   const CK_RV code = table(functions_).C_CreateObject(handle_, wanted.data(), wanted.size(), &made);
   if (code != CKR_OK) return problem("C_CreateObject", code);

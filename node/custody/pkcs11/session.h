@@ -59,6 +59,9 @@ class Session {
   // Forgets the session without closing it: its generation is over.
   void abandon() { open_ = false; }
 
+  // Another one, in the same login.
+  Answer<Session> open_another() const { return open(functions_, slot_, generation_, sealing_); }
+
   Answer<bool> is_logged_in() const;
   // Being logged in already is success.
   Answer<Done> log_in(ByteView pin) const;
@@ -69,6 +72,8 @@ class Session {
   // Exactly one, with the attributes we demand as far as the token tells them: sensitive from
   // birth, never extractable, made here.
   Answer<ObjectHandle> find_one(const KeyId& key) const;
+  // All that have those attributes. A key that another process is still making may lack them.
+  Answer<std::vector<ObjectHandle>> find_usable(const KeyId& key) const;
 
   struct Generated {
     ObjectHandle handle;
@@ -87,8 +92,10 @@ class Session {
 
   // A resident RSA share is a Diffie-Hellman private key whose "prime" is the modulus. As an RSA key it
   // would give wrong numbers: tokens blind, which needs the public exponent that fits.
-  Answer<std::vector<ObjectHandle>> find_resident(const KeyId& key) const;
-  Answer<Done> create_resident(const KeyId& key, ByteView modulus, ByteView share) const;
+  // `fingerprint` tells several of one key apart. Empty: any is found, and a new one gets none.
+  Answer<std::vector<ObjectHandle>> find_resident(const KeyId& key, ByteView fingerprint) const;
+  Answer<Done> create_resident(const KeyId& key, ByteView fingerprint, ByteView modulus,
+                               ByteView share) const;
   // As long as `base`.
   Answer<Bytes> raise(ObjectHandle share, ByteView base) const;
 
