@@ -91,6 +91,8 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Activate& ask) {
   if (taken && taken->id == certified.id) return std::string(is_member ? "active" : "removed");
   QUORATE_CHECK(check_is_for_own_root(certified));
   if (own != nullptr && !is_newer(certified.claimed, own->record)) return supersede(certified);
+  // What is written of the epoch that ends depends on whether the node still had its share.
+  if (own != nullptr && own->state == HeldRoot::State::active) QUORATE_CHECK(own->check_share());
 
   QUORATE_TRY(std::optional<Row> known, store_.ceremonies().find(certified.id));
   // Keys in the token are named after it, and some will be destroyed.

@@ -24,6 +24,8 @@ class Arithmetic {
   // Around each step. `errand` null: the step computes by itself.
   void begin_step(std::optional<Errand>* errand) { errand_ = errand; }
   void end_step();
+  // Drops all results, and waits for no errand that was given out.
+  void forget_errands() { errands_ = Errands(); }
 
   // `work` returns a Result or a Checked, and may run on any thread.
   template <typename Work, typename Out = std::invoke_result_t<const Work&>>

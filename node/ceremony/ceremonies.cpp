@@ -11,6 +11,7 @@ namespace quorate::node {
 using store::CeremonyState;
 
 Status Ceremonies::start(std::uint64_t now_ms) {
+  now_ms_ = now_ms;
   started_s_ = now_ms / 1000;
   QUORATE_TRY(const std::vector<store::RootRow> rows, store_.roots().all());
   for (const store::RootRow& row : rows) stale_.insert(row.name);
@@ -32,13 +33,18 @@ Answered<CeremonyAnswer> Ceremonies::answer(const ceremony::Ask& ask, std::uint6
 Status Ceremonies::tidy(std::uint64_t now_ms) {
   QUORATE_CHECK(update_roots(now_ms));
   QUORATE_CHECK(expire());
-  keys_.destroy_marked();
+  keys_.destroy_marked(now_ms_ / 1000);
   return Done{};
 }
 
 Status Ceremonies::update_roots(std::uint64_t now_ms) {
   now_ms_ = now_ms;
   QUORATE_CHECK(read_roots());
+  if (is_replica()) {
+    catch_up_with_token();
+    // An idle replica gets here without watch_clock(), and the clock may have jumped since that.
+    if (now_ms != watched_ms_) return Done{};
+  }
   const Result<std::uint64_t> now_s = judging_time_s();
   if (!now_s || !is_clock_steady_) return Done{};
   for (const auto& [root_name, root] : roots_) {
@@ -51,13 +57,20 @@ Status Ceremonies::update_roots(std::uint64_t now_ms) {
 Status Ceremonies::read_roots() {
   for (; !stale_.empty(); stale_.erase(stale_.begin())) {
     QUORATE_TRY(const std::optional<store::RootRow> row, store_.roots().find(*stale_.begin()));
-    if (!row) continue;
+    if (!row) {
+      if (is_replica()) follow_root(*stale_.begin(), nullptr);
+      continue;
+    }
     QUORATE_TRY(HeldRoot root, read_held_root(store_, *row, identity_.public_key()));
     const HeldRoot* before = held(row->name);
     if (before != nullptr && (before->record != root.record || !root.share)) {
-      custody_.drop_nonces(row->root_id);
+      custody_.drop_nonces(before->record.root_id());
     }
-    look_for_share_key(root);
+    if (is_replica()) {
+      follow_root(row->name, &root);
+    } else {
+      look_for_share_key(root);
+    }
     roots_.insert_or_assign(row->name, std::move(root));
     has_changed_ = true;
   }
@@ -71,7 +84,12 @@ void Ceremonies::look_for_share_key(HeldRoot& root) {
   } else {
     unverified_.insert(root.record.root);
   }
-  if (!is_there || !root.share || *is_there == (root.state == HeldRoot::State::active)) return;
+  if (!is_there || !root.share) return;
+  if (is_replica()) {
+    note_key_at_replica(root, *is_there);
+    return;
+  }
+  if (*is_there == (root.state == HeldRoot::State::active)) return;
   root.state = *is_there ? HeldRoot::State::active : HeldRoot::State::rolled_back;
   root.life.refuses_before = *is_there ? 0 : started_s_;
   has_changed_ = true;
@@ -151,7 +169,7 @@ Status Ceremonies::durably(const std::function<Status()>& writes) {
   QUORATE_CHECK(writes());
   QUORATE_CHECK(journal_.seal());
   QUORATE_CHECK(transaction.commit());
-  keys_.destroy_marked();
+  keys_.destroy_marked(now_ms_ / 1000);
   return Done{};
 }
 

@@ -48,6 +48,9 @@ class Ceremonies {
   // Those that wait for the operator count as open.
   static constexpr std::size_t most_open_of_a_root = 4;
   static constexpr std::size_t most_open = 32;
+  // How long a replica waits for the token to show it a key that another may just have made. After
+  // that the root is `rolled_back` here until the key shows, or no repair could replace a lost one.
+  static constexpr std::uint64_t key_patience_ms = 600'000;
 
   // Everything outlives the object.
   Ceremonies(const config::NodeConfig& config, const ed25519::SigningKey& identity,
@@ -63,6 +66,11 @@ class Ceremonies {
 
   // Once, first: reads the roots. Fails with `io`.
   [[nodiscard]] Status start(std::uint64_t now_ms);
+
+  // Another replica has changed roots or ceremonies, or a turn has failed. The next update_roots()
+  // reads all roots, and drops the open shares and nonce pairs of epochs that have ended. Writes
+  // nothing, and may come before start(). Fails with `io`.
+  [[nodiscard]] Status read_again(std::uint64_t now_ms);
 
   // One step: proto/ceremony/ask.h says what each is answered with. With `errand`, which is empty, a step
   // may put one there. Its answer then means nothing: ask again after the errand.
@@ -81,6 +89,8 @@ class Ceremonies {
   // fails with the disk may stand. Retires the roots whose time has come. Cheap.
   [[nodiscard]] Status update_roots(std::uint64_t now_ms);
   const std::map<std::string, HeldRoot>& roots() const { return roots_; }
+  // Whether update_roots() has a share's key to look for, though nothing has changed in the store.
+  bool awaits_key() const { return !unverified_.empty(); }
   // Whether roots() are others than at the last call.
   bool take_change() { return std::exchange(has_changed_, false); }
 
@@ -119,6 +129,13 @@ class Ceremonies {
   // The record holds the SHA-256 of `body`.
   Status write_event(const ceremony::Id& id, record::CeremonyEvent event, std::uint64_t epoch,
                      ByteView body);
+
+  // replicas.cpp
+  bool is_replica() const { return store_.database().server() != nullptr; }
+  // `next` is what the store now holds in the place of the root of that name; null: nothing.
+  void follow_root(const std::string& root, HeldRoot* next);
+  void note_key_at_replica(HeldRoot& root, bool is_there);
+  void catch_up_with_token();
 
   // opening.cpp
   Reply on(const ceremony::ask::Open& ask);
@@ -199,10 +216,13 @@ class Ceremonies {
   std::optional<std::int64_t> clock_offset_ms_;  // wall less monotonic, at the last reading
   std::int64_t clock_set_at_ms_ = 0;             // monotonic
   bool is_clock_steady_ = false;
-  std::uint64_t now_ms_ = 0;  // the clock's, of the call under way
+  std::uint64_t watched_ms_ = 0;  // the wall clock, at the last reading
+  std::uint64_t now_ms_ = 0;      // the clock's, of the call under way
   std::map<std::string, HeldRoot> roots_;
   std::set<std::string> stale_;       // roots that the store may hold otherwise
   std::set<std::string> unverified_;  // roots whose share key the token has not shown yet
+  std::uint64_t keys_sought_ms_ = 0;  // when a replica last asked the token for those
+  bool is_destroying_due_ = false;    // another replica may have left marked keys
   bool has_changed_ = false;
   std::vector<std::string> alarms_;
   std::map<ceremony::Id, store::SealedShare> unwritten_;  // planted: unstored_share

@@ -192,6 +192,7 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Deals& ask) {
   QUORATE_TRY(const Received received, receive(row, ask.messages));
   row.hellos = received.hellos;
   row.deals = received.deals;
+  QUORATE_CHECK(keys_.before_making(custody::KeyKind::share, row));
   QUORATE_TRY(const auto combined, combine_shares(custody_, arithmetic_, received));
   if (const auto* accusation = std::get_if<custody::Accusation>(&combined)) {
     return complain(row, received, *accusation);

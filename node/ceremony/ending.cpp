@@ -104,7 +104,8 @@ Status Ceremonies::expire() {
       if (*now_s >= row.not_after) {
         QUORATE_REACHED("ceremonies: expired");
         QUORATE_CHECK(durably([&] { return write_abort(row, AbortReason::expired); }));
-      } else if (own != nullptr && own->state == HeldRoot::State::rolled_back) {
+      } else if (own != nullptr && own->state == HeldRoot::State::rolled_back && !is_replica()) {
+        // A replica only refuses the steps: it may be the only one that does not see the key.
         QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
         if (proposal.not_before >= started_s_) continue;
         QUORATE_CHECK(durably([&] { return write_abort(row, AbortReason::state_lost); }));

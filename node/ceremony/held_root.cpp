@@ -79,11 +79,23 @@ Result<HeldRoot> read_held_root(store::Store& store, const store::RootRow& row,
 
 Status HeldRoot::check_share() const {
   switch (state) {
-    case State::active: break;
+    case State::active:
+      if (!key_unseen_since_ms) break;
+      return fail(Code::custody_unavailable,
+                  "the token does not show this replica the key of the share of root " +
+                      record.root +
+                      " yet: if that lasts, check that all replicas use one token, not copies");
     case State::share_missing:
       return fail(Code::share_missing, "this node lost its share of root " + record.root +
                                            ": it takes part again after a repair");
     case State::rolled_back:
+      if (key_unseen_since_ms) {
+        return fail(Code::rolled_back,
+                    "the token still does not show this replica the key of the share of root " +
+                        record.root +
+                        ": if another replica signs with it, give this one the same token; if none "
+                        "does, `quorate root repair` gives the node a new share");
+      }
       return fail(
           Code::rolled_back,
           "the token no longer has the key of this node's share of root " + record.root +

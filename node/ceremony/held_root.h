@@ -34,8 +34,11 @@ struct HeldRoot {
     custody::KeyId key() const { return {custody::KeyKind::share, sealed.key_id}; }
   };
   std::optional<Share> share{};
+  // On a replica whose token does not show the share's key: since when, by the wall clock.
+  std::optional<std::uint64_t> key_unseen_since_ms{};
 
-  // Fails with `share_missing`, `rolled_back`, `not_a_member`, `root_retired`.
+  // Fails with `share_missing`, `rolled_back`, `not_a_member`, `root_retired`; and with
+  // `custody_unavailable` while the root is active and its key is unseen.
   [[nodiscard]] Status check_share() const;
   // Fails with `handover_pending`. While it does, the share may be refreshed, and signs nothing.
   [[nodiscard]] Status check_handed_over() const;

@@ -177,6 +177,7 @@ Ceremonies::Reply Ceremonies::begin(const Proposal& proposal, const Consents& co
   if (const Member* receiver = proposal.target.find(identity_.public_key())) {
     std::vector<frost::Identifier> dealers;
     for (const Member& dealer : proposal.dealers().members) dealers.push_back(dealer.index);
+    QUORATE_CHECK(keys_.before_making(custody::KeyKind::ceremony, row));
     QUORATE_TRY(custody::ReceiveKeys keys, custody_.receive_keys(row.id, dealers));
     ceremony::Hello hello{row.id, receiver->index, {}};
     for (const auto& [dealer, key] : keys.public_keys) hello.receive_keys.push_back(key);

@@ -71,6 +71,7 @@ void Ceremonies::watch_clock(std::uint64_t wall_ms, std::int64_t monotonic_ms) {
   const std::int64_t offset_ms = static_cast<std::int64_t>(wall_ms) - monotonic_ms;
   if (!clock_offset_ms_ || offset_ms - *clock_offset_ms_ > jump_ms) clock_set_at_ms_ = monotonic_ms;
   clock_offset_ms_ = offset_ms;
+  watched_ms_ = wall_ms;
   is_clock_steady_ = (monotonic_ms - clock_set_at_ms_) / 1000 >=
                      static_cast<std::int64_t>(std::min(steady_after_s, config_.retire_wait_s));
 }

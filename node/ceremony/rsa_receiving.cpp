@@ -49,6 +49,7 @@ Ceremonies::Reply Ceremonies::receive_rsa(Row row, const Proposal& proposal,
   const auto draft =
       arithmetic_.result_of(proposal, {"dealt share", deals, {row.receive_keys}}, accept);
   if (!draft) return refuse_deal(std::move(row), draft.error());
+  QUORATE_CHECK(keys_.before_making(custody::KeyKind::share, row));
   QUORATE_TRY(const custody::RsaCandidate share, custody_.rsa_keep(*draft));
   row.deals = deals;
   return confirm(std::move(row), record, {share.key.id, share.sealed});
