@@ -34,7 +34,8 @@ class Cards {
   Cards(store::Store& store, const ed25519::SigningKey& identity, const ed25519::Point& cosigner)
       : store_(store), identity_(identity), cosigner_(cosigner) {}
 
-  // Once, first. Fails with `io`.
+  // First, and again where another replica may have written, or a failed commit may stand. The own
+  // card stays. Fails with `io`.
   [[nodiscard]] Status load();
 
   // Signs a card, unless the last one says the same. The own card is not stored: each start signs a

@@ -35,6 +35,8 @@ Result<bool> HandOvers::check_may_give(const Give& ask) {
   if (root->state == HeldRoot::State::retired) QUORATE_CHECK(root->check_share());
   // The database is an old copy, and so is what it knows.
   if (root->state == HeldRoot::State::rolled_back) QUORATE_CHECK(root->check_share());
+  // It may be one.
+  if (root->key_unseen_since_ms) QUORATE_CHECK(root->check_share());
   QUORATE_TRY(const std::vector<Row> rows, store_.handovers().of_root(ask.root));
   const auto row = std::ranges::find(rows, ask.transcript, &Row::transcript);
   if (row == rows.end()) {
@@ -125,6 +127,11 @@ Answered<Given> HandOvers::give(const Give& ask, std::uint64_t now_s) {
     return refuse(Code::part_gone,
                   "what this node knows has changed since its note: ask for a new one");
   return Given{std::nullopt, part->second};
+}
+
+void HandOvers::read_again() {
+  offered_.clear();
+  collections_.clear();
 }
 
 void HandOvers::tidy(std::uint64_t now_s) {

@@ -61,6 +61,9 @@ class HandOvers {
 
   // Frees what clients that went away have left in memory.
   void tidy(std::uint64_t now_s);
+  // Another replica has changed the roots, or a turn has failed. Clients begin anew: which parts
+  // they had to bring depended on what the database held.
+  void read_again();
 
  private:
   using Row = store::HandOverRow;

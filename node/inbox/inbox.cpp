@@ -9,6 +9,7 @@ namespace quorate::node {
 
 Status Inbox::load() {
   QUORATE_TRY(const std::vector<Bytes> rows, store::letter_notes(store_.database()));
+  letters_.clear();
   for (const Bytes& notes : rows) {
     Result<KeptLetter> letter = decode_notes(notes);
     if (letter && letters_.size() < inbox::most_letters && find(letter->id) == nullptr)

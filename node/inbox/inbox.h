@@ -1,7 +1,7 @@
 // The requests that wait at a node for approvals. It keeps what it is given: the core judges first,
 // and decides who may see what. Nothing that is signed rests on it.
 //
-// Each call that writes has a transaction of its own. Where one fails, nothing has changed.
+// Each call that writes has a transaction of its own. Where one fails, letters() is as before.
 
 #pragma once
 
@@ -18,7 +18,8 @@ class Inbox {
 
   explicit Inbox(store::Store& store) : store_(store) {}
 
-  // Once, first. A damaged row is passed over. Fails with `io`.
+  // First, and again where another replica may have written, or a failed commit may stand. A damaged
+  // row is passed over. Fails with `io`.
   [[nodiscard]] Status load();
 
   // The oldest first; some may have expired. Both are valid until the next call that writes.

@@ -81,9 +81,28 @@ void HeldTrust::begin_change() {
   change_ = Change{database_->begun(), database_->rolled_back()};
 }
 
-void HeldTrust::read_again() {
+void HeldTrust::forget_index() {
   begin_change();
   index_.reset();
+}
+
+void HeldTrust::read_again() {
+  forget_index();
+  is_verified_ = false;
+  damage_.reset();
+  built_ = Errands();  // those of a failed turn were never run, and nothing may wait for them
+}
+
+Status HeldTrust::verify_if_due() {
+  if (is_verified_) return Done{};
+  if (damage_) return tl::unexpected(*damage_);
+  Rows rows(*database_);
+  Status verified = verify(rows);
+  is_verified_ = verified.has_value();
+  if (verified || verified.error().code == Code::io) return verified;
+  // Callers take any other code for the fault of what a client has brought.
+  damage_ = Error{Code::io, verified.error().message};
+  return tl::unexpected(*damage_);
 }
 
 Result<const HeldTrust::Summary*> HeldTrust::summary() {
@@ -96,6 +115,7 @@ Result<const HeldTrust::Summary*> HeldTrust::summary() {
   if (index_ && summary_ && summary_->rolled_back == database_->rolled_back()) return &*summary_;
   summary_.reset();
   if (!index_) {
+    QUORATE_CHECK(verify_if_due());
     Rows rows(*database_);
     QUORATE_TRY(ListIndex read, ListIndex::read(rows));
     index_ = std::make_shared<ListIndex>(std::move(read));

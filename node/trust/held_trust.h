@@ -119,6 +119,10 @@ class HeldTrust {
   // The time by which entries end, and lists are overdue or ahead.
   void set_time(std::uint64_t now_s) { now_s_ = now_s; }
 
+  // Another replica has changed lists or bundles, or a turn has failed. The next use reads them
+  // again, and checks them as open() does; what this node can't have written then fails with `io`.
+  void read_again();
+
   // --- what is revoked
 
   // The revocation roots whose lists bind this node: those that it is or was a member of, that one
@@ -265,10 +269,11 @@ class HeldTrust {
   };
   // Also makes sure that `index_` is what the database holds.
   [[nodiscard]] Result<const Summary*> summary();
+  [[nodiscard]] Status verify_if_due();
   [[nodiscard]] Status read_heeded_roots(Summary& out);
   [[nodiscard]] Status read_counting_list(Summary& out);
   void begin_change();  // of `index_` and the database together
-  void read_again();    // after a change of the database alone
+  void forget_index();  // after a change of the database alone
 
   [[nodiscard]] Result<Held> held_lists(const RootId& root_id, const Wanted& wanted);
   [[nodiscard]] Result<Held> held_bundles(const Wanted& wanted);
@@ -300,6 +305,8 @@ class HeldTrust {
   std::optional<Summary> summary_;
   std::shared_ptr<ListIndex> index_;  // unique_ptr would need the whole type here
   std::optional<Change> change_;
+  bool is_verified_ = true;
+  std::optional<Error> damage_;  // found since read_again(): looking again may take seconds
   OfferedBatches offered_;
   Errands built_;  // CRLs and KRLs
 };

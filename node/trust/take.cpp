@@ -153,7 +153,7 @@ Result<Taken> HeldTrust::take(const Envelope& envelope, const ByteArray<32>& cli
 }
 
 Result<bool> HeldTrust::free_bundle(std::uint64_t version) {
-  read_again();
+  forget_index();
   Rows rows(*database_);
   QUORATE_TRY(const std::optional<std::uint64_t> split, rows.split());
   if (split == version) {

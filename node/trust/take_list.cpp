@@ -168,13 +168,13 @@ Result<bool> HeldTrust::forget_lists(const RootId& root_id) {
   if (heeded == known->heeded_roots.end()) return false;
   Rows rows(*database_);
   QUORATE_CHECK(rows.put_heeded({root_id, heeded->second.blob(), true}));
-  read_again();
+  forget_index();
   QUORATE_CHECK(rows.drop_lists(root_id));
   return true;
 }
 
 Result<std::uint64_t> HeldTrust::free_list(const RootId& root_id) {
-  read_again();
+  forget_index();
   Rows rows(*database_);
   QUORATE_TRY(const std::vector<ListRow> newest, rows.lists(root_id));
   QUORATE_TRY(const std::vector<ListRow> kept, rows.kept_lists(root_id));
