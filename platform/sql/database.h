@@ -57,21 +57,38 @@ class Query {
   Query& operator=(Query&&) = delete;
   Query(const Query&) = delete;
   Query& operator=(const Query&) = delete;
-  ~Query();
+  ~Query() {
+    if (statement_ != nullptr) statement_->release();
+  }
 
-  Query& bind(int parameter, ByteView blob);
-  Query& bind(int parameter, std::string_view text);
-  Query& bind(int parameter, std::int64_t integer);
-  Query& bind_null(int parameter);
+  Query& bind(int parameter, ByteView blob) {
+    statement_->bind_blob(parameter, blob, Statement::Keeping::copy);
+    return *this;
+  }
+  Query& bind(int parameter, std::string_view text) {
+    statement_->bind_text(parameter, text);
+    return *this;
+  }
+  Query& bind(int parameter, std::int64_t integer) {
+    statement_->bind_integer(parameter, integer);
+    return *this;
+  }
+  Query& bind_null(int parameter) {
+    statement_->bind_null(parameter);
+    return *this;
+  }
   // Without a copy, which is worth it from some hundred bytes on. The bytes must stay as they are
   // until the last step() or run() with them has returned.
-  Query& bind_view(int parameter, ByteView blob);
+  Query& bind_view(int parameter, ByteView blob) {
+    statement_->bind_blob(parameter, blob, Statement::Keeping::view);
+    return *this;
+  }
   Query& bind_view(int parameter, Bytes&& blob) = delete;
 
   // Whether there is a (further) row. Fails with `io`. A server sends all rows at the first step, so
   // whoever reads a table that grows does so in pages.
   [[nodiscard]] Result<bool> step() { return statement_->step(); }
-  // For statements that return no row. Within a transaction a server's driver need not wait: later
+  // For statements whose rows nobody needs. Within a transaction a server's driver need not wait: later
   // statements see the change, and a failure shows at one of them or at the commit.
   [[nodiscard]] Status run() { return statement_->run(); }
   // The same, but it waits, and says how many rows were inserted, changed or deleted.

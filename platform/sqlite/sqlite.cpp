@@ -1,4 +1,4 @@
-#include "platform/sql/database.h"
+#include "platform/sqlite/sqlite.h"
 
 #include <sqlite3.h>
 
@@ -23,15 +23,6 @@ tl::unexpected<Error> failed(sqlite3* database, std::string_view what) {
 void turn_off_statistics() {
   static const int code = sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
   static_cast<void>(code);
-}
-
-// A null pointer would bind NULL, and an empty blob is not NULL.
-void bind_blob(sqlite3_stmt* statement, int parameter, ByteView blob,
-               sqlite3_destructor_type keeping) {
-  static constexpr std::uint8_t nothing = 0;
-  const void* data = blob.empty() ? &nothing : blob.data();
-  QUORATE_INVARIANT(sqlite3_bind_blob64(statement, parameter, data, blob.size(), keeping) ==
-                    SQLITE_OK);
 }
 
 bool is_disk_failure(int code) {
@@ -62,82 +53,100 @@ std::string escaped(const std::filesystem::path& file) {
 
 }  // namespace
 
-Query::~Query() {
-  if (statement_ != nullptr) database_->give_back(statement_, place_);
-}
+// It belongs to its Query while that lasts, and to `idle_` between two.
+class Sqlite::Prepared final : public Statement {
+ public:
+  Prepared(Sqlite& database, sqlite3_stmt* statement)
+      : database_(&database), statement_(statement) {}
+  Prepared(const Prepared&) = delete;
+  Prepared& operator=(const Prepared&) = delete;
+  ~Prepared() override { sqlite3_finalize(statement_); }
 
-Query& Query::bind(int parameter, ByteView blob) {
-  bind_blob(statement_, parameter, blob, SQLITE_TRANSIENT);
-  return *this;
-}
+  Query use(Sqlite& database, Prepared*& place) {
+    database_ = &database;  // another object may have prepared it: take_over()
+    place_ = &place;
+    return Query(*this);
+  }
 
-Query& Query::bind_view(int parameter, ByteView blob) {
-  bind_blob(statement_, parameter, blob, SQLITE_STATIC);
-  return *this;
-}
+  void bind_blob(int parameter, ByteView blob, Keeping keeping) override {
+    // A null pointer would bind NULL, and an empty blob is not NULL.
+    static constexpr std::uint8_t nothing = 0;
+    const void* data = blob.empty() ? &nothing : blob.data();
+    const sqlite3_destructor_type how = keeping == Keeping::copy ? SQLITE_TRANSIENT : SQLITE_STATIC;
+    QUORATE_INVARIANT(sqlite3_bind_blob64(statement_, parameter, data, blob.size(), how) ==
+                      SQLITE_OK);
+  }
+  void bind_text(int parameter, std::string_view text) override {
+    QUORATE_INVARIANT(sqlite3_bind_text64(statement_, parameter, text.data(), text.size(),
+                                          SQLITE_TRANSIENT, SQLITE_UTF8) == SQLITE_OK);
+  }
+  void bind_integer(int parameter, std::int64_t integer) override {
+    QUORATE_INVARIANT(sqlite3_bind_int64(statement_, parameter, integer) == SQLITE_OK);
+  }
+  void bind_null(int parameter) override {
+    QUORATE_INVARIANT(sqlite3_bind_null(statement_, parameter) == SQLITE_OK);
+  }
 
-Query& Query::bind(int parameter, std::string_view text) {
-  QUORATE_INVARIANT(sqlite3_bind_text64(statement_, parameter, text.data(), text.size(),
-                                        SQLITE_TRANSIENT, SQLITE_UTF8) == SQLITE_OK);
-  return *this;
-}
+  Result<bool> step() override {
+    const int code = sqlite3_step(statement_);
+    if (code == SQLITE_ROW) return true;
+    if (code == SQLITE_DONE) return false;
+    const auto failure = failed(database_->handle_, "the node's database");
+    if (is_failed_write(code))
+      database_->failed_write_ = std::string("a write failed (") + sqlite3_errstr(code) + ")";
+    // A large transaction begins a new log long before it is committed.
+    if (is_failed_sync(code)) database_->poison(failure.value().message);
+    return failure;
+  }
+  Status run() override {
+    for (;;) {
+      QUORATE_TRY(const bool has_row, step());
+      if (!has_row) return Done{};
+    }
+  }
+  Result<std::uint64_t> run_and_count() override {
+    QUORATE_CHECK(run());
+    return static_cast<std::uint64_t>(sqlite3_changes64(sqlite3_db_handle(statement_)));
+  }
+  void reset() override { sqlite3_reset(statement_); }
 
-Query& Query::bind(int parameter, std::int64_t integer) {
-  QUORATE_INVARIANT(sqlite3_bind_int64(statement_, parameter, integer) == SQLITE_OK);
-  return *this;
-}
+  ByteView view(int column) const override {
+    const auto* data = static_cast<const std::uint8_t*>(sqlite3_column_blob(statement_, column));
+    const auto size = static_cast<std::size_t>(sqlite3_column_bytes(statement_, column));
+    return data == nullptr ? ByteView() : ByteView(data, size);
+  }
+  std::int64_t integer(int column) const override {
+    return sqlite3_column_int64(statement_, column);
+  }
+  bool is_null(int column) const override {
+    return sqlite3_column_type(statement_, column) == SQLITE_NULL;
+  }
 
-Query& Query::bind_null(int parameter) {
-  QUORATE_INVARIANT(sqlite3_bind_null(statement_, parameter) == SQLITE_OK);
-  return *this;
-}
+  // Reset, so that it holds no lock; and without its parameters, which may be sealed keys.
+  void release() override {
+    Prepared* spare = this;
+    // Otherwise it is of a generation that was left meanwhile.
+    if (sqlite3_db_handle(statement_) == database_->handle_) {
+      sqlite3_reset(statement_);
+      sqlite3_clear_bindings(statement_);
+      if (!QUORATE_SOMETIMES("database: statement dropped")) std::swap(*place_, spare);
+    }
+    delete spare;  // none, unless the same text was in use twice
+  }
 
-Result<bool> Query::step() {
-  const int code = sqlite3_step(statement_);
-  if (code == SQLITE_ROW) return true;
-  if (code == SQLITE_DONE) return false;
-  const auto failure = failed(database_->handle_, "the node's database");
-  if (is_failed_write(code))
-    database_->failed_write_ = std::string("a write failed (") + sqlite3_errstr(code) + ")";
-  // A large transaction begins a new log long before it is committed.
-  if (is_failed_sync(code)) database_->poison(failure.value().message);
-  return failure;
-}
+ private:
+  Sqlite* database_;
+  sqlite3_stmt* statement_;
+  Prepared** place_ = nullptr;  // where it waits for its next use; gone once the database has moved
+};
 
-Status Query::run() {
-  QUORATE_TRY(const bool has_row, step());
-  QUORATE_INVARIANT(!has_row);
-  return Done{};
-}
-
-void Query::reset() { sqlite3_reset(statement_); }
-
-ByteView Query::view(int column) const {
-  const auto* data = static_cast<const std::uint8_t*>(sqlite3_column_blob(statement_, column));
-  const auto size = static_cast<std::size_t>(sqlite3_column_bytes(statement_, column));
-  return data == nullptr ? ByteView() : ByteView(data, size);
-}
-
-Bytes Query::blob(int column) const {
-  const ByteView bytes = view(column);
-  return Bytes(bytes.begin(), bytes.end());
-}
-
-std::string Query::text(int column) const { return std::string(text_of(view(column))); }
-
-std::int64_t Query::integer(int column) const { return sqlite3_column_int64(statement_, column); }
-
-bool Query::is_null(int column) const {
-  return sqlite3_column_type(statement_, column) == SQLITE_NULL;
-}
-
-Result<std::unique_ptr<Database>> Database::open(const std::filesystem::path& file, Files& files) {
+Result<std::unique_ptr<Sqlite>> Sqlite::open(const std::filesystem::path& file, Files& files) {
   return open_exactly(file, newest_generation(file, files), files);
 }
 
-Result<std::unique_ptr<Database>> Database::open_exactly(const std::filesystem::path& name,
-                                                         const std::filesystem::path& file,
-                                                         Files& files) {
+Result<std::unique_ptr<Sqlite>> Sqlite::open_exactly(const std::filesystem::path& name,
+                                                     const std::filesystem::path& file,
+                                                     Files& files) {
   // Made by us before SQLite opens it, so that there is no moment in which others may read it.
   QUORATE_CHECK(files.create_private(file));
   turn_off_statistics();
@@ -146,7 +155,7 @@ Result<std::unique_ptr<Database>> Database::open_exactly(const std::filesystem::
   const int code = sqlite3_open_v2(uri.c_str(), &handle,
                                    SQLITE_OPEN_READWRITE | SQLITE_OPEN_URI | SQLITE_OPEN_NOMUTEX,
                                    files.sqlite_vfs());
-  std::unique_ptr<Database> database(new Database(name, files, handle));
+  std::unique_ptr<Sqlite> database(new Sqlite(name, files, handle));
   if (code != SQLITE_OK) return failed(handle, "can't open " + file.string());
   sqlite3_extended_result_codes(handle, 1);
   database->watch_log();
@@ -156,28 +165,28 @@ Result<std::unique_ptr<Database>> Database::open_exactly(const std::filesystem::
   return database;
 }
 
-Database::~Database() { close(); }
+Sqlite::~Sqlite() { close(); }
 
-void Database::watch_log() { sqlite3_wal_hook(handle_, on_commit, this); }
+void Sqlite::watch_log() { sqlite3_wal_hook(handle_, on_commit, this); }
 
 // After each commit, which stands whatever comes of this.
-int Database::on_commit(void* database, sqlite3* /*handle*/, const char* /*schema*/, int pages) {
-  Database& self = *static_cast<Database*>(database);
+int Sqlite::on_commit(void* database, sqlite3* /*handle*/, const char* /*schema*/, int pages) {
+  Sqlite& self = *static_cast<Sqlite*>(database);
   self.pages_in_log_ = pages;
   if (pages >= self.most_pages_in_log_) self.move_log_into_file();
   return SQLITE_OK;
 }
 
 // Where the disk is only full, the log stays as it is, and the next commit tells its length again.
-void Database::move_log_into_file() {
+void Sqlite::move_log_into_file() {
   pages_in_log_ = 0;
   const int code =
       sqlite3_wal_checkpoint_v2(handle_, "main", SQLITE_CHECKPOINT_PASSIVE, nullptr, nullptr);
   if (is_disk_failure(code)) poison(std::string("emptying the log: ") + sqlite3_errstr(code));
 }
 
-Status Database::empty_log(int least_pages) {
-  QUORATE_INVARIANT(!is_open_);
+Status Sqlite::empty_log(int least_pages) {
+  QUORATE_INVARIANT(!is_in_transaction());
   if (least_pages > 0) {
     if (poison_ || pages_in_log_ < least_pages) return Done{};
     move_log_into_file();
@@ -199,7 +208,7 @@ Status Database::empty_log(int least_pages) {
   return Done{};
 }
 
-Result<std::uint64_t> Database::size_bytes() {
+Result<std::uint64_t> Sqlite::size_bytes() {
   const auto number = [this](const char* pragma) -> Result<std::uint64_t> {
     QUORATE_TRY(Query answer, query(pragma));
     QUORATE_TRY(const bool has_row, answer.step());
@@ -211,23 +220,19 @@ Result<std::uint64_t> Database::size_bytes() {
   return (pages - unused) * page_bytes;
 }
 
-std::uint64_t Database::changes() const {
-  return static_cast<std::uint64_t>(sqlite3_changes64(handle_));
-}
-
-std::uint64_t Database::total_changes() const {
+std::uint64_t Sqlite::total_changes() {
   return static_cast<std::uint64_t>(sqlite3_total_changes64(handle_));
 }
 
-void Database::close() {
-  for (const auto& [sql, statement] : idle_) sqlite3_finalize(statement);
+void Sqlite::close() {
+  for (const auto& [sql, statement] : idle_) delete statement;
   idle_.clear();
   recent_ = {};
   // Queries that are still in hand keep what they need of it.
   sqlite3_close_v2(handle_);
 }
 
-Status Database::make_durable() {
+Status Sqlite::make_durable() {
   if (QUORATE_PLANTED(rollback_journal)) return settle("PRAGMA journal_mode=DELETE", "delete");
   if (QUORATE_PLANTED(unchecked_journal_mode)) return run("PRAGMA journal_mode=WAL");
   QUORATE_CHECK(settle("PRAGMA locking_mode=EXCLUSIVE", "exclusive"));
@@ -237,7 +242,7 @@ Status Database::make_durable() {
   return settle("PRAGMA synchronous", "2");
 }
 
-Status Database::configure() {
+Status Sqlite::configure() {
   QUORATE_CHECK(make_durable());
   // Nothing of ours is written to other files than this one and its log.
   QUORATE_CHECK(run("PRAGMA temp_store=MEMORY"));
@@ -254,7 +259,7 @@ Status Database::configure() {
   return Done{};
 }
 
-Status Database::settle(const char* pragma, std::string_view expected) {
+Status Sqlite::settle(const char* pragma, std::string_view expected) {
   QUORATE_TRY(Query answer, query(pragma));
   QUORATE_TRY(const bool has_row, answer.step());
   if (!has_row || answer.text(0) != expected) {
@@ -265,76 +270,49 @@ Status Database::settle(const char* pragma, std::string_view expected) {
   return Done{};
 }
 
-Result<Query> Database::query(const char* sql) {
+Result<Query> Sqlite::query(const char* sql) {
   if (poison_) return fail(Code::io, *poison_);
-  if (is_open_ && sqlite3_get_autocommit(handle_) != 0) {
+  if (is_in_transaction() && sqlite3_get_autocommit(handle_) != 0) {
     QUORATE_REACHED("database: transaction lost");
     return fail(Code::io, "the transaction was lost: is the disk full?");
   }
   return prepare(sql);
 }
 
-Result<Query> Database::prepare(const char* sql) {
+Result<Query> Sqlite::prepare(const char* sql) {
   Idle::value_type*& known = recent_[reinterpret_cast<std::uintptr_t>(sql) % recent_.size()];
   if (known == nullptr || std::strcmp(known->first.c_str(), sql) != 0) {
     auto found = idle_.find(std::string_view(sql));
     if (found == idle_.end()) found = idle_.emplace(sql, nullptr).first;
     known = &*found;
   }
-  sqlite3_stmt*& place = known->second;
-  if (place != nullptr) return Query(*this, std::exchange(place, nullptr), place);
+  Prepared*& place = known->second;
+  if (place != nullptr) return std::exchange(place, nullptr)->use(*this, place);
   sqlite3_stmt* statement = nullptr;
   const int code =
       sqlite3_prepare_v3(handle_, sql, -1, SQLITE_PREPARE_PERSISTENT, &statement, nullptr);
   QUORATE_INVARIANT(code != SQLITE_ERROR && code != SQLITE_MISUSE);  // our own SQL
   if (code != SQLITE_OK) return failed(handle_, "the node's database");
-  return Query(*this, statement, place);
+  return (new Prepared(*this, statement))->use(*this, place);
 }
 
-// Reset, so that it holds no lock; and without its parameters, which may be sealed keys.
-void Database::give_back(sqlite3_stmt* statement, sqlite3_stmt** place) {
-  if (sqlite3_db_handle(statement) != handle_) {
-    sqlite3_finalize(statement);  // of a generation that was left meanwhile
-    return;
-  }
-  sqlite3_reset(statement);
-  sqlite3_clear_bindings(statement);
-  if (!QUORATE_SOMETIMES("database: statement dropped")) std::swap(*place, statement);
-  sqlite3_finalize(statement);  // none, unless the same text was in use twice
-}
-
-Status Database::run(const char* sql) {
-  QUORATE_TRY(Query statement, query(sql));
-  QUORATE_TRY(bool has_row, statement.step());
-  while (has_row) {
-    QUORATE_TRY(has_row, statement.step());
-  }
-  return Done{};
-}
-
-Status Database::recover() {
+Status Sqlite::recover() {
   if (QUORATE_PLANTED(late_commit) && sqlite3_get_autocommit(handle_) == 0) (void)commit();
   if (!poison_) return Done{};
   return move();
 }
 
-Status Database::begin() {
+Status Sqlite::begin_transaction() {
   QUORATE_CHECK(recover());
-  QUORATE_CHECK(run("BEGIN IMMEDIATE"));
-  is_open_ = true;
-  ++begun_;
-  return Done{};
+  return run("BEGIN IMMEDIATE");
 }
 
-Status Database::commit() {
-  if (QUORATE_PLANTED(late_commit) && std::exchange(is_open_, false)) return Done{};
+Status Sqlite::commit_transaction() {
+  if (QUORATE_PLANTED(late_commit) && is_in_transaction()) return Done{};
   Status committed = run("COMMIT");
-  if (committed) {
-    is_open_ = false;
-    return recover();
-  }
+  if (committed) return committed;
   const int code = sqlite3_extended_errcode(handle_);
-  roll_back();
+  roll_back_transaction();
   if (is_disk_failure(code)) {
     poison(committed.error().message);
     if (const Status moved = move(); !moved) return moved;
@@ -342,12 +320,17 @@ Status Database::commit() {
   return committed;
 }
 
-std::string Database::write_problem() const {
+Status Sqlite::after_transaction() {
+  if (QUORATE_PLANTED(late_commit) && sqlite3_get_autocommit(handle_) == 0) return Done{};
+  return recover();
+}
+
+std::string Sqlite::write_problem() const {
   if (poison_) return "a write to the disk failed (" + why_ + ")";
   return no_room_.empty() ? failed_write_ : no_room_;
 }
 
-void Database::look_at_disk() {
+void Sqlite::look_at_disk() {
   std::error_code ignored;
   const Status room =
       files_.check_room(std::filesystem::absolute(file_, ignored).parent_path(), least_room_bytes);
@@ -359,7 +342,7 @@ void Database::look_at_disk() {
 
 // A quota or a limit on a file's size shows in no other way. With secure_delete the pages of the
 // table are written although it is dropped.
-Status Database::try_to_write() {
+Status Sqlite::try_to_write() {
   QUORATE_CHECK(begin());
   Status written = run("CREATE TABLE trial_write AS SELECT zeroblob(131072)");
   if (written) written = run("DROP TABLE trial_write");
@@ -368,7 +351,7 @@ Status Database::try_to_write() {
   return written;
 }
 
-void Database::poison(const std::string& why) {
+void Sqlite::poison(const std::string& why) {
   if (poison_) return;
   QUORATE_REACHED("database: poisoned");
   why_ = why;
@@ -377,19 +360,19 @@ void Database::poison(const std::string& why) {
   alarm(*poison_);
 }
 
-void Database::alarm(std::string what) {
+void Sqlite::alarm(std::string what) {
   problem_ = what;
   alarm_ = std::move(what);
 }
 
-void Database::take_over(Database& opened) {
+void Sqlite::take_over(Sqlite& opened) {
   handle_ = std::exchange(opened.handle_, nullptr);
   idle_ = std::exchange(opened.idle_, {});
   pages_in_log_ = opened.pages_in_log_;
   watch_log();
 }
 
-Status Database::move() {
+Status Sqlite::move() {
   QUORATE_IF_PLANTED(reopen_after_failed_sync, return Planted::reopen(*this));
   const std::filesystem::path next = next_generation(file_, files_);
   const std::filesystem::path unnamed = next.string() + ".part";
@@ -404,7 +387,7 @@ Status Database::move() {
     files_.remove(unnamed);
     return fail(Code::io, *poison_ + ", which failed: " + copied.error().message);
   }
-  QUORATE_TRY(const std::unique_ptr<Database> moved, open_exactly(file_, next, files_));
+  QUORATE_TRY(const std::unique_ptr<Sqlite> moved, open_exactly(file_, next, files_));
   close();
   take_over(*moved);
   QUORATE_REACHED("database: moved to a new generation");
@@ -415,9 +398,7 @@ Status Database::move() {
   return Done{};
 }
 
-void Database::roll_back() {
-  ++rolled_back_;
-  is_open_ = false;
+void Sqlite::roll_back_transaction() {
   // Fails where SQLite has rolled back by itself already, which is what we want.
   sqlite3_exec(handle_, "ROLLBACK", nullptr, nullptr, nullptr);
 }

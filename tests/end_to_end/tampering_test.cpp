@@ -16,6 +16,7 @@
 #include "client/home/roster.h"
 #include "node/ledger/ledger.h"
 #include "node/store/store.h"
+#include "platform/sqlite/sqlite.h"
 #include "proto/record/checkpoint.h"
 #include "tests/end_to_end/dev_quorum.h"
 
@@ -114,7 +115,7 @@ TEST_F(Tampering, ANodeRefusesToRunOnALedgerWhoseRowsWereChanged) {
     SCOPED_TRACE(edit.name);
     put_back("as_it_was");
     {
-      const auto database = store::Database::open(node("alpha") / "node.db").value();
+      const auto database = store::Sqlite::open(node("alpha") / "node.db").value();
       for (const char* sql : edit.sql) {
         const Status done = database->run(sql);
         ASSERT_TRUE(done.has_value()) << done.error().message;
@@ -174,7 +175,7 @@ TEST_F(Tampering, EverySingleRowEditedDeletedOrMovedIsNoticedByTheNode) {
   stop_node("alpha");
   keep_copy("each_row");
   const home::Roster roster = home::load_roster(shell().folder() / "d/client/roster.toml").value();
-  const auto database = store::Database::open(shell().folder() / "each_row/node.db").value();
+  const auto database = store::Sqlite::open(shell().folder() / "each_row/node.db").value();
   EachRow each(*database, *roster.find("alpha"));
   ASSERT_FALSE(each.is_noticed()) << "nothing was done to it yet";
 

@@ -43,3 +43,8 @@ target_include_directories(quorate_test_gateway_fixture PUBLIC ${PROJECT_SOURCE_
 target_link_libraries(quorate_test_gateway_fixture
   PUBLIC quorate::proto_attestation quorate::proto_record quorate::sim_gateway quorate_test_provider_key sodium
   PRIVATE quorate::proto_ssh quorate_warnings)
+
+# A PostgreSQL server of a test's own. Whoever links it has the label `heavy`.
+add_library(quorate_test_postgres STATIC postgres_server.cpp)
+target_include_directories(quorate_test_postgres PUBLIC ${PROJECT_SOURCE_DIR})
+target_link_libraries(quorate_test_postgres PUBLIC quorate::crypto_base PRIVATE PkgConfig::libpq quorate_warnings)

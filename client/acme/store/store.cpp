@@ -1,6 +1,7 @@
 #include "client/acme/store/store.h"
 
 #include "client/acme/store/sql.h"
+#include "platform/sqlite/sqlite.h"
 
 namespace quorate::front_end {
 namespace {
@@ -67,7 +68,7 @@ constexpr const char* schema[] = {
 Result<std::unique_ptr<Store>> Store::open(const std::filesystem::path& folder,
                                            store::Files& files) {
   const std::filesystem::path file = folder / database_file;
-  QUORATE_TRY(std::unique_ptr<store::Database> database, store::Database::open(file, files));
+  QUORATE_TRY(std::unique_ptr<store::Database> database, store::Sqlite::open(file, files));
   std::unique_ptr<Store> opened(new Store(folder, std::move(database)));
   const std::uint64_t version =
       first_of(opened->rows(only_number, "PRAGMA user_version")).value_or(0);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "crypto/base/invariant.h"
+#include "platform/sqlite/sqlite.h"
 
 namespace quorate::gateway {
 
@@ -44,7 +45,7 @@ constexpr const char* tables[] = {
 
 Result<std::unique_ptr<Memory>> Memory::open(const std::filesystem::path& file,
                                              store::Files& files) {
-  QUORATE_TRY(std::unique_ptr<store::Database> database, store::Database::open(file, files));
+  QUORATE_TRY(std::unique_ptr<store::Database> database, store::Sqlite::open(file, files));
   std::unique_ptr<Memory> memory(new Memory(std::move(database)));
   std::int64_t found = 0;
   {
