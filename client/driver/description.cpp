@@ -27,9 +27,8 @@ Result<Description> description_of(const wire::v1::Answer& answer, const home::R
 
 Result<Description> decode(const wire::v1::Description& message, const home::RosterNode& node) {
   QUORATE_TRY(Description out, decode_to_show(message, node));
-  const health::Fault* const fault = health::refusing(out.health.faults, "");
-  if (fault != nullptr && out.checkpoint.empty())
-    return fail(Code::ledger_unavailable, fault->code + ": " + fault->words);
+  if (const wire::v1::Fault* const fault = wire::fault_in_place_of_ledger(message))
+    return fail(Code::ledger_unavailable, printable(fault->code() + ": " + fault->words()));
   return out;
 }
 

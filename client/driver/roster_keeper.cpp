@@ -6,6 +6,7 @@
 #include "crypto/base/hex.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
+#include "proto/wire/health.h"
 
 namespace quorate::driver {
 namespace {
@@ -72,6 +73,7 @@ void RosterKeeper::on_description(NodeConnections& quorum, const Link& link,
   offers_login_.insert_or_assign(who, message.details().logins_size() > 0);
   const bool is_guest = message.has_details() && message.details().caller().client().empty();
   note(link, is_guest ? Known::as_guest : Known::yes);
+  if (wire::fault_in_place_of_ledger(message) != nullptr) return;  // it has left out its cards
 
   const Result<std::vector<layout::Signed>> cards = wire::decode(message.cards());
   if (!cards || cards->size() > home::roster_nodes_limit ||

@@ -5,6 +5,7 @@
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/proposal.h"
 #include "proto/wire/decode.h"
+#include "proto/wire/health.h"
 
 namespace quorate::wire {
 namespace {
@@ -12,14 +13,11 @@ namespace {
 // A replica that can't use its database describes itself by a fault alone. Without that, it would seem
 // to be well and to have lost its roots.
 void refuse_without_ledger(v1::Answer& answer) {
-  if (!answer.has_description() || !answer.description().checkpoint().empty()) return;
-  for (const v1::Fault& fault : answer.description().health().faults()) {
-    if (fault.refuses() == 0 || !fault.root().empty()) continue;
-    const std::string words = fault.words();  // the description ends with the next line
-    answer.mutable_refused()->set_code(number(Code::ledger_unavailable));
-    answer.mutable_refused()->set_reason(words);
-    return;
-  }
+  const v1::Fault* const fault = fault_in_place_of_ledger(answer.description());
+  if (fault == nullptr) return;
+  const std::string words = fault->words();  // the description ends with the next line
+  answer.mutable_refused()->set_code(number(Code::ledger_unavailable));
+  answer.mutable_refused()->set_reason(words);
 }
 
 void downgrade_to_second(v1::Answer& answer) {

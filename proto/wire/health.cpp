@@ -66,4 +66,12 @@ v1::Health message_of(const health::Health& reported) {
   return message;
 }
 
+const v1::Fault* fault_in_place_of_ledger(const v1::Description& description) {
+  if (!description.checkpoint().empty()) return nullptr;
+  for (const v1::Fault& fault : description.health().faults()) {
+    if (fault.refuses() != 0 && fault.root().empty()) return &fault;
+  }
+  return nullptr;
+}
+
 }  // namespace quorate::wire

@@ -14,4 +14,8 @@ namespace quorate::wire {
 
 v1::Health message_of(const health::Health& reported);
 
+// A replica that may not serve has not looked into its database, so what its description leaves out is
+// not missing. This is the fault that says why; null for any other description.
+const v1::Fault* fault_in_place_of_ledger(const v1::Description& description);
+
 }  // namespace quorate::wire
