@@ -43,6 +43,7 @@ class Mover {
   Result<Moved> run() {
     QUORATE_CHECK(check_file_is_there());
     QUORATE_TRY(std::optional<Bytes> barred_for, Store::moved_to(plan_.file, files_));
+    if (!barred_for) QUORATE_CHECK(check_is_no_backup());
     stand_ = barred_for ? Stand::barred : Stand::live;
     if (barred_for) {
       QUORATE_CHECK(take_up_copy(*barred_for));
@@ -78,6 +79,19 @@ class Mover {
     const auto names = files_.names_in(std::filesystem::absolute(newest).parent_path());
     if (std::ranges::count(names, newest.filename().string()) > 0) return Done{};
     return fail(Code::configuration, "there is no " + plan_.file.string() + " to move");
+  }
+
+  // A proof file is made only after node.db was barred. A move to an empty database must not be a way
+  // to run a file from before that.
+  Status check_is_no_backup() const {
+    for (const std::string& name : files_.names_in(plan_.first.folder)) {
+      if (!name.starts_with("replica-") || !name.ends_with(".proof")) continue;
+      return fail(Code::configuration,
+                  printable(name) +
+                      " shows that this node has moved already, so this node.db is an old copy and "
+                      "must never run: remove it, and set `database` in node.toml");
+    }
+    return Done{};
   }
 
   RowProgress progress_of(Stage stage) const { return std::bind_front(plan_.progress, stage); }
@@ -126,6 +140,7 @@ class Mover {
                                            printable(found->origin) + use_empty_database);
     }
     if (found->is_enabled) {
+      stand_ = Stand::unknown;
       return fail(Code::configuration,
                   "the database holds a node of this name that has moved already. If that is this "
                   "node, then this node.db is an old copy and must never run: remove it, and set "

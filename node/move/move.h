@@ -50,9 +50,10 @@ struct Moved {
   bool was_done = false;      // an earlier call had come as far as step 6
 };
 
-// `database` has a server(). Each error ends by saying whether the node can still run on its file.
-//   configuration      as Server::connect(); there is no file; the database holds something else than
-//                      an unfinished copy of this file; the file was barred for another database
+// `database` has a server(). Each error ends by saying where the node stands.
+//   configuration      as Server::connect(); there is no file, or it is from before a move; the database
+//                      holds something else than an unfinished copy of this file; the file was barred
+//                      for another database
 //   ledger_rewritten   the ledger does not verify
 //   busy               another process keeps the server's lock
 //   io                 the disk or the server; the node runs

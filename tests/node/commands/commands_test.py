@@ -122,6 +122,24 @@ class OneNode(Nodes):
         (self.alpha / "node.toml").write_text(good)
         self.at("alpha", "reload")
 
+    def test_a_node_on_sqlite_has_no_replicas(self):
+        said = json.loads(self.at("alpha", "database status", "--json").stdout)
+        self.assertEqual((said["database"], said["replicas"]), ("sqlite", []))
+        self.assertIn("has no replicas", self.at("alpha", "database accept", "one --yes", 2).stderr)
+
+    def test_a_move_of_the_database_that_is_refused_leaves_the_node_as_it_was(self):
+        before = (self.alpha / "node.toml").read_text()
+        nowhere = f"'postgresql:///alpha?host={self.q.folder}'"  # no server has its socket there
+        said = self.at("alpha", "database move", f"--to {nowhere.replace('///', '//alpha:hunter2@/')}", 2).stderr
+        self.assertIn("password", said)
+        self.assertNotIn("hunter2", said)
+        self.assertIn("--replica takes", self.at("alpha", "database move", f"--to {nowhere} --replica ../one", 2).stderr)
+        self.assertIn("can still run on node.db", self.at("alpha", "database move", f"--to {nowhere} --replica one", 2).stderr)
+        self.assertEqual((self.alpha / "node.toml").read_text(), before)
+        self.q.start("alpha")
+        self.assertIn("stop it first", self.at("alpha", "database move", f"--to {nowhere} --replica one", 2).stderr)
+        self.assertEqual(self.state("alpha"), "in-force")
+
     def test_reload_names_what_takes_a_restart(self):
         self.q.start("alpha")
         self.q.edit("node.toml", lambda text: "threads = 3\n" + text)
