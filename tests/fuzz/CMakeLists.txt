@@ -9,7 +9,7 @@ endif()
 set(targets
   access acme_evidence answer armour ask attestation batch blame bundle caa card ceremony checkpoint csr curve handover json jws krl
   node_config node_export node_folder oidc_keys oidc_provider
-  oidc_token policy probes record recording release_file request revocation roster rule settings ssh_certificate ssh_key sshsig spki
+  oidc_token policy probes record recording release_file replicas request revocation roster rule settings ssh_certificate ssh_key sshsig spki
   acme_config acme_request acme_waiting
   ssh_agent statement x509_chain x509_file x509_terms)
 

@@ -12,8 +12,10 @@ v1::Health a_full_disk() { return message_of(health::Health{7, {{"disk", "", "fu
 TEST(HealthOnTheWire, IsLeftOutForOlderClients) {
   for (const auto protocol : {layout::Protocol::v1, layout::Protocol::v2, layout::Protocol::v3}) {
     v1::Answer answer;
+    answer.mutable_description()->set_checkpoint("a note");
     *answer.mutable_description()->mutable_health() = a_full_disk();
     downgrade(answer, protocol);
+    EXPECT_TRUE(answer.has_description());
     EXPECT_EQ(answer.description().has_health(), protocol == layout::Protocol::v3);
   }
 }
