@@ -215,11 +215,11 @@ Answer Core::Sharing::answer_unserved(const Asked& asked, const Error& why, cons
   if (why.code == Code::rolled_back && std::holds_alternative<CeremonyAsk>(asked.ask))
     return core_.refused(refusal({Code::ledger_unavailable, why.message}));
   const auto* const ask = std::get_if<Describe>(&asked.ask);
-  if (ask == nullptr) return core_.refused(refusal(why));
+  // An older client would take a description without roots for a node that has none.
+  if (ask == nullptr || !ask->with_replicas) return core_.refused(refusal(why));
   Description description = core_.describe_from_memory(asked.client, *ask, now);
   if (!is_memory_durable_) description.roots.clear();
   description.health = health_unserved(why, now);
-  if (!ask->with_replicas) description.health.replicas.clear();
   return description;
 }
 
