@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <charconv>
 
-#include "crypto/base/invariant.h"
 #include "node/store/columns.h"
 #include "node/store/read_rows.h"
 
@@ -26,6 +25,11 @@ Archive::Archive(store::Database& database, RootOf root_of)
       root_of_(std::move(root_of)),
       folder_{&database.files(), database.folder() / "archive"} {}
 
+void Archive::forget_stored() {
+  extent_is_of_.reset();
+  forget_read();
+}
+
 Result<Extent> Archive::extent() {
   if (extent_is_of_ == database_.rolled_back()) return extent_;
   QUORATE_TRY(store::Query query,
@@ -40,6 +44,8 @@ Result<Extent> Archive::extent() {
     }
     found = {static_cast<unsigned>(level), static_cast<std::uint64_t>(last) + 1};
   }
+  // A failover may have taken segments back.
+  bad_.erase(bad_.lower_bound({found.segments, Holds::leaves}), bad_.end());
   extent_ = found;
   extent_is_of_ = database_.rolled_back();
   return extent_;
@@ -58,7 +64,7 @@ Result<Segment> Archive::noted(std::uint64_t number) {
 
 Status Archive::note(const Segment& segment, std::uint64_t erased) {
   QUORATE_TRY(const Extent all, extent());
-  QUORATE_INVARIANT(segment.number == all.segments);
+  if (segment.number != all.segments) return table_changed();
   extent_is_of_.reset();
   QUORATE_TRY(store::Query query,
               database_.query("INSERT INTO segment (number, level, erased) VALUES (?1, ?2, ?3)"));
@@ -90,6 +96,15 @@ Result<std::vector<std::uint64_t>> Archive::segments_with_texts() {
   });
 }
 
+Result<std::uint64_t> Archive::next_with_texts(std::uint64_t from) {
+  QUORATE_TRY(const Extent all, extent());
+  QUORATE_TRY(store::Query query, database_.query("SELECT number FROM segment WHERE number >= ?1"
+                                                  " AND erased < ?2 ORDER BY number LIMIT 1"));
+  query.bind(1, store::as_bits(from)).bind(2, std::int64_t{1} << all.level);
+  QUORATE_TRY(const bool has_row, query.step());
+  return has_row ? static_cast<std::uint64_t>(query.integer(0)) : all.segments;
+}
+
 Status Archive::remove_for_good(const std::vector<std::string>& names) {
   if (names.empty()) return Done{};
   for (const std::string& name : names) {
@@ -107,6 +122,7 @@ Status Archive::remove_texts(std::uint64_t segment) {
 }
 
 Status Archive::sweep() {
+  if (database_.server() != nullptr) return sweep_shared();
   const std::vector<std::string> names = folder_.files->names_in(folder_.path);
   if (names.empty()) return Done{};
   QUORATE_TRY(const Extent all, extent());
@@ -120,8 +136,8 @@ Status Archive::sweep() {
       const bool is_noted = holds == Holds::leaves
                                 ? number < all.segments
                                 : std::ranges::binary_search(with_texts, number, std::greater());
-      const std::string its_name = name_of(number, holds);
-      if (name == its_name + std::string(unfinished) || (name == its_name && !is_noted)) {
+      if (name == unfinished_name_of(number, holds, 0) ||
+          (name == name_of(number, holds) && !is_noted)) {
         left_over.push_back(name);
       }
     }

@@ -11,6 +11,16 @@
 //   2. note(), in a transaction: from its commit on, the files are what is read
 //   3. its rows are deleted from the database
 // Files that are not noted are removed by sweep().
+//
+// Replicas share the folder as they share the database. The server's lock does not guard files: a
+// process that was frozen has lost the lock when it wakes, and still does the next thing that it meant
+// to do. So nothing that it may mean to do is harmful later:
+//   - Before it changes the folder, a process stores a new number, its claim, and removes all
+//     unfinished files. Its own have that number in their names, so no name is used twice.
+//   - It renames a file only if it still had the claim after it had made that file. So once another
+//     has claimed the folder, there is nothing left for it to rename.
+//   - It removes only what nobody will need again: unfinished files, and texts that are noted as
+//     erased. Texts of the next segment are emptied instead, by renaming an empty file.
 
 #pragma once
 
@@ -52,9 +62,14 @@ class Archive {
   // In the folder `archive` beside the database's file. `database` outlives the archive.
   Archive(store::Database& database, RootOf root_of);
 
+  // After another process has committed: nothing that was read of the table or the files is kept.
+  void forget_stored();
+
   [[nodiscard]] Result<Extent> extent();
   // Reads no file. As it was last known, where the database can't be read.
   State state();
+  // Does not ask the database either.
+  State last_state() const;
   // Sees whether the files of the next segment are there and have their size, and at every 64th
   // whether those that were bad are well again. So state() learns of a loss before any ask does.
   void look();
@@ -75,6 +90,7 @@ class Archive {
   [[nodiscard]] Status check_places(std::uint64_t segment);
   // Whether both files are there and have their size.
   [[nodiscard]] Status check_presence(std::uint64_t segment);
+  [[nodiscard]] Status check_presence(const Segment& segment, Holds holds);
 
   // --- the table; writes are inside a transaction of the caller's
 
@@ -85,6 +101,8 @@ class Archive {
   [[nodiscard]] Status set_erased(std::uint64_t segment, std::uint64_t leaves);
   // Those that have a file of texts, the newest first.
   [[nodiscard]] Result<std::vector<std::uint64_t>> segments_with_texts();
+  // The first of them from this one on; the number of segments where there is none.
+  [[nodiscard]] Result<std::uint64_t> next_with_texts(std::uint64_t from);
 
   // --- files
 
@@ -100,6 +118,20 @@ class Archive {
   // they show that the database is an old copy.
   [[nodiscard]] Status sweep();
 
+  // --- a folder that replicas share; with the server's lock held, and outside of transactions
+
+  // Before files are written or removed. It commits, and sweeps: also this process's unfinished files.
+  // Without a server this and check_claim() do nothing.
+  [[nodiscard]] Status claim();
+  // Fails with `io` unless the newest claim is this process's.
+  [[nodiscard]] Status check_claim();
+  // Of any process. 0: there was none.
+  [[nodiscard]] Result<std::uint64_t> newest_claim();
+  // A replica that can't read a new segment says so, and the one that would delete its rows compares
+  // two readings of the count. complain() commits.
+  [[nodiscard]] Status complain();
+  [[nodiscard]] Result<std::uint64_t> complaints();
+
  private:
   struct Block {
     std::uint64_t first = 0;  // leaf
@@ -112,6 +144,12 @@ class Archive {
     std::size_t part;
     std::string what;
   };
+  // In a folder that replicas share.
+  struct LeftOver {
+    std::vector<std::string> names;        // to remove
+    std::optional<std::uint64_t> unnoted;  // the next segment, if it has a file with texts
+    std::uint64_t highest_claim = 0;       // in those names
+  };
 
   [[nodiscard]] Result<Segment> noted(std::uint64_t number);
   [[nodiscard]] Status read_head(const Segment& segment);
@@ -120,9 +158,12 @@ class Archive {
   [[nodiscard]] Result<Bytes> part_of_texts(const Segment& segment, std::size_t part);
   tl::unexpected<Error> bad(const Segment& segment, Holds holds, std::size_t part,
                             const Error& why);
-  [[nodiscard]] Status check_presence(const Segment& segment, Holds holds);
   [[nodiscard]] Status read_again(std::uint64_t number, Holds holds, std::size_t part);
   [[nodiscard]] Status remove_for_good(const std::vector<std::string>& names);
+  [[nodiscard]] Result<LeftOver> find_left_over();
+  [[nodiscard]] Status claim_and_sweep(const LeftOver& left_over);
+  [[nodiscard]] Status sweep_shared();
+  [[nodiscard]] Status empty_texts(std::uint64_t segment);
 
   store::Database& database_;
   RootOf root_of_;

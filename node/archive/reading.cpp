@@ -222,6 +222,10 @@ void Archive::look() {
 
 State Archive::state() {
   (void)extent();
+  return last_state();
+}
+
+State Archive::last_state() const {
   State state{extent_.segments, extent_.leaves(), bad_.size(), {}};
   std::uint64_t named = 0;
   for (const auto& [file, trouble] : bad_) {

@@ -30,6 +30,12 @@ std::string name_of(std::uint64_t segment, Holds holds) {
   return std::to_string(segment) + (holds == Holds::leaves ? ".leaves" : ".texts");
 }
 
+std::string unfinished_name_of(std::uint64_t segment, Holds holds, std::uint64_t claim) {
+  std::string name = name_of(segment, holds);
+  if (claim > 0) name.append(".").append(std::to_string(claim));
+  return name.append(unfinished);
+}
+
 Hash checksum(const Segment& segment, std::size_t part, ByteView content) {
   layout::Writer place;
   place.u64(part);
@@ -105,7 +111,7 @@ Result<PartWriter> PartWriter::create(const Folder& folder, const Segment& segme
   PartWriter writer;
   writer.files_ = folder.files;
   writer.name_ = folder.path / name_of(segment.number, holds);
-  writer.written_ = writer.name_.string() + std::string(unfinished);
+  writer.written_ = folder.path / unfinished_name_of(segment.number, holds, folder.claim);
   if (QUORATE_PLANTED(segment_not_synced) && holds == Holds::leaves) writer.written_ = writer.name_;
   // Never one that is there: a sync of it may have failed.
   folder.files->remove(writer.written_);

@@ -52,10 +52,13 @@ struct Segment {
 struct Folder {
   store::Files* files;
   std::filesystem::path path;
+  std::uint64_t claim = 0;  // this process's newest (archive.h); 0 where nobody shares the folder
 };
 
-// `7.leaves`. While it is written, a file has `unfinished` behind that.
+// `7.leaves`. While it is written, a file has `unfinished` behind that: `7.leaves.part`, or
+// `7.leaves.12.part` under claim 12.
 std::string name_of(std::uint64_t segment, Holds holds);
+std::string unfinished_name_of(std::uint64_t segment, Holds holds, std::uint64_t claim);
 inline constexpr std::string_view unfinished = ".part";
 
 // Of a part of N.texts. It binds the part to its place, and to the segment's leaves.

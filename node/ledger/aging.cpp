@@ -6,7 +6,8 @@
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/probe.h"
-#include "node/ledger/erasure.h"
+#include "node/ledger/row_eraser.h"
+#include "node/ledger/rows.h"
 
 namespace quorate::ledger {
 namespace {
@@ -16,6 +17,8 @@ using Mark = store::Texts::Mark;
 constexpr std::uint64_t one_day_ms = store::Verdicts::kept_s * 1000;
 // Rows of `veiled` lie anywhere: each costs a page.
 constexpr std::uint64_t veiled_of_slice = 64;
+// An answer that pruning has left costs round trips of its own, while other replicas wait.
+constexpr std::uint64_t erased_of_turn = 256;
 
 // A clock that is set back by a day may bring it to life again, and it must not be charged twice. A
 // refusal waits too: the request may have been approved later, and needs what is kept of it.
@@ -29,6 +32,13 @@ bool may_come_again(const record::Record& record, std::uint64_t horizon_ms) {
 bool has_checked_time(const record::Record& record) {
   return std::holds_alternative<record::Verdict>(record.body) ||
          std::holds_alternative<record::Start>(record.body);
+}
+
+Result<bool> is_in_found(store::Database& database, const store::Texts::Found& row) {
+  QUORATE_TRY(store::Query query,
+              database.query("SELECT 1 FROM found WHERE run = ?1 AND id = ?2 AND leaf = ?3"));
+  query.bind(1, as_row(row.leaf / store::Texts::leaves_of_run)).bind(2, row.id);
+  return query.bind(3, as_row(row.leaf)).step();
 }
 
 }  // namespace
@@ -67,7 +77,47 @@ Result<bool> Aging::advance(Frontier& frontier, std::uint64_t from, std::uint64_
   return frontier.next == end && end < to;
 }
 
+void Aging::drop_files() {
+  if (moving_) {
+    moving_->leaves.abandon();
+    moving_->texts.abandon();
+    moving_.reset();
+  }
+  if (rewriting_) {
+    rewriting_->texts.abandon();
+    rewriting_.reset();
+    rewritten_ms_.reset();
+  }
+  is_swept_ = false;
+}
+
+void Aging::drop_work() {
+  drop_files();
+  indexing_.reset();
+  to_erase_ = {};
+  to_move_ = {};
+  leftovers_erased_at_.reset();
+}
+
+// Whoever has claimed the folder since may have erased texts that these files have, or have finished
+// the same work, or have left files of its own.
+Status Aging::follow_claim() {
+  if (!is_shared()) return Done{};
+  Result<std::uint64_t> newest = archive_.newest_claim();
+  if (!newest || *newest != claim_) drop_files();
+  QUORATE_TRY(claim_, std::move(newest));
+  return Done{};
+}
+
+// On a server, not while files are half written: they would be removed.
+Status Aging::claim() {
+  QUORATE_CHECK(archive_.claim());
+  claim_ = archive_.folder().claim;
+  return Done{};
+}
+
 Status Aging::sweep_once() {
+  QUORATE_CHECK(follow_claim());
   if (is_swept_ || moving_ || rewriting_) return Done{};
   // A folder whose disk is not mounted looks clean.
   QUORATE_TRY(const archive::Extent archived, archive_.extent());
@@ -98,7 +148,8 @@ Result<bool> Aging::index_some() {
 
 // All rows are read before any is written, so that they are written in the order of their keys.
 Result<bool> Aging::index_run(std::uint64_t first) {
-  if (!indexing_) indexing_ = Indexing{};
+  // Another replica may have finished the run that this one began.
+  if (!indexing_ || indexing_->first != first) indexing_ = Indexing{first, 0, 0, {}};
   Indexing& run = *indexing_;
   if (run.read < store::Texts::leaves_of_run) {
     const std::uint64_t from = first + run.read;
@@ -107,6 +158,11 @@ Result<bool> Aging::index_run(std::uint64_t first) {
     run.rows.insert(run.rows.end(), rows.begin(), rows.end());
     if (run.read == store::Texts::leaves_of_run) std::sort(run.rows.begin(), run.rows.end());
     return true;
+  }
+  if (is_shared() && run.written > 0) {
+    // A failover may have lost the last slices, and no replica's proof covers them.
+    QUORATE_TRY(const bool stands, is_in_found(store_.database(), run.rows[run.written - 1]));
+    if (!stands) run.written = 0;
   }
   const std::size_t rows =
       std::min<std::size_t>(run.rows.size() - run.written, 2 * leaves_of_slice);
@@ -143,24 +199,26 @@ Result<bool> Aging::erase_rows(std::uint64_t horizon_ms, std::uint64_t keep_ms) 
   if (to_erase_.old <= from) {
     QUORATE_TRY(is_more, advance(to_erase_, from, tree.size, horizon_ms));
   }
-  const std::uint64_t to =
-      std::min(to_erase_.old, from + (from < veiled ? veiled_of_slice : leaves_of_slice));
+  const std::uint64_t most = is_shared() ? erased_of_turn : leaves_of_slice;
+  const std::uint64_t to = std::min(to_erase_.old, from + (from < veiled ? veiled_of_slice : most));
   if (to <= from) return is_more;
   QUORATE_REACHED("ledger: texts erased by their age");
   Erased erased;
+  RowEraser rows(store_, erased);
   const auto erase_one = [&](std::uint64_t index, ByteView /*leaf*/,
                              const record::Record& record) -> Result<bool> {
     if (may_come_again(record, horizon_ms)) {
       // It is dated ahead, perhaps rightly. Its answer stays until it is pruned.
       const auto& verdict = std::get<record::Verdict>(record.body);
-      QUORATE_CHECK(store_.releases().erase_statement(verdict.request_id));
+      QUORATE_CHECK(rows.erase_statement(verdict.request_id));
       return true;
     }
-    QUORATE_CHECK(erase_beside(store_, index, record, index < veiled, erased));
+    QUORATE_CHECK(rows.erase_beside(index, record, index < veiled));
     return true;
   };
   QUORATE_TRY(store::Transaction transaction, store_.begin());
   QUORATE_CHECK(ledger_.read(from, to, erase_one));
+  QUORATE_CHECK(rows.finish());
   QUORATE_CHECK(texts_.erase(from, to));
   QUORATE_CHECK(texts_.set_mark(Mark::erased, to));
   QUORATE_CHECK(transaction.commit());
@@ -199,6 +257,7 @@ Result<bool> Aging::erase_files(std::uint64_t horizon_ms) {
   }
   QUORATE_TRY(const std::uint64_t mark, texts_.mark(Mark::erased));
   QUORATE_TRY(const archive::Extent archived, archive_.extent());
+  if (is_shared() && archived.segments > 0) QUORATE_CHECK(find_first_with_texts());
   for (std::uint64_t seen = 0; seen < leaves_of_slice; ++seen, ++first_with_texts_) {
     if (first_with_texts_ >= archived.segments) return false;
     QUORATE_TRY(const archive::Segment segment,
@@ -206,19 +265,40 @@ Result<bool> Aging::erase_files(std::uint64_t horizon_ms) {
     QUORATE_TRY(const std::uint64_t erased, archive_.erased(segment.number));
     if (erased >= segment.size()) continue;
     if (mark <= segment.first() + erased) return false;
-    if (mark >= segment.end()) {
-      // Else the file would count as removed while its disk is away.
-      QUORATE_CHECK(archive_.check_presence(segment.number));
-      QUORATE_CHECK(note_erased(segment, segment.size()));
+    const bool is_all_old = mark >= segment.end();
+    if (!is_all_old && rewritten_ms_ && horizon_ms < *rewritten_ms_ + one_day_ms) return false;
+    if (is_shared() && moving_) return true;  // one claim at a time
+    if (is_all_old) {
+      QUORATE_CHECK(remove_texts(segment));
       return true;
     }
-    if (rewritten_ms_ && horizon_ms < *rewritten_ms_ + one_day_ms) return false;
+    QUORATE_CHECK(claim());
     QUORATE_TRY(auto writer, archive::TextsWriter::create(archive_.folder(), segment));
     rewriting_.emplace(Rewriting{segment, std::move(writer), mark - segment.first()});
     rewritten_ms_ = horizon_ms;
     break;
   }
   return true;
+}
+
+// Without a round trip for each segment. It looks at the one before, too: a failover may have lost the
+// newest erasures.
+Status Aging::find_first_with_texts() {
+  const std::uint64_t from = first_with_texts_ > 0 ? first_with_texts_ - 1 : 0;
+  QUORATE_TRY(first_with_texts_, archive_.next_with_texts(from));
+  if (from > 0 && first_with_texts_ <= from) {
+    QUORATE_TRY(first_with_texts_, archive_.next_with_texts(0));
+  }
+  return Done{};
+}
+
+Status Aging::remove_texts(const archive::Segment& segment) {
+  // Else the file would count as removed while its disk is away. After a failover it may be gone
+  // already, and the leaves alone show that the disk is there.
+  QUORATE_CHECK(is_shared() ? archive_.check_presence(segment, archive::Holds::leaves)
+                            : archive_.check_presence(segment.number));
+  QUORATE_CHECK(claim());
+  return note_erased(segment, segment.size());
 }
 
 Status Aging::rewrite_slice() {

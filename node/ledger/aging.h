@@ -8,9 +8,13 @@
 //
 // Age is counted by the horizon. A leaf is old once it and all before it are. One dated over a day beyond
 // the horizon may be of a wrong clock: it is also old once a later start or verdict is.
+//
+// On a database that replicas share, call them with the server's lock held. Between two calls another
+// process may do the same work, or erase(): each call sees whether what it has half done still holds.
 
 #pragma once
 
+#include <limits>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -39,8 +43,17 @@ class Aging {
   // Call it also where `keep_texts` is off (0): the files then lose what was erased before.
   [[nodiscard]] Result<bool> erase_some(std::uint64_t horizon_ms, std::uint64_t keep_ms);
   // Moves the segments whose leaves are more than `after_ms` old. Call it also where the archive is
-  // off (0): it finishes what an earlier run has left.
-  [[nodiscard]] Result<bool> archive_some(std::uint64_t horizon_ms, std::uint64_t after_ms);
+  // off (0): it finishes what an earlier run has left. Only the first `seen_by_all` segments lose
+  // their rows in the database.
+  [[nodiscard]] Result<bool> archive_some(
+      std::uint64_t horizon_ms, std::uint64_t after_ms,
+      std::uint64_t seen_by_all = std::numeric_limits<std::uint64_t>::max());
+
+  // The first leaf that has its row, archived or not. The largest number where none has.
+  [[nodiscard]] Result<std::uint64_t> first_in_database();
+
+  // Drops what is half done, with its files, and which leaves were found to be old.
+  void drop_work();
 
  private:
   static constexpr std::uint64_t leaves_of_slice = 1024;
@@ -52,6 +65,7 @@ class Aging {
     std::uint64_t age_ms = 0;
   };
   struct Indexing {
+    std::uint64_t first = 0;
     std::uint64_t read = 0;  // leaves of the run
     std::size_t written = 0;
     std::vector<store::Texts::Found> rows;
@@ -73,19 +87,25 @@ class Aging {
   // Within the leaves [from, to). Whether it stopped for the slice's sake alone.
   [[nodiscard]] Result<bool> advance(Frontier& frontier, std::uint64_t from, std::uint64_t to,
                                      std::uint64_t horizon_ms);
+  bool is_shared() const { return store_.database().server() != nullptr; }
+  void drop_files();
+  [[nodiscard]] Status follow_claim();
+  [[nodiscard]] Status claim();
   [[nodiscard]] Status sweep_once();
   [[nodiscard]] Result<bool> index_run(std::uint64_t first);
 
   [[nodiscard]] Result<bool> erase_rows(std::uint64_t horizon_ms, std::uint64_t keep_ms);
   [[nodiscard]] Result<bool> erase_leftovers();
   [[nodiscard]] Result<bool> erase_files(std::uint64_t horizon_ms);
+  [[nodiscard]] Status find_first_with_texts();
+  [[nodiscard]] Status remove_texts(const archive::Segment& segment);
   [[nodiscard]] Status rewrite_slice();
   [[nodiscard]] Status note_erased(const archive::Segment& segment, std::uint64_t leaves);
 
   [[nodiscard]] Result<bool> begin_segment(std::uint64_t horizon_ms, std::uint64_t after_ms);
   [[nodiscard]] Status move_slice();
   [[nodiscard]] Status finish_segment();
-  [[nodiscard]] Result<bool> delete_moved_rows();
+  [[nodiscard]] Result<bool> delete_moved_rows(std::uint64_t seen_by_all);
   // Of some leaves of one segment.
   [[nodiscard]] Status delete_rows(unsigned level, std::uint64_t from, std::uint64_t to);
 
@@ -94,6 +114,7 @@ class Aging {
   archive::Archive& archive_;
   store::Texts texts_;
   SegmentShape shape_;
+  std::uint64_t claim_ = 0;  // the newest on the archive's folder, when this last looked
 
   std::optional<Indexing> indexing_;
 

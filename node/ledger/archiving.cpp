@@ -10,7 +10,8 @@
 
 namespace quorate::ledger {
 
-Result<bool> Aging::archive_some(std::uint64_t horizon_ms, std::uint64_t after_ms) {
+Result<bool> Aging::archive_some(std::uint64_t horizon_ms, std::uint64_t after_ms,
+                                 std::uint64_t seen_by_all) {
   QUORATE_CHECK(sweep_once());
   if (moving_) {
     const Status moved = moving_->done < moving_->segment.size() ? move_slice() : finish_segment();
@@ -23,7 +24,7 @@ Result<bool> Aging::archive_some(std::uint64_t horizon_ms, std::uint64_t after_m
     moving_.reset();
     return tl::unexpected(moved.error());
   }
-  QUORATE_TRY(const bool has_deleted, delete_moved_rows());
+  QUORATE_TRY(const bool has_deleted, delete_moved_rows(seen_by_all));
   if (has_deleted) return true;
   if (after_ms == 0) return false;
   return begin_segment(horizon_ms, after_ms);
@@ -41,10 +42,12 @@ Result<bool> Aging::begin_segment(std::uint64_t horizon_ms, std::uint64_t after_
     QUORATE_TRY(const bool is_more, advance(to_move_, first, tree.size, horizon_ms));
     return is_more || to_move_.old >= end;
   }
+  if (is_shared() && rewriting_) return true;  // one claim at a time
   // Or the archive's disk is not mounted, and the segment would go to the folder under it.
   if (archived.segments > 0) QUORATE_CHECK(archive_.check_presence(archived.segments - 1));
   const archive::Folder& folder = archive_.folder();
   QUORATE_CHECK(folder.files->settle_folder(folder.path));
+  QUORATE_CHECK(claim());
   QUORATE_TRY(const archive::Segment segment, archive_.segment(level, archived.segments));
   QUORATE_TRY(const std::uint64_t erased, texts_.mark(store::Texts::Mark::erased));
   QUORATE_TRY(auto leaves, archive::LeavesWriter::create(folder, segment));
@@ -91,18 +94,20 @@ Status Aging::finish_segment() {
   return Done{};
 }
 
-Result<bool> Aging::delete_moved_rows() {
+Result<std::uint64_t> Aging::first_in_database() {
+  QUORATE_TRY(store::Query first, store_.database().query("SELECT min(number) FROM leaf"));
+  QUORATE_TRY(const bool has_row, first.step());
+  if (!has_row || first.is_null(0)) return std::numeric_limits<std::uint64_t>::max();
+  return as_number(first.integer(0));
+}
+
+Result<bool> Aging::delete_moved_rows(std::uint64_t seen_by_all) {
   QUORATE_TRY(const archive::Extent archived, archive_.extent());
   if (archived.segments == 0) return false;
-  std::uint64_t from = 0;
-  {
-    QUORATE_TRY(store::Query first, store_.database().query("SELECT min(number) FROM leaf"));
-    QUORATE_TRY(const bool has_row, first.step());
-    if (!has_row || first.is_null(0)) return false;
-    from = as_number(first.integer(0));
-  }
+  QUORATE_TRY(const std::uint64_t from, first_in_database());
   if (from >= archived.leaves()) return false;
   const std::uint64_t number = from >> archived.level;
+  if (number >= seen_by_all) return false;
   // Else they would be the last copy.
   QUORATE_CHECK(archive_.check_presence(number));
   const std::uint64_t to = std::min(from + leaves_of_slice, (number + 1) << archived.level);

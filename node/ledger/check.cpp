@@ -1,15 +1,20 @@
 // Whether leaves, stored hashes and the signed checkpoint still belong together. One walk does it
 // for the newest part at a start, and for everything when somebody asks.
 
+#include <algorithm>
+
 #include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
 #include "node/ledger/ledger.h"
 #include "node/ledger/rows.h"
+#include "node/store/pages.h"
 #include "node/store/verdicts.h"
 
 namespace quorate::ledger {
 namespace {
 
 constexpr std::uint64_t leaves_between_reports = 65'536;
+constexpr std::uint64_t records_of_page = store::Pages::most_rows;
 
 // The first row that a table may have: a walk from the beginning must meet rows that were slipped
 // in before it, too.
@@ -20,7 +25,7 @@ std::int64_t first_row(std::uint64_t number) { return number == 0 ? INT64_MIN : 
 // The tree grown again from a leaf on, with every hash compared to the stored one.
 class Ledger::Check {
  public:
-  Check(const Edge& edge, const ed25519::Point& identity, store::Query& subtrees)
+  Check(const Edge& edge, const ed25519::Point& identity, store::Pages& subtrees)
       : edge_(edge), identity_(identity), subtrees_(subtrees) {}
 
   Status grow(ByteView data) {
@@ -45,10 +50,10 @@ class Ledger::Check {
   Status compare(unsigned level, std::uint64_t number, const Hash& hash) {
     const std::string leaves = leaves_named(level, number);
     QUORATE_TRY(const bool has_row, subtrees_.step());
-    if (!has_row || as_number(subtrees_.integer(0)) != row_of(level, number)) {
+    if (!has_row || as_number(subtrees_.row().integer(0)) != row_of(level, number)) {
       return rewritten("the hash over " + leaves + " is missing");
     }
-    QUORATE_TRY(const Hash stored, hash_in(subtrees_, 1, leaves));
+    QUORATE_TRY(const Hash stored, hash_in(subtrees_.row(), 1, leaves));
     if (stored == hash) return Done{};
     return rewritten(leaves + " hash to " + to_hex(hash) + ", and " + to_hex(stored) +
                      " was stored when they were written");
@@ -56,32 +61,31 @@ class Ledger::Check {
 
   Edge edge_;
   const ed25519::Point& identity_;
-  store::Query& subtrees_;
+  store::Pages& subtrees_;
 };
 
 Status Ledger::check(std::uint64_t from, const Progress& progress) {
   QUORATE_TRY(const Memory* memory, memory_now());
   const std::uint64_t size = memory->sealed;
   QUORATE_TRY(const Edge edge, load_edge(from));
-  QUORATE_TRY(store::Query leaves, database_.query("SELECT number, data FROM leaf WHERE number >="
-                                                   " ?1 ORDER BY number"));
-  QUORATE_TRY(store::Query subtrees, database_.query("SELECT number, hash FROM subtree WHERE"
-                                                     " number >= ?1 ORDER BY number"));
-  leaves.bind(1, first_row(from));
-  subtrees.bind(1, first_row(subtrees_of(from)));
+  QUORATE_TRY(store::Pages leaves, store::Pages::from(database_, leaves_in_pages, first_row(from)));
+  QUORATE_TRY(store::Pages subtrees, store::Pages::from(database_,
+                                                        "SELECT number, hash FROM subtree WHERE"
+                                                        " number >= ?1 ORDER BY number LIMIT ?2",
+                                                        first_row(subtrees_of(from))));
   Check check(edge, identity_, subtrees);
   for (std::uint64_t index = from; index < size; ++index) {
     QUORATE_TRY(const bool has_leaf, leaves.step());
-    if (!has_leaf || leaves.integer(0) != as_row(index)) {
+    if (!has_leaf || leaves.row().integer(0) != as_row(index)) {
       return rewritten(leaves_named(0, index) + " is missing; the last checkpoint is over " +
                        std::to_string(size));
     }
-    QUORATE_CHECK(check.grow(leaves.blob(1)));
+    QUORATE_CHECK(check.grow(leaves.row().view(1)));
     if ((index + 1) % leaves_between_reports == 0) progress(index + 1 - from, size - from);
   }
   QUORATE_TRY(const bool has_more, leaves.step());
   if (has_more) {
-    return rewritten("leaf " + std::to_string(leaves.integer(0)) +
+    return rewritten("leaf " + std::to_string(leaves.row().integer(0)) +
                      " stands behind the last checkpoint, which is over " + std::to_string(size));
   }
   QUORATE_TRY(const bool has_more_hashes, subtrees.step());
@@ -107,20 +111,38 @@ Status Ledger::check_end(std::uint64_t size) {
 
 Status Ledger::check_verdicts(std::uint64_t size) {
   QUORATE_CHECK(check_end(size));
+  // They are asked for in ascending order, so on a server a page of records serves many.
+  std::uint64_t first = 0;
+  std::vector<Bytes> page;
+  const auto keep = [&](std::uint64_t /*index*/, ByteView bytes,
+                        const record::Record& /*record*/) -> Result<bool> {
+    const ByteView stands = record_in(bytes);
+    page.emplace_back(stands.begin(), stands.end());
+    return true;
+  };
   return store::Verdicts(database_).check_all(size, [&](std::uint64_t index) -> Result<Bytes> {
-    QUORATE_TRY(record::Leaf stands, leaf(index));
-    return std::move(stands.record_bytes);
+    if (database_.server() == nullptr || index >= size) {
+      QUORATE_TRY(record::Leaf stands, leaf(index));
+      return std::move(stands.record_bytes);
+    }
+    if (index < first || index - first >= page.size()) {
+      first = index;
+      page.clear();
+      QUORATE_CHECK(read(index, std::min(size, index + records_of_page), keep));
+    }
+    return page[index - first];
   });
 }
 
 Status Ledger::check_cosigned() {
-  QUORATE_TRY(store::Query query, database_.query("SELECT identity, origin, note FROM cosigned"));
+  QUORATE_TRY(store::Query query,
+              database_.query("SELECT identity, origin, note FROM cosigned ORDER BY identity"));
   for (;;) {
     QUORATE_TRY(const bool has_row, query.step());
     if (!has_row) return Done{};
     const auto identity = ed25519::Point::parse(query.blob(0));
     if (!identity || !record::open_note(query.text(2), query.text(1), *identity)) {
-      return rewritten("a checkpoint of " + query.text(1) +
+      return rewritten("a checkpoint of " + printable(query.text(1)) +
                        " that it cosigned is not signed by that node");
     }
   }

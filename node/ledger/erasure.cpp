@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "node/archive/writers.h"
-#include "node/ledger/veils.h"
+#include "node/ledger/row_eraser.h"
 
 namespace quorate::ledger {
 namespace {
@@ -36,6 +36,7 @@ class Eraser {
     for (std::uint64_t number = 0; number < archived_.segments; ++number) {
       QUORATE_CHECK(archive_.check_presence(number));
     }
+    QUORATE_CHECK(archive_.claim());
     for (std::uint64_t number = 0; number < archived_.segments; ++number) {
       QUORATE_TRY(const archive::Segment segment, archive_.segment(archived_.level, number));
       QUORATE_TRY(const std::vector<bool> goes, erase_rows(segment.first(), segment.end()));
@@ -67,10 +68,11 @@ class Eraser {
   // Says for each leaf whether its texts go.
   Result<std::vector<bool>> erase_rows(std::uint64_t from, std::uint64_t to) {
     std::vector<bool> goes;
+    RowEraser rows(store_, erased_);
     const auto visit = [&](std::uint64_t index, ByteView /*leaf*/,
                            const record::Record& record) -> Result<bool> {
       const bool is_old = record.time_ms < before_ms_ && is_over(record, now_ms_);
-      if (is_old) QUORATE_CHECK(erase_one(index, record));
+      if (is_old) QUORATE_CHECK(erase_one(rows, index, record));
       goes.push_back(is_old || index < erased_before_);
       if (goes.back()) return true;
       if (kept_.empty() || kept_.back().to != index) kept_.push_back({index, index});
@@ -79,22 +81,21 @@ class Eraser {
     };
     QUORATE_TRY(store::Transaction transaction, store_.begin());
     QUORATE_CHECK(ledger_.read(from, to, visit));
+    QUORATE_CHECK(rows.finish());
     QUORATE_CHECK(transaction.commit());
     return goes;
   }
 
-  Status erase_one(std::uint64_t index, const record::Record& record) {
-    QUORATE_CHECK(erase_beside(store_, index, record, index < veiled_, erased_));
+  Status erase_one(RowEraser& rows, std::uint64_t index, const record::Record& record) const {
+    QUORATE_CHECK(rows.erase_beside(index, record, index < veiled_));
     const auto* verdict = std::get_if<record::Verdict>(&record.body);
     if (verdict == nullptr) return Done{};
-    QUORATE_TRY(const std::uint64_t texts, texts_.erase(index, index + 1));
     // Rows that were copied to the archive are counted there.
-    if (index >= archived_.leaves()) erased_.texts += texts;
+    using Counted = RowEraser::Counted;
+    QUORATE_CHECK(rows.erase_texts(index, index < archived_.leaves() ? Counted::no : Counted::yes));
     if (index >= veiled_) return Done{};
     // Profiles name people, too, and `veiled` does not know how long one was in force.
-    QUORATE_TRY(const bool had_profile, texts_.erase_veiled(verdict->profile));
-    if (had_profile) ++erased_.texts;
-    return Done{};
+    return rows.erase_veiled(verdict->profile);
   }
 
   Status erase_in_file(const archive::Segment& segment, const std::vector<bool>& goes) {
@@ -119,6 +120,7 @@ class Eraser {
 
   Status write_without(const archive::Segment& segment, const std::vector<bool>& goes,
                        archive::TextsWriter& writer) {
+    QUORATE_CHECK(archive_.check_claim());
     for (std::uint64_t index = segment.first(); index < segment.end(); ++index) {
       std::vector<store::Text> texts;
       if (!goes[index - segment.first()]) {
@@ -129,11 +131,12 @@ class Eraser {
     return writer.finish();
   }
 
-  // Those of today stand there again once the node starts.
+  // Those of today stand there again once the node starts. Replicas go on without a start.
   Status erase_shared(std::uint64_t size) {
     QUORATE_TRY(store::Transaction transaction, store_.begin());
     QUORATE_TRY(const std::vector<store::Texts::InForce> shared, texts_.shared());
     for (const store::Texts::InForce& text : shared) {
+      if (!text.until && store_.database().server() != nullptr) continue;
       const auto kept = std::ranges::upper_bound(kept_, text.since, {}, &Stretch::to);
       if (kept != kept_.end() && kept->from < text.until.value_or(size)) continue;
       QUORATE_CHECK(texts_.erase_shared(text.hash));
@@ -156,27 +159,6 @@ class Eraser {
 };
 
 }  // namespace
-
-Status erase_beside(store::Store& store, std::uint64_t index, const record::Record& record,
-                    bool may_be_veiled, Erased& erased) {
-  if (may_be_veiled) {
-    for (const record::Hash& veil : veils(record)) {
-      QUORATE_TRY(const bool was_there, store::Texts(store.database()).erase_veiled(veil));
-      if (was_there) ++erased.texts;
-    }
-  }
-  if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
-    // It is kept for an approval, which may be younger than the request's other verdicts.
-    if (verdict->decision == record::Decision::approve) {
-      QUORATE_TRY(const bool had_statement, store.releases().erase_statement(verdict->request_id));
-      if (had_statement) ++erased.texts;
-    }
-    QUORATE_TRY(const std::size_t rows, store.verdicts().erase_of_leaf(index));
-    erased.verdicts += rows;
-  }
-  ++erased.records;
-  return Done{};
-}
 
 Result<Erased> erase(store::Store& store, Ledger& ledger, std::uint64_t before_ms,
                      std::uint64_t now_ms, const Progress& progress) {

@@ -19,14 +19,12 @@ struct Erased {
 // A stored answer is kept as long as its statement can be asked for again (`now_ms`), and a profile or
 // a list of people as long as any record under which it was in force.
 //
-// Not beside an Aging. It works a piece at a time; where it fails (`io`, `ledger_rewritten`), calling
-// it again does the rest. If a file of the archive is missing, it erases nothing.
+// It works a piece at a time; where it fails (`io`, `ledger_rewritten`), calling it again does the
+// rest. If a file of the archive is missing, it erases nothing.
+//
+// In a file: not beside an Aging. On a server: with its lock held. Replicas may run meanwhile, so the
+// profiles and people that are in force stay, and files that one has half written are discarded.
 [[nodiscard]] Result<Erased> erase(store::Store& store, Ledger& ledger, std::uint64_t before_ms,
                                    std::uint64_t now_ms, const Progress& progress);
-
-// What stands for one record in other tables than `text`, but for its profile. `may_be_veiled`: it is
-// from before layout 4. Inside a transaction of the caller's.
-[[nodiscard]] Status erase_beside(store::Store& store, std::uint64_t index,
-                                  const record::Record& record, bool may_be_veiled, Erased& erased);
 
 }  // namespace quorate::ledger

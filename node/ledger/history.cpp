@@ -8,6 +8,7 @@
 #include "node/ledger/ledger.h"
 #include "node/ledger/rows.h"
 #include "node/ledger/veils.h"
+#include "node/store/pages.h"
 
 namespace quorate::ledger {
 namespace {
@@ -19,6 +20,8 @@ constexpr std::size_t frame_of_answer = 64;
 // Of a verdict, in bytes.
 constexpr std::size_t usual_leaf = 320;
 constexpr std::size_t usual_texts = 640;
+// Each text of a leaf from before layout 4 costs a round trip to a server, while other replicas wait.
+constexpr std::uint64_t veiled_of_answer = 128;
 
 // What an answer may still hold.
 class Room {
@@ -72,6 +75,8 @@ class Ledger::TextsOf {
     QUORATE_TRY(begun.erased_, texts.mark(store::Texts::Mark::erased));
     return begun;
   }
+
+  bool may_be_veiled(std::uint64_t index) const { return index < veiled_; }
 
   // Valid until the next call.
   Result<const record::PackedTexts*> next(std::uint64_t index, const record::Record& record) {
@@ -133,15 +138,13 @@ Status Ledger::read(std::uint64_t from, std::uint64_t to, const Visit& visit) {
     if (!goes_on) return Done{};
   }
   if (index >= to) return Done{};
-  QUORATE_TRY(store::Query rows,
-              database_.query("SELECT number, data FROM leaf WHERE number >= ?1 ORDER BY number"));
-  rows.bind(1, as_row(index));
+  QUORATE_TRY(store::Pages rows, store::Pages::from(database_, leaves_in_pages, as_row(index)));
   for (; index < to; ++index) {
     QUORATE_TRY(const bool has_row, rows.step());
-    if (!has_row || rows.integer(0) != as_row(index)) {
+    if (!has_row || rows.row().integer(0) != as_row(index)) {
       return rewritten(leaves_named(0, index) + " is missing");
     }
-    QUORATE_TRY(const bool goes_on, visit_decoded(index, rows.view(1), visit));
+    QUORATE_TRY(const bool goes_on, visit_decoded(index, rows.row().view(1), visit));
     if (!goes_on) break;
   }
   return Done{};
@@ -195,11 +198,14 @@ Result<History> Ledger::history(std::uint64_t from, std::uint64_t count,
       room.take(history.note.size(), 1) &&
       room.take(history.consistency.size() * sizeof(Hash), history.consistency.size()));
   const std::uint64_t first = std::min(from, size);
-  const std::uint64_t most = QUORATE_SOMETIMES("ledger: one leaf at a time") ? 1 : history_leaves;
+  std::uint64_t most = QUORATE_SOMETIMES("ledger: one leaf at a time") ? 1 : history_leaves;
+  QUORATE_TRY(TextsOf texts_of, TextsOf::begin(*this, first));
+  if (database_.server() != nullptr && texts_of.may_be_veiled(first)) {
+    most = std::min(most, veiled_of_answer);
+  }
   const std::uint64_t to = first + std::min({count, most, size - first});
   history.leaves.reserve((to - first) * usual_leaf);
   history.texts.reserve((to - first) * usual_texts);
-  QUORATE_TRY(TextsOf texts_of, TextsOf::begin(*this, first));
   const auto take = [&](std::uint64_t index, ByteView leaf,
                         const record::Record& record) -> Result<bool> {
     QUORATE_TRY(const record::PackedTexts* const texts, texts_of.next(index, record));

@@ -26,6 +26,14 @@ Hash Ledger::Edge::root(std::array<Hash, 64>* tails) const {
   return reached ? *reached : record::tree_root({});
 }
 
+Ledger::RangeRoots Ledger::Edge::roots_of_peaks() const {
+  RangeRoots roots;
+  for (unsigned level = 0; level < peaks.size(); ++level) {
+    if (((size >> level) & 1) != 0) roots.emplace(range_of_peak(size, level), peaks[level]);
+  }
+  return roots;
+}
+
 void Ledger::Newest::begin_at(const Edge& edge) {
   before = edge;
   salts.clear();
@@ -84,23 +92,30 @@ Result<std::unique_ptr<Ledger>> Ledger::open(store::Database& database, std::str
   return ledger;
 }
 
-Result<Ledger::Edge> Ledger::load_edge(std::uint64_t size) {
+Result<Ledger::Edge> Ledger::load_edge(std::uint64_t size, RangeRoots read) {
+  QUORATE_CHECK(read_together(std::array{Range(0, size)}, read));
   Edge edge;
   edge.size = size;
   for (unsigned level = 0; level < edge.peaks.size(); ++level) {
-    // The leaves before this peak are those of the higher digits of the size.
     if (((size >> level) & 1) == 0) continue;
-    QUORATE_TRY(edge.peaks[level], subtree(level, (size >> level) - 1));
+    const auto [from, to] = range_of_peak(size, level);
+    QUORATE_TRY(edge.peaks[level], range_root(from, to, &read));
   }
   return edge;
 }
 
-Result<Ledger::Memory> Ledger::load() {
+Result<std::optional<std::string>> Ledger::stored_note() {
   QUORATE_TRY(store::Query query, database_.query("SELECT note FROM checkpoint"));
   QUORATE_TRY(const bool has_row, query.step());
-  if (!has_row) return Memory{};
+  if (!has_row) return std::optional<std::string>();
+  return std::optional<std::string>(query.text(0));
+}
+
+Result<Ledger::Memory> Ledger::load() {
+  QUORATE_TRY(std::optional<std::string> note, stored_note());
   Memory memory;
-  memory.note = query.text(0);
+  if (!note) return memory;
+  memory.note = *std::move(note);
   const auto checkpoint = record::open_note(memory.note, origin_, identity_);
   if (!checkpoint) {
     return rewritten("its checkpoint is not one of " + origin_ +

@@ -20,6 +20,9 @@
 //
 // The oldest leaves, and the lower hashes over them, may have moved to the archive (aging.h). All
 // calls read there too, and fail with `io` where they need a file that is missing or damaged.
+//
+// Where replicas share the database, what is in memory holds until another of them commits: then call
+// read_again(). There the rows of a proof are read together, and ranges of leaves in pages.
 
 #pragma once
 
@@ -28,7 +31,9 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "crypto/base/result.h"
@@ -93,6 +98,15 @@ class Ledger {
 
   // --- reading
 
+  // Goes on with the ledger that the database has now, also if that is a shorter or another one:
+  // root_at() tells. Not within a transaction. Where it has only grown, that takes two queries on a
+  // server. Fails with `io`, and with `ledger_rewritten` where the stored hashes do not lead to the
+  // checkpoint.
+  [[nodiscard]] Status read_again();
+  // The root over the first `size` leaves, proved against the whole tree. None: there are fewer. It
+  // reads a file of the archive only for a size that ends within a segment.
+  [[nodiscard]] Result<std::optional<Hash>> root_at(std::uint64_t size);
+
   // Of the leaves appended so far, those of an open transaction among them.
   [[nodiscard]] Result<Tree> tree();
   [[nodiscard]] Result<record::Leaf> leaf(std::uint64_t index);
@@ -112,7 +126,8 @@ class Ledger {
   // The newest checkpoint; empty where nothing was ever sealed.
   [[nodiscard]] Result<std::string> note();
   // What proofs have read, by first leaf and end: the receipts of a batch share nearly all of it.
-  using RangeRoots = std::map<std::pair<std::uint64_t, std::uint64_t>, Hash>;
+  using Range = std::pair<std::uint64_t, std::uint64_t>;
+  using RangeRoots = std::map<Range, Hash>;
   // That leaf `index` stands in the newest checkpoint. The leaf exists; otherwise that is our own
   // mistake. Fails with `ledger_rewritten` where what is stored does not lead to the checkpoint.
   // For the newest leaves it reads nothing: so it does not vouch for what leaf() has read.
@@ -126,7 +141,8 @@ class Ledger {
   [[nodiscard]] Result<std::vector<Hash>> inclusion_path(std::uint64_t index, std::uint64_t size,
                                                          RangeRoots* read = nullptr);
   [[nodiscard]] Result<std::vector<Hash>> consistency_path(std::uint64_t earlier,
-                                                           std::uint64_t size);
+                                                           std::uint64_t size,
+                                                           RangeRoots* read = nullptr);
 
   // Every leaf, every stored hash, the checkpoint, the archive; whether each stored verdict is the one in its
   // leaf; and the checkpoints of others that were cosigned. Fails as open() does. In O(n) time, and
@@ -142,6 +158,7 @@ class Ledger {
 
     // `tails` gets, for each level, the root over the peaks below it.
     Hash root(std::array<Hash, 64>* tails = nullptr) const;
+    RangeRoots roots_of_peaks() const;
   };
   // The newest leaves, with all that append() hashed for them. Together with the edge before them
   // that is every hash of their paths.
@@ -158,11 +175,15 @@ class Ledger {
     }
     std::vector<Hash> path(std::uint64_t index) const;
   };
+  using Leaves = std::map<std::uint64_t, Bytes>;
   struct Memory {
     Edge edge;
     Newest newest;
     std::string note;
     std::uint64_t sealed = 0;  // leaves under the note
+    // What read_again() has found on its way, and a replica asks for next.
+    std::optional<Tree> earlier;  // a beginning of this tree
+    Leaves leaves_read;
   };
   class Check;
   class TextsOf;
@@ -171,8 +192,11 @@ class Ledger {
 
   // What is not durable does not leave.
   bool may_show() const;
+  [[nodiscard]] Result<std::optional<std::string>> stored_note();
   [[nodiscard]] Result<Memory> load();
-  [[nodiscard]] Result<Edge> load_edge(std::uint64_t size);
+  [[nodiscard]] Result<Edge> load_edge(std::uint64_t size, RangeRoots read = {});
+  // None, unless the note is of a larger tree that begins with the one of `before`.
+  [[nodiscard]] std::optional<Memory> grown_from(const Memory& before, const std::string& note);
   // What is in memory, read again first where a transaction was rolled back since.
   [[nodiscard]] Result<Memory*> memory_now();
   [[nodiscard]] Status check(std::uint64_t from, const Progress& progress);
@@ -189,8 +213,12 @@ class Ledger {
   // Root of the complete subtree over the leaves [number << level, (number + 1) << level).
   [[nodiscard]] Result<Hash> subtree(unsigned level, std::uint64_t number);
   // Root over the leaves [from, to), where `from` is a multiple of the first split's size.
-  [[nodiscard]] Result<Hash> range_root(std::uint64_t from, std::uint64_t to);
   [[nodiscard]] Result<Hash> range_root(std::uint64_t from, std::uint64_t to, RangeRoots* read);
+  [[nodiscard]] Result<std::vector<Hash>> range_roots(std::span<const Range> ranges,
+                                                      RangeRoots* read);
+  // On a server: adds to `read` what the database has of the subtrees in these ranges, with one query
+  // as a rule, and returns the leaves among them. What it does not find is left to subtree().
+  [[nodiscard]] Result<Leaves> read_together(std::span<const Range> ranges, RangeRoots& read);
 
   store::Database& database_;
   std::string origin_;

@@ -13,6 +13,8 @@
 #include <bit>
 #include <cstdint>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "crypto/base/result.h"
 #include "platform/sql/database.h"
@@ -33,7 +35,26 @@ constexpr std::uint64_t row_of(unsigned level, std::uint64_t number) {
   return subtrees_of(last_leaf) + level - 1;
 }
 
-// SQLite's integers are signed; ours are far below.
+// The leaves [first, second) under a tree's peak, where its size has that binary digit. The leaves
+// before them are those of the higher digits.
+constexpr std::pair<std::uint64_t, std::uint64_t> range_of_peak(std::uint64_t size,
+                                                                unsigned level) {
+  const std::uint64_t end = size >> level << level;
+  return {end - (std::uint64_t{1} << level), end};
+}
+
+// Those whose roots are the proof that a tree begins with an earlier one, from the root downwards.
+std::vector<std::pair<std::uint64_t, std::uint64_t>> ranges_of_consistency(std::uint64_t earlier,
+                                                                           std::uint64_t size);
+
+// The leaves from ?1 on, for store::Pages.
+inline constexpr const char* leaves_in_pages =
+    "SELECT number, data FROM leaf WHERE number >= ?1 ORDER BY number LIMIT ?2";
+
+// `(?3, ?4, ?5)`, for IN.
+std::string list_of_parameters(int first, int count);
+
+// A database's integers are signed; ours are far below.
 inline std::int64_t as_row(std::uint64_t number) { return static_cast<std::int64_t>(number); }
 inline std::uint64_t as_number(std::int64_t row) { return static_cast<std::uint64_t>(row); }
 

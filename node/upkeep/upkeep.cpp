@@ -14,6 +14,9 @@ constexpr std::uint64_t ms_of_hour = 60 * ms_of_minute;
 constexpr std::uint64_t ms_of_day = 24 * ms_of_hour;
 // Each leaves up to four rows: about one slice.
 constexpr std::size_t asks_of_round = 200;
+// On a server a round costs a turn and its commit, even where it finds nothing to do.
+constexpr std::size_t asks_of_shared_round = 1000;
+constexpr std::int64_t rest_ms = 1000;
 constexpr std::uint64_t segments_of_round = 64;
 
 }  // namespace
@@ -54,15 +57,30 @@ std::optional<std::string> Upkeep::warning_of_lowering() const {
 // What a step gains on the monotonic clock is bounded: the clock may have been wrong for only the
 // last moment of a long one.
 void Upkeep::follow(const Time& time) {
-  const auto passed_ms =
-      static_cast<std::uint64_t>(std::max<std::int64_t>(time.monotonic_ms - followed_at_ms_, 0));
+  const auto passed_ms = static_cast<std::uint64_t>(
+      std::max<std::int64_t>(time.monotonic_ms - followed_at_ms_.value_or(time.monotonic_ms), 0));
   followed_at_ms_ = time.monotonic_ms;
   const std::uint64_t furthest_ms = horizon_ms_ + passed_ms + std::min(passed_ms, ms_of_hour);
-  horizon_ms_ = std::clamp(time.wall_ms, horizon_ms_, furthest_ms);
+  // A replica whose clock was ahead wrote nothing meanwhile. What it gained must not reach the others.
+  horizon_ms_ = std::clamp(time.wall_ms, is_shared() ? stored_ms_ : horizon_ms_, furthest_ms);
+}
+
+// The stored horizon covers all that this database has lost by pruning, so it is safe to follow it down.
+Status Upkeep::read_again() {
+  QUORATE_TRY(const auto stored, store::Horizon(store_.database()).time_ms());
+  if (!stored) return Done{};
+  const bool was_set_back = *stored < stored_ms_;
+  if (was_set_back) aging_.drop_work();
+  if (was_set_back || *stored > horizon_ms_) {
+    horizon_ms_ = *stored;
+    followed_at_ms_.reset();
+  }
+  stored_ms_ = *stored;
+  return Done{};
 }
 
 void Upkeep::mark_due(const Time& time) {
-  const bool were_many_asks = asks_ >= asks_of_round;
+  const bool were_many_asks = asks_ >= (is_shared() ? asks_of_shared_round : asks_of_round);
   if (were_many_asks) asks_ = 0;
   for (Turn& turn : turns_) {
     if (time.monotonic_ms - turn.done_at_ms >= turn.every_ms) turn.is_due = true;
@@ -73,23 +91,56 @@ void Upkeep::mark_due(const Time& time) {
 bool Upkeep::work(const Time& time, const Ages& ages) {
   follow(time);
   mark_due(time);
-  const store::Database& database = store_.database();
+  store::Database& database = store_.database();
   for (std::size_t tried = 0; tried < turns_.size(); ++tried) {
     Turn& turn = turns_[next_turn_];
     next_turn_ = (next_turn_ + 1) % turns_.size();
     if (!turn.is_due) continue;
     const std::uint64_t changes = database.total_changes();
-    const Result<bool> is_more = run(turn.job, time, ages);
-    turn.done_at_ms = time.monotonic_ms;
-    turn.is_due = is_more.value_or(false);
-    turn.failure.reset();
-    if (!is_more) {
-      QUORATE_REACHED("upkeep: a slice failed");
-      turn.failure = database.write_problem().empty() ? is_more.error().message : std::string();
-    }
-    if (turn.is_due || turn.failure || database.total_changes() != changes) break;
+    run_slice(turn, time, ages);
+    // On a server every commit changes a row, and each call costs a turn at the lock.
+    const bool has_written = !is_shared() && database.total_changes() != changes;
+    if (turn.is_due || turn.failure || has_written) break;
   }
   return std::ranges::any_of(turns_, &Turn::is_due);
+}
+
+bool Upkeep::is_due(const Time& time) {
+  follow(time);
+  mark_due(time);
+  return time.monotonic_ms >= rests_until_ms_ && std::ranges::any_of(turns_, &Turn::is_due);
+}
+
+// The keeper's jobs stay due, so this is called every second, and a new keeper begins at once.
+void Upkeep::watch(const Time& time) {
+  mark_due(time);
+  for (Turn& turn : turns_) {
+    if (turn.job == Job::measuring || turn.job == Job::looking) {
+      if (turn.is_due) run_slice(turn, time, {});
+    } else {
+      turn.is_due = true;
+      turn.failure.reset();
+    }
+  }
+  (void)complain_if_unseen();  // faults() has a missing file, and the turn a failed commit
+}
+
+void Upkeep::stand_by(const Time& time) {
+  follow(time);
+  aging_.drop_work();
+  waiting_.reset();
+  rests_until_ms_ = time.monotonic_ms + rest_ms;
+}
+
+void Upkeep::run_slice(Turn& turn, const Time& time, const Ages& ages) {
+  const Result<bool> is_more = run(turn.job, time, ages);
+  turn.done_at_ms = time.monotonic_ms;
+  turn.is_due = is_more.value_or(false);
+  turn.failure.reset();
+  if (is_more) return;
+  QUORATE_REACHED("upkeep: a slice failed");
+  const bool is_disk_failing = !store_.database().write_problem().empty();
+  turn.failure = is_disk_failing ? std::string() : is_more.error().message;
 }
 
 Result<bool> Upkeep::run(Job job, const Time& time, const Ages& ages) {
@@ -97,7 +148,7 @@ Result<bool> Upkeep::run(Job job, const Time& time, const Ages& ages) {
     case Job::pruning: return prune(time);
     case Job::indexing: return aging_.index_some();
     case Job::erasing: return erase(ages);
-    case Job::archiving: return aging_.archive_some(stored_ms_, ages.archive_after_s * 1000);
+    case Job::archiving: return archive_some(time, ages);
     case Job::looking: return look();
     case Job::measuring: return measure();
   }
@@ -126,6 +177,49 @@ Result<bool> Upkeep::erase(const Ages& ages) {
   return is_more;
 }
 
+Result<bool> Upkeep::archive_some(const Time& time, const Ages& ages) {
+  const std::uint64_t after_ms = ages.archive_after_s * 1000;
+  if (!is_shared()) return aging_.archive_some(stored_ms_, after_ms);
+  if (const Status heard = hear_complaints(time); !heard) {
+    aging_.drop_work();  // or erasing would wait for a segment that does not go on
+    return tl::unexpected(heard.error());
+  }
+  return aging_.archive_some(stored_ms_, after_ms, seen_by_all_);
+}
+
+// If each replica had a folder of its own, the keeper's disk would have the only copy of those leaves.
+Status Upkeep::hear_complaints(const Time& time) {
+  QUORATE_TRY(const archive::Extent archived, ledger_.archive().extent());
+  if (archived.segments <= seen_by_all_) {
+    seen_by_all_ = archived.segments;
+    waiting_.reset();
+    return Done{};
+  }
+  QUORATE_TRY(const std::uint64_t complaints, ledger_.archive().complaints());
+  const Waiting from_now{archived.segments, complaints, time.monotonic_ms};
+  if (!waiting_) waiting_ = from_now;
+  if (waiting_->complaints != complaints) {
+    waiting_ = from_now;
+    return fail(Code::io,
+                "another replica can't read the newest files of the archive, so their records stay "
+                "in the database; all replicas must see the same folder");
+  }
+  if (time.monotonic_ms - waiting_->since_ms >= wait_for_complaints_ms) {
+    seen_by_all_ = std::min(waiting_->segments, archived.segments);
+    waiting_ = from_now;
+  }
+  return Done{};
+}
+
+Status Upkeep::complain_if_unseen() {
+  archive::Archive& files = ledger_.archive();
+  QUORATE_TRY(const archive::Extent archived, files.extent());
+  if (archived.segments == 0) return Done{};
+  QUORATE_TRY(const std::uint64_t first, aging_.first_in_database());
+  if (first >= archived.leaves() || files.check_presence(archived.segments - 1)) return Done{};
+  return files.complain();
+}
+
 // One segment a slice, since its files may be cold and their disk slow.
 bool Upkeep::look() {
   ledger_.archive().look();
@@ -143,15 +237,20 @@ Result<bool> Upkeep::measure() {
 }
 
 Upkeep::Figures Upkeep::figures() {
-  return {horizon_ms_, database_bytes_, ledger_.archive().state()};
+  archive::Archive& files = ledger_.archive();
+  return {horizon_ms_, database_bytes_, is_shared() ? files.last_state() : files.state()};
 }
 
 std::vector<health::Fault> Upkeep::faults(const Time& time, const Ages& ages) {
   std::vector<health::Fault> out;
   if (const std::string problem = ledger_.archive().state().problem; !problem.empty()) {
-    out.push_back({"archive_damaged", "",
-                   "auditors and cosigners can't read all of its ledger (" + problem +
-                       "): put the files back from a backup"});
+    const char* const way_out =
+        is_shared() ? "all replicas must see the same folder `archive`; if this one does, put the "
+                      "files back from a backup"
+                    : "put the files back from a backup";
+    out.push_back(
+        {"archive_damaged", "",
+         "auditors and cosigners can't read all of its ledger (" + problem + "): " + way_out});
   }
   const auto failed = std::ranges::find_if(
       turns_, [](const Turn& turn) { return turn.failure && !turn.failure->empty(); });
@@ -169,7 +268,8 @@ std::vector<health::Fault> Upkeep::faults(const Time& time, const Ages& ages) {
                        "each day, or, if its clock is right, start it once with `quorate-node run "
                        "DIR --accept-clock`"});
   }
-  if (database_bytes_ > large_database_bytes) {
+  // Nobody copies a server's database after a failed sync.
+  if (database_bytes_ > large_database_bytes && !is_shared()) {
     const std::string large = "its database has " +
                               std::to_string(database_bytes_ / 1'000'000'000) +
                               " GB, all of which it must copy after a failed sync: ";
