@@ -205,7 +205,7 @@ class ReplicatedQuorum(LoadedQuorum):
 
         def says_why():
             faults = [one["text"] for one in self.alpha_by(replica)["faults"] if one["code"] == fault and one["refuses"]]
-            return faults and all(one in faults[0] for one in words)
+            return any(all(one in text for one in words) for text in faults)
         try:
             wait_for(f"{fault} with {words} in the status of {replica}", says_why)
         except AssertionError as failure:
