@@ -174,6 +174,8 @@ TEST(CustodySigning, OpensAShareWithTheTokenOnceAMinuteHoweverLongItMayStayOpen)
   EXPECT_EQ(opened_until(0), 1U);
   EXPECT_EQ(opened_until(59'999), 1U);
   EXPECT_EQ(opened_until(60'000), 2U);
+  patient.close_all_shares();
+  EXPECT_EQ(opened_until(60'001), 3U);
 }
 
 TEST(CustodySigning, SaysOfAShareThatItDoesNotOpenAndNothingOfATokenThatIsAway) {

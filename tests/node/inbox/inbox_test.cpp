@@ -54,5 +54,16 @@ TEST_F(FullInbox, KeepsNothingOnDiskOfWhatHasExpired) {
   EXPECT_TRUE(store::letter_notes(store_->database()).value().empty());
 }
 
+TEST_F(FullInbox, IsWhatAnotherReplicaHasMadeOfItAfterEachLoad) {
+  fill(Inbox::most_of_a_requester);
+  Inbox other(*store_);
+  ASSERT_THAT(other.load(), IsOk());
+  ASSERT_THAT(put(5, "p0", inbox::State::signed_), IsOk());
+  ASSERT_THAT(put(6, "p0", inbox::State::signed_), IsOk());
+  ASSERT_THAT(put(1000, "p0"), IsOk());
+  ASSERT_THAT(other.load(), IsOk());
+  EXPECT_EQ(other.letters(), inbox_.letters());
+}
+
 }  // namespace
 }  // namespace quorate::node

@@ -1,6 +1,7 @@
 #include "tests/node/trust/fixture.h"
 
 #include "crypto/base/hex.h"
+#include "platform/sqlite/sqlite.h"
 #include "proto/statement/canonical_json.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/to_be_signed.h"
@@ -110,7 +111,7 @@ HoldingsTest::HoldingsTest() { reopen(); }
 void HoldingsTest::reopen() {
   held_trust_.reset();
   database_.reset();
-  database_ = store::Database::open(folder_ / "node.db").value();
+  database_ = store::Sqlite::open(folder_ / "node.db").value();
   held_trust_ = std::make_unique<HeldTrust>(HeldTrust::open(*database_, limits_).value());
   held_trust_->set_time(now_);
   held_trust_->know_roots({{root_id(revocation_root), {"revocations", "revocation"}},

@@ -83,5 +83,29 @@ TEST_F(Rewritten, OlderListsAndBatchesAreVerifiedToo) {
   }
 }
 
+TEST_F(Rewritten, AReplicaReadsAgainWhatAnotherHasTaken) {
+  HeldTrust other = HeldTrust::open(*database_).value();
+  other.set_time(now_);
+  other.know_roots({{root_id(revocation_root), {"revocations", "revocation"}}});
+  EXPECT_FALSE(other.is_revoked(statement::RevocationType::person, "bob").value());
+  ASSERT_TRUE(publish_list(list(3, {entry("person", "bob", start + 5 * day)})));
+  other.read_again();
+  EXPECT_TRUE(other.is_revoked(statement::RevocationType::person, "bob").value());
+}
+
+TEST_F(Rewritten, IsNoticedWhenAReplicaReadsAgain) {
+  ASSERT_TRUE(database_->begin());
+  ASSERT_TRUE(database_->run("UPDATE holding_list SET signature = zeroblob(64)"));
+  held_trust_->read_again();
+  for (int asked = 0; asked < 2; ++asked) {
+    const auto revoked = held_trust_->is_revoked(statement::RevocationType::person, "carol");
+    ASSERT_THAT(revoked, FailsWith(Code::io));
+    EXPECT_THAT(revoked.error().message, HasSubstr("not signed by its root"));
+  }
+  database_->roll_back();
+  held_trust_->read_again();
+  EXPECT_TRUE(held_trust_->is_revoked(statement::RevocationType::person, "alice").value());
+}
+
 }  // namespace
 }  // namespace quorate::testing

@@ -1,5 +1,8 @@
 #include "node/custody/file/backend.h"
 
+#include <functional>
+#include <utility>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <sys/stat.h>
@@ -147,6 +150,47 @@ TEST_F(FileCustody, DoesNotTakeOneKeysFileForAnothers) {
   std::filesystem::copy_file(key_file("share"), key_file("ceremony"),
                              std::filesystem::copy_options::overwrite_existing);
   EXPECT_EQ(backend->wrap(other, DataKey(), {}, entropy_).error().code, Code::key_missing);
+}
+
+// Draws after it has let another process work, as one that was frozen there.
+class LateEntropy final : public Entropy {
+ public:
+  explicit LateEntropy(std::function<void()> meanwhile) : meanwhile_(std::move(meanwhile)) {}
+  void fill(std::span<std::uint8_t> out) override {
+    if (const auto meanwhile = std::exchange(meanwhile_, nullptr)) meanwhile();
+    source_.fill(out);
+  }
+
+ private:
+  std::function<void()> meanwhile_;
+  SeededEntropy source_{2};
+};
+
+TEST_F(FileCustody, AReplicaThatWakesLateDoesNotReplaceTheKeyOfAnother) {
+  const Place place{share_key, Purpose::frost_share, {}};
+  const auto frozen = reopened();
+  const auto other = reopened();
+  frozen->share_with_replicas();
+  other->share_with_replicas();
+  Bytes blob;
+  LateEntropy late([&] {
+    ASSERT_TRUE(other->create_key(share_key, entropy_));
+    blob = seal_blob(*other, place, Bytes{1}, entropy_).value();
+  });
+  ASSERT_TRUE(frozen->create_key(share_key, late));
+  EXPECT_TRUE(open_blob(*other, place, blob));
+  EXPECT_TRUE(open_blob(*frozen, place, blob));
+}
+
+TEST_F(FileCustody, AReplicaDestroysAlsoWhatAKilledOneLeftOfAKey) {
+  const auto backend = reopened();
+  backend->share_with_replicas();
+  ASSERT_TRUE(backend->create_key(share_key, entropy_));
+  const std::filesystem::path file = key_file("share");
+  std::filesystem::create_hard_link(file, file.string() + ".0123");
+  ASSERT_TRUE(backend->destroy_key(share_key));
+  EXPECT_TRUE(key_file("share").empty());
+  EXPECT_FALSE(key_file("seal").empty());
 }
 
 }  // namespace

@@ -103,6 +103,33 @@ TEST_F(RsaShares, ATokenThatFailsTheKnownAnswerNeitherSignsNorAccepts) {
   EXPECT_THAT(accept(), FailsWith(Code::blob_damaged));
 }
 
+TEST_F(RsaShares, AReplicaThatWakesLateDoesNotReplaceAResidentOne) {
+  const std::size_t before = objects();
+  config_.keeps_rsa_shares = true;
+  const auto replica = [&]() -> Custody& {
+    restart().share_with_replicas();
+    return *custody_;
+  };
+  const auto accept_at_replica = [&](std::size_t which) {
+    return accept_share(replica(), dealt_.sharing, dealt_.shares[which]).value();
+  };
+  const custody::RsaShareRef share = accept_at_replica(1);
+  const custody::RsaShareRef late = accept_at_replica(0);  // another share of the same ceremony
+  (void)accept_at_replica(1);
+  EXPECT_EQ(objects(), before + 3);
+  EXPECT_EQ(replica().rsa_partials(share, messages_).value().front(), partial_);
+  EXPECT_THAT(replica().rsa_check(late), IsOk());
+  ASSERT_THAT(custody_->destroy(share.key), IsOk());
+  EXPECT_EQ(objects(), before);
+}
+
+TEST_F(RsaShares, AResidentOneSignsAfterTheNodeHasGotReplicas) {
+  config_.keeps_rsa_shares = true;
+  const custody::RsaShareRef share = accept().value();
+  restart().share_with_replicas();
+  EXPECT_EQ(custody_->rsa_partials(share, messages_).value().front(), partial_);
+}
+
 }  // namespace
 
 }  // namespace quorate::testing
