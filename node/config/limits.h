@@ -33,6 +33,8 @@ struct Limits {
   std::size_t queue_of_a_client = 128;
   std::size_t rsa_queue = 128;  // asks for an RSA partial that have no answer yet
   std::size_t rsa_queue_of_a_client = 32;
+  // Open at a PKCS#11 token. One is the core's, and each of the others lets a thread make RSA partials.
+  std::size_t token_sessions = 4;
 
   friend bool operator==(const Limits&, const Limits&) = default;
 };

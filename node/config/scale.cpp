@@ -21,7 +21,7 @@ struct LimitKey {
 
 // The upper bounds keep the counters within some hundred MB, and connections and looks together within
 // the node's 16,384 file descriptors. Below the lower ones a single ask might never pass.
-constexpr std::array<LimitKey, 16> limit_keys = {{
+constexpr std::array<LimitKey, 17> limit_keys = {{
     {"commits_a_second", &Limits::commits_a_second, 1, 100'000, Takes::reload},
     {"pairs_a_second", &Limits::pairs_a_second, 1024, 1'000'000, Takes::reload},
     {"stamps_a_minute", &Limits::stamps_a_minute, 1, 1'000'000, Takes::reload},
@@ -41,6 +41,7 @@ constexpr std::array<LimitKey, 16> limit_keys = {{
     {"rsa_queue", &Limits::rsa_queue, 1, 4096, Takes::restart},
     {"rsa_queue_of_a_client", &Limits::rsa_queue_of_a_client, 1, 4096, Takes::restart,
      &Limits::rsa_queue},
+    {"token_sessions", &Limits::token_sessions, 2, 64, Takes::restart},
 }};
 static_assert(sizeof(Limits) == limit_keys.size() * sizeof(std::size_t), "each limit has a key");
 

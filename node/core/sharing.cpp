@@ -36,6 +36,9 @@ layout::Hash hash_of_settings(const policy::Policy& policy,
   }
   out.u64(config.administrators_needed).u64(config.refresh_every_s).u64(config.retire_wait_s);
   out.u64(config.keep_texts_s).u64(config.archive_after_s);
+  // Each replica signs the node's card, and clients follow the newest.
+  const settings::Address listened{config.listen_host, config.listen_port};
+  out.blob(bytes_of(config.address.value_or(listened).text()));
   return layout::hash("replica-settings", out.bytes());
 }
 
@@ -114,8 +117,8 @@ Status Core::Sharing::prepare_to_serve(const Turn& turn, const Now& now) {
   if (turn.settings != settings_ && !sets_settings) {
     QUORATE_REACHED("core: a replica has other settings");
     return fail(Code::busy,
-                "this replica's policy or clients are not those in force at the node: give all "
-                "replicas the same files, and reload each");
+                "this replica's policy, clients or `address` are not those in force at the node: "
+                "give all replicas the same, and reload each");
   }
   QUORATE_CHECK(read_again(now));
   if (!has_started_) {
@@ -126,7 +129,7 @@ Status Core::Sharing::prepare_to_serve(const Turn& turn, const Now& now) {
   // Auditors take any other record after a stop for a forgery.
   if (ends_with_stop_) QUORATE_CHECK(write_start(now));
   // Last, since it may write. An idle replica drops the shares of ended epochs here.
-  if (core_.are_roots_old_) return core_.load_roots(now);
+  if (core_.are_roots_old_ || core_.ceremonies_.awaits_key()) return core_.load_roots(now);
   return Done{};
 }
 
@@ -256,7 +259,11 @@ bool Core::Sharing::tidy_up(const Now& now) {
   bool is_more_due = false;
   const Status served = serve(Length::usual, now, [&](const Turn& turn) {
     has_worked = turn.is_keeper;
-    if (has_worked) is_more_due = core_.work_on_upkeep(now);
+    if (has_worked) {
+      is_more_due = core_.work_on_upkeep(now);
+    } else {
+      core_.upkeep_.watch(time);
+    }
     return Status(Done{});
   });
   if (served && has_worked) return is_more_due;

@@ -41,7 +41,8 @@ Result<Bytes> required(store::Store& store, std::string_view fact) {
 Result<std::unique_ptr<custody::Backend>> open_token(const std::filesystem::path& directory,
                                                      const CustodySettings& settings,
                                                      store::Store& store,
-                                                     std::function<void(const std::string&)> log) {
+                                                     std::function<void(const std::string&)> log,
+                                                     std::size_t sessions) {
   QUORATE_TRY(const Bytes bytes, required(store, token_fact));
   custody::pkcs11::Config config;
   QUORATE_TRY(config.sealing, custody::pkcs11::decode_sealing(bytes));
@@ -55,6 +56,7 @@ Result<std::unique_ptr<custody::Backend>> open_token(const std::filesystem::path
   if (std::filesystem::is_directory(directory / "token")) {
     config.token_folder = directory / "token";
   }
+  config.sessions = sessions;
   config.log = std::move(log);
   return custody::pkcs11::open(config);
 }
@@ -84,11 +86,13 @@ bool names_database(const std::filesystem::path& directory) {
 
 }  // namespace
 
-Result<std::unique_ptr<custody::Backend>> open_backend(
-    const std::filesystem::path& directory, const CustodySettings& settings, store::Store& store,
-    std::function<void(const std::string&)> log) {
+Result<std::unique_ptr<custody::Backend>> open_backend(const std::filesystem::path& directory,
+                                                       const CustodySettings& settings,
+                                                       store::Store& store,
+                                                       std::function<void(const std::string&)> log,
+                                                       std::size_t token_sessions) {
   if (settings.kind == CustodySettings::Kind::pkcs11) {
-    return open_token(directory, settings, store, std::move(log));
+    return open_token(directory, settings, store, std::move(log), token_sessions);
   }
   return open_files(directory, pin_source(directory, settings));
 }

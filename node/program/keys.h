@@ -25,7 +25,8 @@ inline constexpr std::string_view plain_pin_fact = "plain-pin";
 // state of the token that may pass.
 [[nodiscard]] Result<std::unique_ptr<custody::Backend>> open_backend(
     const std::filesystem::path& directory, const config::CustodySettings& settings,
-    store::Store& store, std::function<void(const std::string&)> log);
+    store::Store& store, std::function<void(const std::string&)> log,
+    std::size_t token_sessions = config::Limits().token_sessions);
 
 struct PublicKeys {
   ed25519::Point identity;

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "node/codec/codec.h"
-#include "node/custody/pkcs11/config.h"
 
 namespace quorate::node {
 
@@ -24,7 +23,7 @@ void pay_partials(const std::vector<OwedPartial>& owed) {
 
 server::RsaQueue::Limits rsa_limits(const config::NodeConfig& config, std::size_t threads) {
   const bool has_token = config.custody.kind == config::CustodySettings::Kind::pkcs11;
-  return {.threads = has_token ? std::min(threads, custody::pkcs11::usual_sessions - 1) : threads,
+  return {.threads = has_token ? std::min(threads, config.limits.token_sessions - 1) : threads,
           .asks = config.limits.rsa_queue,
           .per_client = config.limits.rsa_queue_of_a_client};
 }

@@ -159,8 +159,9 @@ Result<bool> RunningNode::try_custody(Complaint& complaint) {
     return false;
   };
   if (!backend_) {
-    auto backend = open_backend(options_.directory, config_.custody, *store_,
-                                [](const std::string& line) { spdlog::info("{}", line); });
+    auto backend = open_backend(
+        options_.directory, config_.custody, *store_,
+        [](const std::string& line) { spdlog::info("{}", line); }, config_.limits.token_sessions);
     if (!backend) return failed(backend.error());
     backend_ = std::move(*backend);
     // The oldest pairs give way to the newest: among so many, none that a command of the same home

@@ -146,7 +146,8 @@ std::optional<health::Fault> warning_about(const Row& row, State state) {
       return warning(" is new, and serves once all other replicas have run and noted it");
     case State::other_settings:
       return warning(
-          " does not serve, since its policy or clients are not those in force: give all replicas "
+          " does not serve, since its policy, clients or `address` are not those in force: give "
+          "all replicas "
           "the same files, and reload each");
     case State::clock_off:
       return warning(

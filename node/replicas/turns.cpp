@@ -170,7 +170,7 @@ std::vector<health::Fault> Replica::Turns::faults() const {
     if (refusal_->fault != health::clock_off) return faults;
   } else if (own != nullptr && own->settings != view_.head.settings) {
     faults.push_back({std::string(health::settings_differ), "",
-                      "the policy or clients of replica " + own_.name +
+                      "the policy, clients or `address` of replica " + own_.name +
                           " are not those in force at the node: give all replicas the same files, "
                           "and reload each",
                       true});

@@ -83,10 +83,11 @@ asks_of_a_connection = 12
 queue = 130
 queue_of_a_client = 14
 rsa_queue = 150
-rsa_queue_of_a_client = 16)")
+rsa_queue_of_a_client = 16
+token_sessions = 17)")
                                 .value();
   EXPECT_EQ(config.limits,
-            (Limits{1, 2000, 3, 4, 5000, 6, 70, 8, 9, 100, 11, 12, 130, 14, 150, 16}));
+            (Limits{1, 2000, 3, 4, 5000, 6, 70, 8, 9, 100, 11, 12, 130, 14, 150, 16, 17}));
   EXPECT_TRUE(config.warnings.empty());
   EXPECT_EQ(node_with("[limits]").value().limits, Limits());
 }
