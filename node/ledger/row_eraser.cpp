@@ -1,28 +1,12 @@
 #include "node/ledger/row_eraser.h"
 
-#include <algorithm>
-
 #include "node/ledger/rows.h"
 #include "node/ledger/veils.h"
-#include "node/store/pages.h"
-#include "node/store/read_rows.h"
 
 namespace quorate::ledger {
 namespace {
 
 constexpr int hashes_of_delete = 128;
-
-Result<std::vector<std::uint64_t>> leaves_with_answers(store::Database& database,
-                                                       std::uint64_t from, std::uint64_t to) {
-  QUORATE_TRY(store::Query query,
-              database.query("SELECT leaf FROM answer WHERE leaf >= ?1 AND leaf < ?2 UNION"
-                             " SELECT leaf FROM verdict WHERE leaf >= ?1 AND leaf < ?2"
-                             " ORDER BY leaf"));
-  query.bind(1, as_row(from)).bind(2, as_row(to));
-  return store::read_rows<std::uint64_t>(query, [](const store::Query& row) {
-    return Result<std::uint64_t>(as_number(row.integer(0)));
-  });
-}
 
 }  // namespace
 
@@ -36,11 +20,8 @@ Status RowEraser::erase_beside(std::uint64_t index, const record::Record& record
     if (verdict->decision == record::Decision::approve) {
       QUORATE_CHECK(erase_statement(verdict->request_id));
     }
-    if (gathers_) {
-      verdicts_.push_back(index);
-    } else {
-      QUORATE_CHECK(erase_answer(index));
-    }
+    QUORATE_TRY(const std::size_t rows, store_.verdicts().erase_of_leaf(index));
+    erased_.verdicts += rows;
   }
   ++erased_.records;
   return Done{};
@@ -81,7 +62,6 @@ Status RowEraser::finish() {
   QUORATE_CHECK(erase_by_hashes("DELETE FROM veiled WHERE veil IN " + list, veils_));
   QUORATE_CHECK(
       erase_by_hashes("DELETE FROM kept_statement WHERE request_id IN " + list, statements_));
-  QUORATE_CHECK(erase_gathered_answers());
   for (const Stretch& stretch : stretches_) QUORATE_CHECK(erase_stretch(stretch));
   return Done{};
 }
@@ -89,25 +69,6 @@ Status RowEraser::finish() {
 Status RowEraser::erase_stretch(const Stretch& stretch) {
   QUORATE_TRY(const std::uint64_t texts, store_.texts().erase(stretch.from, stretch.to));
   if (stretch.counted == Counted::yes) erased_.texts += texts;
-  return Done{};
-}
-
-Status RowEraser::erase_answer(std::uint64_t index) {
-  QUORATE_TRY(const std::size_t rows, store_.verdicts().erase_of_leaf(index));
-  erased_.verdicts += rows;
-  return Done{};
-}
-
-// Pruning has taken the answers of nearly all old verdicts, so this asks which are left.
-Status RowEraser::erase_gathered_answers() {
-  for (auto next = verdicts_.begin(); next != verdicts_.end();) {
-    const std::uint64_t end = *next + store::Pages::most_rows;
-    QUORATE_TRY(const std::vector<std::uint64_t> left,
-                leaves_with_answers(store_.database(), *next, end));
-    for (; next != verdicts_.end() && *next < end; ++next) {
-      if (std::ranges::binary_search(left, *next)) QUORATE_CHECK(erase_answer(*next));
-    }
-  }
   return Done{};
 }
 

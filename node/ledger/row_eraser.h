@@ -1,5 +1,5 @@
 // Erases the rows that stand for records, within one transaction of the caller's. In a file each goes at
-// once. On a server they are gathered, since a round trip for each would keep the other replicas
+// once. On a server texts are gathered, since a round trip for each would keep the other replicas
 // waiting. Inside node/ledger only.
 
 #pragma once
@@ -40,8 +40,6 @@ class RowEraser {
   };
 
   [[nodiscard]] Status erase_stretch(const Stretch& stretch);
-  [[nodiscard]] Status erase_answer(std::uint64_t index);
-  [[nodiscard]] Status erase_gathered_answers();
   [[nodiscard]] Status erase_by_hashes(const std::string& sql, const std::set<Hash>& hashes);
 
   store::Store& store_;
@@ -49,7 +47,6 @@ class RowEraser {
   bool gathers_;
   std::set<Hash> statements_;
   std::set<Hash> veils_;
-  std::vector<std::uint64_t> verdicts_;
   std::vector<Stretch> stretches_;
 };
 
