@@ -42,6 +42,13 @@ class NodeOfOne {
     QUORATE_TRY(ledger_, ledger::Ledger::open(store_->database(), origin_, key.public_key()));
     return Done{};
   }
+  // As one of several replicas.
+  Status open(std::unique_ptr<store::Database> shared) {
+    close();
+    QUORATE_TRY(store_, store::Store::open(std::move(shared)));
+    QUORATE_TRY(ledger_, ledger::Ledger::open(store_->database(), origin_, key.public_key()));
+    return Done{};
+  }
   void close() {
     ledger_.reset();
     store_.reset();

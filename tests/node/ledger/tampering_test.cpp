@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/ledger/cosigner.h"
+#include "platform/sqlite/sqlite.h"
 #include "tests/node/ledger/node_of_one.h"
 
 namespace quorate::ledger {
@@ -73,7 +74,7 @@ class Tampering : public ::testing::TestWithParam<Edit> {
  protected:
   void SetUp() override { std::filesystem::copy_file(original().folder / "node.db", file_); }
   void run(const std::vector<const char*>& edits) {
-    const auto database = store::Database::open(file_).value();
+    const auto database = store::Sqlite::open(file_).value();
     for (const char* sql : edits) {
       const Status done = database->run(sql);
       ASSERT_TRUE(done.has_value()) << sql << ": " << done.error().message;
