@@ -1,0 +1,82 @@
+// One connection in libpq's pipeline mode. Statements leave together and end with a Sync, so that the
+// server's idle timeouts run whenever this process does something else.
+
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "crypto/base/result.h"
+#include "platform/postgres/dial.h"
+#include "platform/postgres/rows.h"
+
+namespace quorate::store::postgres {
+
+// A statement with its own copy of its parameters.
+struct Command {
+  explicit Command(std::string text, std::span<const Parameter> parameters = {});
+
+  std::string sql;
+  std::vector<Oid> types;
+  std::vector<std::optional<Bytes>> values;
+  std::string target;  // for the caller: the table that was changed if the answer counts a row
+};
+
+class Connection {
+ public:
+  Connection(Handle handle, std::string place);
+  Connection(const Connection&) = delete;
+  Connection& operator=(const Connection&) = delete;
+
+  // One round trip, with an answer for each command. After one has failed the server skips the rest,
+  // and this fails with `io`. So it does, and closes the connection, where that is lost or the server
+  // is silent for too long.
+  [[nodiscard]] Result<std::vector<Rows>> exchange(const std::vector<Command>& commands,
+                                                   std::uint64_t silence_ms);
+  // Does not wait. If the command fails, the next exchange() does, and closes the connection.
+  void post(Command command);
+
+  bool is_open() const { return handle_ != nullptr; }
+  const Error& loss() const { return loss_; }  // why it is not
+  const std::string& place() const { return place_; }
+  int server_process() const { return PQbackendPID(handle_.get()); }
+  bool is_in_transaction() const;
+  // Of the last exchange(): the SQLSTATE of its failure, and the server's first warning. Or empty.
+  const std::string& failed_state() const { return failed_state_; }
+  const std::string& warning() const { return warning_; }
+
+ private:
+  using Key = std::pair<std::string, std::vector<Oid>>;
+  using Names = std::map<Key, std::string>;
+  // For each answer that the server owes before a Sync: the statement, if it is to preparing one.
+  using Owed = std::vector<std::optional<Names::iterator>>;
+
+  [[nodiscard]] Result<Owed> send(const std::vector<Command>& commands);
+  [[nodiscard]] Status send_one(const Command& command, Owed& owed);
+  [[nodiscard]] Result<std::vector<Rows>> receive(const Owed& owed);
+  [[nodiscard]] Result<Owned<PGresult, PQclear>> next_result();
+  [[nodiscard]] Status wait(short events);
+  Error refusal(const PGresult* result);
+  // Closes the connection. Without a reason, it takes the server's or libpq's.
+  tl::unexpected<Error> lose(std::string why = {});
+  static void on_notice(void* connection, const PGresult* notice);
+
+  Handle handle_;
+  std::string place_;
+  Error loss_{Code::io, {}};
+  Names names_;  // of prepared statements
+  std::uint64_t named_ = 0;
+  std::vector<Owed> posted_;
+  std::chrono::milliseconds silence_{prompt_ms};
+  std::chrono::steady_clock::time_point heard_;
+  std::string failed_state_;
+  std::string warning_;
+  std::string farewell_;  // why the server ended the connection
+};
+
+}  // namespace quorate::store::postgres

@@ -1,0 +1,225 @@
+#include "platform/postgres/driver.h"
+
+#include <algorithm>
+
+#include "crypto/base/invariant.h"
+#include "platform/postgres/session.h"
+
+namespace quorate::store::postgres {
+namespace {
+
+constexpr std::size_t most_pending_bytes = std::size_t{2} << 20;
+constexpr std::uint64_t silence_in_snapshot_ms = 3'600'000;
+
+tl::unexpected<Error> only_a_snapshot() {
+  return fail(Code::io, "this connection reads a snapshot of the database, and can't write");
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Database>> open(Settings settings) {
+  QUORATE_TRY(Url url, Url::parse(settings.url));
+  return std::unique_ptr<Database>(std::make_unique<Driver>(std::move(settings), std::move(url)));
+}
+
+Status Driver::connect() {
+  if (is_connected()) return Done{};
+  // Whoever began these would go on as if nothing had happened.
+  if (lock_ || is_in_transaction()) return check_usable();
+  if (std::chrono::steady_clock::now() < next_try_) return tl::unexpected(absence_);
+  Result<std::unique_ptr<Connection>> session = start_session(url_, settings_);
+  if (!session) return pause(session.error());
+  connection_ = std::move(*session);
+  ++connections_;
+  is_snapshot_ = false;
+  return Done{};
+}
+
+void Driver::close(const Error& why) {
+  absence_ = why;
+  connection_.reset();
+}
+
+tl::unexpected<Error> Driver::pause(const Error& why) {
+  close(why);
+  next_try_ = std::chrono::steady_clock::now() + std::chrono::seconds(1);
+  return tl::unexpected(absence_);
+}
+
+Result<Server::Locked> Driver::lock(const Patience& patience) {
+  QUORATE_INVARIANT(!lock_ && !is_in_transaction());
+  if (is_connected() && is_snapshot_) return only_a_snapshot();
+  for (;;) {
+    const bool is_old = is_connected();
+    QUORATE_CHECK(connect());
+    Result<Locked> locked = take_lock(*connection_, patience, settings_.silence_ms);
+    if (locked) {
+      locked->connection = connections_;
+      lock_ = patience;
+      return locked;
+    }
+    if (locked.error().code == Code::busy) return locked;
+    if (!is_old) return pause(locked.error());
+    // The server may have been started again, or another of the URL's hosts has taken its place.
+    close(locked.error());
+  }
+}
+
+void Driver::unlock() {
+  QUORATE_INVARIANT(!is_in_transaction());
+  if (std::exchange(lock_, std::nullopt) && is_connected()) give_lock_back(*connection_);
+}
+
+// The lock lasts as long as the session does. A Sync alone is answered in a failed transaction too.
+Status Driver::check_lock() {
+  if (!lock_) return fail(Code::io, "this process does not have the lock of the database");
+  if (!is_connected()) return check_usable();
+  const Result<std::vector<Rows>> answer = connection_->exchange({}, settings_.silence_ms);
+  if (answer) return Done{};
+  close(answer.error());
+  return tl::unexpected(answer.error());
+}
+
+Status Driver::read_snapshot() {
+  QUORATE_INVARIANT(!lock_ && !is_in_transaction());
+  QUORATE_CHECK(check_usable());
+  if (is_snapshot_) return Done{};
+  pending_.add_last(Command("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"));
+  pending_.add_last(Command("SELECT 1"));  // the first query takes the snapshot
+  const Status taken = send_all();
+  if (!taken) close(taken.error());
+  is_snapshot_ = taken.has_value();
+  return taken;
+}
+
+std::uint64_t Driver::silence_ms() const {
+  if (is_snapshot_) return silence_in_snapshot_ms;
+  return std::max(settings_.silence_ms, lock_ ? lock_->idle_ms : 0);
+}
+
+Status Driver::check_usable() const {
+  if (failure_) return tl::unexpected(*failure_);
+  if (is_connected()) return Done{};
+  return fail(Code::io, connection_ ? connection_->loss().message : absence_.message);
+}
+
+Result<Query> Driver::query(const char* sql) {
+  QUORATE_CHECK(check_usable());
+  auto known = texts_.find(std::string_view(sql));
+  if (known == texts_.end()) known = texts_.try_emplace(sql, *this, sql).first;
+  return known->second.use();
+}
+
+Status Driver::admit(const SqlText& text) {
+  QUORATE_CHECK(check_usable());
+  if (is_snapshot_ && (text.is_definition || !text.targets.empty())) return only_a_snapshot();
+  if (text.always_changes && is_in_transaction()) {
+    for (const std::string& table : text.targets) changed_.insert(table);
+  }
+  return Done{};
+}
+
+Result<Rows> Driver::ask(const SqlText& text, std::span<const Parameter> parameters) {
+  QUORATE_CHECK(admit(text));
+  pending_.add(text, parameters);
+  QUORATE_TRY(Rows rows, round_trip());
+  const bool has_committed = !is_in_transaction() && (text.is_definition || !text.targets.empty());
+  if (has_committed) QUORATE_CHECK(check_no_warning());
+  return rows;
+}
+
+Status Driver::tell(const SqlText& text, std::span<const Parameter> parameters) {
+  if (!is_in_transaction()) {
+    QUORATE_CHECK(ask(text, parameters));
+    return Done{};
+  }
+  QUORATE_CHECK(admit(text));
+  pending_.add_or_hold(text, parameters);
+  return pending_.size_bytes() < most_pending_bytes ? Status(Done{}) : send_all();
+}
+
+Result<Rows> Driver::round_trip() {
+  const std::vector<Command> commands = pending_.take();
+  if (commands.empty()) return Rows();
+  Result<std::vector<Rows>> answers = connection_->exchange(commands, silence_ms());
+  if (!answers) {
+    if (is_in_transaction()) failure_ = answers.error();
+    return tl::unexpected(std::move(answers).error());
+  }
+  for (std::size_t i = 0; i < commands.size(); ++i) {
+    const std::uint64_t rows = (*answers)[i].changed();
+    total_changes_ += rows;
+    if (rows > 0 && is_in_transaction() && !commands[i].target.empty())
+      changed_.insert(commands[i].target);
+  }
+  return std::move(answers->back());
+}
+
+Status Driver::send_all() {
+  QUORATE_CHECK(check_usable());
+  pending_.release_all();
+  QUORATE_CHECK(round_trip());
+  return Done{};
+}
+
+Status Driver::check_no_warning() const {
+  if (connection_->warning().empty()) return Done{};
+  return fail(Code::io, "PostgreSQL at " + connection_->place() + " committed with a " +
+                            connection_->warning() +
+                            ". A failover could lose that commit, so it counts as failed: check "
+                            "the server and its standby");
+}
+
+Status Driver::begin_transaction() {
+  QUORATE_CHECK(check_usable());
+  if (is_snapshot_) return only_a_snapshot();
+  if (is_in_transaction()) return fail(Code::io, "a transaction is open already");
+  pending_.add_last(Command("BEGIN"));
+  return Done{};
+}
+
+Status Driver::commit_transaction() {
+  if (!is_in_transaction()) return fail(Code::io, "no transaction is open");
+  const auto commit = [&]() -> Status {
+    QUORATE_CHECK(check_usable());
+    pending_.add_last(Command("COMMIT"));
+    QUORATE_TRY(const Rows answer, round_trip());
+    if (answer.tag() != "COMMIT") return fail(Code::io, "PostgreSQL rolled the transaction back");
+    return check_no_warning();
+  };
+  Status committed = commit();
+  roll_back_transaction();  // whatever is left of it
+  return committed;
+}
+
+void Driver::roll_back_transaction() {
+  pending_ = {};
+  failure_.reset();
+  changed_.clear();
+  if (is_connected() && !is_snapshot_ && connection_->is_in_transaction())
+    connection_->post(Command("ROLLBACK"));
+}
+
+Result<std::set<std::string>> Driver::changed_tables() {
+  QUORATE_CHECK(check_usable());
+  if (!std::ranges::includes(changed_, pending_.perhaps_changed())) QUORATE_CHECK(send_all());
+  return changed_;
+}
+
+std::uint64_t Driver::total_changes() {
+  // A failure shows at the transaction's next statement.
+  if (!pending_.perhaps_changed().empty()) (void)send_all();
+  return total_changes_;
+}
+
+Result<std::uint64_t> Driver::size_bytes() {
+  QUORATE_CHECK(send_all());
+  QUORATE_TRY(Query size,
+              query("SELECT sum(pg_total_relation_size(oid)) FROM pg_catalog.pg_class"
+                    " WHERE relkind = 'r' AND relnamespace <> 'pg_catalog'::regnamespace"
+                    " AND pg_table_is_visible(oid)"));
+  QUORATE_CHECK(size.step());
+  return static_cast<std::uint64_t>(size.integer(0));
+}
+
+}  // namespace quorate::store::postgres

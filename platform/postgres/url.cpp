@@ -1,0 +1,216 @@
+#include "platform/postgres/url.h"
+
+#include <arpa/inet.h>
+#include <libpq-fe.h>
+
+#include <array>
+#include <optional>
+
+#include "crypto/base/owned.h"
+#include "crypto/base/printable.h"
+#include "platform/postgres/postgres.h"
+#include "platform/text/lower_case.h"
+#include "platform/text/split.h"
+#include "platform/text/whole_number.h"
+
+namespace quorate::store::postgres {
+namespace {
+
+using Options = std::map<std::string, std::string>;
+
+constexpr std::array options_with_paths{"sslrootcert", "sslcert", "sslkey", "sslcrl", "sslcrldir"};
+
+// What holds where the URL is silent. For libpq an empty value means its default.
+constexpr std::array<std::pair<const char*, const char*>, 23> usual_options{{
+    {"host", ""},
+    {"hostaddr", ""},
+    {"port", ""},
+    {"user", ""},
+    {"dbname", ""},
+    {"options", ""},
+    {"application_name", ""},
+    {"replication", ""},
+    {"requirepeer", ""},
+    {"sslmode", "prefer"},
+    {"sslrootcert", ""},
+    {"sslcert", ""},
+    {"sslkey", ""},
+    {"sslcrl", ""},
+    {"sslcrldir", ""},
+    {"ssl_max_protocol_version", ""},
+    {"gssencmode", "disable"},
+    {"target_session_attrs", "any"},
+    {"keepalives", "1"},
+    {"keepalives_idle", "5"},
+    {"keepalives_interval", "2"},
+    {"keepalives_count", "3"},
+    {"tcp_user_timeout", "15000"},
+}};
+
+tl::unexpected<Error> bad_url(const std::string& what) {
+  return fail(Code::configuration, "the database's URL " + what);
+}
+
+// libpq's own message is not passed on: it quotes the URL.
+tl::unexpected<Error> malformed_url() {
+  return bad_url(
+      "is malformed, or has a parameter that libpq does not know: write it as "
+      "postgresql://USER@HOST:PORT/DATABASE?sslmode=verify-full, without a password");
+}
+
+bool is_loopback(const std::string& address) {
+  in_addr four{};
+  if (::inet_pton(AF_INET, address.c_str(), &four) == 1) return ntohl(four.s_addr) >> 24 == 127;
+  in6_addr six{};
+  return ::inet_pton(AF_INET6, address.c_str(), &six) == 1 && IN6_IS_ADDR_LOOPBACK(&six);
+}
+
+bool is_address(const std::string& text) {
+  in6_addr room{};
+  return ::inet_pton(AF_INET, text.c_str(), &room) == 1 ||
+         ::inet_pton(AF_INET6, text.c_str(), &room) == 1;
+}
+
+// libpq ends the user's part at the first slash or @, so it takes pieces of a password that has one
+// of these for a host, a port or a database, which messages would show.
+bool has_password_before_host(std::string_view url) {
+  url.remove_prefix(url.find("://") + 3);
+  const std::string_view before_query = url.substr(0, url.find('?'));
+  const std::size_t at = before_query.rfind('@');
+  return at != std::string_view::npos && before_query.find(':') < at;
+}
+
+Result<Options> read_options(const std::string& url) {
+  const bool is_url = url.starts_with("postgresql://") || url.starts_with("postgres://");
+  if (!is_url || url.find('\0') != std::string::npos) return malformed_url();
+  const auto has_password = bad_url(
+      "has a password in it, which others could read: put that into a file, and name the file in "
+      "`database_password_file` (for `database move`: --password-file)");
+  if (has_password_before_host(url)) return has_password;
+  const Owned<PQconninfoOption, PQconninfoFree> parsed(PQconninfoParse(url.c_str(), nullptr));
+  if (!parsed) return malformed_url();
+
+  Options options(usual_options.begin(), usual_options.end());
+  for (const PQconninfoOption* option = parsed.get(); option->keyword != nullptr; ++option) {
+    if (option->val != nullptr && *option->val != '\0') {
+      options[option->keyword] = option->val;
+    } else if (option->compiled != nullptr && option->envvar != nullptr) {
+      options.emplace(option->keyword, option->compiled);
+    }
+  }
+  if (options.contains("password") || options.contains("passfile")) return has_password;
+  return options;
+}
+
+Status check_options(const Options& options) {
+  if (options.contains("sslpassword"))
+    return bad_url("has `sslpassword`: take it out, and keep `sslkey` without a passphrase");
+  if (options.contains("service"))
+    return bad_url("names a `service`: write the host, user and database into the URL itself");
+  if (!options.at("replication").empty()) return bad_url("has `replication`: take it out");
+  // libpq would use it in place of TLS, whatever sslmode says.
+  if (options.at("gssencmode") != "disable")
+    return bad_url("has `gssencmode`: take it out, since connections are protected by TLS");
+  const std::string& wanted = options.at("target_session_attrs");
+  if (wanted != "any" && wanted != "read-write" && wanted != "primary")
+    return bad_url("has a `target_session_attrs` that is not read-write: take it out");
+  for (const char* mode : {"disable", "allow", "prefer", "require", "verify-ca", "verify-full"}) {
+    if (options.at("sslmode") == mode) return Done{};
+  }
+  return bad_url("has an unknown `sslmode`: write sslmode=verify-full");
+}
+
+Result<std::vector<Host>> read_hosts(const Options& options) {
+  const std::vector<std::string_view> names = split(options.at("host"), ',');
+  const std::vector<std::string_view> addresses = split(options.at("hostaddr"), ',');
+  const std::vector<std::string_view> ports = split(options.at("port"), ',');
+  const bool has_names = !options.at("host").empty();
+  const bool has_addresses = !options.at("hostaddr").empty();
+  const std::size_t count = has_addresses ? addresses.size() : names.size();
+  if ((has_names && names.size() != count) || (ports.size() != 1 && ports.size() != count))
+    return bad_url("has lists of hosts, addresses and ports of different lengths: match them");
+
+  std::vector<Host> hosts(count);
+  for (std::size_t i = 0; i < count; ++i) {
+    Host& host = hosts[i];
+    if (has_names) host.name = names[i];
+    if (has_addresses) host.address = addresses[i];
+    host.port = ports[ports.size() == 1 ? 0 : i];
+    if (host.port.empty()) host.port = "5432";
+    if (whole_number<std::uint16_t>(host.port).value_or(0) == 0) return malformed_url();
+    if (!host.address.empty() && !is_address(host.address))
+      return bad_url("has a `hostaddr` that is no IP address: give names as `host`");
+  }
+  return hosts;
+}
+
+std::string quoted_for_libpq(std::string_view value) {
+  std::string quoted = "'";
+  for (const char c : value) {
+    if (c == '\'' || c == '\\') quoted += '\\';
+    quoted += c;
+  }
+  return quoted + "'";
+}
+
+}  // namespace
+
+bool Host::is_socket() const {
+  return address.empty() && (name.empty() || name.starts_with('/') || name.starts_with('@'));
+}
+
+bool Host::is_local() const {
+  if (!address.empty()) return is_loopback(address);
+  return is_socket() || is_loopback(name) || in_lower_case(name) == "localhost";
+}
+
+std::string Host::shown() const {
+  if (is_socket()) return name.empty() ? "its default socket" : printable(name);
+  const std::string& place = address.empty() ? name : address;
+  return printable(place.find(':') == std::string::npos ? place : "[" + place + "]") + ":" + port;
+}
+
+Result<Url> Url::parse(const std::string& url) {
+  QUORATE_TRY(Options options, read_options(url));
+  QUORATE_CHECK(check_options(options));
+  QUORATE_TRY(std::vector<Host> hosts, read_hosts(options));
+  for (const Host& host : hosts) {
+    if (host.is_local()) continue;
+    if (options.at("sslmode") != "verify-full") {
+      return bad_url("names another machine, " + host.shown() +
+                     ", without verified TLS: add sslmode=verify-full, and sslrootcert=FILE with "
+                     "the certificate of the server's CA");
+    }
+    if (host.name.empty())
+      return bad_url("has `hostaddr` without a host: add the name in the server's certificate");
+  }
+  return Url{std::move(hosts), std::move(options)};
+}
+
+std::string Url::for_libpq(const Host& host, const std::filesystem::path& folder,
+                           const std::string& application) const {
+  Options all = options;
+  all["host"] = host.name;
+  all["hostaddr"] = host.address;
+  all["port"] = host.port;
+  all["target_session_attrs"] = "any";  // we ask the server ourselves, again at each lock
+  all["client_encoding"] = "UTF8";
+  all["password"] = "";
+  all["passfile"] = "/dev/null/none";  // an empty name would mean ~/.pgpass
+  all["sslpassword"] = "none";         // without one, OpenSSL would ask at the terminal
+  if (all["application_name"].empty()) all["application_name"] = application;
+  for (const char* option : options_with_paths) {
+    std::string& path = all[option];
+    if (!path.empty() && path != "system") path = (folder / path).string();
+  }
+  std::string text;
+  for (const auto& [name, value] : all) text += name + "=" + quoted_for_libpq(value) + " ";
+  return text;
+}
+
+Status check_url(const std::string& url) {
+  QUORATE_CHECK(Url::parse(url));
+  return Done{};
+}
+
+}  // namespace quorate::store::postgres
