@@ -68,6 +68,9 @@ constexpr std::array properties = {
     Property{"P23",
              "charged once: without --accept-clock no request is charged twice, and no serial "
              "serves two living certificates"},
+    Property{
+        "P24",
+        "one node: replicas together exceed no rate limit, and change no row without the lock"},
     Property{"crash", "no run may end the process"},
 };
 
@@ -115,6 +118,7 @@ std::string shape_of(const RunPlan& plan) {
   if (plan.is_of_acme) return "orders by ACME, and a hostile front end";
   if (plan.is_of_people) return "people who come and go, and hostile operators";
   if (plan.is_of_years) return "years of one node, with wrong clocks";
+  if (plan.is_of_replicas) return "replicas of one node, and failovers";
   if (plan.is_of_revocation) return "revocations and hand-overs";
   std::ostringstream out;
   out << plan.threshold << " of " << plan.nodes << " nodes, " << plan.liars

@@ -97,6 +97,7 @@ struct SwarmCommand {
     if (options.overrides.acme) words += " --acme";
     if (options.overrides.people) words += " --people";
     if (options.overrides.years) words += " --years";
+    if (options.overrides.replicas) words += " --replicas";
     if (!bug.empty()) words += " --plant " + bug;
     return "what happened there: " + words + "\n";
   }
@@ -170,6 +171,8 @@ void add_run(CLI::App& app, Action& action) {
       ->excludes("--revocation", "--acme");
   command->add_flag("--years", arguments->overrides.years, "as for swarm")
       ->excludes("--revocation", "--acme", "--people");
+  command->add_flag("--replicas", arguments->overrides.replicas, "as for swarm")
+      ->excludes("--revocation", "--acme", "--people", "--years");
   command->add_flag("--twice", arguments->twice,
                     "run it twice, and name the first event that differs");
   command->add_option("--plant", arguments->bug, "with this planted bug");
@@ -214,6 +217,11 @@ void add_swarm(CLI::App& app, Action& action) {
           "--years", arguments->options.overrides.years,
           "prune, erase, archive and migrate under wrong clocks, in runs of their own kind (P23)")
       ->excludes("--requests", "--epochs", "--rsa", "--revocation", "--acme", "--people");
+  command
+      ->add_flag("--replicas", arguments->options.overrides.replicas,
+                 "kill and freeze replicas, and fail over, in runs of their own kind (P24)")
+      ->excludes("--requests", "--epochs", "--rsa", "--revocation", "--acme", "--people",
+                 "--years");
   command->add_flag("--stop", arguments->options.stops_at_first, "stop at the first failure");
   command->add_option("--plant", arguments->bug, "with this planted bug");
   arguments->progress.add_to(*command);

@@ -12,6 +12,7 @@ quorate_module(sim/run
     mutants.cpp
     people_runs.cpp
     plan.cpp
+    replica_runs.cpp
     revocation_runs.cpp
     rsa_roots.cpp
     shrink.cpp
@@ -25,5 +26,5 @@ quorate_module(sim/run
   PUBLIC quorate::crypto_base quorate::sim_world quorate::sim_disk quorate::sim_hsm
          quorate::sim_net quorate::sim_node quorate::sim_actors quorate::sim_oracle quorate::sim_adversary quorate::sim_gateway
          quorate::sim_operators quorate::sim_revocation quorate::node_core quorate::client_ceremony_leader quorate::client_audit
-  PRIVATE quorate::sim_acme quorate::sim_people quorate::sim_years quorate::client_driver quorate::proto_record quorate::proto_signing quorate::proto_request quorate::proto_statement quorate::proto_ceremony
+  PRIVATE quorate::sim_acme quorate::sim_people quorate::sim_replicas quorate::sim_years quorate::client_driver quorate::proto_record quorate::proto_signing quorate::proto_request quorate::proto_statement quorate::proto_ceremony
           quorate::platform_settings nlohmann_json::nlohmann_json quorate_version quorate::platform_text)

@@ -98,6 +98,8 @@ Result<Overrides> read_overrides(Section& from) {
   out.people = has_people.value_or(false);
   QUORATE_TRY(const std::optional<bool> has_years, from.truth_if_present("years"));
   out.years = has_years.value_or(false);
+  QUORATE_TRY(const std::optional<bool> has_replicas, from.truth_if_present("replicas"));
+  out.replicas = has_replicas.value_or(false);
   QUORATE_TRY(out.strategies, read_names(from, "strategies", is_strategy,
                                          "a strategy of quorate-sim list strategies"));
   QUORATE_TRY(const std::optional<Names> kinds, read_names(from, "without_kinds", is_fault_kind,
@@ -212,6 +214,7 @@ std::string write_case(const Case& found) {
   if (overrides.acme) write_truth(out, "acme", true);
   if (overrides.people) write_truth(out, "people", true);
   if (overrides.years) write_truth(out, "years", true);
+  if (overrides.replicas) write_truth(out, "replicas", true);
   if (overrides.strategies) write_list(out, "strategies", *overrides.strategies);
   if (!overrides.without_kinds.empty()) write_list(out, "without_kinds", overrides.without_kinds);
   if (overrides.keep_faults) write_list(out, "keep_faults", *overrides.keep_faults);

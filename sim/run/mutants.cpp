@@ -21,10 +21,10 @@ const std::vector<Mutant>& mutants() {
       {Bug::unstored_share, {"P8"}, ""},
       {Bug::blame_last, {"P6"}, ""},
       {Bug::blame_nobody, {"P5"}, ""},
-      {Bug::convicts_unsigned, {"P6"}, "", false, "wrong-partial-unsigned"},
-      {Bug::unchecked_path, {"P6"}, "", false, "wrong-partial-wrong-path"},
-      {Bug::blames_by_named_r, {"P6"}, "", false, "wrong-named-r"},
-      {Bug::refuser_left_out, {"P5"}, "", false, "commitment-of-mixed-order"},
+      {Bug::convicts_unsigned, {"P6"}, "", Runs::usual, "wrong-partial-unsigned"},
+      {Bug::unchecked_path, {"P6"}, "", Runs::usual, "wrong-partial-wrong-path"},
+      {Bug::blames_by_named_r, {"P6"}, "", Runs::usual, "wrong-named-r"},
+      {Bug::refuser_left_out, {"P5"}, "", Runs::usual, "commitment-of-mixed-order"},
       {Bug::no_reconnect, {"P5"}, ""},
       {Bug::extra_byte, {"P1", "P2", "P6"}, ""},
       {Bug::binding_without_commitments, {"P1"}, ""},
@@ -88,11 +88,16 @@ const std::vector<Mutant>& mutants() {
       {Bug::resolved_twice, {"P16"}, ""},
       {Bug::caa_fails_open, {"P16"}, ""},
       {Bug::revoker_unchecked, {"P15"}, ""},
-      {Bug::serials_survive_rollback, {"P5"}, "", true},
-      {Bug::prunes_by_clock, {"P23"}, "", true},
-      {Bug::horizon_forgotten, {"P23"}, "", true},
-      {Bug::segment_not_synced, {"P11"}, "", true},
-      {Bug::rows_deleted_first, {"P11"}, "", true},
+      {Bug::serials_survive_rollback, {"P5"}, "", Runs::years},
+      {Bug::prunes_by_clock, {"P23"}, "", Runs::years},
+      {Bug::horizon_forgotten, {"P23"}, "", Runs::years},
+      {Bug::segment_not_synced, {"P11"}, "", Runs::years},
+      {Bug::rows_deleted_first, {"P11"}, "", Runs::years},
+      {Bug::unproved_connection, {"P3", "P11"}, "", Runs::replicas},
+      {Bug::serves_before_proofs, {"P3", "P11"}, "", Runs::replicas},
+      {Bug::shows_without_turn, {"P3", "P11"}, "", Runs::replicas},
+      {Bug::hello_outside_turn, {"P6"}, "", Runs::replicas},
+      {Bug::bucket_cached, {"P24"}, "", Runs::replicas},
   };
   return all;
 }
@@ -109,7 +114,8 @@ std::vector<MutantResult> try_mutants(const std::vector<Mutant>& which, const Mu
       options.overrides.without_kinds = wanted.without_kinds;
       options.overrides.revocation = mutant.is_of_revocation();
       options.overrides.acme = mutant.is_of_acme();
-      options.overrides.years = mutant.is_of_years;
+      options.overrides.years = mutant.runs == Runs::years;
+      options.overrides.replicas = mutant.runs == Runs::replicas;
       if (!mutant.liar.empty()) {
         options.overrides.liars = 1;
         options.overrides.strategies = std::vector<std::string>{mutant.liar};

@@ -13,11 +13,14 @@
 
 namespace quorate::sim {
 
+// Which runs a bug takes, where its properties don't say.
+enum class Runs { usual, years, replicas };
+
 struct Mutant {
   plant::Bug bug;
   std::set<std::string> properties;  // any of which is a catch
   std::string where;                 // empty: the swarm finds it; otherwise who does
-  bool is_of_years = false;          // it takes the runs of sim/years
+  Runs runs = Runs::usual;
   // The strategy of the one liar that its runs have, where few seeds would draw what it takes. Empty:
   // liars and strategies are as the seed draws them.
   std::string liar{};

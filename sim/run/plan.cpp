@@ -130,7 +130,7 @@ bool Overrides::is_empty() const {
   return !nodes && !threshold && !clients && !liars && !requests && !length && !keep_faults &&
          !keep_asks && without_kinds.empty() && !strategies && !keep_attacks && !ceremonies &&
          !interior_chaos && !epochs && !keep_changes && !rsa && !revocation && !acme && !people &&
-         !years;
+         !years && !replicas;
 }
 
 RunPlan draw_plan(Seed seed, const Overrides& overrides) {
@@ -141,6 +141,7 @@ RunPlan draw_plan(Seed seed, const Overrides& overrides) {
   plan.is_of_people = overrides.people && !overrides.acme && !overrides.revocation;
   plan.is_of_years =
       overrides.years && !overrides.people && !overrides.acme && !overrides.revocation;
+  plan.is_of_replicas = overrides.replicas && !plan.has_own_kind();
   if (plan.has_own_kind()) return plan;
   Stream shape(seed, "plan/shape");
   // Mostly five: what most people run. All are drawn whether or not they are overruled.

@@ -75,12 +75,13 @@ struct RunPlan {
   bool has_rsa = false;
   // A run of sim/revocation, which needs nothing of the plan but its seed.
   bool is_of_revocation = false;
-  bool is_of_acme = false;    // the same for sim/acme
-  bool is_of_people = false;  // for sim/people
-  bool is_of_years = false;   // and for sim/years
+  bool is_of_acme = false;      // the same for sim/acme
+  bool is_of_people = false;    // for sim/people
+  bool is_of_years = false;     // for sim/years
+  bool is_of_replicas = false;  // and for sim/replicas
 
   bool has_own_kind() const {
-    return is_of_revocation || is_of_acme || is_of_people || is_of_years;
+    return is_of_revocation || is_of_acme || is_of_people || is_of_years || is_of_replicas;
   }
   // With those that are no members at first.
   std::size_t machines() const { return nodes + (has_epochs ? 2 : 0); }
@@ -108,6 +109,7 @@ struct Overrides {
   bool acme = false;        // nor then
   bool people = false;      // nor then
   bool years = false;       // nor then
+  bool replicas = false;    // nor then
 
   bool is_empty() const;
   friend bool operator==(const Overrides&, const Overrides&) = default;

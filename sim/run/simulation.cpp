@@ -13,6 +13,7 @@
 #include "sim/run/interior.h"
 #include "sim/run/observer.h"
 #include "sim/run/people_runs.h"
+#include "sim/run/replica_runs.h"
 #include "sim/run/revocation_runs.h"
 #include "sim/run/rsa_roots.h"
 #include "sim/run/visits.h"
@@ -476,6 +477,7 @@ RunResult simulate(const RunPlan& plan, const RunOptions& options) {
   if (plan.is_of_acme) return simulate_acme(plan.seed, options);
   if (plan.is_of_people) return simulate_people(plan.seed, options);
   if (plan.is_of_years) return simulate_years(plan.seed, options);
+  if (plan.is_of_replicas) return simulate_replicas(plan.seed, options);
   return Run(plan, options, first_disk).go();
 }
 
