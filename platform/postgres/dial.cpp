@@ -96,15 +96,23 @@ tl::unexpected<Error> why_not_connected(const PGconn* handle, const Host& host) 
   if (says(" 28000: ")) return refused("correct the user in the URL, or the server's pg_hba.conf");
   if (says(" 3D000: ")) return refused("create the database, or correct its name in the URL");
   if (says(" 42501: ")) return refused("make the user the owner of the database");
-  if (says(" 42704: ") || says(" 42601: ") || says(" 22023: ") || says("invalid "))
+  if (says(" 42704: ") || says(" 42601: ") || says(" 22023: "))
     return refused("correct the parameters in the URL");
-  if (says("does not support SSL")) return refused("set `ssl = on` at the server, for TLS");
-  if (says("certificate") || says("private key") || says("channel binding")) {
+
+  // The rest goes by libpq's own words, not by names of hosts or databases, which may hold any.
+  const std::string reason = last_reason(report);
+  if (says("FATAL:  ")) return out_of_reach(host, reason);
+  const auto is_about = [&](std::string_view words) {
+    return reason.find(words) != std::string::npos;
+  };
+  if (reason.starts_with("invalid ")) return refused("correct the parameters in the URL");
+  if (is_about("does not support SSL")) return refused("set `ssl = on` at the server, for TLS");
+  if (is_about("certificate") || is_about("private key") || is_about("channel binding")) {
     return refused(
         "for TLS, `sslrootcert` must name the certificate of the server's CA, and the host must "
         "be a name in the server's own");
   }
-  return out_of_reach(host, last_reason(report));
+  return out_of_reach(host, reason);
 }
 
 Result<Handle> log_in(const std::string& options, const Host& host, const Password& password) {

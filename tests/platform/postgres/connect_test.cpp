@@ -48,6 +48,14 @@ TEST_F(PostgresConnection, NamesWhatTheServerRefuses) {
   EXPECT_THAT(connect_to(url_of("node", "localhost")), IsOk());
 }
 
+TEST_F(PostgresConnection, IsWorthAnotherTryWhateverTheServerAndTheDatabaseAreCalled) {
+  EXPECT_THAT(connect_to("postgresql:///a?host=" + (folder_ / "certificates").string()),
+              FailsWith(Code::io));
+  administer("CREATE DATABASE postgres_certificates CONNECTION LIMIT 0");
+  EXPECT_THAT(connect_to(url_of("node") + "_certificates"),
+              FailsSaying(Code::io, "too many connections"));
+}
+
 TEST_F(PostgresConnection, TakesNothingFromTheEnvironment) {
   administer("CREATE ROLE known LOGIN PASSWORD 'sesame'");
   const std::string services = folder_.write("services", "[a]\nhostaddr=127.0.0.1\n");

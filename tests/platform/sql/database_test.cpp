@@ -65,6 +65,16 @@ TEST_F(AnyDriver, ForgetsParametersWhenAQueryEnds) {
   EXPECT_EQ(value("SELECT count(data) FROM item"), "1");
 }
 
+TEST_F(AnyDriver, TakesRowsInWhichAColumnIsAlwaysNull) {
+  ASSERT_THAT(database_->begin(), IsOk());
+  for (const int number : {1, 2}) {
+    Query insert = query("INSERT INTO item (size, data, number) VALUES (?3, ?2, ?1)");
+    ASSERT_THAT(insert.bind(1, number).bind_null(2).bind_null(3).run(), IsOk());
+  }
+  ASSERT_THAT(database_->commit(), IsOk());
+  EXPECT_EQ(value("SELECT count(*) FROM item WHERE data IS NULL AND size IS NULL"), "2");
+}
+
 TEST_F(AnyDriver, AddsUpNumbers) {
   ASSERT_TRUE(put(-1'000'000'000'000) && put(-20'000));
   EXPECT_EQ(value("SELECT sum(number) FROM item"), "-1000000020000");
