@@ -1,9 +1,13 @@
 #include "node/commands/stored.h"
 
 #include "crypto/base/system_entropy.h"
+#include "node/ledger/ledger.h"
+#include "node/program/database.h"
 #include "node/program/keys.h"
+#include "node/program/system.h"
 #include "node/replicas/administer.h"
 #include "platform/sql/server.h"
+#include "proto/record/checkpoint.h"
 
 namespace quorate::node {
 
@@ -13,8 +17,14 @@ Result<std::unique_ptr<store::Store>> store_to_change(const std::filesystem::pat
   QUORATE_TRY(std::unique_ptr<store::Store> store, store_of_stopped(directory));
   store::Database& database = store->database();
   if (database.server() == nullptr) return store;
+  QUORATE_TRY(const config::NodeConfig config, read_config(directory));
+  QUORATE_TRY(const replicas::Own own, own_replica(directory, config));
   QUORATE_TRY(const store::Server::Locked locked, database.server()->lock(patience));
-  QUORATE_CHECK(replicas::check_proved(database, locked.run));
+  QUORATE_TRY(const ed25519::Point identity, public_identity(*store));
+  QUORATE_TRY(
+      const auto opened,
+      ledger::Ledger::open(database, record::origin_of(config.quorum, config.name), identity));
+  QUORATE_CHECK(replicas::check_proved(database, locked.run, *opened, own));
   // Now, because the command may be killed halfway.
   SystemEntropy entropy;
   QUORATE_CHECK(replicas::note_change(database, entropy));

@@ -16,7 +16,7 @@ namespace quorate::node {
 
 // A node on SQLite must be stopped. Replicas may run: this takes their lock, for as long as the store is
 // open, and has each read everything again afterwards. It refuses a database from which they would not
-// serve, since that may lack commits.
+// serve, since that may lack commits, and one that is behind the proof file in `directory`.
 [[nodiscard]] Result<std::unique_ptr<store::Store>> store_to_change(
     const std::filesystem::path& directory);
 

@@ -11,6 +11,9 @@ namespace quorate::node {
 
 using replicas::Length;
 
+// Or a replica that counts as serving would refuse what follows the records of another.
+static_assert(2 * replicas::Replica::largest_clock_difference_ms <= Journal::largest_lag_ms);
+
 namespace {
 
 // All in which two replicas must agree, or the answer would depend on which of them a client meets.
@@ -137,7 +140,11 @@ Status Core::Sharing::prepare_to_serve(const Turn& turn, const Now& now) {
 Status Core::Sharing::read_again(const Now& now) {
   if (stale_.ledger) QUORATE_CHECK(follow_ledger());
   stale_.ledger = false;
-  if (std::exchange(stale_.trust, false)) core_.held_trust_.read_again();
+  if (std::exchange(stale_.trust, false)) {
+    core_.held_trust_.read_again();
+    // Verifies the lists now, since a later turn may have less time. Their next use reports a failure.
+    (void)core_.held_trust_.heeded();
+  }
   if (stale_.roots) {
     core_.are_roots_old_ = true;
     core_.handovers_.read_again();

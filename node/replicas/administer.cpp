@@ -30,6 +30,27 @@ Result<Row> make_first_replica(store::Database& database, ledger::Ledger& ledger
   return Row{.id = proof.id, .name = first.name, .release = first.release};
 }
 
+Status check_own_proof(store::Database& database, const View& view, ledger::Ledger& ledger,
+                       const Own& own) {
+  QUORATE_TRY(const std::optional<Proof> proof,
+              ProofFile::read(database.files(), own, ledger.origin()));
+  if (!proof) return Done{};
+  QUORATE_TRY(const std::string missing, missing_of(*proof, database, ledger, view.change));
+  if (!missing.empty()) {
+    return fail(Code::rolled_back,
+                "the database lacks commits that replica " + own.name + " has seen: " + missing +
+                    ". See that `database` in node.toml leads to the server that has them");
+  }
+  if (proof->round != view.head.round && proof->round.number >= view.head.round.number) {
+    return fail(Code::ledger_unavailable,
+                "replica " + own.name +
+                    " has reached another copy of the database since it last gave its proof to "
+                    "this one, which may be a former primary. See that `database` in node.toml "
+                    "leads to the right server, and try again once that replica serves");
+  }
+  return Done{};
+}
+
 // A name has two rows where a failover has brought back one that was struck off.
 Result<std::vector<Id>> dead_of_name(const View& view, const std::string& name,
                                      std::uint64_t server_ms) {
@@ -93,7 +114,13 @@ Result<std::vector<health::Replica>> list(store::Database& database, const Bytes
   return replicas_in(view, run, server_ms, std::nullopt);
 }
 
-Status check_proved(store::Database& database, const Bytes& run) {
+Result<Listing> list(store::Database& database, const store::Server::Locked& locked) {
+  QUORATE_TRY(std::vector<health::Replica> all, list(database, locked.run, locked.time_ms));
+  return Listing{std::move(all), locked.run};
+}
+
+Status check_proved(store::Database& database, const Bytes& run, ledger::Ledger& ledger,
+                    const Own& own) {
   QUORATE_TRY(const View view, read_view(database));
   if (const auto refusal = refusal_of_all(view, run)) return tl::unexpected(refusal->error);
   if (view.rows.empty()) {
@@ -101,7 +128,7 @@ Status check_proved(store::Database& database, const Bytes& run) {
                 "the node has no replica that could prove that its database has lost no commit: "
                 "start one first");
   }
-  return Done{};
+  return check_own_proof(database, view, ledger, own);
 }
 
 Status strike_off(store::Database& database, const std::string& name, std::uint64_t server_ms) {

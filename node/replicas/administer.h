@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "node/replicas/replica.h"
+#include "platform/sql/server.h"
 
 namespace quorate::replicas {
 
@@ -36,10 +37,20 @@ struct Origin {
 // Those that were not struck off, by name. `server_ms` is the server's clock.
 [[nodiscard]] Result<std::vector<health::Replica>> list(store::Database& database, const Bytes& run,
                                                         std::uint64_t server_ms);
+// The same, with the run of the server in which it was read. What an operator has agreed to on seeing it
+// does not hold in another run.
+struct Listing {
+  std::vector<health::Replica> all;
+  Bytes run;
+};
+[[nodiscard]] Result<Listing> list(store::Database& database, const store::Server::Locked& locked);
 
 // For a command that is about to write. Fails as Replica::begin() does, unless every replica has proved
-// in this run of the server that the database lacks nothing.
-[[nodiscard]] Status check_proved(store::Database& database, const Bytes& run);
+// in this run of the server that the database lacks nothing. An old primary says that, too: so where `own`
+// has a proof file, the database must also have its round or a later one, and all that it knows.
+// `ledger` was read under the lock. Writes nothing, and fails with `configuration` for a damaged file.
+[[nodiscard]] Status check_proved(store::Database& database, const Bytes& run,
+                                  ledger::Ledger& ledger, const Own& own);
 
 // The others no longer wait for this replica's proof. In a transaction of its own. Fails with `usage`
 // and the way out where there is no such replica, where it is not silent, and where it has found

@@ -117,6 +117,14 @@ Result<ProofFile> ProofFile::open(store::Files& files, const Own& own, const std
   return file;
 }
 
+Result<std::optional<Proof>> ProofFile::read(store::Files& files, const Own& own,
+                                             const std::string& origin) {
+  ProofFile file(files, own, origin);
+  if (!is_listed(files, file.path_)) return std::optional<Proof>();
+  QUORATE_CHECK(file.load());
+  return std::optional(std::move(file.proof_));
+}
+
 Status ProofFile::load() {
   QUORATE_TRY(const auto file, files_->open(path_, store::Files::Access::read));
   Bytes bytes(std::min<std::uint64_t>(file->size(), 2 * slot_bytes));
@@ -128,21 +136,23 @@ Status ProofFile::load() {
     if (slot && (!newest || slot->sequence > newest->sequence)) newest = *slot;
   }
   if (!newest) {
-    return fail(Code::io, path_.string() +
-                              " is damaged, so this replica can't prove that the database has lost "
-                              "nothing. If you are sure that it has not, remove the file and run "
-                              "`quorate-node database accept DIR " +
-                              name_ + "`: the replica then joins as a new one");
+    return fail(Code::configuration,
+                path_.string() +
+                    " is damaged, so this replica can't prove that the database has lost "
+                    "nothing. If you are sure that it has not, remove the file and run "
+                    "`quorate-node database accept DIR " +
+                    name_ + "`: the replica then joins as a new one");
   }
   Result<Body> body = decode_body(newest->body);
   if (!body) {
-    return fail(Code::io, path_.string() + " can't be read by this release (" +
-                              body.error().message + "): run the release that wrote it");
+    return fail(Code::configuration, path_.string() + " can't be read by this release (" +
+                                         body.error().message + "): run the release that wrote it");
   }
   if (body->origin != origin_ || body->name != name_) {
-    return fail(Code::io, path_.string() + " belongs to replica " + body->name + " of " +
-                              printable(body->origin) +
-                              ": move it back there. Each replica makes a proof file of its own");
+    return fail(Code::configuration,
+                path_.string() + " belongs to replica " + body->name + " of " +
+                    printable(body->origin) +
+                    ": move it back there. Each replica makes a proof file of its own");
   }
   proof_ = std::move(body->proof);
   sequence_ = newest->sequence;

@@ -11,6 +11,7 @@
 
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "node/replicas/proof.h"
@@ -23,10 +24,14 @@ class ProofFile {
  public:
   static constexpr std::size_t slot_bytes = 16384;
 
-  // Where there is no file it makes one, with a new id. Fails with `configuration` for a bad name, and
-  // with `io`, also where the file is damaged, or of another node or replica. `files` outlives it.
+  // Where there is no file it makes one, with a new id. Fails with `io`, and with `configuration` for
+  // what no second try mends: a bad name, or a file that is damaged, of a later release, or of another
+  // node or replica. `files` outlives it.
   [[nodiscard]] static Result<ProofFile> open(store::Files& files, const Own& own,
                                               const std::string& origin, Entropy& entropy);
+  // Writes nothing. None: there is no file. Fails as open() does for a file.
+  [[nodiscard]] static Result<std::optional<Proof>> read(store::Files& files, const Own& own,
+                                                         const std::string& origin);
 
   const std::filesystem::path& path() const { return path_; }
   // As it was last saved.

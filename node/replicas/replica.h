@@ -43,18 +43,20 @@ struct Stale {
   Stale& operator|=(const Stale& other);
 };
 
-// How long a replica may be silent in its turn before the server takes the lock from it.
+// How long a replica may be silent in its turn before the server takes the lock from it. A turn that
+// is known to find everything stale gets as long as a ceremony's.
 enum class Length { usual, ceremony };
 
 class Replica {
  public:
   // A replica that has had no turn for so long counts as silent.
   static constexpr std::uint64_t silent_ms = 10'000;
-  static constexpr std::uint64_t largest_clock_difference_ms = 120'000;
+  // From the server's clock, so two replicas may be twice as far apart.
+  static constexpr std::uint64_t largest_clock_difference_ms = 60'000;
 
-  // Reads the proof file, or makes one. Does not ask the server. Fails with `io`, also where the file
-  // is damaged or another replica's, and with `configuration` for a bad name. The first three outlive
-  // the replica, and `database` has a server().
+  // Reads the proof file, or makes one. Does not ask the server. Fails with `io`, and with
+  // `configuration` for a bad name, or a file that is damaged or another replica's. The first three
+  // outlive the replica, and `database` has a server().
   [[nodiscard]] static Result<std::unique_ptr<Replica>> open(store::Database& database,
                                                              ledger::Ledger& ledger,
                                                              Entropy& entropy, Own own);
@@ -70,7 +72,8 @@ class Replica {
     // sets its own, or writes nothing and refuses with `busy`.
     ledger::Hash settings{};
     // All other replicas that have the node's are silent. For `silent_ms` after this one could not get
-    // the lock, none counts as silent.
+    // the lock, none counts as silent. Never again once one of them was heard after this process's
+    // first turn.
     bool may_set_settings = false;
     bool is_keeper = false;  // this replica prunes, erases and archives: one at a time does
   };

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "crypto/base/printable.h"
+#include "proto/health/health.h"
 #include "proto/layout/reader.h"
 
 namespace quorate::replicas {
@@ -35,17 +36,27 @@ constexpr const char* postgres_tables[] = {
     " clock_offset bigint NOT NULL, noted bytea NOT NULL, struck_off bigint NOT NULL)",
     "CREATE TABLE change (number bigint PRIMARY KEY, id bytea NOT NULL, topics bigint NOT NULL)"};
 
+// A replica, and as many others as its proof file has room for.
+constexpr std::size_t most_rows = 2 * health::most_replicas + 1;
+// A server sends all rows at once, so the query bounds them. It asks for one row more than may be there,
+// and for one byte more of each id, hash and list of ids, so that too much is noticed.
+static_assert(most_rows == 129 && Row::longest_text == 300);
 constexpr const char* query_of_view =
-    "SELECT h.origin, h.copy_id, h.enabled, h.turn, h.settings, h.round, h.round_id, h.run,"
-    " c.number, c.id,"
-    " r.id, r.name, r.release_name, r.process, r.starts, r.heard, r.proved, r.missing, r.settings,"
-    " r.clock_offset, r.noted"
+    "SELECT substr(h.origin, 1, 300), substr(h.copy_id, 1, 17), h.enabled, h.turn,"
+    " substr(h.settings, 1, 33), h.round, substr(h.round_id, 1, 17), substr(h.run, 1, 512),"
+    " c.number, substr(c.id, 1, 17),"
+    " substr(r.id, 1, 17), substr(r.name, 1, 300), substr(r.release_name, 1, 300),"
+    " substr(r.process, 1, 17), r.starts, r.heard, substr(r.proved, 1, 17),"
+    " substr(r.missing, 1, 300), substr(r.settings, 1, 33), r.clock_offset,"
+    " substr(r.noted, 1, 2049)"
     " FROM head h"
     " LEFT JOIN (SELECT number, id FROM change ORDER BY number DESC LIMIT 1) c ON 1 = 1"
     " LEFT JOIN replica r ON r.struck_off = 0"
-    " WHERE h.number = 1";
+    " WHERE h.number = 1 LIMIT 130";
 constexpr int first_of_change = 8;
 constexpr int first_of_replica = 10;
+// Tells whether there is a replica. Its id would not: SQLite's substr() of an empty blob is NULL.
+constexpr int starts_of_replica = 14;
 
 std::int64_t as_column(std::uint64_t number) { return static_cast<std::int64_t>(number); }
 
@@ -195,7 +206,8 @@ Result<View> read_view(Database& database) {
   View view;
   QUORATE_TRY(view.head, head_in(query));
   QUORATE_TRY(view.change, change_in(query));
-  while (has_row && !query.is_null(first_of_replica)) {
+  while (has_row && !query.is_null(starts_of_replica)) {
+    if (view.rows.size() == most_rows) return damaged_table("replica");
     QUORATE_TRY(Row row, replica_in(query));
     view.add(std::move(row));
     QUORATE_TRY(has_row, query.step());

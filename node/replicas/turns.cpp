@@ -11,8 +11,13 @@
 namespace quorate::replicas {
 namespace {
 
-store::Server::Patience patience_for(Length length) {
-  return {.wait_ms = 2000, .idle_ms = length == Length::ceremony ? 120'000U : 10'000U};
+// Reading everything again verifies all revocation lists. If that outlasted the usual time, the turn
+// would fail and leave everything stale, for ever.
+store::Server::Patience patience_for(Length length, const Stale& stale) {
+  const bool is_all_stale =
+      stale.ledger && stale.roots && stale.trust && stale.inbox && stale.cards;
+  const bool is_long = length == Length::ceremony || is_all_stale;
+  return {.wait_ms = 2000, .idle_ms = is_long ? 120'000U : 10'000U};
 }
 
 store::Server& server_of(store::Database& database) {
@@ -53,7 +58,7 @@ Result<Replica::Turn> Replica::Turns::enter(Length length) {
   refusal_.reset();
   has_failed_ = false;
   has_committed_ = false;
-  Result<store::Server::Locked> locked = server_.lock(patience_for(length));
+  Result<store::Server::Locked> locked = server_.lock(patience_for(length, stale_));
   if (!locked) {
     was_locked_out_ = true;
     if (locked.error().code != Code::busy) return fail_turn(unavailable(locked.error()));
@@ -77,6 +82,7 @@ Result<Replica::Turn> Replica::Turns::admit() {
   QUORATE_TRY(View view, read_view(database_));
   if (auto foreign = refusal_of_head(view.head, ledger_.origin())) return fail_turn(*foreign);
   view_ = std::move(view);
+  watch_settings_in_force();
   QUORATE_CHECK(prove());
 
   Proof next = file_.proof();
@@ -107,7 +113,19 @@ Replica::Turn Replica::Turns::give_turn() {
           .is_keeper = is_keeper()};
 }
 
+// A replica that was refused for old files must not put them in force days later, when the other
+// happens to be silent.
+void Replica::Turns::watch_settings_in_force() {
+  const std::uint64_t first_ms = first_turn_ms_.value_or(locked_.time_ms);
+  first_turn_ms_ = first_ms;
+  for (const Row& row : view_.rows) {
+    if (row.id == file_.proof().id || row.settings != view_.head.settings) continue;
+    if (row.heard_ms > first_ms) has_heard_settings_in_force_ = true;
+  }
+}
+
 bool Replica::Turns::may_set_settings() const {
+  if (has_heard_settings_in_force_) return false;
   // What has kept this replica from the lock may have silenced the others, too. Whoever is let in first
   // afterwards must not take the node over with the wrong policy.
   const bool can_tell_silence = is_long_ago(let_in_ms_, locked_.time_ms);

@@ -75,6 +75,7 @@ class Replica::Turns final : private store::CommitWatch {
   [[nodiscard]] Result<Turn> enter(Length length);
   [[nodiscard]] Result<Turn> admit();
   Turn give_turn();
+  void watch_settings_in_force();
   bool may_set_settings() const;
   bool is_keeper() const;
   State own_state() const;
@@ -124,6 +125,8 @@ class Replica::Turns final : private store::CommitWatch {
   bool must_confirm_ = true;     // the next turn that serves begins with a commit
   bool was_locked_out_ = false;  // the last try for the lock has failed
   std::uint64_t let_in_ms_ = 0;  // when that last ended, by the server's clock; 0: never
+  std::optional<std::uint64_t> first_turn_ms_;  // by the server's clock
+  bool has_heard_settings_in_force_ = false;    // from another replica, since then
 
   // Of the newest turn. The view has this replica's own changes.
   Phase phase_ = Phase::outside;

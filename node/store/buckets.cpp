@@ -11,6 +11,8 @@ namespace quorate::store {
 namespace {
 
 constexpr std::int64_t forgotten_at_once = 4;
+// Twice Replica::largest_clock_difference_ms, which this module can't see.
+constexpr std::int64_t replicas_apart_ms = 120'000;
 
 // A token costs as many units as the bucket's time has milliseconds, and every millisecond pays
 // back `count` of them: `count` tokens in that time, without a fraction.
@@ -134,6 +136,9 @@ Status Buckets::forget_full(std::uint64_t now_ms) {
   to_forget_ += forgotten_at_once;
   if (forgot_in_ == database_.begun()) return Done{};
   forgot_in_ = database_.begun();
+  // It must be full by the slowest replica's clock, too, or that one would find it refilled early.
+  const std::int64_t full_by_ms =
+      static_cast<std::int64_t>(now_ms) - (database_.server() != nullptr ? replicas_apart_ms : 0);
   // Of an IN, PostgreSQL may make a join that reads the whole table.
   QUORATE_TRY(Query query,
               database_.query(database_.dialect() == Dialect::sqlite
@@ -141,9 +146,7 @@ Status Buckets::forget_full(std::uint64_t now_ms) {
                                     " WHERE full_ms <= ?1 LIMIT ?2)"
                                   : "DELETE FROM bucket WHERE name = ANY (ARRAY(SELECT name FROM"
                                     " bucket WHERE full_ms <= ?1 ORDER BY full_ms LIMIT ?2))"));
-  return query.bind(1, static_cast<std::int64_t>(now_ms))
-      .bind(2, std::exchange(to_forget_, 0))
-      .run();
+  return query.bind(1, full_by_ms).bind(2, std::exchange(to_forget_, 0)).run();
 }
 
 }  // namespace quorate::store

@@ -22,7 +22,7 @@ namespace quorate::sim::replicated {
 inline constexpr std::uint64_t first_second = 1'800'000'000;
 inline constexpr std::size_t most_hosts = 3;
 // No replica's clock is further off than this and still serves.
-inline constexpr std::uint64_t tolerated_skew_s = 120;
+inline constexpr std::uint64_t tolerated_skew_s = 60;
 
 inline constexpr const char* root_name = "ssh-users";
 inline constexpr const char* open_profile = "certificates";

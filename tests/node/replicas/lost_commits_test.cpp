@@ -216,14 +216,38 @@ TEST_F(LostCommitsTest, ARoundWhoseCommitFailedIsBegunAgain) {
 }
 
 TEST_F(LostCommitsTest, ACommandWritesOnlyWhereAllHaveProved) {
-  EXPECT_THAT(check_proved(primary_.database(), primary_.run()), IsOk());
+  EXPECT_THAT(check_command(a_, primary_), IsOk());
   TestServer& dump = copy_of(primary_);
   ASSERT_THAT(a_.record(), IsOk());
-  EXPECT_THAT(check_proved(dump.database(), dump.run()),
-              FailsSaying(Code::ledger_unavailable, "replicas a and b"));
+  EXPECT_THAT(check_command(a_, dump), FailsSaying(Code::ledger_unavailable, "replicas a and b"));
   lead_both_to(dump);
   settle({&a_, &b_});
-  EXPECT_THAT(check_proved(dump.database(), dump.run()), FailsWith(Code::rolled_back));
+  EXPECT_THAT(check_command(a_, dump), FailsWith(Code::rolled_back));
+}
+
+TEST_F(LostCommitsTest, ACommandDoesNotWriteToAFormerPrimary) {
+  TestServer& standby = copy_of(primary_);
+  lead_both_to(standby);
+  settle({&a_, &b_});
+  EXPECT_THAT(check_command(a_, standby), IsOk());
+  EXPECT_THAT(check_command(a_, primary_), FailsSaying(Code::ledger_unavailable, "former primary"));
+  // Nor where that has a round of the same number.
+  ASSERT_THAT(primary_.database().run("UPDATE head SET round = round + 1"), IsOk());
+  EXPECT_THAT(check_command(a_, primary_), FailsSaying(Code::ledger_unavailable, "former primary"));
+}
+
+TEST_F(LostCommitsTest, ACommandDoesNotWriteWhereItsOwnProofFails) {
+  TestServer& snapshot = snapshot_of(primary_);
+  ASSERT_THAT(a_.record(), IsOk());
+  EXPECT_THAT(check_command(a_, snapshot), FailsSaying(Code::rolled_back, "1 of 2 records"));
+}
+
+TEST_F(LostCommitsTest, ACommandMakesNoProofFileAndRefusesADamagedOne) {
+  Machine& c = new_machine("c");
+  EXPECT_THAT(check_command(c, primary_), IsOk());
+  EXPECT_TRUE(c.disk.names_in("node").empty());
+  c.disk.put(c.proof_name(), Bytes(100));
+  EXPECT_THAT(check_command(c, primary_), FailsSaying(Code::configuration, "damaged"));
 }
 
 }  // namespace

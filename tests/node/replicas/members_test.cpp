@@ -174,8 +174,7 @@ TEST_F(MembersTest, ANodeHasAtMostSixtyFourReplicas) {
 TEST_F(MembersTest, ACommandDoesNotWriteWhereNoReplicaIsLeft) {
   strike_off_b();
   ASSERT_THAT(accept(primary_, "a"), IsOk());
-  EXPECT_THAT(check_proved(primary_.database(), primary_.run()),
-              FailsSaying(Code::ledger_unavailable, "no replica"));
+  EXPECT_THAT(check_command(a_, primary_), FailsSaying(Code::ledger_unavailable, "no replica"));
 }
 
 TEST_F(MembersTest, AMoveMakesItsTablesEnablesThemAndCanDropThem) {

@@ -86,7 +86,7 @@ TEST_F(ProofFileTest, ReadsTheDocumentedFormatAndRefusesAnotherVersion) {
   put_version("01");
   EXPECT_EQ(open(disk_).value().proof(), proof_of_size(5));
   put_version("02");
-  EXPECT_THAT(open(disk_), FailsSaying(Code::io, "release"));
+  EXPECT_THAT(open(disk_), FailsSaying(Code::configuration, "release"));
 }
 
 TEST_F(ProofFileTest, ANewFileHasItsIdBeforeAnybodyHearsOfIt) {
@@ -159,7 +159,7 @@ TEST_F(ProofFileTest, ADamagedFileIsARefusalAndStaysAsItIs) {
   both_slots[ProofFile::slot_bytes + 50] ^= 1;
   for (const Bytes& damaged : {both_slots, cut_short, Bytes(), Bytes(100'000)}) {
     disk_.put(file_of_a, damaged);
-    EXPECT_THAT(open(disk_), FailsSaying(Code::io, "database accept DIR a"));
+    EXPECT_THAT(open(disk_), FailsSaying(Code::configuration, "database accept DIR a"));
     EXPECT_TRUE(disk_.content(file_of_a) == damaged);
   }
 }
@@ -167,8 +167,9 @@ TEST_F(ProofFileTest, ADamagedFileIsARefusalAndStaysAsItIs) {
 TEST_F(ProofFileTest, AFileOfAnotherReplicaOrNodeIsRefused) {
   ASSERT_THAT(open(disk_), IsOk());
   disk_.put("replica-b.proof", disk_.content(file_of_a));
-  EXPECT_THAT(open(disk_, "b"), FailsSaying(Code::io, "replica a of demo/alpha"));
-  EXPECT_THAT(open(disk_, "a", "demo/bravo"), FailsSaying(Code::io, "replica a of demo/alpha"));
+  EXPECT_THAT(open(disk_, "b"), FailsSaying(Code::configuration, "replica a of demo/alpha"));
+  EXPECT_THAT(open(disk_, "a", "demo/bravo"),
+              FailsSaying(Code::configuration, "replica a of demo/alpha"));
 }
 
 TEST_F(ProofFileTest, AFolderThatCannotBeListedIsNotTakenForAnEmptyOne) {

@@ -174,8 +174,15 @@ Status TestNode::accept(TestServer& server, const std::string& name) {
   return strike_off(command.database, name, command.locked.time_ms);
 }
 
+Status TestNode::check_command(Machine& machine, TestServer& server) {
+  Command command(machine, server);
+  return check_proved(command.database, command.locked.run, *command.ledger, machine.own());
+}
+
 States TestNode::listed_at(TestServer& server) {
-  return states_of(list(server.database(), server.run(), time_ms_).value());
+  const Listing listing = list(server.database(), {0, server.run(), time_ms_}).value();
+  EXPECT_EQ(listing.run, server.run());
+  return states_of(listing.all);
 }
 
 }  // namespace quorate::replicas

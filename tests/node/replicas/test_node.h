@@ -117,6 +117,8 @@ class TestNode : public ::testing::Test {
   void lead_both_to(TestServer& server);
   // `quorate-node database accept`
   Status accept(TestServer& server, const std::string& name);
+  // What a command on that machine asks before it writes.
+  static Status check_command(Machine& machine, TestServer& server);
   States listed_at(TestServer& server);
   void pass_ms(std::uint64_t duration_ms) { time_ms_ += duration_ms; }
 

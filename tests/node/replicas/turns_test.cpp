@@ -2,6 +2,7 @@
 // clocks and the keeper.
 
 #include "node/replicas/topics.h"
+#include "node/store/buckets.h"
 #include "node/store/tables.h"
 #include "tests/node/replicas/test_node.h"
 
@@ -193,6 +194,20 @@ TEST_F(TurnsTest, AStepOfACeremonyMayBeSilentForLonger) {
   EXPECT_EQ(a_.database().last_patience().idle_ms, 120'000u);
 }
 
+TEST_F(TurnsTest, ATurnThatReadsEverythingAgainMayBeSilentForLonger) {
+  const auto idle_ms_of_a_turn = [&] {
+    EXPECT_THAT(a_.turn(), IsOk());
+    return a_.database().last_patience().idle_ms;
+  };
+  ASSERT_THAT(a_.start(), IsOk());
+  EXPECT_EQ(idle_ms_of_a_turn(), 120'000u);
+  EXPECT_EQ(idle_ms_of_a_turn(), 10'000u);
+  a_.database().fail_commit(TestConnection::Failed::lost);
+  ASSERT_THAT(a_.turn(), FailsWith(Code::ledger_unavailable));
+  EXPECT_EQ(idle_ms_of_a_turn(), 120'000u);
+  EXPECT_EQ(idle_ms_of_a_turn(), 10'000u);
+}
+
 TEST_F(TurnsTest, AServerThatWasOutOfReachIsUsedAgainWithoutTheOthersProofs) {
   primary_.cut_off();
   EXPECT_THAT(a_.turn(), FailsSaying(Code::ledger_unavailable, "can't be reached"));
@@ -228,6 +243,19 @@ TEST_F(TurnsTest, SettingsMayBeSetOnceNoReplicaWithTheNodesIsHeard) {
   EXPECT_TRUE(b_.turn().value().may_set_settings);
 }
 
+TEST_F(TurnsTest, AReplicaThatHasHeardAnotherWithTheNodesSettingsNeverTakesOver) {
+  b_.settings = other_settings;
+  ASSERT_THAT(b_.start(), IsOk());
+  EXPECT_FALSE(b_.turn().value().may_set_settings);
+  pass_ms(1000);
+  ASSERT_THAT(a_.turn(), IsOk());
+  pass_ms(Replica::silent_ms);
+  EXPECT_FALSE(b_.turn().value().may_set_settings);
+  // A new process is alone from its start.
+  ASSERT_THAT(b_.start(), IsOk());
+  EXPECT_TRUE(b_.turn().value().may_set_settings);
+}
+
 TEST_F(TurnsTest, TwoReplicasThatStartWithNewSettingsDoNotWaitForEachOther) {
   a_.settings = b_.settings = other_settings;
   EXPECT_FALSE(a_.turn().value().may_set_settings);
@@ -245,17 +273,30 @@ TEST_F(TurnsTest, AnOutageDoesNotLetAReplicaWithOtherSettingsTakeOver) {
   EXPECT_TRUE(b_.turn().value().may_set_settings);
 }
 
-TEST_F(TurnsTest, AClockMayBeTwoMinutesFromTheServers) {
-  for (const std::int64_t offset_ms : {120'000, -120'000}) {
+TEST_F(TurnsTest, AClockMayBeAMinuteFromTheServers) {
+  for (const std::int64_t offset_ms : {60'000, -60'000}) {
     a_.clock_offset_ms = offset_ms;
     EXPECT_THAT(a_.turn(), IsOk());
   }
-  a_.clock_offset_ms = 120'001;
+  a_.clock_offset_ms = 60'001;
   EXPECT_THAT(a_.turn(), FailsSaying(Code::busy, "ahead of"));
-  a_.clock_offset_ms = -120'001;
+  a_.clock_offset_ms = -60'001;
   EXPECT_THAT(a_.turn(), FailsSaying(Code::busy, "behind"));
   EXPECT_EQ(a_.refusing_fault(), health::clock_off);
   EXPECT_EQ(listed_at(primary_), (States{{"a", "clock_off"}, {"b", "serving"}}));
+}
+
+TEST_F(TurnsTest, TheFastestClockDoesNotRefillABucketForTheSlowest) {
+  constexpr store::Rate once{1, 60};
+  constexpr std::uint64_t slow_ms = 1'700'000'000'000;
+  constexpr std::uint64_t apart_ms = 2 * Replica::largest_clock_difference_ms;
+  const auto take = [&](Machine& machine, const char* bucket, std::uint64_t now_ms) {
+    return machine.turn(
+        [&] { return store::Buckets(machine.database()).take(bucket, once, now_ms); });
+  };
+  ASSERT_THAT(take(a_, "drained", slow_ms), IsOk());
+  ASSERT_THAT(take(b_, "another", slow_ms + 59'999 + apart_ms), IsOk());
+  EXPECT_EQ(store::Buckets(a_.database()).wait_ms("drained", once, slow_ms + 59'999).value(), 1u);
 }
 
 TEST_F(TurnsTest, AReplicaWithAWrongClockStillGivesItsProof) {
@@ -302,7 +343,13 @@ TEST_F(TurnsTest, ADatabaseThatIsNotTheNodesOrWasEditedIsRefused) {
       {"UPDATE head SET settings = x'00'", "`head`"},
       {"INSERT INTO change VALUES (9, x'00', 0)", "`change`"},
       {"UPDATE replica SET name = 'No name'", "`replica`"},
-      {"UPDATE replica SET noted = x'00'", "`replica`"}};
+      {"UPDATE replica SET noted = x'00'", "`replica`"},
+      {"UPDATE replica SET id = x'' WHERE name = 'b'", "`replica`"},
+      {"UPDATE replica SET noted = zeroblob(129 * 16)", "`replica`"},
+      {"WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 128)"
+       " INSERT INTO replica SELECT CAST(printf('%016d', i) AS BLOB), 'r' || i, '', process, 1, 0,"
+       " proved, '', settings, 0, x'', 0 FROM n, replica WHERE name = 'a'",
+       "`replica`"}};
   for (const auto& [edit, words] : cases) {
     TestServer& edited = copy_of(primary_);
     ASSERT_THAT(edited.database().run(edit), IsOk());

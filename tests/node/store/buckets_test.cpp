@@ -94,7 +94,8 @@ TEST_F(BucketsTest, ThoseThatAreFullAgainAreForgotten) {
   const Rate once{1, 60};
   for (int i = 0; i < 100; ++i) take("person-" + std::to_string(i), once, start);
   EXPECT_EQ(rows(), 100);
-  for (int i = 0; i < 60; ++i) take("late", once, start + 60'000);
+  const std::uint64_t for_other_clocks = database().server() != nullptr ? 120'000 : 0;
+  for (int i = 0; i < 60; ++i) take("late", once, start + 60'000 + for_other_clocks);
   EXPECT_EQ(rows(), 1);
 }
 
