@@ -75,6 +75,22 @@ std::string as_seen_from(const fs::path& directory, const std::string& typed) {
   return (within.empty() || *within.begin() == ".." ? file : within).string();
 }
 
+// Under another name the folder would pass for another replica, and all would wait for this one.
+Status check_keeps_name(const Arguments& arguments, const config::NodeConfig& config) {
+  if (!config.database || arguments.replica.empty()) return Done{};
+  const Result<replicas::Own> own = own_replica(arguments.directory, config);
+  if (!own || own->name == arguments.replica) return Done{};
+  // The host's name is only a default until a replica has run under it.
+  std::error_code ignored;
+  if (config.database->replica.empty() &&
+      !fs::exists(own->folder / ("replica-" + own->name + ".proof"), ignored)) {
+    return Done{};
+  }
+  return fail(Code::usage, "this folder is the replica " + own->name + ", and --replica " +
+                               arguments.replica +
+                               " would rename it: check the folder, or leave --replica out");
+}
+
 // What the command line leaves out stays as node.toml has it.
 Result<config::DatabaseSettings> settings_to_move_to(const Arguments& arguments,
                                                      config::NodeConfig config) {
@@ -91,6 +107,7 @@ Result<config::DatabaseSettings> settings_to_move_to(const Arguments& arguments,
                 "already, only PostgreSQL's own tools take it to another server. If not, remove "
                 "that key first");
   }
+  QUORATE_CHECK(check_keeps_name(arguments, config));
   wanted.url = arguments.url;
   if (!arguments.password_file.empty())
     wanted.password_file = as_seen_from(arguments.directory, arguments.password_file);
@@ -131,7 +148,8 @@ void print_moved(const Arguments& arguments, const moving::Plan& plan, const mov
 
 struct Replicas {
   std::vector<health::Replica> all;
-  std::uint64_t server_s;
+  std::uint64_t server_s = 0;
+  Bytes run;  // of the server
 };
 
 // Only the lock tells the server's run and its clock.
@@ -144,7 +162,7 @@ Result<Replicas> read_replicas(store::Database& database) {
     one.name = printable(one.name);
     one.release = printable(one.release);
   }
-  return Replicas{*std::move(all), locked.time_ms / 1000};
+  return Replicas{*std::move(all), locked.time_ms / 1000, locked.run};
 }
 
 std::string table_of(const Replicas& seen) {
@@ -235,7 +253,7 @@ Result<int> move_database(const Arguments& arguments) {
 
 Result<int> show_database(const Arguments& arguments) {
   QUORATE_TRY(const config::NodeConfig config, read_config(arguments.directory));
-  Replicas seen{{}, 0};
+  Replicas seen;
   if (config.database) {
     QUORATE_TRY(const auto store, open_store(arguments.directory, config));
     QUORATE_TRY(seen, read_replicas(store->database()));
@@ -287,6 +305,13 @@ Result<int> accept_loss_of_replica(const Arguments& arguments) {
   }
   // Only now: no replica waits for a person's answer.
   QUORATE_TRY(const store::Server::Locked locked, database.server()->lock(patience_for_replicas));
+  if (locked.run != seen.run) {
+    database.server()->unlock();
+    return fail(Code::io,
+                "the database was started again, restored or replaced after the list above was "
+                "read, so nobody was struck off: make sure that it has lost no commit, and run "
+                "this command again");
+  }
   const Status struck = replicas::strike_off(database, name, locked.time_ms);
   database.server()->unlock();
   QUORATE_CHECK(struck);

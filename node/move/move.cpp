@@ -54,6 +54,8 @@ class Mover {
     if (!was_done) QUORATE_CHECK(replicas::enable(database_, *ledger_, entropy_, plan_.first));
     QUORATE_TRY(const ledger::Tree tree, ledger_->tree());
     QUORATE_CHECK(plan_.write_settings());
+    // The server's settings too: from here on it has the only copy.
+    QUORATE_CHECK(database_.server()->check_lock());
     QUORATE_CHECK(leave_empty(plan_.file, *barred_for, files_));
     database_.server()->unlock();
     return Moved{tree.size, was_done};
@@ -183,6 +185,14 @@ class Mover {
   // node may have signed, and no database that is still to be enabled compares equal.
   Status compare_with_barred() {
     QUORATE_TRY(const auto file, store::Sqlite::open(plan_.file, files_));
+    QUORATE_TRY(const std::set<std::string> there, store::tables_in(*file));
+    // Our SQL must not meet a file without one of its tables, and the empty one lacks some.
+    for (const store::Table& table : store::all_tables()) {
+      if (there.contains(std::string(table.name))) continue;
+      return fail(Code::io,
+                  "node.db was emptied when the move ended, but this database is from before that. "
+                  "Was the database restored, or a standby promoted?");
+    }
     const Status same = compare_tables(*file, database_, progress_of(Stage::comparing));
     if (same) return Done{};
     return fail(same.error().code,

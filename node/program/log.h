@@ -9,6 +9,7 @@
 
 #include "crypto/base/printable.h"
 #include "node/core/message.h"
+#include "platform/text/utf8.h"
 
 namespace quorate::node {
 
@@ -29,7 +30,7 @@ class Complaint {
   void say(const std::string& what) {
     if (what == last_) return;
     last_ = what;
-    spdlog::warn("{}; waiting", what);
+    spdlog::warn("{}; waiting", utf8::printable(what));
   }
 
  private:

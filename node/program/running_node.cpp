@@ -8,6 +8,7 @@
 #include "node/program/rsa_signer.h"
 #include "node/server/refusal.h"
 #include "node/status/storage.h"
+#include "platform/text/utf8.h"
 
 namespace quorate::node {
 
@@ -113,7 +114,7 @@ wire::v1::Answer RunningNode::send_off(const server::Worker::Asked& asked, Answe
 }
 
 void RunningNode::say_alarms() {
-  for (const std::string& alarm : core_->take_alarms()) spdlog::error("{}", alarm);
+  for (const std::string& alarm : core_->take_alarms()) spdlog::error("{}", utf8::printable(alarm));
 }
 
 void RunningNode::on_fetched(std::uint64_t ticket, const Result<oidc::Documents>& answer) {

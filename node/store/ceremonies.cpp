@@ -144,7 +144,7 @@ Result<Ceremonies::Open> Ceremonies::count_open(const std::string& root) {
                                            " FROM ceremony WHERE state IN (1, 2)"));
   query.bind(1, root);
   QUORATE_TRY(const bool has_row, query.step());
-  QUORATE_INVARIANT(has_row);
+  if (!has_row) return fail(Code::io, "the node's database gave no count of its open ceremonies");
   return Open{static_cast<std::size_t>(query.integer(1)),
               static_cast<std::size_t>(query.integer(0))};
 }

@@ -1,14 +1,27 @@
 #include "node/store/roots.h"
 
+#include <algorithm>
+
+#include "crypto/base/printable.h"
 #include "node/store/exactly.h"
 #include "node/store/read_rows.h"
 
 namespace quorate::store {
 namespace {
 
+// Names go into messages and into files of lines. No release has stored one with a control character.
+Result<std::string> read_root_name(const Query& row) {
+  std::string name = row.text(0);
+  if (std::ranges::none_of(name, [](unsigned char c) { return c < 0x20 || c == 0x7f; }))
+    return name;
+  return fail(Code::io, "a root in the node's database has a control character in its name, " +
+                            printable(name.substr(0, 100)) +
+                            ": if the table `root` was changed, undo that");
+}
+
 Result<RootRow> read_root(const Query& row) {
   RootRow root;
-  root.name = row.text(0);
+  QUORATE_TRY(root.name, read_root_name(row));
   QUORATE_TRY(root.root_id, exactly<32>(row.blob(1)));
   QUORATE_TRY(root.ceremony, exactly<32>(row.blob(2)));
   root.record = row.blob(3);
@@ -31,7 +44,9 @@ Result<std::vector<RootRow>> Roots::all() {
 Result<std::optional<std::string>> Roots::name_of(const ByteArray<32>& root_id) {
   QUORATE_TRY(Query query, database_.query("SELECT name FROM root WHERE root_id = ?1"));
   QUORATE_TRY(const bool has_row, query.bind(1, root_id).step());
-  return has_row ? std::optional(query.text(0)) : std::nullopt;
+  if (!has_row) return std::optional<std::string>();
+  QUORATE_TRY(std::string name, read_root_name(query));
+  return std::optional(std::move(name));
 }
 
 Result<std::optional<RootRow>> Roots::find(const std::string& name) {

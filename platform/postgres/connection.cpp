@@ -12,6 +12,12 @@ namespace quorate::store::postgres {
 namespace {
 
 constexpr int binary_format = 1;
+// A server that sends a byte or a notice now and then is never silent.
+constexpr int silences_of_an_exchange = 6;
+
+std::string in_seconds(std::chrono::milliseconds time) {
+  return std::to_string((time.count() + 999) / 1000) + " s";
+}
 
 std::string_view field_of(const PGresult* result, int field) {
   const char* const value = PQresultErrorField(result, field);
@@ -97,7 +103,8 @@ Result<Connection::Owed> Connection::send(const std::vector<Command>& commands) 
   Owed owed;
   for (const Command& command : commands) QUORATE_CHECK(send_one(command, owed));
   if (PQpipelineSync(handle_.get()) != 1) return lose();
-  heard_ = std::chrono::steady_clock::now();
+  began_ = std::chrono::steady_clock::now();
+  heard_ = began_;
   for (;;) {
     const int unsent = PQflush(handle_.get());
     if (unsent == 0) return owed;
@@ -172,8 +179,12 @@ Status Connection::wait(short events) {
   if (ready > 0) heard_ = std::chrono::steady_clock::now();
   // By the time before poll(), so that it is not the server's fault if this process was stopped.
   if (ready == 0 && before - heard_ >= silence_) {
-    return lose("no answer in " + std::to_string((silence_.count() + 999) / 1000) +
-                " s; the server or the network hangs, or a commit waits for a standby");
+    return lose("no answer in " + in_seconds(silence_) +
+                "; the server or the network hangs, or a commit waits for a standby");
+  }
+  if (const auto longest = silences_of_an_exchange * silence_; before - began_ >= longest) {
+    return lose("no answer was complete after " + in_seconds(longest) +
+                "; the server or the network is too slow");
   }
   if (PQconsumeInput(handle_.get()) != 1) return lose();
   return Done{};

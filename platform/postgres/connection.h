@@ -35,7 +35,7 @@ class Connection {
 
   // One round trip, with an answer for each command. After one has failed the server skips the rest,
   // and this fails with `io`. So it does, and closes the connection, where that is lost or the server
-  // is silent for too long.
+  // is silent for `silence_ms`, or has not finished in six times as long.
   [[nodiscard]] Result<std::vector<Rows>> exchange(const std::vector<Command>& commands,
                                                    std::uint64_t silence_ms);
   // Does not wait. If the command fails, the next exchange() does, and closes the connection.
@@ -73,6 +73,7 @@ class Connection {
   std::uint64_t named_ = 0;
   std::vector<Owed> posted_;
   std::chrono::milliseconds silence_{prompt_ms};
+  std::chrono::steady_clock::time_point began_;  // of the last send()
   std::chrono::steady_clock::time_point heard_;
   std::string failed_state_;
   std::string warning_;

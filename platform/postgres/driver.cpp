@@ -71,13 +71,19 @@ void Driver::unlock() {
 }
 
 // The lock lasts as long as the session does. A Sync alone is answered in a failed transaction too.
+// Outside of one the settings are checked as well: the server may have been reloaded since lock().
 Status Driver::check_lock() {
   if (!lock_) return fail(Code::io, "this process does not have the lock of the database");
   if (!is_connected()) return check_usable();
-  const Result<std::vector<Rows>> answer = connection_->exchange({}, settings_.silence_ms);
-  if (answer) return Done{};
-  close(answer.error());
-  return tl::unexpected(answer.error());
+  const auto check = [&]() -> Status {
+    if (!is_in_transaction()) return check_session(*connection_, settings_.silence_ms);
+    QUORATE_CHECK(connection_->exchange({}, settings_.silence_ms));
+    return Done{};
+  };
+  const Status checked = check();
+  if (checked) return Done{};
+  close(checked.error());
+  return fail(Code::io, checked.error().message);
 }
 
 Status Driver::read_snapshot() {

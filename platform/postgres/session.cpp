@@ -42,8 +42,9 @@ constexpr const char* read_facts =
     " || CASE WHEN pg_is_in_recovery() THEN ''::bytea"
     " ELSE decode(substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8), 'hex') END"
     " || (SELECT oidsend(oid) FROM pg_catalog.pg_database WHERE datname = current_database())"
-    " || oidsend(coalesce((SELECT oid FROM pg_catalog.pg_class WHERE oid = to_regclass('head')), "
-    "0))";
+    // A restore of the data alone keeps the table, but TRUNCATE has given it a new file.
+    " || coalesce((SELECT oidsend(oid) || oidsend(pg_relation_filenode(oid))"
+    " FROM pg_catalog.pg_class WHERE oid = to_regclass('head')), '')";
 enum FactColumn {
   fact_fsync,
   fact_full_page_writes,
@@ -168,6 +169,12 @@ Result<Server::Locked> take_lock(Connection& connection, const Server::Patience&
   const ByteView run = facts.view(0, fact_run);
   return Server::Locked{.run = Bytes(run.begin(), run.end()),
                         .time_ms = static_cast<std::uint64_t>(facts.integer(0, fact_time_ms))};
+}
+
+Status check_session(Connection& connection, std::uint64_t silence_ms) {
+  QUORATE_TRY(const std::vector<Rows> answers,
+              connection.exchange({Command(read_facts)}, silence_ms));
+  return check_facts(answers.back(), connection);
 }
 
 void give_lock_back(Connection& connection) { connection.post(Command(release_lock)); }

@@ -18,6 +18,8 @@ namespace quorate::store::postgres {
 [[nodiscard]] Result<Server::Locked> take_lock(Connection& connection,
                                                const Server::Patience& patience,
                                                std::uint64_t silence_ms);
+// Whether the server still takes writes and keeps its commits. Not within a transaction.
+[[nodiscard]] Status check_session(Connection& connection, std::uint64_t silence_ms);
 // Does not wait.
 void give_lock_back(Connection& connection);
 

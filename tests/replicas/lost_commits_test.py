@@ -4,6 +4,9 @@ nothing until it is put right, and says why.
     lost_commits_test.py BIN
 """
 
+import os
+import pty
+import subprocess
 import sys
 
 from replicated_quorum import REPLICAS, ReplicatedQuorum, expect, step
@@ -86,6 +89,24 @@ def a_wait_for_the_standby_is_cancelled():
     q.signs_at(*REPLICAS, request=request)
 
 
+def confirmed_after_a_restart(command):
+    """Types yes only once the server has been started again. Returns what the command says as it fails."""
+    keyboard, terminal = pty.openpty()
+    with subprocess.Popen(f"exec {command}", shell=True, cwd=q.folder, env=q.environment, text=True,
+                          stdin=terminal, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as asking:
+        try:
+            assert any(line.startswith("Go on only if") for line in asking.stdout)
+            standby.stop()
+            standby.start()
+            os.write(keyboard, b"yes\n")
+            assert asking.wait(60) != 0
+            return asking.stderr.read()
+        finally:
+            asking.kill()
+            os.close(keyboard)
+            os.close(terminal)
+
+
 def a_dead_replica_is_struck_off():
     q.kill("alpha2")
     standby.stop()
@@ -96,6 +117,7 @@ def a_dead_replica_is_struck_off():
     expect("alpha1, alpha2", q.run(f"{accept} alpha3 --yes", exit=2).stderr)
     wait_for("alpha2 to be silent", lambda: q.states()["alpha2"] == "silent")
     expect("--yes", q.run(f"{accept} alpha2", exit=2).stderr)
+    expect("nobody was struck off", confirmed_after_a_restart(f"{accept} alpha2"))
     assert "alpha2" in q.states()
     q.run(f"{accept} alpha2 --yes")
     q.signs_at("alpha1", request=request)

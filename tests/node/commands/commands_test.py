@@ -135,6 +135,11 @@ class OneNode(Nodes):
         self.assertNotIn("hunter2", said)
         self.assertIn("--replica takes", self.at("alpha", "database move", f"--to {nowhere} --replica ../one", 2).stderr)
         self.assertIn("can still run on node.db", self.at("alpha", "database move", f"--to {nowhere} --replica one", 2).stderr)
+        settings = self.alpha / "node.toml"
+        on_file = settings.read_text()
+        settings.write_text(f'database = "{nowhere.strip(chr(39))}"\nreplica = "two"\n{on_file}')
+        self.assertIn("would rename it", self.at("alpha", "database move", f"--to {nowhere} --replica one", 2).stderr)
+        settings.write_text(on_file)
         self.assertEqual((self.alpha / "node.toml").read_text(), before)
         self.q.start("alpha")
         self.assertIn("stop it first", self.at("alpha", "database move", f"--to {nowhere} --replica one", 2).stderr)

@@ -19,10 +19,12 @@ namespace {
 namespace fs = std::filesystem;
 using ::testing::HasSubstr;
 
-std::string url_of_new_database() {
+test::PostgresServer& server_of_moves() {
   static test::PostgresServer server;
-  return server.new_database();
+  return server;
 }
+
+std::string url_of_new_database() { return server_of_moves().new_database(); }
 
 class Move : public ::testing::Test {
  protected:
@@ -234,6 +236,28 @@ TEST_F(Move, DoesNotEnableACopyThatLostRowsAfterTheFileWasBarred) {
   ASSERT_THAT(connect()->run("DELETE FROM text"), IsOk());
   expect_refusal(Code::io, "the table text", is_barred);
   EXPECT_FALSE(copy_can_run());
+  EXPECT_TRUE(folder_has_data());
+}
+
+TEST_F(Move, DoesNotEnableADumpFromDuringAMoveThatHasEnded) {
+  expect_move_of(3);
+  ASSERT_THAT(connect()->run("UPDATE head SET enabled = 0"), IsOk());
+  expect_refusal(Code::io, "node.db was emptied", is_barred);
+  EXPECT_FALSE(copy_can_run());
+}
+
+TEST_F(Move, KeepsTheFilesDataWhereTheServerStopsSyncingMeanwhile) {
+  before_comparing_ = [] { server_of_moves().set("fsync", "off"); };
+  expect_refusal(Code::io, "fsync = off", is_live);
+  server_of_moves().set("fsync", "on");
+
+  const std::function<Status()> write_settings = plan_.write_settings;
+  plan_.write_settings = [&] {
+    server_of_moves().set("fsync", "off");
+    return write_settings();
+  };
+  expect_refusal(Code::io, "fsync = off", is_barred);
+  server_of_moves().set("fsync", "on");
   EXPECT_TRUE(folder_has_data());
 }
 

@@ -141,6 +141,16 @@ TEST_F(StoreTest, RootsSortByTheirBytesAndMayLoseTheirShare) {
   EXPECT_EQ(store_->roots().name_of(row.root_id).value(), "a-c");
 }
 
+TEST_F(StoreTest, ARootWithAControlCharacterInItsNameIsNotRead) {
+  RootRow row{};
+  row.name = "files\nnode";
+  commit([&] { return store_->roots().put(row); });
+  const Result<std::vector<RootRow>> all = store_->roots().all();
+  ASSERT_EQ(code_of(all), Code::io);
+  EXPECT_NE(all.error().message.find("files\\x0anode"), std::string::npos);
+  EXPECT_EQ(code_of(store_->roots().name_of(row.root_id)), Code::io);
+}
+
 TEST_F(StoreTest, ARowThatIsPutAgainTakesThePlaceOfTheOldOne) {
   for (const std::uint8_t value : ByteArray<2>{1, 2}) {
     commit([&]() -> Status {

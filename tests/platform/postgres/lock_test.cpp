@@ -120,6 +120,34 @@ TEST_F(PostgresLock, ChecksTheServersSettingsEachTime) {
   EXPECT_THAT(at(stricter)->server()->lock(patient), IsOk());
 }
 
+TEST_F(PostgresLock, TellsANewRunWhereTheTablesWereEmptiedForARestore) {
+  ASSERT_THAT(database_->run("CREATE TABLE head (a bigint)"), IsOk());
+  const Bytes before = server().lock(patient).value().run;
+  ASSERT_THAT(database_->run("TRUNCATE head"), IsOk());
+  server().unlock();
+  EXPECT_NE(server().lock(patient).value().run, before);
+}
+
+TEST_F(PostgresLock, NoticesASettingThatWasWeakenedWhileItWasHeld) {
+  ASSERT_THAT(server().lock(patient), IsOk());
+  shared_server().set("synchronous_commit", "off");
+  EXPECT_TRUE(
+      eventually([&] { return value("SELECT current_setting('synchronous_commit')") == "off"; }));
+  EXPECT_THAT(server().check_lock(), FailsSaying(Code::io, "synchronous_commit = off"));
+  EXPECT_THAT(put(1), FailsWith(Code::io));
+  shared_server().set("synchronous_commit", "on");
+}
+
+TEST_F(PostgresLock, GivesUpOnAServerThatOnlySendsNotices) {
+  database_ = postgres::open({shared_url(), {}, {}, "test", 200}).value();
+  ASSERT_THAT(server().connect(), IsOk());
+  // A warning every 20 ms, for half a minute.
+  EXPECT_THAT(query("SELECT count(*) FROM generate_series(1, 1500) AS n"
+                    " WHERE pg_sleep(0.02) IS NULL OR pg_advisory_unlock(n)")
+                  .step(),
+              FailsSaying(Code::io, "no answer"));
+}
+
 TEST_F(PostgresLock, GivesUpOnAFrozenServer) {
   database_ = postgres::open({shared_url(), {}, {}, "test", 200}).value();
   // Both a short message and one that fills the socket's buffers.
