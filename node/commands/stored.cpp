@@ -35,7 +35,9 @@ Status finish_change(store::Store& store) {
   store::Database& database = store.database();
   if (database.server() == nullptr) return Done{};
   SystemEntropy entropy;
-  const Status noted = replicas::note_change(database, entropy);
+  Status noted = replicas::note_change(database, entropy);
+  // A command may take long, and the server's settings may have changed meanwhile.
+  if (noted) noted = database.server()->check_lock();
   database.server()->unlock();
   if (noted) return Done{};
   return fail(noted.error().code,
