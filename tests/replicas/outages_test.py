@@ -67,7 +67,7 @@ def load():
 
 def ask_for_what_is_limited():
     """At both replicas at once. The limit is even, so both requests of a pair fare alike."""
-    requests = {replica: q.new_request("--namespace limited") for replica in REPLICAS}
+    requests = {replica: q.new_request("--namespace limited --profile limited") for replica in REPLICAS}
     is_allowed = len(limited) < LIMIT
     for done in at_both(lambda replica: q.send(requests[replica], replica, 0 if is_allowed else None)):
         if not is_allowed:
@@ -152,7 +152,7 @@ def struck_in_a_reshare(victim, point, freezes):
 
 
 def one_request_at_both_has_one_verdict():
-    request = q.new_request()
+    request = q.new_request("--namespace file --profile any-file")
     q.run(f"cp {request} {request}.again")
     at_both(lambda replica: q.send(request if replica == "alpha1" else f"{request}.again", replica))
 
