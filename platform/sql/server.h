@@ -27,7 +27,7 @@ class Server {
 
   struct Patience {
     std::uint64_t wait_ms;  // for the lock
-    std::uint64_t idle_ms;  // the server ends a connection that holds the lock and is silent so long
+    std::uint64_t idle_ms;  // the server ends a connection that is silent so long with the lock
   };
   struct Locked {
     std::uint64_t connection = 0;  // higher for each new one
