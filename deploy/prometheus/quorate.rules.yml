@@ -50,7 +50,7 @@ groups:
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: "Replica {{ $labels.replica }} of {{ $labels.node }} does not serve, and after a restart of the database the others wait for it"
+          summary: "Replica {{ $labels.replica }} of {{ $labels.node }} does not serve. If it is down, the others will wait for it after a restart of the database"
       - alert: QuorateClockOff
         expr: >-
           max by (node) (abs(quorate_clock_timestamp_seconds - timestamp(quorate_clock_timestamp_seconds)) > 120

@@ -96,7 +96,7 @@ Result<Archive::LeftOver> Archive::find_left_over() {
     if (*number > all.segments || name != name_of(*number, Holds::texts)) continue;
     if (*number == all.segments) {
       const auto file = folder_.files->open(folder_.path / name, store::Files::Access::read);
-      if (!file || (*file)->size() > 0) found.unnoted = *number;
+      if (!file || (*file)->size() > 0) found.unnoted = number;
     } else if (!std::ranges::binary_search(with_texts, *number, std::greater())) {
       found.names.push_back(name);
     }

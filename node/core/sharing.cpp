@@ -56,7 +56,7 @@ bool is_long_step(const Asked& asked) {
 Result<LockForStart> LockForStart::take(store::Database& database) {
   store::Server* const server = database.server();
   // Reading long revocation lists takes seconds.
-  if (server != nullptr) QUORATE_CHECK(server->lock({.wait_ms = 2000, .idle_ms = 60'000}));
+  if (server != nullptr) QUORATE_CHECK(server->lock({.wait_ms = 2000, .idle_ms = 120'000}));
   return LockForStart(server);
 }
 

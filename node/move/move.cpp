@@ -25,7 +25,7 @@ using store::Store;
 
 // The server hears nothing while the file is migrated or the archive is read. A process that is killed
 // gives the lock back at once all the same.
-constexpr store::Server::Patience patience_of_move{.wait_ms = 10'000, .idle_ms = 6 * 3'600'000};
+constexpr store::Server::Patience patience_of_move{.wait_ms = 10'000, .idle_ms = 6 * 3'600'000ULL};
 
 constexpr const char* use_empty_database =
     ". Each node needs an empty database of its own: make one with `createdb`, and name it in --to";

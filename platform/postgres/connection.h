@@ -30,6 +30,7 @@ struct Command {
 class Connection {
  public:
   Connection(Handle handle, std::string place);
+  ~Connection() = default;
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 

@@ -41,6 +41,8 @@ class Sqlite final : public Database {
   [[nodiscard]] static Result<std::unique_ptr<Sqlite>> open(const std::filesystem::path& file,
                                                             Files& files = real_files());
   ~Sqlite() override;
+  Sqlite(const Sqlite&) = delete;
+  Sqlite& operator=(const Sqlite&) = delete;
 
   Dialect dialect() const override { return Dialect::sqlite; }
   Files& files() const override { return files_; }

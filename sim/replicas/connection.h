@@ -38,6 +38,8 @@ class Connection final : public store::Database, public store::Server {
  public:
   explicit Connection(Wiring wiring);
   ~Connection() override;
+  Connection(const Connection&) = delete;
+  Connection& operator=(const Connection&) = delete;
 
   // --- the world's side
 

@@ -378,7 +378,7 @@ tests:
         alertname: QuorateReplicaDown
         exp_alerts:
           - exp_labels: {severity: ticket, node: alpha, replica: a}
-            exp_annotations: {summary: "Replica a of alpha does not serve, and after a restart of the database the others wait for it"}
+            exp_annotations: {summary: "Replica a of alpha does not serve. If it is down, the others will wait for it after a restart of the database"}
       - {eval_time: 55m, alertname: QuorateRootSurvivesNoFailure}
       - {eval_time: 55m, alertname: QuorateDatabaseRolledBack}
       - eval_time: 61m

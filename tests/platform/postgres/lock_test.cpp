@@ -155,7 +155,7 @@ TEST_F(PostgresLock, GivesUpOnAFrozenServer) {
     pid_t frozen = 0;
     ASSERT_TRUE(eventually([&] {
       (void)server().connect();
-      return (frozen = std::atoi(process().c_str())) > 0;  // NOLINT(cert-err34-c): 0 is a failure
+      return (frozen = static_cast<pid_t>(std::strtol(process().c_str(), nullptr, 10))) > 0;
     }));
     ASSERT_EQ(::kill(frozen, SIGSTOP), 0);
     const Result<bool> answer = query("SELECT length(?1)").bind(1, std::string(size, 'a')).step();
