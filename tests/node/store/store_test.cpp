@@ -147,9 +147,9 @@ TEST_F(StoreTest, ARootWithAControlCharacterInItsNameIsNotRead) {
   row.name = "files\nnode";
   commit([&] { return store_->roots().put(row); });
   const Result<std::vector<RootRow>> all = store_->roots().all();
-  ASSERT_EQ(test::code_of(all), Code::io);
+  ASSERT_EQ(code_of(all), Code::io);
   EXPECT_NE(all.error().message.find("files\\x0anode"), std::string::npos);
-  EXPECT_EQ(test::code_of(store_->roots().name_of(row.root_id)), Code::io);
+  EXPECT_EQ(code_of(store_->roots().name_of(row.root_id)), Code::io);
 }
 
 TEST_F(StoreTest, ARowThatIsPutAgainTakesThePlaceOfTheOldOne) {
