@@ -1,5 +1,6 @@
 // A token in which two replicas have made a key of one name.
 
+#include <fstream>
 #include <set>
 
 #include <gmock/gmock.h>
@@ -35,6 +36,12 @@ class SharedToken : public TokenTest, public ::testing::WithParamInterface<WrapM
     const std::vector<std::filesystem::path> all = objects_in(folder_of(token_));
     return {all.begin(), all.end()};
   }
+  // SoftHSM lists its folder again when another process has changed this counter.
+  void tell_token_of_changes() const {
+    std::fstream counter(folder_of(token_) / "generation", std::ios::in | std::ios::out);
+    const int highest_byte = counter.get();
+    ASSERT_TRUE(counter.seekp(0).put(static_cast<char>(highest_byte + 1)).flush());
+  }
 
   custody::pkcs11::Config config_ = quick();
 };
@@ -48,8 +55,10 @@ TEST_P(SharedToken, OpensWhatEitherKeyHasSealedAndDestroysBoth) {
     if (!before.contains(object)) hidden.push_back(object);
   }
   for (const auto& object : hidden) std::filesystem::rename(object, object.string() + ".hidden");
+  tell_token_of_changes();
   blobs.push_back(make_key_and_seal(1));
   for (const auto& object : hidden) std::filesystem::rename(object.string() + ".hidden", object);
+  tell_token_of_changes();
   blobs.push_back(make_key_and_seal(2));
   ASSERT_EQ(objects().size(), before.size() + 2 * hidden.size());
 
