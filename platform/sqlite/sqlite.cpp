@@ -221,6 +221,8 @@ Result<std::uint64_t> Sqlite::size_bytes() {
 }
 
 std::uint64_t Sqlite::total_changes() {
+  // That bug leaves no handle where the file does not open again.
+  if (QUORATE_PLANTED(reopen_after_failed_sync) && handle_ == nullptr) return 0;
   return static_cast<std::uint64_t>(sqlite3_total_changes64(handle_));
 }
 
