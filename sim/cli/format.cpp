@@ -150,7 +150,7 @@ std::string duration(Time time) {
 
 std::string line(const std::string& what, const std::string& value) {
   std::ostringstream out;
-  out << "  " << std::left << std::setw(26) << what << value << '\n';
+  out << "  " << std::left << std::setw(25) << what << ' ' << value << '\n';
   return out.str();
 }
 

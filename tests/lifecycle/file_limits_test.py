@@ -120,6 +120,7 @@ REFUSED = [
     option("quorate-node accept --card", ALPHA),
     Row("quorate-node admit CARD", f"quorate-node admit {ALPHA} bad --yes", DER),
     option("quorate-node allow-login --ca-file", f"{ALPHA} --yes"),
+    option("quorate-node database move --password-file", "stopped --replica one --to postgresql://alpha@127.0.0.1:$NOBODY/alpha"),
     option("quorate-node init --pin-file", NEW_NODE),
     option("quorate-node init --operator-key", NEW_NODE, DER),
     option("quorate-node init --admin", NEW_NODE, DER),
@@ -280,6 +281,7 @@ def setUpModule():
     write_bad_files()
     nobody = unittest.enterModuleContext(socket.socket())  # a port of ours where nothing listens
     nobody.bind(("127.0.0.1", 0))
+    q.environment["NOBODY"] = str(nobody.getsockname()[1])
     write_settings(f"https://127.0.0.1:{nobody.getsockname()[1]}")
     harmless = measured(f"{SIGN} note")
     assert harmless.exit == 0, harmless.said
