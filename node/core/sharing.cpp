@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
-#include "crypto/base/probe.h"
 #include "proto/layout/labelled.h"
 #include "proto/layout/writer.h"
 
@@ -93,7 +92,6 @@ Status Core::Sharing::in_turn(Length length, const Now& now, const Work& work) {
   core_.parts_.store.forget_turn();
   Status ended = replica_->end();
   if (!ended) {
-    QUORATE_REACHED("core: a turn failed");
     is_memory_durable_ = false;
     return ended;
   }
@@ -118,7 +116,6 @@ Status Core::Sharing::serve(Length length, const Now& now, const Work& work) {
 Status Core::Sharing::prepare_to_serve(const Turn& turn, const Now& now) {
   const bool sets_settings = !has_started_ && (turn.may_set_settings || was_reloaded_);
   if (turn.settings != settings_ && !sets_settings) {
-    QUORATE_REACHED("core: a replica has other settings");
     return fail(Code::busy,
                 "this replica's policy, clients or `address` are not those in force at the node: "
                 "give all replicas the same, and reload each");
