@@ -10,15 +10,15 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <chrono>
 #include <csignal>
+#include <cstdio>
 #include <cstdlib>
 #include <fstream>
 #include <iostream>
 #include <memory>
-#include <thread>
 
 #include "crypto/base/invariant.h"
+#include "tests/support/eventually.h"
 
 namespace quorate::test {
 namespace {
@@ -54,19 +54,21 @@ std::string as_superuser(const fs::path& folder, int port) {
          " user=postgres dbname=postgres options='' sslmode=disable";
 }
 
-template <typename Condition>
-bool comes_true(const Condition& condition) {
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(2);
-  while (!condition()) {
-    if (std::chrono::steady_clock::now() > deadline) return false;
-    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+// Root's TMPDIR may be closed to the ordinary user that the server runs as.
+fs::path reachable_temporary_folder() {
+  fs::path usual = fs::canonical(fs::temp_directory_path());
+  if (::geteuid() != 0) return usual;
+  for (fs::path folder = usual; folder.has_relative_path(); folder = folder.parent_path()) {
+    if ((fs::status(folder).permissions() & fs::perms::others_exec) == fs::perms::none)
+      return "/tmp";
   }
-  return true;
+  return usual;
 }
 
 }  // namespace
 
-PostgresServer::PostgresServer() : user_(::geteuid()), group_(::getegid()) {
+PostgresServer::PostgresServer()
+    : folder_(reachable_temporary_folder()), user_(::geteuid()), group_(::getegid()) {
   if (user_ == 0) {
     const passwd* const nobody = ::getpwnam("nobody");  // NOLINT(concurrency-mt-unsafe): one thread
     if (nobody == nullptr) give_up("it does not run as root, and there is no user `nobody`");
@@ -78,7 +80,7 @@ PostgresServer::PostgresServer() : user_(::geteuid()), group_(::getegid()) {
                               "--auth=trust", "--no-sync", "--no-locale", "--encoding=UTF8"});
   int status = 0;
   if (::waitpid(initdb, &status, 0) != initdb || status != 0)
-    give_up("initdb failed; is the package postgresql installed?");
+    give_up("initdb failed; `script/setup all` installs it");
   std::ofstream(folder_ / "data/pg_hba.conf") << "local all postgres,node trust\n"
                                                  "host all node 127.0.0.1/32 trust\n"
                                                  "host all all 127.0.0.1/32 scram-sha-256\n";
@@ -106,14 +108,14 @@ void PostgresServer::stop() { end(SIGINT); }
 
 // Another test's outgoing connection may have the port for a moment.
 void PostgresServer::start() {
-  if (process_ == 0 && !comes_true([&] { return try_to_start(); }))
+  if (process_ == 0 && !eventually([&] { return try_to_start(); }))
     give_up("it does not start again");
 }
 
 void PostgresServer::set(const std::string& setting, const std::string& value) {
   administer("ALTER SYSTEM SET " + setting + " = '" + value + "'");
   administer("SELECT pg_reload_conf()");
-  if (!comes_true([&] { return administer("SHOW " + setting) == value; }))
+  if (!eventually([&] { return administer("SHOW " + setting) == value; }))
     give_up(setting + " does not become " + value);
 }
 
@@ -145,16 +147,18 @@ pid_t PostgresServer::spawn(std::vector<std::string> command) const {
   const bool is_ordinary = ::geteuid() == user_ || (::setgroups(0, nullptr) == 0 &&
                                                     ::setgid(group_) == 0 && ::setuid(user_) == 0);
   // After setuid(), which would clear it. A test that crashes takes its server along.
-  if (is_ordinary && ::prctl(PR_SET_PDEATHSIG, SIGQUIT) == 0 && ::getppid() == parent &&
-      ::chdir(folder().c_str()) == 0 && ::dup2(log, 1) == 1 && ::dup2(log, 2) == 2) {
+  if (::dup2(log, 1) == 1 && ::dup2(log, 2) == 2 && is_ordinary &&
+      ::prctl(PR_SET_PDEATHSIG, SIGQUIT) == 0 && ::getppid() == parent &&
+      ::chdir(folder().c_str()) == 0) {
     ::execvp(arguments[0], arguments.data());
   }
+  std::perror(arguments[0]);
   ::_exit(127);
 }
 
 bool PostgresServer::try_to_start() {
   process_ = spawn({server_program("postgres"), "-D", "data", "-p", std::to_string(port_)});
-  const bool is_decided = comes_true([&] {
+  const bool is_decided = eventually([&] {
     if (::waitpid(process_, nullptr, WNOHANG) == process_) process_ = 0;
     return process_ == 0 || PQping(as_superuser(folder(), port_).c_str()) == PQPING_OK;
   });

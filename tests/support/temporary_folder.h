@@ -13,8 +13,9 @@ namespace quorate::testing {
 // A folder of one test, gone when the test is over.
 class TemporaryFolder {
  public:
-  TemporaryFolder() {
-    std::string name = (std::filesystem::temp_directory_path() / "quorate-test-XXXXXX").string();
+  TemporaryFolder() : TemporaryFolder(std::filesystem::temp_directory_path()) {}
+  explicit TemporaryFolder(const std::filesystem::path& parent) {
+    std::string name = (parent / "quorate-test-XXXXXX").string();
     QUORATE_INVARIANT(::mkdtemp(name.data()) != nullptr);
     path_ = name;
   }

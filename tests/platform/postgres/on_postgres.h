@@ -1,15 +1,16 @@
 #pragma once
 
-#include <chrono>
 #include <string>
-#include <thread>
 
 #include "platform/postgres/postgres.h"
 #include "platform/sql/server.h"
 #include "tests/platform/sql/with_database.h"
+#include "tests/support/eventually.h"
 #include "tests/support/postgres_server.h"
 
 namespace quorate::store {
+
+using test::eventually;
 
 // One for all tests of the program, with one database. Each leaves its settings as it found them.
 test::PostgresServer& shared_server();
@@ -32,16 +33,6 @@ class WithServer : public WithDatabase {
     ASSERT_EQ(administer("SELECT pg_terminate_backend(" + process + ", 60000)"), "t");
   }
   std::string process() { return value("SELECT pg_backend_pid()"); }
-
-  template <typename Condition>
-  static bool eventually(const Condition& condition) {
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
-    while (!condition()) {
-      if (std::chrono::steady_clock::now() > deadline) return false;
-      std::this_thread::sleep_for(std::chrono::milliseconds(10));
-    }
-    return true;
-  }
 };
 
 MATCHER_P2(FailsSaying, code, words, "") {
