@@ -7,6 +7,7 @@
 #include "crypto/base/hex.h"
 #include "node/commands/change.h"
 #include "node/commands/inputs.h"
+#include "node/commands/json_line.h"
 #include "node/commands/node_process.h"
 #include "node/custody/pin.h"
 #include "node/custody/pkcs11/uri.h"
@@ -158,7 +159,7 @@ Result<int> check_node(const Arguments& arguments) {
         {"needs_restart", standing.needs_restart}, {"people", people},
         {"groups", contents.groups.size()},        {"profiles", contents.profiles.size()},
         {"mistakes", findings.mistakes},           {"warnings", findings.warnings}};
-    std::cout << out.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+    print_json_line(out);
     return is_sound ? 0 : exit_mistake;
   }
   for (const std::string& mistake : findings.mistakes) tell(utf8::printable(mistake));

@@ -4,10 +4,9 @@
 #include <filesystem>
 #include <vector>
 
-#include <nlohmann/json.hpp>
-
 #include "crypto/base/system_entropy.h"
 #include "node/commands/commands.h"
+#include "node/commands/json_line.h"
 #include "node/custody/guarded.h"
 #include "node/custody/pkcs11/softhsm.h"
 #include "node/program/keys.h"
@@ -70,14 +69,12 @@ Result<int> bench_custody(const Arguments& arguments) {
   const double each_use_ms = uses_a_signature * use.median_ms;
   const double open_ms = uses_a_signature * kept.median_ms;
   if (arguments.as_json) {
-    (void)std::puts(nlohmann::json{{"custody", custody.description()},
-                                   {"uses", use.uses},
-                                   {"median_ms", use.median_ms},
-                                   {"slowest_ms", use.slowest_ms},
-                                   {"each_use_ms", each_use_ms},
-                                   {"open_ms", open_ms}}
-                        .dump()
-                        .c_str());
+    print_json_line({{"custody", custody.description()},
+                     {"uses", use.uses},
+                     {"median_ms", use.median_ms},
+                     {"slowest_ms", use.slowest_ms},
+                     {"each_use_ms", each_use_ms},
+                     {"open_ms", open_ms}});
     return 0;
   }
   (void)std::printf("custody %s, used %zu times\n  one use   %.3f ms, the slowest %.3f ms\n",

@@ -9,6 +9,7 @@
 #include "crypto/base/system_entropy.h"
 #include "node/commands/change.h"
 #include "node/commands/inputs.h"
+#include "node/commands/json_line.h"
 #include "node/commands/node_process.h"
 #include "node/move/move.h"
 #include "node/program/clocks.h"
@@ -16,6 +17,7 @@
 #include "node/program/keys.h"
 #include "node/program/system.h"
 #include "node/replicas/administer.h"
+#include "node/replicas/proof_file.h"
 #include "node/setup/edit_settings.h"
 #include "platform/sql/server.h"
 #include "platform/text/joined.h"
@@ -31,10 +33,6 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr store::Server::Patience patience_for_replicas{.wait_ms = 15'000, .idle_ms = 10'000};
-
-void print_json_line(const nlohmann::json& said) {
-  std::cout << said.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
-}
 
 // Names each stage, and each tenth of a long one.
 class MoveReporter {
@@ -82,8 +80,7 @@ Status check_keeps_name(const Arguments& arguments, const config::NodeConfig& co
   if (!own || own->name == arguments.replica) return Done{};
   // The host's name is only a default until a replica has run under it.
   std::error_code ignored;
-  if (config.database->replica.empty() &&
-      !fs::exists(own->folder / ("replica-" + own->name + ".proof"), ignored)) {
+  if (config.database->replica.empty() && !fs::exists(replicas::proof_file_of(*own), ignored)) {
     return Done{};
   }
   return fail(Code::usage, "this folder is the replica " + own->name + ", and --replica " +

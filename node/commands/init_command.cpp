@@ -8,6 +8,7 @@
 #include "crypto/base/hex.h"
 #include "node/commands/commands.h"
 #include "node/commands/inputs.h"
+#include "node/commands/json_line.h"
 #include "node/commands/owner.h"
 #include "node/program/addresses.h"
 #include "node/program/system.h"
@@ -71,21 +72,19 @@ void print_init_json(const InitOptions& options, const Initialized& done,
   nlohmann::json people = nlohmann::json::array();
   for (const setup::PersonEntry& entry : setup::everybody(files.folder))
     people.push_back(entry.name);
-  std::cout << nlohmann::json{{"name", options.name},
-                              {"quorum", options.quorum},
-                              {"operator", options.operator_name},
-                              {"listen", done.listen},
-                              {"address", done.address},
-                              {"identity", to_hex(done.keys.identity.bytes())},
-                              {"cosigner", to_hex(done.keys.cosigner.bytes())},
-                              {"custody", done.custody},
-                              {"mode", done.mode},
-                              {"passed_over", done.passed_over},
-                              {"note", done.note},
-                              {"card", done.card},
-                              {"people", people}}
-                   .dump()
-            << "\n";
+  print_json_line({{"name", options.name},
+                   {"quorum", options.quorum},
+                   {"operator", options.operator_name},
+                   {"listen", done.listen},
+                   {"address", done.address},
+                   {"identity", to_hex(done.keys.identity.bytes())},
+                   {"cosigner", to_hex(done.keys.cosigner.bytes())},
+                   {"custody", done.custody},
+                   {"mode", done.mode},
+                   {"passed_over", done.passed_over},
+                   {"note", done.note},
+                   {"card", done.card},
+                   {"people", people}});
 }
 
 void print_roster_entry(const InitOptions& options, const Initialized& done) {

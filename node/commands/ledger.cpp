@@ -9,6 +9,7 @@
 #include "crypto/base/system_entropy.h"
 #include "node/commands/commands.h"
 #include "node/commands/inputs.h"
+#include "node/commands/json_line.h"
 #include "node/commands/stored.h"
 #include "node/custody/pkcs11/softhsm.h"
 #include "node/ledger/erasure.h"
@@ -95,13 +96,11 @@ Result<int> verify_ledger(const Arguments& arguments) {
   const std::string root = to_hex(tree.root);
   const std::string identity = to_hex(opened.identity.bytes());
   if (arguments.as_json) {
-    (void)std::puts(json{{"result", "whole"},
-                         {"origin", opened.origin},
-                         {"identity", identity},
-                         {"size", tree.size},
-                         {"root", root}}
-                        .dump()
-                        .c_str());
+    print_json_line({{"result", "whole"},
+                     {"origin", opened.origin},
+                     {"identity", identity},
+                     {"size", tree.size},
+                     {"root", root}});
     return 0;
   }
   (void)std::printf("the ledger of %s is whole\n  records   %llu\n  root      %s\n  signed by %s\n",
@@ -124,12 +123,10 @@ Result<int> erase_ledger(const Arguments& arguments) {
         "overwritten, in its logs, and in standbys and backups. Ask its administrators");
   }
   if (arguments.as_json) {
-    (void)std::puts(json{{"result", "erased"},
-                         {"records", erased.records},
-                         {"texts", erased.texts},
-                         {"verdicts", erased.verdicts}}
-                        .dump()
-                        .c_str());
+    print_json_line({{"result", "erased"},
+                     {"records", erased.records},
+                     {"texts", erased.texts},
+                     {"verdicts", erased.verdicts}});
     return 0;
   }
   (void)std::printf("of %llu records before %s, erased %llu texts and %llu stored answers\n",
@@ -166,7 +163,7 @@ Result<int> downgrade_database(const Arguments& arguments) {
     const json said{{"result", now == before ? "unchanged" : "downgraded"},
                     {"layout", now},
                     {"verdicts", verdicts}};
-    (void)std::puts(said.dump().c_str());
+    print_json_line(said);
   } else if (now == before) {
     std::cout << "the database of " << opened.origin << " has layout " << now
               << " already; nothing was changed\n";

@@ -16,6 +16,7 @@
 #include "crypto/base/system_entropy.h"
 #include "node/commands/commands.h"
 #include "node/commands/init_command.h"
+#include "node/commands/json_line.h"
 #include "node/commands/operator_options.h"
 #include "node/commands/owner.h"
 #include "node/custody/memory.h"
@@ -325,7 +326,7 @@ int report_failure(const CLI::App& app, const Error& error, bool as_json) {
     const nlohmann::json failure{{"result", is_rewritten ? "rewritten" : "failed"},
                                  {"code", name(error.code)},
                                  {"reason", error.message}};
-    std::puts(failure.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace).c_str());
+    quorate::node::print_json_line(failure);
   } else {
     complain(error.message.c_str());
   }

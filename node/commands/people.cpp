@@ -8,6 +8,7 @@
 #include "crypto/base/printable.h"
 #include "node/commands/change.h"
 #include "node/commands/inputs.h"
+#include "node/commands/json_line.h"
 #include "node/commands/owner.h"
 #include "node/policy/profile.h"
 #include "node/policy/words/format.h"
@@ -213,7 +214,7 @@ Result<int> list_people(const Arguments& arguments) {
   if (arguments.as_json) {
     nlohmann::json all = nlohmann::json::array();
     for (const setup::PersonEntry& entry : people) all.push_back(person_json(files, entry));
-    std::cout << nlohmann::json{{"node", files.config.name}, {"people", all}}.dump() << "\n";
+    print_json_line({{"node", files.config.name}, {"people", all}});
   } else if (people.empty()) {
     std::cout << files.config.name << " knows nobody yet; `quorate-node admit --help` says how\n";
   } else if (arguments.person.empty()) {

@@ -6,6 +6,7 @@
 
 #include "crypto/base/hex.h"
 #include "node/commands/commands.h"
+#include "node/commands/json_line.h"
 #include "node/folder/folder.h"
 #include "node/policy/words/explain.h"
 #include "node/policy/words/format.h"
@@ -21,7 +22,6 @@ using nlohmann::json;
 namespace {
 
 void print(const std::string& text) { (void)std::fputs(text.c_str(), stdout); }
-void print(const json& object) { (void)std::puts(object.dump().c_str()); }
 
 // A node's directory, which must have the file, or the file itself. The key sets that it pins must
 // be there and in order.
@@ -87,10 +87,10 @@ Result<int> check_policy(const Arguments& arguments) {
                         {"hash", to_hex(profile.hash)},
                         {"canonical", json::parse(policy::canonical_json(profile))}});
   }
-  print(json{{"result", "sound"},
-             {"policies", to_hex(files.policy.policies())},
-             {"profiles", profiles},
-             {"warnings", warnings}});
+  print_json_line({{"result", "sound"},
+                   {"policies", to_hex(files.policy.policies())},
+                   {"profiles", profiles},
+                   {"warnings", warnings}});
   return 0;
 }
 
@@ -123,7 +123,7 @@ Result<int> explain_policy(const Arguments& arguments) {
     out["code"] = name(decision.status.error().code);
     out["reason"] = decision.status.error().message;
   }
-  print(out);
+  print_json_line(out);
   return exit;
 }
 
@@ -137,9 +137,9 @@ Result<int> diff_policies(const Arguments& arguments) {
       lines.push_back("issuer " + issuer + ": the files with its pinned keys differ");
   }
   if (arguments.as_json) {
-    print(json{{"result", lines.empty() ? "same" : "different"}, {"differences", lines}});
+    print_json_line({{"result", lines.empty() ? "same" : "different"}, {"differences", lines}});
   } else if (lines.empty()) {
-    print(std::string("The two mean the same.\n"));
+    print("The two mean the same.\n");
   } else {
     for (const std::string& line : lines) print(line + "\n");
   }

@@ -11,6 +11,7 @@
 #include "node/move/copy.h"
 #include "node/move/old_file.h"
 #include "node/replicas/administer.h"
+#include "node/replicas/proof_file.h"
 #include "node/store/tables.h"
 #include "platform/sql/server.h"
 #include "platform/sqlite/generations.h"
@@ -86,14 +87,12 @@ class Mover {
   // A proof file is made only after node.db was barred. A move to an empty database must not be a way
   // to run a file from before that.
   Status check_is_no_backup() const {
-    for (const std::string& name : files_.names_in(plan_.first.folder)) {
-      if (!name.starts_with("replica-") || !name.ends_with(".proof")) continue;
-      return fail(Code::configuration,
-                  printable(name) +
-                      " shows that this node has moved already, so this node.db is an old copy and "
-                      "must never run: remove it, and set `database` in node.toml");
-    }
-    return Done{};
+    const std::optional<std::string> proof = replicas::proof_file_in(files_, plan_.first.folder);
+    if (!proof) return Done{};
+    return fail(Code::configuration,
+                printable(*proof) +
+                    " shows that this node has moved already, so this node.db is an old copy and "
+                    "must never run: remove it, and set `database` in node.toml");
   }
 
   RowProgress progress_of(Stage stage) const { return std::bind_front(plan_.progress, stage); }

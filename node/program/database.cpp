@@ -11,6 +11,7 @@
 
 #include "crypto/base/printable.h"
 #include "node/replicas/administer.h"
+#include "node/replicas/proof_file.h"
 #include "platform/sql/server.h"
 #include "platform/sqlite/generations.h"
 #include "proto/layout/reader.h"
@@ -28,21 +29,11 @@ bool has_node_db(const fs::path& directory) {
   return fs::exists(store::newest_generation(directory / "node.db"), unseen);
 }
 
-bool has_proof_file(const fs::path& directory) {
-  std::error_code failed;
-  for (fs::directory_iterator it(directory, failed), last; !failed && it != last;
-       it.increment(failed)) {
-    const std::string name = it->path().filename().string();
-    if (name.starts_with("replica-") && name.ends_with(".proof")) return true;
-  }
-  return false;
-}
-
 // Only a move that has barred node.db leaves a proof file. So a node.db that opens beside one is from a
 // backup, and would sign other records under numbers that the replicas have used.
 Result<std::unique_ptr<store::Store>> open_node_db(const fs::path& directory) {
   const fs::path file = directory / "node.db";
-  if (!has_proof_file(directory)) return store::Store::open(file);
+  if (!replicas::proof_file_in(store::real_files(), directory)) return store::Store::open(file);
   if (has_node_db(directory)) QUORATE_CHECK(store::Store::open(file));  // it may know better why
   return fail(
       Code::configuration,

@@ -11,6 +11,8 @@
 namespace quorate::replicas {
 namespace {
 
+constexpr std::string_view proof_prefix = "replica-";
+constexpr std::string_view proof_suffix = ".proof";
 constexpr std::string_view slot_magic = "quorate-proof\n";
 constexpr std::uint8_t slot_version = 1;
 // Twice as many as may be active, since those that were struck off stay until this replica next serves.
@@ -99,11 +101,19 @@ bool is_listed(store::Files& files, const std::filesystem::path& file) {
 
 }  // namespace
 
+std::filesystem::path proof_file_of(const Own& own) {
+  return own.folder / std::string(proof_prefix).append(own.name).append(proof_suffix);
+}
+
+std::optional<std::string> proof_file_in(store::Files& files, const std::filesystem::path& folder) {
+  for (const std::string& name : files.names_in(folder)) {
+    if (name.starts_with(proof_prefix) && name.ends_with(proof_suffix)) return name;
+  }
+  return std::nullopt;
+}
+
 ProofFile::ProofFile(store::Files& files, const Own& own, std::string origin)
-    : files_(&files),
-      path_(own.folder / ("replica-" + own.name + ".proof")),
-      origin_(std::move(origin)),
-      name_(own.name) {}
+    : files_(&files), path_(proof_file_of(own)), origin_(std::move(origin)), name_(own.name) {}
 
 Result<ProofFile> ProofFile::open(store::Files& files, const Own& own, const std::string& origin,
                                   Entropy& entropy) {

@@ -20,6 +20,11 @@
 
 namespace quorate::replicas {
 
+// Where this replica keeps its proof.
+std::filesystem::path proof_file_of(const Own& own);
+// The name of a proof file in this folder, of whichever replica. Only a node that has moved to PostgreSQL has one.
+std::optional<std::string> proof_file_in(store::Files& files, const std::filesystem::path& folder);
+
 class ProofFile {
  public:
   static constexpr std::size_t slot_bytes = 16384;
