@@ -5,6 +5,7 @@
 #include <csignal>
 #include <exception>
 #include <iostream>
+#include <string_view>
 
 #include <CLI/CLI.hpp>
 
@@ -34,7 +35,45 @@
 namespace quorate::cli {
 namespace {
 
-void add_commands(CLI::App& program, Chosen& chosen) {
+struct TopCommand {
+  std::string_view name;
+  void (*add)(CLI::App& program, Chosen& chosen);
+};
+
+// In the order of the help.
+constexpr TopCommand top_commands[] = {
+    {"join", add_join},
+    {"login", add_login},
+    {"defaults", add_defaults},
+    {"roster", add_roster},
+    {"status", add_status},
+    {"doctor", add_doctor},
+    {"setup", add_setup},
+    {"root", add_root},
+    {"dealer", add_dealer},
+    {"sign", add_sign},
+    {"ssh-cert", add_ssh_cert},
+    {"x509-cert", add_x509_cert},
+    {"certs", add_certs},
+    {"acme", add_acme},
+    {"agent", add_agent},
+    {"request", add_request},
+    {"approve", add_approve},
+    {"audit", add_audit},
+    {"blame", add_blame},
+    {"attest", add_attest},
+    {"verify", add_verification},
+    {"policy", add_policy_lint},
+    {"introduce", add_introduce},
+    {"revoke", add_revoke},
+    {"krl", add_krl},
+    {"trust", add_trust},
+    {"dev", add_dev},
+};
+
+// Declaring the options of every command takes longer than most commands run. So a line that begins
+// with a command gets only that one, and any other line gets all: for help, completion and mistakes.
+void add_commands(CLI::App& program, Chosen& chosen, std::string_view first_word) {
   program.set_version_flag("--version", std::string(version));
   program.require_subcommand(1);
   program.footer(
@@ -44,33 +83,9 @@ void add_commands(CLI::App& program, Chosen& chosen) {
       "\n"
       "Exit codes: 0 done; 1 refused, or does not verify; 2 usage or configuration;\n"
       "3 too few nodes; 70 internal error.");
-  add_join(program, chosen);
-  add_login(program, chosen);
-  add_defaults(program, chosen);
-  add_roster(program, chosen);
-  add_status(program, chosen);
-  add_doctor(program, chosen);
-  add_setup(program, chosen);
-  add_root(program, chosen);
-  add_dealer(program, chosen);
-  add_sign(program, chosen);
-  add_ssh_cert(program, chosen);
-  add_x509_cert(program, chosen);
-  add_certs(program, chosen);
-  add_acme(program, chosen);
-  add_agent(program, chosen);
-  add_request(program, chosen);
-  add_approve(program, chosen);
-  add_audit(program, chosen);
-  add_blame(program, chosen);
-  add_attest(program, chosen);
-  add_verification(program, chosen);
-  add_policy_lint(program, chosen);
-  add_introduce(program, chosen);
-  add_revoke(program, chosen);
-  add_krl(program, chosen);
-  add_trust(program, chosen);
-  add_dev(program, chosen);
+  const auto* const named = std::ranges::find(top_commands, first_word, &TopCommand::name);
+  if (named != std::end(top_commands)) return named->add(program, chosen);
+  for (const TopCommand& command : top_commands) command.add(program, chosen);
 }
 
 // --json counts even on a command line that does not parse.
@@ -82,7 +97,7 @@ Style style_of(int argc, const char* const* argv) {
 int run_command(int argc, const char* const* argv) {
   CLI::App program("Signatures that no single machine can make.", "quorate");
   Chosen chosen;
-  add_commands(program, chosen);
+  add_commands(program, chosen, argc > 1 ? argv[1] : "");
   if (const auto ended = command_line::parse(program, argc, argv)) {
     if (ended->mistake.empty()) return ended->exit;
     const Console console(style_of(argc, argv), ShowProgress::automatic);
