@@ -97,7 +97,10 @@ Result<Made> make_token(const InitOptions& options, store::Store& store, Entropy
 Result<Made> make_passphrase(const InitOptions& options, Entropy& entropy) {
   Made made{{CustodySettings::Kind::file, {}, options.pin_file},
             "file custody is a passphrase, not an HSM"};
+  custody::file::Argon2Cost cost;
   if (options.pin_file.empty()) {
+    // Nobody can guess 192 random bits, so making each guess slow would only slow the node's start.
+    cost = {.memory_kib = 8, .passes = 1};
     made.settings.pin_file = "passphrase";
     SecretBytes<24> random;
     entropy.fill(random.writable());
@@ -110,7 +113,7 @@ Result<Made> make_passphrase(const InitOptions& options, Entropy& entropy) {
   const custody::PinSource source{custody::pin_file_in(options.directory, made.settings.pin_file)};
   QUORATE_TRY(const custody::Pin passphrase, custody::read_pin(source));
   QUORATE_CHECK(
-      custody::file::initialize(options.directory, passphrase.bytes.expose(), {}, entropy));
+      custody::file::initialize(options.directory, passphrase.bytes.expose(), cost, entropy));
   return made;
 }
 

@@ -5,6 +5,7 @@ import json
 import os
 import pwd
 import socket
+import struct
 import subprocess
 import sys
 import tomllib
@@ -85,6 +86,17 @@ class OneNode(Nodes):
         made = self.q.run(f"quorate-node init q/nodes/bravo --name bravo --quorum acme --operator bob --listen {free_address()} "
                           "--custody file --card - --json")
         self.assertIn("-----BEGIN", json.loads(made.stdout)["card"])
+
+    def test_a_passphrase_is_stretched_unless_init_drew_it(self):
+        def memory_kib_and_passes(name):
+            return struct.unpack_from(">II", (self.q.node(name) / "custody.header").read_bytes(), 4)
+
+        self.q.run("umask 077 && echo 'correct horse' >own")
+        self.init("bravo", f"{USUAL} --pin-file {self.q.folder}/own")
+        self.assertEqual(memory_kib_and_passes("bravo"), (256 * 1024, 3))
+        self.assertEqual(memory_kib_and_passes("alpha"), (8, 1))
+        self.assertEqual(len(base64.urlsafe_b64decode((self.alpha / "passphrase").read_text())) * 8, 192)
+        self.q.start("alpha", "bravo")
 
     def test_dismiss_tells_a_second_run_from_a_mistyped_name(self):
         self.join("bob")
