@@ -70,6 +70,12 @@ if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=thread")
   add_compile_definitions(BOOST_ASIO_DISABLE_FENCED_BLOCK)
 endif()
 
+# The tables of ASan hold a million addresses. In a position-independent program the loader would correct
+# each of them at every start, and the tests start thousands of programs.
+if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=address")
+  string(APPEND CMAKE_EXE_LINKER_FLAGS " -no-pie")
+endif()
+
 if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=.*undefined")
   add_compile_options(-fsanitize-blacklist=${PROJECT_SOURCE_DIR}/cmake/foreign_code.txt)
 endif()
