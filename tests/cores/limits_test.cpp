@@ -1,4 +1,4 @@
-// Each key of [limits] that a reload takes changes where the core begins to refuse.
+// Keys of [limits] that a reload takes change where the core begins to refuse.
 
 #include <gmock/gmock.h>
 

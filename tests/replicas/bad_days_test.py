@@ -8,7 +8,7 @@ import contextlib
 import sys
 
 from replicated_quorum import REPLICAS, ReplicatedQuorum, expect, step, with_key
-from stock_servers import Postgres, url_of, wait_for
+from stock_servers import Pooler, Postgres, url_of, wait_for
 
 WRONG_PASSWORD = "not-the-password"
 
@@ -49,6 +49,12 @@ def mistakes_in_the_settings_end_a_start():
         checked = q.run(f"quorate-node check {q.node('alpha2')}", exit=None)
         assert checked.returncode != 0 and "password" in checked.stdout + checked.stderr, checked
     does_not_start("--record", options="--record recording")
+
+
+def a_pooler_ends_a_start():
+    for mode in ("session", "transaction"):
+        with Pooler(server, mode) as pooler:
+            does_not_start_with(url_of("alpha", pooler), "connection pooler", "connect directly")
 
 
 def a_move_takes_only_an_empty_database():
@@ -151,8 +157,8 @@ with Postgres() as server, ReplicatedQuorum(sys.argv[1]) as q:
     q.add_replica()
     a_move_takes_only_an_empty_database()
     q.start("bravo")
-    for play in (mistakes_in_the_settings_end_a_start, a_start_waits_for_the_server, the_server_goes_away_and_comes_back,
-                 the_password_is_changed, the_server_becomes_unsafe_or_read_only, a_replica_has_another_policy,
-                 a_replica_has_another_clock, there_is_no_way_back):
+    for play in (mistakes_in_the_settings_end_a_start, a_pooler_ends_a_start, a_start_waits_for_the_server,
+                 the_server_goes_away_and_comes_back, the_password_is_changed, the_server_becomes_unsafe_or_read_only,
+                 a_replica_has_another_policy, a_replica_has_another_clock, there_is_no_way_back):
         with step(play.__name__):
             play()

@@ -1,4 +1,4 @@
-"""Debian's PostgreSQL and HAProxy, as processes of the test's own that listen on loopback alone."""
+"""Debian's PostgreSQL, PgBouncer and HAProxy, as processes of the test's own that listen on loopback alone."""
 
 import atexit
 import contextlib
@@ -244,6 +244,34 @@ class Postgres:
             f"SELECT count(*) FROM pg_stat_activity WHERE datname = '{database}' AND usename = 'quorate'") == "0")
         self.sql(f"BEGIN; ALTER DATABASE {database} RENAME TO swapped; ALTER DATABASE {other} RENAME TO {database};"
                  f"ALTER DATABASE swapped RENAME TO {other}; ALTER DATABASE {other} ALLOW_CONNECTIONS true; COMMIT")
+
+
+class Pooler:
+    """PgBouncer before a server. `mode` says for how long a client keeps one of the server's sessions."""
+
+    def __init__(self, server, mode):
+        self.port = reserve_port()
+        (server.folder / "users").write_text(f'"quorate" "{server.password}"\n')
+        (server.folder / "pooler.ini").write_text(
+            f"[databases]\n* = host=127.0.0.1 port={server.port}\n"
+            f"[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {self.port}\nunix_socket_dir =\n"
+            f"auth_type = scram-sha-256\nauth_file = users\npool_mode = {mode}\n")
+        give_to_ordinary_user(server.folder / "users", server.folder / "pooler.ini")
+        self.process = subprocess.Popen([shutil.which("pgbouncer", path=f"{os.environ['PATH']}:/usr/sbin"), "pooler.ini"],
+                                        cwd=server.folder, stdin=subprocess.DEVNULL, **ordinary_user())
+
+        def listens():
+            assert self.process.poll() is None, "PgBouncer does not start"
+            with socket.socket() as probe:
+                return probe.connect_ex(("127.0.0.1", self.port)) == 0
+        wait_for("PgBouncer to start", listens)
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.process.kill()
+        self.process.wait()
 
 
 def url_of(database, *servers):
