@@ -26,7 +26,7 @@ if(CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env
       CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
       CCACHE_PCH_EXTSUM=1
-      "CCACHE_IGNOREOPTIONS=${PROJECT_BINARY_DIR}/tests/support/* -fsanitize-blacklist=*"
+      "CCACHE_IGNOREOPTIONS=-fsanitize-blacklist=*"
       CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${CCACHE})
 endif()
 

@@ -15,6 +15,12 @@ function(quorate_only_with_heavy_tests)
   add_dependencies(heavy_tests ${ARGN})
 endfunction()
 
+# CMake would also name the text of the precompiled header, which clang does not need. ccache can't make that path
+# relative, and would find no test that another clone has compiled.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
+endif()
+
 set(QUORATE_TEST_OPTIONS "" CACHE STRING "Further options that test programs, and not the modules, are compiled with")
 function(quorate_test name)
   cmake_parse_arguments(TEST "TOGETHER" "" "SOURCES;LINK;LABELS" ${ARGN})
