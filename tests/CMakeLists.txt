@@ -3,8 +3,8 @@
 # quorate_test(crypto_frost_test SOURCES ... LINK ... [LABELS ...] [TOGETHER]): one program per module. Paths
 # are relative to the CMakeLists.txt that calls it. The label tsan is for what has threads: script/test runs it
 # under that preset too, and builds nothing else there. ctest runs each suite in a process of its own, and all of
-# a program's TOGETHER where they share what is slow to make. The timeouts are for what hangs: ten times what a slow
-# machine takes.
+# a program's TOGETHER where they share what is slow to make. The timeouts are for what hangs: several times what a
+# slow machine takes. Long tests have a COST, roughly their seconds, so that ctest starts them first in a new clone too.
 #
 # The label heavy is for a test that needs a big program as its judge: a browser, a proxy, an identity provider. Only
 # `script/test --all` installs those, builds the target heavy_tests, and runs such tests.
@@ -46,7 +46,7 @@ function(quorate_test name)
   set(suites ${CMAKE_CURRENT_BINARY_DIR}/${name}_suites.cmake)
   add_custom_command(TARGET ${name} POST_BUILD BYPRODUCTS ${suites} VERBATIM
     COMMAND ${CMAKE_COMMAND} -D PROGRAM=$<TARGET_FILE:${name}> -D OUT=${suites}
-            -D "PROPERTIES=TIMEOUT 600 LABELS [=[${TEST_LABELS}]=]" -P ${PROJECT_SOURCE_DIR}/tests/suites.cmake)
+            -D "PROPERTIES=TIMEOUT 1200 LABELS [=[${TEST_LABELS}]=]" -P ${PROJECT_SOURCE_DIR}/tests/suites.cmake)
   file(WRITE ${suites}.if_built "include([=[${suites}]=] OPTIONAL)\n")
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${suites}.if_built)
 endfunction()

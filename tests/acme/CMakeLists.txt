@@ -4,7 +4,7 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 function(quorate_acme_test name file labels)
   add_test(NAME acme_${name}_test
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${file}_test.py ${PROJECT_BINARY_DIR}/bin ${ARGN})
-  set_tests_properties(acme_${name}_test PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77 LABELS "${labels}"
+  set_tests_properties(acme_${name}_test PROPERTIES TIMEOUT 900 COST 60 SKIP_RETURN_CODE 77 LABELS "${labels}"
     ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/lifecycle:${PROJECT_SOURCE_DIR}/tests/tls)
 endfunction()
 

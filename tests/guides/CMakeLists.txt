@@ -4,7 +4,7 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(test chores crowd hostile)
   add_test(NAME guides_${test}_test
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}_test.py ${PROJECT_BINARY_DIR}/bin)
-  set_tests_properties(guides_${test}_test PROPERTIES TIMEOUT 1800 LABELS end_to_end)
+  set_tests_properties(guides_${test}_test PROPERTIES TIMEOUT 1800 COST 180 LABELS end_to_end)
 endforeach()
 add_test(NAME guides_messages_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/messages_test.py)
 set_tests_properties(guides_messages_test PROPERTIES TIMEOUT 120)

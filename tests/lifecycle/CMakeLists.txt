@@ -17,7 +17,7 @@ endforeach()
 function(quorate_lifecycle_test name)
   add_test(NAME lifecycle_${name}_test
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${PROJECT_BINARY_DIR}/bin ${ARGN})
-  set_tests_properties(lifecycle_${name}_test PROPERTIES TIMEOUT 900 LABELS end_to_end)
+  set_tests_properties(lifecycle_${name}_test PROPERTIES TIMEOUT 900 COST 90 LABELS end_to_end)
 endfunction()
 quorate_lifecycle_test(commands)
 quorate_lifecycle_test(crl)
