@@ -19,17 +19,6 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 
-find_program(CCACHE ccache)
-if(CCACHE)
-  # What includes the tests' precompiled header is cached by what that was made of (tests/support), since it names
-  # the folder that it lies in. Of the file of the sanitizer the text counts, and not where it lies.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env
-      CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
-      CCACHE_PCH_EXTSUM=1
-      "CCACHE_IGNOREOPTIONS=-fsanitize-blacklist=*"
-      CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${CCACHE})
-endif()
-
 include(cmake/Libraries.cmake)
 
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
@@ -52,17 +41,10 @@ endif()
 # clone finds the same objects in the compiler cache.
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 
-include(cmake/Module.cmake)
-
 # What every line of ours is compiled with; foreign and generated headers are SYSTEM and exempt.
 add_library(quorate_warnings INTERFACE)
 target_compile_options(quorate_warnings INTERFACE
   -Wall -Wextra -Wconversion -Wshadow -Wswitch-enum $<$<BOOL:${QUORATE_WERROR}>:-Werror>)
-if(QUORATE_TOGETHER GREATER 1)
-  # Files that are compiled as one see each other's names, and may use the same for a variable.
-  target_compile_options(quorate_warnings INTERFACE
-    -Wno-shadow $<$<CXX_COMPILER_ID:GNU>:-Wshadow=local>)
-endif()
 
 # ThreadSanitizer does not know the fences that Asio puts around each handler, and g++ 12 says so; the
 # scheduler's mutex orders the same things. For everybody, so that there is one Asio.
@@ -85,9 +67,7 @@ configure_file(cmake/version.h.in ${PROJECT_BINARY_DIR}/version/version.h @ONLY)
 add_library(quorate_version INTERFACE)
 target_include_directories(quorate_version INTERFACE ${PROJECT_BINARY_DIR}/version)
 
-# Planted bugs and probes, for the simulator and the tests; never in a release (crypto/base/plant.h).
-option(QUORATE_PLANT "Build with the planted bugs and the probes" OFF)
-configure_file(cmake/planting.h.in ${PROJECT_BINARY_DIR}/modules/crypto_base/planting.h @ONLY)
+include(cmake/Module.cmake)
 
 # The modules, each before those that look into it. An arrow that is not in a module's own CMakeLists.txt does not
 # compile (docs/explanation/architecture.md has the picture).

@@ -1,20 +1,12 @@
-# How many files of a target are compiled as one, so that what each of them includes is compiled once. Names in
-# anonymous namespaces must then differ in a module: script/lint-names. Not CMAKE_UNITY_BUILD, whose files name the
-# folder of this clone, which no other clone finds in the compiler cache.
-set(CMAKE_UNITY_BUILD OFF)
-set(QUORATE_TOGETHER 20 CACHE STRING "How many files of a target are compiled as one")
-# These are compiled by themselves all the same.
-set(QUORATE_BY_THEMSELVES
-  # a class of theirs holds one of the anonymous namespace, which g++ takes from the main file only
-  proto/oidc/fetch/page.cpp proto/jose/public_key.cpp
-  # the simulator links others in place of these, symbol by symbol
-  crypto/dkg/envelope.cpp crypto/rsa/primes.cpp node/custody/guarded.cpp
-  # no program of a release needs it, and so none is linked with the names of the planted bugs
-  crypto/base/plant.cpp
-  # the same functions as page.cpp has, for another reader
-  sim/report/text.cpp
-  # options of its own
-  tests/support/places.cpp)
+# Modules and programs.
+include(cmake/Compile.cmake)
+include(cmake/Planted.cmake)
+
+# A release is compiled with -O2, but for two kinds of code. Both are empty in other builds.
+if(CMAKE_BUILD_TYPE STREQUAL "Release")
+  set(QUORATE_COLD_OPTIONS -Og)  # what only parses and prints; and with QUORATE_PLANTS_APART, what only tests run
+  set(QUORATE_TEST_OPTIONS -O0 -U_FORTIFY_SOURCE)  # the tests' own code
+endif()
 
 # Where servers and the simulator spend their time. The preset dev optimises these alone (QUORATE_CORE_OPTIONS), so that
 # the tests both compile and run quickly.
@@ -29,98 +21,117 @@ set(QUORATE_CORE_OPTIONS "" CACHE STRING "Further options that the cores are com
 # Where bytes of strangers are decoded: libFuzzer sees which lines an input reaches. The tests run with the same objects.
 set(QUORATE_DECODERS "^(crypto/vartime|platform/.*|proto/.*|node/(config|folder|policy.*|recording|validation)|client/(acme/(config|core)|home|recording|trust))$")
 
-# Without a compiler cache g++ parses the standard library once for all modules, not once for each.
-# The developers' presets do without, so that a missing include is an error there.
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CCACHE AND NOT QUORATE_TESTS)
-  file(CONFIGURE OUTPUT standard_headers.cpp CONTENT "")
-  add_library(quorate_standard_headers OBJECT ${PROJECT_BINARY_DIR}/standard_headers.cpp)
-  target_link_libraries(quorate_standard_headers PRIVATE tl::expected)
-  target_precompile_headers(quorate_standard_headers PRIVATE
-    <algorithm> <array> <chrono> <deque> <filesystem> <functional> <map> <memory> <mutex> <optional> <set> <span>
-    <sstream> <string> <variant> <vector> <tl/expected.hpp>)
-endif()
-
-# quorate_include_folder(VARIABLE node/core): an include folder that holds nothing but a link to this one.
-function(quorate_include_folder variable folder)
-  string(REPLACE "/" "_" name ${folder})
-  cmake_path(GET folder PARENT_PATH parent)
-  file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/modules/${name}/${parent})
-  file(CREATE_LINK ${PROJECT_SOURCE_DIR}/${folder} ${PROJECT_BINARY_DIR}/modules/${name}/${folder} SYMBOLIC)
-  set(${variable} ${PROJECT_BINARY_DIR}/modules/${name} PARENT_SCOPE)
-endfunction()
-
-# quorate_sources(TARGET SOURCE ...): what the target is compiled of.
-function(quorate_sources target)
-  set(together "")
-  foreach(source ${ARGN})
-    cmake_path(ABSOLUTE_PATH source NORMALIZE OUTPUT_VARIABLE path)
-    cmake_path(RELATIVE_PATH path BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
-    if(path IN_LIST QUORATE_BY_THEMSELVES)
-      target_sources(${target} PRIVATE ${source})
-    else()
-      list(APPEND together ${path})
-    endif()
-  endforeach()
-
-  list(LENGTH together all)
-  set(begin 0)
-  while(begin LESS all)
-    list(SUBLIST together ${begin} ${QUORATE_TOGETHER} files)
-    list(LENGTH files count)
-    if(count EQUAL 1)
-      target_sources(${target} PRIVATE ${PROJECT_SOURCE_DIR}/${files})
-    else()
-      list(TRANSFORM files REPLACE "(.+)" "#include \"\\1\"\n")
-      string(JOIN "" text ${files})
-      file(CONFIGURE OUTPUT ${target}_${begin}.cpp CONTENT "${text}" @ONLY)
-      target_sources(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${target}_${begin}.cpp)
-    endif()
-    math(EXPR begin "${begin} + ${QUORATE_TOGETHER}")
-  endwhile()
-  if(QUORATE_TOGETHER GREATER 1)
-    cmake_path(RELATIVE_PATH CMAKE_CURRENT_SOURCE_DIR BASE_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE folder)
-    quorate_include_folder(include_folder ${folder})
-    target_include_directories(${target} PRIVATE ${include_folder})
-    target_compile_options(${target} PRIVATE -fmacro-prefix-map=${include_folder}/=)
-  endif()
-endfunction()
-
-# quorate_module(crypto/frost SOURCES ... PUBLIC ... PRIVATE ...)
+# quorate_module(crypto/frost SOURCES ... [COLD ...] [APART ...] [ALONE ...] [OPTIONS ...] PUBLIC ... PRIVATE ...)
 #
 # A module is a folder with one job and one library target, named after the folder:
 # crypto/frost is quorate::crypto_frost. Its headers are reachable only through that target,
 # because each module gets an include folder of its own that holds nothing but a link to it.
 # So an arrow that no CMakeLists.txt draws is an include that the compiler does not find.
+#
+# The linker takes a unit whole, with all the libraries that it needs, or not at all.
+#   SOURCES  are compiled together.
+#   COLD     only parse and print, and are optimised less. Not for what signs, or loops over a ledger.
+#   APART    are compiled together, but without the others. May be given several times.
+#   ALONE    are compiled one by one.
 function(quorate_module folder)
-  cmake_parse_arguments(ARG "" "" "SOURCES;PUBLIC;PRIVATE" ${ARGN})
-  string(REPLACE "/" "_" name ${folder})
-  quorate_include_folder(include_folder ${folder})
-  add_library(quorate_${name} STATIC)
-  quorate_sources(quorate_${name} ${ARG_SOURCES})
-  add_library(quorate::${name} ALIAS quorate_${name})
-  target_include_directories(quorate_${name} PUBLIC ${include_folder})
-  if(TARGET quorate_standard_headers AND NOT folder STREQUAL "crypto/vartime")  # which has options of its own
-    target_precompile_headers(quorate_${name} REUSE_FROM quorate_standard_headers)
-    # A precompiled header loses g++'s notes on which of these warnings are false. The code comes out the same.
-    target_compile_options(quorate_${name} PRIVATE -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread)
+  string(REPLACE "/" "_" name quorate_${folder})
+  set(arguments "")
+  set(apart "")
+  foreach(word ${ARGN})
+    if(word STREQUAL "APART")
+      list(LENGTH apart count)
+      set(word apart${count})
+      list(APPEND apart ${word})
+    endif()
+    list(APPEND arguments ${word})
+  endforeach()
+  cmake_parse_arguments(ARG "" "" "SOURCES;COLD;ALONE;OPTIONS;PUBLIC;PRIVATE;${apart}" ${arguments})
+
+  # The files with planted bugs come first, so that few units have any.
+  quorate_marked(sources ${ARG_SOURCES})
+  list(APPEND sources ${ARG_SOURCES})
+  list(REMOVE_DUPLICATES sources)
+  quorate_units(units ${name} ${sources})
+  quorate_units(cold_units ${name}_cold ${ARG_COLD})
+  set_source_files_properties(${cold_units} "" PROPERTIES COMPILE_OPTIONS "${QUORATE_COLD_OPTIONS}")
+  list(TRANSFORM ARG_ALONE PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
+  list(APPEND units ${cold_units} ${ARG_ALONE})
+  foreach(group ${apart})
+    quorate_units(more ${name}_${group} ${ARG_${group}})
+    list(APPEND units ${more})
+  endforeach()
+
+  quorate_module_library(${name} ${units})
+  string(REPLACE "quorate_" "quorate::" alias ${name})
+  if(QUORATE_PLANTS_APART)
+    quorate_marked_units(marked ${units})
   endif()
-  if(folder IN_LIST QUORATE_CORES)
-    target_compile_options(quorate_${name} PRIVATE ${QUORATE_CORE_OPTIONS})
+  if(NOT QUORATE_PLANTS_APART OR NOT marked)
+    add_library(${alias} ALIAS ${name})
+    return()
   endif()
-  if(QUORATE_FUZZ AND folder MATCHES "${QUORATE_DECODERS}")
-    target_compile_options(quorate_${name} PRIVATE -fsanitize=fuzzer-no-link)
-  endif()
-  target_link_libraries(quorate_${name}
-    PUBLIC ${ARG_PUBLIC}
-    PRIVATE ${ARG_PRIVATE} quorate_warnings)
+
+  quorate_module_library(${name}_planted ${marked})
+  quorate_plant(${name}_planted)
+  target_compile_options(${name}_planted PRIVATE ${QUORATE_COLD_OPTIONS})
+  list(REMOVE_ITEM units ${marked})
+  foreach(unit ${units})
+    cmake_path(GET unit FILENAME file)
+    target_sources(${name}_planted PRIVATE "$<FILTER:$<TARGET_OBJECTS:${name}>,INCLUDE,/${file}\\.o$>")
+  endforeach()
+  # The property is that of the program which is being linked.
+  add_library(${name}_either INTERFACE)
+  target_link_libraries(${name}_either INTERFACE "$<IF:$<BOOL:$<TARGET_PROPERTY:QUORATE_PLANTED>>,${name}_planted,${name}>")
+  add_library(${alias} ALIAS ${name}_either)
 endfunction()
 
-# quorate_program(quorate-node FOLDER node/commands SOURCES ... LINK ...): one executable, left in
-# build/PRESET/bin/.
+# A part of quorate_module(), whose variables it reads. A module is built when a program needs it.
+function(quorate_module_library target)
+  add_library(${target} STATIC EXCLUDE_FROM_ALL)
+  quorate_add_units(${target} ${ARGN})
+  quorate_include_folder(include_folder ${folder})
+  target_include_directories(${target} PUBLIC ${include_folder})
+  target_link_libraries(${target} PUBLIC ${ARG_PUBLIC} PRIVATE ${ARG_PRIVATE} quorate_warnings)
+  set(options "")
+  if(folder IN_LIST QUORATE_CORES)
+    list(APPEND options ${QUORATE_CORE_OPTIONS})
+  endif()
+  if(QUORATE_FUZZ AND folder MATCHES "${QUORATE_DECODERS}")
+    list(APPEND options -fsanitize=fuzzer-no-link)
+  endif()
+  if(ARG_OPTIONS)
+    target_compile_options(${target} PRIVATE ${options} ${ARG_OPTIONS})
+  else()
+    quorate_use_precompiled(${target} ${options})
+  endif()
+  if(QUORATE_PLANTS_APART AND folder MATCHES "^sim/")
+    target_compile_options(${target} PRIVATE ${QUORATE_COLD_OPTIONS})
+  endif()
+endfunction()
+
+# quorate_program(quorate-node SOURCES ... [COLD] [ALSO_PLANTED] LINK ...): one executable, left in build/PRESET/bin/.
+# With ALSO_PLANTED a build with tests has it in bin/planted/ too, as the target quorate-node-planted.
 function(quorate_program name)
-  cmake_parse_arguments(PROGRAM "" "" "SOURCES;LINK" ${ARGN})
-  add_executable(${name})
-  quorate_sources(${name} ${PROGRAM_SOURCES})
-  target_link_libraries(${name} PRIVATE ${PROGRAM_LINK} quorate_warnings)
-  set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
+  cmake_parse_arguments(PROGRAM "COLD;ALSO_PLANTED" "" "SOURCES;LINK" ${ARGN})
+  quorate_units(units ${name} ${PROGRAM_SOURCES})
+  set(targets ${name})
+  if(PROGRAM_ALSO_PLANTED AND QUORATE_PLANTS_APART)
+    list(APPEND targets ${name}-planted)
+  endif()
+  foreach(target ${targets})
+    add_executable(${target})
+    quorate_add_units(${target} ${units})
+    quorate_use_precompiled(${target})
+    target_link_libraries(${target} PRIVATE ${PROGRAM_LINK} quorate_warnings)
+    set_target_properties(${target} PROPERTIES OUTPUT_NAME ${name} RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
+    if(PROGRAM_COLD)
+      target_compile_options(${target} PRIVATE ${QUORATE_COLD_OPTIONS})
+    endif()
+  endforeach()
+  if(TARGET ${name}-planted)
+    quorate_plant(${name}-planted)
+    set_target_properties(${name}-planted PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin/planted)
+  elseif(PROGRAM_ALSO_PLANTED)
+    add_custom_target(${name}-planted DEPENDS ${name})
+  endif()
 endfunction()

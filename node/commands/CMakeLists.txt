@@ -10,7 +10,7 @@ quorate_module(node/commands
           quorate::platform_sqlite quorate::platform_text quorate::proto_layout quorate::proto_oidc quorate::proto_request
           quorate::proto_ssh quorate::proto_ssh_keygen nlohmann_json::nlohmann_json CLI11::CLI11 Boost::headers sodium)
 
-quorate_program(quorate-node
+quorate_program(quorate-node ALSO_PLANTED
   SOURCES main.cpp
   LINK quorate::node_commands quorate::platform_command_line quorate::platform_text quorate_version
        nlohmann_json::nlohmann_json CLI11::CLI11 sodium)

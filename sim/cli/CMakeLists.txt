@@ -37,7 +37,10 @@ if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
   unset(CMAKE_REQUIRED_LIBRARIES)
 endif()
 
-quorate_program(quorate-sim SOURCES fast.cpp
+quorate_program(quorate-sim ALSO_PLANTED SOURCES fast.cpp
   LINK ${for_speed} $<TARGET_OBJECTS:quorate_sim_group> $<TARGET_OBJECTS:quorate_sim_memory> quorate_sim_hashes quorate_sim_primes quorate::sim_cli)
-quorate_program(quorate-sim-real SOURCES real.cpp
+quorate_program(quorate-sim-real ALSO_PLANTED SOURCES real.cpp
   LINK $<TARGET_OBJECTS:quorate_sim_memory> quorate_sim_hashes quorate_sim_primes quorate::sim_cli)
+if(QUORATE_PLANTS_APART)  # tests run those of bin/planted/
+  set_target_properties(quorate-sim quorate-sim-real PROPERTIES EXCLUDE_FROM_ALL ON)
+endif()

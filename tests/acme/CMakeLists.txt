@@ -8,7 +8,8 @@ function(quorate_acme_test name file labels)
     ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/lifecycle:${PROJECT_SOURCE_DIR}/tests/tls)
 endfunction()
 
-foreach(test orders stolen failures)
+quorate_acme_test(orders orders "end_to_end;whole_run")
+foreach(test stolen failures)
   quorate_acme_test(${test} ${test} end_to_end)
 endforeach()
 foreach(test stock_clients dev hijack tutorial how_to)  # other people's clients, and promtool

@@ -1,16 +1,15 @@
 # Real processes, real tokens, stock tools: this build's own programs from build/PRESET/bin/. main.cpp sees to it
 # that none is left.
-add_library(quorate_test_end_to_end STATIC)
-quorate_sources(quorate_test_end_to_end main.cpp dev_quorum.cpp port.cpp shell.cpp sshd.cpp)
-target_include_directories(quorate_test_end_to_end PRIVATE ${PROJECT_SOURCE_DIR})
-target_link_libraries(quorate_test_end_to_end PRIVATE
-  quorate::crypto_base quorate_test_main quorate_warnings GTest::gtest nlohmann_json::nlohmann_json)
+quorate_test_library(quorate_test_end_to_end
+  SOURCES main.cpp dev_quorum.cpp port.cpp shell.cpp sshd.cpp
+  LINK quorate::crypto_base quorate_test_main)
 
+set(labels_artifacts whole_run)
 foreach(suite approvals artifacts attest audit ci failures trust)
   quorate_test(end_to_end_${suite}_test TOGETHER
     SOURCES ${suite}_test.cpp
     LINK quorate_test_end_to_end quorate::crypto_base quorate::proto_ssh
-    LABELS end_to_end)
+    LABELS end_to_end ${labels_${suite}})
   add_dependencies(end_to_end_${suite}_test quorate quorate-node)
 endforeach()
 
@@ -39,6 +38,7 @@ foreach(suite burst ceremony lying_coordinator robust)
     LABELS end_to_end)
   add_dependencies(end_to_end_${suite}_test quorate quorate-node)
 endforeach()
+add_dependencies(end_to_end_robust_test quorate-node-planted)
 
 # Preloaded into a program that may not be built as this one is, by tools that are not.
 add_library(quorate_failing_syncs MODULE failing_syncs.cpp)
@@ -96,6 +96,7 @@ add_dependencies(end_to_end_login_test quorate quorate-node quorate-gateway)
 
 # An access gateway before stock proxies and sshd. Its roots' keys are the test's own.
 set(labels_gateway heavy)
+set(labels_gateway_sshd whole_run)
 foreach(suite gateway gateway_sshd)
   quorate_test(end_to_end_${suite}_test
     SOURCES example.cpp gateway.cpp proxies.cpp server.cpp ${suite}_test.cpp

@@ -26,6 +26,7 @@
 #include "tests/end_to_end/dev_quorum.h"
 #include "tests/end_to_end/policy_text.h"
 #include "tests/end_to_end/raw_client.h"
+#include "tests/support/places.h"
 #include "tests/support/seeded_entropy.h"
 
 namespace quorate::testing {
@@ -124,9 +125,6 @@ class Robust : public DevQuorum {
   static void SetUpTestSuite() { begin("--nodes 5 --threshold 3 --custody file"); }
 
   void SetUp() override {
-    if (run("quorate-node run --help").out.find("--plant") == std::string::npos) {
-      GTEST_SKIP() << "this build holds no planted bugs, so that no node of it can lie";
-    }
     DevQuorum::SetUp();
     SeededEntropy entropy(std::random_device{}());
     std::string people;
@@ -152,8 +150,8 @@ class Robust : public DevQuorum {
   static void restart_as_liar(const std::string& name) {
     stop_node(name);
     const std::string place = "d/nodes/" + name;
-    ASSERT_EQ(run("setsid quorate-node run " + place + " --plant unchecked_partial >" + place +
-                  "/log 2>&1 & sleep 0")
+    ASSERT_EQ(run("setsid " + places::planted_programs() + "/quorate-node run " + place +
+                  " --plant unchecked_partial >" + place + "/log 2>&1 & sleep 0")
                   .exit,
               0);
     const Ended up =

@@ -31,6 +31,7 @@ target_link_libraries(quorate-fuzz PRIVATE
   quorate::proto_acme quorate::proto_ceremony quorate::proto_blame quorate::proto_signing quorate::platform_settings quorate::node_config quorate::node_validation quorate::proto_oidc
   quorate::node_folder quorate::node_policy_words quorate::proto_card
   quorate::node_policy quorate_test_gateway_fixture quorate::node_recording quorate::node_setup quorate::client_acme_core quorate::client_agent quorate::client_home quorate::client_recording quorate::client_trust quorate::client_x509 quorate_warnings sodium)
+quorate_use_precompiled(quorate-fuzz)
 target_link_options(quorate-fuzz PRIVATE -fsanitize=fuzzer)
 set_target_properties(quorate-fuzz PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 quorate_only_with_heavy_tests(quorate-fuzz)

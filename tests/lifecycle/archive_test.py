@@ -13,7 +13,7 @@ import sqlite3
 import sys
 import time
 
-from earlier_release import SKIPPED, unpack_release
+from earlier_release import unpack_release
 from local_quorum import Quorum
 
 sys.path.append(str(pathlib.Path(__file__).parents[1] / "acme"))
@@ -86,9 +86,6 @@ def a_lost_segment_stops_no_signing():
 
 
 with Quorum(PROGRAMS) as q:
-    if q.run("quorate-node run no-such-node --small-segments", exit=None).stderr.count("--small-segments"):
-        print("skipped: only a build with planted bugs makes small segments")
-        sys.exit(SKIPPED)
     clients = (unpack_release(q, COMMIT, "file") / "quorate", "quorate")
     q.start(*q.names())
     q.run(f"ssh-keygen -q -t ed25519 -N '' -f laptop && quorate ssh-cert --root ssh-users -I laptop -n alice -V +1h {TWO} laptop.pub")
@@ -103,7 +100,7 @@ with Quorum(PROGRAMS) as q:
 
     let_days_pass()
     q.edit("node.toml", lambda text: 'archive_after = "9d"\n' + text)
-    q.start(*q.names(), options=["--small-segments"])
+    q.start(*q.names(), programs=q.planted, options=["--small-segments"])
     for name, last in last_segments.items():
         wait_for(f"{name} to archive the certificates", (q.node(name) / f"archive/{last}.leaves").exists)
 

@@ -24,7 +24,7 @@ def a_resident_share_signs_after_a_restart(q: Quorum) -> None:
 def the_liar_is_named_with_evidence(q: Quorum) -> None:
     q.kill("alpha", "bravo")
     q.start("alpha", options=["--record", q.folder / "alpha.recording"])
-    q.start("bravo", options=["--plant", "unchecked_partial"])
+    q.start("bravo", programs=q.planted, options=["--plant", "unchecked_partial"])
     q.running["delta"].send_signal(signal.SIGSTOP)
     # The request's id decides who is asked: the liar in two requests of three.
     assert any("wrong partial" in issue(q, "--record web.recording") for _ in range(30))
@@ -43,7 +43,4 @@ with Quorum(sys.argv[1]) as quorum:
     quorum.create_ca("ca", "rsa-2048")
     quorum.run("quorate root show ca --format x509 >ca.pem")
     a_resident_share_signs_after_a_restart(quorum)
-    if "--plant" in quorum.run("quorate-node run --help").stdout:
-        the_liar_is_named_with_evidence(quorum)
-    else:
-        print("left out: no node of this build can lie")
+    the_liar_is_named_with_evidence(quorum)

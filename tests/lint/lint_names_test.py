@@ -12,8 +12,7 @@ def source(text):
 
 
 ROOM = {
-    "cmake/Module.cmake": "set(QUORATE_BY_THEMSELVES\n  # what it is for\n  node/core/alone.cpp node/core/other.cpp)\n",
-    "node/core/CMakeLists.txt": "quorate_module(node/core\n  SOURCES a.cpp alone.cpp  # two\n    b.cpp\n  PUBLIC sodium)\n",
+    "node/core/CMakeLists.txt": "quorate_module(node/core\n  SOURCES a.cpp  # one\n    b.cpp\n  ALONE alone.cpp other.cpp\n  PUBLIC sodium)\n",
 }
 
 # What stands in a.cpp and in b.cpp, and the name that is found.
@@ -50,7 +49,7 @@ class LintNames(unittest.TestCase):
                 self.assertEqual(
                     self.found({"node/core/a.cpp": source(one), "node/core/b.cpp": source("\n" + other)}),
                     f"node/core/b.cpp:4: `{name}` also stands in node/core/a.cpp:3; both are compiled as one: "
-                    "give it another name, or list the file in cmake/Module.cmake\n")
+                    "give it another name, or list the file as ALONE\n")
 
     def test_says_nothing_where_none_clashes(self):
         for one, other in FINE:

@@ -2,7 +2,8 @@
 """planted_release_test.py BIN PLANT: a release holds no planted bug and no mark; a build that does
 says so aloud, and stays on this machine.
 
-BIN is the folder of quorate-node and quorate, PLANT is ON or OFF: what the build was made with."""
+BIN is the folder of quorate-node and quorate, PLANT is ON or OFF: what the build was made with.
+BIN/planted has a node with the bugs in either case."""
 
 import os
 import re
@@ -14,7 +15,8 @@ import unittest
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 BIN, PLANT = sys.argv[1], sys.argv[2]
-NODE = os.path.join(BIN, "quorate-node")
+RELEASED = os.path.join(BIN, "quorate-node")
+NODE = os.path.join(BIN, "planted/quorate-node")
 
 
 def free_port():
@@ -22,16 +24,16 @@ def free_port():
         return probe.getsockname()[1]
 
 
-def node(*words):
-    done = subprocess.run([NODE, *words], capture_output=True, text=True, timeout=60)
+def node(*words, program=NODE):
+    done = subprocess.run([program, *words], capture_output=True, text=True, timeout=60)
     return done.returncode, done.stdout + done.stderr
 
 
 @unittest.skipIf(PLANT == "ON", "this build is for the simulator and for tests")
 class Release(unittest.TestCase):
     def test_knows_no_option(self):
-        self.assertNotIn("--plant", node("run", "--help")[1])
-        self.assertEqual(node("run", "nowhere", "--plant", "late_commit")[0], 2)
+        self.assertNotIn("--plant", node("run", "--help", program=RELEASED)[1])
+        self.assertEqual(node("run", "nowhere", "--plant", "late_commit", program=RELEASED)[0], 2)
 
     def test_holds_no_mark_and_no_bug(self):
         with open(os.path.join(ROOT, "sim/run/probes.h"), encoding="utf-8") as file:
@@ -40,14 +42,13 @@ class Release(unittest.TestCase):
         with open(os.path.join(ROOT, "crypto/base/plant.cpp"), encoding="utf-8") as file:
             bugs = re.findall(r'\{Bug::\w+, "(\w+)", "B\d\d"\}', file.read())
         self.assertGreater(len(bugs), 30)
-        for program in ("quorate-node", "quorate"):
+        for program in ("quorate-node", "quorate", "quorate-gateway", "quorate-acme", "quorate-prober"):
             with open(os.path.join(BIN, program), "rb") as file:
                 binary = file.read()
             for name in names + bugs + ["PLANTED BUG"]:
                 self.assertNotIn(name.encode(), binary, f"{program} holds `{name}`")
 
 
-@unittest.skipIf(PLANT == "OFF", "a release plants nothing")
 class Planting(unittest.TestCase):
     def setUp(self):
         self.folder = tempfile.TemporaryDirectory()

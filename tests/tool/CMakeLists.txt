@@ -1,6 +1,6 @@
 # quorate-primitives (docs/reference/primitives.md): the door for other implementations. Built beside the
 # programs and never installed.
-quorate_program(quorate-primitives
+quorate_program(quorate-primitives COLD
   SOURCES document_operations.cpp dkg_operations.cpp fields.cpp frost_operations.cpp json_line.cpp
           operation.cpp primitives.cpp rsa_operations.cpp
   LINK quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost quorate::crypto_dkg quorate::crypto_rsa

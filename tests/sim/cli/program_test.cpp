@@ -42,7 +42,7 @@ Ended shell(const std::string& commands) {
 }
 
 Ended sim(const std::string& words) {
-  return shell("'" + quorate::places::programs() + "/quorate-sim' " + words);
+  return shell("'" + quorate::places::planted_programs() + "/quorate-sim' " + words);
 }
 
 // Files as a shell reads them: their folders may have any name.
@@ -137,9 +137,6 @@ TEST(QuorateSim, NamesTheFirstEventThatDiffersBetweenTwoTraces) {
 
 // Which promise, who knew what of the request, and what had gone wrong before.
 TEST(QuorateSim, TellsWhatHappenedWhereAPromiseIsBroken) {
-  if (sim("list bugs").out.empty() || sim("run --plant late_commit --seed 1").exit == 2) {
-    GTEST_SKIP() << "this build holds no planted bugs";
-  }
   Ended broken;
   for (int seed = 1; seed <= 10 && broken.exit != 1; ++seed) {
     broken = sim("run --plant late_commit --seed " + std::to_string(seed));

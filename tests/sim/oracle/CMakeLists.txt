@@ -1,4 +1,4 @@
-quorate_test(sim_oracle_secrecy_test
+quorate_test(sim_oracle_secrecy_test PLANTED
   SOURCES
     collusion_test.cpp
     span_test.cpp
