@@ -22,19 +22,9 @@ set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 include(cmake/Libraries.cmake)
 
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
-  add_compile_options(-fstack-protector-strong -D_GLIBCXX_ASSERTIONS)
+  include(cmake/Hardening.cmake)
   # Modules are compiled with -fPIC, under which g++ would inline no function that has a name outside of its file.
   add_compile_options(-fno-semantic-interposition)
-  add_link_options(-Wl,-z,relro,-z,now)
-  include(CheckPIESupported)
-  check_pie_supported()
-  # Some distributions set a level themselves, in the compiler or in CXXFLAGS.
-  include(CheckCXXSourceCompiles)
-  set(CMAKE_TRY_COMPILE_CONFIGURATION Release)
-  check_cxx_source_compiles("int main() { return _FORTIFY_SOURCE; }" QUORATE_IS_FORTIFIED)
-  if(NOT QUORATE_IS_FORTIFIED)
-    add_compile_options(-D_FORTIFY_SOURCE=2)
-  endif()
 endif()
 
 # __FILE__ is the path inside the project: no program holds the folder that it was built in, and another

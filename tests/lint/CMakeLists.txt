@@ -9,3 +9,9 @@ endforeach()
 add_test(NAME planted_release_test
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/planted_release_test.py
           ${PROJECT_BINARY_DIR}/bin $<IF:$<BOOL:${QUORATE_PLANT}>,ON,OFF>)
+
+quorate_program(overflow-usual SOURCES overflow.cpp)
+quorate_program(overflow-cold COLD SOURCES overflow.cpp)
+if(CMAKE_BUILD_TYPE STREQUAL "Release")
+  add_test(NAME hardening_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/hardening_test.py ${PROJECT_BINARY_DIR})
+endif()
